@@ -18,7 +18,8 @@ const NODE_FLAGS = '--max-semi-space-size=1 --no-warnings';
 
 /** Builds all agents, replacing the contents of `dist`. */
 export async function buildAgents(dist = join(HERE, 'dist')) {
-  for (const folder of ['ocf', 'fence', 'lib']) rmSync(join(dist, folder), { recursive: true, force: true });
+  for (const directory of ['ocf', 'fence', 'lib'])
+    rmSync(join(dist, directory), { recursive: true, force: true });
   const agents = [
     ...namesIn(HERE, 'main.ts').map((name) => ({ name, folder: join(HERE, name), kind: 'ocf' })),
     ...namesIn(join(HERE, 'fencing'), 'main.ts').map((name) => ({
@@ -51,9 +52,9 @@ export async function buildAgents(dist = join(HERE, 'dist')) {
   for (const agent of agents) writeAgent(dist, agent);
 }
 
-function namesIn(folder, file) {
-  return readdirSync(folder, { withFileTypes: true })
-    .filter((entry) => entry.isDirectory() && readdirSync(join(folder, entry.name)).includes(file))
+function namesIn(directory, file) {
+  return readdirSync(directory, { withFileTypes: true })
+    .filter((entry) => entry.isDirectory() && readdirSync(join(directory, entry.name)).includes(file))
     .map((entry) => entry.name)
     .sort();
 }
@@ -63,11 +64,11 @@ function writeAgent(dist, { name, kind, folder: source }) {
   const [args, input] = kind === 'ocf' ? [['meta-data'], ''] : [[], 'action=metadata\n'];
   const metadata = execFileSync(process.execPath, ['--no-warnings', bundle, ...args], { input });
   writeFileSync(join(dist, 'lib', `${name}.xml`), metadata);
-  const folder = join(dist, kind, ...(kind === 'ocf' ? ['holdfast'] : []));
-  mkdirSync(folder, { recursive: true });
-  const launcher = join(folder, name);
-  const lib = relative(folder, join(dist, 'lib'));
-  const pinned = relative(folder, join(ROOT, 'node_modules/node/bin/node'));
+  const directory = join(dist, kind, ...(kind === 'ocf' ? ['holdfast'] : []));
+  mkdirSync(directory, { recursive: true });
+  const launcher = join(directory, name);
+  const lib = relative(directory, join(dist, 'lib'));
+  const pinned = relative(directory, join(ROOT, 'node_modules/node/bin/node'));
   const quick = join(source, 'quick.sh');
   const first = existsSync(quick) ? readFileSync(quick, 'utf8') : '';
   writeFileSync(launcher, launcherText({ name, kind, lib, pinned, first }));

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { PINNED_NODE, ROOT } from './setup.mjs';
 
 /** Entries of `process.versions` that are not libraries. */
-const NO_LIBRARIES = new Set(['node', 'modules', 'napi', 'unicode', 'tz', 'cldr']);
+const NOT_LIBRARIES = new Set(['node', 'modules', 'napi', 'unicode', 'tz', 'cldr']);
 const LIBRARY_NAMES = { ares: 'c-ares', uv: 'libuv' };
 
 /**
@@ -52,7 +52,7 @@ function nodeComponent() {
   const versions = JSON.parse(
     execFileSync(PINNED_NODE, ['-p', 'JSON.stringify(process.versions)'], { encoding: 'utf8' }),
   );
-  const libraries = Object.entries(versions).filter(([name, version]) => version && !NO_LIBRARIES.has(name));
+  const libraries = Object.entries(versions).filter(([name, version]) => version && !NOT_LIBRARIES.has(name));
   return {
     type: 'platform',
     'bom-ref': 'node',

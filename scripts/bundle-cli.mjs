@@ -25,7 +25,7 @@ const withoutDynamicImports = {
     onResolve({ filter: /./ }, ({ kind }) => (kind === 'dynamic-import' ? { external: true } : undefined));
   },
 };
-const quickApart = {
+const externalQuickEntries = {
   name: 'quick-apart',
   setup({ onResolve }) {
     onResolve({ filter: /\/quick-[a-z-]+\.ts$/ }, ({ path, importer }) => {
@@ -84,7 +84,7 @@ export async function bundleCli() {
     banner: {
       js: "const require = process.getBuiltinModule('node:module').createRequire(import.meta.url); const __dirname = import.meta.dirname; const __filename = import.meta.filename;",
     },
-    plugins: [lazyBuiltins, quickApart],
+    plugins: [lazyBuiltins, externalQuickEntries],
   });
   for (const [name, word] of Object.entries(LAUNCHERS)) writeLauncher(name, word);
   writeToolLauncher();

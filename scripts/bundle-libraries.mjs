@@ -8,12 +8,12 @@ const LIBRARIES = ['agent-sdk', 'client'];
 const IMPORT = /(\bfrom\s+|\bimport\()'([^']+)'/g;
 
 for (const name of LIBRARIES) {
-  const folder = join(ROOT, 'packages', name, 'dist/npm');
-  rmSync(folder, { recursive: true, force: true });
+  const directory = join(ROOT, 'packages', name, 'dist/npm');
+  rmSync(directory, { recursive: true, force: true });
   await build({
     absWorkingDir: ROOT,
     entryPoints: [`packages/${name}/src/index.ts`],
-    outfile: join(folder, 'index.js'),
+    outfile: join(directory, 'index.js'),
     bundle: true,
     platform: 'node',
     target: 'node20',
@@ -24,11 +24,11 @@ for (const name of LIBRARIES) {
     legalComments: 'none',
     logLevel: 'warning',
   });
-  copyTypes(name, join(folder, 'types'));
+  copyTypes(name, join(directory, 'types'));
 }
 
 /** Copies a package's declarations and all that they import, rewriting the imports as relative paths. */
-function copyTypes(name, folder) {
+function copyTypes(name, directory) {
   const waiting = [`${name}/index.d.ts`];
   const seen = new Set(waiting);
   for (const path of waiting) {
@@ -42,8 +42,8 @@ function copyTypes(name, folder) {
       const way = relative(dirname(path), found).replace(/\.d\.ts$/, '.js');
       return `${before}'${way.startsWith('.') ? way : `./${way}`}'`;
     });
-    mkdirSync(dirname(join(folder, path)), { recursive: true });
-    writeFileSync(join(folder, path), rewritten.replace(/^\/\/# sourceMappingURL=.*\n?/m, ''));
+    mkdirSync(dirname(join(directory, path)), { recursive: true });
+    writeFileSync(join(directory, path), rewritten.replace(/^\/\/# sourceMappingURL=.*\n?/m, ''));
   }
 }
 

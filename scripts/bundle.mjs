@@ -41,9 +41,9 @@ const NODE_FLAGS = [
 ].join(' ');
 
 const built = PROGRAMS.filter(({ entry }) => existsSync(join(ROOT, entry)));
-for (const folder of new Set(PROGRAMS.map(({ file }) => dirname(join(ROOT, file))))) {
-  rmSync(folder, { recursive: true, force: true });
-  mkdirSync(folder, { recursive: true });
+for (const directory of new Set(PROGRAMS.map(({ file }) => dirname(join(ROOT, file))))) {
+  rmSync(directory, { recursive: true, force: true });
+  mkdirSync(directory, { recursive: true });
 }
 await Promise.all(
   built.map(({ file, entry }) =>

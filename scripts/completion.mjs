@@ -5,7 +5,7 @@ import { readCommands } from './manual.mjs';
 
 /** Writes the three completion files to their standard locations in the package tree. */
 export function writeCompletion(tree) {
-  const words = wordsByPlace(readCommands());
+  const words = completionsByPath(readCommands());
   const files = {
     'usr/share/bash-completion/completions/holdfast': bash(words),
     'usr/share/zsh/vendor-completions/_holdfast': zsh(words),
@@ -34,7 +34,7 @@ const LIVE_BASH = `_holdfast_names() {
 `;
 
 /** Maps each command path, joined by spaces, to its subcommands and flags with their descriptions. */
-function wordsByPlace(commands) {
+function completionsByPath(commands) {
   const places = new Map([['', new Map()]]);
   const at = (place) => places.get(place) ?? places.set(place, new Map()).get(place);
   for (const { id, summary = '', flags = {} } of commands) {
@@ -51,7 +51,7 @@ function wordsByPlace(commands) {
 }
 
 /** Shell code that finds the longest known command path typed so far. The rest are its arguments. */
-const FIND_PLACE = `  local place= reached= word= behind=
+const FIND_COMMAND_PATH = `  local place= reached= word= behind=
   for word in $typed; do
     case $word in -*) continue ;; esac
     reached="\${place:+$place }$word"
@@ -62,9 +62,9 @@ const FIND_PLACE = `  local place= reached= word= behind=
   done
 `;
 
-function findPlace(words) {
+function findCommandPath(words) {
   const known = [...words.keys()].filter((place) => place !== '').map((place) => `'${place}'`);
-  return FIND_PLACE.replace('%PLACES%', known.join('|'));
+  return FIND_COMMAND_PATH.replace('%PLACES%', known.join('|'));
 }
 
 function bash(words) {
@@ -72,7 +72,7 @@ function bash(words) {
   return `# bash completion of holdfast(1)
 ${LIVE_BASH}_holdfast() {
   local typed="\${COMP_WORDS[*]:1:COMP_CWORD-1}" words=
-${findPlace(words)}  case "$place" in
+${findCommandPath(words)}  case "$place" in
 ${cases.join('\n')}
   esac
   # Flags only where one is begun.
@@ -98,7 +98,7 @@ function zsh(words) {
 _holdfast() {
   local typed="\${words[2,CURRENT-1]}" current="\${words[CURRENT]}"
   local -a next
-${findPlace(words).replace('in $typed', 'in ${=typed}')}  case "$place" in
+${findCommandPath(words).replace('in $typed', 'in ${=typed}')}  case "$place" in
 ${cases.join('\n')}
   esac
   [[ $current == -* ]] || next=(\${next:#-*})

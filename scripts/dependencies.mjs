@@ -12,18 +12,18 @@ import { ROOT } from './setup.mjs';
 export function withDependencies(names) {
   const found = new Map();
   const visit = (name, from) => {
-    const folder = installedFrom(name, from);
+    const directory = installedFrom(name, from);
     // Optional dependencies for other platforms are not installed.
-    if (folder === undefined) return [];
-    const place = relative(ROOT, folder);
+    if (directory === undefined) return [];
+    const place = relative(ROOT, directory);
     if (found.has(place)) return [place];
-    const manifest = JSON.parse(readFileSync(join(folder, 'package.json'), 'utf8'));
+    const manifest = JSON.parse(readFileSync(join(directory, 'package.json'), 'utf8'));
     const { version, license, dependencies, optionalDependencies } = manifest;
     const entry = { place, name, version, license, needs: [] };
     found.set(place, entry);
     const needed = Object.keys({ ...dependencies, ...optionalDependencies });
-    entry.needs = [...new Set(needed.flatMap((each) => visit(each, folder)))].sort();
-    const missing = Object.keys(dependencies ?? {}).filter((each) => !installedFrom(each, folder));
+    entry.needs = [...new Set(needed.flatMap((each) => visit(each, directory)))].sort();
+    const missing = Object.keys(dependencies ?? {}).filter((each) => !installedFrom(each, directory));
     if (missing.length > 0) throw new Error(`${name} needs ${missing.join(', ')}, not installed: run npm ci`);
     return [place];
   };
@@ -32,8 +32,8 @@ export function withDependencies(names) {
 }
 
 /** Resolves a package from a directory upwards, as Node.js does. Undefined if it is not installed. */
-function installedFrom(name, folder) {
-  const candidate = join(folder, 'node_modules', name);
+function installedFrom(name, directory) {
+  const candidate = join(directory, 'node_modules', name);
   if (existsSync(join(candidate, 'package.json'))) return candidate;
-  return folder === ROOT ? undefined : installedFrom(name, dirname(folder));
+  return directory === ROOT ? undefined : installedFrom(name, dirname(directory));
 }

@@ -6,7 +6,7 @@ import { ROOT } from './setup.mjs';
 const LINK = /\[([^\]]*)\]\((?!\w+:|#)([^)\s#]+)(#[^)\s]*)?\)/g;
 
 /** Copies docs/ and the Markdown files it links to into a directory. Other links become plain text. */
-export function writeDocuments(folder) {
+export function writeDocuments(directory) {
   const own = readdirSync(join(ROOT, 'docs')).map((name) => `docs/${name}`);
   const texts = new Map([...own, 'SECURITY.md'].map((page) => [page, read(page)]));
   for (const [page, text] of [...texts])
@@ -16,12 +16,12 @@ export function writeDocuments(folder) {
         texts.set(other, read(other));
     }
   for (const [page, text] of texts) {
-    const file = join(folder, placeOf(page));
+    const file = join(directory, installedPath(page));
     mkdirSync(dirname(file), { recursive: true });
     const linked = text.replace(LINK, (_, words, target, place = '') => {
       const other = posix.join(posix.dirname(page), target);
       if (!texts.has(other)) return words;
-      return `[${words}](${posix.relative(posix.dirname(placeOf(page)), placeOf(other))}${place})`;
+      return `[${words}](${posix.relative(posix.dirname(installedPath(page)), installedPath(other))}${place})`;
     });
     writeFileSync(file, linked);
   }
@@ -31,6 +31,6 @@ function read(page) {
   return readFileSync(join(ROOT, page), 'utf8');
 }
 
-function placeOf(page) {
+function installedPath(page) {
   return page.replace(/^docs\//, '');
 }

@@ -15,26 +15,32 @@ const PARTS = {
  * @returns the directory of each package, keyed as in `PARTS`
  */
 export function foreignParts(platform) {
-  const folders = {};
+  const directories = {};
   for (const [name, foreignName] of Object.entries(PARTS)) {
     const { version } = JSON.parse(readFileSync(join(ROOT, 'node_modules', name, 'package.json'), 'utf8'));
-    const folder = join(ROOT, `dist/parts-${platform}`, `${name}-${version}`);
-    folders[name] = folder;
-    const archive = join(folder, 'part.tgz');
+    const directory = join(ROOT, `dist/parts-${platform}`, `${name}-${version}`);
+    directories[name] = directory;
+    const archive = join(directory, 'part.tgz');
     // The archive is deleted last, so its presence means that extraction was interrupted.
-    if (existsSync(join(folder, 'package.json')) && !existsSync(archive)) continue;
+    if (existsSync(join(directory, 'package.json')) && !existsSync(archive)) continue;
     say(`fetching ${foreignName(platform)} ${version}`);
-    rmSync(folder, { recursive: true, force: true });
-    mkdirSync(folder, { recursive: true });
-    const packed = ['pack', `${foreignName(platform)}@${version}`, '--silent', '--pack-destination', folder];
+    rmSync(directory, { recursive: true, force: true });
+    mkdirSync(directory, { recursive: true });
+    const packed = [
+      'pack',
+      `${foreignName(platform)}@${version}`,
+      '--silent',
+      '--pack-destination',
+      directory,
+    ];
     runOrExit('npm', packed, { stdio: 'ignore' });
     runOrExit('sh', [
       '-c',
       `mv "$0"/*.tgz "$1" && tar -xzf "$1" -C "$0" --strip-components 1`,
-      folder,
+      directory,
       archive,
     ]);
     rmSync(archive);
   }
-  return folders;
+  return directories;
 }

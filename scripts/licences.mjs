@@ -11,24 +11,24 @@ const NODE = join(ROOT, `node_modules/node/node_modules/node-${process.platform}
  * Writes a directory of licence texts for Node.js and for each package, and the index `packages.txt`.
  * @throws Error if a package has no licence text and therefore must not be redistributed
  */
-export function writeLicences(folder, packages) {
+export function writeLicences(directory, packages) {
   const lines = [];
   const { version } = JSON.parse(readFileSync(join(NODE, 'package.json'), 'utf8'));
-  copyTexts(NODE, join(folder, 'node'), ['LICENSE']);
+  copyTexts(NODE, join(directory, 'node'), ['LICENSE']);
   lines.push(`node ${version}: MIT, and those of its parts\n`);
   for (const entry of packages) {
-    const to = join(folder, folderNameOf(entry));
+    const to = join(directory, directoryNameOf(entry));
     const source = textsOf(entry, packages);
     if (source) copyTexts(source.from, to, source.texts);
     else if (entry.license?.includes('Apache-2.0')) copyTexts(ROOT, to, ['LICENSE']);
     else throw new Error(`${entry.name} ${entry.version} (${entry.license}) has no licence text`);
     lines.push(`${entry.name} ${entry.version}: ${entry.license}\n`);
   }
-  writeFileSync(join(folder, 'packages.txt'), lines.sort().join(''));
+  writeFileSync(join(directory, 'packages.txt'), lines.sort().join(''));
 }
 
 /** Returns the directory name for a package. A nested second version gets a version suffix. */
-function folderNameOf({ place, name, version }) {
+function directoryNameOf({ place, name, version }) {
   const plain = name.replace('/', '__');
   return place === `node_modules/${name}` ? plain : `${plain}@${version}`;
 }
@@ -50,10 +50,10 @@ function repositoryOf({ place }) {
 }
 
 /** Finds licence files recursively, which includes those of vendored code. */
-function textsIn(folder, below = '') {
-  return readdirSync(join(folder, below), { withFileTypes: true }).flatMap((each) => {
+function textsIn(directory, below = '') {
+  return readdirSync(join(directory, below), { withFileTypes: true }).flatMap((each) => {
     const path = join(below, each.name);
-    if (each.isDirectory()) return each.name === 'node_modules' ? [] : textsIn(folder, path);
+    if (each.isDirectory()) return each.name === 'node_modules' ? [] : textsIn(directory, path);
     return LICENCE.test(each.name) && !/\.(js|ts|mjs|cjs|json|map)$/.test(each.name) ? [path] : [];
   });
 }

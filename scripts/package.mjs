@@ -66,7 +66,7 @@ const SYSTEM_FILES = {
   'firewalld.xml': 'usr/lib/firewalld/services/holdfast.xml',
 };
 /** Directories that Holdfast owns. Only these get an entry in the archive; tar creates others as needed. */
-const OWN_FOLDERS = [HOME, 'usr/share/doc/holdfast'];
+const OWN_DIRECTORIES = [HOME, 'usr/share/doc/holdfast'];
 /** The systemd-sysusers entry for the group that may use the control socket. */
 const GROUP = 'g haclient -\n';
 
@@ -112,7 +112,9 @@ export function packageAll(arch = process.arch) {
 /** Lists the archive entries in order: all files and symlinks, and the directories that Holdfast owns. */
 function entriesOf(tree) {
   return treeEntries(tree)
-    .filter(({ path, isFolder }) => !isFolder || OWN_FOLDERS.some((own) => `${path}/`.startsWith(`${own}/`)))
+    .filter(
+      ({ path, isFolder }) => !isFolder || OWN_DIRECTORIES.some((own) => `${path}/`.startsWith(`${own}/`)),
+    )
     .map(({ path }) => path);
 }
 

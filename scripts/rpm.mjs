@@ -9,10 +9,10 @@ import { treeEntries } from './tree-entries.mjs';
 
 const ARCHITECTURES = { x64: 'x86_64', arm64: 'aarch64' };
 /** Directories that Holdfast owns entirely. Elsewhere, files are listed individually. */
-const OWN_FOLDERS = ['/usr/lib/holdfast', '/usr/share/doc/holdfast'];
+const OWN_DIRECTORIES = ['/usr/lib/holdfast', '/usr/share/doc/holdfast'];
 
 /** Directories co-owned with other packages, which RPM removes with the last owner. */
-const SHARED_FOLDERS = /^\/usr\/(?:lib\/firewalld|share\/(?:fish|zsh|bash-completion))(?:\/|$)/;
+const SHARED_DIRECTORIES = /^\/usr\/(?:lib\/firewalld|share\/(?:fish|zsh|bash-completion))(?:\/|$)/;
 
 /** The tree uses Debian's directory for zsh completions, which differs from that of RPM systems. */
 const DEBIAN_ZSH = '/usr/share/zsh/vendor-completions';
@@ -53,13 +53,13 @@ function specText({ tree, version }) {
   const files = treeEntries(tree)
     .filter(({ isFolder }) => !isFolder)
     .map(({ path }) => `/${path}`)
-    .filter((path) => !OWN_FOLDERS.some((own) => path.startsWith(`${own}/`)))
+    .filter((path) => !OWN_DIRECTORIES.some((own) => path.startsWith(`${own}/`)))
     .map((path) => path.replace(DEBIAN_ZSH, ZSH))
     .map((path) => (path.startsWith('/etc/') ? `%config(noreplace) ${path}` : path));
-  const folders = treeEntries(tree)
+  const directories = treeEntries(tree)
     .filter(({ isFolder }) => isFolder)
     .map(({ path }) => `/${path}`.replace(DEBIAN_ZSH, ZSH))
-    .filter((path) => SHARED_FOLDERS.test(path));
+    .filter((path) => SHARED_DIRECTORIES.test(path));
   return `%global debug_package %{nil}
 Name: holdfast
 Version: ${version}
@@ -76,7 +76,7 @@ cp -a ${tree}/. %{buildroot}/
 mv %{buildroot}${DEBIAN_ZSH} %{buildroot}${ZSH}
 %files
 %defattr(-,root,root)
-${[...OWN_FOLDERS, ...folders.map((path) => `%dir ${path}`), ...files].join('\n')}
+${[...OWN_DIRECTORIES, ...directories.map((path) => `%dir ${path}`), ...files].join('\n')}
 %post
 set -- configure
 ${script('postinst')}

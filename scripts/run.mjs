@@ -68,10 +68,10 @@ async function libraries() {
 }
 
 /** Builds the release packages. `--arch arm64` selects another CPU architecture. */
-async function pack(words) {
-  const [, arch, rest] = /^(?:--arch[ =](x64|arm64))?(.*)$/s.exec(words.join(' '));
+async function pack(argv) {
+  const [, arch, rest] = /^(?:--arch[ =](x64|arm64))?(.*)$/s.exec(argv.join(' '));
   if (rest) {
-    say(`package takes --arch x64 or --arch arm64, not "${words.join(' ')}"`);
+    say(`package takes --arch x64 or --arch arm64, not "${argv.join(' ')}"`);
     process.exit(64);
   }
   await build();

@@ -125,7 +125,7 @@ async function runInterruptible(command, args, options) {
     detached: true,
     ...options,
   });
-  const end = (signal) => {
+  const killGroup = (signal) => {
     try {
       process.kill(-child.pid, signal);
     } catch {
@@ -136,10 +136,10 @@ async function runInterruptible(command, args, options) {
   let interrupted = false;
   const onSignal = (signal) => {
     interrupted = true;
-    end('SIGTERM');
+    killGroup('SIGTERM');
     say('interrupted; the next start begins the installation anew');
     setTimeout(() => {
-      end('SIGKILL');
+      killGroup('SIGKILL');
       process.exit(128 + numbers[signal]);
     }, 300);
   };

@@ -5,12 +5,12 @@ import { join } from 'node:path';
  * Lists a directory recursively in sorted order, with relative paths. Unlike Node.js's recursive `readdir`, it does not
  * follow symlinks.
  */
-export function treeEntries(folder, below = '') {
-  return readdirSync(join(folder, below), { withFileTypes: true })
+export function treeEntries(directory, below = '') {
+  return readdirSync(join(directory, below), { withFileTypes: true })
     .sort((a, b) => (a.name < b.name ? -1 : 1))
     .flatMap((entry) => {
       const path = join(below, entry.name);
       const isFolder = entry.isDirectory();
-      return [{ path, isFolder, isFile: entry.isFile() }, ...(isFolder ? treeEntries(folder, path) : [])];
+      return [{ path, isFolder, isFile: entry.isFile() }, ...(isFolder ? treeEntries(directory, path) : [])];
     });
 }

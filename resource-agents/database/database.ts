@@ -8,11 +8,11 @@ import {
   NotConfiguredError,
   parameter,
 } from '@holdfast/agent-sdk';
-import { endServer } from './end-server.ts';
+import { stopPostgres } from './end-server.ts';
 import { directoryState, makeDatabase } from './new-database.ts';
-import { configurationFile, makeSocketFolder, socketFolder } from './server-folders.ts';
+import { configurationFile, makeSocketDirectory, socketDirectory } from './server-folders.ts';
 import { postmasterPid, removeStaleLocks, serverProcesses } from './server-processes.ts';
-import { allGroups, asServer, identityOf, lastLine, programFolder } from './server-programs.ts';
+import { allGroups, identityOf, lastLine, programDirectory, runAsServerUser } from './server-programs.ts';
 
 const PARAMETERS = {
   pgdata: parameter.string({
@@ -90,7 +90,7 @@ export const database = defineAgent({
     const { pgdata, initdb } = context.parameters;
     if (!pgdata.startsWith('/'))
       throw new NotConfiguredError(`parameter pgdata: "${pgdata}" is not an absolute path`);
-    programFolder(context);
+    programDirectory(context);
     await identityOf(context);
     if (context.operation !== 'start') return;
     const state = directoryState(pgdata);
@@ -108,7 +108,7 @@ export const database = defineAgent({
       if (left.length === 0) return 'stopped';
       throw new AgentError(`the server is gone, but processes of it live: ${left.join(' ')}`);
     }
-    const ready = await askReady(context);
+    const ready = await runPgIsReady(context);
     if (ready.code === PG_ISREADY_REJECTING) throw new AgentError('the server starts, stops or recovers');
     if (ready.code !== 0) throw new AgentError(`process ${pid} runs, but does not accept connections`);
     if (context.checkLevel >= 10) await query(context);
@@ -119,24 +119,30 @@ export const database = defineAgent({
     const { pgdata, listen, options, logfile } = context.parameters;
     // `validate` lets this happen only if `initdb` is set and the directory holds no user data.
     if (directoryState(pgdata) !== 'database') await makeDatabase(context);
-    await makeSocketFolder(context);
+    await makeSocketDirectory(context);
     const config = configurationFile(context);
-    removeStaleLocks(pgdata, socketFolder(context), context.parameters.port);
+    removeStaleLocks(pgdata, socketDirectory(context), context.parameters.port);
     const server = [
       `-p ${port(context)}`,
-      `-k ${quoted(socketFolder(context))}`,
+      `-k ${quoted(socketDirectory(context))}`,
       ...(config === undefined ? [] : [`-c config_file=${quoted(config)}`]),
       ...(listen === undefined ? [] : [`-c listen_addresses=${quoted(listen)}`]),
       options,
     ].join(' ');
     const log = logfile ?? join(pgdata, 'startup.log');
     const args = ['start', '-D', pgdata, '-l', log, '-W', '-o', server];
-    const result = await asServer(context, 'pg_ctl', args, context.remainingMs, await allGroups(context));
+    const result = await runAsServerUser(
+      context,
+      'pg_ctl',
+      args,
+      context.remainingMs,
+      await allGroups(context),
+    );
     if (result.code !== 0) throw new AgentError(`pg_ctl failed: ${lastLine(result)}; see ${log}`);
     // Wait here rather than in pg_ctl, which has its own time limit: recovery may use the whole start timeout.
     const serves = await context.waitUntil(async () => {
-      if ((await askReady(context)).code === 0) return true;
-      if (postmasterPid(context.parameters.pgdata) === undefined && (await pidFileStaysAway(context))) {
+      if ((await runPgIsReady(context)).code === 0) return true;
+      if (postmasterPid(context.parameters.pgdata) === undefined && (await pidFileNeverAppears(context))) {
         throw new AgentError(`the server ended at once; see ${log}`);
       }
       return false;
@@ -144,26 +150,26 @@ export const database = defineAgent({
     if (!serves) throw new AgentError(`the server does not accept connections in time; see ${log}`);
   },
 
-  stop: endServer,
+  stop: stopPostgres,
 });
 
 function port(context: Context): string {
   return String(context.parameters.port);
 }
 
-function askReady(context: Context): Promise<CommandResult> {
-  return asServer(context, 'pg_isready', ['-q', '-h', socketFolder(context), '-p', port(context)]);
+function runPgIsReady(context: Context): Promise<CommandResult> {
+  return runAsServerUser(context, 'pg_isready', ['-q', '-h', socketDirectory(context), '-p', port(context)]);
 }
 
-async function pidFileStaysAway(context: Context): Promise<boolean> {
+async function pidFileNeverAppears(context: Context): Promise<boolean> {
   const appears = () => postmasterPid(context.parameters.pgdata) !== undefined;
   return !(await context.waitUntil(appears, Math.min(2000, context.remainingMs)));
 }
 
 async function query(context: Context): Promise<void> {
   const { database: name } = context.parameters;
-  const args = ['-h', socketFolder(context), '-p', port(context), '-d', name, '-Atqc', 'select 1'];
-  const result = await asServer(context, 'psql', args, context.remainingMs);
+  const args = ['-h', socketDirectory(context), '-p', port(context), '-d', name, '-Atqc', 'select 1'];
+  const result = await runAsServerUser(context, 'psql', args, context.remainingMs);
   if (result.code !== 0 || result.stdout.trim() !== '1')
     throw new AgentError(`a query failed: ${lastLine(result)}`);
 }

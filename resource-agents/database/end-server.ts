@@ -16,7 +16,7 @@ const SHUTDOWN_SIGNALS = { fast: 'SIGINT', immediate: 'SIGQUIT' } as const;
  * the next start, then SIGKILL. `timeoutMs` defaults to the action's remaining time. @throws AgentError if a process
  * cannot be killed
  */
-export async function endServer(context: ServerContext, timeoutMs = context.remainingMs): Promise<void> {
+export async function stopPostgres(context: ServerContext, timeoutMs = context.remainingMs): Promise<void> {
   const { pgdata } = context.parameters;
   const endMs = performance.now() + timeoutMs;
   const leftMs = () => Math.max(0, endMs - performance.now());
@@ -35,13 +35,13 @@ export async function endServer(context: ServerContext, timeoutMs = context.rema
   }
   // Leftover backends hold shared memory and block the next start. Killing them is as safe as a power loss.
   const left = new Set<number>();
-  const ended = await context.waitUntil(() => {
+  const allExited = await context.waitUntil(() => {
     for (const pid of serverProcesses(pgdata)) left.add(pid);
     for (const pid of left) if (!isServer(pid)) left.delete(pid);
     signalAll(left, 'SIGKILL');
     return left.size === 0;
   }, leftMs());
-  if (!ended) throw new AgentError(`processes of the server cannot be killed: ${[...left].join(' ')}`);
+  if (!allExited) throw new AgentError(`processes of the server cannot be killed: ${[...left].join(' ')}`);
 }
 
 /**

@@ -1,16 +1,16 @@
 import { mkdirSync, readdirSync, renameSync, rmdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { AgentError } from '@holdfast/agent-sdk';
-import { asServer, identityOf, lastLine, type ServerContext } from './server-programs.ts';
+import { identityOf, lastLine, runAsServerUser, type ServerContext } from './server-programs.ts';
 
 /** Staging subdirectory of the data directory in which initdb runs. It is renamed to `FINISHED` on success. */
-const WORKSHOP = 'holdfast-initdb';
+const STAGING = 'holdfast-initdb';
 /** Name of the staging directory once it is complete and its contents only need to be moved up. */
 const FINISHED = 'holdfast-initdb-done';
 /** Present at the root of a mounted file system. initdb would reject a directory that contains it. */
-const OF_FILESYSTEM = 'lost+found';
+const LOST_AND_FOUND = 'lost+found';
 /** First OID of user-created databases (PostgreSQL's FirstNormalObjectId). */
-const FIRST_OWN_DATABASE = 16_384;
+const FIRST_USER_OID = 16_384;
 /** Number of databases that a completed initdb creates. */
 const DATABASES_OF_INITDB = 3;
 
@@ -19,25 +19,25 @@ export type DirectoryState = 'empty' | 'unfinished' | 'database' | 'other';
 
 /** Classifies a data directory without modifying it. */
 export function directoryState(pgdata: string): DirectoryState {
-  const names = listOrNone(pgdata).filter((name) => name !== OF_FILESYSTEM);
+  const names = listOrNone(pgdata).filter((name) => name !== LOST_AND_FOUND);
   if (names.length === 0) return 'empty';
-  if (isBeingMade(pgdata)) return 'unfinished';
+  if (isBeingCreated(pgdata)) return 'unfinished';
   if (!names.includes('base')) return names.includes('PG_VERSION') ? 'database' : 'other';
   const databases = listOrNone(join(pgdata, 'base')).map(Number).filter(Number.isInteger);
   // An empty `base` next to PG_VERSION means an unmounted or unreadable disk, not an interrupted initdb.
   if (databases.length === 0 && names.includes('PG_VERSION')) return 'database';
-  const hasOwn = databases.some((number) => number >= FIRST_OWN_DATABASE);
-  return hasOwn || databases.length >= DATABASES_OF_INITDB ? 'database' : 'unfinished';
+  const hasUserDatabase = databases.some((number) => number >= FIRST_USER_OID);
+  return hasUserDatabase || databases.length >= DATABASES_OF_INITDB ? 'database' : 'unfinished';
 }
 
 /** Returns true if the directory holds an incomplete run of `makeDatabase`, which is safe to discard. */
-export function isBeingMade(pgdata: string): boolean {
+export function isBeingCreated(pgdata: string): boolean {
   const names = listOrNone(pgdata);
-  return names.includes(WORKSHOP) || names.includes(FINISHED);
+  return names.includes(STAGING) || names.includes(FINISHED);
 }
 
 /** Populates an empty directory with a complete data directory. @throws AgentError */
-export type DatabaseMaker = (context: ServerContext, folder: string) => Promise<void>;
+export type DatabaseMaker = (context: ServerContext, directory: string) => Promise<void>;
 
 /**
  * Creates the data directory's contents, by default with initdb. An attempt that was interrupted by a timeout or power
@@ -47,37 +47,37 @@ export async function makeDatabase(context: ServerContext, make: DatabaseMaker =
   const { pgdata } = context.parameters;
   const finished = join(pgdata, FINISHED);
   if (!listOrNone(pgdata).includes(FINISHED)) {
-    const workshop = await makeWorkshop(context);
-    await make(context, workshop);
-    renameSync(workshop, finished);
+    const staging = await createStaging(context);
+    await make(context, staging);
+    renameSync(staging, finished);
   }
   for (const name of readdirSync(finished)) renameSync(join(finished, name), join(pgdata, name));
   rmdirSync(finished);
 }
 
 /** Empties the data directory and creates the staging directory in it, owned by the server's user. */
-async function makeWorkshop(context: ServerContext): Promise<string> {
+async function createStaging(context: ServerContext): Promise<string> {
   const { pgdata } = context.parameters;
-  const workshop = join(pgdata, WORKSHOP);
+  const staging = join(pgdata, STAGING);
   for (const name of listOrNone(pgdata)) {
-    if (name !== OF_FILESYSTEM) rmSync(join(pgdata, name), { recursive: true, force: true });
+    if (name !== LOST_AND_FOUND) rmSync(join(pgdata, name), { recursive: true, force: true });
   }
-  mkdirSync(workshop, { recursive: true, mode: 0o700 });
+  mkdirSync(staging, { recursive: true, mode: 0o700 });
   const { uid, gid } = await identityOf(context);
-  if (uid !== undefined) await context.runChecked('chown', [`${uid}:${gid}`, pgdata, workshop]);
+  if (uid !== undefined) await context.runChecked('chown', [`${uid}:${gid}`, pgdata, staging]);
   await context.runChecked('chmod', ['700', pgdata]);
-  return workshop;
+  return staging;
 }
 
-async function runInitdb(context: ServerContext, folder: string): Promise<void> {
-  const args = ['-D', folder, '-A', 'peer', '--auth-host=scram-sha-256', '-E', 'UTF8', '--locale=C'];
-  const result = await asServer(context, 'initdb', args, context.remainingMs);
+async function runInitdb(context: ServerContext, directory: string): Promise<void> {
+  const args = ['-D', directory, '-A', 'peer', '--auth-host=scram-sha-256', '-E', 'UTF8', '--locale=C'];
+  const result = await runAsServerUser(context, 'initdb', args, context.remainingMs);
   if (result.code !== 0) throw new AgentError(`initdb failed: ${lastLine(result)}`);
 }
 
-function listOrNone(folder: string): string[] {
+function listOrNone(directory: string): string[] {
   try {
-    return readdirSync(folder);
+    return readdirSync(directory);
   } catch {
     return [];
   }

@@ -4,13 +4,13 @@ import type { AgentContext, Parameter } from '@holdfast/agent-sdk';
 import { identityOf, type ServerContext } from './server-programs.ts';
 
 /** Configuration root on Debian and Ubuntu, which has VERSION/NAME/postgresql.conf for each server. */
-const DEBIAN_FOLDER = '/etc/postgresql';
+const DEBIAN_DIRECTORY = '/etc/postgresql';
 /** Maximum length of a Unix socket path without the terminating NUL; see unix(7). */
 const SOCKET_PATH_LENGTH = 107;
-const COMMON_SOCKET_FOLDER = '/var/run/postgresql';
+const COMMON_SOCKET_DIRECTORY = '/var/run/postgresql';
 
 type ConfiguredContext = ServerContext & AgentContext<{ readonly config: Parameter<string | undefined> }>;
-type FolderContext = ConfiguredContext &
+type DirectoryContext = ConfiguredContext &
   AgentContext<{
     readonly port: Parameter<number>;
     readonly socket_directory: Parameter<string | undefined>;
@@ -22,31 +22,31 @@ type FolderContext = ConfiguredContext &
  */
 export function configurationFile(
   { parameters }: ConfiguredContext,
-  debian = DEBIAN_FOLDER,
+  debian = DEBIAN_DIRECTORY,
 ): string | undefined {
   const { config, pgdata } = parameters;
   if (config !== undefined) return config;
   if (existsSync(join(pgdata, 'postgresql.conf'))) return undefined;
   return listOrNone(debian)
     .flatMap((version) => listOrNone(join(debian, version)).map((name) => join(debian, version, name)))
-    .map((folder) => join(folder, 'postgresql.conf'))
+    .map((directory) => join(directory, 'postgresql.conf'))
     .find((file) => dataDirectoryIn(file) === pgdata.replace(/(?<=.)\/+$/, ''));
 }
 
 /** Returns the Unix socket directory: by default the data directory, unless that path is too long. */
-export function socketFolder({ parameters }: FolderContext): string {
+export function socketDirectory({ parameters }: DirectoryContext): string {
   const { pgdata, port, socket_directory: given } = parameters;
   if (given !== undefined) return given;
-  return `${pgdata}/.s.PGSQL.${port}`.length > SOCKET_PATH_LENGTH ? COMMON_SOCKET_FOLDER : pgdata;
+  return `${pgdata}/.s.PGSQL.${port}`.length > SOCKET_PATH_LENGTH ? COMMON_SOCKET_DIRECTORY : pgdata;
 }
 
 /** Creates the socket directory if it is missing, as it is after each boot when it is under /run. */
-export async function makeSocketFolder(context: FolderContext): Promise<void> {
-  const folder = socketFolder(context);
-  if (existsSync(folder)) return;
-  mkdirSync(folder, { recursive: true, mode: 0o755 });
+export async function makeSocketDirectory(context: DirectoryContext): Promise<void> {
+  const directory = socketDirectory(context);
+  if (existsSync(directory)) return;
+  mkdirSync(directory, { recursive: true, mode: 0o755 });
   const { uid, gid } = await identityOf(context);
-  if (uid !== undefined) await context.runChecked('chown', [`${uid}:${gid}`, folder]);
+  if (uid !== undefined) await context.runChecked('chown', [`${uid}:${gid}`, directory]);
 }
 
 function dataDirectoryIn(file: string): string | undefined {
@@ -57,9 +57,9 @@ function dataDirectoryIn(file: string): string | undefined {
   }
 }
 
-function listOrNone(folder: string): string[] {
+function listOrNone(directory: string): string[] {
   try {
-    return readdirSync(folder);
+    return readdirSync(directory);
   } catch {
     return [];
   }

@@ -19,9 +19,11 @@ export function serverProcesses(pgdata: string): number[] {
   const servers = readdirSync('/proc')
     .map(Number)
     .filter((pid) => pid > 1 && isServer(pid));
-  const told = new Set(servers.filter((pid) => dataDirectoryOf(pid) === pgdata));
-  const folders = new Set([pgdata, ...[...told].map(folderOf)].map(fileId).filter((id) => id !== undefined));
-  return servers.filter((pid) => told.has(pid) || folders.has(fileId(folderOf(pid)) ?? ''));
+  const postmasters = new Set(servers.filter((pid) => dataDirectoryOf(pid) === pgdata));
+  const directories = new Set(
+    [pgdata, ...[...postmasters].map(cwdOf)].map(fileId).filter((id) => id !== undefined),
+  );
+  return servers.filter((pid) => postmasters.has(pid) || directories.has(fileId(cwdOf(pid)) ?? ''));
 }
 
 /**
@@ -29,9 +31,9 @@ export function serverProcesses(pgdata: string): number[] {
  * must ensure that no server process uses this data directory. The socket lock may belong to another server, so its
  * holder is checked first.
  */
-export function removeStaleLocks(pgdata: string, socketFolder: string, port: number): void {
+export function removeStaleLocks(pgdata: string, socketDirectory: string, port: number): void {
   rmSync(join(pgdata, 'postmaster.pid'), { force: true });
-  const lock = join(socketFolder, `.s.PGSQL.${port}.lock`);
+  const lock = join(socketDirectory, `.s.PGSQL.${port}.lock`);
   const pid = lockHolder(lock);
   if (pid !== undefined && (findProcess(pid) === undefined || !runsServer(pid)))
     rmSync(lock, { force: true });
@@ -67,10 +69,10 @@ function isOfServer(pid: number, pgdata: string): boolean {
   if (!hasProc()) return true;
   if (!runsServer(pid)) return false;
   const own = fileId(pgdata);
-  return dataDirectoryOf(pid) === pgdata || (own !== undefined && fileId(folderOf(pid)) === own);
+  return dataDirectoryOf(pid) === pgdata || (own !== undefined && fileId(cwdOf(pid)) === own);
 }
 
-function folderOf(pid: number): string {
+function cwdOf(pid: number): string {
   return `/proc/${pid}/cwd/.`;
 }
 
@@ -87,9 +89,9 @@ function fileId(path: string): string | undefined {
 /** Returns the `-D` argument of a process. Only the postmaster shows it. */
 function dataDirectoryOf(pid: number): string | undefined {
   try {
-    const words = readFileSync(`/proc/${pid}/cmdline`, 'utf8').split('\0');
-    const at = words.indexOf('-D');
-    return at < 0 ? undefined : words[at + 1];
+    const args = readFileSync(`/proc/${pid}/cmdline`, 'utf8').split('\0');
+    const at = args.indexOf('-D');
+    return at < 0 ? undefined : args[at + 1];
   } catch {
     return undefined;
   }

@@ -11,7 +11,7 @@ import {
 } from '@holdfast/agent-sdk';
 
 /** Locations of each version's binaries in the Debian, PGDG Red Hat, SUSE and Alpine packages. */
-const PLACES = [
+const BINARY_LOCATIONS = [
   { parent: 'usr/lib/postgresql', name: /^([\d.]+)$/, part: 'bin' },
   { parent: 'usr', name: /^pgsql-([\d.]+)$/, part: 'bin' },
   { parent: 'usr/lib', name: /^postgresql([\d.]+)$/, part: 'bin' },
@@ -26,7 +26,7 @@ export type ServerContext = AgentContext<{
 }>;
 
 /** Runs a PostgreSQL program as the server's user. @throws NotInstalledError, ArgumentError */
-export async function asServer(
+export async function runAsServerUser(
   context: ServerContext,
   program: string,
   args: readonly string[],
@@ -37,7 +37,7 @@ export async function asServer(
   // Unset HOME, which is root's: since version 15, libpq looks there for .pgpass and certificates.
   const env = { ...(identity.uid === undefined ? {} : { HOME: undefined }), ...more.env };
   const options = { ...identity, ...more, env, cwd: '/', timeoutMs };
-  return context.run(join(programFolder(context), program), args, options);
+  return context.run(join(programDirectory(context), program), args, options);
 }
 
 /** Returns the user and group to run as, since PostgreSQL refuses to run as root. @throws ArgumentError */
@@ -70,21 +70,21 @@ export function lastLine(result: Pick<CommandResult, 'stdout' | 'stderr'>): stri
 }
 
 /** Finds the directory of the binaries. `root` is the file system root. @throws NotInstalledError */
-export function programFolder(context: ServerContext, root = '/'): string {
+export function programDirectory(context: ServerContext, root = '/'): string {
   const { bindir, pgdata } = context.parameters;
   const candidates =
     bindir === undefined
-      ? [...versionFolders(pgdata, root), ...(context.environment.PATH ?? '').split(':')]
+      ? [...versionDirectories(pgdata, root), ...(context.environment.PATH ?? '').split(':')]
       : [bindir];
-  const found = candidates.find((folder) => folder !== '' && isExecutable(join(folder, 'pg_ctl')));
+  const found = candidates.find((directory) => directory !== '' && isExecutable(join(directory, 'pg_ctl')));
   if (found !== undefined) return found;
   throw new NotInstalledError(`there is no pg_ctl in ${bindir ?? 'the usual folders: set bindir'}`);
 }
 
 /** Returns the binary directories for the data directory's version; if it has none, all, newest first. */
-function versionFolders(pgdata: string, root: string): string[] {
+function versionDirectories(pgdata: string, root: string): string[] {
   const wanted = versionOf(pgdata);
-  const installed = PLACES.flatMap(({ parent, name, part }) =>
+  const installed = BINARY_LOCATIONS.flatMap(({ parent, name, part }) =>
     namesIn(join(root, parent)).flatMap((each) => {
       const version = name.exec(each)?.[1];
       return version === undefined ? [] : [{ version, folder: join(root, parent, each, part) }];
@@ -105,9 +105,9 @@ export function versionOf(pgdata: string): string | undefined {
   }
 }
 
-function namesIn(folder: string): string[] {
+function namesIn(directory: string): string[] {
   try {
-    return readdirSync(folder);
+    return readdirSync(directory);
   } catch {
     return [];
   }

@@ -2,7 +2,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { postmasterPid, serverProcesses, signalAll } from './server-processes.ts';
-import { asServer, type ServerContext } from './server-programs.ts';
+import { runAsServerUser, type ServerContext } from './server-programs.ts';
 
 /** An archiver that completes no WAL segment in this time no longer delays a shutdown. */
 const STALL_MS = 10_000;
@@ -31,7 +31,7 @@ export async function skipStuckArchiver(context: ServerContext, signal: AbortSig
 
 async function waitsOnlyForArchiver(context: ServerContext): Promise<boolean> {
   const { pgdata } = context.parameters;
-  const { stdout } = await asServer(context, 'pg_controldata', ['-D', pgdata]);
+  const { stdout } = await runAsServerUser(context, 'pg_controldata', ['-D', pgdata]);
   if (!/^Database cluster state:\s*shut down/m.test(stdout)) return false;
   return !serverProcesses(pgdata).some((pid) => titleOf(pid).includes('walsender'));
 }

@@ -2,7 +2,7 @@ import { existsSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSyn
 import { isIP } from 'node:net';
 import { join } from 'node:path';
 
-const FOLDER = '/proc/sys/net/ipv4/conf/all';
+const DIRECTORY = '/proc/sys/net/ipv4/conf/all';
 /**
  * `arp_ignore=1` replies only for addresses of the receiving interface. `arp_announce=2` never uses another address as
  * the source of a request. The higher of `all` and the interface's value applies (see the kernel's ip-sysctl).
@@ -13,52 +13,52 @@ const SETTINGS = Object.keys(WANTED) as Setting[];
 
 const PREFIX = 'direct-server-';
 /** File with the original values, written by the first resource that changes them. */
-const BEFORE = 'direct-server.before';
+const ORIGINAL_VALUES_FILE = 'direct-server.before';
 
 /** Stops this host from answering ARP requests for addresses on `lo`. Not needed for IPv6. */
-export function quietSettings(runFolder: string, instance: string, ip: string): void {
+export function suppressArp(runDirectory: string, instance: string, ip: string): void {
   if (isIP(ip) === 6) return;
-  const before = join(runFolder, BEFORE);
-  writeFileSync(join(runFolder, `${PREFIX}${instance}`), '');
+  const before = join(runDirectory, ORIGINAL_VALUES_FILE);
+  writeFileSync(join(runDirectory, `${PREFIX}${instance}`), '');
   if (!existsSync(before)) {
-    const values = Object.fromEntries(SETTINGS.map((name) => [name, present(name)]));
+    const values = Object.fromEntries(SETTINGS.map((name) => [name, currentValue(name)]));
     // Write atomically, because a truncated file would make every later stop fail.
     writeFileSync(`${before}.new`, JSON.stringify(values));
     renameSync(`${before}.new`, before);
   }
   for (const name of SETTINGS)
-    if (present(name) < WANTED[name]) writeFileSync(join(FOLDER, name), String(WANTED[name]));
+    if (currentValue(name) < WANTED[name]) writeFileSync(join(DIRECTORY, name), String(WANTED[name]));
 }
 
 /** Describes each ARP setting that has been lowered below the required value. */
 export function wrongSettings(ip: string): string[] {
   if (isIP(ip) === 6) return [];
-  const wrong = SETTINGS.filter((name) => present(name) < WANTED[name]);
-  return wrong.map((name) => `net.ipv4.conf.all.${name} is ${present(name)}, not ${WANTED[name]}`);
+  const wrong = SETTINGS.filter((name) => currentValue(name) < WANTED[name]);
+  return wrong.map((name) => `net.ipv4.conf.all.${name} is ${currentValue(name)}, not ${WANTED[name]}`);
 }
 
 /** Returns true from just before a resource changes the ARP settings until they are restored. */
-export function isQuieted(runFolder: string, instance: string): boolean {
-  return existsSync(join(runFolder, `${PREFIX}${instance}`));
+export function isArpSuppressed(runDirectory: string, instance: string): boolean {
+  return existsSync(join(runDirectory, `${PREFIX}${instance}`));
 }
 
 /** Restores the original ARP settings when the last resource that needs them stops. */
-export function restoreSettings(runFolder: string, instance: string): void {
+export function restoreSettings(runDirectory: string, instance: string): void {
   const own = `${PREFIX}${instance}`;
-  const before = join(runFolder, BEFORE);
-  const isLast = !readdirSync(runFolder).some((name) => name.startsWith(PREFIX) && name !== own);
+  const before = join(runDirectory, ORIGINAL_VALUES_FILE);
+  const isLast = !readdirSync(runDirectory).some((name) => name.startsWith(PREFIX) && name !== own);
   if (isLast && existsSync(before)) {
     const values = JSON.parse(readFileSync(before, 'utf8')) as Readonly<Record<Setting, number>>;
     for (const name of SETTINGS) {
       // Keep a value that an administrator has changed in the meantime.
-      if (present(name) === WANTED[name]) writeFileSync(join(FOLDER, name), String(values[name]));
+      if (currentValue(name) === WANTED[name]) writeFileSync(join(DIRECTORY, name), String(values[name]));
     }
     rmSync(before);
   }
   // Remove the marker last, so that an interrupted stop is repeated.
-  rmSync(join(runFolder, own), { force: true });
+  rmSync(join(runDirectory, own), { force: true });
 }
 
-function present(name: Setting): number {
-  return Number(readFileSync(join(FOLDER, name), 'utf8'));
+function currentValue(name: Setting): number {
+  return Number(readFileSync(join(DIRECTORY, name), 'utf8'));
 }

@@ -7,7 +7,7 @@ import {
   parameter,
 } from '@holdfast/agent-sdk';
 import { canonicalAddress, type NetworkInterface } from '../vip/network.ts';
-import { isQuieted, quietSettings, restoreSettings, wrongSettings } from './arp-settings.ts';
+import { isArpSuppressed, restoreSettings, suppressArp, wrongSettings } from './arp-settings.ts';
 
 const PARAMETERS = {
   ip: parameter.string({
@@ -43,7 +43,7 @@ export const directServer = defineAgent({
 
   async monitor(context) {
     if (!(await hasAddress(context))) {
-      if (!isQuieted(context.runFolder, context.instance)) return 'stopped';
+      if (!isArpSuppressed(context.runFolder, context.instance)) return 'stopped';
       throw new AgentError(`${context.parameters.ip} is gone, and the settings of its time are left`);
     }
     const wrong = wrongSettings(context.parameters.ip);
@@ -55,14 +55,14 @@ export const directServer = defineAgent({
 
   async start(context) {
     // Suppress ARP before adding the address, or neighbours would learn it from this host.
-    quietSettings(context.runFolder, context.instance, context.parameters.ip);
+    suppressArp(context.runFolder, context.instance, context.parameters.ip);
     if (!(await hasAddress(context)))
-      await context.runChecked('ip', ['address', 'add', placeOf(context), 'dev', 'lo']);
+      await context.runChecked('ip', ['address', 'add', hostCidr(context), 'dev', 'lo']);
   },
 
   async stop(context) {
     if (await hasAddress(context)) {
-      const removed = await context.run('ip', ['address', 'del', placeOf(context), 'dev', 'lo']);
+      const removed = await context.run('ip', ['address', 'del', hostCidr(context), 'dev', 'lo']);
       // A concurrent stop under the resource's previous name may already have removed the address.
       if (removed.code !== 0 && (await hasAddress(context)))
         throw new AgentError(`the address is still on lo: ${removed.stderr.trim()}`);
@@ -72,7 +72,7 @@ export const directServer = defineAgent({
 });
 
 /** Returns the address with a host prefix. A shorter one would route the whole subnet to `lo`. */
-function placeOf({ parameters: { ip } }: Context): string {
+function hostCidr({ parameters: { ip } }: Context): string {
   return `${ip}/${isIP(ip) === 6 ? 128 : 32}`;
 }
 

@@ -64,7 +64,7 @@ const TERM_MS = 5000;
  * adds `emergency_ro` or `shutdown`.
  */
 const BROKEN = ['ro', 'emergency_ro', 'shutdown'] as const;
-const STATUS_FOLDER = '.holdfast-status';
+const STATUS_DIRECTORY = '.holdfast-status';
 
 /** Resource agent that mounts a file system. */
 export const filesystem = defineAgent({
@@ -116,10 +116,11 @@ export const filesystem = defineAgent({
     const result = await context.run('mount', args, { timeoutMs: context.remainingMs });
     if (result.code === 127) throw new NotInstalledError('the command mount is missing');
     if (result.code === 0) return;
-    const said = result.stderr.trim().split('\n')[0];
+    const firstLine = result.stderr.trim().split('\n')[0];
     // In mount(8), exit code 1 is a usage or permission error, and 32 is a failed mount.
-    if (/special device .* does not exist|can't find/.test(said ?? '')) throw new ArgumentError(`${said}`);
-    throw new AgentError(`mount failed: ${said}`);
+    if (/special device .* does not exist|can't find/.test(firstLine ?? ''))
+      throw new ArgumentError(`${firstLine}`);
+    throw new AgentError(`mount failed: ${firstLine}`);
   },
 
   async stop(context) {
@@ -135,7 +136,7 @@ export const filesystem = defineAgent({
         if (result.code === 0) continue;
         context.log('info', result.stderr.trim());
         if (!context.parameters.force_unmount) return true;
-        endUsers(context, path, context.remainingMs < killBelowMs ? 'SIGKILL' : 'SIGTERM');
+        signalUsers(context, path, context.remainingMs < killBelowMs ? 'SIGKILL' : 'SIGTERM');
         return false;
       }
       return true;
@@ -196,8 +197,8 @@ function isImage(device: string): boolean {
 }
 
 function writeStatus(directory: string, instance: string): void {
-  mkdirSync(join(directory, STATUS_FOLDER), { recursive: true });
-  const path = join(directory, STATUS_FOLDER, instance);
+  mkdirSync(join(directory, STATUS_DIRECTORY), { recursive: true });
+  const path = join(directory, STATUS_DIRECTORY, instance);
   const file = openSync(path, 'w');
   try {
     writeSync(file, `${new Date().toISOString()}\n`);
@@ -208,7 +209,7 @@ function writeStatus(directory: string, instance: string): void {
   }
 }
 
-function endUsers(context: Context, path: string, signal: NodeJS.Signals): void {
+function signalUsers(context: Context, path: string, signal: NodeJS.Signals): void {
   const users = usersOf(path);
   context.log('info', `${path} is used by processes ${users.join(' ')}: ${signal}`);
   for (const pid of users) {

@@ -62,10 +62,10 @@ export function usersOf(directory: string): number[] {
 }
 
 function pathsUsedBy(pid: number): string[] {
-  const folder = `/proc/${pid}`;
-  const links = [`${folder}/cwd`, `${folder}/root`, `${folder}/exe`];
-  for (const name of listOrNone(`${folder}/fd`)) links.push(`${folder}/fd/${name}`);
-  for (const name of listOrNone(`${folder}/map_files`)) links.push(`${folder}/map_files/${name}`);
+  const directory = `/proc/${pid}`;
+  const links = [`${directory}/cwd`, `${directory}/root`, `${directory}/exe`];
+  for (const name of listOrNone(`${directory}/fd`)) links.push(`${directory}/fd/${name}`);
+  for (const name of listOrNone(`${directory}/map_files`)) links.push(`${directory}/map_files/${name}`);
   return links.flatMap((link) => {
     try {
       return [readlinkSync(link)];
@@ -75,9 +75,9 @@ function pathsUsedBy(pid: number): string[] {
   });
 }
 
-function listOrNone(folder: string): string[] {
+function listOrNone(directory: string): string[] {
   try {
-    return readdirSync(folder);
+    return readdirSync(directory);
   } catch {
     return [];
   }

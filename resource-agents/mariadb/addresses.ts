@@ -15,12 +15,12 @@ export class Addresses {
 
   /** Publishes this node's address. @throws AgentError if no local address matches the parameter `address` */
   async publish(): Promise<void> {
-    const { address: beginning } = this.#context.parameters;
+    const { address: prefix } = this.#context.parameters;
     const all = Object.values(networkInterfaces()).flatMap((addresses) => addresses ?? []);
-    const own = all.find(({ internal, address }) => !internal && address.startsWith(beginning));
-    if (!own) throw new AgentError(`this machine has no address that begins with "${beginning}"`);
-    const tell = ['--name', this.#name, '--update', own.address, '--private'];
-    await this.#context.runChecked('attrd_updater', tell);
+    const own = all.find(({ internal, address }) => !internal && address.startsWith(prefix));
+    if (!own) throw new AgentError(`this machine has no address that begins with "${prefix}"`);
+    const args = ['--name', this.#name, '--update', own.address, '--private'];
+    await this.#context.runChecked('attrd_updater', args);
   }
 
   /** Returns a node's address, or undefined if it has not published one. */
@@ -39,8 +39,8 @@ export class Addresses {
     const env = { OCF_RESKEY_CRM_meta_on_node: undefined };
     const query = ['--name', this.#name, '--query', '--all'];
     const { stdout } = await this.#context.run('attrd_updater', query, { env });
-    const told = [...stdout.matchAll(/host="([^"]*)" value="([^"]+)"/g)];
-    this.#known = new Map(told.map(([, node = '', address = '']) => [node, address]));
+    const matches = [...stdout.matchAll(/host="([^"]*)" value="([^"]+)"/g)];
+    this.#known = new Map(matches.map(([, node = '', address = '']) => [node, address]));
     return this.#known;
   }
 }

@@ -18,7 +18,7 @@ const HEADER_BYTES = 5;
 const TLS = { minVersion: 'TLSv1.2', maxVersion: 'TLSv1.2', ciphers: 'ECDHE-PSK-CHACHA20-POLY1305' } as const;
 const CONNECT_MS = 5000;
 /** Idle timeout in milliseconds: each side gives up if the other sends or reads nothing for this long. */
-const SILENCE_MS = 60_000;
+const IDLE_TIMEOUT_MS = 60_000;
 
 /** The address at which a replica listens, and the random token of its request. */
 export interface BackupRequest {
@@ -83,8 +83,8 @@ export function sendFrame(socket: Socket, type: number, content: Buffer = Buffer
 
 /** Writes the backup to `target`. @throws Error unless the primary has sent all of it */
 export async function receiveFrames(socket: Socket, target: Writable): Promise<void> {
-  socket.setTimeout(SILENCE_MS, () =>
-    socket.destroy(new AgentError(`nothing was received for ${SILENCE_MS / 1000} s`)),
+  socket.setTimeout(IDLE_TIMEOUT_MS, () =>
+    socket.destroy(new AgentError(`nothing was received for ${IDLE_TIMEOUT_MS / 1000} s`)),
   );
   let pending = Buffer.alloc(0);
   for await (const chunk of socket) {
@@ -104,8 +104,8 @@ export async function receiveFrames(socket: Socket, target: Writable): Promise<v
 
 function write(stream: Writable, content: Buffer, reader: string): Promise<void> {
   return new Promise((resolve, reject) => {
-    const late = () => reject(new AgentError(`${reader} has read nothing for ${SILENCE_MS / 1000} s`));
-    const timer = setTimeout(late, SILENCE_MS);
+    const late = () => reject(new AgentError(`${reader} has read nothing for ${IDLE_TIMEOUT_MS / 1000} s`));
+    const timer = setTimeout(late, IDLE_TIMEOUT_MS);
     stream.write(content, (error) => {
       clearTimeout(timer);
       if (error) reject(new AgentError(`${reader} stopped reading: ${error.message}`));

@@ -1,8 +1,8 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { AgentError, replication } from '@holdfast/agent-sdk';
-import { readCopy } from './copy-state.ts';
-import { includes, positionOf, stateOfCopy } from './gtid.ts';
+import { readReplicationState } from './copy-state.ts';
+import { binlogStateAt, includes, positionOf } from './gtid.ts';
 import { quoted, type Sql } from './sql.ts';
 
 /** Prefixes of mariadb-backup's metadata files. The second is used since MariaDB 11.1. */
@@ -16,12 +16,12 @@ export interface BackupInfo {
 }
 
 /** Reads a backup's position. @throws AgentError unless it is a full, prepared backup with a position */
-export function readBackupInfo(folder: string): BackupInfo {
+export function readBackupInfo(directory: string): BackupInfo {
   const read = (name: string) => {
-    const path = INFO_PREFIXES.map((prefix) => join(folder, `${prefix}${name}`)).find(existsSync);
+    const path = INFO_PREFIXES.map((prefix) => join(directory, `${prefix}${name}`)).find(existsSync);
     return path === undefined ? '' : readFileSync(path, 'utf8');
   };
-  if (!existsSync(join(folder, 'mysql'))) throw new AgentError('the result is not a data directory');
+  if (!existsSync(join(directory, 'mysql'))) throw new AgentError('the result is not a data directory');
   if (/^backup_type = (full-backuped|incremental)/m.test(read('checkpoints')))
     throw new AgentError('the backup is not prepared; run mariadb-backup --prepare on it');
   if (/^partial = Y/m.test(read('info'))) throw new AgentError('the backup is partial');
@@ -38,20 +38,20 @@ export function readBackupInfo(folder: string): BackupInfo {
  * Returns the `gtid_binlog_state` for a replica that starts at `gtid`, and the primary's position.
  * @throws AgentError unless `gtid` is in the primary's history and its binary log has all later transactions
  */
-export async function placeInHistory(
+export async function locateInHistory(
   primary: Sql,
   gtid: string,
 ): Promise<{ binlogState: string; primaryPosition: string }> {
-  const now = await readCopy(primary);
-  const state = stateOfCopy(now.binlogState, gtid);
+  const now = await readReplicationState(primary);
+  const state = binlogStateAt(now.binlogState, gtid);
   if (state === '') throw new AgentError('the backup has no GTID position');
   const relation = replication.compareData(positionOf(state, gtid), now.position);
   if (relation !== 'same' && relation !== 'behind')
     throw new AgentError(
       `the backup is at ${gtid}, which is not in the history of the primary (${now.binlogState})`,
     );
-  const { Log_name: oldest = '' } = await primary.ask('show binlog events limit 1');
-  const { start = '' } = await primary.ask(`select binlog_gtid_pos(${quoted(oldest)}, 4) as start`);
+  const { Log_name: oldest = '' } = await primary.query('show binlog events limit 1');
+  const { start = '' } = await primary.query(`select binlog_gtid_pos(${quoted(oldest)}, 4) as start`);
   if (!includes(gtid, start))
     throw new AgentError(`the backup is at ${gtid}, but the binary log of the primary starts after ${start}`);
   return { binlogState: state, primaryPosition: now.gtid };

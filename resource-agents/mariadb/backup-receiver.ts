@@ -9,13 +9,13 @@ import { acceptPrimary, receiveFrames } from './backup-channel.ts';
 import { readBackupInfo } from './backup-position.ts';
 import { publishRequest, withdrawRequest } from './backup-requests.ts';
 import { exitOf, TRANSFER_MS } from './child-exit.ts';
-import { readCopy } from './copy-state.ts';
-import { identityOf, program } from './data-directory.ts';
+import { readReplicationState } from './copy-state.ts';
+import { findProgram, identityOf } from './data-directory.ts';
 import type { Context } from './parameters.ts';
 import { quoted, Sql } from './sql.ts';
 
 /** Milliseconds allowed for the primary's next monitor to see the request and connect. */
-const ANSWER_MS = 20_000;
+const CONNECT_WAIT_MS = 20_000;
 const CHECK_MS = 2000;
 /** Timeout in milliseconds for a position lookup, which scans a binary log file from its start. */
 const SCAN_MS = 300_000;
@@ -25,12 +25,12 @@ select concat('version ', substring_index(@@version, '.', 2), ', innodb_page_siz
   ', lower_case_table_names ', @@lower_case_table_names) as format`;
 
 /** Fills a directory with a prepared backup of the primary, and returns its GTID position. @throws Error */
-export async function receiveBackup(context: Context, primary: Sql, folder: string): Promise<string> {
-  const [tool, mbstream] = [program(context, 'mariadb-backup'), program(context, 'mbstream')];
-  const [own, other] = await Promise.all([new Sql(context).ask(FORMAT), primary.ask(FORMAT)]);
+export async function receiveBackup(context: Context, primary: Sql, directory: string): Promise<string> {
+  const [tool, mbstream] = [findProgram(context, 'mariadb-backup'), findProgram(context, 'mbstream')];
+  const [own, other] = await Promise.all([new Sql(context).query(FORMAT), primary.query(FORMAT)]);
   if (own.format !== other.format)
     throw new AgentError(`the primary has ${other.format}, but this node has ${own.format}`);
-  const options = { ...(await identityOf(context)), cwd: folder, timeout: TRANSFER_MS };
+  const options = { ...(await identityOf(context)), cwd: directory, timeout: TRANSFER_MS };
   const socket = await requestBackup(context, primary);
   const extract = spawn(mbstream, ['-x'], { ...options, stdio: ['pipe', 'ignore', 'pipe'] });
   // Pipe errors are reported by the failed write.
@@ -42,12 +42,16 @@ export async function receiveBackup(context: Context, primary: Sql, folder: stri
     socket.destroy();
     extract.kill('SIGKILL');
   }
-  const prepare = [`--defaults-file=${join(folder, 'backup-my.cnf')}`, '--prepare', `--target-dir=${folder}`];
+  const prepare = [
+    `--defaults-file=${join(directory, 'backup-my.cnf')}`,
+    '--prepare',
+    `--target-dir=${directory}`,
+  ];
   await exitOf('mariadb-backup', spawn(tool, prepare, { ...options, stdio: ['ignore', 'ignore', 'pipe'] }));
   // Query the GTID: mariadb-backup's gtid_current_pos omits other domains written under an earlier server ID.
-  const { file, offset } = readBackupInfo(folder);
+  const { file, offset } = readBackupInfo(directory);
   const lookup = `select coalesce(binlog_gtid_pos(${quoted(file)}, ${offset}), '') as position`;
-  return (await primary.ask(lookup, SCAN_MS)).position ?? '';
+  return (await primary.query(lookup, SCAN_MS)).position ?? '';
 }
 
 async function requestBackup(context: Context, primary: Sql): Promise<Socket> {
@@ -57,13 +61,14 @@ async function requestBackup(context: Context, primary: Sql): Promise<Socket> {
   try {
     return await acceptPrimary(context, request, async (signal) => {
       await publishRequest(context, request);
-      for (const endMs = performance.now() + ANSWER_MS; performance.now() < endMs; ) {
+      for (const endMs = performance.now() + CONNECT_WAIT_MS; performance.now() < endMs; ) {
         await sleep(CHECK_MS, undefined, { signal });
         // The primary runs no monitor during a demotion, and the demotion may be waiting for this replica.
-        if (!(await readCopy(primary)).isWritable) throw new AgentError('the primary is being demoted');
+        if (!(await readReplicationState(primary)).isWritable)
+          throw new AgentError('the primary is being demoted');
       }
       const place = `${address} port ${context.parameters.backup_port}`;
-      throw new AgentError(`the primary did not connect to ${place} within ${ANSWER_MS / 1000} s`);
+      throw new AgentError(`the primary did not connect to ${place} within ${CONNECT_WAIT_MS / 1000} s`);
     });
   } finally {
     await withdrawRequest(context);

@@ -7,8 +7,8 @@ import { AgentError, SupervisedProcess } from '@holdfast/agent-sdk';
 import { connectToReplica, FRAME, sendFrame } from './backup-channel.ts';
 import { readRequests } from './backup-requests.ts';
 import { exitOf, TRANSFER_MS } from './child-exit.ts';
-import { readCopy } from './copy-state.ts';
-import { logFile, program } from './data-directory.ts';
+import { readReplicationState } from './copy-state.ts';
+import { findProgram, logFile } from './data-directory.ts';
 import type { Context } from './parameters.ts';
 import { Sql } from './sql.ts';
 
@@ -81,12 +81,12 @@ export async function sendBackup(context: Context): Promise<void> {
 }
 
 async function stream(context: Context, socket: Socket): Promise<void> {
-  const tool = program(context, 'mariadb-backup');
+  const tool = findProgram(context, 'mariadb-backup');
   const sql = new Sql(context);
-  const { waiting, acknowledging } = await readCopy(sql);
+  const { waiting, acknowledging } = await readReplicationState(sql);
   if (waiting > 0 && acknowledging === 0)
     throw new AgentError('commits are waiting for a replica, and mariadb-backup would wait for them');
-  const { tmpdir = '' } = await sql.ask('select @@global.tmpdir as tmpdir');
+  const { tmpdir = '' } = await sql.query('select @@global.tmpdir as tmpdir');
   const { args, env } = sql.connection;
   // mariadb-backup blocks commits until it has copied the end of the redo log, by default for up to 1 s.
   const options = ['--backup', '--stream=xbstream', `--tmpdir=${tmpdir}`, '--log-copy-interval=100'];
@@ -112,7 +112,7 @@ async function watchLocks(sql: Sql, signal: AbortSignal): Promise<never> {
   const startMs = performance.now();
   for (let freeMs = startMs; performance.now() - startMs < TRANSFER_MS; ) {
     await sleep(CHECK_MS, undefined, { signal });
-    const { blocked } = await sql.ask(BLOCKED_SESSIONS).catch(() => ({ blocked: undefined }));
+    const { blocked } = await sql.query(BLOCKED_SESSIONS).catch(() => ({ blocked: undefined }));
     if (blocked === '0') freeMs = performance.now();
     if (performance.now() - freeMs < BLOCKED_MS) continue;
     const cause = blocked === undefined ? 'the server did not answer' : 'sessions waited for the backup lock';

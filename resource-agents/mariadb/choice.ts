@@ -5,7 +5,7 @@ import type { Context } from './parameters.ts';
 export const SCORE = { promoted: 1000, replica: 100, full: 10, tight: 5 } as const;
 
 /** Chooses the replica to promote. If no node has any data yet, chooses the first node by name. */
-export function choose(
+export function choosePrimary(
   context: Context,
   record: replication.ReplicationRecord | undefined,
   reports: readonly replication.CopyReport[],
@@ -22,9 +22,9 @@ export function choose(
   const chosen = replication.chooseCopy({ record, reports, expected, acceptsLoss, preferred });
   const [first] = names;
   // Without GTIDs, two existing databases cannot be shown to be identical.
-  const unnumbered = reports.filter(({ position }) => position?.[0]?.branches.length === 0);
-  if (!record && unnumbered.length > 1)
-    return { kind: 'refused', why: 'diverged', nodes: unnumbered.map(({ node }) => node) };
+  const withoutGtid = reports.filter(({ position }) => position?.[0]?.branches.length === 0);
+  if (!record && withoutGtid.length > 1)
+    return { kind: 'refused', why: 'diverged', nodes: withoutGtid.map(({ node }) => node) };
   const isNew = record === undefined && missing === 0 && reports.every(({ role }) => role === 'empty');
   if (chosen.kind === 'chosen' || !isNew || first === undefined) return chosen;
   return { kind: 'chosen', node: first, followers: names.slice(1), mayLose: false };

@@ -1,6 +1,6 @@
 import { closeSync, existsSync, fsyncSync, openSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { CopyState } from './copy-state.ts';
+import type { ReplicationState } from './copy-state.ts';
 import type { Context } from './parameters.ts';
 
 /*
@@ -19,45 +19,45 @@ const IDLE = 'idle';
 const STOPPED_COMPLETE = 'holdfast-complete';
 
 /** Returns true if a reported completeness proof is still valid for the server's current state. */
-export function holdsFor(proof: string | undefined, { threads: { io, sql } }: CopyState): boolean {
+export function isProofValid(proof: string | undefined, { threads: { io, sql } }: ReplicationState): boolean {
   if (proof === IDLE) return io === undefined && sql === undefined;
   const [provenIo, provenSql] = proof?.split(',') ?? [];
   return (io !== undefined && io === provenIo) || (sql !== undefined && sql === provenSql);
 }
 
 /** Returns the local server's completeness proof, if it is still valid. */
-export function proofOf(context: Context, state: CopyState): string | undefined {
+export function proofOf(context: Context, state: ReplicationState): string | undefined {
   const proof = existsSync(proofFile(context)) ? readFileSync(proofFile(context), 'utf8') : undefined;
-  return holdsFor(proof, state) ? proof : undefined;
+  return isProofValid(proof, state) ? proof : undefined;
 }
 
-export function hasProof(context: Context, state: CopyState): boolean {
+export function hasProof(context: Context, state: ReplicationState): boolean {
   return proofOf(context, state) !== undefined;
 }
 
 /** Records that the server is complete in this state. Returns the proof. */
-export function recordProof(context: Context, { threads: { io, sql } }: CopyState): string {
+export function recordProof(context: Context, { threads: { io, sql } }: ReplicationState): string {
   const proof = io === undefined && sql === undefined ? IDLE : `${io ?? ''},${sql ?? ''}`;
   writeFileSync(proofFile(context), proof);
   return proof;
 }
 
 /** Deletes the completeness proof. Required at each start, because a new server reuses thread ids. */
-export function forgetProof(context: Context): void {
+export function deleteProof(context: Context): void {
   rmSync(proofFile(context), { force: true });
 }
 
 /** Saves the proof before a shutdown. The replica must be complete, disconnected and fully applied. */
-export function keepProofOverRestart({ parameters }: Context, { gtid }: CopyState): void {
+export function saveProofForRestart({ parameters }: Context, { gtid }: ReplicationState): void {
   writeFileSync(join(parameters.datadir, STOPPED_COMPLETE), gtid);
 }
 
 /** Consumes the proof saved at the last stop. Its removal is synced before the replica acknowledges again. */
-export function takeProofOfLastStop(context: Context, state: CopyState): void {
+export function consumeSavedProof(context: Context, state: ReplicationState): void {
   const { datadir } = context.parameters;
   const path = join(datadir, STOPPED_COMPLETE);
   if (!existsSync(path)) return;
-  const isUnchanged = readFileSync(path, 'utf8') === state.gtid && holdsFor(IDLE, state);
+  const isUnchanged = readFileSync(path, 'utf8') === state.gtid && isProofValid(IDLE, state);
   rmSync(path);
   const directory = openSync(datadir, 'r');
   fsyncSync(directory);

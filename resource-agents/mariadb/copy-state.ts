@@ -5,7 +5,7 @@ import type { Context } from './parameters.ts';
 import { quoted, type Sql } from './sql.ts';
 
 /** The replication state of a MariaDB server, as queried from it. */
-export interface CopyState {
+export interface ReplicationState {
   readonly isWritable: boolean;
   readonly position: replication.DataPosition;
   /** The last GTID of each replication domain, in the server's format. */
@@ -42,7 +42,7 @@ export interface Upstream {
   readonly lagMs: number | undefined;
 }
 
-const QUESTIONS = `
+const STATE_QUERY = `
 select @@global.read_only as is_read_only, @@global.gtid_binlog_state as binlog_state,
   @@global.gtid_binlog_pos as binlog_end, @@global.gtid_slave_pos as applied,
   @@global.rpl_semi_sync_master_enabled as waits, @@global.rpl_semi_sync_slave_enabled as acknowledges,
@@ -67,50 +67,50 @@ const NO_SUCH_THREAD = 1094;
 /** With less free space, a write to the binary log may block at any moment. */
 const EXHAUSTED_BYTES = 1024 * 1024;
 /** Seconds between checks of the SQL thread while waiting for it, since it may stop with an error. */
-const LOOK_SECONDS = 2;
+const POLL_SECONDS = 2;
 /** Milliseconds allowed for killed connections to terminate. */
 const CLOSE_MS = 10_000;
 
 /** Queries a server's replication state. @throws AgentError if the server does not respond */
-export async function readCopy(sql: Sql): Promise<CopyState> {
-  return readAnswer(await sql.ask(QUESTIONS));
+export async function readReplicationState(sql: Sql): Promise<ReplicationState> {
+  return parseState(await sql.query(STATE_QUERY));
 }
 
-function readAnswer(said: Readonly<Record<string, string>>): CopyState {
-  const { binlog_state: binlogState = '', binlog_end = '', applied = '' } = said;
+function parseState(row: Readonly<Record<string, string>>): ReplicationState {
+  const { binlog_state: binlogState = '', binlog_end = '', applied = '' } = row;
   const gtid = newestOf(binlog_end, applied);
-  const { io_thread: io = 'NULL', sql_thread: sql = 'NULL' } = said;
+  const { io_thread: io = 'NULL', sql_thread: sql = 'NULL' } = row;
   return {
-    isWritable: said.is_read_only === '0',
+    isWritable: row.is_read_only === '0',
     position: positionOf(binlogState, gtid),
     gtid,
     binlogState,
-    waits: said.waits === '1',
-    acknowledging: Number(said.acknowledging ?? 0),
-    waiting: Number(said.waiting ?? 0),
-    acknowledges: said.acknowledges === '1',
-    hasEvents: said.has_events === '1',
+    waits: row.waits === '1',
+    acknowledging: Number(row.acknowledging ?? 0),
+    waiting: Number(row.waiting ?? 0),
+    acknowledges: row.acknowledges === '1',
+    hasEvents: row.has_events === '1',
     threads: { ...(io === 'NULL' ? {} : { io }), ...(sql === 'NULL' ? {} : { sql }) },
-    upstream: said.Master_Host === undefined ? undefined : readUpstream(said),
+    upstream: row.Master_Host === undefined ? undefined : readUpstream(row),
   };
 }
 
-function readUpstream(said: Readonly<Record<string, string>>): Upstream {
-  const seconds = said.Seconds_Behind_Master ?? 'NULL';
+function readUpstream(row: Readonly<Record<string, string>>): Upstream {
+  const seconds = row.Seconds_Behind_Master ?? 'NULL';
   return {
-    address: said.Master_Host ?? '',
-    isConnected: said.Slave_IO_Running === 'Yes',
-    isApplying: said.Slave_SQL_Running === 'Yes',
-    isReceiving: said.Slave_IO_Running !== 'No',
-    error: Number(said.Last_SQL_Errno) || Number(said.Last_IO_Errno) || 0,
-    problem: said.Last_SQL_Error || said.Last_IO_Error || '',
-    received: said.Gtid_IO_Pos ?? '',
+    address: row.Master_Host ?? '',
+    isConnected: row.Slave_IO_Running === 'Yes',
+    isApplying: row.Slave_SQL_Running === 'Yes',
+    isReceiving: row.Slave_IO_Running !== 'No',
+    error: Number(row.Last_SQL_Errno) || Number(row.Last_IO_Errno) || 0,
+    problem: row.Last_SQL_Error || row.Last_IO_Error || '',
+    received: row.Gtid_IO_Pos ?? '',
     lagMs: seconds === 'NULL' ? undefined : Number(seconds) * 1000,
   };
 }
 
 /** Returns true if the source's binary log lacks the replica's position, or is damaged or has a gap after it. */
-export function hasLostItsPlace({ error, problem }: Pick<Upstream, 'error' | 'problem'>): boolean {
+export function hasLostPosition({ error, problem }: Pick<Upstream, 'error' | 'problem'>): boolean {
   const isMissing = error === FATAL_READ_ERROR && /GTID/.test(problem);
   return isMissing || error === INCIDENT_ERROR || isAtDamagedEvent({ error, problem });
 }
@@ -121,7 +121,7 @@ export function isAtDamagedEvent({ error, problem }: Pick<Upstream, 'error' | 'p
 }
 
 /** Returns true if the replica's relay log has transactions that it has not applied. */
-export function hasUnapplied({ gtid, upstream }: CopyState): boolean {
+export function hasUnapplied({ gtid, upstream }: ReplicationState): boolean {
   return !includes(gtid, upstream?.received ?? '');
 }
 
@@ -129,22 +129,22 @@ export function hasUnapplied({ gtid, upstream }: CopyState): boolean {
  * Stops a replica's IO thread, and waits up to `applyMs` for it to apply its relay log. Use `hasUnapplied` on the
  * result to see if it finished. @throws AgentError if the server does not respond
  */
-export async function cutStream(sql: Sql, applyMs: number): Promise<CopyState> {
+export async function drainRelayLog(sql: Sql, applyMs: number): Promise<ReplicationState> {
   const endMs = performance.now() + applyMs;
-  let state = await readCopy(sql);
+  let state = await readReplicationState(sql);
   // With GTIDs the server deletes its relay log when a thread is started while both are stopped.
-  if (state.upstream?.isReceiving && !state.upstream.isApplying) await sql.ask('start slave sql_thread');
-  if (state.upstream?.isReceiving) state = readAnswer(await sql.ask(`${STOP_RECEIVING};${QUESTIONS}`));
+  if (state.upstream?.isReceiving && !state.upstream.isApplying) await sql.query('start slave sql_thread');
+  if (state.upstream?.isReceiving) state = parseState(await sql.query(`${STOP_RECEIVING};${STATE_QUERY}`));
   while (state.upstream?.isApplying && hasUnapplied(state) && performance.now() < endMs) {
-    await reaches(sql, state.upstream.received, LOOK_SECONDS);
-    state = await readCopy(sql);
+    await waitForGtid(sql, state.upstream.received, POLL_SECONDS);
+    state = await readReplicationState(sql);
   }
   return state;
 }
 
 /** Restarts only the IO thread, which preserves the relay log as long as the SQL thread is running. */
 export async function reconnect(sql: Sql, acknowledges: boolean): Promise<void> {
-  await sql.ask(`${STOP_RECEIVING}; ${acknowledgement(acknowledges)}; start slave io_thread`);
+  await sql.query(`${STOP_RECEIVING}; ${acknowledgement(acknowledges)}; start slave io_thread`);
 }
 
 function acknowledgement(isOn: boolean): string {
@@ -152,10 +152,10 @@ function acknowledgement(isOn: boolean): string {
 }
 
 /** Waits for a server to reach a GTID position. Returns false on timeout or error. */
-export async function reaches(sql: Sql, gtid: string, seconds: number): Promise<boolean> {
+export async function waitForGtid(sql: Sql, gtid: string, seconds: number): Promise<boolean> {
   try {
     const wait = `select master_gtid_wait(${quoted(gtid)}, ${seconds}) as outcome`;
-    return (await sql.ask(wait, (seconds + 2) * 1000)).outcome === '0';
+    return (await sql.query(wait, (seconds + 2) * 1000)).outcome === '0';
   } catch {
     return false;
   }
@@ -167,7 +167,7 @@ export async function reaches(sql: Sql, gtid: string, seconds: number): Promise<
  *
  * This deletes the relay log, so the source must have every transaction in it that may have been confirmed to a client.
  */
-export async function follow(
+export async function replicateFrom(
   { parameters }: Context,
   sql: Sql,
   { address, acknowledges }: { readonly address: string; readonly acknowledges: boolean },
@@ -195,7 +195,7 @@ export async function follow(
     `change master to ${source.join(', ')}`,
     'start slave',
   ];
-  await sql.ask(statements.join('; '));
+  await sql.query(statements.join('; '));
 }
 
 /**
@@ -210,7 +210,7 @@ export class DiskExhaustedError extends AgentError {}
  * the current global settings. @throws DiskExhaustedError
  */
 export async function closeClients(context: Context, sql: Sql): Promise<void> {
-  const { newest = '' } = await sql.ask('select connection_id() as newest');
+  const { newest = '' } = await sql.query('select connection_id() as newest');
   const find = `
     select coalesce(group_concat(concat('kill ', id) separator ';'), '') as kills,
       max(state = 'Waiting for someone to free space') as is_blocked
@@ -219,13 +219,15 @@ export async function closeClients(context: Context, sql: Sql): Promise<void> {
       and command not like 'Binlog Dump%' and command not in ('Daemon', 'Slave_IO', 'Slave_SQL')
       and coalesce(info, '') not like 'set global read_only%'`;
   const closed = await context.waitUntil(async () => {
-    const { kills = '', is_blocked } = await sql.ask(find);
+    const { kills = '', is_blocked } = await sql.query(find);
     if (kills === '') return true;
     if (is_blocked === '1' || freeBytes(context.parameters.datadir) < EXHAUSTED_BYTES)
       throw new DiskExhaustedError('the server has no disk space left for its binary log');
     // A connection may have closed by itself in the meantime.
-    const ignoreEnded = `declare continue handler for ${NO_SUCH_THREAD} begin end`;
-    await sql.ask(`delimiter //\nbegin not atomic ${ignoreEnded}; ${kills}; end//`).catch(() => undefined);
+    const ignoreMissing = `declare continue handler for ${NO_SUCH_THREAD} begin end`;
+    await sql
+      .query(`delimiter //\nbegin not atomic ${ignoreMissing}; ${kills}; end//`)
+      .catch(() => undefined);
     return false;
   }, CLOSE_MS);
   if (!closed) throw new AgentError('clients are still connected, and may write');

@@ -1,48 +1,48 @@
 import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { AgentError } from '@holdfast/agent-sdk';
-import { QUIETLY } from '../database/restore-command.ts';
+import { LAST_LINE_SCRIPT } from '../database/restore-command.ts';
 import { lastLine } from '../database/server-programs.ts';
-import { beside } from '../database/set-aside.ts';
+import { siblingPath } from '../database/set-aside.ts';
 import { TRANSFER_MS } from './child-exit.ts';
 import { identityOf } from './data-directory.ts';
 import { includes } from './gtid.ts';
 import type { Context } from './parameters.ts';
 
 /** Runs `create_replica_command`, which restores a backup into the directory. @throws AgentError */
-export async function runCreateCommand(context: Context, primary: string, folder: string): Promise<void> {
+export async function runCreateCommand(context: Context, primary: string, directory: string): Promise<void> {
   const { create_replica_command: command = '', port } = context.parameters;
   if (existsSync(restoredMark(context)))
     throw new AgentError('the replica that it restored last never caught up');
   const identity = await identityOf(context);
   const env = {
-    HOLDFAST_DATADIR: folder,
+    HOLDFAST_DATADIR: directory,
     HOLDFAST_PRIMARY_HOST: primary,
     HOLDFAST_PRIMARY_PORT: String(port),
     ...(identity.uid === undefined ? {} : { HOME: undefined }),
   };
   const options = { ...identity, env, cwd: '/', timeoutMs: TRANSFER_MS };
-  const result = await context.run('/bin/sh', ['-c', QUIETLY, 'sh', command], options);
+  const result = await context.run('/bin/sh', ['-c', LAST_LINE_SCRIPT, 'sh', command], options);
   if (result.code !== 0) throw new AgentError(`it exited with status ${result.code}: ${lastLine(result)}`);
 }
 
 /** Disables the command until the replica reaches this position, since a bad backup would fail again. */
 export function markRestored(context: Context, primaryPosition: string): void {
-  forgetRestore(context);
+  clearRestoreMark(context);
   writeFileSync(restoredMark(context), primaryPosition, { flag: 'wx' });
 }
 
 /** Enables `create_replica_command` again if the replica has caught up to the recorded position. */
-export function settleRestore(context: Context, position: string): void {
+export function clearRestoreIfCaughtUp(context: Context, position: string): void {
   const mark = restoredMark(context);
-  if (existsSync(mark) && includes(position, readFileSync(mark, 'utf8'))) forgetRestore(context);
+  if (existsSync(mark) && includes(position, readFileSync(mark, 'utf8'))) clearRestoreMark(context);
 }
 
 /** Removes the restore marker, once the replica has caught up or was built by another method. */
-export function forgetRestore(context: Context): void {
+export function clearRestoreMark(context: Context): void {
   rmSync(restoredMark(context), { force: true });
 }
 
 /** Returns the marker's path. It is outside the data directory so that it survives a rebuild. */
 function restoredMark({ parameters }: Context): string {
-  return beside(parameters.datadir, 'restored');
+  return siblingPath(parameters.datadir, 'restored');
 }

@@ -22,12 +22,12 @@ import type { Context } from './parameters.ts';
 /** Marker file in a data directory that the agent has initialized but not yet seeded. */
 const EMPTY = 'holdfast-empty';
 const INSTALL_MS = 60_000;
-const FOLDERS = ['/usr/sbin', '/usr/bin', '/usr/libexec', '/usr/local/bin', '/usr/local/sbin'];
+const DIRECTORIES = ['/usr/sbin', '/usr/bin', '/usr/libexec', '/usr/local/bin', '/usr/local/sbin'];
 /** Sibling directories of `bindir` in a tarball installation. */
 const PARTS = ['bin', 'scripts'];
 
 /** The data dictionary file of MySQL 8 and later. MariaDB never has it. */
-const DICTIONARY_OF_MYSQL = 'mysql.ibd';
+const MYSQL_DICTIONARY = 'mysql.ibd';
 
 /** Returns the path of the server's log file. */
 export function logFile({ parameters }: Context): string {
@@ -45,19 +45,19 @@ export function isEmpty(context: Context): boolean {
 }
 
 /** Marks the data directory as holding real data. */
-export function filled(context: Context): void {
+export function markPopulated(context: Context): void {
   for (const mark of [unfinishedMark(context), emptyMark(context)]) rmSync(mark, { force: true });
 }
 
 /** Marks the data directory as being seeded. Its contents are disposable until that completes. */
-export function filling(context: Context): void {
+export function markSeeding(context: Context): void {
   writeFileSync(unfinishedMark(context), '');
 }
 
 /** @throws ArgumentError if the data is MySQL's, because mariadbd would write files there before failing */
-export function refuseDataOfMysql({ parameters }: Context): void {
+export function rejectMysqlData({ parameters }: Context): void {
   const { datadir } = parameters;
-  if (!existsSync(join(datadir, DICTIONARY_OF_MYSQL))) return;
+  if (!existsSync(join(datadir, MYSQL_DICTIONARY))) return;
   throw new ArgumentError(
     `${datadir} has a database of MySQL, which MariaDB cannot read, and was left as it is: ` +
       'let MySQL dump it, and load that into a new one',
@@ -74,10 +74,10 @@ export async function makeEmptyDatabase(context: Context): Promise<void> {
     throw new AgentError(`${datadir} has files, but no database: empty it, or mount what belongs there`);
   for (const each of files) rmSync(join(datadir, each), { recursive: true, force: true });
   const identity = await identityOf(context);
-  makeFolder(datadir, identity);
+  makeDirectory(datadir, identity);
   // Avoid /tmp, which may be shared with servers that have the same pid in other containers.
   const temporary = dirname(socket);
-  makeFolder(temporary, identity);
+  makeDirectory(temporary, identity);
   // The markers are written first, so that the remains of an interrupted installation are disposable.
   const options = [
     `--datadir=${datadir}`,
@@ -88,13 +88,13 @@ export async function makeEmptyDatabase(context: Context): Promise<void> {
   for (const mark of [emptyMark(context), unfinishedMark(context)]) writeFileSync(mark, '');
   const args = ['--no-defaults', ...options];
   const timeoutMs = Math.min(INSTALL_MS, context.remainingMs);
-  const { code, stdout, stderr } = await context.run(program(context, 'mariadb-install-db'), args, {
+  const { code, stdout, stderr } = await context.run(findProgram(context, 'mariadb-install-db'), args, {
     timeoutMs,
   });
   appendFileSync(logFile(context), stdout + stderr);
   if (code !== 0) {
-    const said = installationProblem(`${stderr}${stdout}`) ?? `mariadb-install-db ended with ${code}`;
-    throw new AgentError(`no database can be made in ${datadir}: ${said}; see ${logFile(context)}`);
+    const reason = installationProblem(`${stderr}${stdout}`) ?? `mariadb-install-db ended with ${code}`;
+    throw new AgentError(`no database can be made in ${datadir}: ${reason}; see ${logFile(context)}`);
   }
   rmSync(unfinishedMark(context), { force: true });
 }
@@ -105,7 +105,7 @@ export function installationProblem(output: string): string | undefined {
 }
 
 /** Marks the data directory as empty again, after a failed first promotion. */
-export function emptied(context: Context): void {
+export function markEmpty(context: Context): void {
   writeFileSync(emptyMark(context), '');
 }
 
@@ -115,20 +115,20 @@ export async function identityOf(context: Context): Promise<Identity> {
 }
 
 /** Creates a directory owned by the server's user, unless it exists. */
-export function makeFolder(path: string, { uid, gid }: Identity): void {
+export function makeDirectory(path: string, { uid, gid }: Identity): void {
   if (existsSync(path)) return;
   mkdirSync(path, { recursive: true, mode: 0o755 });
   if (uid !== undefined && gid !== undefined) chownSync(path, uid, gid);
 }
 
 /** Finds a MariaDB program, preferring the installation in `bindir`. @throws NotInstalledError */
-export function program(context: Context, name: string): string {
+export function findProgram(context: Context, name: string): string {
   const { bindir } = context.parameters;
-  const usual = [...(context.environment.PATH ?? '').split(':'), ...FOLDERS];
+  const usual = [...(context.environment.PATH ?? '').split(':'), ...DIRECTORIES];
   // Distribution packages install the server and the client programs in different directories.
   const beside = bindir ? [bindir, ...PARTS.map((part) => join(bindir, '..', part))] : [];
-  const folders = bindir && name === 'mariadbd' ? [bindir] : [...beside, ...usual];
-  const find = (each: string) => folders.map((folder) => join(folder, each)).find(isExecutable);
+  const directories = bindir && name === 'mariadbd' ? [bindir] : [...beside, ...usual];
+  const find = (each: string) => directories.map((directory) => join(directory, each)).find(isExecutable);
   const found = find(name);
   if (found) return found;
   const mysql = name === 'mariadbd' ? find('mysqld') : undefined;

@@ -34,13 +34,13 @@ export async function mirrorEvents(context: Context, sql: Sql, source: string): 
     return `alter definer=${account(definer)} event ${event} ${wanted ? 'enable' : 'disable'}`;
   });
   if (statements.length > 0)
-    await sql.ask(`set names utf8mb4; set session sql_log_bin=0; ${statements.join('; ')}`);
+    await sql.query(`set names utf8mb4; set session sql_log_bin=0; ${statements.join('; ')}`);
 }
 
 /** Starts the scheduler on a new primary, if it is configured. A failure here does not undo the promotion. */
 export async function startScheduler(context: Context, sql: Sql): Promise<void> {
   try {
-    if (await wantsEvents(context)) await sql.ask('set global event_scheduler=on');
+    if (await wantsEvents(context)) await sql.query('set global event_scheduler=on');
   } catch (error) {
     if (!(error instanceof AgentError)) throw error;
     context.log('error', `scheduled events do not run on this primary: ${error.message}`);
@@ -49,12 +49,12 @@ export async function startScheduler(context: Context, sql: Sql): Promise<void> 
 
 /** Stops the event scheduler. An event whose definer can bypass read_only would make a replica diverge. */
 export async function stopScheduler(sql: Sql): Promise<void> {
-  const { scheduler } = await sql.ask('select @@global.event_scheduler as scheduler');
-  if (scheduler === 'ON') await sql.ask('set global event_scheduler=off');
+  const { scheduler } = await sql.query('select @@global.event_scheduler as scheduler');
+  if (scheduler === 'ON') await sql.query('set global event_scheduler=off');
 }
 
 async function readEvents(sql: Sql): Promise<ScheduledEvent[]> {
-  const { events = '' } = await sql.ask(EVENTS);
+  const { events = '' } = await sql.query(EVENTS);
   const text = (hex = '') => Buffer.from(hex, 'hex').toString('utf8');
   return (events === '' ? [] : events.split(',')).map((each) => {
     const [schema, name, definer, status] = each.split(' ');

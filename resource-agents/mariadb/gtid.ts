@@ -80,7 +80,7 @@ export function positionAfterPromotion(position: DataPosition, server: number): 
 }
 
 /** Derives `gtid_binlog_state` for a backup taken at `position` from the source's later `state`. */
-export function stateOfCopy(state: string, position: string): string {
+export function binlogStateAt(state: string, position: string): string {
   const last = readGtids(position);
   const before = readGtids(state).filter(({ domain, server, number }) => {
     const end = last.find((each) => each.domain === domain);

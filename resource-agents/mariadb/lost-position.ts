@@ -2,7 +2,13 @@ import { existsSync, readFileSync, rmSync, statSync, utimesSync, writeFileSync }
 import { join } from 'node:path';
 import type { replication } from '@holdfast/agent-sdk';
 import { hasProof, recordProof } from './completeness.ts';
-import { type CopyState, follow, hasUnapplied, isAtDamagedEvent, readCopy } from './copy-state.ts';
+import {
+  hasUnapplied,
+  isAtDamagedEvent,
+  type ReplicationState,
+  readReplicationState,
+  replicateFrom,
+} from './copy-state.ts';
 import type { Context } from './parameters.ts';
 import { Sql } from './sql.ts';
 
@@ -13,7 +19,7 @@ const RESTART_MS = 60_000;
 
 /** A replica that has lost its position in the binary log of the primary. */
 export interface LostReplica {
-  readonly state: CopyState;
+  readonly state: ReplicationState;
   /** Address of the primary. */
   readonly source: string;
   readonly term: number | undefined;
@@ -30,7 +36,7 @@ export async function retryOrGiveUp(context: Context, sql: Sql, replica: LostRep
   const { state, source, term, reports } = replica;
   if (state.upstream?.isApplying && hasUnapplied(state)) return false;
   const primary = new Sql(context, source);
-  if (!(await readCopy(primary).catch(() => undefined))?.isWritable) return false;
+  if (!(await readReplicationState(primary).catch(() => undefined))?.isWritable) return false;
   // Do not retry at an incident event: a restart could skip it, and with it the unlogged changes.
   const mayRetry = state.upstream !== undefined && isAtDamagedEvent(state.upstream);
   const attempt = `${term} ${mayRetry ? state.gtid : ''}`;
@@ -38,15 +44,15 @@ export async function retryOrGiveUp(context: Context, sql: Sql, replica: LostRep
   if (!existsSync(path) || readFileSync(path, 'utf8') !== attempt) {
     if (mayRetry) {
       const wasComplete = hasProof(context, state) && !hasUnapplied(state);
-      await follow(context, sql, { address: source, acknowledges: false });
-      if (wasComplete) recordProof(context, await readCopy(sql));
+      await replicateFrom(context, sql, { address: source, acknowledges: false });
+      if (wasComplete) recordProof(context, await readReplicationState(sql));
     }
     writeFileSync(path, attempt);
     return false;
   }
   if (!isNext(context, reports)) return false;
   // Rotate the binary log: the server scans a file from its start, so the rebuilt replica needs a new one.
-  await primary.ask('flush binary logs');
+  await primary.query('flush binary logs');
   rmSync(path);
   return true;
 }

@@ -1,10 +1,10 @@
 import { executeAction, runAgent } from '@holdfast/agent-sdk';
 import { SEND_BACKUP, sendBackup } from './backup-sender.ts';
-import { COPY_DATA, copyData } from './copying.ts';
+import { SEED_REPLICA, seedReplica } from './copying.ts';
 import { mariadb } from './mariadb.ts';
 
 const detached = new Map([
-  [COPY_DATA, copyData],
+  [SEED_REPLICA, seedReplica],
   [SEND_BACKUP, sendBackup],
 ]).get(process.argv[2] ?? '');
 if (detached) {
@@ -17,7 +17,7 @@ if (detached) {
   if (reason)
     log(
       'error',
-      `${detached === copyData ? 'the copy of the data' : 'sending a backup'} has failed: ${reason}`,
+      `${detached === seedReplica ? 'the copy of the data' : 'sending a backup'} has failed: ${reason}`,
     );
   process.exit(code);
 }

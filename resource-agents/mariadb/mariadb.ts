@@ -1,6 +1,6 @@
 import { defineAgent, NotConfiguredError } from '@holdfast/agent-sdk';
-import { Copy } from './copy.ts';
-import { program, refuseDataOfMysql } from './data-directory.ts';
+import { MariadbInstance } from './copy.ts';
+import { findProgram, rejectMysqlData } from './data-directory.ts';
 import { PARAMETERS } from './parameters.ts';
 import { demote, promote } from './promotion.ts';
 
@@ -29,13 +29,14 @@ export const mariadb = defineAgent({
       throw new NotConfiguredError(`parameter datadir: "${datadir}" is not an absolute path`);
     if (!/^[\w.-]{1,80}$/.test(replication_user))
       throw new NotConfiguredError(`parameter replication_user: "${replication_user}" is no name of a user`);
-    for (const each of ['mariadbd', 'mariadb-install-db', 'mariadb', 'mariadb-dump']) program(context, each);
-    refuseDataOfMysql(context);
+    for (const each of ['mariadbd', 'mariadb-install-db', 'mariadb', 'mariadb-dump'])
+      findProgram(context, each);
+    rejectMysqlData(context);
   },
 
-  monitor: (context) => new Copy(context).look(),
-  start: (context) => new Copy(context).start(),
-  stop: (context) => new Copy(context).stop(),
-  promote: (context) => promote(context, new Copy(context)),
-  demote: (context) => demote(context, new Copy(context)),
+  monitor: (context) => new MariadbInstance(context).monitor(),
+  start: (context) => new MariadbInstance(context).start(),
+  stop: (context) => new MariadbInstance(context).stop(),
+  promote: (context) => promote(context, new MariadbInstance(context)),
+  demote: (context) => demote(context, new MariadbInstance(context)),
 });

@@ -1,25 +1,25 @@
 import { AgentError, replication } from '@holdfast/agent-sdk';
-import { lackOfSpace } from '../database/disk-space.ts';
+import { diskFullReason } from '../database/disk-space.ts';
 import { stopSenders } from './backup-sender.ts';
-import { choose, refusalText, SCORE } from './choice.ts';
-import { hasProof, holdsFor, recordProof } from './completeness.ts';
-import type { Copy } from './copy.ts';
+import { choosePrimary, refusalText, SCORE } from './choice.ts';
+import { hasProof, isProofValid, recordProof } from './completeness.ts';
+import type { MariadbInstance } from './copy.ts';
 import {
-  type CopyState,
   closeClients,
-  cutStream,
   DiskExhaustedError,
-  follow,
+  drainRelayLog,
   hasUnapplied,
-  reaches,
-  readCopy,
+  type ReplicationState,
+  readReplicationState,
+  replicateFrom,
+  waitForGtid,
 } from './copy-state.ts';
-import { emptied, filled, isEmpty } from './data-directory.ts';
+import { isEmpty, markEmpty, markPopulated } from './data-directory.ts';
 import { startScheduler, stopScheduler } from './events.ts';
 import { FIRST_SERVER_ID, positionAfterPromotion, primaryServerId } from './gtid.ts';
 import { rememberWritable } from './last-role.ts';
 import type { Context } from './parameters.ts';
-import { killServer, replicaNumber } from './server.ts';
+import { killServer, replicaServerId } from './server.ts';
 import { quoted, RefusedError, Sql } from './sql.ts';
 
 type CopyReport = replication.CopyReport;
@@ -27,32 +27,32 @@ type CopyReport = replication.CopyReport;
 /** Seconds allowed for a replica to catch up during a promotion or demotion. */
 const CATCH_UP_SECONDS = 10;
 /** Milliseconds of a promotion or demotion reserved for the steps after waiting for replicas. */
-const REST_MS = 15_000;
+const RESERVE_MS = 15_000;
 /** Milliseconds to wait for a replica's next monitor to publish a report. */
 const REPORT_MS = 15_000;
 /** Milliseconds after a promotion during which the replicas may still be being seeded. */
-const NEW_MS = 60_000;
+const SEEDING_WINDOW_MS = 60_000;
 /** Privileges needed to replicate, take backups and dumps, and let a new primary reconfigure a replica. */
-const RIGHTS = [
+const PRIVILEGES = [
   ...['replication slave', 'replication slave admin', 'slave monitor', 'binlog monitor', 'process', 'reload'],
   ...['select', 'show databases', 'show view', 'lock tables', 'trigger', 'event'],
 ];
 
 /** Makes this server the primary, once it has every commit that was confirmed to a client. */
-export async function promote(context: Context, copy: Copy): Promise<void> {
-  const { board, sql, addresses } = copy;
+export async function promote(context: Context, instance: MariadbInstance): Promise<void> {
+  const { board, sql, addresses } = instance;
   const { synchronous } = context.parameters;
   const self = context.nodeName ?? '';
-  const lack = lackOfSpace(context.parameters.datadir);
-  if (lack !== undefined) {
+  const diskError = diskFullReason(context.parameters.datadir);
+  if (diskError !== undefined) {
     await board.setPromotionScore(undefined);
-    throw new AgentError(`this copy is not promoted: ${lack}`);
+    throw new AgentError(`this copy is not promoted: ${diskError}`);
   }
-  await copy.startIfGivingWay();
+  await instance.startIfDeferred();
   const before = await board.readRecord();
-  const states = new Map<string, CopyState>();
-  const reports = await askAll(context, copy, before?.revision ?? 0, states);
-  const chosen = choose(context, before, reports);
+  const states = new Map<string, ReplicationState>();
+  const reports = await collectFinalPositions(context, instance, before?.revision ?? 0, states);
+  const chosen = choosePrimary(context, before, reports);
   if (chosen.kind === 'refused') {
     await board.setPromotionScore(undefined);
     throw new AgentError(refusalText(chosen));
@@ -61,51 +61,60 @@ export async function promote(context: Context, copy: Copy): Promise<void> {
     await board.setPromotionScore(undefined);
     throw new AgentError(`this replica cannot apply its relay log, or has diverged from ${chosen.node}`);
   }
-  if (chosen.node !== self) await catchUp(context, copy, chosen.node, states);
+  if (chosen.node !== self) await catchUp(context, instance, chosen.node, states);
   const followers = reports.flatMap(({ node, role }) => (role === 'replica' && node !== self ? [node] : []));
-  const { position } = (chosen.node === self && states.get(self)) || (await readCopy(sql));
-  const number = primaryServerId(before, [position, ...reports.map((each) => each.position)], Math.random());
-  const since = positionAfterPromotion(position, number);
+  const { position } = (chosen.node === self && states.get(self)) || (await readReplicationState(sql));
+  const serverId = primaryServerId(
+    before,
+    [position, ...reports.map((each) => each.position)],
+    Math.random(),
+  );
+  const since = positionAfterPromotion(position, serverId);
   // No commit is lost if the previous primary was reachable, since it was demoted or is this server.
-  const isKnown = before === undefined ? number === FIRST_SERVER_ID : states.has(before.primary);
+  const isKnown = before === undefined ? serverId === FIRST_SERVER_ID : states.has(before.primary);
   const loss = isKnown ? { lost: 0n } : {};
   const record = replication.promotedRecord(before, { node: self, atMs: Date.now(), since, ...loss });
   const acknowledgement = { count: 0, among: synchronous === 'off' ? [] : followers };
   // Clear the empty marker first. Otherwise a crash would leave a record that waits forever for this data.
   const wasEmpty = isEmpty(context);
-  filled(context);
+  markPopulated(context);
   if (!(await board.writeRecord(before, { ...record, acknowledgement }))) {
-    if (wasEmpty) emptied(context);
+    if (wasEmpty) markEmpty(context);
     throw new AgentError('another copy was promoted, or protected anew, at the same time');
   }
-  const alone = `stop slave; reset slave all; set global server_id=${number}; set session server_id=${number}`;
-  await sql.ask(`${alone}; ${userStatements(context)}`);
+  const detach = `stop slave; reset slave all; set global server_id=${serverId}; set session server_id=${serverId}`;
+  await sql.query(`${detach}; ${userStatements(context)}`);
   // Existing connections would keep writing under the server ID that they started with.
   await closeClients(context, sql);
   const waits = synchronous === 'strict' || (synchronous === 'on' && followers.length > 0);
   rememberWritable(context, true);
-  await sql.ask(`set global rpl_semi_sync_master_enabled=${waits ? 'on' : 'off'}; set global read_only=off`);
+  await sql.query(
+    `set global rpl_semi_sync_master_enabled=${waits ? 'on' : 'off'}; set global read_only=off`,
+  );
   const own = await addresses.of(self);
-  const lead = async (node: string) => {
+  const repoint = async (node: string) => {
     const address = await addresses.of(node);
     if (!address || !own) return;
-    await follow(context, new Sql(context, address), { address: own, acknowledges: synchronous !== 'off' });
+    await replicateFrom(context, new Sql(context, address), {
+      address: own,
+      acknowledges: synchronous !== 'off',
+    });
   };
   // A replica that cannot be reconfigured here is reconfigured by its next monitor.
   await Promise.all([
     board.report({ role: 'primary', position: since, unit: 'transactions', atMs: Date.now() }),
     board.setPromotionScore(SCORE.promoted),
-    ...followers.map((node) => lead(node).catch(() => undefined)),
+    ...followers.map((node) => repoint(node).catch(() => undefined)),
   ]);
   await startScheduler(context, sql);
 }
 
 /** Stops all writes on this server and lets the replicas catch up. */
-export async function demote(context: Context, copy: Copy): Promise<void> {
-  const { board, sql } = copy;
+export async function demote(context: Context, instance: MariadbInstance): Promise<void> {
+  const { board, sql } = instance;
   await stopSenders(context);
   try {
-    await endWrites(context, sql);
+    await stopWrites(context, sql);
   } catch (error) {
     if (!(error instanceof DiskExhaustedError)) throw error;
     // Crash recovery rolls the unfinished transactions back, and leaves a position that replicas can reach.
@@ -117,14 +126,14 @@ export async function demote(context: Context, copy: Copy): Promise<void> {
     return;
   }
   rememberWritable(context, false);
-  const state = await readCopy(sql);
+  const state = await readReplicationState(sql);
   const { gtid, position } = state;
   // Only the recorded primary hands over. Writes made outside cluster control are not replicated.
   const before = await board.readRecord();
   const isOwn = before !== undefined && before.primary === context.nodeName;
-  const record = isOwn ? await nameHeirs(context, copy, before, state) : before;
-  const number = replicaNumber(context.nodeName ?? '');
-  await sql.ask(`set global rpl_semi_sync_master_enabled=off; set global server_id=${number}`);
+  const record = isOwn ? await recordCaughtUpReplicas(context, instance, before, state) : before;
+  const serverId = replicaServerId(context.nodeName ?? '');
+  await sql.query(`set global rpl_semi_sync_master_enabled=off; set global server_id=${serverId}`);
   const cutAt = record?.revision ?? 0;
   // A former primary has every commit.
   const session = isOwn ? { session: recordProof(context, state) } : {};
@@ -141,12 +150,12 @@ export async function demote(context: Context, copy: Copy): Promise<void> {
 }
 
 /** Makes the server read-only and closes its clients. @throws DiskExhaustedError */
-async function endWrites(context: Context, sql: Sql): Promise<void> {
+async function stopWrites(context: Context, sql: Sql): Promise<void> {
   await stopScheduler(sql);
   // The next step needs two connections, and the server reserves only one for administrators.
   if (await isAtConnectionLimit(sql)) await closeClients(context, sql);
   let isOver = false;
-  const closing = sql.ask('set global read_only=on', context.remainingMs).finally(() => {
+  const closing = sql.query('set global read_only=on', context.remainingMs).finally(() => {
     isOver = true;
   });
   // Setting read_only waits for commits, which may be waiting forever for a replica, so keep killing clients.
@@ -158,14 +167,14 @@ async function endWrites(context: Context, sql: Sql): Promise<void> {
 }
 
 async function isAtConnectionLimit(sql: Sql): Promise<boolean> {
-  const { is_full } = await sql.ask(`select variable_value > @@global.max_connections as is_full
+  const { is_full } = await sql.query(`select variable_value > @@global.max_connections as is_full
     from information_schema.global_status where variable_name = 'THREADS_CONNECTED'`);
   return is_full === '1';
 }
 
 /** Returns true if the server has sent its whole binary log to every connected replica. */
 async function hasSentAll(sql: Sql): Promise<boolean> {
-  const { sending } = await sql.ask(`select count(*) as sending from information_schema.processlist
+  const { sending } = await sql.query(`select count(*) as sending from information_schema.processlist
     where command like 'Binlog Dump%' and state not like '%has sent all binlog%'`);
   return sending === '0';
 }
@@ -174,19 +183,19 @@ async function hasSentAll(sql: Sql): Promise<boolean> {
  * Waits until a replica has all of this server's transactions, and returns those that do. Shortly after a promotion,
  * replicas that are still being seeded get the rest of the timeout, because otherwise none could be promoted.
  */
-async function serveRest(
+async function waitForReplicas(
   context: Context,
-  { board, addresses }: Copy,
-  own: CopyState,
+  { board, addresses }: MariadbInstance,
+  own: ReplicationState,
   { promotions }: replication.ReplicationRecord,
 ): Promise<string[]> {
-  const isNew = Date.now() - (promotions.at(-1)?.atMs ?? 0) < NEW_MS;
+  const isNew = Date.now() - (promotions.at(-1)?.atMs ?? 0) < SEEDING_WINDOW_MS;
   const hasAll = async (node: string): Promise<boolean> => {
     const address = await addresses.of(node);
     if (address === undefined) return false;
     const sql = new Sql(context, address);
-    if (!(await reaches(sql, own.gtid, CATCH_UP_SECONDS))) return false;
-    const { position } = await readCopy(sql);
+    if (!(await waitForGtid(sql, own.gtid, CATCH_UP_SECONDS))) return false;
+    const { position } = await readReplicationState(sql);
     return replication.compareData(position, own.position) === 'same';
   };
   let others: CopyReport[] = [];
@@ -194,11 +203,11 @@ async function serveRest(
   await context.waitUntil(async () => {
     others = (await board.reports()).filter(({ node }) => node !== context.nodeName);
     const replicas = others.flatMap(({ node, role }) => (role === 'replica' ? [node] : []));
-    const answers = await Promise.all(replicas.map((node) => hasAll(node).catch(() => false)));
-    complete = replicas.filter((_, at) => answers[at]);
+    const results = await Promise.all(replicas.map((node) => hasAll(node).catch(() => false)));
+    complete = replicas.filter((_, at) => results[at]);
     const isComing = isNew && others.some(({ role }) => role === 'empty' || role === 'building');
     return complete.length > 0 || !isComing;
-  }, context.remainingMs - REST_MS);
+  }, context.remainingMs - RESERVE_MS);
   if (complete.length === 0 && others.length > 0)
     context.log(
       'warn',
@@ -211,29 +220,29 @@ async function serveRest(
  * Lets the replicas catch up and lists those that did in the replication record, so that any of them can be promoted
  * even if this node and the other replicas stop. Returns the current record.
  */
-async function nameHeirs(
+async function recordCaughtUpReplicas(
   context: Context,
-  copy: Copy,
+  instance: MariadbInstance,
   record: replication.ReplicationRecord,
-  own: CopyState,
+  own: ReplicationState,
 ): Promise<replication.ReplicationRecord | undefined> {
-  const heirs = await serveRest(context, copy, own, record);
+  const caughtUp = await waitForReplicas(context, instance, own, record);
   const { count, among } = record.acknowledgement;
   const isKnown = context.parameters.synchronous === 'off' || (count > 0 && count === among.length);
-  if (isKnown || heirs.length === 0) return record;
-  const acknowledgement = { count: heirs.length, among: heirs };
+  if (isKnown || caughtUp.length === 0) return record;
+  const acknowledgement = { count: caughtUp.length, among: caughtUp };
   const named = { ...record, revision: record.revision + 1, acknowledgement };
-  return (await copy.board.writeRecord(record, named)) ? named : copy.board.readRecord();
+  return (await instance.board.writeRecord(record, named)) ? named : instance.board.readRecord();
 }
 
 /** Stops replication on all reachable replicas and returns their final positions. */
-async function askAll(
+async function collectFinalPositions(
   context: Context,
-  { board, sql, addresses }: Copy,
+  { board, sql, addresses }: MariadbInstance,
   cutAt: number,
-  states: Map<string, CopyState>,
+  states: Map<string, ReplicationState>,
 ): Promise<CopyReport[]> {
-  const answers = (await board.reports()).map(async (report): Promise<CopyReport> => {
+  const results = (await board.reports()).map(async (report): Promise<CopyReport> => {
     const { node, role } = report;
     const isOwn = node === context.nodeName;
     if (isOwn && isEmpty(context)) return { node, role: 'empty', atMs: Date.now(), cutAt };
@@ -242,11 +251,14 @@ async function askAll(
     try {
       // The replica's last report cannot be used, because it may have received more since.
       if (!isOwn && address === undefined) throw new AgentError('it has not told its address');
-      const state = await cutStream(isOwn ? sql : new Sql(context, address), context.remainingMs - REST_MS);
+      const state = await drainRelayLog(
+        isOwn ? sql : new Sql(context, address),
+        context.remainingMs - RESERVE_MS,
+      );
       if (hasUnapplied(state))
         throw new AgentError(`it has not applied its relay log: ${state.upstream?.problem}`);
       states.set(node, state);
-      const isComplete = isOwn ? hasProof(context, state) : holdsFor(report.session, state);
+      const isComplete = isOwn ? hasProof(context, state) : isProofValid(report.session, state);
       const { position } = state;
       return {
         node,
@@ -264,7 +276,7 @@ async function askAll(
       return { node, role, atMs: report.atMs };
     }
   });
-  return Promise.all(answers);
+  return Promise.all(results);
 }
 
 /**
@@ -273,7 +285,7 @@ async function askAll(
  */
 async function nextReport(
   context: Context,
-  board: Copy['board'],
+  board: MariadbInstance['board'],
   node: string,
   cutAt: number,
 ): Promise<CopyReport | undefined> {
@@ -285,7 +297,7 @@ async function nextReport(
       report = await read();
       return report?.cutAt === cutAt && report.atMs !== before?.atMs;
     },
-    Math.min(REPORT_MS, context.remainingMs - REST_MS),
+    Math.min(REPORT_MS, context.remainingMs - RESERVE_MS),
   );
   return hasArrived ? report : undefined;
 }
@@ -293,20 +305,20 @@ async function nextReport(
 /** Replicates the missing transactions from a replica that is further ahead. */
 async function catchUp(
   context: Context,
-  { sql, addresses }: Copy,
+  { sql, addresses }: MariadbInstance,
   node: string,
-  states: ReadonlyMap<string, CopyState>,
+  states: ReadonlyMap<string, ReplicationState>,
 ): Promise<void> {
   // An empty server would wrongly appear to have caught up with data that has no GTIDs.
   if (isEmpty(context)) throw new AgentError(`the data are on ${node}, and this copy has none yet`);
   const address = await addresses.of(node);
   const state = states.get(node);
   if (address && state) {
-    const before = await readCopy(sql);
+    const before = await readReplicationState(sql);
     const wasComplete = hasProof(context, before) && !hasUnapplied(before);
-    await follow(context, sql, { address, acknowledges: false });
-    if (wasComplete) recordProof(context, await readCopy(sql));
-    if (await reaches(sql, state.gtid, CATCH_UP_SECONDS)) return;
+    await replicateFrom(context, sql, { address, acknowledges: false });
+    if (wasComplete) recordProof(context, await readReplicationState(sql));
+    if (await waitForGtid(sql, state.gtid, CATCH_UP_SECONDS)) return;
   }
   throw new AgentError(`${node} has commits that this copy lacks and cannot get from it`);
 }
@@ -315,6 +327,6 @@ async function catchUp(
 function userStatements({ parameters }: Context): string {
   const user = `${quoted(parameters.replication_user)}@'%'`;
   const password = `identified by ${quoted(parameters.replication_password)}`;
-  const rights = `grant ${RIGHTS.join(', ')} on *.* to ${user}`;
+  const rights = `grant ${PRIVILEGES.join(', ')} on *.* to ${user}`;
   return `create user if not exists ${user} ${password}; alter user ${user} ${password}; ${rights}`;
 }

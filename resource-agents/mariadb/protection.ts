@@ -1,13 +1,13 @@
 import { type ReplicationBoard, replication } from '@holdfast/agent-sdk';
 import type { Addresses } from './addresses.ts';
-import { type CopyState, reaches, readCopy } from './copy-state.ts';
+import { type ReplicationState, readReplicationState, waitForGtid } from './copy-state.ts';
 import type { Context } from './parameters.ts';
 import { Sql } from './sql.ts';
 
 /** Maximum number of steps per monitor. The next monitor continues with the rest. */
-const MOST_STEPS = 6;
+const MAX_STEPS = 6;
 /** Milliseconds that a disconnected replica has to reconnect before commits continue without it. */
-const RETURN_MS = 1500;
+const RECONNECT_MS = 1500;
 /** Seconds allowed for a replica to catch up on the commits from before it became semi-synchronous. */
 const SETTLE_SECONDS = 3;
 /** One commit group waits for its acknowledgement, and a second can be behind it in the binary log. */
@@ -27,7 +27,11 @@ export interface PrimaryParts {
  * replica acknowledges only while the replication record lists it. The record therefore lists every running replica,
  * and drops one only after it has stopped and another has all its commits.
  */
-export async function protect(context: Context, parts: PrimaryParts, own: CopyState): Promise<void> {
+export async function reconcileSemiSync(
+  context: Context,
+  parts: PrimaryParts,
+  own: ReplicationState,
+): Promise<void> {
   const { board, sql } = parts;
   const self = context.nodeName;
   const reports = await board.reports();
@@ -39,13 +43,13 @@ export async function protect(context: Context, parts: PrimaryParts, own: CopySt
   const replicas = running.map(({ node }) => node).sort();
   const mode = context.parameters.synchronous;
   let state = own;
-  const hasReplica = !(await isAlone(context, sql, state));
+  const hasReplica = !(await hasNoSemiSyncReplica(context, sql, state));
   const isBlocked = hasReplica && (await isStuck(parts, context, state, running));
   // In mode `on`, the steps below release the commit by disabling semi-synchronous replication.
   if (isBlocked && mode === 'strict') await releaseCommits(parts, context, running);
   // In strict mode commits wait anyway, and a returning replica acknowledges only once the record lists it.
   const following = mode === 'strict' || (hasReplica && !isBlocked) ? replicas : [];
-  for (let step = 0; step < MOST_STEPS; step++) {
+  for (let step = 0; step < MAX_STEPS; step++) {
     const record = await board.readRecord();
     if (!record || record.primary !== self) return;
     const { acknowledgement: recorded } = record;
@@ -66,15 +70,22 @@ export async function protect(context: Context, parts: PrimaryParts, own: CopySt
     if (next.kind === 'done' || next.kind === 'wait') return;
     if (next.kind === 'record') {
       if (!(await write(next.to))) return;
-    } else await sql.ask(`set global rpl_semi_sync_master_enabled=${next.to.count > 0 ? 'on' : 'off'}`);
-    state = await readCopy(sql);
+    } else await sql.query(`set global rpl_semi_sync_master_enabled=${next.to.count > 0 ? 'on' : 'off'}`);
+    state = await readReplicationState(sql);
   }
 }
 
 /** Returns true if no semi-synchronous replica is connected, allowing time to reconnect if commits wait. */
-async function isAlone(context: Context, sql: Sql, { acknowledging, waits }: CopyState): Promise<boolean> {
+async function hasNoSemiSyncReplica(
+  context: Context,
+  sql: Sql,
+  { acknowledging, waits }: ReplicationState,
+): Promise<boolean> {
   if (acknowledging > 0 || !waits) return acknowledging === 0;
-  return !(await context.waitUntil(async () => (await readCopy(sql)).acknowledging > 0, RETURN_MS));
+  return !(await context.waitUntil(
+    async () => (await readReplicationState(sql)).acknowledging > 0,
+    RECONNECT_MS,
+  ));
 }
 
 /**
@@ -84,14 +95,14 @@ async function isAlone(context: Context, sql: Sql, { acknowledging, waits }: Cop
 async function isStuck(
   parts: PrimaryParts,
   context: Context,
-  { waiting, gtid, position }: CopyState,
+  { waiting, gtid, position }: ReplicationState,
   replicas: readonly replication.CopyReport[],
 ): Promise<boolean> {
   const hasMoved = async () => {
-    const now = await readCopy(parts.sql);
+    const now = await readReplicationState(parts.sql);
     return now.waiting === 0 || now.gtid !== gtid;
   };
-  if (waiting === 0 || (await context.waitUntil(hasMoved, RETURN_MS))) return false;
+  if (waiting === 0 || (await context.waitUntil(hasMoved, RECONNECT_MS))) return false;
   // A replica that has no free connection can still report its position.
   const isReported = replicas.some(
     (each) => replication.compareData(each.position ?? {}, position) === 'same',
@@ -116,11 +127,11 @@ async function releaseCommits(
     !incomplete && among.includes(node) ? [node] : [],
   );
   for (let group = 0; group < STUCK_GROUPS; group++) {
-    const { id = 'NULL' } = await sql.ask(`select min(query_id) as id from information_schema.processlist
+    const { id = 'NULL' } = await sql.query(`select min(query_id) as id from information_schema.processlist
       where state = 'Waiting for semi-sync ACK from slave'`);
     if (id === 'NULL' || !(await isSettled(parts, context, named))) return;
-    const ignoreEnded = `declare continue handler for ${NO_SUCH_QUERY} begin end`;
-    await sql.ask(`delimiter //\nbegin not atomic ${ignoreEnded}; kill query id ${BigInt(id)}; end//`);
+    const ignoreMissing = `declare continue handler for ${NO_SUCH_QUERY} begin end`;
+    await sql.query(`delimiter //\nbegin not atomic ${ignoreMissing}; kill query id ${BigInt(id)}; end//`);
   }
 }
 
@@ -130,10 +141,10 @@ async function isSettled(
   context: Context,
   replicas: readonly string[],
 ): Promise<boolean> {
-  const { gtid } = await readCopy(sql);
-  const asked = replicas.map(async (node) => {
+  const { gtid } = await readReplicationState(sql);
+  const results = replicas.map(async (node) => {
     const address = await addresses.of(node);
-    return address !== undefined && (await reaches(new Sql(context, address), gtid, SETTLE_SECONDS));
+    return address !== undefined && (await waitForGtid(new Sql(context, address), gtid, SETTLE_SECONDS));
   });
-  return (await Promise.all(asked)).includes(true);
+  return (await Promise.all(results)).includes(true);
 }

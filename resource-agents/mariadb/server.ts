@@ -1,9 +1,9 @@
 import { existsSync, mkdirSync, readlinkSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { AgentError, listProcesses, SupervisedProcess } from '@holdfast/agent-sdk';
-import { freeBytes, lackOfSpace } from '../database/disk-space.ts';
-import { forgetProof } from './completeness.ts';
-import { identityOf, logFile, makeFolder, program } from './data-directory.ts';
+import { diskFullReason, freeBytes } from '../database/disk-space.ts';
+import { deleteProof } from './completeness.ts';
+import { findProgram, identityOf, logFile, makeDirectory } from './data-directory.ts';
 import { rememberWritable } from './last-role.ts';
 import type { Context } from './parameters.ts';
 import { rememberOptions } from './pending-restart.ts';
@@ -11,13 +11,13 @@ import { RefusedError, Sql, TooManyConnectionsError } from './sql.ts';
 
 const CONFIGURATIONS = ['/etc/mysql/my.cnf', '/etc/my.cnf'];
 /** Semi-sync timeout in milliseconds, effectively infinite: only the agent may fall back to asynchronous. */
-const FOR_GOOD_MS = 2_147_483_647;
+const SEMI_SYNC_TIMEOUT_MS = 2_147_483_647;
 /** Seconds of silence after which a replication connection is considered lost. */
-const SILENCE_SECONDS = 6;
+const NET_TIMEOUT_SECONDS = 6;
 /** Options for a superseded primary: recovery rolls back unacknowledged transactions (MariaDB 10.6.19). */
-export const OUTRUN = ['--init-rpl-role=SLAVE', '--rpl-semi-sync-slave-enabled=ON'] as const;
+export const RECOVER_AS_REPLICA = ['--init-rpl-role=SLAVE', '--rpl-semi-sync-slave-enabled=ON'] as const;
 /** Milliseconds that a start waits for the server, so that a slow recovery does not block a promotion. */
-const PATIENCE_MS = 15_000;
+const START_WAIT_MS = 15_000;
 /** Milliseconds of the stop timeout reserved for SIGKILL. */
 const KILL_RESERVE_MS = 7000;
 /** Milliseconds allowed for a shutdown on a full disk. */
@@ -27,9 +27,9 @@ const START_BYTES = 16 * 1024 * 1024;
 /** The server is considered hung if this many connections in a row nearly reach their 2 s timeout. */
 const HUNG = { attempts: 2, silentMs: 1800 };
 /** Default binary log retention in seconds. A replica that was down for longer must be rebuilt. */
-const KEEP_SECONDS = 7 * 86_400;
+const BINLOG_RETENTION_SECONDS = 7 * 86_400;
 /** Lowest server ID of replicas. Primaries use lower IDs. */
-const FIRST_REPLICA = 2 ** 31;
+const FIRST_REPLICA_ID = 2 ** 31;
 
 /** Returns a handle to the mariadbd process. */
 export function serverProcess(context: Context): SupervisedProcess {
@@ -44,16 +44,16 @@ export async function startServer(context: Context, more: readonly string[] = []
   const { datadir, socket } = context.parameters;
   refuseForeignServer(datadir);
   const identity = await identityOf(context);
-  makeFolder(dirname(socket), identity);
+  makeDirectory(dirname(socket), identity);
   mkdirSync(context.runFolder, { recursive: true });
-  writeFileSync(recovery(context), '');
-  forgetProof(context);
+  writeFileSync(recoveryMarker(context), '');
+  deleteProof(context);
   rememberWritable(context, false);
-  const fromFile = await configured(context);
+  const fromFile = await readConfigOptions(context);
   rememberOptions(context, fromFile);
   const server = serverProcess(context);
   await server.start({
-    command: program(context, 'mariadbd'),
+    command: findProgram(context, 'mariadbd'),
     args: [...(await serverOptions(context, fromFile)), ...more],
     cwd: datadir,
     env: context.environment,
@@ -67,9 +67,9 @@ export async function startServer(context: Context, more: readonly string[] = []
       // The server creates its socket last, so running the client earlier only wastes time.
       return existsSync(socket) && (await isServing(context));
     },
-    Math.min(PATIENCE_MS, context.remainingMs),
+    Math.min(START_WAIT_MS, context.remainingMs),
   );
-  if (serves) recovered(context);
+  if (serves) markRecovered(context);
   return serves;
 }
 
@@ -101,22 +101,22 @@ export function serverOn(datadir: string): number | undefined {
 
 /** Returns true from the start of the server until it is first seen accepting connections. */
 export function isRecovering(context: Context): boolean {
-  return existsSync(recovery(context));
+  return existsSync(recoveryMarker(context));
 }
 
 /** Records that the server has finished recovery and accepts connections. */
-export function recovered(context: Context): void {
-  rmSync(recovery(context), { force: true });
+export function markRecovered(context: Context): void {
+  rmSync(recoveryMarker(context), { force: true });
 }
 
-function recovery({ runFolder, instance }: Context): string {
+function recoveryMarker({ runFolder, instance }: Context): string {
   return join(runFolder, `mariadb-${instance}.recovers`);
 }
 
 /** Stops the server, with SIGKILL on timeout. The grace period is short on a full disk, where shutdown hangs. */
 export async function stopServer(context: Context): Promise<void> {
   const graceMs = Math.max(1000, context.remainingMs - KILL_RESERVE_MS);
-  const isFull = lackOfSpace(context.parameters.datadir) !== undefined;
+  const isFull = diskFullReason(context.parameters.datadir) !== undefined;
   await serverProcess(context).stop({ graceMs: isFull ? Math.min(graceMs, FULL_DISK_MS) : graceMs });
 }
 
@@ -126,9 +126,9 @@ export async function stopServer(context: Context): Promise<void> {
  */
 export async function killIfHung(context: Context): Promise<boolean> {
   for (let attempt = 0; attempt < HUNG.attempts; attempt++) {
-    const beganMs = performance.now();
-    const answers = await isServing(context).catch(() => true);
-    if (answers || performance.now() - beganMs < HUNG.silentMs) return false;
+    const startMs = performance.now();
+    const responds = await isServing(context).catch(() => true);
+    if (responds || performance.now() - startMs < HUNG.silentMs) return false;
   }
   context.log('warn', 'the server does not answer, and is killed');
   await killServer(context);
@@ -148,7 +148,7 @@ export function hasSpaceToStart({ parameters: { datadir } }: Context): boolean {
 /** Returns true if the server responds. @throws AgentError if it denies access */
 export async function isServing(context: Context): Promise<boolean> {
   try {
-    await new Sql(context).ask('select 1 as one', 2000);
+    await new Sql(context).query('select 1 as one', 2000);
     return true;
   } catch (error) {
     if (error instanceof TooManyConnectionsError) return true;
@@ -169,10 +169,12 @@ async function serverOptions(context: Context, own: string): Promise<string[]> {
     `--port=${port}`,
     `--bind-address=${listen}`,
     `--pid-file=${socket.replace(/\.sock$/, '')}.pid`,
-    `--server-id=${replicaNumber(context.nodeName ?? '')}`,
+    `--server-id=${replicaServerId(context.nodeName ?? '')}`,
     // Keep a configured binary log name: another name would start a new log that replicas do not know.
     ...(/^--log-bin(=|$)/m.test(own) ? [] : ['--log-bin=binlog']),
-    ...(/^--(binlog-)?expire-logs/m.test(own) ? [] : [`--binlog-expire-logs-seconds=${KEEP_SECONDS}`]),
+    ...(/^--(binlog-)?expire-logs/m.test(own)
+      ? []
+      : [`--binlog-expire-logs-seconds=${BINLOG_RETENTION_SECONDS}`]),
     '--relay-log=relay',
     '--log-slave-updates=ON',
     '--gtid-strict-mode=ON',
@@ -182,11 +184,11 @@ async function serverOptions(context: Context, own: string): Promise<string[]> {
     '--skip-slave-start',
     // Scheduled events can write despite read_only, so the scheduler is started only on promotion.
     ...((await wantsEvents(context, own)) ? ['--event-scheduler=OFF'] : []),
-    `--slave-net-timeout=${SILENCE_SECONDS}`,
+    `--slave-net-timeout=${NET_TIMEOUT_SECONDS}`,
     '--rpl-semi-sync-master-enabled=OFF',
     '--rpl-semi-sync-master-wait-point=AFTER_SYNC',
     '--rpl-semi-sync-master-wait-no-slave=ON',
-    `--rpl-semi-sync-master-timeout=${FOR_GOOD_MS}`,
+    `--rpl-semi-sync-master-timeout=${SEMI_SYNC_TIMEOUT_MS}`,
     '--rpl-semi-sync-slave-enabled=OFF',
     '--rpl-semi-sync-slave-kill-conn-timeout=1',
   ];
@@ -198,23 +200,23 @@ function defaultsOption({ parameters }: Context): string {
 }
 
 /** Returns the options in the configuration file, one per line. */
-export async function configured(context: Context): Promise<string> {
+export async function readConfigOptions(context: Context): Promise<string> {
   const defaults = defaultsOption(context);
   if (defaults === '--no-defaults') return '';
-  const { stdout } = await context.run(program(context, 'my_print_defaults'), [defaults, '--mysqld']);
+  const { stdout } = await context.run(findProgram(context, 'my_print_defaults'), [defaults, '--mysqld']);
   return stdout.replaceAll('_', '-');
 }
 
 /** Returns true if the configuration file or the parameter `options` enables the event scheduler. */
 export async function wantsEvents(context: Context, fromFile?: string): Promise<boolean> {
-  const all = `${fromFile ?? (await configured(context))} ${context.parameters.options.replaceAll('_', '-')}`;
+  const all = `${fromFile ?? (await readConfigOptions(context))} ${context.parameters.options.replaceAll('_', '-')}`;
   const last = [...all.matchAll(/--(?:loose-)?event-scheduler(?:=(\S*))?/g)].at(-1);
   return last !== undefined && /^(on|1|true)?$/i.test(last[1] ?? '');
 }
 
 /** Returns the `server_id` that a node uses as a replica, derived from a hash of its name. */
-export function replicaNumber(node: string): number {
+export function replicaServerId(node: string): number {
   let hash = 0x811c9dc5;
   for (const char of node) hash = Math.imul(hash ^ char.charCodeAt(0), 0x01000193);
-  return FIRST_REPLICA + (hash >>> 1);
+  return FIRST_REPLICA_ID + (hash >>> 1);
 }

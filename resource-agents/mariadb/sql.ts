@@ -1,5 +1,5 @@
 import { AgentError } from '@holdfast/agent-sdk';
-import { program } from './data-directory.ts';
+import { findProgram } from './data-directory.ts';
 import type { Context } from './parameters.ts';
 
 const CONNECT_SECONDS = 2;
@@ -39,11 +39,11 @@ export class Sql {
         args: ['--no-defaults', `-S${socket}`, `-u${admin_user}`],
         env: { MYSQL_PWD: admin_password },
       };
-    const place = [`-h${this.#address}`, `-P${port}`, '--protocol=tcp', `-u${replication_user}`];
+    const remoteArgs = [`-h${this.#address}`, `-P${port}`, '--protocol=tcp', `-u${replication_user}`];
     return {
       args: [
         '--no-defaults',
-        ...place,
+        ...remoteArgs,
         ...(tls_ca ? [`--ssl-ca=${tls_ca}`, '--ssl-verify-server-cert'] : [WITHOUT_CERTIFICATE]),
       ],
       env: { MYSQL_PWD: replication_password },
@@ -51,11 +51,11 @@ export class Sql {
   }
 
   /** Runs statements in order and returns all result columns by name. @throws AgentError */
-  async ask(statements: string, timeoutMs = 10_000): Promise<Readonly<Record<string, string>>> {
+  async query(statements: string, timeoutMs = 10_000): Promise<Readonly<Record<string, string>>> {
     const endMs = performance.now() + FREE_CONNECTION_MS;
     for (;;) {
       try {
-        return await this.#askOnce(statements, timeoutMs);
+        return await this.#queryOnce(statements, timeoutMs);
       } catch (error) {
         // Retry, because each rejected client briefly occupies the reserved connection.
         if (!(error instanceof TooManyConnectionsError) || performance.now() > endMs) throw error;
@@ -64,18 +64,18 @@ export class Sql {
     }
   }
 
-  async #askOnce(statements: string, timeoutMs: number): Promise<Readonly<Record<string, string>>> {
+  async #queryOnce(statements: string, timeoutMs: number): Promise<Readonly<Record<string, string>>> {
     const { args, env } = this.connection;
     const options = ['-E', '--unbuffered', `--connect-timeout=${CONNECT_SECONDS}`];
     // Pass statements on stdin: some contain passwords, and any local user can see command-line arguments.
     const more = { timeoutMs, env, input: `${PLAIN_MODE};\n${statements}\n` };
-    const client = program(this.#context, 'mariadb');
+    const client = findProgram(this.#context, 'mariadb');
     const { code, stdout, stderr } = await this.#context.run(client, [...args, ...options], more);
     if (code !== 0) {
-      const said = stderr.trim().split('\n').at(-1) || `no answer within ${timeoutMs} ms`;
-      const message = `${this.#address ?? 'the server'} refuses: ${said}`;
-      if (TOO_MANY_CONNECTIONS.test(said)) throw new TooManyConnectionsError(message);
-      throw ACCESS_DENIED.test(said) ? new RefusedError(message) : new AgentError(message);
+      const lastLine = stderr.trim().split('\n').at(-1) || `no answer within ${timeoutMs} ms`;
+      const message = `${this.#address ?? 'the server'} refuses: ${lastLine}`;
+      if (TOO_MANY_CONNECTIONS.test(lastLine)) throw new TooManyConnectionsError(message);
+      throw ACCESS_DENIED.test(lastLine) ? new RefusedError(message) : new AgentError(message);
     }
     const columns = stdout.split('\n').map((line) => /^ *(\w+): (.*)$/.exec(line));
     return Object.fromEntries(columns.flatMap((column) => (column ? [[column[1], column[2]]] : [])));

@@ -13,7 +13,7 @@ import { basename, join } from 'node:path';
 import { AgentError } from '@holdfast/agent-sdk';
 import { INFO_PREFIXES } from './backup-position.ts';
 import { TRANSFER_MS } from './child-exit.ts';
-import { emptyMark, identityOf, makeFolder } from './data-directory.ts';
+import { emptyMark, identityOf, makeDirectory } from './data-directory.ts';
 import type { Context } from './parameters.ts';
 import { serverProcess, startServer } from './server.ts';
 import { quoted, Sql } from './sql.ts';
@@ -25,8 +25,8 @@ import { quoted, Sql } from './sql.ts';
  */
 
 /** The staging directory. No database can have this name, because the server encodes hyphens. */
-const FOLDER = 'holdfast-backup';
-const DESCRIPTION = `${FOLDER}.json`;
+const DIRECTORY = 'holdfast-backup';
+const DESCRIPTION = `${DIRECTORY}.json`;
 /** Milliseconds allowed for the empty server to shut down. */
 const SHUTDOWN_MS = 5000;
 const LOCATIONS = `
@@ -46,25 +46,25 @@ export interface StagedBackup {
 }
 
 /** Creates the staging directory. @throws AgentError if the server keeps files outside the data directory */
-export async function makeStagingFolder(context: Context): Promise<string> {
-  const locations = Object.entries(await new Sql(context).ask(LOCATIONS));
+export async function makeStagingDirectory(context: Context): Promise<string> {
+  const locations = Object.entries(await new Sql(context).query(LOCATIONS));
   const inside = ['', '.', context.parameters.datadir.replace(/\/+$/, '')];
   const [outside] = locations.find(([, path]) => !inside.includes(path.replace(/(?<=.)\/+$/, ''))) ?? [];
   if (outside) throw new AgentError(`${outside} is not the data directory`);
-  const folder = pathOf(context, FOLDER);
-  makeFolder(folder, await identityOf(context));
-  return folder;
+  const directory = pathOf(context, DIRECTORY);
+  makeDirectory(directory, await identityOf(context));
+  return directory;
 }
 
 /** Syncs the staging directory to disk and marks the backup as complete. */
 export async function stageBackup(context: Context, backup: StagedBackup): Promise<void> {
-  const folder = pathOf(context, FOLDER);
+  const directory = pathOf(context, DIRECTORY);
   // These files describe the source at backup time and would be stale after the first transaction.
   const isInfo = (name: string) => INFO_PREFIXES.some((each) => name.startsWith(each));
-  for (const each of readdirSync(folder, { withFileTypes: true }))
+  for (const each of readdirSync(directory, { withFileTypes: true }))
     if (each.name.startsWith('holdfast-') || (each.isFile() && isInfo(each.name)))
-      rmSync(join(folder, each.name), { recursive: true });
-  await context.runChecked('sync', ['-f', folder], { timeoutMs: TRANSFER_MS });
+      rmSync(join(directory, each.name), { recursive: true });
+  await context.runChecked('sync', ['-f', directory], { timeoutMs: TRANSFER_MS });
   writeFileSync(pathOf(context, `${DESCRIPTION}.new`), JSON.stringify(backup));
   renameSync(pathOf(context, `${DESCRIPTION}.new`), pathOf(context, DESCRIPTION));
 }
@@ -80,8 +80,8 @@ export function unstageBackup(context: Context): void {
 }
 
 /** Deletes the staging directory. This can be slow, so a monitor must not call it on a full one. */
-export function removeStagingFolder(context: Context): void {
-  rmSync(pathOf(context, FOLDER), { recursive: true, force: true, maxRetries: 3 });
+export function removeStagingDirectory(context: Context): void {
+  rmSync(pathOf(context, DIRECTORY), { recursive: true, force: true, maxRetries: 3 });
 }
 
 /**
@@ -89,7 +89,7 @@ export function removeStagingFolder(context: Context): void {
  * again once the server responds. @throws Error
  */
 export async function installBackup(context: Context, backup: StagedBackup): Promise<boolean> {
-  if (existsSync(pathOf(context, FOLDER))) {
+  if (existsSync(pathOf(context, DIRECTORY))) {
     await serverProcess(context).stop({ graceMs: SHUTDOWN_MS });
     replaceFiles(context);
     if (!(await startServer(context))) return false;
@@ -100,19 +100,19 @@ export async function installBackup(context: Context, backup: StagedBackup): Pro
     `set global gtid_slave_pos=${quoted(backup.position)}`,
     `set global gtid_binlog_state=${quoted(backup.binlogState)}`,
   ];
-  await new Sql(context).ask(statements.join('; '));
+  await new Sql(context).query(statements.join('; '));
   unstageBackup(context);
   return true;
 }
 
 function replaceFiles(context: Context): void {
   const { datadir } = context.parameters;
-  const folder = pathOf(context, FOLDER);
-  const kept = [FOLDER, basename(emptyMark(context))];
+  const folder = pathOf(context, DIRECTORY);
+  const kept = [DIRECTORY, basename(emptyMark(context))];
   for (const name of readdirSync(datadir))
     if (!kept.some((each) => name.startsWith(each))) rmSync(join(datadir, name), { recursive: true });
   for (const name of readdirSync(folder)) renameSync(join(folder, name), join(datadir, name));
-  removeStagingFolder(context);
+  removeStagingDirectory(context);
   const directory = openSync(datadir, 'r');
   fsyncSync(directory);
   closeSync(directory);

@@ -3,7 +3,7 @@ import { type Db, MongoClient, type MongoClientOptions } from 'mongodb';
 import { type Context, NO_KEYFILE } from './parameters.ts';
 
 /** The server is not listening or did not respond in time. Any other error shows that it is alive. */
-export class NoAnswerError extends Error {
+export class NoResponseError extends Error {
   readonly timedOut: boolean;
 
   constructor(timeoutMs?: number) {
@@ -18,7 +18,7 @@ export class NoAnswerError extends Error {
 
 /**
  * Runs commands on the `admin` database of this node's server, and closes the connection.
- * @throws NoAnswerError, or the driver's error
+ * @throws NoResponseError, or the driver's error
  */
 export async function withServer<T>(
   context: Context,
@@ -27,10 +27,10 @@ export async function withServer<T>(
 ): Promise<T> {
   const client = new MongoClient(`mongodb://127.0.0.1:${context.parameters.port}`, clientOptions(context));
   const { promise: failure, reject } = Promise.withResolvers<never>();
-  const timer = setTimeout(() => reject(new NoAnswerError(timeoutMs)), timeoutMs);
+  const timer = setTimeout(() => reject(new NoResponseError(timeoutMs)), timeoutMs);
   // The driver would retry until its own timeout, and so make a refused connection look like a hung server.
   client.on('serverHeartbeatFailed', ({ failure: error }) =>
-    reject(/ECONNREFUSED/.test(error.message) ? new NoAnswerError() : error),
+    reject(/ECONNREFUSED/.test(error.message) ? new NoResponseError() : error),
   );
   try {
     return await Promise.race([failure, client.connect().then(() => use(client.db('admin')))]);

@@ -1,4 +1,4 @@
-import type { CopyReport, CopyRole, SetMember } from '@holdfast/model';
+import type { CopyReport, ReplicaRole, SetMember } from '@holdfast/model';
 import { type Db, MongoServerError, type ObjectId, type Timestamp } from 'mongodb';
 import type { Context } from './parameters.ts';
 
@@ -16,7 +16,7 @@ const INVALID_CONFIG = 93;
 const NOT_YET_INITIALIZED = 94;
 
 /** Roles of the healthy member states, by state number ("Replica Set Member States" in MongoDB's manual). */
-const HEALTHY: Readonly<Record<number, CopyRole>> = { 1: 'primary', 2: 'replica', 7: 'empty' };
+const HEALTHY: Readonly<Record<number, ReplicaRole>> = { 1: 'primary', 2: 'replica', 7: 'empty' };
 const PRIMARY = 1;
 const SECONDARY = 2;
 const INITIAL_SYNC = 5;
@@ -53,9 +53,9 @@ export function ownAddress({ nodeName, parameters: { domain, port } }: Context):
 }
 
 /** Builds the report of a server that is not a working member of the replica set. */
-export function outsiderReport(context: Context, state: string, trouble: string): MemberReport {
+export function nonMemberReport(context: Context, state: string, warning: string): MemberReport {
   const replicaSet = { name: context.parameters.replica_set, state, term: 0, members: [] };
-  return { role: 'stopped', address: ownAddress(context), atMs: Date.now(), replicaSet, trouble };
+  return { role: 'stopped', address: ownAddress(context), atMs: Date.now(), replicaSet, trouble: warning };
 }
 
 /** Queries this node's server. @param reports the latest report of each node, used to map members to nodes */
@@ -71,7 +71,7 @@ export async function readMember(
     const code = error instanceof MongoServerError ? error.code : undefined;
     if (code === NOT_YET_INITIALIZED) return readUninitiated(context, admin);
     if (code !== INVALID_CONFIG) throw error;
-    return outsiderReport(context, 'removed', 'the configuration of the replica set does not include it');
+    return nonMemberReport(context, 'removed', 'the configuration of the replica set does not include it');
   }
   const config = (await admin.command({ replSetGetConfig: 1 })).config as SetConfig;
   const own = status.members.find(({ self }) => self);
@@ -96,7 +96,7 @@ export async function readMember(
   const lagMs = lagOf(own, status);
   const delayMs = 1000 * (config.members.find(({ host }) => host === own.name)?.secondaryDelaySecs ?? 0);
   const upstream = own.syncSourceHost && (nodeOf(own.syncSourceHost) ?? own.syncSourceHost);
-  const trouble = troubleOf(own, state, (lagMs ?? 0) - delayMs);
+  const warning = warningOf(own, state, (lagMs ?? 0) - delayMs);
   const id = String(config.settings.replicaSetId);
   return {
     role: HEALTHY[own.state] ?? (own.state === INITIAL_SYNC ? 'building' : 'replica'),
@@ -105,7 +105,7 @@ export async function readMember(
     ...(own.optime ? { shown: `${own.optime.ts.t}:${own.optime.ts.i}` } : {}),
     ...(upstream ? { upstream } : {}),
     ...(lagMs === undefined ? {} : { lagMs }),
-    ...(trouble === undefined ? {} : { trouble }),
+    ...(warning === undefined ? {} : { trouble: warning }),
     replicaSet: {
       name: context.parameters.replica_set,
       state,
@@ -122,8 +122,8 @@ async function readUninitiated(context: Context, admin: Db): Promise<MemberRepor
   // Unlike listDatabases, this command works before the set is initiated.
   const { catalogStats } = await admin.command({ serverStatus: 1 });
   const isEmpty = catalogStats?.collections === 0 && catalogStats.views === 0 && !catalogStats.timeseries;
-  if (isEmpty) return { ...outsiderReport(context, UNINITIATED, 'it is not initiated'), role: 'empty' };
-  return outsiderReport(context, UNINITIATED, 'it has the data of a standalone server');
+  if (isEmpty) return { ...nonMemberReport(context, UNINITIATED, 'it is not initiated'), role: 'empty' };
+  return nonMemberReport(context, UNINITIATED, 'it has the data of a standalone server');
 }
 
 /** Finds the node of a member. Other nodes' reports keep the mapping after that node stops reporting. */
@@ -143,7 +143,7 @@ function lagOf(own: MemberStatus, { members }: SetStatus): number | undefined {
   return Math.max(0, newest.getTime() - own.optimeDate.getTime());
 }
 
-function troubleOf(own: MemberStatus, state: string, lagMs: number): string | undefined {
+function warningOf(own: MemberStatus, state: string, lagMs: number): string | undefined {
   if (!(own.state in HEALTHY)) return `it is in the state "${state}", and cannot acknowledge writes`;
   return lagMs > MAX_LAG_MS ? `it is more than ${MAX_LAG_MS / 1000} s behind the primary` : undefined;
 }

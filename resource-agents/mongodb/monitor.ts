@@ -1,9 +1,9 @@
 import { AgentError, type AgentState, ReplicationBoard, SupervisedProcess } from '@holdfast/agent-sdk';
 import type { CopyReport } from '@holdfast/model';
-import { NoAnswerError, withServer } from './connection.ts';
+import { NoResponseError, withServer } from './connection.ts';
 import { initiateIfSafe } from './initiate.ts';
 import { InitiationRecord } from './initiation-record.ts';
-import { type MemberReport, outsiderReport, readMember, UNINITIATED } from './member-report.ts';
+import { type MemberReport, nonMemberReport, readMember, UNINITIATED } from './member-report.ts';
 import type { Context } from './parameters.ts';
 
 /**
@@ -20,14 +20,14 @@ export async function monitor(context: Context): Promise<AgentState> {
   const reports = (await withCluster(context, () => board.reports())) ?? [];
   let report: MemberReport;
   try {
-    report = await withServer(context, answerTimeoutMs(context), (admin) =>
+    report = await withServer(context, responseTimeoutMs(context), (admin) =>
       readMember(context, admin, reports),
     );
   } catch (error) {
     const { message } = error as Error;
-    report = outsiderReport(context, 'unknown', `the agent cannot query mongod: ${message}`);
+    report = nonMemberReport(context, 'unknown', `the agent cannot query mongod: ${message}`);
     await withCluster(context, () => board.report(report));
-    if (error instanceof NoAnswerError) throw new AgentError(`mongod runs, but ${message}`);
+    if (error instanceof NoResponseError) throw new AgentError(`mongod runs, but ${message}`);
     return 'running';
   }
   if (report.replicaSet?.state === UNINITIATED)
@@ -56,7 +56,7 @@ export async function withCluster<T>(context: Context, use: () => Promise<T>): P
 }
 
 /** Returns when the server counts as hung: at half the monitor's timeout, which leaves time to report it. */
-function answerTimeoutMs(context: Context): number {
+function responseTimeoutMs(context: Context): number {
   return Math.min(context.timeoutMs / 2, context.remainingMs);
 }
 

@@ -2,7 +2,7 @@ import { chownSync, existsSync, mkdirSync, readFileSync, readlinkSync, statSync 
 import { open } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 import { AgentError, identityOfUser, SupervisedProcess } from '@holdfast/agent-sdk';
-import { NoAnswerError, withServer } from './connection.ts';
+import { NoResponseError, withServer } from './connection.ts';
 import { type Context, NO_KEYFILE } from './parameters.ts';
 import { mongodPath } from './validate.ts';
 
@@ -38,7 +38,7 @@ export async function startServer(context: Context): Promise<void> {
       error = await ping(context);
       if (server.find() === undefined)
         throw new AgentError(`mongod exited: ${await lastError(logFile, logStart)}; see ${logFile}`);
-      return !(error instanceof NoAnswerError) && !/ECONNRESET|closed/.test(error?.message ?? '');
+      return !(error instanceof NoResponseError) && !/ECONNRESET|closed/.test(error?.message ?? '');
     },
     context.remainingMs - PING_MS - MONITOR_RESERVE_MS,
   );
@@ -51,7 +51,7 @@ export async function stopServer(context: Context): Promise<void> {
   const server = new SupervisedProcess(context);
   const error = await ping(context);
   // A server that has closed its port may be writing its last checkpoint, so only a timeout means hung.
-  const isHung = error instanceof NoAnswerError && error.timedOut;
+  const isHung = error instanceof NoResponseError && error.timedOut;
   if (isHung) context.log('warn', `mongod is killed: ${error.message}`);
   const graceMs = isHung ? 0 : Math.max(0, context.remainingMs - KILL_RESERVE_MS);
   await server.stop({ signal: isHung ? 'SIGKILL' : 'SIGTERM', graceMs });

@@ -6,8 +6,8 @@ import {
   NotConfiguredError,
   parameter,
 } from '@holdfast/agent-sdk';
-import { type PoolServer, placeText } from '@holdfast/model';
-import { PoolBoard } from '../pool/pool-board.ts';
+import { formatEndpoint, type PoolServer } from '@holdfast/model';
+import { PoolRegistry } from '../pool/pool-board.ts';
 import { isInNetwork, type NetworkInterface } from '../vip/network.ts';
 import { openConnections } from './open-connections.ts';
 
@@ -51,9 +51,9 @@ const PARAMETERS = {
 type Context = AgentContext<typeof PARAMETERS>;
 
 /** Maximum wait for the load balancer to drop this server. A busy one is slow; a silent one is failing. */
-const HEARD_MS = 8000;
+const DEREGISTER_TIMEOUT_MS = 8000;
 /** Time for a connection that was already balanced to arrive, since a busy kernel queues packets. */
-const ON_THE_WAY_MS = 200;
+const IN_FLIGHT_MS = 200;
 
 /** Resource agent that registers this node's server in a load balancer pool while it runs. */
 export const poolMember = defineAgent({
@@ -92,40 +92,41 @@ export const poolMember = defineAgent({
   },
 
   async stop(context) {
-    const board = boardOf(context);
+    const registry = registryOf(context);
     const own = await ownServer(context);
-    await board.leave();
+    await registry.leave();
     if (!own) return;
-    const isSentAway = async () => {
-      const servers = (await board.states()).flatMap((each) => each.servers);
-      return !servers.some(({ place, state }) => state === 'up' && place === placeText(own));
+    const isDeregistered = async () => {
+      const servers = (await registry.states()).flatMap((each) => each.servers);
+      return !servers.some(({ place, state }) => state === 'up' && place === formatEndpoint(own));
     };
-    await context.waitUntil(isSentAway, Math.min(HEARD_MS, context.remainingMs / 2));
+    await context.waitUntil(isDeregistered, Math.min(DEREGISTER_TIMEOUT_MS, context.remainingMs / 2));
     const { port = context.parameters.port } = own;
-    const patienceMs = Math.min(context.parameters.drain_timeout, context.remainingMs);
+    const drainTimeoutMs = Math.min(context.parameters.drain_timeout, context.remainingMs);
     const isIdle = await context.waitUntil(async () => {
       if (openConnections(port) > 0) return false;
-      await new Promise((resolve) => setTimeout(resolve, ON_THE_WAY_MS));
+      await new Promise((resolve) => setTimeout(resolve, IN_FLIGHT_MS));
       return openConnections(port) === 0;
-    }, patienceMs);
-    if (!isIdle) context.log('warn', `${openConnections(port)} connections are left after ${patienceMs} ms`);
+    }, drainTimeoutMs);
+    if (!isIdle)
+      context.log('warn', `${openConnections(port)} connections are left after ${drainTimeoutMs} ms`);
   },
 });
 
 async function join(context: Context): Promise<void> {
   const { port, weight } = context.parameters;
   const address = await ownAddress(context);
-  await boardOf(context).join({ name: context.nodeName ?? address, address, port, weight });
+  await registryOf(context).join({ name: context.nodeName ?? address, address, port, weight });
 }
 
 async function ownServer(context: Context): Promise<PoolServer | undefined> {
-  return boardOf(context).serverOf(
+  return registryOf(context).serverOf(
     context.nodeName ?? (await context.runChecked('crm_node', ['--name'])).trim(),
   );
 }
 
-function boardOf(context: Context): PoolBoard {
-  return new PoolBoard(context.parameters.pool);
+function registryOf(context: Context): PoolRegistry {
+  return new PoolRegistry(context.parameters.pool);
 }
 
 function networkOf(text: string): { readonly local: string; readonly prefixlen: number } | undefined {

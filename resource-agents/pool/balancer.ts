@@ -21,14 +21,14 @@ export const FORWARDINGS = ['nat', 'direct', 'tunnel'] as const;
 export type Forwarding = (typeof FORWARDINGS)[number];
 
 /** The desired state of a virtual service: its settings and the servers that get new connections. */
-export interface WantedService extends PoolSettings {
+export interface DesiredService extends PoolSettings {
   readonly shares: readonly Share[];
   /** Healthy servers with weight 0. Clients that are already pinned to them may still connect. */
   readonly resting: readonly PoolServer[];
 }
 
 /** Identifies a pool on this node. Shared by the agent and the pool's controller process. */
-export interface BalancerPlace {
+export interface PoolIdentity {
   /** Name of the resource. */
   readonly pool: string;
   /** The virtual IP of the service. */
@@ -40,11 +40,11 @@ export interface BalancerPlace {
 /** A load balancer backend. Its methods are never called concurrently. */
 export interface Balancer {
   /** Interval between checks that the backend still has the applied configuration. */
-  readonly lookMs: number;
+  readonly checkIntervalMs: number;
   /** Applies the desired state, whatever the current one. Existing connections are kept. @throws Error */
-  apply(wanted: WantedService): Promise<void>;
+  apply(wanted: DesiredService): Promise<void>;
   /** Repairs any drift from the last applied state. @returns a description of the drift @throws Error */
-  mend(): Promise<string | undefined>;
+  repair(): Promise<string | undefined>;
   /** Returns the open connections of each server by `serverKey`, or undefined if they cannot be counted. */
   connections(servers: readonly PoolServer[]): Promise<ReadonlyMap<string, number> | undefined>;
   /** Stops accepting new connections because another backend has taken over. Keeps existing ones if possible. */

@@ -7,7 +7,7 @@ import { isGoodStatus } from '@holdfast/model';
 import { checkTcp } from '../service/readiness.ts';
 
 /** Maximum number of characters kept of a check command's stderr. */
-const MOST_SAID = 1000;
+const MAX_STDERR_CHARS = 1000;
 
 /** Kinds of health checks. */
 export const CHECK_KINDS = ['tcp', 'http', 'https', 'dns', 'command', 'none'] as const;
@@ -32,12 +32,12 @@ export async function checkServer(
   const { kind, ask, timeoutMs } = check;
   if (kind === 'none') return undefined;
   if (kind === 'tcp') return checkTcp({ host, port }, timeoutMs);
-  if (kind === 'dns') return checkName(host, port, check);
+  if (kind === 'dns') return runDnsCheck(host, port, check);
   if (kind === 'command') return checkCommand(ask, timeoutMs, { POOL_SERVER: host, POOL_PORT: String(port) });
-  return checkPage(check, host, port);
+  return runHttpCheck(check, host, port);
 }
 
-function checkPage(check: ServerCheck, host: string, port: number): Promise<string | undefined> {
+function runHttpCheck(check: ServerCheck, host: string, port: number): Promise<string | undefined> {
   const { kind, ask, statuses, timeoutMs } = check;
   const name = check.host ?? (isIP(host) === 6 ? `[${host}]` : host);
   return new Promise((resolve) => {
@@ -61,14 +61,14 @@ function checkPage(check: ServerCheck, host: string, port: number): Promise<stri
       resolve(isGoodStatus(statuses, statusCode) ? undefined : `answers with status ${statusCode}`);
     });
     request.once('error', (error: NodeJS.ErrnoException) => {
-      const isLate = error.name === 'AbortError' || error.name === 'TimeoutError';
-      resolve(isLate ? `does not answer within ${timeoutMs} ms` : (error.code ?? error.message));
+      const timedOut = error.name === 'AbortError' || error.name === 'TimeoutError';
+      resolve(timedOut ? `does not answer within ${timeoutMs} ms` : (error.code ?? error.message));
     });
     request.end();
   });
 }
 
-async function checkName(host: string, port: number, check: ServerCheck): Promise<string | undefined> {
+async function runDnsCheck(host: string, port: number, check: ServerCheck): Promise<string | undefined> {
   const resolver = new Resolver({ timeout: check.timeoutMs, tries: 1 });
   resolver.setServers([isIP(host) === 6 ? `[${host}]:${port}` : `${host}:${port}`]);
   try {
@@ -93,29 +93,29 @@ function checkCommand(
       // Use a separate process group and kill it afterwards, or each check of a hung server would leak a process.
       detached: true,
     });
-    const endAll = () => {
+    const killGroup = () => {
       try {
         process.kill(-child.pid!, 'SIGKILL');
       } catch {
         // The process group has already exited.
       }
     };
-    let isLate = false;
+    let timedOut = false;
     const timer = setTimeout(() => {
-      isLate = true;
-      endAll();
+      timedOut = true;
+      killGroup();
     }, timeoutMs);
-    let said = '';
+    let errorOutput = '';
     child.stderr.setEncoding('utf8').on('data', (text: string) => {
-      said = (said + text).slice(-MOST_SAID);
+      errorOutput = (errorOutput + text).slice(-MAX_STDERR_CHARS);
     });
     child.once('error', (error) => resolve(error.message));
-    child.once('exit', endAll);
+    child.once('exit', killGroup);
     child.once('close', (code) => {
       clearTimeout(timer);
-      if (isLate) resolve(`the check took longer than ${timeoutMs} ms`);
+      if (timedOut) resolve(`the check took longer than ${timeoutMs} ms`);
       else if (code === 0) resolve(undefined);
-      else resolve(said.trim().split('\n').at(-1) || `the check ended with ${code}`);
+      else resolve(errorOutput.trim().split('\n').at(-1) || `the check ended with ${code}`);
     });
   });
 }

@@ -5,7 +5,7 @@ import { familyOf } from './nft-table.ts';
 
 type Context = AgentContext & { readonly parameters: { readonly ip: string } };
 
-const SWITCHES = {
+const SYSCTLS = {
   ip: '/proc/sys/net/ipv4/ip_forward',
   ip6: '/proc/sys/net/ipv6/conf/all/forwarding',
 } as const;
@@ -17,7 +17,7 @@ const PENDING = 'pending';
  * Records that IP forwarding was disabled on this node. It is then enabled for pool traffic only, so that the node does
  * not unexpectedly become a router between its networks.
  */
-export function noteForwarding(context: Context): void {
+export function recordForwardingState(context: Context): void {
   const mark = markOf(context);
   if (forwardingProblem(context) !== undefined) writeFileSync(mark, PENDING);
   // An earlier start failed, and an administrator has enabled forwarding since.
@@ -30,7 +30,7 @@ export function startForwarding(context: Context): void {
   if (problem === undefined) return;
   writeFileSync(markOf(context), '');
   try {
-    writeFileSync(switchOf(context), '1');
+    writeFileSync(sysctlOf(context), '1');
   } catch (error) {
     throw new AgentError(`${problem}, and cannot be changed: ${String(error)}`);
   }
@@ -43,7 +43,7 @@ export function forwardsOnlyPools(context: Context): boolean {
 
 /** Returns an error message if IP forwarding is disabled, otherwise undefined. */
 export function forwardingProblem(context: Context): string | undefined {
-  const path = switchOf(context);
+  const path = sysctlOf(context);
   return readFileSync(path, 'utf8').trim() === '0'
     ? `this machine passes no packets on: ${path} is 0`
     : undefined;
@@ -55,13 +55,13 @@ export async function stopForwarding(context: Context): Promise<void> {
   if (!forwardsOnlyPools(context)) return;
   const tables = await context.runChecked('nft', ['list', 'tables', family]);
   if (tables.includes(` ${family} holdfast_pool_`)) return;
-  writeFileSync(switchOf(context), '0');
+  writeFileSync(sysctlOf(context), '0');
   // An administrator may enable forwarding before the next pool starts.
   rmSync(markOf(context));
 }
 
-function switchOf({ parameters }: Context): string {
-  return SWITCHES[familyOf(parameters.ip)];
+function sysctlOf({ parameters }: Context): string {
+  return SYSCTLS[familyOf(parameters.ip)];
 }
 
 /** Returns the path of the marker file. Like the sysctl, it is reset at boot. */

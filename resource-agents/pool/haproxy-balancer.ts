@@ -1,45 +1,45 @@
 import { existsSync, readFileSync, rmSync, truncateSync, writeFileSync } from 'node:fs';
 import { SupervisedProcess } from '@holdfast/agent-sdk';
 import { type PoolServer, serverKey } from '@holdfast/model';
-import { type Balancer, type BalancerPlace, runTool, type WantedService } from './balancer.ts';
+import { type Balancer, type DesiredService, type PoolIdentity, runTool } from './balancer.ts';
 import {
-  type HaproxyRoom,
+  type HaproxyRuntime,
   type HaproxyServer,
   haproxyConfiguration,
   haproxyName,
   haproxyServers,
-  serverWords,
+  serverArguments,
 } from './haproxy-configuration.ts';
-import { askHaproxy, openSessions, presentServers, runningMark } from './haproxy-socket.ts';
+import { openSessions, presentServers, runningConfigHash, sendHaproxyCommands } from './haproxy-socket.ts';
 
 const USER = 'haproxy';
 const START_MS = 10_000;
 const POLL_MS = 20;
 /** Backoff for a rejected configuration: each attempt starts HAProxy, and health checks trigger many. */
-const REFUSED_MS = 3000;
+const RETRY_MS = 3000;
 /** Documentation addresses that no real server has (RFC 5737, RFC 3849), by IP version. */
-const NOWHERE = { 4: '192.0.2.1', 6: '[2001:db8::1]' } as const;
+const PLACEHOLDER_ADDRESS = { 4: '192.0.2.1', 6: '[2001:db8::1]' } as const;
 
 /** Backend that runs a dedicated HAProxy. Servers are changed through its stats socket, without a reload. */
 export class HaproxyBalancer implements Balancer {
   /** A check takes less than a millisecond, and clients wait for as long as HAProxy is down. */
-  readonly lookMs = 250;
+  readonly checkIntervalMs = 250;
   readonly #files: string;
   readonly #process: SupervisedProcess;
-  #user: Promise<Pick<HaproxyRoom, 'user'>> | undefined;
-  #wanted: WantedService | undefined;
+  #user: Promise<Pick<HaproxyRuntime, 'user'>> | undefined;
+  #wanted: DesiredService | undefined;
   /** Text of the last configuration that was fully applied. */
   #applied: string | undefined;
   /** Hash of the configuration that HAProxy rejected, and when it may be retried. */
   #refused: { readonly mark: string; readonly error: Error; readonly untilMs: number } | undefined;
 
-  constructor({ files }: BalancerPlace) {
+  constructor({ files }: PoolIdentity) {
     this.#files = files;
     this.#process = new SupervisedProcess({ pidFile: `${files}haproxy.pid` });
   }
 
-  async apply(wanted: WantedService): Promise<void> {
-    const { mark, text } = haproxyConfiguration(wanted, await this.#room());
+  async apply(wanted: DesiredService): Promise<void> {
+    const { mark, text } = haproxyConfiguration(wanted, await this.#runtime());
     if (text === this.#applied) return;
     if (mark === this.#refused?.mark && performance.now() < this.#refused.untilMs) throw this.#refused.error;
     this.#applied = undefined;
@@ -47,14 +47,14 @@ export class HaproxyBalancer implements Balancer {
     this.#wanted = wanted;
     const found = this.#process.find();
     if (!found || !existsSync(this.#socket)) await this.#start(mark);
-    else if ((await runningMark(this.#socket)) !== mark) await this.#reload(found.pid, mark);
+    else if ((await runningConfigHash(this.#socket)) !== mark) await this.#reload(found.pid, mark);
     else if (!(await this.#changeServers(wanted))) await this.#reload(found.pid, mark);
     this.#applied = text;
   }
 
-  async mend(): Promise<string | undefined> {
+  async repair(): Promise<string | undefined> {
     if (!this.#wanted) return undefined;
-    const wrong = await this.#difference(this.#wanted);
+    const wrong = await this.#findDrift(this.#wanted);
     if (wrong === undefined) return undefined;
     this.#applied = undefined;
     await this.apply(this.#wanted);
@@ -99,7 +99,7 @@ export class HaproxyBalancer implements Balancer {
     return `${this.#files}haproxy.log`;
   }
 
-  async #room(): Promise<HaproxyRoom> {
+  async #runtime(): Promise<HaproxyRuntime> {
     this.#user ??= runTool('id', ['-u', USER]).then(
       () => ({ user: USER }),
       () => ({}),
@@ -113,24 +113,24 @@ export class HaproxyBalancer implements Balancer {
     rmSync(this.#log, { force: true });
     const args = ['-W', '-db', '-f', this.#configuration];
     await this.#process.start({ command: 'haproxy', args, env: process.env, logFile: this.#log });
-    await this.#untilItRuns(mark);
+    await this.#waitUntilLoaded(mark);
   }
 
   /** Reloads HAProxy. The new worker takes over the listeners while the old one finishes its connections. */
   async #reload(pid: number, mark: string): Promise<void> {
     truncateSync(this.#log);
     process.kill(pid, 'SIGUSR2');
-    await this.#untilItRuns(mark);
+    await this.#waitUntilLoaded(mark);
   }
 
-  async #untilItRuns(mark: string): Promise<void> {
+  async #waitUntilLoaded(mark: string): Promise<void> {
     const endMs = performance.now() + START_MS;
-    while ((await runningMark(this.#socket)) !== mark) {
-      const said = readFileSync(this.#log, 'utf8');
-      const hasFailed = this.#process.find() === undefined || said.includes('Loading failure');
+    while ((await runningConfigHash(this.#socket)) !== mark) {
+      const logText = readFileSync(this.#log, 'utf8');
+      const hasFailed = this.#process.find() === undefined || logText.includes('Loading failure');
       if (hasFailed || performance.now() > endMs) {
-        const error = new Error(`haproxy: ${complaintIn(said)}`);
-        this.#refused = { mark, error, untilMs: performance.now() + REFUSED_MS };
+        const error = new Error(`haproxy: ${firstAlert(logText)}`);
+        this.#refused = { mark, error, untilMs: performance.now() + RETRY_MS };
         throw error;
       }
       await new Promise((resolve) => setTimeout(resolve, POLL_MS));
@@ -138,7 +138,7 @@ export class HaproxyBalancer implements Balancer {
   }
 
   /** Updates the servers at runtime. @returns false if that needs a reload, as before HAProxy 2.5 */
-  async #changeServers(wanted: WantedService): Promise<boolean> {
+  async #changeServers(wanted: DesiredService): Promise<boolean> {
     truncateSync(this.#log);
     const present = new Map((await presentServers(this.#socket)).map((each) => [each.name, each]));
     const servers = haproxyServers(wanted);
@@ -149,18 +149,18 @@ export class HaproxyBalancer implements Balancer {
       if (found?.isReady && found.weight === weight) return [];
       if (found)
         return [`set server servers/${name} weight ${weight}`, `set server servers/${name} state ready`];
-      return additionOf(server);
+      return addServerCommands(server);
     });
     for (const { name, isLeaving } of present.values())
       if (!names.has(name) && !isLeaving) commands.push(`set server servers/${name} state maint`);
-    await askHaproxy(this.#socket, commands);
-    return (await this.#difference(wanted)) === undefined;
+    await sendHaproxyCommands(this.#socket, commands);
+    return (await this.#findDrift(wanted)) === undefined;
   }
 
-  async #difference(wanted: WantedService): Promise<string | undefined> {
+  async #findDrift(wanted: DesiredService): Promise<string | undefined> {
     if (this.#process.find() === undefined) return 'haproxy has ended';
-    const { mark } = haproxyConfiguration(wanted, await this.#room());
-    const running = await runningMark(this.#socket);
+    const { mark } = haproxyConfiguration(wanted, await this.#runtime());
+    const running = await runningConfigHash(this.#socket);
     if (running !== mark)
       return running === undefined ? 'haproxy does not answer' : 'haproxy runs as it should not';
     const weights = new Map(haproxyServers(wanted).map(({ name, weight }) => [name, weight]));
@@ -173,7 +173,7 @@ export class HaproxyBalancer implements Balancer {
       return 'the servers of haproxy were changed by somebody else';
     // HAProxy refuses to delete a server that still has connections. The next check retries.
     const gone = [...names].filter((name) => !weights.has(name));
-    await askHaproxy(
+    await sendHaproxyCommands(
       this.#socket,
       gone.map((name) => `del server servers/${name}`),
     );
@@ -182,19 +182,19 @@ export class HaproxyBalancer implements Balancer {
 }
 
 /** Returns the commands that add a server. It gets its dynamic cookie only when its address is changed. */
-function additionOf({ name, place, weight }: HaproxyServer): string[] {
+function addServerCommands({ name, place, weight }: HaproxyServer): string[] {
   const [, address = '', port] = /^(.*?)(?::(\d+))?$/.exec(place) ?? [];
-  const isSix = address.startsWith('[');
-  const elsewhere = `${NOWHERE[isSix ? 6 : 4]}${port === undefined ? '' : `:${port}`}`;
+  const isIpv6 = address.startsWith('[');
+  const placeholder = `${PLACEHOLDER_ADDRESS[isIpv6 ? 6 : 4]}${port === undefined ? '' : `:${port}`}`;
   return [
-    `add server servers/${serverWords({ name, place: elsewhere, weight })}`,
-    `set server servers/${name} addr ${isSix ? address.slice(1, -1) : address}`,
+    `add server servers/${serverArguments({ name, place: placeholder, weight })}`,
+    `set server servers/${name} addr ${isIpv6 ? address.slice(1, -1) : address}`,
     `enable server servers/${name}`,
   ];
 }
 
 /** Returns the first alert in HAProxy's log, without its prefix. */
-function complaintIn(log: string): string {
+function firstAlert(log: string): string {
   const line = log.split('\n').find((each) => each.includes('[ALERT]'));
   return line?.replace(/^\[ALERT\]\s*(\(\d+\))?\s*:\s*/, '') ?? 'it does not start in time';
 }

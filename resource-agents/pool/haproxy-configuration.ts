@@ -1,11 +1,11 @@
 import { createHash } from 'node:crypto';
-import { type PoolServer, placeText, serverKey } from '@holdfast/model';
-import type { WantedService } from './balancer.ts';
+import { formatEndpoint, type PoolServer, serverKey } from '@holdfast/model';
+import type { DesiredService } from './balancer.ts';
 
 /** Highest weight that HAProxy accepts. */
-const MOST_WEIGHT = 256;
+const MAX_WEIGHT = 256;
 /** Maximum number of clients in the stick table. */
-const MOST_STICKY = '256k';
+const MAX_STICKY = '256k';
 
 /** A server entry in HAProxy's backend. */
 export interface HaproxyServer {
@@ -18,7 +18,7 @@ export interface HaproxyServer {
 }
 
 /** The socket paths and user of one HAProxy process. */
-export interface HaproxyRoom {
+export interface HaproxyRuntime {
   /** Path of the stats socket. */
   readonly socket: string;
   /** Path of the peers socket, which carries the stick table over to the new process on a reload. */
@@ -28,10 +28,10 @@ export interface HaproxyRoom {
 }
 
 /** Returns the servers that may get clients, with their weights scaled to HAProxy's range. */
-export function haproxyServers({ shares, resting }: WantedService): HaproxyServer[] {
-  const scale = Math.min(1, MOST_WEIGHT / Math.max(1, ...shares.map(({ parts }) => parts)));
+export function haproxyServers({ shares, resting }: DesiredService): HaproxyServer[] {
+  const scale = Math.min(1, MAX_WEIGHT / Math.max(1, ...shares.map(({ parts }) => parts)));
   const described = (server: PoolServer, weight: number) => {
-    return { name: haproxyName(server), place: placeText(server), weight };
+    return { name: haproxyName(server), place: formatEndpoint(server), weight };
   };
   return [
     ...shares.map(({ server, parts }) => described(server, Math.max(1, Math.round(parts * scale)))),
@@ -49,22 +49,22 @@ export function haproxyName(server: PoolServer): string {
  * Those are changed at runtime and are in the file only for the next start.
  */
 export function haproxyConfiguration(
-  wanted: WantedService,
-  room: HaproxyRoom,
+  wanted: DesiredService,
+  runtime: HaproxyRuntime,
 ): { readonly mark: string; readonly text: string } {
-  const lines = [...headLines(wanted, room), ...frontLines(wanted), ...backLines(wanted)];
+  const lines = [...headLines(wanted, runtime), ...frontendLines(wanted), ...backendLines(wanted)];
   const mark = createHash('sha256').update(lines.join('\n')).digest('hex').slice(0, 16);
-  const servers = haproxyServers(wanted).map((each) => `  server ${serverWords(each)}`);
+  const servers = haproxyServers(wanted).map((each) => `  server ${serverArguments(each)}`);
   const [first, ...others] = lines;
   return { mark, text: [first, `  description ${mark}`, ...others, ...servers, ''].join('\n') };
 }
 
 /** Formats a server for the configuration file and for the stats socket. */
-export function serverWords({ name, place, weight }: HaproxyServer): string {
+export function serverArguments({ name, place, weight }: HaproxyServer): string {
   return `${name} ${place} weight ${weight}`;
 }
 
-function headLines({ mode }: WantedService, { socket, peers, user }: HaproxyRoom): string[] {
+function headLines({ mode }: DesiredService, { socket, peers, user }: HaproxyRuntime): string[] {
   const owner = user === undefined ? '' : ` user ${user}`;
   return [
     'global',
@@ -90,16 +90,16 @@ function headLines({ mode }: WantedService, { socket, peers, user }: HaproxyRoom
   ];
 }
 
-function frontLines({ address, ports }: WantedService): string[] {
+function frontendLines({ address, ports }: DesiredService): string[] {
   return [
     'frontend service',
     // `transparent` allows binding while the virtual IP is on another node.
-    ...ports.map((port) => `  bind ${placeText({ address, port })} transparent`),
+    ...ports.map((port) => `  bind ${formatEndpoint({ address, port })} transparent`),
     '  default_backend servers',
   ];
 }
 
-function backLines({ pool, address, method, stickyMs, cookie }: WantedService): string[] {
+function backendLines({ pool, address, method, stickyMs, cookie }: DesiredService): string[] {
   const balance = { 'round-robin': 'roundrobin', 'least-connections': 'leastconn', 'source-hash': 'source' };
   const type = address.includes(':') ? 'ipv6' : 'ip';
   return [
@@ -110,12 +110,12 @@ function backLines({ pool, address, method, stickyMs, cookie }: WantedService): 
       ? []
       : // A server has the same cookie on every node, so persistence survives a failover of the virtual IP.
         [
-          `  dynamic-cookie-key ${wordOf(pool)}`,
+          `  dynamic-cookie-key ${toToken(pool)}`,
           `  cookie ${cookie} insert indirect nocache httponly dynamic`,
         ]),
     ...(stickyMs > 0
       ? [
-          `  stick-table type ${type} size ${MOST_STICKY} expire ${Math.ceil(stickyMs / 1000)}s peers pool`,
+          `  stick-table type ${type} size ${MAX_STICKY} expire ${Math.ceil(stickyMs / 1000)}s peers pool`,
           '  stick on src',
         ]
       : []),
@@ -123,6 +123,6 @@ function backLines({ pool, address, method, stickyMs, cookie }: WantedService): 
 }
 
 /** Sanitizes a string for use as a single token in the configuration file. */
-function wordOf(text: string): string {
+function toToken(text: string): string {
   return text.replace(/[^\w.-]/g, '_');
 }

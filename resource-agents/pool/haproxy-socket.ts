@@ -2,9 +2,9 @@ import { createConnection } from 'node:net';
 
 const TIMEOUT_MS = 2000;
 /** Maximum commands per connection, so that they fit into HAProxy's buffer. */
-const MOST_COMMANDS = 50;
+const MAX_COMMANDS = 50;
 /** The maintenance and drain bits of a server's `srv_admin_state`. */
-const HELD_BACK = 0x3f;
+const NOT_READY_MASK = 0x3f;
 const IN_MAINTENANCE = 0x01;
 
 /** The state of a server as reported by a running HAProxy. */
@@ -18,28 +18,28 @@ export interface PresentServer {
 }
 
 /** Sends commands to HAProxy's stats socket. @returns the joined responses @throws Error on no response */
-export async function askHaproxy(socket: string, commands: readonly string[]): Promise<string> {
-  const answers: string[] = [];
-  for (let from = 0; from < commands.length; from += MOST_COMMANDS)
-    answers.push(await askOnce(socket, commands.slice(from, from + MOST_COMMANDS).join(';')));
-  return answers.join('\n');
+export async function sendHaproxyCommands(socket: string, commands: readonly string[]): Promise<string> {
+  const responses: string[] = [];
+  for (let from = 0; from < commands.length; from += MAX_COMMANDS)
+    responses.push(await sendLine(socket, commands.slice(from, from + MAX_COMMANDS).join(';')));
+  return responses.join('\n');
 }
 
 /** Returns the `description` (hash) of the running configuration, or undefined if HAProxy does not respond. */
-export async function runningMark(socket: string): Promise<string | undefined> {
-  const text = await askHaproxy(socket, ['show info']).catch(() => '');
+export async function runningConfigHash(socket: string): Promise<string | undefined> {
+  const text = await sendHaproxyCommands(socket, ['show info']).catch(() => '');
   return /^description: (.*)$/m.exec(text)?.[1];
 }
 
 /** Returns the servers of the running HAProxy. */
 export async function presentServers(socket: string): Promise<PresentServer[]> {
-  const rows = tableOf(await askHaproxy(socket, ['show servers state servers']), ' ');
+  const rows = tableOf(await sendHaproxyCommands(socket, ['show servers state servers']), ' ');
   return rows.map((row) => {
     const state = Number(row.srv_admin_state);
     return {
       name: row.srv_name ?? '',
       weight: Number(row.srv_uweight),
-      isReady: (state & HELD_BACK) === 0,
+      isReady: (state & NOT_READY_MASK) === 0,
       isLeaving: (state & IN_MAINTENANCE) !== 0,
     };
   });
@@ -47,7 +47,7 @@ export async function presentServers(socket: string): Promise<PresentServer[]> {
 
 /** Returns each server's current connections, or requests in HTTP mode, by its HAProxy name. */
 export async function openSessions(socket: string): Promise<ReadonlyMap<string, number>> {
-  const rows = tableOf(await askHaproxy(socket, ['show stat servers 4 -1']), ',');
+  const rows = tableOf(await sendHaproxyCommands(socket, ['show stat servers 4 -1']), ',');
   return new Map(rows.map((row) => [row.svname ?? '', Number(row.scur)]));
 }
 
@@ -63,17 +63,17 @@ function tableOf(text: string, separator: string): Readonly<Record<string, strin
   });
 }
 
-function askOnce(socket: string, line: string): Promise<string> {
+function sendLine(socket: string, line: string): Promise<string> {
   return new Promise((resolve, reject) => {
-    let answer = '';
+    let response = '';
     const connection = createConnection(socket, () => connection.write(`${line}\n`));
     connection.setEncoding('utf8').setTimeout(TIMEOUT_MS, () => {
       connection.destroy(new Error(`HAProxy does not answer within ${TIMEOUT_MS} ms`));
     });
     connection.on('data', (text: string) => {
-      answer += text;
+      response += text;
     });
     connection.once('error', reject);
-    connection.once('close', () => resolve(answer));
+    connection.once('close', () => resolve(response));
   });
 }

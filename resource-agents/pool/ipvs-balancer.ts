@@ -1,42 +1,49 @@
 import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { type PoolServer, serverKey } from '@holdfast/model';
-import { type Balancer, type BalancerPlace, runTool, type WantedService } from './balancer.ts';
-import { changes, openConnections, readTable, serverPlace, tableText, wantedTable } from './ipvs-rules.ts';
-import { IpvsSurroundings, RULES } from './ipvs-surroundings.ts';
+import { type Balancer, type DesiredService, type PoolIdentity, runTool } from './balancer.ts';
+import {
+  changes,
+  openConnections,
+  readTable,
+  realServerAddress,
+  tableText,
+  wantedTable,
+} from './ipvs-rules.ts';
+import { IpvsHostSettings, RULES } from './ipvs-surroundings.ts';
 
 /** Backend that uses IPVS, the kernel's load balancer. */
 export class IpvsBalancer implements Balancer {
-  readonly lookMs = 2000;
+  readonly checkIntervalMs = 2000;
   /** File in `ipvsadm --restore` format that lists every service this pool may have in the kernel. */
   readonly #rulesFile: string;
-  readonly #surroundings: IpvsSurroundings;
-  #wanted: WantedService | undefined;
+  readonly #hostSettings: IpvsHostSettings;
+  #wanted: DesiredService | undefined;
   #text: string | undefined;
 
-  constructor({ files }: BalancerPlace) {
+  constructor({ files }: PoolIdentity) {
     this.#rulesFile = `${files}${RULES}`;
-    this.#surroundings = new IpvsSurroundings(files);
+    this.#hostSettings = new IpvsHostSettings(files);
   }
 
-  async apply(wanted: WantedService): Promise<void> {
+  async apply(wanted: DesiredService): Promise<void> {
     const text = tableText(wantedTable(wanted));
     if (text === this.#text) return;
     const isFirst = this.#text === undefined;
     // Write the file before changing the kernel's table, so that a stop finds every service.
     writeFileSync(this.#rulesFile, text);
-    await this.#bring(wanted);
-    if (isFirst) await this.#surroundings.prepare(wanted.ipvs);
+    await this.#syncTable(wanted);
+    if (isFirst) await this.#hostSettings.prepare(wanted.ipvs);
     this.#wanted = wanted;
     this.#text = text;
   }
 
-  async mend(): Promise<string | undefined> {
+  async repair(): Promise<string | undefined> {
     if (!this.#wanted) return undefined;
     const before = readTable(await ipvsadm(['--save', '--numeric']));
-    const isWhole = changes(before, wantedTable(this.#wanted), () => false).length === 0;
+    const isIntact = changes(before, wantedTable(this.#wanted), () => false).length === 0;
     // Sync even without drift, to remove drained servers after their last connection.
-    await this.#bring(this.#wanted);
-    return isWhole ? undefined : 'the table of IPVS was changed by somebody else';
+    await this.#syncTable(this.#wanted);
+    return isIntact ? undefined : 'the table of IPVS was changed by somebody else';
   }
 
   async connections(servers: readonly PoolServer[]): Promise<ReadonlyMap<string, number> | undefined> {
@@ -45,7 +52,7 @@ export class IpvsBalancer implements Balancer {
     const open = openConnections(await ipvsadm(['--list', '--numeric']));
     const countOf = (server: PoolServer) =>
       [...wantedTable(wanted).keys()].reduce((sum, service, at) => {
-        const place = serverPlace(server, wanted.ports[at]!, wanted);
+        const place = realServerAddress(server, wanted.ports[at]!, wanted);
         return sum + (open.get(`${service} ${place}`) ?? 0);
       }, 0);
     return new Map(servers.map((each) => [serverKey(each), countOf(each)]));
@@ -68,11 +75,11 @@ export class IpvsBalancer implements Balancer {
     const present = readTable(await ipvsadm(['--save', '--numeric']));
     const gone = [...own.keys()].filter((service) => present.has(service));
     await restore(gone.map((service) => `-D ${service}`));
-    await this.#surroundings.restore();
+    await this.#hostSettings.restore();
     rmSync(this.#rulesFile);
   }
 
-  async #bring(wanted: WantedService): Promise<void> {
+  async #syncTable(wanted: DesiredService): Promise<void> {
     const present = readTable(await ipvsadm(['--save', '--numeric']));
     const open = openConnections(await ipvsadm(['--list', '--numeric']));
     await restore(changes(present, wantedTable(wanted), (server) => !open.get(server)));

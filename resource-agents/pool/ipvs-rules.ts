@@ -1,6 +1,6 @@
-import { type PoolServer, placeText } from '@holdfast/model';
+import { formatEndpoint, type PoolServer } from '@holdfast/model';
 import { canonicalAddress } from '../vip/network.ts';
-import type { WantedService } from './balancer.ts';
+import type { DesiredService } from './balancer.ts';
 
 /** A real server in the IPVS table. */
 export interface IpvsServer {
@@ -28,7 +28,7 @@ const SCHEDULERS = {
 const FORWARDINGS = { nat: '-m', direct: '-g', tunnel: '-i' } as const;
 
 /** Builds the desired IPVS table of a pool, with one virtual service per port. */
-export function wantedTable(wanted: WantedService): IpvsTable {
+export function wantedTable(wanted: DesiredService): IpvsTable {
   const { address, ports, protocol, method, stickyMs, ipvs, shares, resting } = wanted;
   const scheduler = ipvs.scheduler ?? SCHEDULERS[method];
   const persistence = stickyMs > 0 ? ` -p ${Math.ceil(stickyMs / 1000)}` : '';
@@ -43,7 +43,7 @@ export function wantedTable(wanted: WantedService): IpvsTable {
     ports.map((port) => {
       const servers = new Map(
         all.map(({ server, weight }) => [
-          serverPlace(server, port, wanted),
+          realServerAddress(server, port, wanted),
           { forwarding: FORWARDINGS[ipvs.forwarding], weight },
         ]),
       );
@@ -53,13 +53,13 @@ export function wantedTable(wanted: WantedService): IpvsTable {
 }
 
 /** Returns a real server's `ADDRESS:PORT` for a service port. Only NAT can change the port. */
-export function serverPlace(server: PoolServer, port: number, { ipvs }: WantedService): string {
+export function realServerAddress(server: PoolServer, port: number, { ipvs }: DesiredService): string {
   return spelled(server.address, ipvs.forwarding === 'nat' ? (server.port ?? port) : port);
 }
 
 /** Formats an address and port as `ipvsadm` prints them, normalizing IPv6 addresses. */
 function spelled(address: string, port: number): string {
-  return placeText({ address: canonicalAddress(address) ?? address, port });
+  return formatEndpoint({ address: canonicalAddress(address) ?? address, port });
 }
 
 /** Formats a table as `ipvsadm --save` prints it and `ipvsadm --restore` reads it. */

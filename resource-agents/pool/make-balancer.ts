@@ -1,4 +1,4 @@
-import { BACKENDS, type Backend, type Balancer, type BalancerPlace } from './balancer.ts';
+import { BACKENDS, type Backend, type Balancer, type PoolIdentity } from './balancer.ts';
 import { HaproxyBalancer } from './haproxy-balancer.ts';
 import { IpvsBalancer } from './ipvs-balancer.ts';
 import { NftBalancer } from './nft-balancer.ts';
@@ -6,11 +6,11 @@ import { NftBalancer } from './nft-balancer.ts';
 const KINDS = { nftables: NftBalancer, haproxy: HaproxyBalancer, ipvs: IpvsBalancer } as const;
 
 /** Creates the balancer for a backend. */
-export function makeBalancer(backend: Backend, place: BalancerPlace): Balancer {
-  return new KINDS[backend](place);
+export function makeBalancer(backend: Backend, identity: PoolIdentity): Balancer {
+  return new KINDS[backend](identity);
 }
 
 /** Creates one balancer per backend, because a pool may have switched backends while running. */
-export function everyBalancer(place: BalancerPlace): Balancer[] {
-  return BACKENDS.map((each) => makeBalancer(each, place));
+export function everyBalancer(identity: PoolIdentity): Balancer[] {
+  return BACKENDS.map((each) => makeBalancer(each, identity));
 }

@@ -1,6 +1,6 @@
 import type { PoolServer } from '@holdfast/model';
-import { type Balancer, type BalancerPlace, runTool, type WantedService } from './balancer.ts';
-import { countTracked } from './count-tracked.ts';
+import { type Balancer, type DesiredService, type PoolIdentity, runTool } from './balancer.ts';
+import { countTrackedConnections } from './count-tracked.ts';
 import {
   familyOf,
   type PresentParts,
@@ -12,18 +12,18 @@ import {
 
 /** Backend that uses nftables destination NAT. */
 export class NftBalancer implements Balancer {
-  readonly lookMs = 2000;
-  readonly #place: BalancerPlace;
-  #wanted: WantedService | undefined;
+  readonly checkIntervalMs = 2000;
+  readonly #identity: PoolIdentity;
+  #wanted: DesiredService | undefined;
   /** The table as the kernel printed it after the last change. */
   #printed: string | undefined;
   #script: string | undefined;
 
-  constructor(place: BalancerPlace) {
-    this.#place = place;
+  constructor(identity: PoolIdentity) {
+    this.#identity = identity;
   }
 
-  async apply(wanted: WantedService): Promise<void> {
+  async apply(wanted: DesiredService): Promise<void> {
     const script = tableScript(wanted, undefined);
     if (script === this.#script) return;
     const present = this.#printed === undefined ? await this.#read() : this.#printed;
@@ -33,7 +33,7 @@ export class NftBalancer implements Balancer {
     this.#wanted = wanted;
   }
 
-  async mend(): Promise<string | undefined> {
+  async repair(): Promise<string | undefined> {
     if (!this.#wanted || (await this.#read()) === this.#printed) return undefined;
     this.#script = undefined;
     this.#printed = undefined;
@@ -42,7 +42,7 @@ export class NftBalancer implements Balancer {
   }
 
   async connections(servers: readonly PoolServer[]): Promise<ReadonlyMap<string, number> | undefined> {
-    return this.#wanted && countTracked(this.#wanted, servers);
+    return this.#wanted && countTrackedConnections(this.#wanted, servers);
   }
 
   /** Removes the servers but keeps the table, because existing connections still pass through it. */
@@ -56,13 +56,13 @@ export class NftBalancer implements Balancer {
 
   async remove(): Promise<void> {
     if (!(await this.isPresent())) return;
-    const { pool, address } = this.#place;
+    const { pool, address } = this.#identity;
     await runTool('nft', ['-f', '-'], removalScript(pool, address));
   }
 
   /** Lists the table without counters and set elements. Returns an empty string if it does not exist. */
   async #read(): Promise<string> {
-    const { pool, address } = this.#place;
+    const { pool, address } = this.#identity;
     const list = ['-j', '-s', '-t', 'list', 'table', familyOf(address), tableName(pool)];
     return runTool('nft', list).catch(() => '');
   }

@@ -1,5 +1,5 @@
 import { isIP } from 'node:net';
-import { checkedPort, type PoolServer, serverKey } from '@holdfast/model';
+import { healthCheckPort, type PoolServer, serverKey } from '@holdfast/model';
 import type { Method } from './balancer.ts';
 import type { ServerCheck } from './check-server.ts';
 import type { Share } from './share-clients.ts';
@@ -31,7 +31,7 @@ export interface PresentParts {
 /** Fixed seed, so that hashes are the same on every node. */
 const SEED = '0x68666673';
 /** Maximum number of pinned clients per server. Further clients must wait for entries to expire. */
-const MOST_STICKY = 262_144;
+const MAX_STICKY = 262_144;
 
 /** Derives the table name from a resource name. `nft` accepts only letters, digits, dots and underscores. */
 export function tableName(pool: string): string {
@@ -107,7 +107,7 @@ function serverLines(
   const chain = `${table} ${chainOf(server)}`;
   const set = setOf({ stickyMs }, server);
   const type = family === 'ip6' ? 'ipv6_addr' : 'ipv4_addr';
-  const options = `type ${type}; flags dynamic,timeout; timeout ${Math.ceil(stickyMs / 1000)}s; size ${MOST_STICKY};`;
+  const options = `type ${type}; flags dynamic,timeout; timeout ${Math.ceil(stickyMs / 1000)}s; size ${MAX_STICKY};`;
   return [
     ...(stickyMs > 0 ? [`add set ${table} ${set} { ${options} }`] : []),
     `add chain ${chain}`,
@@ -148,7 +148,7 @@ function choiceLines(wanted: WantedTable): string[] {
 function refusalRules({ address, protocol, ports, check, shares }: WantedTable): string[] {
   if (protocol === 'udp' || shares.length < 2 || !['tcp', 'http', 'https'].includes(check.kind)) return [];
   const family = familyOf(address);
-  const places = shares.map(({ server }) => `${server.address} . ${checkedPort(server, ports)}`);
+  const places = shares.map(({ server }) => `${server.address} . ${healthCheckPort(server, ports)}`);
   // A reset in reply to a SYN, which has no ACK, has sequence number 0 (RFC 9293, 3.5.2).
   const refusal = 'tcp flags & (rst | ack) == (rst | ack) tcp sequence 0';
   return [

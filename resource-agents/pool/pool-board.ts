@@ -5,14 +5,14 @@ import { type PoolServer, readServer, serverText } from '@holdfast/model';
 /** Runs a program and returns its output. Rejects if the program fails. */
 export type RunProgram = (command: string, args: readonly string[]) => Promise<string>;
 
-const NOTHING_THERE = [78, 105];
+const NOT_FOUND_CODES = [78, 105];
 const TIMEOUT_MS = 5000;
 
 /**
  * The shared state of a pool: its members and the status of its balancer. Stored in private transient node attributes,
  * which rules cannot see, any node can read, and which disappear with their node.
  */
-export class PoolBoard {
+export class PoolRegistry {
   readonly #members: string;
   readonly #state: string;
   readonly #run: RunProgram;
@@ -53,7 +53,7 @@ export class PoolBoard {
     });
   }
 
-  async tell(state: PoolState): Promise<void> {
+  async publish(state: PoolState): Promise<void> {
     await this.#set(this.#state, poolStateToText(state));
   }
 
@@ -86,7 +86,7 @@ function valuesIn(text: string): { readonly node: string; readonly value: string
 function runProgram(command: string, args: readonly string[]): Promise<string> {
   return new Promise((resolve, reject) => {
     execFile(command, [...args], { timeout: TIMEOUT_MS }, (error, stdout, stderr) => {
-      const isAbsent = error !== null && NOTHING_THERE.includes(error.code as number);
+      const isAbsent = error !== null && NOT_FOUND_CODES.includes(error.code as number);
       if (error && !isAbsent) reject(new Error(`${command}: ${stderr.trim() || error.message}`));
       else resolve(stdout);
     });

@@ -1,11 +1,11 @@
 import type { PoolServerState, PoolState } from '@holdfast/agent-sdk';
-import { checkedPort, type PoolServer, placeText, serverKey } from '@holdfast/model';
-import type { Backend, Balancer, WantedService } from './balancer.ts';
+import { formatEndpoint, healthCheckPort, type PoolServer, serverKey } from '@holdfast/model';
+import type { Backend, Balancer, DesiredService } from './balancer.ts';
 import { checkServer } from './check-server.ts';
-import type { PoolBoard } from './pool-board.ts';
+import type { PoolRegistry } from './pool-board.ts';
 import type { PoolSettings } from './pool-settings.ts';
 import { afterCheck, type ServerHealth } from './server-health.ts';
-import { isSlowlyStarting, type Share, type ShareOptions, shareClients } from './share-clients.ts';
+import { computeShares, isInSlowStart, type Share, type ShareOptions } from './share-clients.ts';
 
 /** Maximum wait for the initial health checks once a server is up, so that a hung one does not delay clients. */
 const FIRST_CHECKS_MS = 3000;
@@ -26,17 +26,17 @@ interface Watched {
 }
 
 /** The dependencies of a pool controller. */
-export interface KeeperTools {
-  readonly board: PoolBoard;
+export interface ControllerDependencies {
+  readonly registry: PoolRegistry;
   readonly balancerOf: (backend: Backend) => Balancer;
   readonly log: (text: string) => void;
   /** Called with the error when load balancing fails, and with undefined when it recovers. */
-  readonly say: (problem: string | undefined) => void;
+  readonly onProblem: (problem: string | undefined) => void;
 }
 
 /** Runs the health checks of one pool's servers and updates its load balancer accordingly. */
-export class PoolKeeper {
-  readonly #tools: KeeperTools;
+export class PoolController {
+  readonly #deps: ControllerDependencies;
   readonly #watched = new Map<string, Watched>();
   #settings: PoolSettings;
   #joined: readonly PoolServer[] = [];
@@ -44,17 +44,17 @@ export class PoolKeeper {
   #problem: string | undefined;
   #connections: ReadonlyMap<string, number> | undefined;
   #sorrySinceMs: number | undefined;
-  #told: string | undefined;
+  #published: string | undefined;
   /** Cluster errors that have been logged and are not logged again until the request succeeds. */
-  readonly #unheard = new Set<string>();
-  #growth: NodeJS.Timeout | undefined;
-  #ended = false;
+  readonly #loggedErrors = new Set<string>();
+  #slowStartTimer: NodeJS.Timeout | undefined;
+  #stopped = false;
   #work: Promise<void> = Promise.resolve();
 
-  constructor(settings: PoolSettings, tools: KeeperTools) {
+  constructor(settings: PoolSettings, deps: ControllerDependencies) {
     this.#settings = settings;
-    this.#tools = tools;
-    this.#balancer = tools.balancerOf(settings.backend);
+    this.#deps = deps;
+    this.#balancer = deps.balancerOf(settings.backend);
   }
 
   /** The current load balancing error, if any. */
@@ -64,26 +64,29 @@ export class PoolKeeper {
 
   /** Runs the initial health checks and configures the load balancer. @throws Error if that fails */
   async start(): Promise<void> {
-    const checks = new Map((await this.#meet()).map((each) => [each, this.#check(each)]));
+    const checks = new Map((await this.#syncMembers()).map((each) => [each, this.#check(each)]));
     const sinceMs = performance.now();
-    const isPatient = () => {
+    const mayWait = () => {
       const isServed = [...checks.keys()].some(({ health }) => health?.up);
       return performance.now() - sinceMs < (isServed ? FIRST_CHECKS_MS : FIRST_SERVER_MS);
     };
-    while ([...checks.keys()].some(({ health }) => !health) && isPatient())
+    while ([...checks.keys()].some(({ health }) => !health) && mayWait())
       await new Promise((resolve) => setTimeout(resolve, POLL_MS));
     await this.#apply();
     for (const [each, check] of checks) {
-      if (each.health) this.#follow(each, this.#settings.intervalMs);
-      else void check.then(() => this.#soon()).then(() => this.#follow(each, this.#settings.intervalMs));
+      if (each.health) this.#scheduleCheck(each, this.#settings.intervalMs);
+      else
+        void check
+          .then(() => this.#queueUpdate())
+          .then(() => this.#scheduleCheck(each, this.#settings.intervalMs));
     }
     this.#repeat(
-      () => this.#renew(),
+      () => this.#refresh(),
       () => MEMBERS_MS,
     );
     this.#repeat(
-      () => this.#look(),
-      () => this.#balancer.lookMs,
+      () => this.#repairDrift(),
+      () => this.#balancer.checkIntervalMs,
     );
     void this.#count();
   }
@@ -93,26 +96,26 @@ export class PoolKeeper {
     const { backend, check, intervalMs } = this.#settings;
     this.#settings = { ...settings, backend };
     if (JSON.stringify([check, intervalMs]) !== JSON.stringify([settings.check, settings.intervalMs]))
-      this.#checkAnew();
+      this.#restartChecks();
     if (settings.backend !== backend) await this.#replace(settings);
-    await this.#renew();
+    await this.#refresh();
   }
 
   /** Restarts all health checks after their settings changed, since the next one could be a minute away. */
-  #checkAnew(): void {
+  #restartChecks(): void {
     for (const [key, { server, health, timer }] of this.#watched) {
       clearTimeout(timer);
       // Replacing the entry makes an old check that is still in flight stop rescheduling itself.
       const watched = { server, health: health?.up ? health : undefined, timer: undefined };
       this.#watched.set(key, watched);
-      this.#follow(watched, 0);
+      this.#scheduleCheck(watched, 0);
     }
   }
 
   /** Switches backends. The new one must be serving before the old one is retired. */
   async #replace(settings: PoolSettings): Promise<void> {
     const replaced = this.#work.then(async () => {
-      const balancer = this.#tools.balancerOf(settings.backend);
+      const balancer = this.#deps.balancerOf(settings.backend);
       await balancer.apply(this.#wantedService());
       const before = this.#balancer;
       this.#balancer = balancer;
@@ -124,38 +127,39 @@ export class PoolKeeper {
   }
 
   stop(): void {
-    this.#ended = true;
+    this.#stopped = true;
     for (const { timer } of this.#watched.values()) clearTimeout(timer);
   }
 
   #repeat(task: () => Promise<void>, pauseMs: () => number): void {
-    if (this.#ended) return;
+    if (this.#stopped) return;
     setTimeout(async () => {
-      await task().catch((error: Error) => this.#tools.log(error.message));
+      await task().catch((error: Error) => this.#deps.log(error.message));
       this.#repeat(task, pauseMs);
     }, pauseMs());
   }
 
-  async #renew(): Promise<void> {
-    for (const each of await this.#meet()) this.#follow(each, 0);
-    await this.#soon();
+  async #refresh(): Promise<void> {
+    for (const each of await this.#syncMembers()) this.#scheduleCheck(each, 0);
+    await this.#queueUpdate();
   }
 
   /**
    * Refreshes the list of servers and returns the new ones. If the cluster is unavailable, the previous members are
    * kept, and health checks detect those that are gone.
    */
-  async #meet(): Promise<Watched[]> {
+  async #syncMembers(): Promise<Watched[]> {
     this.#joined =
-      (await this.#heard('members of the pool cannot be asked for', () => this.#tools.board.members())) ??
-      this.#joined;
+      (await this.#tryCluster('members of the pool cannot be asked for', () =>
+        this.#deps.registry.members(),
+      )) ?? this.#joined;
     const all = new Map([...this.#settings.servers, ...this.#joined].map((each) => [serverKey(each), each]));
     for (const [key, { timer }] of this.#watched) {
       if (all.has(key)) continue;
       clearTimeout(timer);
       this.#watched.delete(key);
     }
-    const met: Watched[] = [];
+    const added: Watched[] = [];
     for (const [key, server] of all) {
       const known = this.#watched.get(key);
       if (known) {
@@ -164,85 +168,93 @@ export class PoolKeeper {
       }
       const watched: Watched = { server, health: undefined, timer: undefined };
       this.#watched.set(key, watched);
-      met.push(watched);
+      added.push(watched);
     }
-    return met;
+    return added;
   }
 
   /** Runs a cluster request, logging a failure only once, since this process outlives daemon restarts. */
-  async #heard<T>(complaint: string, ask: () => Promise<T>): Promise<T | undefined> {
+  async #tryCluster<T>(errorPrefix: string, request: () => Promise<T>): Promise<T | undefined> {
     try {
-      const answer = await ask();
-      this.#unheard.delete(complaint);
-      return answer;
+      const result = await request();
+      this.#loggedErrors.delete(errorPrefix);
+      return result;
     } catch (error) {
-      if (!this.#unheard.has(complaint)) this.#tools.log(`${complaint}: ${(error as Error).message}`);
-      this.#unheard.add(complaint);
+      if (!this.#loggedErrors.has(errorPrefix)) this.#deps.log(`${errorPrefix}: ${(error as Error).message}`);
+      this.#loggedErrors.add(errorPrefix);
       return undefined;
     }
   }
 
   /** Checks a server periodically for as long as it is in the pool. */
-  #follow(watched: Watched, delayMs: number): void {
+  #scheduleCheck(watched: Watched, delayMs: number): void {
     watched.timer = setTimeout(async () => {
       await this.#check(watched);
-      if (this.#ended || this.#watched.get(serverKey(watched.server)) !== watched) return;
-      await this.#soon();
+      if (this.#stopped || this.#watched.get(serverKey(watched.server)) !== watched) return;
+      await this.#queueUpdate();
       const { intervalMs } = this.#settings;
       // Recheck quickly after a failure, because clients go to the server until it is marked down.
-      this.#follow(watched, watched.health!.up && watched.health!.against > 0 ? intervalMs / 5 : intervalMs);
+      this.#scheduleCheck(
+        watched,
+        watched.health!.up && watched.health!.against > 0 ? intervalMs / 5 : intervalMs,
+      );
     }, delayMs);
   }
 
   async #check(watched: Watched): Promise<void> {
     const { check, limits, ports } = this.#settings;
     const { server } = watched;
-    const problem = await checkServer(check, { host: server.address, port: checkedPort(server, ports) });
+    const problem = await checkServer(check, { host: server.address, port: healthCheckPort(server, ports) });
     const before = watched.health?.up;
     watched.health = afterCheck(watched.health, problem, limits, Date.now());
     const { up } = watched.health;
-    if (before !== up) this.#tools.log(`${watched.server.name} is ${up ? 'up' : `down: ${problem}`}`);
+    if (before !== up) this.#deps.log(`${watched.server.name} is ${up ? 'up' : `down: ${problem}`}`);
   }
 
   /** Queues an update of the load balancer behind the work in progress. */
-  #soon(): Promise<void> {
-    return this.#next(async () => {
+  #queueUpdate(): Promise<void> {
+    return this.#enqueue(async () => {
       await this.#apply();
-      this.#judge(undefined);
+      this.#setProblem(undefined);
     });
   }
 
-  #next(task: () => Promise<void>): Promise<void> {
-    this.#work = this.#work.then(task).catch((error: Error) => this.#judge(error.message));
+  #enqueue(task: () => Promise<void>): Promise<void> {
+    this.#work = this.#work.then(task).catch((error: Error) => this.#setProblem(error.message));
     return this.#work;
   }
 
-  #judge(problem: string | undefined): void {
-    if (problem === this.#problem || this.#ended) return;
+  #setProblem(problem: string | undefined): void {
+    if (problem === this.#problem || this.#stopped) return;
     this.#problem = problem;
-    this.#tools.log(problem ?? 'clients are balanced again');
-    this.#tools.say(problem);
+    this.#deps.log(problem ?? 'clients are balanced again');
+    this.#deps.onProblem(problem);
   }
 
   async #apply(): Promise<void> {
-    if (this.#ended) return;
+    if (this.#stopped) return;
     const wanted = this.#wantedService();
     // Publish this snapshot: a server that leaves meanwhile still gets clients and must not be reported as gone.
     const watched = [...this.#watched.values()].map((each) => ({ ...each }));
     await this.#balancer.apply(wanted);
-    await this.#heard('the cluster does not hear how it is', () => this.#tell(wanted.shares, watched));
+    await this.#tryCluster('the cluster does not hear how it is', () =>
+      this.#publish(wanted.shares, watched),
+    );
     // Keep a single timer, because every health check also runs this code.
-    clearTimeout(this.#growth);
-    if (isSlowlyStarting(this.#shareOptions()))
-      this.#growth = setTimeout(() => void this.#soon(), this.#settings.slowStartMs / 10).unref();
+    clearTimeout(this.#slowStartTimer);
+    if (isInSlowStart(this.#shareOptions()))
+      this.#slowStartTimer = setTimeout(
+        () => void this.#queueUpdate(),
+        this.#settings.slowStartMs / 10,
+      ).unref();
   }
 
-  #wantedService(): WantedService {
-    const shares = shareClients(this.#shareOptions());
+  #wantedService(): DesiredService {
+    const shares = computeShares(this.#shareOptions());
     // The fallback (sorry) server may also be a regular server with weight 0.
     const serving = new Set(shares.map(({ server }) => serverKey(server)));
-    const well = [...this.#watched.values()].filter(({ health }) => health?.up);
-    const resting = well.flatMap(({ server }) =>
+    const healthy = [...this.#watched.values()].filter(({ health }) => health?.up);
+    const resting = healthy.flatMap(({ server }) =>
       server.weight === 0 && !serving.has(serverKey(server)) ? server : [],
     );
     return { ...this.#settings, shares, resting };
@@ -254,10 +266,10 @@ export class PoolKeeper {
   }
 
   /** Reverts manual changes to the load balancer. */
-  #look(): Promise<void> {
-    return this.#next(async () => {
-      const wrong = this.#ended ? undefined : await this.#balancer.mend();
-      if (wrong !== undefined) this.#tools.log(`${wrong}: put right`);
+  #repairDrift(): Promise<void> {
+    return this.#enqueue(async () => {
+      const wrong = this.#stopped ? undefined : await this.#balancer.repair();
+      if (wrong !== undefined) this.#deps.log(`${wrong}: put right`);
     });
   }
 
@@ -266,12 +278,12 @@ export class PoolKeeper {
     const servers = [...this.#watched.values()].map(({ server }) => server);
     this.#connections = await this.#balancer.connections(servers).catch(() => undefined);
     const tookMs = performance.now() - startMs;
-    if (this.#ended) return;
-    await this.#soon();
+    if (this.#stopped) return;
+    await this.#queueUpdate();
     setTimeout(() => void this.#count(), Math.max(COUNT_MS, tookMs / COUNT_SHARE));
   }
 
-  async #tell(shares: readonly Share[], watched: readonly Watched[]): Promise<void> {
+  async #publish(shares: readonly Share[], watched: readonly Watched[]): Promise<void> {
     const { address, ports, backend } = this.#settings;
     const served = new Set(shares.map(({ server }) => serverKey(server)));
     const keys = new Set(watched.map(({ server }) => serverKey(server)));
@@ -291,15 +303,15 @@ export class PoolKeeper {
     const sorry = shares.find(({ server }) => !keys.has(serverKey(server)));
     this.#sorrySinceMs = sorry && (this.#sorrySinceMs ?? Date.now());
     if (sorry) servers.push({ ...shown(sorry.server), state: 'sorry', sinceMs: this.#sorrySinceMs! });
-    const service = placeText({ address, port: ports.join(',') });
+    const service = formatEndpoint({ address, port: ports.join(',') });
     const state: PoolState = { service, backend, servers };
     const text = JSON.stringify({ ...state, servers: servers.map(({ sinceMs: _, ...rest }) => rest) });
-    if (text === this.#told) return;
-    await this.#tools.board.tell(state);
-    this.#told = text;
+    if (text === this.#published) return;
+    await this.#deps.registry.publish(state);
+    this.#published = text;
   }
 }
 
 function shown(server: PoolServer): Pick<PoolServerState, 'name' | 'place' | 'weight'> {
-  return { name: server.name, place: placeText(server), weight: server.weight };
+  return { name: server.name, place: formatEndpoint(server), weight: server.weight };
 }

@@ -9,16 +9,16 @@ import {
   NotInstalledError,
   SupervisedProcess,
 } from '@holdfast/agent-sdk';
-import type { Backend, Balancer, BalancerPlace } from './balancer.ts';
+import type { Backend, Balancer, PoolIdentity } from './balancer.ts';
 import {
   forwardingProblem,
   forwardsOnlyPools,
-  noteForwarding,
+  recordForwardingState,
   startForwarding,
   stopForwarding,
 } from './forwarding.ts';
 import { everyBalancer, makeBalancer } from './make-balancer.ts';
-import { PoolBoard } from './pool-board.ts';
+import { PoolRegistry } from './pool-board.ts';
 import { PARAMETERS } from './pool-parameters.ts';
 import type { PoolSettings } from './pool-settings.ts';
 import { readSettings } from './read-settings.ts';
@@ -28,7 +28,7 @@ type Context = AgentContext<typeof PARAMETERS>;
 const FLAGS = ['--max-semi-space-size=1', '--max-old-space-size=64', '--no-warnings'];
 const STOP_GRACE_MS = 1000;
 /** Time that a monitor gives the controller to repair outside changes before it reports a failure. */
-const MEND_MS = 3000;
+const REPAIR_WAIT_MS = 3000;
 /** Each backend's command, with a harmless argument for testing that it works. */
 const COMMANDS: Readonly<Record<Backend, readonly [string, string]>> = {
   nftables: ['nft', '--version'],
@@ -58,37 +58,37 @@ export const pool = defineAgent({
   },
 
   async monitor(context) {
-    if (keeperOf(context).find() === undefined) {
-      const present = await Promise.all(everyBalancer(placeOf(context)).map((each) => each.isPresent()));
+    if (controllerProcess(context).find() === undefined) {
+      const present = await Promise.all(everyBalancer(poolIdentity(context)).map((each) => each.isPresent()));
       if (!present.includes(true)) return 'stopped';
       throw new AgentError('the servers are not watched any more: the process that does it has ended');
     }
     const balancer = balancerOf(context);
     let problem: string | undefined;
-    const isWell = async () => {
-      problem = (await balancer.isPresent()) ? problemSaid(context) : 'what balances is gone';
+    const isHealthy = async () => {
+      problem = (await balancer.isPresent()) ? reportedProblem(context) : 'what balances is gone';
       return problem === undefined;
     };
-    if (!(await context.waitUntil(isWell, MEND_MS))) throw new AgentError(problem!);
+    if (!(await context.waitUntil(isHealthy, REPAIR_WAIT_MS))) throw new AgentError(problem!);
     checkForwarding(context);
     return 'running';
   },
 
   async start(context) {
-    await startKeeper(context);
+    await startController(context);
   },
 
   async reload(context) {
     await checkCommand(context);
-    const keeper = keeperOf(context);
-    const found = keeper.find();
+    const controller = controllerProcess(context);
+    const found = controller.find();
     if (found === undefined) throw new AgentError('the process that watches the servers has ended');
-    if (isOfVersion3(context)) {
-      await keeper.stop({ graceMs: STOP_GRACE_MS });
-      await startKeeper(context);
+    if (isLegacyController(context)) {
+      await controller.stop({ graceMs: STOP_GRACE_MS });
+      await startController(context);
       return;
     }
-    if (isTranslating(context)) noteForwarding(context);
+    if (managesForwarding(context)) recordForwardingState(context);
     writeSettings(context);
     rmSync(fileOf(context, 'ready'), { force: true });
     process.kill(found.pid, 'SIGHUP');
@@ -96,29 +96,29 @@ export const pool = defineAgent({
   },
 
   async stop(context) {
-    await keeperOf(context).stop({ graceMs: STOP_GRACE_MS });
-    for (const each of everyBalancer(placeOf(context))) await each.remove();
+    await controllerProcess(context).stop({ graceMs: STOP_GRACE_MS });
+    for (const each of everyBalancer(poolIdentity(context))) await each.remove();
     await stopForwarding(context);
-    for (const ending of ['json', 'ready']) rmSync(fileOf(context, ending), { force: true });
-    await new PoolBoard(nameOf(context))
+    for (const suffix of ['json', 'ready']) rmSync(fileOf(context, suffix), { force: true });
+    await new PoolRegistry(nameOf(context))
       .withdraw()
       .catch((error: Error) => context.log('warn', error.message));
   },
 });
 
-async function startKeeper(context: Context): Promise<void> {
+async function startController(context: Context): Promise<void> {
   const logFile = fileOf(context, 'log');
   rmSync(fileOf(context, 'ready'), { force: true });
-  if (isTranslating(context)) noteForwarding(context);
+  if (managesForwarding(context)) recordForwardingState(context);
   writeSettings(context);
-  const args = [...FLAGS, keeperScript(), fileOf(context, 'json'), fileOf(context, 'ready')];
-  const keeper = keeperOf(context);
-  await keeper.start({ command: process.execPath, args, env: context.environment, logFile });
-  await untilBalanced(context, keeper.find()?.pid);
+  const args = [...FLAGS, controllerScript(), fileOf(context, 'json'), fileOf(context, 'ready')];
+  const controller = controllerProcess(context);
+  await controller.start({ command: process.execPath, args, env: context.environment, logFile });
+  await untilBalanced(context, controller.find()?.pid);
 }
 
 /** Returns true for a controller still running from release 0.3, which does not confirm reloads. */
-function isOfVersion3(context: Context): boolean {
+function isLegacyController(context: Context): boolean {
   const settings = JSON.parse(readFileSync(fileOf(context, 'json'), 'utf8')) as Partial<PoolSettings>;
   return settings.backend === undefined;
 }
@@ -147,19 +147,19 @@ async function untilBalanced(context: Context, pid: number | undefined): Promise
     return readText(fileOf(context, 'ready')).startsWith(`${pid}`);
   });
   if (!isReady) throw new AgentError(`the pool does not stand in time; see ${logFile}`);
-  const problem = problemSaid(context);
+  const problem = reportedProblem(context);
   if (problem !== undefined) throw new AgentError(problem);
-  if (isTranslating(context)) startForwarding(context);
+  if (managesForwarding(context)) startForwarding(context);
   checkForwarding(context);
 }
 
 /** Returns the error that the controller currently reports in its ready file. */
-function problemSaid(context: Context): string | undefined {
+function reportedProblem(context: Context): string | undefined {
   return /^\d+ (.*)$/s.exec(readText(fileOf(context, 'ready')))?.[1];
 }
 
 /** Returns true if the agent manages IP forwarding for this pool, which it does for nftables. */
-function isTranslating({ parameters }: Context): boolean {
+function managesForwarding({ parameters }: Context): boolean {
   return parameters.backend === 'nftables';
 }
 
@@ -171,12 +171,12 @@ function checkForwarding(context: Context): void {
   if (problem !== undefined) throw new AgentError(problem);
 }
 
-function placeOf(context: Context): BalancerPlace {
+function poolIdentity(context: Context): PoolIdentity {
   return { pool: nameOf(context), address: context.parameters.ip, files: fileOf(context, '') };
 }
 
 function balancerOf(context: Context): Balancer {
-  return makeBalancer(context.parameters.backend, placeOf(context));
+  return makeBalancer(context.parameters.backend, poolIdentity(context));
 }
 
 function writeSettings(context: Context): void {
@@ -189,12 +189,12 @@ function nameOf(context: Context): string {
   return context.instance.replace(/:\d+$/, '');
 }
 
-function keeperOf(context: Context): SupervisedProcess {
+function controllerProcess(context: Context): SupervisedProcess {
   return new SupervisedProcess({ pidFile: fileOf(context, 'pid') });
 }
 
-function fileOf(context: Context, ending: string): string {
-  return join(context.runFolder, `pool-${context.instance}.${ending}`);
+function fileOf(context: Context, suffix: string): string {
+  return join(context.runFolder, `pool-${context.instance}.${suffix}`);
 }
 
 function readText(path: string): string {
@@ -212,7 +212,7 @@ function lastLine(logFile: string): string {
 }
 
 /** Returns the path of the controller script, which is next to this file in the sources and in a build. */
-function keeperScript(): string {
+function controllerScript(): string {
   const name = import.meta.url.endsWith('.ts') ? './keeper.ts' : './pool-keeper.mjs';
   return fileURLToPath(new URL(name, import.meta.url));
 }

@@ -1,5 +1,11 @@
 import { type AgentContext, NotConfiguredError } from '@holdfast/agent-sdk';
-import { type PoolServer, poolRefusal, readPoolPorts, readServer, wordsOf } from '@holdfast/model';
+import {
+  fatalPoolProblem,
+  type PoolServer,
+  readPoolPorts,
+  readServer,
+  splitListItems,
+} from '@holdfast/model';
 import type { PARAMETERS } from './pool-parameters.ts';
 import type { PoolSettings } from './pool-settings.ts';
 
@@ -12,7 +18,7 @@ export function readSettings(
 ): PoolSettings {
   const { ip, protocol, sorry_server: sorry, cookie, scheduler, sync_interface: syncInterface } = parameters;
   const texts: Readonly<Record<string, unknown>> = parameters;
-  const refusal = poolRefusal((name) => (texts[name] === undefined ? undefined : String(texts[name])));
+  const refusal = fatalPoolProblem((name) => (texts[name] === undefined ? undefined : String(texts[name])));
   if (refusal !== undefined) throw new NotConfiguredError(refusal);
   const check = parameters.check ?? (protocol === 'udp' ? 'none' : 'tcp');
   return {
@@ -21,7 +27,7 @@ export function readSettings(
     address: ip,
     protocol,
     ports: readPoolPorts(parameters.port) ?? [],
-    servers: wordsOf(parameters.servers).map(serverOf),
+    servers: splitListItems(parameters.servers).map(serverOf),
     ...(sorry === undefined ? {} : { sorryServer: serverOf(sorry) }),
     method: parameters.method,
     stickyMs: parameters.sticky,

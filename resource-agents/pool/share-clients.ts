@@ -23,19 +23,19 @@ export interface ShareOptions {
 const STEPS = 10;
 
 /** Distributes new connections among the healthy servers by weight, or else to the fallback server. */
-export function shareClients(options: ShareOptions): readonly Share[] {
+export function computeShares(options: ShareOptions): readonly Share[] {
   const { servers, sorryServer, leastWeight } = options;
-  const able = servers.filter(({ server, health }) => health?.up && server.weight > 0);
-  const weight = able.reduce((sum, { server }) => sum + server.weight, 0);
+  const eligible = servers.filter(({ server, health }) => health?.up && server.weight > 0);
+  const weight = eligible.reduce((sum, { server }) => sum + server.weight, 0);
   if (sorryServer && weight < Math.max(1, leastWeight)) return [{ server: sorryServer, parts: 1 }];
-  const steps = able.map(({ server, health }) => ({ server, step: stepOf(health!, options) }));
+  const steps = eligible.map(({ server, health }) => ({ server, step: stepOf(health!, options) }));
   // Slow start applies only if another server is at full weight and can take the remaining clients.
   const isGrowing = steps.some(({ step }) => step < STEPS) && steps.some(({ step }) => step === STEPS);
   return steps.map(({ server, step }) => ({ server, parts: server.weight * (isGrowing ? step : 1) }));
 }
 
 /** Returns true while a server is in slow start, so that the shares must be recomputed. */
-export function isSlowlyStarting(options: ShareOptions): boolean {
+export function isInSlowStart(options: ShareOptions): boolean {
   return options.servers.some(({ health }) => health?.up && stepOf(health, options) < STEPS);
 }
 

@@ -1,28 +1,34 @@
 import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { AgentError, SupervisedProcess } from '@holdfast/agent-sdk';
-import { endServer } from '../database/end-server.ts';
-import { directoryState, isBeingMade } from '../database/new-database.ts';
+import { stopPostgres } from '../database/end-server.ts';
+import { directoryState, isBeingCreated } from '../database/new-database.ts';
 import { postmasterPid } from '../database/server-processes.ts';
 import { setAside } from '../database/set-aside.ts';
-import { type Copies, connectionTo, readCopies, streamSettings, tell } from './copy-board.ts';
+import {
+  type ClusterView,
+  connectionTo,
+  publishReport,
+  readClusterView,
+  streamSettings,
+} from './copy-board.ts';
 import { createReplica } from './create-replica.ts';
-import { lackOfSpaceFor, readControl } from './data-care.ts';
-import { noteLoss } from './note-loss.ts';
+import { pgdataFullReason, readControl } from './data-care.ts';
+import { recordLostWal } from './note-loss.ts';
 import { changeSettings, RECOVERY_SETTINGS } from './own-settings.ts';
 import type { Context } from './parameters.ts';
 import { prepareForRewind } from './remote-primary.ts';
-import { dropCopy, dropHalfRewound, hasEndedWell, isHalfRewound, rewindTo } from './rewind.ts';
-import { askServer, becomeStandby, isStandby } from './server-facts.ts';
-import { endOfServerLog, problemAround } from './server-log.ts';
-import { answers, logOf, startServer } from './start-server.ts';
-import { endWaiting, offerStoppedPrimary } from './stopped-primary.ts';
-import { forgetSilence, type Need, tendStandby } from './tend-standby.ts';
+import { dropHalfRewound, isHalfRewound, rewindTo, setDataAside, wasShutDownCleanly } from './rewind.ts';
+import { becomeStandby, isStandby, readServerStatus } from './server-facts.ts';
+import { endOfServerLog, environmentErrorInLog } from './server-log.ts';
+import { acceptsQueries, logOf, startServer } from './start-server.ts';
+import { clearWaiting, offerStoppedPrimary } from './stopped-primary.ts';
+import { type Repair, reconcileStandby, resetStallTimer } from './tend-standby.ts';
 
 /** Polling interval of the bring-up loop. */
 const PAUSE_MS = 300;
 /** How long a crashed primary stays down so that a standby can take over. */
-const YIELD_MS = 15_000;
+const TAKEOVER_WAIT_MS = 15_000;
 /** A primary that was shut down cleanly stays down for at most this long, waiting to be promoted again. */
 const RESUME_MS = 30_000;
 /** A recovery that takes longer is reported: it may be waiting for WAL that it cannot get. */
@@ -31,7 +37,7 @@ const LONG_RECOVERY_MS = 60_000;
 const ATTEMPTS = 3;
 const RETRY_MS = 5000;
 /** Timeout for stopping the server, independent of how long this process has been running. */
-const END_MS = 120_000;
+const STOP_TIMEOUT_MS = 120_000;
 
 /**
  * Returns the background process that turns the data directory into a running standby, whether it is empty, a crashed
@@ -48,26 +54,26 @@ export function failureOfBringUp(context: Context): string | undefined {
 }
 
 /** Saves a bring-up failure for the next monitor, and reports it to the other nodes. */
-export async function noteFailure(context: Context, reason: string): Promise<void> {
+export async function recordFailure(context: Context, reason: string): Promise<void> {
   writeFileSync(failurePath(context), reason);
   context.log('error', reason);
-  const { board } = await readCopies(context);
+  const { board } = await readClusterView(context);
   await board.report({ role: roleWhileDown(context), atMs: Date.now(), trouble: reason });
 }
 
 /** Stops the bring-up process and clears its state. */
-export async function endBringUp(context: Context): Promise<void> {
+export async function stopBringUp(context: Context): Promise<void> {
   await bringUpProcess(context).stop({ graceMs: 1000 });
-  endWaiting(context);
+  clearWaiting(context);
   rmSync(failurePath(context), { force: true });
 }
 
 /** Starts the bring-up process in the background. `need` is the repair that a running server requires. */
-export async function beginBringUp(context: Context, need?: Need, delayMs = 0): Promise<void> {
+export async function startBringUp(context: Context, need?: Repair, delayMs = 0): Promise<void> {
   const { environment, runFolder, instance } = context;
   rmSync(failurePath(context), { force: true });
-  forgetSilence(context);
-  endWaiting(context);
+  resetStallTimer(context);
+  clearWaiting(context);
   const args = ['--no-warnings', process.argv[1] ?? '', 'bring-up', ...(need ? [need] : [])];
   // Wait in a shell, because starting Node is most of the load that the delay is meant to postpone.
   const delayed = ['-c', `sleep ${delayMs / 1000}; exec "$0" "$@"`, process.execPath, ...args];
@@ -79,32 +85,32 @@ export async function beginBringUp(context: Context, need?: Need, delayMs = 0): 
 }
 
 /** Returns once the server is running as a standby. @throws AgentError if that cannot be achieved */
-export async function bringUp(context: Context, need: Need): Promise<void> {
-  const beganMs = performance.now();
-  if (need) await endServer(context, END_MS);
-  let left = need === 'restart' ? undefined : need;
-  let wasRenewed = need === 'renew';
+export async function bringUp(context: Context, need: Repair): Promise<void> {
+  const startMs = performance.now();
+  if (need) await stopPostgres(context, STOP_TIMEOUT_MS);
+  let pendingRepair = need === 'restart' ? undefined : need;
+  let wasRebuilt = need === 'renew';
   for (let failures = 0; ; ) {
     // The server's role cannot be determined while the cluster is unavailable, so retry.
-    const copies = await readCopies(context).catch(() => undefined);
-    if (!copies) {
+    const view = await readClusterView(context).catch(() => undefined);
+    if (!view) {
       await pause(PAUSE_MS);
       continue;
     }
     try {
-      const waitsFor = await nextStep(context, copies, {
-        need: left,
-        waitedMs: performance.now() - beganMs,
+      const waitsFor = await nextStep(context, view, {
+        need: pendingRepair,
+        waitedMs: performance.now() - startMs,
         mayResume: need === undefined,
       });
       if (waitsFor === undefined) break;
-      if (waitsFor === 'again') left = undefined;
+      if (waitsFor === 'again') pendingRepair = undefined;
       else if (waitsFor === 'renew') {
-        if (wasRenewed)
+        if (wasRebuilt)
           throw new AgentError(`the server ends at once; see ${logOf(context)} and its own log`);
-        wasRenewed = true;
-        left = 'renew';
-      } else await tell(copies, { role: roleWhileDown(context), atMs: Date.now(), trouble: waitsFor });
+        wasRebuilt = true;
+        pendingRepair = 'renew';
+      } else await publishReport(view, { role: roleWhileDown(context), atMs: Date.now(), trouble: waitsFor });
       await pause(PAUSE_MS);
     } catch (error) {
       failures++;
@@ -113,7 +119,7 @@ export async function bringUp(context: Context, need: Need): Promise<void> {
       await pause(RETRY_MS);
     }
   }
-  await tendStandby(context, await askServer(context));
+  await reconcileStandby(context, await readServerStatus(context));
 }
 
 /**
@@ -122,15 +128,15 @@ export async function bringUp(context: Context, need: Need): Promise<void> {
  */
 async function nextStep(
   context: Context,
-  copies: Copies,
+  view: ClusterView,
   {
     need,
     waitedMs,
     mayResume,
-  }: { readonly need: Need; readonly waitedMs: number; readonly mayResume: boolean },
+  }: { readonly need: Repair; readonly waitedMs: number; readonly mayResume: boolean },
 ): Promise<string | undefined> {
-  const { record, node, primary } = copies;
-  const connection = primary && connectionTo(context, copies, primary.node);
+  const { record, node, primary } = view;
+  const connection = primary && connectionTo(context, view, primary.node);
   const { pgdata } = context.parameters;
   dropHalfRewound(context);
   const state = directoryState(pgdata);
@@ -138,41 +144,47 @@ async function nextStep(
   if (state !== 'database') {
     if (connection === undefined) return 'it has no data, and there is no primary to get it from';
     // The agent did not start this initdb, so keep its files.
-    if (state === 'unfinished' && !isBeingMade(pgdata)) setAside(pgdata);
-    await copies.board.report({ role: 'building', atMs: Date.now(), upstream: primary?.node ?? '' });
+    if (state === 'unfinished' && !isBeingCreated(pgdata)) setAside(pgdata);
+    await view.board.report({ role: 'building', atMs: Date.now(), upstream: primary?.node ?? '' });
     await createReplica(context, connection);
     return 'again';
   }
-  if (mayResume && waitedMs < RESUME_MS && (await offerStoppedPrimary(context, copies))) return 'again';
-  endWaiting(context);
+  if (mayResume && waitedMs < RESUME_MS && (await offerStoppedPrimary(context, view))) return 'again';
+  clearWaiting(context);
   const wasPrimary = !isStandby(context);
   const mayDiffer = need !== undefined || (wasPrimary && record !== undefined && record.primary !== node);
   if (mayDiffer) {
     // Stop a server that was started by hand: it would be a second primary, and pg_rewind needs it stopped.
-    if (postmasterPid(pgdata) !== undefined) await endServer(context, END_MS);
+    if (postmasterPid(pgdata) !== undefined) await stopPostgres(context, STOP_TIMEOUT_MS);
     if (!primary || connection === undefined) return 'another copy was promoted, and does not answer';
-    await copies.board.report({ role: 'building', atMs: Date.now(), upstream: primary.node });
-    await joinHistory(context, copies, connection, need);
+    await view.board.report({ role: 'building', atMs: Date.now(), upstream: primary.node });
+    await rejoinPrimary(context, view, connection, need);
     return 'again';
   }
   const hasCrashed = wasPrimary && (await readControl(context)).state !== 'shut down';
   // A synchronous standby has every commit, and promoting it is faster than crash recovery.
   const yields = context.parameters.on_crash === 'switch' && (record?.acknowledgement.count ?? 0) > 0;
-  if (hasCrashed && yields && waitedMs < YIELD_MS) return 'its server has crashed: another copy takes over';
-  return (await startStandby(context, copies)) ? undefined : 'renew';
+  if (hasCrashed && yields && waitedMs < TAKEOVER_WAIT_MS)
+    return 'its server has crashed: another copy takes over';
+  return (await startStandby(context, view)) ? undefined : 'renew';
 }
 
 /** Rewinds or rebuilds the data to follow the primary's timeline, saving and reporting any lost WAL. */
-async function joinHistory(context: Context, copies: Copies, connection: string, need: Need): Promise<void> {
+async function rejoinPrimary(
+  context: Context,
+  view: ClusterView,
+  connection: string,
+  need: Repair,
+): Promise<void> {
   // On a full disk the rewind would fail, and the data would be discarded needlessly.
-  const lack = lackOfSpaceFor(context);
-  if (lack !== undefined) throw new AgentError(lack);
+  const diskError = pgdataFullReason(context);
+  if (diskError !== undefined) throw new AgentError(diskError);
   await prepareForRewind(context, connection);
-  await noteLoss(context, copies);
-  if (isStandby(context) && !(await hasEndedWell(context))) {
+  await recordLostWal(context, view);
+  if (isStandby(context) && !(await wasShutDownCleanly(context))) {
     // A crashed standby must be recovered as a standby, so that it replays its WAL without writing any.
-    await startStandby(context, copies);
-    await endServer(context, END_MS);
+    await startStandby(context, view);
+    await stopPostgres(context, STOP_TIMEOUT_MS);
   }
   try {
     // With `renew`, rebuild even if no rewind was needed, because the primary lacks the required WAL.
@@ -185,7 +197,7 @@ async function joinHistory(context: Context, copies: Copies, connection: string,
     if (!isHalfRewound(context)) throw error;
     context.log('warn', `${(error as Error).message}: the copy is made anew`);
   }
-  context.log('info', `the old copy is in ${dropCopy(context)}`);
+  context.log('info', `the old copy is in ${setDataAside(context)}`);
   await createReplica(context, connection);
   markAsStandby(context);
 }
@@ -194,34 +206,36 @@ async function joinHistory(context: Context, copies: Copies, connection: string,
  * Starts the standby and waits until it responds. Returns false if it exits. @throws AgentError if the cause is not its
  * data
  */
-async function startStandby(context: Context, copies: Copies): Promise<boolean> {
+async function startStandby(context: Context, view: ClusterView): Promise<boolean> {
   const { pgdata } = context.parameters;
   const log = logOf(context);
   const logged = endOfServerLog(log);
   markAsStandby(context);
-  let followed = followWhileDown(context, copies, '');
-  const beganMs = performance.now();
+  let followed = followWhileDown(context, view, '');
+  const startMs = performance.now();
   if (postmasterPid(pgdata) === undefined) await startServer(context);
   for (let missing = 0; missing < 10; await pause(PAUSE_MS)) {
-    if (await answers(context)) return true;
+    if (await acceptsQueries(context)) return true;
     // There is no timeout: recovery may take long, and may need WAL that the primary has written since.
     missing = postmasterPid(pgdata) === undefined ? missing + 1 : 0;
-    const now = await readCopies(context).catch(() => copies);
+    const now = await readClusterView(context).catch(() => view);
     followed = followWhileDown(context, now, followed);
-    if (now !== copies && performance.now() - beganMs > LONG_RECOVERY_MS) {
-      const trouble = `its server is still in recovery and accepts no connections; see ${log}`;
-      await tell(now, { role: 'stopped', atMs: Date.now(), trouble }).catch(() => undefined);
+    if (now !== view && performance.now() - startMs > LONG_RECOVERY_MS) {
+      const warning = `its server is still in recovery and accepts no connections; see ${log}`;
+      await publishReport(now, { role: 'stopped', atMs: Date.now(), trouble: warning }).catch(
+        () => undefined,
+      );
     }
   }
-  const problem = problemAround(log, logged);
+  const problem = environmentErrorInLog(log, logged);
   if (problem !== undefined) throw new AgentError(`the server does not start: ${problem}`);
   return false;
 }
 
 /** Points a server that is still in recovery at the primary. Returns the current settings as JSON. */
-function followWhileDown(context: Context, copies: Copies, present: string): string {
-  if (!copies.primary) return present;
-  const settings = streamSettings(context, copies, copies.primary.node);
+function followWhileDown(context: Context, view: ClusterView, present: string): string {
+  if (!view.primary) return present;
+  const settings = streamSettings(context, view, view.primary.node);
   const wanted = JSON.stringify(settings);
   if (wanted !== present) changeSettings(context, settings);
   return wanted;

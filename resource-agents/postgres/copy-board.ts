@@ -1,16 +1,16 @@
 import { ReplicationBoard, type replication } from '@holdfast/agent-sdk';
 import { versionOf } from '../database/server-programs.ts';
-import { lackOfSpaceFor } from './data-care.ts';
+import { pgdataFullReason } from './data-care.ts';
 import { type Context, hostOf, ownNode } from './parameters.ts';
 import { pendingRestartOf } from './pending-restart.ts';
 import { isRestorePending } from './restored-replica.ts';
-import { listeningOf, positionOf, type ServerFacts } from './server-facts.ts';
+import { localEndpoint, positionOf, type ServerStatus } from './server-facts.ts';
 import { memberSlotsOnDisk, slotName } from './slot-names.ts';
-import { shownPosition } from './wal-position.ts';
+import { formatPosition } from './wal-position.ts';
 
 /** Minimum milliseconds between reports that differ only in position or lag. */
 const REPORT_MS = 10_000;
-const ESSENTIALS = [
+const SIGNIFICANT_FIELDS = [
   'role',
   'address',
   'upstream',
@@ -29,7 +29,7 @@ const ESSENTIALS = [
 const KEEPALIVES = { keepalives_idle: '10', keepalives_interval: '5', keepalives_count: '4' } as const;
 
 /** The replication record and the reports of all instances of the database, as seen from one node. */
-export interface Copies {
+export interface ClusterView {
   readonly board: ReplicationBoard;
   readonly node: string;
   readonly record: replication.ReplicationRecord | undefined;
@@ -42,7 +42,7 @@ export interface Copies {
 }
 
 /** Reads the replication record and all reports. @throws AgentError if the cluster is unavailable */
-export async function readCopies(context: Context): Promise<Copies> {
+export async function readClusterView(context: Context): Promise<ClusterView> {
   const board = new ReplicationBoard(context);
   const [node, record, all] = await Promise.all([ownNode(context), board.readRecord(), board.reports()]);
   const reports = all.filter((each) => each.node !== node);
@@ -51,19 +51,20 @@ export async function readCopies(context: Context): Promise<Copies> {
 }
 
 /** Publishes a report if it has changed or is due. Rate-limited because every node writes it to disk. */
-export async function tell(
-  { board, own }: Copies,
+export async function publishReport(
+  { board, own }: ClusterView,
   report: Omit<replication.CopyReport, 'node'>,
 ): Promise<void> {
-  const isSame = own !== undefined && ESSENTIALS.every((name) => String(own[name]) === String(report[name]));
+  const isSame =
+    own !== undefined && SIGNIFICANT_FIELDS.every((name) => String(own[name]) === String(report[name]));
   if (!isSame || report.atMs - own.atMs >= REPORT_MS) await board.report(report);
 }
 
 /** Builds the report of a server that accepts connections. */
-export function reportOf(context: Context, facts: ServerFacts): Omit<replication.CopyReport, 'node'> {
+export function reportOf(context: Context, facts: ServerStatus): Omit<replication.CopyReport, 'node'> {
   const position = positionOf(context, facts);
-  const shown = shownPosition(position);
-  const trouble = lackOfSpaceFor(context) ?? (facts.paused ? 'its replay is paused' : undefined);
+  const shown = formatPosition(position);
+  const warning = pgdataFullReason(context) ?? (facts.paused ? 'its replay is paused' : undefined);
   const failoverSlots = facts.slots.all.filter(({ failover }) => failover).map(({ name }) => name);
   return {
     role: facts.recovery ? 'replica' : 'primary',
@@ -76,7 +77,7 @@ export function reportOf(context: Context, facts: ServerFacts): Omit<replication
     ...slotsOf(context),
     ...(failoverSlots.length > 0 && !facts.recovery ? { failoverSlots: failoverSlots.sort() } : {}),
     ...pendingRestartOf(facts.restartSettings ?? [], context.parameters.options),
-    ...(trouble === undefined ? {} : { trouble }),
+    ...(warning === undefined ? {} : { trouble: warning }),
   };
 }
 
@@ -89,15 +90,15 @@ export function slotsOf(context: Context): Pick<replication.CopyReport, 'slots'>
 /** Returns the settings for streaming from a node. A slot is named only if it exists, or streaming would fail. */
 export function streamSettings(
   context: Context,
-  copies: Copies,
+  view: ClusterView,
   node: string,
 ): { readonly primary_conninfo: string; readonly primary_slot_name: string } {
-  const slot = slotName(copies.node);
-  const hasSlot = copies.reports.find((each) => each.node === node)?.slots?.includes(slot);
+  const slot = slotName(view.node);
+  const hasSlot = view.reports.find((each) => each.node === node)?.slots?.includes(slot);
   // Logical slot synchronization needs a database name.
   const database = Number(versionOf(context.parameters.pgdata)) >= 17 ? 'dbname=postgres ' : '';
   return {
-    primary_conninfo: `${database}${connectionTo(context, copies, node)}`,
+    primary_conninfo: `${database}${connectionTo(context, view, node)}`,
     primary_slot_name: hasSlot ? slot : '',
   };
 }
@@ -114,16 +115,18 @@ export function nodeOfStandby(context: Context, name: string): string | undefine
 }
 
 /** Builds the connection string for another node, from its reported address or else the local port. */
-export function connectionTo(context: Context, { node: own, reports }: Copies, node: string): string {
+export function connectionTo(context: Context, { node: own, reports }: ClusterView, node: string): string {
   const { replication_user: user, conninfo } = context.parameters;
-  const told = reports.find((each) => each.node === node)?.address;
-  const [, host = '', port = ''] = /^(.*):(\d+)$/.exec(told ?? addressOf(context, node)) ?? [];
-  const words = { host, port, user, application_name: standbyName(context, own), ...KEEPALIVES };
-  const quoted = Object.entries(words).map(([name, value]) => `${name}='${value.replace(/['\\]/g, '\\$&')}'`);
+  const reportedAddress = reports.find((each) => each.node === node)?.address;
+  const [, host = '', port = ''] = /^(.*):(\d+)$/.exec(reportedAddress ?? addressOf(context, node)) ?? [];
+  const keywords = { host, port, user, application_name: standbyName(context, own), ...KEEPALIVES };
+  const quoted = Object.entries(keywords).map(
+    ([name, value]) => `${name}='${value.replace(/['\\]/g, '\\$&')}'`,
+  );
   return `${quoted.join(' ')} ${conninfo}`.trim();
 }
 
 /** Returns `HOST:PORT` of a node's server, assuming that it uses the same port as the local one. */
 export function addressOf(context: Context, node: string): string {
-  return `${hostOf(context, node)}:${listeningOf(context).port}`;
+  return `${hostOf(context, node)}:${localEndpoint(context).port}`;
 }

@@ -2,12 +2,18 @@ import { readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { AgentError } from '@holdfast/agent-sdk';
 import { makeDatabase } from '../database/new-database.ts';
-import { QUIETLY } from '../database/restore-command.ts';
-import { allGroups, asServer, identityOf, lastLine, programFolder } from '../database/server-programs.ts';
+import { LAST_LINE_SCRIPT } from '../database/restore-command.ts';
+import {
+  allGroups,
+  identityOf,
+  lastLine,
+  programDirectory,
+  runAsServerUser,
+} from '../database/server-programs.ts';
 import { COPY_MS, readControl } from './data-care.ts';
 import type { Context } from './parameters.ts';
 import { identifyPrimary, tablespacesOfPrimary } from './remote-primary.ts';
-import { forgetRestore, isRestorePending, markRestored } from './restored-replica.ts';
+import { clearRestoreMark, isRestorePending, markRestored } from './restored-replica.ts';
 import { becomeStandby } from './server-facts.ts';
 import { claimTablespaces, clearClaimedTablespaces, keepTablespaces } from './tablespaces.ts';
 
@@ -17,67 +23,73 @@ import { claimTablespaces, clearClaimedTablespaces, keepTablespaces } from './ta
  */
 export async function createReplica(context: Context, connection: string): Promise<void> {
   clearClaimedTablespaces(context);
-  await makeDatabase(context, async (_context, folder) => {
+  await makeDatabase(context, async (_context, directory) => {
     // Ignore errors: a base backup needs only a replication connection, and reports its own failures.
     claimTablespaces(context, await tablespacesOfPrimary(context, connection).catch(() => []));
-    if (!(await tryCommand(context, connection, folder))) await takeBaseBackup(context, connection, folder);
+    if (!(await tryCommand(context, connection, directory)))
+      await takeBaseBackup(context, connection, directory);
     // Create standby.signal before the files are moved into place, or they could be started as a primary.
-    becomeStandby(folder);
+    becomeStandby(directory);
     keepTablespaces(context);
   });
 }
 
 /** Runs `create_replica_command`. Returns false, leaving the directory empty, if it is unset or fails. */
-async function tryCommand(context: Context, connection: string, folder: string): Promise<boolean> {
+async function tryCommand(context: Context, connection: string, directory: string): Promise<boolean> {
   const { create_replica_command: command } = context.parameters;
   if (!command) return false;
   try {
     if (isRestorePending(context)) throw new AgentError('the replica that it restored last never caught up');
-    await restore(context, command, connection, folder);
+    await restore(context, command, connection, directory);
     return true;
   } catch (error) {
     context.log('warn', `create_replica_command: ${(error as Error).message}; using pg_basebackup instead`);
-    for (const name of readdirSync(folder)) rmSync(join(folder, name), { recursive: true });
+    for (const name of readdirSync(directory)) rmSync(join(directory, name), { recursive: true });
     clearClaimedTablespaces(context);
     return false;
   }
 }
 
-async function restore(context: Context, command: string, connection: string, folder: string): Promise<void> {
+async function restore(
+  context: Context,
+  command: string,
+  connection: string,
+  directory: string,
+): Promise<void> {
   const primary = await identifyPrimary(context, connection);
   const identity = { ...(await identityOf(context)), ...(await allGroups(context)) };
   const env = {
-    PGDATA: folder,
+    PGDATA: directory,
     HOLDFAST_PRIMARY_CONNINFO: connection,
-    PATH: `${programFolder(context)}:${context.environment.PATH ?? '/usr/bin:/bin'}`,
+    PATH: `${programDirectory(context)}:${context.environment.PATH ?? '/usr/bin:/bin'}`,
     ...(identity.uid === undefined ? {} : { HOME: undefined }),
   };
-  const result = await context.run('/bin/sh', ['-c', QUIETLY, 'sh', command], {
+  const result = await context.run('/bin/sh', ['-c', LAST_LINE_SCRIPT, 'sh', command], {
     ...identity,
     env,
     cwd: '/',
     timeoutMs: COPY_MS,
   });
   if (result.code !== 0) throw new AgentError(`it exited with status ${result.code}: ${lastLine(result)}`);
-  const { system } = await readControl(context, folder);
+  const { system } = await readControl(context, directory);
   if (system !== primary.system)
     throw new AgentError(`it restored the database ${system}, but the primary has ${primary.system}`);
   // A backup may contain these; with recovery.signal, a later start as the primary would be an archive recovery.
-  for (const name of ['recovery.signal', 'postmaster.pid']) rmSync(join(folder, name), { force: true });
+  for (const name of ['recovery.signal', 'postmaster.pid']) rmSync(join(directory, name), { force: true });
   markRestored(context, primary.at);
 }
 
-async function takeBaseBackup(context: Context, connection: string, folder: string): Promise<void> {
-  const args = ['-D', folder, '-d', connection, '-X', 'stream', '-c', 'fast'];
-  let result = await asServer(context, 'pg_basebackup', args, COPY_MS);
+async function takeBaseBackup(context: Context, connection: string, directory: string): Promise<void> {
+  const args = ['-D', directory, '-d', connection, '-X', 'stream', '-c', 'fast'];
+  let result = await runAsServerUser(context, 'pg_basebackup', args, COPY_MS);
   // Match the setting's name, which is the same in every message locale.
   if (result.code !== 0 && result.stderr.includes('max_replication_slots')) {
     clearClaimedTablespaces(context);
-    result = await asServer(context, 'pg_basebackup', [...args, '--no-slot'], COPY_MS);
+    result = await runAsServerUser(context, 'pg_basebackup', [...args, '--no-slot'], COPY_MS);
   }
   if (result.code !== 0) {
     const [, reason = lastLine(result)] = /error: (.+)/.exec(result.stderr) ?? [];
     throw new AgentError(`pg_basebackup failed: ${reason}`);
   }
-  forgetRestore(context);
+  clearRestoreMark(context);
 }

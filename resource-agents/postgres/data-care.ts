@@ -1,18 +1,18 @@
 import { constants, copyFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { AgentError } from '@holdfast/agent-sdk';
-import { hasAmpleSpace, lackOfSpace } from '../database/disk-space.ts';
-import { asServer, lastLine } from '../database/server-programs.ts';
+import { diskFullReason, hasAmpleSpace } from '../database/disk-space.ts';
+import { lastLine, runAsServerUser } from '../database/server-programs.ts';
 import type { Context } from './parameters.ts';
-import { endOfLog, walBytes } from './wal-position.ts';
+import { endOfWal, parseLsn } from './wal-position.ts';
 
 /** Timeout in milliseconds for copying or recovering the database, which can take hours. */
 export const COPY_MS = 48 * 3_600_000;
 /** Exit code of `run()` for a program that timed out. */
-const ENDED_BY_SIGNAL = 128;
+const TIMED_OUT_CODE = 128;
 
 /** The fields of `pg_controldata` that describe a stopped server. */
-export interface ControlFacts {
+export interface ControlData {
   /** `shut down`, `in production`, `shut down in recovery`, `in archive recovery` ... */
   readonly state: string;
   readonly checkpoint: string;
@@ -24,12 +24,12 @@ export interface ControlFacts {
 /** Reads the control file of a data directory. @throws AgentError if it is unreadable */
 export async function readControl(
   context: Context,
-  folder = context.parameters.pgdata,
-): Promise<ControlFacts> {
-  const result = await asServer(context, 'pg_controldata', ['-D', folder]);
+  directory = context.parameters.pgdata,
+): Promise<ControlData> {
+  const result = await runAsServerUser(context, 'pg_controldata', ['-D', directory]);
   const value = (name: string) => new RegExp(`^${name}:\\s*(.+)$`, 'm').exec(result.stdout)?.[1] ?? '';
   const state = value('Database cluster state');
-  if (state === '') throw new AgentError(`${folder} cannot be read: ${lastLine(result)}`);
+  if (state === '') throw new AgentError(`${directory} cannot be read: ${lastLine(result)}`);
   return {
     state,
     checkpoint: value('Latest checkpoint location'),
@@ -47,7 +47,7 @@ export async function readControl(
  * Scans a stopped server's WAL from an LSN, and returns its end and the number of commits.
  * @throws AgentError on timeout
  */
-export async function readLog(
+export async function scanWal(
   context: Context,
   { from, timeline, segment }: { readonly from: string; readonly timeline: number; readonly segment: string },
   timeoutMs = 10_000,
@@ -55,23 +55,23 @@ export async function readLog(
   const path = join(context.parameters.pgdata, 'pg_wal');
   const args = ['--path', path, '--timeline', String(timeline), '--start', from];
   const [all, transactions] = await Promise.all([
-    asServer(context, 'pg_waldump', [...args, '--quiet', '--stats'], timeoutMs),
-    asServer(context, 'pg_waldump', [...args, '--rmgr=Transaction'], timeoutMs),
+    runAsServerUser(context, 'pg_waldump', [...args, '--quiet', '--stats'], timeoutMs),
+    runAsServerUser(context, 'pg_waldump', [...args, '--rmgr=Transaction'], timeoutMs),
   ]);
-  if (all.code === ENDED_BY_SIGNAL) throw new AgentError(`the log in ${path} cannot be read in time`);
-  const begin = walBytes(from);
+  if (all.code === TIMED_OUT_CODE) throw new AgentError(`the log in ${path} cannot be read in time`);
+  const begin = parseLsn(from);
   // If there is no record after the start position, the WAL ends there.
-  const last = endOfLog(`${all.stderr}${transactions.stderr}`, BigInt(segment)) ?? begin;
+  const last = endOfWal(`${all.stderr}${transactions.stderr}`, BigInt(segment)) ?? begin;
   return { end: last > begin ? last : begin, commits: transactions.stdout.split('desc: COMMIT').length - 1 };
 }
 
 /** Returns an error message if the disk of the data directory or of pg_wal is full. */
-export function lackOfSpaceFor({ parameters: { pgdata } }: Context): string | undefined {
-  return lackOfSpace(pgdata, join(pgdata, 'pg_wal'));
+export function pgdataFullReason({ parameters: { pgdata } }: Context): string | undefined {
+  return diskFullReason(pgdata, join(pgdata, 'pg_wal'));
 }
 
 /** Returns true if this node has enough space to take over from a primary with a full disk. */
-export function hasRoomToTakeOver({ parameters: { pgdata } }: Context): boolean {
+export function hasSpaceToTakeOver({ parameters: { pgdata } }: Context): boolean {
   return hasAmpleSpace(pgdata, join(pgdata, 'pg_wal'));
 }
 

@@ -1,7 +1,7 @@
 import { replication } from '@holdfast/agent-sdk';
-import { type Copies, nodeOfStandby } from './copy-board.ts';
+import { type ClusterView, nodeOfStandby } from './copy-board.ts';
 import type { Context } from './parameters.ts';
-import { positionOf, type ServerFacts } from './server-facts.ts';
+import { positionOf, type ServerStatus } from './server-facts.ts';
 
 /** Returns how much data loss a failover may accept under this resource's parameters. */
 export function acceptedLoss({ parameters }: Context): replication.CopyChoice['acceptsLoss'] {
@@ -12,8 +12,12 @@ export function acceptedLoss({ parameters }: Context): replication.CopyChoice['a
  * Records which standbys are within `maximum_lag_on_failover`. The primary decides, because a disconnected standby
  * cannot know its lag, and the replication record survives the primary.
  */
-export async function recordLagLimit(context: Context, copies: Copies, facts: ServerFacts): Promise<void> {
-  const { board, record, reports } = copies;
+export async function recordLagLimit(
+  context: Context,
+  view: ClusterView,
+  facts: ServerStatus,
+): Promise<void> {
+  const { board, record, reports } = view;
   const limit = context.parameters.maximum_lag_on_failover;
   if (!record || limit === undefined || acceptedLoss(context) !== 'within-lag-limit') {
     // Delete a stale list, which would be trusted again if the limit were set again.

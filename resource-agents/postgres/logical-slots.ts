@@ -1,6 +1,6 @@
-import type { Copies } from './copy-board.ts';
+import type { ClusterView } from './copy-board.ts';
 import type { Context } from './parameters.ts';
-import { query, type ServerFacts } from './server-facts.ts';
+import { query, type ServerStatus } from './server-facts.ts';
 import { changeSettingsLocked } from './settings-locks.ts';
 import { isMemberSlot } from './slot-names.ts';
 
@@ -10,11 +10,11 @@ import { isMemberSlot } from './slot-names.ts';
  */
 export async function maintainLogicalSlots(
   context: Context,
-  copies: Copies,
-  facts: ServerFacts,
+  view: ClusterView,
+  facts: ServerStatus,
 ): Promise<void> {
   await holdBackConsumers(context, facts);
-  const wanted = copies.primary?.failoverSlots ?? [];
+  const wanted = view.primary?.failoverSlots ?? [];
   // Some 17.x releases shut down a standby that synchronizes slots with a lower wal_level.
   if (!facts.recovery || wanted.length === 0 || facts.slots.walLevel !== 'logical') return;
   // A former primary still has the original slots, and PostgreSQL cannot synchronize while a name is in use.
@@ -33,7 +33,7 @@ export async function maintainLogicalSlots(
  * Keeps logical consumers from getting ahead of the standbys. PostgreSQL waits for every slot in
  * `synchronized_standby_slots`, so only those of streaming standbys are listed.
  */
-async function holdBackConsumers(context: Context, facts: ServerFacts): Promise<void> {
+async function holdBackConsumers(context: Context, facts: ServerStatus): Promise<void> {
   const { recovery, slots, standbys } = facts;
   const { all, awaited } = slots;
   const isOwnList = awaited?.split(',').every((name) => name === '' || isMemberSlot(name));

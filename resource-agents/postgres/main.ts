@@ -1,6 +1,6 @@
 import { writeSync } from 'node:fs';
 import { AgentContext, parameter, runAgent } from '@holdfast/agent-sdk';
-import { bringUp, noteFailure } from './bring-up.ts';
+import { bringUp, recordFailure } from './bring-up.ts';
 import { PARAMETERS } from './parameters.ts';
 import { postgres } from './postgres.ts';
 
@@ -16,7 +16,7 @@ if (action === 'bring-up') {
   try {
     await bringUp(context, need === 'rewind' || need === 'renew' || need === 'restart' ? need : undefined);
   } catch (error) {
-    await noteFailure(context, error instanceof Error ? error.message : String(error));
+    await recordFailure(context, error instanceof Error ? error.message : String(error));
     process.exit(1);
   }
   process.exit(0);

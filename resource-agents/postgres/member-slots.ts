@@ -1,13 +1,13 @@
 import { existsSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { replication } from '@holdfast/agent-sdk';
-import type { Copies } from './copy-board.ts';
+import type { ClusterView } from './copy-board.ts';
 import type { Context } from './parameters.ts';
-import { positionOf, query, type ServerFacts } from './server-facts.ts';
+import { positionOf, query, type ServerStatus } from './server-facts.ts';
 import type { Slot } from './slot-facts.ts';
 import { limitSlots } from './slot-limit.ts';
 import { isMemberSlot, slotName } from './slot-names.ts';
-import { walText } from './wal-position.ts';
+import { formatLsn } from './wal-position.ts';
 
 /*
  * Every server keeps a physical replication slot for each other node. Standbys advance theirs as those nodes report
@@ -22,11 +22,11 @@ const SPARE_SLOTS = 1;
 /** Creates, advances and drops this server's slots for other nodes. Runs no query if nothing changes. */
 export async function maintainMemberSlots(
   context: Context,
-  copies: Copies,
-  facts: ServerFacts,
+  view: ClusterView,
+  facts: ServerStatus,
 ): Promise<void> {
   const { all, capacity } = facts.slots;
-  const members = new Map(copies.reports.map((report) => [slotName(report.node), report]));
+  const members = new Map(view.reports.map((report) => [slotName(report.node), report]));
   const limitBytes = await limitSlots(context, facts);
   const own = all.filter(({ name, physical }) => physical && isMemberSlot(name));
   const dropped = own.filter((slot) => {
@@ -43,7 +43,7 @@ export async function maintainMemberSlots(
     .slice(0, Math.max(0, capacity - SPARE_SLOTS - kept.filter(({ temporary }) => !temporary).length));
   const advances = own.flatMap((slot) => {
     const target = kept.includes(slot) && advanceTarget(context, slot, members.get(slot.name), facts);
-    return target ? `pg_replication_slot_advance('${slot.name}', '${walText(target)}')` : [];
+    return target ? `pg_replication_slot_advance('${slot.name}', '${formatLsn(target)}')` : [];
   });
   const calls = [
     ...dropped.map(({ name }) => `pg_drop_replication_slot('${name}')`),
@@ -55,7 +55,7 @@ export async function maintainMemberSlots(
 }
 
 /** Returns the reason to drop an inactive slot, if there is one. */
-function defectOf(slot: Slot, facts: ServerFacts, limitBytes: bigint | undefined): string | undefined {
+function defectOf(slot: Slot, facts: ServerStatus, limitBytes: bigint | undefined): string | undefined {
   if (slot.restart === null) return 'it was invalidated';
   // This xmin is left from when the server was primary. With hot_standby_feedback it would block vacuum.
   if (facts.recovery && slot.holdsRows) return 'it holds back vacuum';
@@ -69,7 +69,7 @@ function advanceTarget(
   context: Context,
   { active, restart }: Slot,
   member: replication.CopyReport | undefined,
-  facts: ServerFacts,
+  facts: ServerStatus,
 ): bigint | undefined {
   const reached = member?.position?.[facts.system]?.at;
   if (active || restart === null || reached === undefined) return undefined;

@@ -2,11 +2,11 @@ import { lchownSync, readFileSync, renameSync, rmSync, statSync, writeFileSync }
 import { join } from 'node:path';
 import { AgentError, type replication } from '@holdfast/agent-sdk';
 import type { Context } from './parameters.ts';
-import { readEnd } from './server-facts.ts';
-import { historyName, newestTimeline, walText } from './wal-position.ts';
+import { readReplayEnd } from './server-facts.ts';
+import { formatLsn, historyName, newestTimeline } from './wal-position.ts';
 
 /** Maximum plausible number of promotions that this server has missed. Higher timeline IDs are ignored. */
-const MOST_SKIPPED = 1000;
+const MAX_SKIPPED = 1000;
 /** Key prefix of the empty entry in a position that reserves a timeline ID for an attempted promotion. */
 const RESERVED = 'timeline-';
 
@@ -25,7 +25,7 @@ export function nextTimeline(
     const begun = (position[system]?.branches ?? []).map(({ name }) => name);
     return [...reserved.map((name) => name.slice(RESERVED.length)), ...begun].map(Number);
   });
-  return Math.max(newest, ...numbers.filter((each) => each <= newest + MOST_SKIPPED)) + 1;
+  return Math.max(newest, ...numbers.filter((each) => each <= newest + MAX_SKIPPED)) + 1;
 }
 
 /** Returns the start of the latest known timeline, with `timeline` reserved so that no other node uses it. */
@@ -46,13 +46,13 @@ export async function prepareTimeline(context: Context, timeline: number): Promi
   // therefore start where its own WAL ends.
   let end: bigint | undefined;
   await context.waitUntil(async () => {
-    end = await readEnd(context);
+    end = await readReplayEnd(context);
     return end !== undefined;
   });
   if (end === undefined) throw new AgentError('the server takes too long to read its own log');
   for (let parent = newest; parent < timeline - 1; parent++) {
     const before = parent === 1 ? '' : readFileSync(join(pgdata, 'pg_wal', historyName(parent)), 'utf8');
-    const text = `${before}${parent}\t${walText(end)}\tbegun on another machine\n`;
+    const text = `${before}${parent}\t${formatLsn(end)}\tbegun on another machine\n`;
     writeHistory(pgdata, parent + 1, text);
   }
 }

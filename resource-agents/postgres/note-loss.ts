@@ -1,31 +1,31 @@
 import { mkdirSync, readdirSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { AgentError, type replication } from '@holdfast/agent-sdk';
-import { beside, namesBeside } from '../database/set-aside.ts';
-import type { Copies } from './copy-board.ts';
-import { copyOver, readControl, readLog } from './data-care.ts';
+import { siblingNames, siblingPath } from '../database/set-aside.ts';
+import type { ClusterView } from './copy-board.ts';
+import { copyOver, readControl, scanWal } from './data-care.ts';
 import type { Context } from './parameters.ts';
-import { timelineHistory, walText } from './wal-position.ts';
+import { formatLsn, timelineHistory } from './wal-position.ts';
 
 const ATTEMPTS = 5;
 /** Timeout in milliseconds for scanning the lost WAL, which can be large with asynchronous replication. */
 const READ_MS = 10 * 60_000;
 /** Maximum number of saved sets of lost WAL. To keep more, the operator must move them elsewhere. */
-const MOST_KEPT = 10;
+const MAX_KEPT = 10;
 
 /**
  * Records, with the last promotion, the commits that this server has and the new primary lacks. With synchronous
  * replication they were never confirmed to a client and are dropped. Otherwise their WAL is saved for inspection with
  * `pg_waldump`.
  */
-export async function noteLoss(context: Context, { board, node, primary }: Copies): Promise<void> {
+export async function recordLostWal(context: Context, { board, node, primary }: ClusterView): Promise<void> {
   const { pgdata } = context.parameters;
   const { timeline, segment } = await readControl(context);
   const [theirs] = Object.values(primary?.position ?? {});
   const fork = forkOf(timelineHistory(pgdata, timeline) ?? [], theirs?.branches ?? []);
   if (fork === undefined) return;
-  const { end, commits } = await readLog(context, { from: walText(fork), timeline, segment }, READ_MS);
-  const kept = beside(pgdata, `lost-${timeline}-${walText(fork).replace('/', '-')}`);
+  const { end, commits } = await scanWal(context, { from: formatLsn(fork), timeline, segment }, READ_MS);
+  const kept = siblingPath(pgdata, `lost-${timeline}-${formatLsn(fork).replace('/', '-')}`);
   let isKept = false;
   for (let attempt = 1; attempt <= ATTEMPTS; attempt++) {
     const record = await board.readRecord();
@@ -34,18 +34,18 @@ export async function noteLoss(context: Context, { board, node, primary }: Copie
     // An interrupted rewind is restarted, and the loss must be counted only once.
     if (!record || !note || note.keptIn?.split(' ').includes(`${node}:${kept}`)) return;
     // A server that was promoted by hand confirmed commits without waiting for any standby.
-    const wasPromised =
+    const wasConfirmed =
       note.lost === undefined || theirs?.branches.every(({ name }) => name !== String(timeline));
-    const lost = wasPromised && commits > 0 ? end - fork : 0n;
-    if (lost > 0n && !isKept) keepLog(pgdata, kept, timeline);
+    const lost = wasConfirmed && commits > 0 ? end - fork : 0n;
+    if (lost > 0n && !isKept) saveWal(pgdata, kept, timeline);
     isKept = lost > 0n;
     const places = [note.keptIn, ...(isKept ? [`${node}:${kept}`] : [])].filter((each) => each !== undefined);
-    const told = {
+    const updated = {
       ...note,
       lost: (note.lost ?? 0n) + lost,
       ...(places.length > 0 ? { keptIn: places.join(' ') } : {}),
     };
-    const promotions = record.promotions.with(at, told);
+    const promotions = record.promotions.with(at, updated);
     if (await board.writeRecord(record, { ...record, revision: record.revision + 1, promotions })) return;
   }
 }
@@ -63,14 +63,14 @@ function forkOf(
   return at < 0 || ends.length === 0 ? undefined : ends.reduce((a, b) => (a < b ? a : b));
 }
 
-function keepLog(pgdata: string, place: string, timeline: number): void {
-  const known = namesBeside(pgdata, 'lost-').filter((name) => name !== basename(place));
-  if (known.length >= MOST_KEPT)
+function saveWal(pgdata: string, destination: string, timeline: number): void {
+  const known = siblingNames(pgdata, 'lost-').filter((name) => name !== basename(destination));
+  if (known.length >= MAX_KEPT)
     throw new AgentError(
-      `${dirname(place)} has the logs of ${known.length} losses: look at them, then remove them`,
+      `${dirname(destination)} has the logs of ${known.length} losses: look at them, then remove them`,
     );
   const prefix = timeline.toString(16).toUpperCase().padStart(8, '0');
-  mkdirSync(place, { recursive: true, mode: 0o700 });
+  mkdirSync(destination, { recursive: true, mode: 0o700 });
   for (const name of readdirSync(join(pgdata, 'pg_wal')).filter((each) => each.startsWith(prefix)))
-    copyOver(join(pgdata, 'pg_wal', name), join(place, name));
+    copyOver(join(pgdata, 'pg_wal', name), join(destination, name));
 }

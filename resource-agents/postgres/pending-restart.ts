@@ -1,5 +1,5 @@
 import type { replication } from '@holdfast/agent-sdk';
-import { ORDERED_SETTINGS } from './ordered-settings.ts';
+import { HOT_STANDBY_LIMITS } from './ordered-settings.ts';
 
 /** A setting that only a restart can change, and whose running value may differ from the configured one. */
 export interface RestartSetting {
@@ -41,7 +41,9 @@ export function pendingRestartOf(
   const pending = settings.filter((each) => isPending(each, options));
   if (pending.length === 0) return {};
   const texts = pending.map(({ name, configured }) => (SECRET.test(name) ? name : `${name}=${configured}`));
-  const isLowered = pending.some((each) => isOrdered(each) && Number(each.configured) < Number(each.running));
+  const isLowered = pending.some(
+    (each) => isHotStandbyLimit(each) && Number(each.configured) < Number(each.running),
+  );
   return { pendingRestart: texts.sort(), ...(isLowered ? { primaryFirst: true } : {}) };
 }
 
@@ -49,14 +51,16 @@ function isPending(setting: RestartSetting, options: string): boolean {
   const { name, running, configured, source, differs } = setting;
   // The agent itself sets a value on the command line to raise it to the primary's.
   if (source === 'command line')
-    return isOrdered(setting) && !isInOptions(name, options) && Number(configured) !== Number(running);
+    return (
+      isHotStandbyLimit(setting) && !isInOptions(name, options) && Number(configured) !== Number(running)
+    );
   // The server resolves "automatic" (0 or -1) and relative paths at startup, so they always differ.
   if (source === 'override' && !/^[/1-9]/.test(configured)) return false;
   return differs;
 }
 
-function isOrdered({ name }: RestartSetting): boolean {
-  return Object.hasOwn(ORDERED_SETTINGS, name);
+function isHotStandbyLimit({ name }: RestartSetting): boolean {
+  return Object.hasOwn(HOT_STANDBY_LIMITS, name);
 }
 
 /** Returns true if the resource's `options` parameter sets the given setting. */

@@ -7,22 +7,22 @@ import {
   NotConfiguredError,
   ReplicationBoard,
 } from '@holdfast/agent-sdk';
-import { endServer } from '../database/end-server.ts';
+import { stopPostgres } from '../database/end-server.ts';
 import { postmasterPid, serverProcesses } from '../database/server-processes.ts';
-import { identityOf, programFolder } from '../database/server-programs.ts';
-import { beginBringUp, bringUpProcess, endBringUp, failureOfBringUp } from './bring-up.ts';
-import { readCopies, standbyName } from './copy-board.ts';
+import { identityOf, programDirectory } from '../database/server-programs.ts';
+import { bringUpProcess, failureOfBringUp, startBringUp, stopBringUp } from './bring-up.ts';
+import { readClusterView, standbyName } from './copy-board.ts';
 import { changeSettings } from './own-settings.ts';
 import { type Context, PARAMETERS } from './parameters.ts';
-import { promoteCopy } from './promote-copy.ts';
+import { promoteStandby } from './promote-copy.ts';
 import { honorReinitRequest } from './reinit.ts';
-import { askServer, becomeStandby, isStandby, type ServerFacts } from './server-facts.ts';
-import { cleanShutdownOf, shutdownName, wakeStoppedPrimary } from './stopped-primary.ts';
-import { protectSoon, tendPrimary } from './tend-primary.ts';
-import { cutStream, tendStandby } from './tend-standby.ts';
+import { becomeStandby, isStandby, readServerStatus, type ServerStatus } from './server-facts.ts';
+import { cleanShutdownOf, shutdownId, wakeStoppedPrimary } from './stopped-primary.ts';
+import { awaitSyncStandby, reconcilePrimary } from './tend-primary.ts';
+import { reconcileStandby, stopWalReceiver } from './tend-standby.ts';
 
 /** Maximum length of an `application_name`. PostgreSQL truncates longer ones. */
-const LONGEST_NAME = 63;
+const MAX_NAME_LENGTH = 63;
 /** Delay before a demoted primary restarts as a standby, so that it does not slow down the promotion. */
 const PROMOTION_HEAD_START_MS = 500;
 
@@ -54,21 +54,21 @@ export const postgres = defineAgent({
       throw new NotConfiguredError(`parameter pgdata: "${pgdata}" is not an absolute path`);
     const name = standbyName(context, context.nodeName ?? '');
     // A truncated name would match no standby, so commits would either not wait or wait forever.
-    if (name.length > LONGEST_NAME)
+    if (name.length > MAX_NAME_LENGTH)
       throw new ArgumentError(
-        `the primary would know this standby as "${name}", and PostgreSQL takes ${LONGEST_NAME} letters: ` +
+        `the primary would know this standby as "${name}", and PostgreSQL takes ${MAX_NAME_LENGTH} letters: ` +
           'give the resource a shorter name',
       );
-    programFolder(context);
+    programDirectory(context);
     await identityOf(context);
   },
 
   async monitor(context) {
     const { pgdata } = context.parameters;
-    const isBroughtUp = bringUpProcess(context).find() !== undefined;
-    if (isBroughtUp) return 'running';
+    const isBringingUp = bringUpProcess(context).find() !== undefined;
+    if (isBringingUp) return 'running';
     if (postmasterPid(pgdata) === undefined) {
-      if (isRecurring(context)) await giveWay(context, 'its server has ended by itself');
+      if (isRecurring(context)) await reportServerDown(context, 'its server has ended by itself');
       // Throw so that `demote` still runs and turns the dead primary into a standby.
       if (context.operation === 'demote') throw new AgentError('its server has ended by itself');
       const failure = failureOfBringUp(context);
@@ -78,37 +78,37 @@ export const postgres = defineAgent({
         throw new AgentError(`the server is gone, but processes of it live: ${left.join(' ')}`);
       // Withdraw now: no other action may follow, and a stale primary report would block every promotion.
       if (context.isProbe || context.operation === 'stop')
-        await inCluster(context, () => new ReplicationBoard(context).withdraw());
+        await bestEffort(context, () => new ReplicationBoard(context).withdraw());
       return 'stopped';
     }
     // Skip the query when verifying another action, which has just changed the server and has little time.
     if (context.operation !== 'monitor') return isStandby(context) ? 'running' : 'promoted';
-    const facts = await factsOrFailure(context);
-    if (facts && isRecurring(context)) await tend(context, facts);
+    const facts = await statusOrFailure(context);
+    if (facts && isRecurring(context)) await reconcile(context, facts);
     return (facts ? facts.recovery : isStandby(context)) ? 'running' : 'promoted';
   },
 
   async start(context) {
     await honorReinitRequest(context);
-    await beginBringUp(context);
+    await startBringUp(context);
   },
 
   async stop(context) {
-    const returns = mayReturn(context);
-    await endBringUp(context);
-    await endServer(context);
-    await inCluster(context, async () => {
+    const keepsScore = restartsAsPrimary(context);
+    await stopBringUp(context);
+    await stopPostgres(context);
+    await bestEffort(context, async () => {
       const board = new ReplicationBoard(context);
-      await Promise.all([board.withdraw(), returns || board.setPromotionScore(undefined)]);
+      await Promise.all([board.withdraw(), keepsScore || board.setPromotionScore(undefined)]);
     });
   },
 
-  promote: promoteCopy,
+  promote: promoteStandby,
 
   async demote(context) {
-    await endServer(context);
-    await inCluster(context, () => tellEnd(context));
-    await beginBringUp(context, undefined, isReplacedByOthers(context) ? PROMOTION_HEAD_START_MS : 0);
+    await stopPostgres(context);
+    await bestEffort(context, () => reportCleanShutdown(context));
+    await startBringUp(context, undefined, isReplacedByOthers(context) ? PROMOTION_HEAD_START_MS : 0);
   },
 
   async notify(context) {
@@ -120,12 +120,12 @@ export const postgres = defineAgent({
     }
     if (context.meta('notify_type') === 'pre') {
       const board = new ReplicationBoard(context);
-      if (isStandby(context)) await cutStream(context, { board, record: await board.readRecord() });
+      if (isStandby(context)) await stopWalReceiver(context, { board, record: await board.readRecord() });
       return;
     }
-    const facts = await askServer(context);
-    if (facts.recovery) await tendStandby(context, facts, promoted);
-    else await protectSoon(context);
+    const facts = await readServerStatus(context);
+    if (facts.recovery) await reconcileStandby(context, facts, promoted);
+    else await awaitSyncStandby(context);
   },
 });
 
@@ -153,63 +153,63 @@ function isRecurring(context: Context): boolean {
  * Queries the server. Returns undefined if it is healthy but has no free connection. @throws AgentError if it does not
  * respond, which leads to a failover
  */
-async function factsOrFailure(context: Context): Promise<ServerFacts | undefined> {
+async function statusOrFailure(context: Context): Promise<ServerStatus | undefined> {
   let problem: unknown;
-  const ask = () =>
-    askServer(context).catch((error: unknown) => {
+  const tryQuery = () =>
+    readServerStatus(context).catch((error: unknown) => {
       problem = error;
       return undefined;
     });
-  let facts = await ask();
+  let facts = await tryQuery();
   if (facts || /too many clients|connection slots/.test(String(problem))) return facts;
   // After a backend crash, the postmaster recovers by itself.
   if (context.parameters.on_crash === 'restart')
     await context.waitUntil(async () => {
-      facts ??= await ask();
+      facts ??= await tryQuery();
       return facts !== undefined;
     }, context.remainingMs / 2);
   if (facts) return facts;
-  if (isRecurring(context)) await giveWay(context, 'its server does not answer');
+  if (isRecurring(context)) await reportServerDown(context, 'its server does not answer');
   throw problem;
 }
 
-async function tend(context: Context, facts: ServerFacts): Promise<void> {
-  await inCluster(context, async () => {
-    if (!facts.recovery) return tendPrimary(context, facts);
-    const need = await tendStandby(context, facts);
-    if (need) await beginBringUp(context, need);
+async function reconcile(context: Context, facts: ServerStatus): Promise<void> {
+  await bestEffort(context, async () => {
+    if (!facts.recovery) return reconcilePrimary(context, facts);
+    const need = await reconcileStandby(context, facts);
+    if (need) await startBringUp(context, need);
   });
 }
 
 /** Returns true for a crashed primary that is to be restarted as the primary (`on_crash=restart`). */
-function mayReturn(context: Context): boolean {
+function restartsAsPrimary(context: Context): boolean {
   const { on_crash: onCrash, pgdata } = context.parameters;
   return onCrash === 'restart' && postmasterPid(pgdata) === undefined && !isStandby(context);
 }
 
 /** Reports the server as down and clears its promotion score, unless it is to be restarted as the primary. */
-async function giveWay(context: Context, trouble: string): Promise<void> {
-  await inCluster(context, async () => {
+async function reportServerDown(context: Context, reason: string): Promise<void> {
+  await bestEffort(context, async () => {
     const board = new ReplicationBoard(context);
     await Promise.all([
-      board.report({ role: 'stopped', atMs: Date.now(), trouble }),
-      mayReturn(context) || board.setPromotionScore(undefined),
+      board.report({ role: 'stopped', atMs: Date.now(), trouble: reason }),
+      restartsAsPrimary(context) || board.setPromotionScore(undefined),
     ]);
   });
 }
 
 /** Reports the final LSN after a clean shutdown, so that the next primary can be shown to have everything. */
-async function tellEnd(context: Context): Promise<void> {
+async function reportCleanShutdown(context: Context): Promise<void> {
   const { pgdata } = context.parameters;
   // A crash leaves postmaster.pid behind. The monitor has reported that crash, or the next start will.
   const hasCrashed = existsSync(join(pgdata, 'postmaster.pid'));
   const stopped = hasCrashed || isStandby(context) ? undefined : await cleanShutdownOf(context);
   if (!stopped) return;
-  const { board, record, node } = await readCopies(context);
+  const { board, record, node } = await readClusterView(context);
   const noted = record?.primary === node && {
     ...record,
     revision: record.revision + 1,
-    shutdown: shutdownName(stopped.control),
+    shutdown: shutdownId(stopped.control),
   };
   const present = noted && (await board.writeRecord(record, noted)) ? noted : record;
   await board.report({ ...stopped.report, cutAt: present?.revision ?? 0 });
@@ -219,7 +219,7 @@ async function tellEnd(context: Context): Promise<void> {
 }
 
 /** Runs work that uses the cluster, and only logs errors: an unavailable cluster is not a database failure. */
-async function inCluster(context: Context, work: () => Promise<void>): Promise<void> {
+async function bestEffort(context: Context, work: () => Promise<void>): Promise<void> {
   try {
     await work();
   } catch (error) {

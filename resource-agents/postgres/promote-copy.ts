@@ -1,21 +1,21 @@
 import { AgentError, ReplicationBoard, replication } from '@holdfast/agent-sdk';
 import { serverProcesses } from '../database/server-processes.ts';
-import { beginBringUp, bringUpProcess, endBringUp } from './bring-up.ts';
-import { addressOf, type Copies, connectionTo, readCopies, slotsOf } from './copy-board.ts';
-import { lackOfSpaceFor } from './data-care.ts';
+import { bringUpProcess, startBringUp, stopBringUp } from './bring-up.ts';
+import { addressOf, type ClusterView, connectionTo, readClusterView, slotsOf } from './copy-board.ts';
+import { pgdataFullReason } from './data-care.ts';
 import { nextTimeline, prepareTimeline, withReserved } from './new-timeline.ts';
 import { changeSettings } from './own-settings.ts';
 import { type Context, ownNode } from './parameters.ts';
-import { askServer, isStandby, positionOf, query } from './server-facts.ts';
+import { isStandby, positionOf, query, readServerStatus } from './server-facts.ts';
 import { isWaitingForPromotion, resumePrimary } from './stopped-primary.ts';
-import { firstDemand } from './tend-primary.ts';
-import { chooseAmong, cutStream, type Election, mayStillTell } from './tend-standby.ts';
-import { newestStart, newestTimeline, shownPosition } from './wal-position.ts';
+import { initialStandbyNames } from './tend-primary.ts';
+import { chooseAmong, type Election, hasPendingReports, stopWalReceiver } from './tend-standby.ts';
+import { formatPosition, newestTimeline, newestTimelineStart } from './wal-position.ts';
 
 /** Time to wait for the reports of the other nodes. */
-const ANSWERS_MS = 5000;
+const REPORT_WAIT_MS = 5000;
 /** Longer wait for nodes known to be alive. On a busy node, failing the promotion would cost more time. */
-const LATE_ANSWERS_MS = 20_000;
+const LATE_REPORT_WAIT_MS = 20_000;
 /** Timeout for streaming the missing WAL from a standby that is further ahead. */
 const FETCH_MS = 20_000;
 /** Time allowed for the processes of a failed server to exit. */
@@ -25,24 +25,24 @@ const EXIT_MS = 5000;
  * Promotes this standby if the reports show that it has every acknowledged commit, first fetching WAL from any standby
  * that is further ahead. @throws AgentError if commits might be missing
  */
-export async function promoteCopy(context: Context): Promise<void> {
+export async function promoteStandby(context: Context): Promise<void> {
   // If the server is still being brought up, wait for it before promoting.
   const isUp = () => bringUpProcess(context).find() === undefined;
   await context.waitUntil(() => isUp() || isWaitingForPromotion(context));
   if (!isUp() && isWaitingForPromotion(context)) {
-    await endBringUp(context);
-    if (await resumePrimary(context, await readCopies(context))) return;
-    await beginBringUp(context, 'restart');
+    await stopBringUp(context);
+    if (await resumePrimary(context, await readClusterView(context))) return;
+    await startBringUp(context, 'restart');
     await context.waitUntil(isUp);
   }
   const board = new ReplicationBoard(context);
   const node = await ownNode(context);
-  const lack = lackOfSpaceFor(context);
-  if (lack !== undefined) {
+  const diskError = pgdataFullReason(context);
+  if (diskError !== undefined) {
     await board.setPromotionScore(undefined);
-    throw new AgentError(`this copy is not promoted: ${lack}`);
+    throw new AgentError(`this copy is not promoted: ${diskError}`);
   }
-  const facts = await cutStream(context, { board, record: await board.readRecord() });
+  const facts = await stopWalReceiver(context, { board, record: await board.readRecord() });
   if (facts.paused) {
     await board.setPromotionScore(undefined);
     throw new AgentError(
@@ -55,7 +55,7 @@ export async function promoteCopy(context: Context): Promise<void> {
     await board.setPromotionScore(undefined);
     throw new AgentError(refusalText(choice));
   }
-  if (choice.node !== node) await fetchFrom(context, await readCopies(context), election);
+  if (choice.node !== node) await fetchFrom(context, await readClusterView(context), election);
   const { pgdata } = context.parameters;
   const known = [record?.since, ...election.reports.map(({ position }) => position)];
   const timeline = nextTimeline(newestTimeline(pgdata), facts.system, known);
@@ -69,7 +69,10 @@ export async function promoteCopy(context: Context): Promise<void> {
     throw new AgentError('another copy was promoted at the same time, or the record was changed');
   const among = election.reports.map((each) => each.node).filter((each) => each !== node);
   try {
-    changeSettings(context, { primary_conninfo: '', synchronous_standby_names: firstDemand(context, among) });
+    changeSettings(context, {
+      primary_conninfo: '',
+      synchronous_standby_names: initialStandbyNames(context, among),
+    });
     await prepareTimeline(context, timeline);
     const seconds = Math.max(1, Math.floor(context.remainingMs / 1000));
     if ((await query(context, `select pg_promote(true, ${seconds})`, context.remainingMs)) !== 't')
@@ -80,8 +83,8 @@ export async function promoteCopy(context: Context): Promise<void> {
       await board.writeRecord(promoted, { ...record, revision: promoted.revision + 1, since });
     throw error;
   }
-  const begun = newestStart(pgdata, facts.system);
-  const shown = shownPosition(begun);
+  const timelineStart = newestTimelineStart(pgdata, facts.system);
+  const shown = formatPosition(timelineStart);
   // Leave the score to the next monitor: changing it would abort the transition before the virtual IP moves.
   await Promise.all([
     board.report({
@@ -89,9 +92,10 @@ export async function promoteCopy(context: Context): Promise<void> {
       address: addressOf(context, node),
       atMs: Date.now(),
       ...slotsOf(context),
-      ...(begun && shown ? { position: begun, shown } : {}),
+      ...(timelineStart && shown ? { position: timelineStart, shown } : {}),
     }),
-    begun && board.writeRecord(promoted, { ...promoted, revision: promoted.revision + 1, since: begun }),
+    timelineStart &&
+      board.writeRecord(promoted, { ...promoted, revision: promoted.revision + 1, since: timelineStart }),
   ]);
 }
 
@@ -106,36 +110,36 @@ async function diedAsStandby(context: Context): Promise<boolean> {
 
 /** Repeats the choice of a primary until enough nodes have reported or the wait times out. */
 async function elect(context: Context, board: ReplicationBoard, node: string): Promise<Election> {
-  const beganMs = performance.now();
+  const startMs = performance.now();
   let election = await chooseAmong(context, board, [node]);
   await context.waitUntil(async () => {
     const { choice, record, reports } = election;
     if (choice.kind === 'chosen') return true;
-    const isLate = choice.why === 'primary-lives' || mayStillTell(election);
-    if (!isLate && performance.now() - beganMs > ANSWERS_MS) return true;
+    const isLate = choice.why === 'primary-lives' || hasPendingReports(election);
+    if (!isLate && performance.now() - startMs > REPORT_WAIT_MS) return true;
     // The old primary may have changed the record just before it stopped, which invalidates this node's report.
     const own = reports.find((each) => each.node === node);
-    if (own?.cutAt !== (record?.revision ?? 0)) await cutStream(context, { board, record });
+    if (own?.cutAt !== (record?.revision ?? 0)) await stopWalReceiver(context, { board, record });
     election = await chooseAmong(context, board, [node]);
     return election.choice.kind === 'chosen';
-  }, LATE_ANSWERS_MS);
+  }, LATE_REPORT_WAIT_MS);
   return election;
 }
 
 /** Streams from the standby that is furthest ahead until caught up. @throws AgentError on timeout */
-async function fetchFrom(context: Context, copies: Copies, { choice, reports }: Election): Promise<void> {
+async function fetchFrom(context: Context, view: ClusterView, { choice, reports }: Election): Promise<void> {
   if (choice.kind === 'refused') return;
   const ahead = reports.find((each) => each.node === choice.node)?.position ?? {};
   context.log('info', `${choice.node} has more: it is fetched from there`);
   changeSettings(context, {
-    primary_conninfo: connectionTo(context, copies, choice.node),
+    primary_conninfo: connectionTo(context, view, choice.node),
     primary_slot_name: '',
   });
-  const isEven = await context.waitUntil(async () => {
-    const own = positionOf(context, await askServer(context));
+  const hasCaughtUp = await context.waitUntil(async () => {
+    const own = positionOf(context, await readServerStatus(context));
     return own !== undefined && ['same', 'ahead'].includes(replication.compareData(own, ahead));
   }, FETCH_MS);
-  if (!isEven)
+  if (!hasCaughtUp)
     throw new AgentError(`${choice.node} has commits that this copy lacks and cannot get from there`);
 }
 

@@ -1,9 +1,9 @@
 import { ReplicationBoard } from '@holdfast/agent-sdk';
-import { endServer } from '../database/end-server.ts';
-import { directoryState, isBeingMade } from '../database/new-database.ts';
-import { endBringUp } from './bring-up.ts';
+import { stopPostgres } from '../database/end-server.ts';
+import { directoryState, isBeingCreated } from '../database/new-database.ts';
+import { stopBringUp } from './bring-up.ts';
 import type { Context } from './parameters.ts';
-import { dropCopy } from './rewind.ts';
+import { setDataAside } from './rewind.ts';
 
 /**
  * Moves the data aside if `holdfast db reinit` requested it, without reading it, since it may be damaged.
@@ -15,9 +15,9 @@ export async function honorReinitRequest(context: Context): Promise<void> {
     return false;
   });
   if (!isRequested) return;
-  await endBringUp(context);
-  await endServer(context);
+  await stopBringUp(context);
+  await stopPostgres(context);
   const { pgdata } = context.parameters;
-  if (directoryState(pgdata) === 'empty' || isBeingMade(pgdata)) return;
-  context.log('info', `a new replica was requested; the old data are in ${dropCopy(context)}`);
+  if (directoryState(pgdata) === 'empty' || isBeingCreated(pgdata)) return;
+  context.log('info', `a new replica was requested; the old data are in ${setDataAside(context)}`);
 }

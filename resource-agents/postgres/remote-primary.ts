@@ -1,8 +1,8 @@
 import { AgentError, type CommandResult } from '@holdfast/agent-sdk';
-import { asServer, lastLine } from '../database/server-programs.ts';
+import { lastLine, runAsServerUser } from '../database/server-programs.ts';
 import type { Context } from './parameters.ts';
-import type { ServerFacts } from './server-facts.ts';
-import { segmentName, walBytes } from './wal-position.ts';
+import type { ServerStatus } from './server-facts.ts';
+import { parseLsn, segmentName } from './wal-position.ts';
 
 /* Queries to the primary, run as `replication_user`. None of them needs a superuser. */
 
@@ -22,14 +22,14 @@ export async function identifyPrimary(
 ): Promise<{ readonly system: string; readonly timeline: number; readonly at: bigint }> {
   // With this database name the password comes from the same line of .pgpass as that of the WAL receiver.
   const replicating = `${connection} dbname=replication replication=true`;
-  const asked = await asServer(context, 'psql', ['-XAtqc', 'IDENTIFY_SYSTEM', replicating]);
-  if (asked.code !== 0) throw new AgentError(`the primary does not let standbys in: ${lastLine(asked)}`);
-  const [system = '', timeline, at = ''] = asked.stdout.trim().split('|');
-  return { system, timeline: Number(timeline), at: walBytes(at) };
+  const result = await runAsServerUser(context, 'psql', ['-XAtqc', 'IDENTIFY_SYSTEM', replicating]);
+  if (result.code !== 0) throw new AgentError(`the primary does not let standbys in: ${lastLine(result)}`);
+  const [system = '', timeline, at = ''] = result.stdout.trim().split('|');
+  return { system, timeline: Number(timeline), at: parseLsn(at) };
 }
 
 /** Returns why a server refuses replication connections, or undefined if it accepts them. */
-export function refusalOf(context: Context, connection: string): Promise<string | undefined> {
+export function replicationError(context: Context, connection: string): Promise<string | undefined> {
   return identifyPrimary(context, connection).then(
     () => undefined,
     (error: Error) => error.message,
@@ -40,15 +40,15 @@ export function refusalOf(context: Context, connection: string): Promise<string 
  * Returns true if the primary confirms that it has removed the WAL that the standby needs next. A stalled stream alone
  * is no evidence, because a connection problem may just have been fixed.
  */
-export async function lacksLogFrom(
+export async function hasRemovedWal(
   context: Context,
   connection: string,
-  standby: ServerFacts,
+  standby: ServerStatus,
 ): Promise<boolean> {
   const segment = segmentName(BigInt(standby.at), BigInt(standby.segment));
   const oldest = `select min(substr(name, 9) collate "C") > '${segment}'
     from pg_ls_dir('pg_wal', true, false) name where name ~ '^[0-9A-F]{24}$'`;
-  return (await ask(context, connection, oldest)).stdout.trim() === 't';
+  return (await runOnPrimary(context, connection, oldest)).stdout.trim() === 't';
 }
 
 /**
@@ -58,7 +58,7 @@ export async function lacksLogFrom(
 export async function prepareForRewind(context: Context, connection: string): Promise<void> {
   const { timeline } = await identifyPrimary(context, connection);
   const functions = REWIND_FUNCTIONS.map((each) => `'${each}'`).join(', ');
-  const denied = await answerOf(
+  const denied = await queryPrimary(
     context,
     connection,
     `select string_agg(f, ', ') from unnest(array[${functions}]) f where not has_function_privilege(f, 'execute')`,
@@ -69,9 +69,9 @@ export async function prepareForRewind(context: Context, connection: string): Pr
         `TO ${context.parameters.replication_user}`,
     );
   // If the role may not run CHECKPOINT, the primary's monitor does; see `checkpointForRewind`.
-  await ask(context, connection, 'checkpoint', 60_000);
+  await runOnPrimary(context, connection, 'checkpoint', 60_000);
   const hasCheckpoint = async () =>
-    Number(await answerOf(context, connection, 'select timeline_id from pg_control_checkpoint()')) >=
+    Number(await queryPrimary(context, connection, 'select timeline_id from pg_control_checkpoint()')) >=
     timeline;
   if (!(await context.waitUntil(hasCheckpoint, CHECKPOINT_MS)))
     throw new AgentError(
@@ -82,21 +82,21 @@ export async function prepareForRewind(context: Context, connection: string): Pr
 /** Returns the directories of the primary's tablespaces. @throws AgentError */
 export async function tablespacesOfPrimary(context: Context, connection: string): Promise<string[]> {
   const statement = 'select json_agg(pg_tablespace_location(oid)) from pg_tablespace';
-  const locations = JSON.parse(await answerOf(context, connection, statement)) as string[];
+  const locations = JSON.parse(await queryPrimary(context, connection, statement)) as string[];
   return locations.filter((each) => each.startsWith('/'));
 }
 
-async function answerOf(context: Context, connection: string, statement: string): Promise<string> {
-  const asked = await ask(context, connection, statement);
-  if (asked.code !== 0) throw new AgentError(`the primary does not answer: ${lastLine(asked)}`);
-  return asked.stdout.trim();
+async function queryPrimary(context: Context, connection: string, statement: string): Promise<string> {
+  const result = await runOnPrimary(context, connection, statement);
+  if (result.code !== 0) throw new AgentError(`the primary does not answer: ${lastLine(result)}`);
+  return result.stdout.trim();
 }
 
-function ask(
+function runOnPrimary(
   context: Context,
   connection: string,
   statement: string,
   timeoutMs?: number,
 ): Promise<CommandResult> {
-  return asServer(context, 'psql', ['-XAtqc', statement, `${connection} dbname=postgres`], timeoutMs);
+  return runAsServerUser(context, 'psql', ['-XAtqc', statement, `${connection} dbname=postgres`], timeoutMs);
 }

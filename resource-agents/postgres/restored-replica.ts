@@ -1,5 +1,5 @@
 import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { beside } from '../database/set-aside.ts';
+import { siblingPath } from '../database/set-aside.ts';
 import type { Context } from './parameters.ts';
 
 /*
@@ -8,7 +8,7 @@ import type { Context } from './parameters.ts';
  */
 
 export function markRestored(context: Context, primaryAt: bigint): void {
-  forgetRestore(context);
+  clearRestoreMark(context);
   writeFileSync(markOf(context), String(primaryAt), { flag: 'wx', flush: true });
 }
 
@@ -18,15 +18,15 @@ export function isRestorePending(context: Context): boolean {
 }
 
 /** Clears the restore marker if the server has reached the recorded LSN. */
-export function settleRestore(context: Context, at: bigint): void {
+export function clearRestoreIfCaughtUp(context: Context, at: bigint): void {
   if (isRestorePending(context) && at >= BigInt(readFileSync(markOf(context), 'utf8')))
-    forgetRestore(context);
+    clearRestoreMark(context);
 }
 
-export function forgetRestore(context: Context): void {
+export function clearRestoreMark(context: Context): void {
   rmSync(markOf(context), { force: true });
 }
 
 function markOf({ parameters }: Context): string {
-  return beside(parameters.pgdata, 'restored');
+  return siblingPath(parameters.pgdata, 'restored');
 }

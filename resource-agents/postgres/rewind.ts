@@ -4,12 +4,12 @@ import { AgentError, type CommandResult } from '@holdfast/agent-sdk';
 import { directoryState } from '../database/new-database.ts';
 import { configurationFile } from '../database/server-folders.ts';
 import { removeStaleLocks } from '../database/server-processes.ts';
-import { asServer, lastLine } from '../database/server-programs.ts';
-import { beside, setAside } from '../database/set-aside.ts';
+import { lastLine, runAsServerUser } from '../database/server-programs.ts';
+import { setAside, siblingPath } from '../database/set-aside.ts';
 import { COPY_MS, copyOver, readControl } from './data-care.ts';
 import type { Context } from './parameters.ts';
 import { becomeStandby, isStandby } from './server-facts.ts';
-import { problemIn } from './server-log.ts';
+import { environmentErrorIn } from './server-log.ts';
 import { setTablespacesAside } from './tablespaces.ts';
 
 /** Errors that mean the connection to the primary was lost or never established. */
@@ -21,9 +21,9 @@ const DISCONNECTED = new RegExp(
   ].join('|'),
 );
 /** `pg_rewind --progress` prints this just before it modifies anything. */
-const BEGINS = /need to copy/;
+const STARTS_WRITING = /need to copy/;
 /** Node-specific configuration files, which pg_rewind would overwrite with the primary's. */
-const OWN_FILES = ['postgresql.conf', 'postgresql.auto.conf', 'pg_hba.conf', 'pg_ident.conf'];
+const LOCAL_CONFIG_FILES = ['postgresql.conf', 'postgresql.auto.conf', 'pg_hba.conf', 'pg_ident.conf'];
 /** Settings for crash recovery: keep all WAL (a million megabytes), and log briefly and in English. */
 const RECOVERY_SETTINGS = [
   'wal_keep_size=1000000',
@@ -34,7 +34,7 @@ const RECOVERY_SETTINGS = [
 
 /** Returns the marker file of a rewind in progress. No server may be started while it exists. */
 function rewindMark({ parameters }: Context): string {
-  return beside(parameters.pgdata, 'rewinding');
+  return siblingPath(parameters.pgdata, 'rewinding');
 }
 
 /** Returns true if a rewind failed or was interrupted after it may have modified the data. */
@@ -47,19 +47,19 @@ export function dropHalfRewound(context: Context): void {
   if (!isHalfRewound(context)) return;
   // An operator or the previous action may already have moved the data.
   if (directoryState(context.parameters.pgdata) === 'empty') rmSync(rewindMark(context));
-  else dropCopy(context);
+  else setDataAside(context);
 }
 
 /** Moves the data directory and its tablespaces aside, and returns the new path. @throws AgentError */
-export function dropCopy(context: Context): string {
-  const place = setAside(context.parameters.pgdata);
-  setTablespacesAside(context, place);
+export function setDataAside(context: Context): string {
+  const asidePath = setAside(context.parameters.pgdata);
+  setTablespacesAside(context, asidePath);
   rmSync(rewindMark(context), { force: true });
-  return place;
+  return asidePath;
 }
 
 /** Returns true if the server was shut down cleanly, which pg_rewind requires. */
-export async function hasEndedWell(context: Context): Promise<boolean> {
+export async function wasShutDownCleanly(context: Context): Promise<boolean> {
   return (await readControl(context)).state.startsWith('shut down');
 }
 
@@ -74,9 +74,9 @@ async function recover(context: Context): Promise<void> {
   const config = configurationFile(context);
   const settings = [...RECOVERY_SETTINGS, ...(config === undefined ? [] : [`config_file=${config}`])];
   const args = ['--single', '-D', pgdata, ...settings.flatMap((each) => ['-c', each]), 'template1'];
-  const result = await asServer(context, 'postgres', args, COPY_MS);
+  const result = await runAsServerUser(context, 'postgres', args, COPY_MS);
   if (result.code === 0) return;
-  const problem = problemIn(result.stderr);
+  const problem = environmentErrorIn(result.stderr);
   if (problem !== undefined) throw new AgentError(`the server does not start: ${problem}`);
   // Unless it was merely terminated, the recovery would fail again, so mark the data as unusable.
   if (/PANIC|FATAL/.test(result.stderr) && !/FATAL: +terminating/.test(result.stderr))
@@ -88,31 +88,31 @@ async function recover(context: Context): Promise<void> {
 export async function rewindTo(context: Context, connection: string): Promise<boolean> {
   const { pgdata } = context.parameters;
   const wasPrimary = !isStandby(context);
-  if (!(await hasEndedWell(context))) await recover(context);
-  const kept = OWN_FILES.filter((name) => existsSync(join(pgdata, name)));
-  for (const name of kept) copyOver(join(pgdata, name), beside(pgdata, name));
+  if (!(await wasShutDownCleanly(context))) await recover(context);
+  const kept = LOCAL_CONFIG_FILES.filter((name) => existsSync(join(pgdata, name)));
+  for (const name of kept) copyOver(join(pgdata, name), siblingPath(pgdata, name));
   const config = configurationFile(context);
   const args = ['-D', pgdata, '--progress', `--source-server=${connection} dbname=postgres`];
   const version = Number(readFileSync(join(pgdata, 'PG_VERSION'), 'utf8'));
   if (config !== undefined && version >= 15) args.push(`--config-file=${config}`);
   writeFileSync(rewindMark(context), '', { flag: 'wx' });
-  const result = await asServer(context, 'pg_rewind', args, COPY_MS);
+  const result = await runAsServerUser(context, 'pg_rewind', args, COPY_MS);
   const { uid, gid } = statSync(pgdata);
   for (const name of kept) {
-    copyOver(beside(pgdata, name), join(pgdata, name));
+    copyOver(siblingPath(pgdata, name), join(pgdata, name));
     if (process.getuid?.() === 0) lchownSync(join(pgdata, name), uid, gid);
-    rmSync(beside(pgdata, name));
+    rmSync(siblingPath(pgdata, name));
   }
-  if (DISCONNECTED.test(result.stderr) && !BEGINS.test(result.stderr)) rmSync(rewindMark(context));
+  if (DISCONNECTED.test(result.stderr) && !STARTS_WRITING.test(result.stderr)) rmSync(rewindMark(context));
   if (result.code !== 0) throw new AgentError(`pg_rewind failed: ${reasonOf(result)}`);
-  const said = `${result.stdout}${result.stderr}`;
+  const output = `${result.stdout}${result.stderr}`;
   // Each promotion starts a timeline, so a former primary has diverged even if the IDs are equal.
-  if (wasPrimary && /on the same timeline/.test(said))
+  if (wasPrimary && /on the same timeline/.test(output))
     throw new AgentError('this copy and the primary have each begun a timeline of the same number');
   // Create standby.signal before removing the marker, or the data could be started as a primary.
   becomeStandby(pgdata);
   rmSync(rewindMark(context));
-  return !/no rewind required/.test(said);
+  return !/no rewind required/.test(output);
 }
 
 /** Extracts the error messages from a program's stderr, since its last line rarely gives the cause. */

@@ -1,11 +1,11 @@
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { AgentError, type replication } from '@holdfast/agent-sdk';
-import { asServer, lastLine } from '../database/server-programs.ts';
-import { ORDERED_SETTINGS } from './ordered-settings.ts';
+import { lastLine, runAsServerUser } from '../database/server-programs.ts';
+import { HOT_STANDBY_LIMITS } from './ordered-settings.ts';
 import type { Context } from './parameters.ts';
 import { RESTART_SETTINGS, type RestartSetting } from './pending-restart.ts';
-import { SLOT_FACTS, type SlotFacts } from './slot-facts.ts';
+import { SLOT_STATUS_QUERY, type SlotStatus } from './slot-facts.ts';
 import { walPosition } from './wal-position.ts';
 
 /** A standby as listed in the primary's `pg_stat_replication`. */
@@ -20,7 +20,7 @@ export interface ConnectedStandby {
 }
 
 /** The status of a server that accepts connections. */
-export interface ServerFacts {
+export interface ServerStatus {
   readonly recovery: boolean;
   /** End of the server's WAL on disk, in bytes. */
   readonly at: string;
@@ -46,12 +46,12 @@ export interface ServerFacts {
   readonly commits: string;
   readonly standbys: readonly ConnectedStandby[] | null;
   readonly restartSettings: readonly RestartSetting[] | null;
-  readonly slots: SlotFacts;
+  readonly slots: SlotStatus;
   /** Timeline of the last completed checkpoint. */
   readonly checkpointTimeline: number;
 }
 
-const FACTS = `with files as materialized (select lower(name) as name, setting, error, seqno, sourcefile
+const STATUS_QUERY = `with files as materialized (select lower(name) as name, setting, error, seqno, sourcefile
   from pg_file_settings)
 select json_build_object(
   'recovery', r,
@@ -63,7 +63,7 @@ select json_build_object(
     where backend_type = 'startup' and wait_event in ('RecoveryWalStream', 'RecoveryRetrieveRetryInterval')),
   'receiving', exists (select from pg_stat_wal_receiver where status = 'streaming'),
   'paused', case when r then pg_is_wal_replay_paused() else false end,
-  'ordered', json_build_object(${Object.keys(ORDERED_SETTINGS).map((name) => `'${name}', current_setting('${name}')::integer`)}),
+  'ordered', json_build_object(${Object.keys(HOT_STANDBY_LIMITS).map((name) => `'${name}', current_setting('${name}')::integer`)}),
   'receiver', coalesce((select pid from pg_stat_wal_receiver), 0),
   'lag', coalesce((select greatest(latest_end_lsn - pg_last_wal_replay_lsn(), 0) from pg_stat_wal_receiver), 0) || '',
   'ageMs', coalesce(round(extract(epoch from clock_timestamp() - pg_last_xact_replay_timestamp()) * 1000), 0),
@@ -71,7 +71,7 @@ select json_build_object(
   'names', current_setting('synchronous_standby_names'),
   'commits', current_setting('synchronous_commit'),
   'restartSettings', (${RESTART_SETTINGS}),
-  'slots', (${SLOT_FACTS}),
+  'slots', (${SLOT_STATUS_QUERY}),
   'checkpointTimeline', (select timeline_id from pg_control_checkpoint()),
   'standbys', (select json_agg(json_build_object('name', application_name, 'state', state,
     'slot', (select min(slot_name::text) from pg_replication_slots where active_pid = pid),
@@ -79,17 +79,17 @@ select json_build_object(
 ) from pg_is_in_recovery() r`;
 
 /** Queries the status of the local server. @throws AgentError if it does not respond */
-export async function askServer(context: Context): Promise<ServerFacts> {
-  return JSON.parse(await query(context, FACTS)) as ServerFacts;
+export async function readServerStatus(context: Context): Promise<ServerStatus> {
+  return JSON.parse(await query(context, STATUS_QUERY)) as ServerStatus;
 }
 
 /** Runs a statement on the local server. @throws AgentError */
 export async function query(context: Context, statement: string, timeoutMs = 10_000): Promise<string> {
-  const { port, socket } = listeningOf(context);
+  const { port, socket } = localEndpoint(context);
   const where = ['-h', socket, '-p', port, '-U', context.parameters.user, '-d', 'postgres'];
   // Override server-wide timeouts, which would make the agent's queries fail.
   const env = { PGOPTIONS: '-c statement_timeout=0 -c lock_timeout=0', PGCONNECT_TIMEOUT: '5' };
-  const result = await asServer(context, 'psql', [...where, '-XAtqc', statement], timeoutMs, { env });
+  const result = await runAsServerUser(context, 'psql', [...where, '-XAtqc', statement], timeoutMs, { env });
   if (result.code === 0) return result.stdout.trim();
   throw new AgentError(`the server does not answer: ${lastLine(result)}`);
 }
@@ -98,15 +98,15 @@ export async function query(context: Context, statement: string, timeoutMs = 10_
  * Returns an upper bound for the WAL that may have been committed before commits started waiting for standbys. The
  * checkpointer propagates that setting and reloads it only between writes, so the result is undefined while it is busy.
  */
-export async function writtenWithoutWait(context: Context): Promise<bigint | undefined> {
-  const isAttentive = `exists (select from pg_stat_activity where backend_type = 'checkpointer'
+export async function asyncCommitHorizon(context: Context): Promise<bigint | undefined> {
+  const hasReloaded = `exists (select from pg_stat_activity where backend_type = 'checkpointer'
     and wait_event in ('CheckpointerMain', 'CheckpointWriteDelay'))`;
-  const end = await query(context, `select pg_current_wal_flush_lsn() - '0/0'::pg_lsn where ${isAttentive}`);
+  const end = await query(context, `select pg_current_wal_flush_lsn() - '0/0'::pg_lsn where ${hasReloaded}`);
   return end === '' ? undefined : BigInt(end);
 }
 
 /** Returns the LSN at which a promotion would fork, or undefined while the standby is still replaying. */
-export async function readEnd(context: Context): Promise<bigint | undefined> {
+export async function readReplayEnd(context: Context): Promise<bigint | undefined> {
   const waits = `exists (select from pg_stat_activity where backend_type = 'startup'
     and wait_event in ('RecoveryWalStream', 'RecoveryRetrieveRetryInterval'))`;
   const end = await query(context, `select pg_last_wal_replay_lsn() - '0/0'::pg_lsn where ${waits}`);
@@ -114,7 +114,7 @@ export async function readEnd(context: Context): Promise<bigint | undefined> {
 }
 
 /** Reads the local server's port and socket directory from postmaster.pid. */
-export function listeningOf({ parameters }: Context): { readonly port: string; readonly socket: string } {
+export function localEndpoint({ parameters }: Context): { readonly port: string; readonly socket: string } {
   const lines = readLines(join(parameters.pgdata, 'postmaster.pid'));
   return { port: lines[3]?.trim() || '5432', socket: lines[4]?.trim() || 'localhost' };
 }
@@ -125,14 +125,14 @@ export function isStandby({ parameters }: Context): boolean {
 }
 
 /** Creates standby.signal in a data directory, so that it next starts as a standby. */
-export function becomeStandby(folder: string): void {
-  const signal = join(folder, 'standby.signal');
+export function becomeStandby(directory: string): void {
+  const signal = join(directory, 'standby.signal');
   // `wx` does not follow symlinks, which matters because root is writing to the server's directory.
   if (!existsSync(signal)) writeFileSync(signal, '', { flag: 'wx' });
 }
 
 /** Returns the WAL position and timeline history of the server with this status. */
-export function positionOf(context: Context, facts: ServerFacts): replication.DataPosition | undefined {
+export function positionOf(context: Context, facts: ServerStatus): replication.DataPosition | undefined {
   return walPosition(context.parameters.pgdata, facts, BigInt(facts.at));
 }
 

@@ -1,9 +1,9 @@
 import { closeSync, fstatSync, openSync, readSync, statSync } from 'node:fs';
 
 /** Only this much of the end of the log is read, since the cause of a failure is there. */
-const MOST_BYTES = 64 * 1024;
+const MAX_BYTES = 64 * 1024;
 /** Startup errors caused by the environment rather than the data, which a rebuild would not fix. */
-const SURROUNDINGS = new RegExp(
+const ENVIRONMENT_ERRORS = new RegExp(
   [
     ...['TCP/IP sockets', 'Unix-domain sockets', 'lock file', 'shared memory', 'semaphores', 'No space left'],
     ...[
@@ -20,7 +20,7 @@ const SURROUNDINGS = new RegExp(
 );
 
 /** Fatal errors of the WAL receiver, which do not stop the server. */
-const OF_PRIMARY = /primary server|WAL stream/;
+const RECEIVER_ERRORS = /primary server|WAL stream/;
 
 /** Returns the current size of a log file, which is the offset of later messages. */
 export function endOfServerLog(path: string): number {
@@ -28,27 +28,27 @@ export function endOfServerLog(path: string): number {
 }
 
 /** Searches the log file from an offset for a fatal error that is not caused by the data. */
-export function problemAround(path: string, from: number): string | undefined {
-  return problemIn(readEnd(path, from));
+export function environmentErrorInLog(path: string, from: number): string | undefined {
+  return environmentErrorIn(readTail(path, from));
 }
 
 /** Searches server output for a fatal error that is not caused by the data. */
-export function problemIn(log: string): string | undefined {
+export function environmentErrorIn(log: string): string | undefined {
   const reasons = [...log.matchAll(/(?:FATAL|PANIC): +(.+)/g)].map(([, reason]) => reason);
-  return reasons.find((reason = '') => SURROUNDINGS.test(reason) && !OF_PRIMARY.test(reason));
+  return reasons.find((reason = '') => ENVIRONMENT_ERRORS.test(reason) && !RECEIVER_ERRORS.test(reason));
 }
 
 /** Returns the first message about an invalid configuration. It names the error, unlike the last one. */
-export function mistakeIn(said: string): string {
-  return /: {2}(.+)/.exec(said)?.[1] ?? said.trim();
+export function configErrorIn(output: string): string {
+  return /: {2}(.+)/.exec(output)?.[1] ?? output.trim();
 }
 
-function readEnd(path: string, from: number): string {
+function readTail(path: string, from: number): string {
   try {
     const file = openSync(path, 'r');
     try {
       const { size } = fstatSync(file);
-      const start = Math.max(from, size - MOST_BYTES);
+      const start = Math.max(from, size - MAX_BYTES);
       const bytes = Buffer.alloc(Math.max(0, size - start));
       return bytes.toString('utf8', 0, readSync(file, bytes, 0, bytes.length, start));
     } finally {

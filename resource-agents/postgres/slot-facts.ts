@@ -15,7 +15,7 @@ export interface Slot {
 }
 
 /** The replication slots of a server, and the settings that govern them. */
-export interface SlotFacts {
+export interface SlotStatus {
   readonly all: readonly Slot[];
   /** `max_replication_slots`. */
   readonly capacity: number;
@@ -39,8 +39,8 @@ export interface SlotFacts {
 /** Duplicates the agent's `max_slot_wal_keep_size`, to distinguish it from a value set with ALTER SYSTEM. */
 export const OWN_LIMIT_SETTING = 'holdfast.max_slot_wal_keep_size';
 
-/** Selects the `SlotFacts` as JSON, given `files` (`pg_file_settings`). `to_jsonb` reads columns that are new in 17. */
-export const SLOT_FACTS = `with limits as (select setting, sourcefile like '%/postgresql.auto.conf'
+/** Selects the `SlotStatus` as JSON, given `files` (`pg_file_settings`). `to_jsonb` reads columns that are new in 17. */
+export const SLOT_STATUS_QUERY = `with limits as (select setting, sourcefile like '%/postgresql.auto.conf'
     and setting in (select setting from files where name = '${OWN_LIMIT_SETTING}') as own
     from files where name = 'max_slot_wal_keep_size')
   select json_build_object(

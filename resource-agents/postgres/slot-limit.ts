@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { freeBytes } from '../database/disk-space.ts';
 import type { Context } from './parameters.ts';
 import { isInOptions } from './pending-restart.ts';
-import type { ServerFacts } from './server-facts.ts';
+import type { ServerStatus } from './server-facts.ts';
 import { changeSettingsLocked } from './settings-locks.ts';
 import { OWN_LIMIT_SETTING } from './slot-facts.ts';
 import { isMemberSlot } from './slot-names.ts';
@@ -17,7 +17,7 @@ const MEGABYTE = 1024 * 1024;
  * The setting would also irreversibly invalidate the DBA's own slots. While any exist it is not set, and the caller
  * applies the limit to the agent's slots.
  */
-export async function limitSlots(context: Context, facts: ServerFacts): Promise<bigint | undefined> {
+export async function limitSlots(context: Context, facts: ServerStatus): Promise<bigint | undefined> {
   const { slots, segment } = facts;
   const hasDbaLimit = slots.hasDbaLimit || isInOptions('max_slot_wal_keep_size', context.parameters.options);
   const wal = join(context.parameters.pgdata, 'pg_wal');

@@ -5,11 +5,11 @@ import type { Context } from './parameters.ts';
 
 const PREFIX = 'holdfast_';
 /** Leaves room for the prefix and a hash within PostgreSQL's 63 characters. */
-const LONGEST_NODE = 45;
+const MAX_NODE_LENGTH = 45;
 
 /** Returns a node's replication slot name. PostgreSQL allows only lower-case letters, digits and `_`. */
 export function slotName(node: string): string {
-  const plain = node.toLowerCase().replace(/\W/g, '_').slice(0, LONGEST_NODE);
+  const plain = node.toLowerCase().replace(/\W/g, '_').slice(0, MAX_NODE_LENGTH);
   if (plain === node) return `${PREFIX}${plain}`;
   // Loaded lazily, because it would add a tenth to the startup time of every action.
   const { createHash } = process.getBuiltinModule('node:crypto');
@@ -30,7 +30,7 @@ export function absentMembers(reports: readonly Pick<replication.CopyReport, 'no
 
 /** Lists the agent's slots in the data directory, whether or not the server is running. */
 export function memberSlotsOnDisk({ parameters }: Context): string[] {
-  const folder = join(parameters.pgdata, 'pg_replslot');
-  const names = existsSync(folder) ? readdirSync(folder) : [];
+  const directory = join(parameters.pgdata, 'pg_replslot');
+  const names = existsSync(directory) ? readdirSync(directory) : [];
   return names.filter((name) => isMemberSlot(name) && !name.endsWith('.tmp')).sort();
 }

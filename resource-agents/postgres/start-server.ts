@@ -2,11 +2,11 @@ import { join } from 'node:path';
 import { AgentError } from '@holdfast/agent-sdk';
 import { configurationFile } from '../database/server-folders.ts';
 import { removeStaleLocks } from '../database/server-processes.ts';
-import { allGroups, asServer, lastLine } from '../database/server-programs.ts';
+import { allGroups, lastLine, runAsServerUser } from '../database/server-programs.ts';
 import { raisedSettings } from './ordered-settings.ts';
 import type { Context } from './parameters.ts';
-import { askServer, isStandby } from './server-facts.ts';
-import { mistakeIn } from './server-log.ts';
+import { isStandby, readServerStatus } from './server-facts.ts';
+import { configErrorIn } from './server-log.ts';
 
 /** Starts the server without waiting for it. @throws AgentError if its configuration is invalid */
 export async function startServer(context: Context): Promise<void> {
@@ -14,14 +14,14 @@ export async function startServer(context: Context): Promise<void> {
   removeStaleLocks(pgdata, pgdata, 0);
   const config = configurationFile(context);
   const settings = config === undefined ? [] : ['-c', `config_file=${config}`];
-  const checked = await asServer(context, 'postgres', ['-D', pgdata, ...settings, '-C', 'port']);
-  if (checked.code !== 0) throw new AgentError(`the settings are wrong: ${mistakeIn(checked.stderr)}`);
+  const checked = await runAsServerUser(context, 'postgres', ['-D', pgdata, ...settings, '-C', 'port']);
+  if (checked.code !== 0) throw new AgentError(`the settings are wrong: ${configErrorIn(checked.stderr)}`);
   const raised = isStandby(context) ? await raisedSettings(context, settings) : [];
   const given = [...settings, ...raised].map((each) => `'${each.replaceAll("'", `'\\''`)}'`).join(' ');
   const args = ['start', '-D', pgdata, '-l', logOf(context), '-W', '-o', `${given} ${options}`.trim()];
   // Clear the inherited marker, or the server would be killed together with the bring-up process.
   const own = { ...(await allGroups(context)), env: { HOLDFAST_PID_FILE: '' } };
-  const result = await asServer(context, 'pg_ctl', args, 60_000, own);
+  const result = await runAsServerUser(context, 'pg_ctl', args, 60_000, own);
   if (result.code !== 0) throw new AgentError(`pg_ctl failed: ${lastLine(result)}; see ${logOf(context)}`);
 }
 
@@ -30,8 +30,8 @@ export function logOf({ parameters }: Context): string {
   return parameters.logfile ?? join(parameters.pgdata, 'startup.log');
 }
 
-export async function answers(context: Context): Promise<boolean> {
-  return askServer(context).then(
+export async function acceptsQueries(context: Context): Promise<boolean> {
+  return readServerStatus(context).then(
     () => true,
     () => false,
   );

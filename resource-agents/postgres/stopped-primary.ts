@@ -2,15 +2,15 @@ import { existsSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { AgentError, replication } from '@holdfast/agent-sdk';
 import { postmasterPid } from '../database/server-processes.ts';
-import { addressOf, type Copies, slotsOf } from './copy-board.ts';
-import { type ControlFacts, readControl, readLog } from './data-care.ts';
+import { addressOf, type ClusterView, slotsOf } from './copy-board.ts';
+import { type ControlData, readControl, scanWal } from './data-care.ts';
 import { changeSettings, RECOVERY_SETTINGS } from './own-settings.ts';
 import type { Context } from './parameters.ts';
-import { endOfServerLog, problemAround } from './server-log.ts';
-import { answers, logOf, startServer } from './start-server.ts';
-import { firstDemand } from './tend-primary.ts';
-import { SCORE, SCORE_DELAY_MS, scoreWithin } from './tend-standby.ts';
-import { newestStart, shownPosition, walPosition } from './wal-position.ts';
+import { endOfServerLog, environmentErrorInLog } from './server-log.ts';
+import { acceptsQueries, logOf, startServer } from './start-server.ts';
+import { initialStandbyNames } from './tend-primary.ts';
+import { SCORE, SCORE_DELAY_MS, scoreForDiskSpace } from './tend-standby.ts';
+import { formatPosition, newestTimelineStart, walPosition } from './wal-position.ts';
 
 /*
  * Starting as a standby empties unlogged tables and cannot lower settings such as max_connections. A cleanly stopped
@@ -26,41 +26,41 @@ const LOCK_MS = 3000;
 export async function cleanShutdownOf(
   context: Context,
 ): Promise<
-  { readonly control: ControlFacts; readonly report: Omit<replication.CopyReport, 'node'> } | undefined
+  { readonly control: ControlData; readonly report: Omit<replication.CopyReport, 'node'> } | undefined
 > {
   const { pgdata } = context.parameters;
   if (postmasterPid(pgdata) !== undefined) return undefined;
   const control = await readControl(context);
   if (control.state !== 'shut down') return undefined;
-  const { end } = await readLog(context, { ...control, from: control.checkpoint });
+  const { end } = await scanWal(context, { ...control, from: control.checkpoint });
   const position = walPosition(pgdata, control, end);
-  const shown = shownPosition(position);
+  const shown = formatPosition(position);
   const where = position && shown ? { position, shown } : {};
   return { control, report: { role: 'replica', atMs: Date.now(), ...where, ...slotsOf(context) } };
 }
 
 /** Returns an identifier for one shutdown of one database, for the replication record. */
-export function shutdownName({ system, timeline, checkpoint }: ControlFacts): string {
+export function shutdownId({ system, timeline, checkpoint }: ControlData): string {
   return `${system}:${timeline}:${checkpoint}`;
 }
 
 /** Decides whether a stopped primary may resume. Returns `later` until every instance has reported. */
-function mayResume(context: Context, copies: Copies, control: ControlFacts): boolean | 'later' {
-  const { record, node, reports } = copies;
+function mayResume(context: Context, view: ClusterView, control: ControlData): boolean | 'later' {
+  const { record, node, reports } = view;
   if (reports.some(({ role }) => role === 'primary')) return false;
-  if (record) return record.primary === node && record.shutdown === shutdownName(control);
+  if (record) return record.primary === node && record.shutdown === shutdownId(control);
   if (reports.some(({ role }) => role !== 'empty')) return false;
   return reports.length + 1 >= Number(context.meta('clone_max') ?? 1) || 'later';
 }
 
 /** Offers a stopped primary for promotion. Returns false if the server must start as a standby instead. */
-export async function offerStoppedPrimary(context: Context, copies: Copies): Promise<boolean> {
-  const { board, record, own, node } = copies;
+export async function offerStoppedPrimary(context: Context, view: ClusterView): Promise<boolean> {
+  const { board, record, own, node } = view;
   if (existsSync(wakeFile(context)) || (record && (record.primary !== node || !record.shutdown)))
     return false;
   const stopped = await cleanShutdownOf(context);
-  const verdict = stopped !== undefined && mayResume(context, copies, stopped.control);
-  const score = scoreWithin(context, SCORE.stoppedPrimary);
+  const verdict = stopped !== undefined && mayResume(context, view, stopped.control);
+  const score = scoreForDiskSpace(context, SCORE.stoppedPrimary);
   if (!stopped || verdict === false || score === undefined) return false;
   writeFileSync(waitingFile(context), '');
   // Delay the score after a demotion, because an update would abort the transition in progress.
@@ -80,17 +80,17 @@ export function wakeStoppedPrimary(context: Context): void {
   writeFileSync(wakeFile(context), '');
 }
 
-export function endWaiting(context: Context): void {
+export function clearWaiting(context: Context): void {
   for (const path of [waitingFile(context), wakeFile(context)]) rmSync(path, { force: true });
 }
 
 /** Starts a stopped primary as the primary. Returns false, having changed nothing, if that is not safe. */
-export async function resumePrimary(context: Context, copies: Copies): Promise<boolean> {
-  const { board, record, node } = copies;
+export async function resumePrimary(context: Context, view: ClusterView): Promise<boolean> {
+  const { board, record, node } = view;
   const { pgdata } = context.parameters;
   const stopped = await cleanShutdownOf(context);
-  if (!stopped || mayResume(context, copies, stopped.control) !== true) return false;
-  const since = record?.since ?? newestStart(pgdata, stopped.control.system);
+  if (!stopped || mayResume(context, view, stopped.control) !== true) return false;
+  const since = record?.since ?? newestTimelineStart(pgdata, stopped.control.system);
   const promoted = replication.promotedRecord(record, {
     node,
     atMs: Date.now(),
@@ -99,17 +99,20 @@ export async function resumePrimary(context: Context, copies: Copies): Promise<b
   });
   if (!(await board.writeRecord(record, promoted)))
     throw new AgentError('another instance was promoted at the same time, or the record was changed');
-  const others = copies.reports.map((each) => each.node);
-  changeSettings(context, { ...RECOVERY_SETTINGS, synchronous_standby_names: firstDemand(context, others) });
+  const others = view.reports.map((each) => each.node);
+  changeSettings(context, {
+    ...RECOVERY_SETTINGS,
+    synchronous_standby_names: initialStandbyNames(context, others),
+  });
   for (const signal of ['standby.signal', 'recovery.signal']) rmSync(join(pgdata, signal), { force: true });
   const logged = endOfServerLog(logOf(context));
   await startServer(context);
   const lockAtMs = performance.now() + LOCK_MS;
   const isUp = await context.waitUntil(async () => {
-    if (postmasterPid(pgdata) !== undefined) return answers(context);
+    if (postmasterPid(pgdata) !== undefined) return acceptsQueries(context);
     if (performance.now() < lockAtMs) return false;
     throw new AgentError(
-      `the server does not start: ${problemAround(logOf(context), logged) ?? `see ${logOf(context)}`}`,
+      `the server does not start: ${environmentErrorInLog(logOf(context), logged) ?? `see ${logOf(context)}`}`,
     );
   });
   if (!isUp) throw new AgentError('the server did not start in time');

@@ -25,7 +25,7 @@ export function setTablespacesAside(context: Context, aside: string): void {
     if (!lstatSync(link).isSymbolicLink()) continue;
     const location = readlinkSync(link);
     // A location with a second version directory is shared with another database, so leave it.
-    if (versionFolders(location, aside).length !== 1 || namesIn(location).length !== 1) continue;
+    if (versionDirectories(location, aside).length !== 1 || namesIn(location).length !== 1) continue;
     try {
       const place = setAside(location);
       rmSync(link);
@@ -53,17 +53,17 @@ export function clearClaimedTablespaces({ parameters: { pgdata } }: Context): vo
   // Trust only a list that the agent wrote, because root deletes these paths and the server owns the directory.
   if (!existsSync(file) || lstatSync(file).uid !== process.getuid?.()) return;
   for (const location of JSON.parse(readFileSync(file, 'utf8') || '[]') as string[])
-    for (const folder of versionFolders(location, pgdata)) rmSync(folder, { recursive: true });
+    for (const directory of versionDirectories(location, pgdata)) rmSync(directory, { recursive: true });
 }
 
 /** Lists a tablespace's directories such as `PG_15_202209061` that have the data directory's owner. */
-function versionFolders(location: string, pgdata: string): string[] {
-  const folders = namesIn(location).filter((name) => /^PG_\d+_\d+$/.test(name));
-  return folders
+function versionDirectories(location: string, pgdata: string): string[] {
+  const directories = namesIn(location).filter((name) => /^PG_\d+_\d+$/.test(name));
+  return directories
     .map((name) => join(location, name))
     .filter((path) => lstatSync(path).uid === statSync(pgdata).uid);
 }
 
-function namesIn(folder: string): string[] {
-  return statSync(folder, { throwIfNoEntry: false })?.isDirectory() ? readdirSync(folder) : [];
+function namesIn(directory: string): string[] {
+  return statSync(directory, { throwIfNoEntry: false })?.isDirectory() ? readdirSync(directory) : [];
 }

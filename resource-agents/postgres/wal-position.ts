@@ -3,20 +3,20 @@ import { join } from 'node:path';
 import { replication } from '@holdfast/agent-sdk';
 
 /** The system identifier and WAL segment size of a database. */
-export interface LogFacts {
+export interface WalInfo {
   readonly system: string;
   /** WAL segment size in bytes. */
   readonly segment: string;
 }
 
 /** Parses an LSN such as `16/B374D848` into a byte position. */
-export function walBytes(text: string): bigint {
+export function parseLsn(text: string): bigint {
   const [high = '0', low = '0'] = text.split('/');
   return (BigInt(`0x${high}`) << 32n) + BigInt(`0x${low}`);
 }
 
 /** Formats a byte position as an LSN. */
-export function walText(bytes: bigint): string {
+export function formatLsn(bytes: bigint): string {
   return `${(bytes >> 32n).toString(16)}/${(bytes & 0xffffffffn).toString(16)}`.toUpperCase();
 }
 
@@ -24,11 +24,11 @@ export function walText(bytes: bigint): string {
  * Derives the end of the WAL from the error at which `pg_waldump` stopped: an invalid record, a stale page in a
  * recycled segment (which gives at least the last record), or a missing segment.
  */
-export function endOfLog(said: string, segmentBytes: bigint): bigint | undefined {
+export function endOfWal(errorOutput: string, segmentBytes: bigint): bigint | undefined {
   const [, last, next] =
-    /record at ([0-9A-F]+\/[0-9A-F]+): (?:.* at ([0-9A-F]+\/[0-9A-F]+))?/.exec(said) ?? [];
-  if (last !== undefined) return walBytes(next ?? last);
-  const [, high, low] = /"[0-9A-F]{8}([0-9A-F]{8})([0-9A-F]{8})"/.exec(said) ?? [];
+    /record at ([0-9A-F]+\/[0-9A-F]+): (?:.* at ([0-9A-F]+\/[0-9A-F]+))?/.exec(errorOutput) ?? [];
+  if (last !== undefined) return parseLsn(next ?? last);
+  const [, high, low] = /"[0-9A-F]{8}([0-9A-F]{8})([0-9A-F]{8})"/.exec(errorOutput) ?? [];
   return high === undefined ? undefined : (BigInt(`0x${high}`) << 32n) + BigInt(`0x${low}`) * segmentBytes;
 }
 
@@ -38,7 +38,7 @@ export function endOfLog(said: string, segmentBytes: bigint): bigint | undefined
  */
 export function walPosition(
   pgdata: string,
-  { system, segment }: LogFacts,
+  { system, segment }: WalInfo,
   at: bigint,
 ): replication.DataPosition | undefined {
   // A rewind leaves segments of the abandoned timeline behind, but not its history file.
@@ -48,9 +48,9 @@ export function walPosition(
 }
 
 /** Formats a timeline and LSN for display, as in `3:0/5000148`. */
-export function shownPosition(position: replication.DataPosition | undefined): string | undefined {
+export function formatPosition(position: replication.DataPosition | undefined): string | undefined {
   const [stream] = Object.values(position ?? {});
-  return stream && `${stream.branches.at(-1)?.name ?? '?'}:${walText(stream.at)}`;
+  return stream && `${stream.branches.at(-1)?.name ?? '?'}:${formatLsn(stream.at)}`;
 }
 
 /**
@@ -68,7 +68,7 @@ export function isOnOtherTimeline(
 }
 
 /** Returns the start of the newest timeline, which is the position of the last promotion. */
-export function newestStart(pgdata: string, system: string): replication.DataPosition | undefined {
+export function newestTimelineStart(pgdata: string, system: string): replication.DataPosition | undefined {
   const branches = timelineHistory(pgdata, newestTimeline(pgdata));
   return branches && { [system]: { at: branches.at(-1)?.from ?? 0n, branches } };
 }
@@ -117,6 +117,6 @@ export function timelineHistory(
   const names = [...ends.map(([, parent = '']) => parent), String(timeline)];
   return names.map((each, index) => ({
     name: each,
-    from: index === 0 ? 0n : walBytes(ends[index - 1]?.[2] ?? ''),
+    from: index === 0 ? 0n : parseLsn(ends[index - 1]?.[2] ?? ''),
   }));
 }

@@ -19,7 +19,7 @@ export function parseEndpoint(text: string): Endpoint | undefined {
 
 /** Opens a TCP connection. @returns the error, or undefined if the connection was accepted */
 export async function checkTcp(endpoint: Endpoint, timeoutMs: number): Promise<string | undefined> {
-  return converse(endpoint, timeoutMs, (socket, done) => {
+  return withSocket(endpoint, timeoutMs, (socket, done) => {
     socket.once('connect', () => done(undefined));
   });
 }
@@ -28,8 +28,8 @@ export async function checkTcp(endpoint: Endpoint, timeoutMs: number): Promise<s
 export async function checkHttp(url: URL, timeoutMs: number): Promise<string | undefined> {
   const endpoint = { host: url.hostname.replace(/^\[|\]$/g, ''), port: Number(url.port || 80) };
   // Use a raw socket, because loading an HTTP client would cost more than the rest of a monitor.
-  return converse(endpoint, timeoutMs, (socket, done) => {
-    let answer = '';
+  return withSocket(endpoint, timeoutMs, (socket, done) => {
+    let response = '';
     socket.setEncoding('latin1');
     socket.once('connect', () => {
       const path = `${url.pathname}${url.search}`;
@@ -38,15 +38,15 @@ export async function checkHttp(url: URL, timeoutMs: number): Promise<string | u
       );
     });
     socket.on('data', (text: string) => {
-      answer += text;
-      const status = /^HTTP\/\d(?:\.\d)? (\d{3})/.exec(answer)?.[1];
+      response += text;
+      const status = /^HTTP\/\d(?:\.\d)? (\d{3})/.exec(response)?.[1];
       if (status !== undefined) {
         done(
           Number(status) >= 200 && Number(status) < 400
             ? undefined
             : `${url.href} answers with status ${status}`,
         );
-      } else if (answer.length > STATUS_LINE_LENGTH) {
+      } else if (response.length > STATUS_LINE_LENGTH) {
         done(`${url.href} does not answer in HTTP`);
       }
     });
@@ -54,10 +54,10 @@ export async function checkHttp(url: URL, timeoutMs: number): Promise<string | u
   });
 }
 
-function converse(
+function withSocket(
   { host, port }: Endpoint,
   timeoutMs: number,
-  talk: (socket: Socket, done: (problem: string | undefined) => void) => void,
+  exchange: (socket: Socket, done: (problem: string | undefined) => void) => void,
 ): Promise<string | undefined> {
   return new Promise((resolve) => {
     const socket = connect({ host, port });
@@ -70,6 +70,6 @@ function converse(
     socket.once('error', (error: NodeJS.ErrnoException) =>
       done(`${host}:${port}: ${error.code ?? error.message}`),
     );
-    talk(socket, done);
+    exchange(socket, done);
   });
 }

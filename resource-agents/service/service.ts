@@ -135,7 +135,7 @@ export const service = defineAgent({
     const pid = supervised.find()?.pid;
     let problem: string | undefined;
     const serves = await context.waitUntil(async () => {
-      if (pid === undefined || findProcess(pid) === undefined) throw new AgentError(ended(context));
+      if (pid === undefined || findProcess(pid) === undefined) throw new AgentError(exitedMessage(context));
       problem = await readinessProblem(context);
       return problem === undefined;
     });
@@ -159,7 +159,7 @@ function stopSignalOf(context: Context): NodeJS.Signals {
   return `SIG${found}`;
 }
 
-function ended(context: Context): string {
+function exitedMessage(context: Context): string {
   return `the command ended at once; see ${logFileOf(context)}`;
 }
 

@@ -23,7 +23,7 @@ export function isMissing(needs: Readonly<Record<string, boolean>>, what: string
 
 /** A temporary directory with the built agents, and the runners that execute them. */
 export class BuiltAgents {
-  readonly folder = mkdtempSync(join(tmpdir(), 'resource-agents-'));
+  readonly directory = mkdtempSync(join(tmpdir(), 'resource-agents-'));
   readonly #agents: AgentRunner;
   readonly #fences: FenceRunner;
   readonly #agentResults = new Map<number, (result: AgentResult) => void>();
@@ -33,9 +33,9 @@ export class BuiltAgents {
   constructor(environment: Readonly<Record<string, string>> = {}) {
     const executor = createHostExecutor({
       logger: { log: () => {} },
-      ocfFolders: [join(this.folder, 'wrapped'), join(this.folder, 'dist', 'ocf')],
-      fenceFolders: [join(this.folder, 'dist', 'fence')],
-      runFolder: join(this.folder, 'run'),
+      ocfFolders: [join(this.directory, 'wrapped'), join(this.directory, 'dist', 'ocf')],
+      fenceFolders: [join(this.directory, 'dist', 'fence')],
+      runFolder: join(this.directory, 'run'),
       environment,
     });
     this.#agents = executor.agentRunner;
@@ -43,8 +43,8 @@ export class BuiltAgents {
   }
 
   async start(): Promise<void> {
-    sh(`chmod 755 ${this.folder}`);
-    await buildAgents(join(this.folder, 'dist'));
+    sh(`chmod 755 ${this.directory}`);
+    await buildAgents(join(this.directory, 'dist'));
     await this.#agents.start((result) => this.#agentResults.get(result.runId)?.(result));
     await this.#fences.start((result) => this.#fenceResults.get(result.runId)?.(result));
   }
@@ -52,14 +52,14 @@ export class BuiltAgents {
   async stop(): Promise<void> {
     await this.#agents.stop();
     await this.#fences.stop();
-    rmSync(this.folder, { recursive: true, force: true });
+    rmSync(this.directory, { recursive: true, force: true });
   }
 
   /** Defines `ocf:PROVIDER:NAME` as a wrapper that runs a Holdfast agent under a prefix such as `ip netns exec NS`. */
   wrap(provider: string, name: string, command: string): void {
-    mkdirSync(join(this.folder, 'wrapped', provider), { recursive: true });
-    const script = `#!/bin/sh\nexec ${command} ${this.folder}/dist/ocf/holdfast/${name} "$@"\n`;
-    writeFileSync(join(this.folder, 'wrapped', provider, name), script, { mode: 0o755 });
+    mkdirSync(join(this.directory, 'wrapped', provider), { recursive: true });
+    const script = `#!/bin/sh\nexec ${command} ${this.directory}/dist/ocf/holdfast/${name} "$@"\n`;
+    writeFileSync(join(this.directory, 'wrapped', provider, name), script, { mode: 0o755 });
   }
 
   run(
@@ -92,7 +92,7 @@ export class BuiltAgents {
   }
 
   /** Runs validate-all, start, monitor and stop, with repeats, and expects the results of an idempotent agent. */
-  async lifeCycle(
+  async checkLifecycle(
     agent: string,
     attributes: Record<string, string>,
     whileRunning: () => void | Promise<void>,

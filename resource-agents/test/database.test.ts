@@ -7,7 +7,7 @@ const agents = new BuiltAgents();
 const needs = { root: isRoot, PostgreSQL: existsSync('/usr/lib/postgresql') };
 
 describe.skipIf(isMissing(needs, 'a database'))('a PostgreSQL database', () => {
-  const pgdata = join(agents.folder, 'pgdata');
+  const pgdata = join(agents.directory, 'pgdata');
   const parameters = { pgdata, initdb: 'yes', port: '54329', listen: '' };
   const query = (text: string) =>
     sh(
@@ -21,7 +21,7 @@ describe.skipIf(isMissing(needs, 'a database'))('a PostgreSQL database', () => {
   });
 
   test('is initialized, serves queries and keeps its data across restarts', async () => {
-    await agents.lifeCycle('database', parameters, () => {
+    await agents.checkLifecycle('database', parameters, () => {
       query('create table t (v text)');
       query("insert into t values ('kept')");
     });
@@ -64,7 +64,7 @@ describe.skipIf(isMissing(needs, 'a database'))('a PostgreSQL database', () => {
   }, 90_000);
 
   test('whose initdb was interrupted is initialized again, but never if it contains data', async () => {
-    const half = { ...parameters, pgdata: join(agents.folder, 'half') };
+    const half = { ...parameters, pgdata: join(agents.directory, 'half') };
     sh(`install -d -o postgres ${half.pgdata} ${half.pgdata}/lost+found`);
     const cut = await agents.run('database', 'start', half, { timeoutMs: 700 });
     expect(cut.rcCode).toBe(1);
@@ -83,32 +83,34 @@ describe.skipIf(isMissing(needs, 'a database'))('a PostgreSQL database', () => {
 
   test("finds its configuration in Debian's location and creates its socket directory", async () => {
     const name = `hf${process.pid}`;
-    const folder = `/etc/postgresql/15/${name}`;
-    const socket = join(agents.folder, 'run/socket');
-    const apart = { ...parameters, pgdata: join(agents.folder, 'apart') };
-    await agents.expectCode('database', 'start', apart, 0);
-    await agents.expectCode('database', 'stop', apart, 0);
+    const directory = `/etc/postgresql/15/${name}`;
+    const socket = join(agents.directory, 'run/socket');
+    const splitConfig = { ...parameters, pgdata: join(agents.directory, 'apart') };
+    await agents.expectCode('database', 'start', splitConfig, 0);
+    await agents.expectCode('database', 'stop', splitConfig, 0);
     sh(
-      `install -d ${folder}; mv ${apart.pgdata}/postgresql.conf ${folder}; chmod 644 ${folder}/postgresql.conf`,
+      `install -d ${directory}; mv ${splitConfig.pgdata}/postgresql.conf ${directory}; chmod 644 ${directory}/postgresql.conf`,
     );
     sh(`printf "data_directory = '%s'\nhba_file = '%s/pg_hba.conf'\nident_file = '%s/pg_ident.conf'\nwork_mem = 7MB\n" \
-      ${apart.pgdata} ${apart.pgdata} ${apart.pgdata} >> ${folder}/postgresql.conf`);
+      ${splitConfig.pgdata} ${splitConfig.pgdata} ${splitConfig.pgdata} >> ${directory}/postgresql.conf`);
     try {
-      await agents.expectCode('database', 'start', { ...apart, socket_directory: socket }, 0);
-      const ask = `psql -h ${socket} -p 54329 -d postgres -Atqc "show work_mem"`;
-      expect(sh(`setpriv --reuid=postgres --regid=postgres --clear-groups ${ask}`).trim()).toBe('7MB');
-      await agents.expectCode('database', 'stop', { ...apart, socket_directory: socket }, 0);
+      await agents.expectCode('database', 'start', { ...splitConfig, socket_directory: socket }, 0);
+      const psqlCommand = `psql -h ${socket} -p 54329 -d postgres -Atqc "show work_mem"`;
+      expect(sh(`setpriv --reuid=postgres --regid=postgres --clear-groups ${psqlCommand}`).trim()).toBe(
+        '7MB',
+      );
+      await agents.expectCode('database', 'stop', { ...splitConfig, socket_directory: socket }, 0);
     } finally {
-      sh(`rm -r ${folder}`);
+      sh(`rm -r ${directory}`);
     }
   }, 90_000);
 
   test('with a missing data directory fails to start instead of creating it', async () => {
-    const missing = { ...parameters, initdb: 'no', pgdata: join(agents.folder, 'not-mounted') };
+    const missing = { ...parameters, initdb: 'no', pgdata: join(agents.directory, 'not-mounted') };
     const result = await agents.expectCode('database', 'start', missing, 2);
     expect(result.exitReason).toContain('is not a PostgreSQL data directory');
     await agents.expectCode('database', 'monitor', missing, 7);
     await agents.expectCode('database', 'start', { ...missing, bindir: '/nowhere' }, 5);
-    rmSync(join(agents.folder, 'not-mounted'), { recursive: true, force: true });
+    rmSync(join(agents.directory, 'not-mounted'), { recursive: true, force: true });
   });
 });

@@ -33,7 +33,7 @@ describe.skipIf(skipped)('a real server behind a direct-routing load balancer', 
   });
 
   const ignore = () => inside(server, 'cat /proc/sys/net/ipv4/conf/all/arp_ignore').trim();
-  const isAnswered = () => {
+  const repliesToArp = () => {
     try {
       inside(client, 'arping -c 1 -w 1 -I eth0 10.9.1.100');
       return true;
@@ -44,8 +44,8 @@ describe.skipIf(skipped)('a real server behind a direct-routing load balancer', 
 
   test('accepts packets for the virtual IP, ignores ARP requests for it, and restores the settings on stop', async () => {
     const before = ignore();
-    await agents.lifeCycle(`${server}:direct-server`, { ip: '10.9.1.100' }, () => {
-      expect(isAnswered()).toBe(false);
+    await agents.checkLifecycle(`${server}:direct-server`, { ip: '10.9.1.100' }, () => {
+      expect(repliesToArp()).toBe(false);
       // Send directly to the server's MAC address, as a direct-routing load balancer does.
       const [{ address }] = JSON.parse(inside(server, 'ip -j link show eth0')) as [{ address: string }];
       inside(client, `ip neigh replace 10.9.1.100 lladdr ${address} dev eth0`);
@@ -60,7 +60,7 @@ describe.skipIf(skipped)('a real server behind a direct-routing load balancer', 
       agents.expectCode(`${server}:direct-server`, operation, { ip: '10.9.1.100' }, code);
     await run('start', 0);
     inside(server, "sh -c 'echo 0 > /proc/sys/net/ipv4/conf/all/arp_ignore'");
-    expect(isAnswered()).toBe(true);
+    expect(repliesToArp()).toBe(true);
     expect((await run('monitor', 1)).exitReason).toContain('net.ipv4.conf.all.arp_ignore is 0, not 1');
     await run('stop', 0);
   });

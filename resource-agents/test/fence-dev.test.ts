@@ -8,7 +8,7 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { BuiltAgents } from './built-agents.ts';
 
 const agents = new BuiltAgents({ HOLDFAST_DEV_NODE: 'dev7/n9' });
-const directory = join(agents.folder, 'dev');
+const directory = join(agents.directory, 'dev');
 const parameters = { directory, marker: 'dev7/%n' };
 
 beforeAll(() => agents.start());
@@ -114,7 +114,7 @@ describe('fence_dev', () => {
         );
       });
     });
-    const path = join(agents.folder, 'switchboard.sock');
+    const path = join(agents.directory, 'switchboard.sock');
     await new Promise<void>((resolve) => switchboard.listen(path, resolve));
     const order = (action: string, target: string) =>
       agents.fence({ agent: 'fence_dev', action, target, parameters: { directory, switchboard: path } });

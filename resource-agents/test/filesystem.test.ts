@@ -24,7 +24,7 @@ const needs = {
 const agents = new BuiltAgents();
 
 describe.skipIf(isMissing(needs, 'a mounted filesystem'))('a filesystem', () => {
-  const directory = join(agents.folder, 'mount point');
+  const directory = join(agents.directory, 'mount point');
   let image = '';
   let parameters = { device: '', directory, fstype: 'ext4' };
   let images = 0;
@@ -36,7 +36,7 @@ describe.skipIf(isMissing(needs, 'a mounted filesystem'))('a filesystem', () => 
   // Use a new image for each test, because another test's mount namespace may still hold the previous loop device.
   beforeEach(() => {
     sh(`umount "${directory}" 2>/dev/null || true`);
-    image = join(agents.folder, `image file ${++images}`);
+    image = join(agents.directory, `image file ${++images}`);
     parameters = { device: image, directory, fstype: 'ext4' };
     sh(`truncate -s 16M "${image}" && mkfs.ext4 -q "${image}"`);
   });
@@ -47,7 +47,7 @@ describe.skipIf(isMissing(needs, 'a mounted filesystem'))('a filesystem', () => 
   });
 
   test('is mounted from an image, keeps its data across restarts, and has its users killed on stop', async () => {
-    await agents.lifeCycle('filesystem', parameters, () => {
+    await agents.checkLifecycle('filesystem', parameters, () => {
       writeFileSync(join(directory, 'data'), 'kept');
       sh(`cd "${directory}" && (trap "" TERM; sleep 60 >/dev/null 2>&1 &)`);
     });
@@ -126,7 +126,7 @@ describe.skipIf(isMissing(needs, 'a mounted filesystem'))('a filesystem', () => 
   });
 
   test('can be a bind mount', async () => {
-    const bound = { ...parameters, device: agents.folder, fstype: 'none', options: 'bind' };
+    const bound = { ...parameters, device: agents.directory, fstype: 'none', options: 'bind' };
     await agents.expectCode('filesystem', 'start', bound, 0);
     await agents.expectCode('filesystem', 'monitor', bound, 0);
     await agents.expectCode('filesystem', 'stop', bound, 0);

@@ -4,14 +4,14 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type PoolServer, readServer } from '@holdfast/model';
 import { afterAll, describe, expect, test } from 'vitest';
-import type { WantedService } from '../pool/balancer.ts';
+import type { DesiredService } from '../pool/balancer.ts';
 import { haproxyConfiguration, haproxyServers } from '../pool/haproxy-configuration.ts';
 import { isMissing } from './built-agents.ts';
-import { wantedService } from './wanted-service.ts';
+import { desiredService } from './wanted-service.ts';
 
-const folder = mkdtempSync(join(tmpdir(), 'haproxy-configuration-'));
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
-const room = { socket: join(folder, 'control'), peers: join(folder, 'peers') };
+const directory = mkdtempSync(join(tmpdir(), 'haproxy-configuration-'));
+afterAll(() => rmSync(directory, { recursive: true, force: true }));
+const room = { socket: join(directory, 'control'), peers: join(directory, 'peers') };
 const six = {
   address: 'fd00::100',
   shares: [{ server: readServer('[fd00::1]:80') as PoolServer, parts: 1 }],
@@ -22,7 +22,7 @@ const skipped = isMissing(
   'a look at configurations by HAProxy',
 );
 describe.skipIf(skipped)('HAProxy accepts the generated configuration', () => {
-  test.each<[string, Partial<WantedService>]>([
+  test.each<[string, Partial<DesiredService>]>([
     ['connections in turn', {}],
     ['fewest connections on several ports', { method: 'least-connections', ports: [80, 443] }],
     ['by source', { method: 'source-hash', resting: [] }],
@@ -31,8 +31,8 @@ describe.skipIf(skipped)('HAProxy accepts the generated configuration', () => {
     ['IPv6', { ...six, stickyMs: 1000, resting: [] }],
     ['no server', { shares: [], resting: [] }],
   ])('%s', (_, more) => {
-    const file = join(folder, 'haproxy.cfg');
-    writeFileSync(file, haproxyConfiguration(wantedService(more), room).text);
+    const file = join(directory, 'haproxy.cfg');
+    writeFileSync(file, haproxyConfiguration(desiredService(more), room).text);
     const { status, stderr } = spawnSync('haproxy', ['-c', '-q', '-f', file], { encoding: 'utf8' });
     expect({ status, stderr }).toEqual({ status: 0, stderr: '' });
   });
@@ -43,5 +43,5 @@ test("weights are scaled to HAProxy's range, and a nonzero share never becomes z
     server: readServer(`10.0.0.${at}`) as PoolServer,
     parts,
   }));
-  expect(haproxyServers(wantedService({ shares })).map(({ weight }) => weight)).toEqual([256, 3, 1, 0]);
+  expect(haproxyServers(desiredService({ shares })).map(({ weight }) => weight)).toEqual([256, 3, 1, 0]);
 });

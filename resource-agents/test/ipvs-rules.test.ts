@@ -1,11 +1,11 @@
 import { type PoolServer, readServer } from '@holdfast/model';
 import { describe, expect, test } from 'vitest';
-import type { WantedService } from '../pool/balancer.ts';
+import type { DesiredService } from '../pool/balancer.ts';
 import { changes, openConnections, readTable, tableText, wantedTable } from '../pool/ipvs-rules.ts';
-import { wantedService as wanted } from './wanted-service.ts';
+import { desiredService as wanted } from './wanted-service.ts';
 
 const server = (place: string) => readServer(place) as PoolServer;
-const text = (more?: Partial<WantedService>) => tableText(wantedTable(wanted(more)));
+const text = (more?: Partial<DesiredService>) => tableText(wantedTable(wanted(more)));
 
 describe('the generated ipvsadm table', () => {
   test('has a service for each port, and each server with its weight', () => {
@@ -24,7 +24,7 @@ describe('the generated ipvsadm table', () => {
     );
   });
 
-  test.each<[Partial<WantedService>, string, string]>([
+  test.each<[Partial<DesiredService>, string, string]>([
     [{ method: 'least-connections', stickyMs: 300_000 }, '-s wlc -p 300', '10.0.0.2:8000 -m'],
     [{ method: 'source-hash', ipvs: { forwarding: 'direct', syncId: 1 } }, '-s sh', '10.0.0.2:80 -g'],
     [{ method: 'flow-hash', stickyMs: 60_000 }, '-s sh -p 60 -b sh-port', '10.0.0.2:8000 -m'],

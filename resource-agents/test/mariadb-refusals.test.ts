@@ -10,41 +10,41 @@ import { mariadb } from '../mariadb/mariadb.ts';
 const FILES_OF_MYSQL = ['auto.cnf', 'ibdata1', 'mysql.ibd', 'undo_001', 'undo_002'];
 const PROGRAMS = ['mariadbd', 'mariadb-install-db', 'mariadb', 'mariadb-dump'];
 
-const folder = mkdtempSync(join(tmpdir(), 'mariadb-refusals-'));
-const datadir = join(folder, 'data');
+const directory = mkdtempSync(join(tmpdir(), 'mariadb-refusals-'));
+const datadir = join(directory, 'data');
 
 beforeAll(() => {
   for (const each of ['of-mariadb', 'of-mysql', 'data/mysql'])
-    mkdirSync(join(folder, each), { recursive: true });
+    mkdirSync(join(directory, each), { recursive: true });
   // The programs are empty files, so any step that depends on running them fails.
-  for (const name of PROGRAMS) writeFileSync(join(folder, 'of-mariadb', name), '', { mode: 0o755 });
-  writeFileSync(join(folder, 'of-mysql/mysqld'), '', { mode: 0o755 });
+  for (const name of PROGRAMS) writeFileSync(join(directory, 'of-mariadb', name), '', { mode: 0o755 });
+  writeFileSync(join(directory, 'of-mysql/mysqld'), '', { mode: 0o755 });
   for (const name of FILES_OF_MYSQL) writeFileSync(join(datadir, name), '');
 });
-afterAll(() => rmSync(folder, { recursive: true }));
+afterAll(() => rmSync(directory, { recursive: true }));
 
 function start(bindir: string): ReturnType<typeof executeAction> {
   const environment = {
     OCF_RESOURCE_INSTANCE: 'db',
-    HA_RSCTMP: join(folder, 'run'),
-    OCF_RESKEY_bindir: join(folder, bindir),
+    HA_RSCTMP: join(directory, 'run'),
+    OCF_RESKEY_bindir: join(directory, bindir),
     OCF_RESKEY_datadir: datadir,
-    OCF_RESKEY_socket: join(folder, 'sock'),
+    OCF_RESKEY_socket: join(directory, 'sock'),
     OCF_RESKEY_replication_password: 'secret',
   };
   return executeAction(mariadb, { action: 'start', environment, log: () => undefined });
 }
 
 test('start leaves a MySQL data directory untouched', async () => {
-  const before = readdirSync(folder, { recursive: true });
+  const before = readdirSync(directory, { recursive: true });
   const { code, reason } = await start('of-mariadb');
   expect(reason).toContain(`${datadir} has a database of MySQL, which MariaDB cannot read`);
   expect(code).toBe(2);
-  expect(readdirSync(folder, { recursive: true })).toEqual(before);
+  expect(readdirSync(directory, { recursive: true })).toEqual(before);
 });
 
 test('start reports that the server binary is MySQL, not MariaDB', async () => {
-  const reason = `${join(folder, 'of-mysql/mysqld')} is the server of MySQL, and this agent runs MariaDB only`;
+  const reason = `${join(directory, 'of-mysql/mysqld')} is the server of MySQL, and this agent runs MariaDB only`;
   expect(await start('of-mysql')).toEqual({ code: 5, reason });
 });
 

@@ -6,16 +6,16 @@ import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { AgentContext, replication } from '@holdfast/agent-sdk';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { choose } from '../mariadb/choice.ts';
-import { holdsFor } from '../mariadb/completeness.ts';
-import { type CopyState, closeClients, hasLostItsPlace } from '../mariadb/copy-state.ts';
-import { program } from '../mariadb/data-directory.ts';
+import { choosePrimary } from '../mariadb/choice.ts';
+import { isProofValid } from '../mariadb/completeness.ts';
+import { closeClients, hasLostPosition, type ReplicationState } from '../mariadb/copy-state.ts';
+import { findProgram } from '../mariadb/data-directory.ts';
 import {
+  binlogStateAt,
   newestOf,
   positionAfterPromotion,
   positionOf,
   primaryServerId,
-  stateOfCopy,
 } from '../mariadb/gtid.ts';
 import type { Context } from '../mariadb/parameters.ts';
 import { serverOn } from '../mariadb/server.ts';
@@ -50,7 +50,7 @@ test('the newest GTID of each domain comes from the binary log or the applied po
 
 test('a replica has lost its position if the binary log is purged or damaged, but not on a transient error', () => {
   const read = 'Got fatal error 1236 from master when reading data from binary log:';
-  const isLost = (problem: string) => hasLostItsPlace({ error: 1236, problem: `${read} '${problem}'` });
+  const isLost = (problem: string) => hasLostPosition({ error: 1236, problem: `${read} '${problem}'` });
   expect(isLost('Could not find GTID state requested by slave in any binlog files.')).toBe(true);
   expect(isLost('binlog truncated in the middle of event; consider out of disk space on master')).toBe(true);
   expect(isLost('memory allocation failed reading log event')).toBe(false);
@@ -58,8 +58,8 @@ test('a replica has lost its position if the binary log is purged or damaged, bu
 
 test('a new replica inherits the history up to the position at which it was seeded', () => {
   const state = '0-1-100,0-2-130,0-3-190,1-1-7';
-  expect(stateOfCopy(state, '0-3-170,1-1-6')).toBe('0-1-100,0-2-130,0-3-170,1-1-6');
-  expect(stateOfCopy(state, '0-2-120')).toBe('0-1-100,0-2-120');
+  expect(binlogStateAt(state, '0-3-170,1-1-6')).toBe('0-1-100,0-2-130,0-3-170,1-1-6');
+  expect(binlogStateAt(state, '0-2-120')).toBe('0-1-100,0-2-120');
 });
 
 describe('the first replica to be promoted', () => {
@@ -78,7 +78,7 @@ describe('the first replica to be promoted', () => {
     position: positionOf(gtid, gtid),
   });
   const chosen = (...reports: replication.CopyReport[]) => {
-    const choice = choose(context, undefined, reports);
+    const choice = choosePrimary(context, undefined, reports);
     return choice.kind === 'chosen' ? choice.node : choice.why;
   };
 
@@ -97,7 +97,7 @@ describe('the first replica to be promoted', () => {
     const since = positionAfterPromotion(positionOf('', ''), 1_000_001);
     const record = replication.promotedRecord(undefined, { node: 'n2', atMs: 0, since });
     const reports = [empty('n1'), withData('n2', ''), empty('n3')].map((each) => ({ ...each, cutAt: 1 }));
-    expect(choose(context, record, reports)).toMatchObject({ kind: 'chosen', node: 'n2' });
+    expect(choosePrimary(context, record, reports)).toMatchObject({ kind: 'chosen', node: 'n2' });
   });
 
   test('is neither of two replicas whose data may be unrelated', () => {
@@ -107,36 +107,36 @@ describe('the first replica to be promoted', () => {
 });
 
 test('programs are looked up in bindir and its sibling directories, and only clients also in PATH', () => {
-  const folder = mkdtempSync(join(tmpdir(), 'mariadb-'));
+  const directory = mkdtempSync(join(tmpdir(), 'mariadb-'));
   const place = (name: string) => {
-    mkdirSync(join(folder, name, '..'), { recursive: true });
-    writeFileSync(join(folder, name), '', { mode: 0o755 });
-    return join(folder, name);
+    mkdirSync(join(directory, name, '..'), { recursive: true });
+    writeFileSync(join(directory, name), '', { mode: 0o755 });
+    return join(directory, name);
   };
   const context: Context = new AgentContext({
-    parameters: { bindir: join(folder, 'new/sbin') } as Context['parameters'],
+    parameters: { bindir: join(directory, 'new/sbin') } as Context['parameters'],
     operation: 'start',
-    environment: { PATH: join(folder, 'old') },
+    environment: { PATH: join(directory, 'old') },
     log: () => undefined,
   });
   for (const name of ['mariadbd', 'mariadb', 'mariadb-dump']) place(`old/${name}`);
-  expect(() => program(context, 'mariadbd')).toThrow('there is no mariadbd in');
+  expect(() => findProgram(context, 'mariadbd')).toThrow('there is no mariadbd in');
   const own = ['new/sbin/mariadbd', 'new/bin/mariadb', 'new/scripts/mariadb-install-db'].map(place);
-  expect(own.map((path) => program(context, basename(path)))).toEqual(own);
-  expect(program(context, 'mariadb-dump')).toBe(join(folder, 'old/mariadb-dump'));
-  rmSync(folder, { recursive: true });
+  expect(own.map((path) => findProgram(context, basename(path)))).toEqual(own);
+  expect(findProgram(context, 'mariadb-dump')).toBe(join(directory, 'old/mariadb-dump'));
+  rmSync(directory, { recursive: true });
 });
 
 const needs = { root: isRoot, MariaDB: existsSync('/usr/sbin/mariadbd') };
 
 describe.skipIf(isMissing(needs, 'a server of MariaDB'))('SQL statements for a MariaDB server', () => {
-  const folder = mkdtempSync(join(tmpdir(), 'mariadb-'));
-  const socket = join(folder, 'sock');
+  const directory = mkdtempSync(join(tmpdir(), 'mariadb-'));
+  const socket = join(directory, 'sock');
   let server: ChildProcess;
 
   beforeAll(async () => {
-    sh(`chown mysql ${folder}`);
-    const place = ['--no-defaults', `--datadir=${folder}/data`, '--user=mysql'];
+    sh(`chown mysql ${directory}`);
+    const place = ['--no-defaults', `--datadir=${directory}/data`, '--user=mysql'];
     sh(`mariadb-install-db ${place.join(' ')} --skip-test-db`);
     server = spawn('/usr/sbin/mariadbd', [...place, `--socket=${socket}`, '--skip-networking'], {
       stdio: 'ignore',
@@ -145,28 +145,28 @@ describe.skipIf(isMissing(needs, 'a server of MariaDB'))('SQL statements for a M
   }, 60_000);
 
   afterAll(async () => {
-    const ended = new Promise((resolve) => server.once('exit', resolve));
+    const exited = new Promise((resolve) => server.once('exit', resolve));
     server.kill('SIGKILL');
-    await ended;
-    rmSync(folder, { recursive: true });
+    await exited;
+    rmSync(directory, { recursive: true });
   });
 
   test('are not passed as command-line arguments, which every local user can see', async () => {
-    const seen = join(folder, 'arguments');
+    const seen = join(directory, 'arguments');
     const client = sh('command -v mariadb').trim();
-    writeFileSync(join(folder, 'mariadb'), `#!/bin/sh\necho "$*" > ${seen}\nexec ${client} "$@"\n`, {
+    writeFileSync(join(directory, 'mariadb'), `#!/bin/sh\necho "$*" > ${seen}\nexec ${client} "$@"\n`, {
       mode: 0o755,
     });
     const context: Context = new AgentContext({
       parameters: { socket, admin_user: 'root', admin_password: '' } as Context['parameters'],
       operation: 'monitor',
-      environment: { PATH: `${folder}:${process.env.PATH}` },
+      environment: { PATH: `${directory}:${process.env.PATH}` },
       log: () => undefined,
     });
     const statements = `set @word=${quoted("it's a \\secret")};\nselect @word as word; select 2 as two`;
-    expect(await new Sql(context).ask(statements)).toEqual({ word: "it's a \\secret", two: '2' });
+    expect(await new Sql(context).query(statements)).toEqual({ word: "it's a \\secret", two: '2' });
     expect(readFileSync(seen, 'utf8')).not.toContain('secret');
-    await expect(new Sql(context).ask('select 1; nonsense; select 3')).rejects.toThrow('syntax');
+    await expect(new Sql(context).query('select 1; nonsense; select 3')).rejects.toThrow('syntax');
   });
 
   test('reach a remote server that has no certificate', async () => {
@@ -179,18 +179,18 @@ describe.skipIf(isMissing(needs, 'a server of MariaDB'))('SQL statements for a M
     const sql = new Sql(context as Context, '127.0.0.1');
     expect(sql.connection.args).toContain('--skip-ssl-verify-server-cert');
     // This error shows that the client accepted the option and opened the connection.
-    await expect(sql.ask('select 1')).rejects.toThrow('Lost connection');
+    await expect(sql.query('select 1')).rejects.toThrow('Lost connection');
     elsewhere.close();
   });
 
   test('can address a server that the cluster did not start, found by its data directory', () => {
-    expect(serverOn(`${folder}/data/`)).toBe(server.pid);
-    expect(serverOn(folder)).toBeUndefined();
+    expect(serverOn(`${directory}/data/`)).toBe(server.pid);
+    expect(serverOn(directory)).toBeUndefined();
   });
 
   test('close the existing client connections, even while new ones keep arriving', async () => {
     const client = `mariadb --no-defaults -S ${socket} -uroot -e`;
-    const datadir = join(folder, 'data');
+    const datadir = join(directory, 'data');
     const parameters = { socket, datadir, admin_user: 'root', admin_password: '' } as Context['parameters'];
     const environment = { PATH: process.env.PATH };
     const context: Context = new AgentContext({
@@ -200,14 +200,14 @@ describe.skipIf(isMissing(needs, 'a server of MariaDB'))('SQL statements for a M
       log: () => undefined,
     });
     const old = spawn('sh', ['-c', `${client} 'select sleep(60)'`], { stdio: 'ignore' });
-    const ended = new Promise((resolve) => old.once('exit', resolve));
+    const exited = new Promise((resolve) => old.once('exit', resolve));
     const connected = `select count(*) as number from information_schema.processlist where info like 'select sleep(60)'`;
-    await expect.poll(async () => (await new Sql(context).ask(connected)).number).toBe('1');
+    await expect.poll(async () => (await new Sql(context).query(connected)).number).toBe('1');
     const loop = `while :; do ${client} 'select sleep(0.3)'; done`;
     const others = ['', ''].map(() => spawn('sh', ['-c', loop], { stdio: 'ignore', detached: true }));
     try {
       await closeClients(context, new Sql(context));
-      expect(await ended).toBe(1);
+      expect(await exited).toBe(1);
     } finally {
       for (const { pid } of others) process.kill(-pid!, 'SIGKILL');
     }
@@ -215,18 +215,18 @@ describe.skipIf(isMissing(needs, 'a server of MariaDB'))('SQL statements for a M
 });
 
 describe('the evidence that a replica has kept its relay log', () => {
-  const withThreads = (threads: CopyState['threads']) => ({ threads }) as CopyState;
+  const withThreads = (threads: ReplicationState['threads']) => ({ threads }) as ReplicationState;
 
   test('holds while one of its replication threads is still running', () => {
     for (const threads of [{ io: '7', sql: '8' }, { sql: '8' }, { io: '7', sql: '21' }])
-      expect(holdsFor('7,8', withThreads(threads))).toBe(true);
+      expect(isProofValid('7,8', withThreads(threads))).toBe(true);
   });
 
   test('is void once both threads have stopped, or if the report has none', () => {
     for (const threads of [{}, { io: '20', sql: '21' }])
-      expect(holdsFor('7,8', withThreads(threads))).toBe(false);
-    expect(holdsFor('idle', withThreads({ io: '7', sql: '8' }))).toBe(false);
-    expect(holdsFor(undefined, withThreads({}))).toBe(false);
+      expect(isProofValid('7,8', withThreads(threads))).toBe(false);
+    expect(isProofValid('idle', withThreads({ io: '7', sql: '8' }))).toBe(false);
+    expect(isProofValid(undefined, withThreads({}))).toBe(false);
   });
 });
 

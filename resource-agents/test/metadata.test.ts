@@ -25,7 +25,7 @@ const NAMES = [
 ];
 
 test('every agent has a launcher, parsable metadata and a README', async () => {
-  expect(readdirSync(join(agents.folder, 'dist/ocf/holdfast')).sort()).toEqual(NAMES);
+  expect(readdirSync(join(agents.directory, 'dist/ocf/holdfast')).sort()).toEqual(NAMES);
   for (const name of NAMES) {
     const { output = '' } = await agents.run(name, 'meta-data', {});
     const parsed = parseAgentMetadata(output);
@@ -60,22 +60,22 @@ const skipTester = isMissing(
 describe.skipIf(skipTester)("Debian's ocf-tester", () => {
   test.each<[string, Record<string, string>]>([
     ['vip', { ip: '127.0.0.77', nic: 'lo' }],
-    ['filesystem', { device: 'tmpfs', fstype: 'tmpfs', directory: `${agents.folder}/mount` }],
+    ['filesystem', { device: 'tmpfs', fstype: 'tmpfs', directory: `${agents.directory}/mount` }],
     ['service', { command: 'exec sleep 100' }],
-    ['data-directory', { directory: `${agents.folder}/data` }],
+    ['data-directory', { directory: `${agents.directory}/data` }],
     ['endpoint', { listen: '127.0.0.1:7999', target: '127.0.0.1:7998' }],
   ])(
     'passes %s',
     (name, parameters) => {
       const options = Object.entries(parameters).map(([key, value]) => `-o ${key}='${value}'`);
-      const launcher = join(agents.folder, 'dist/ocf/holdfast', name);
+      const launcher = join(agents.directory, 'dist/ocf/holdfast', name);
       const tester = `ip link set lo up; exec ocf-tester -n tester ${options.join(' ')} ${launcher}`;
       const result = spawnSync('unshare', ['--net', '/bin/sh', '-c', tester], {
         encoding: 'utf8',
         env: {
           ...process.env,
           OCF_ROOT: '/usr/lib/ocf',
-          HA_RSCTMP: `${agents.folder}/run`,
+          HA_RSCTMP: `${agents.directory}/run`,
           HOLDFAST_NODE_BINARY: process.execPath,
         },
       });

@@ -2,7 +2,7 @@ import { chmodSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync 
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { executeAction, SupervisedProcess } from '@holdfast/agent-sdk';
-import { copyReportFromText } from '@holdfast/model';
+import { replicaReportFromText } from '@holdfast/model';
 import { MongoClient } from 'mongodb';
 import { afterAll, afterEach, describe, expect, test } from 'vitest';
 import { OWN_PORT } from '../../test/cluster/own-places.ts';
@@ -19,7 +19,7 @@ const file = (name: string, text: string, mode = 0o600) => {
 const dbpath = join(directory, 'data');
 // There is no cluster here. This stub saves the last report, and the other cluster commands are absent.
 file('attrd_updater', `#!/bin/sh\n[ "$3" != --update ] || echo "$4" > ${directory}/report\n`, 0o755);
-const report = () => copyReportFromText('n1', readFileSync(join(directory, 'report'), 'utf8').trim());
+const report = () => replicaReportFromText('n1', readFileSync(join(directory, 'report'), 'utf8').trim());
 
 function act(action: string, parameters: Record<string, string | undefined> = {}, instance = 'mongo') {
   const all = {

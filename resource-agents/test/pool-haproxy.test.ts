@@ -12,10 +12,10 @@ const agents = new BuiltAgents();
 const network = new PoolNetwork(agents, 'hap');
 const SOON = { timeout: 30_000 };
 const provider = `${network.director}:pool`;
-const folder = join(agents.folder, 'run');
+const directory = join(agents.directory, 'run');
 
 /** Returns the pid of the HAProxy master. Its worker child serves clients and is replaced on each reload. */
-const master = () => Number.parseInt(readFileSync(join(folder, 'pool-test.haproxy.pid'), 'utf8'), 10);
+const master = () => Number.parseInt(readFileSync(join(directory, 'pool-test.haproxy.pid'), 'utf8'), 10);
 const worker = () => listProcesses().find(({ parentPid }) => parentPid === master())?.pid;
 
 describe.skipIf(skipped)('a pool with the HAProxy backend', () => {
@@ -28,7 +28,7 @@ describe.skipIf(skipped)('a pool with the HAProxy backend', () => {
   };
   const run = (operation: string, more: Record<string, string> = {}, code = 0) =>
     agents.expectCode(provider, operation, { ...parameters, ...more }, code);
-  const answers = (times: number) => [...network.ask(times)].sort().join('');
+  const responders = (times: number) => [...network.ask(times)].sort().join('');
 
   beforeAll(async () => {
     await agents.start();
@@ -41,14 +41,14 @@ describe.skipIf(skipped)('a pool with the HAProxy backend', () => {
   });
 
   test('distributes connections by weight, skips unresponsive servers and cleans up on stop', async () => {
-    await agents.lifeCycle(provider, parameters, async () => {
-      expect(answers(8)).toBe('aaaaaabb');
+    await agents.checkLifecycle(provider, parameters, async () => {
+      expect(responders(8)).toBe('aaaaaabb');
       await network.kill('a');
       await expect.poll(() => network.ask(4), SOON).toBe('bbbb');
       await network.serve('a');
-      await expect.poll(() => answers(4), SOON).toBe('aaab');
+      await expect.poll(() => responders(4), SOON).toBe('aaab');
     });
-    expect(readdirSync(folder).filter((name) => name.includes('haproxy'))).toEqual([]);
+    expect(readdirSync(directory).filter((name) => name.includes('haproxy'))).toEqual([]);
   });
 
   test('applies new servers and weights without a reload and keeps open connections', async () => {
@@ -62,7 +62,7 @@ describe.skipIf(skipped)('a pool with the HAProxy backend', () => {
     await expect.poll(open.answers, SOON).toBe('aa');
     open.end();
     await run('reload-agent');
-    expect(answers(4)).toBe('aaab');
+    expect(responders(4)).toBe('aaab');
     expect(worker()).toBe(before);
   });
 
@@ -71,19 +71,19 @@ describe.skipIf(skipped)('a pool with the HAProxy backend', () => {
     process.kill(killed, 'SIGKILL');
     // The worker of the killed master may still respond for a moment.
     await expect.poll(() => master() !== killed && worker() !== undefined, SOON).toBe(true);
-    await expect.poll(() => answers(4), SOON).toBe('aaab');
+    await expect.poll(() => responders(4), SOON).toBe('aaab');
     await run('monitor');
-    const tell = `import socket; s = socket.socket(socket.AF_UNIX); s.connect("${folder}/pool-test.haproxy.sock")`;
+    const connectCode = `import socket; s = socket.socket(socket.AF_UNIX); s.connect("${directory}/pool-test.haproxy.sock")`;
     network.onDirector(
-      `python3 -c '${tell}; s.sendall(b"disable server servers/10.9.0.2-8000\\n"); s.recv(9)'`,
+      `python3 -c '${connectCode}; s.sendall(b"disable server servers/10.9.0.2-8000\\n"); s.recv(9)'`,
     );
-    await expect.poll(() => answers(4), SOON).toBe('aaab');
+    await expect.poll(() => responders(4), SOON).toBe('aaab');
   });
 
   test('supports session persistence by cookie and by source address', async () => {
     await run('reload-agent', { cookie: 'SERVER' });
     expect(network.ask(5, 'cookie')).toMatch(/^(aaaaa|bbbbb)$/);
-    expect(answers(4)).toBe('aaab');
+    expect(responders(4)).toBe('aaab');
     await run('reload-agent', { sticky: '1m' });
     expect(network.ask(5)).toMatch(/^(aaaaa|bbbbb)$/);
   });
@@ -107,13 +107,13 @@ describe.skipIf(skipped)('a pool with the HAProxy backend', () => {
     const first = network.connect();
     await expect.poll(first.answers, SOON).toMatch(/^[ab]$/);
     await run('reload-agent', { backend: 'nftables' });
-    expect(answers(4)).toBe('aaab');
+    expect(responders(4)).toBe('aaab');
     const second = network.connect();
     await expect.poll(second.answers, SOON).toMatch(/^[ab]$/);
     for (const each of [first, second]) each.ask();
     await expect.poll(() => first.answers() + second.answers(), SOON).toMatch(/^(aa|bb)(aa|bb)$/);
     await run('reload-agent');
-    expect(answers(4)).toBe('aaab');
+    expect(responders(4)).toBe('aaab');
     second.ask();
     await expect.poll(second.answers, SOON).toMatch(/^(aaa|bbb)$/);
     for (const each of [first, second]) each.end();

@@ -45,7 +45,7 @@ describe.skipIf(noProgram)('a pool with the IPVS backend', () => {
   describe.skipIf(isMissing({ 'a kernel with IPVS': hasIpvs }, 'a pool with IPVS'))(
     'on a kernel with IPVS',
     () => {
-      const answers = (times: number) => [...network.ask(times)].sort().join('');
+      const responders = (times: number) => [...network.ask(times)].sort().join('');
 
       beforeAll(() => {
         network.onDirector("sh -c 'echo 1 > /proc/sys/net/ipv4/ip_forward'");
@@ -55,13 +55,13 @@ describe.skipIf(noProgram)('a pool with the IPVS backend', () => {
       });
 
       test('distributes connections by weight, skips unresponsive servers and cleans up on stop', async () => {
-        await agents.lifeCycle(provider, { ...parameters, sync_interface: 'eth0' }, async () => {
-          expect(answers(8)).toBe('aaaaaabb');
+        await agents.checkLifecycle(provider, { ...parameters, sync_interface: 'eth0' }, async () => {
+          expect(responders(8)).toBe('aaaaaabb');
           expect(network.onDirector('ipvsadm --list --daemon')).toMatch(/master.*eth0.*backup.*eth0/s);
           await network.kill('a');
           await expect.poll(() => network.ask(4), SOON).toBe('bbbb');
           await network.serve('a');
-          await expect.poll(() => answers(4), SOON).toBe('aaab');
+          await expect.poll(() => responders(4), SOON).toBe('aaab');
         });
         expect(table()).toBe('');
         expect(network.onDirector('ipvsadm --list --daemon')).toBe('');

@@ -49,7 +49,7 @@ export class PoolNetwork {
   readonly director: string;
   readonly #agents: BuiltAgents;
   readonly #id: string;
-  readonly #places: Readonly<Record<'a' | 'b', string>>;
+  readonly #serverNamespaces: Readonly<Record<'a' | 'b', string>>;
   readonly #client: string;
   readonly #servers = new Map<string, ChildProcess>();
 
@@ -58,13 +58,13 @@ export class PoolNetwork {
     this.#id = `hf${name}${process.pid}`;
     this.director = `${this.#id}d`;
     this.#client = `${this.#id}c`;
-    this.#places = { a: `${this.#id}1`, b: `${this.#id}2` };
+    this.#serverNamespaces = { a: `${this.#id}1`, b: `${this.#id}2` };
   }
 
   /** Creates the network and defines `ocf:DIRECTOR:pool` to run on the director. The agents must be built first. */
   async open(): Promise<void> {
     const bridge = `${this.#id}sw`;
-    writeFileSync(`${this.#agents.folder}/client.py`, CLIENT);
+    writeFileSync(`${this.#agents.directory}/client.py`, CLIENT);
     sh(`ip netns add ${bridge}; ip -n ${bridge} link add sw type bridge; ip -n ${bridge} link set sw up`);
     for (const [index, name] of this.#namespaces().entries()) {
       sh(
@@ -86,7 +86,7 @@ export class PoolNetwork {
 
   /** Starts a server and waits until it listens. */
   async serve(name: 'a' | 'b'): Promise<void> {
-    const args = ['netns', 'exec', this.#places[name], 'python3', '-c', SERVER, name];
+    const args = ['netns', 'exec', this.#serverNamespaces[name], 'python3', '-c', SERVER, name];
     const child = spawn('ip', args, { stdio: ['ignore', 'pipe', 'ignore'] });
     this.#servers.set(name, child);
     await once(child.stdout, 'data');
@@ -105,19 +105,27 @@ export class PoolNetwork {
 
   /** Runs a command on a server. */
   onServer(name: 'a' | 'b', command: string): string {
-    return sh(`ip netns exec ${this.#places[name]} ${command}`);
+    return sh(`ip netns exec ${this.#serverNamespaces[name]} ${command}`);
   }
 
   /** Sends requests and returns one character each: the server's name, `-` for a failure or `?` for a timeout. */
   ask(times: number, how: 'anew' | 'cookie' = 'anew', port = 80): string {
     return sh(
-      `ip netns exec ${this.#client} python3 ${this.#agents.folder}/client.py ${times} ${how} ${port}`,
+      `ip netns exec ${this.#client} python3 ${this.#agents.directory}/client.py ${times} ${how} ${port}`,
     );
   }
 
   /** Opens a persistent connection that sends one request immediately and another on each call of `ask`. */
   connect(): { readonly ask: () => void; readonly answers: () => string; readonly end: () => void } {
-    const args = ['netns', 'exec', this.#client, 'python3', `${this.#agents.folder}/client.py`, '99', 'keep'];
+    const args = [
+      'netns',
+      'exec',
+      this.#client,
+      'python3',
+      `${this.#agents.directory}/client.py`,
+      '99',
+      'keep',
+    ];
     const child = spawn('ip', args, { stdio: ['pipe', 'pipe', 'ignore'] });
     let answers = '';
     child.stdout.setEncoding('utf8').on('data', (text: string) => {
@@ -127,6 +135,6 @@ export class PoolNetwork {
   }
 
   #namespaces(): string[] {
-    return [this.director, this.#places.a, this.#places.b, this.#client];
+    return [this.director, this.#serverNamespaces.a, this.#serverNamespaces.b, this.#client];
   }
 }

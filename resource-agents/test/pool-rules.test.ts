@@ -4,7 +4,7 @@ import { describe, expect, test } from 'vitest';
 import { checkServer } from '../pool/check-server.ts';
 import { readSettings } from '../pool/read-settings.ts';
 import { afterCheck, type ServerHealth } from '../pool/server-health.ts';
-import { shareClients } from '../pool/share-clients.ts';
+import { computeShares } from '../pool/share-clients.ts';
 
 const server = (text: string) => {
   const read = readServer(text);
@@ -68,8 +68,8 @@ describe('new connections', () => {
     { server: server('d=10.0.0.4*0'), health: up() },
   ];
   const base = { servers, leastWeight: 1, slowStartMs: 0, nowMs: 1000 };
-  const parts = (options: Parameters<typeof shareClients>[0]) =>
-    shareClients(options).map((each) => `${each.server.name}${each.parts}`);
+  const parts = (options: Parameters<typeof computeShares>[0]) =>
+    computeShares(options).map((each) => `${each.server.name}${each.parts}`);
 
   test('go to healthy servers by weight', () => expect(parts(base)).toEqual(['a3', 'b1']));
 

@@ -2,7 +2,7 @@ import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type PoolServer, readServer } from '@holdfast/model';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { countTracked } from '../pool/count-tracked.ts';
+import { countTrackedConnections } from '../pool/count-tracked.ts';
 import { BuiltAgents, isMissing } from './built-agents.ts';
 import { PoolNetwork, poolNeeds, SERVICE } from './pool-network.ts';
 
@@ -32,7 +32,7 @@ describe.skipIf(skipped)('a pool between a client and two servers', () => {
   test('distributes connections by weight, skips unresponsive servers and cleans up on stop', async () => {
     const forwarding = () => network.onDirector('cat /proc/sys/net/ipv4/ip_forward').trim();
     const before = forwarding();
-    await agents.lifeCycle(provider, parameters, async () => {
+    await agents.checkLifecycle(provider, parameters, async () => {
       await expect.poll(() => [...network.ask(8)].sort().join('')).toBe('aaaaaabb');
       await network.kill('a');
       await expect.poll(() => network.ask(4)).toBe('bbbb');
@@ -75,7 +75,7 @@ describe.skipIf(skipped)('a pool between a client and two servers', () => {
     await agents.expectCode(provider, 'start', { ...parameters, servers: 'a=10.9.0.2:8000' }, 0);
     const open = network.connect();
     await expect.poll(open.answers).toBe('a');
-    const file = (ending: string) => join(agents.folder, 'run', `pool-test.${ending}`);
+    const file = (ending: string) => join(agents.directory, 'run', `pool-test.${ending}`);
     // Version 0.3 had fewer settings and does not acknowledge new ones.
     const { backend: _, ...before } = JSON.parse(readFileSync(file('json'), 'utf8'));
     writeFileSync(file('json'), JSON.stringify(before));
@@ -92,10 +92,14 @@ describe.skipIf(skipped)('a pool between a client and two servers', () => {
     await agents.expectCode(provider, 'start', parameters, 0);
     const open = network.connect();
     await expect.poll(open.answers).toMatch(/^[ab]$/);
-    const file = join(agents.folder, 'tracked');
+    const file = join(agents.directory, 'tracked');
     writeFileSync(file, network.onDirector('cat /proc/net/nf_conntrack'));
     const servers = ['10.9.0.2:8000', '10.9.0.3'].map((each) => readServer(each) as PoolServer);
-    const counts = await countTracked({ address: SERVICE, protocol: 'tcp', ports: [80] }, servers, file);
+    const counts = await countTrackedConnections(
+      { address: SERVICE, protocol: 'tcp', ports: [80] },
+      servers,
+      file,
+    );
     expect(Object.fromEntries(counts!)).toEqual({
       '10.9.0.2 8000': open.answers() === 'a' ? 1 : 0,
       '10.9.0.3': open.answers() === 'b' ? 1 : 0,

@@ -19,27 +19,27 @@ import { join } from 'node:path';
 import { AgentContext, executeAction, parameter } from '@holdfast/agent-sdk';
 import { compareData, dataPositionFromText, dataPositionToText } from '@holdfast/model';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
-import { endServer } from '../database/end-server.ts';
+import { stopPostgres } from '../database/end-server.ts';
 import { directoryState } from '../database/new-database.ts';
-import { asServer, programFolder } from '../database/server-programs.ts';
+import { programDirectory, runAsServerUser } from '../database/server-programs.ts';
 import { setAside } from '../database/set-aside.ts';
-import { lackOfSpaceFor } from '../postgres/data-care.ts';
-import { inTurn } from '../postgres/in-turn.ts';
+import { pgdataFullReason } from '../postgres/data-care.ts';
+import { withFileLock } from '../postgres/in-turn.ts';
 import { nextTimeline, prepareTimeline, withReserved } from '../postgres/new-timeline.ts';
 import { changeSettings } from '../postgres/own-settings.ts';
 import { type Context, PARAMETERS } from '../postgres/parameters.ts';
 import { postgres } from '../postgres/postgres.ts';
 import { dropHalfRewound, isHalfRewound, rewindTo } from '../postgres/rewind.ts';
 import { becomeStandby } from '../postgres/server-facts.ts';
-import { endOfServerLog, mistakeIn, problemAround } from '../postgres/server-log.ts';
-import { endOfLog, timelineHistory, walBytes, walText } from '../postgres/wal-position.ts';
+import { configErrorIn, endOfServerLog, environmentErrorInLog } from '../postgres/server-log.ts';
+import { endOfWal, formatLsn, parseLsn, timelineHistory } from '../postgres/wal-position.ts';
 import { isRoot, sh } from './built-agents.ts';
 
-let folder = '';
+let directory = '';
 beforeEach(() => {
-  folder = realpathSync(mkdtempSync(join(tmpdir(), 'postgres-data-')));
+  directory = realpathSync(mkdtempSync(join(tmpdir(), 'postgres-data-')));
 });
-afterEach(() => rmSync(folder, { recursive: true }));
+afterEach(() => rmSync(directory, { recursive: true }));
 
 function contextOf(pgdata: string, more: Readonly<Record<string, string>> = {}): Context {
   const given: Readonly<Record<string, string>> = { pgdata, ...more };
@@ -54,53 +54,53 @@ function makeData(path: string): void {
 
 describe('a data directory that is set aside', () => {
   test('ends up next to the original, even if the path has trailing slashes', () => {
-    makeData(join(folder, 'main'));
-    const place = setAside(join(folder, 'main//'));
+    makeData(join(directory, 'main'));
+    const place = setAside(join(directory, 'main//'));
     expect(place).toMatch(/\/main\.aside-\d+T\d+$/);
     expect(readdirSync(place)).toContain('PG_VERSION');
-    expect(readdirSync(join(folder, 'main'))).toEqual([]);
+    expect(readdirSync(join(directory, 'main'))).toEqual([]);
   });
 
   test('stays on its own disk if the data directory is a symlink', () => {
-    makeData(join(folder, 'disk/main'));
-    symlinkSync(join(folder, 'disk/main'), join(folder, 'link'));
-    expect(setAside(join(folder, 'link'))).toContain(`${folder}/disk/main.aside-`);
-    expect(readdirSync(join(folder, 'link'))).toEqual([]);
-    expect(readdirSync(folder).sort()).toEqual(['disk', 'link']);
+    makeData(join(directory, 'disk/main'));
+    symlinkSync(join(directory, 'disk/main'), join(directory, 'link'));
+    expect(setAside(join(directory, 'link'))).toContain(`${directory}/disk/main.aside-`);
+    expect(readdirSync(join(directory, 'link'))).toEqual([]);
+    expect(readdirSync(directory).sort()).toEqual(['disk', 'link']);
   });
 });
 
 describe('a partly rewound data directory', () => {
-  const mark = () => join(folder, 'main.rewinding');
+  const mark = () => join(directory, 'main.rewinding');
 
   test('is set aside', () => {
-    makeData(join(folder, 'main'));
+    makeData(join(directory, 'main'));
     writeFileSync(mark(), '');
-    dropHalfRewound(contextOf(join(folder, 'main/')));
-    expect(directoryState(join(folder, 'main'))).toBe('empty');
-    expect(readdirSync(folder)).toHaveLength(2);
+    dropHalfRewound(contextOf(join(directory, 'main/')));
+    expect(directoryState(join(directory, 'main'))).toBe('empty');
+    expect(readdirSync(directory)).toHaveLength(2);
     // The marker must be removed, or the new data directory would be set aside as well.
     expect(existsSync(mark())).toBe(false);
   });
 
   test('that was already moved away, manually or by an interrupted action, only has its marker removed', () => {
     writeFileSync(mark(), '');
-    dropHalfRewound(contextOf(join(folder, 'main')));
+    dropHalfRewound(contextOf(join(directory, 'main')));
     expect(existsSync(mark())).toBe(false);
   });
 });
 
 test('a data directory is abandoned after a failed rewind, but not if the primary was merely unreachable', async () => {
-  const programs = join(folder, 'bin');
+  const programs = join(directory, 'bin');
   mkdirSync(programs);
-  makeData(join(folder, 'main'));
+  makeData(join(directory, 'main'));
   writeFileSync(join(programs, 'pg_ctl'), '', { mode: 0o755 });
-  chmodSync(folder, 0o755);
+  chmodSync(directory, 0o755);
   const control = '#!/bin/sh\necho "Database cluster state:  shut down"\n';
   writeFileSync(join(programs, 'pg_controldata'), control, { mode: 0o755 });
-  const context = contextOf(join(folder, 'main'), { bindir: programs });
-  const rewind = (said: string) => {
-    writeFileSync(join(programs, 'pg_rewind'), `#!/bin/sh\necho '${said}' >&2; exit 1\n`, { mode: 0o755 });
+  const context = contextOf(join(directory, 'main'), { bindir: programs });
+  const rewind = (output: string) => {
+    writeFileSync(join(programs, 'pg_rewind'), `#!/bin/sh\necho '${output}' >&2; exit 1\n`, { mode: 0o755 });
     return rewindTo(context, 'host=n1').catch((error: Error) => error.message);
   };
   const refused = 'pg_rewind: error: connection to server at "n1", port 5432 failed: Connection refused';
@@ -112,57 +112,57 @@ test('a data directory is abandoned after a failed rewind, but not if the primar
   const begun = 'pg_rewind: need to copy 52 MB (total source directory size is 71 MB)';
   expect(await rewind(`${begun}\n${lost}`)).toContain('file list');
   expect(isHalfRewound(context)).toBe(true);
-  rmSync(join(folder, 'main.rewinding'));
+  rmSync(join(directory, 'main.rewinding'));
   expect(await rewind('pg_rewind: error: could not fetch remote file')).toContain('remote file');
   expect(isHalfRewound(context)).toBe(true);
 });
 
 test('a data directory is not abandoned when the disk fills up during recovery, in any server locale', async () => {
-  makeData(join(folder, 'main'));
-  chmodSync(folder, 0o755);
+  makeData(join(directory, 'main'));
+  chmodSync(directory, 0o755);
   const program = (name: string, text: string) =>
-    writeFileSync(join(folder, name), `#!/bin/sh\n${text}\n`, { mode: 0o755 });
+    writeFileSync(join(directory, name), `#!/bin/sh\n${text}\n`, { mode: 0o755 });
   program('pg_ctl', '');
   program('pg_controldata', 'echo "Database cluster state:  in production"');
-  const spoken = ['No space left on device', 'Auf dem Gerät ist kein Speicherplatz mehr verfügbar'];
-  const says = `case "$*" in *lc_messages=C*) echo "FATAL:  ${spoken[0]}" ;; *) echo "FATAL:  ${spoken[1]}" ;; esac`;
-  program('postgres', `(${says}) >&2; exit 1`);
-  const context = contextOf(join(folder, 'main'), { bindir: folder });
+  const messages = ['No space left on device', 'Auf dem Gerät ist kein Speicherplatz mehr verfügbar'];
+  const printError = `case "$*" in *lc_messages=C*) echo "FATAL:  ${messages[0]}" ;; *) echo "FATAL:  ${messages[1]}" ;; esac`;
+  program('postgres', `(${printError}) >&2; exit 1`);
+  const context = contextOf(join(directory, 'main'), { bindir: directory });
   await expect(rewindTo(context, 'host=n1')).rejects.toThrow('No space left');
   expect(isHalfRewound(context)).toBe(false);
 });
 
 test('a server gets its full shutdown timeout, however long the agent has already been running', async () => {
-  const pgdata = join(folder, 'main');
+  const pgdata = join(directory, 'main');
   makeData(pgdata);
-  chmodSync(folder, 0o755);
-  copyFileSync('/bin/sh', join(folder, 'postgres'));
+  chmodSync(directory, 0o755);
+  copyFileSync('/bin/sh', join(directory, 'postgres'));
   // This fast shutdown takes longer than the one second that is allowed when no time remains.
   const script = "trap 'sleep 1.5; exit 0' INT; trap 'exit 3' QUIT; echo; while :; do sleep 0.05; done";
-  const server = spawn(join(folder, 'postgres'), ['-c', script], { cwd: pgdata });
+  const server = spawn(join(directory, 'postgres'), ['-c', script], { cwd: pgdata });
   const exited = once(server, 'exit');
   await once(server.stdout, 'data');
   writeFileSync(join(pgdata, 'postmaster.pid'), `${server.pid}\n`);
-  const context = contextOf(pgdata, { bindir: folder });
+  const context = contextOf(pgdata, { bindir: directory });
   Object.defineProperty(context, 'remainingMs', { value: 0 });
-  await endServer(context, 120_000);
+  await stopPostgres(context, 120_000);
   expect(await exited).toEqual([0, null]);
 });
 
 test('a database whose second disk is missing is not mistaken for an unfinished one, which would be deleted', () => {
-  makeData(join(folder, 'main'));
-  rmSync(join(folder, 'main/base'), { recursive: true });
-  symlinkSync(join(folder, 'lost'), join(folder, 'main/base'));
-  expect(directoryState(join(folder, 'main'))).toBe('database');
-  rmSync(join(folder, 'main/base'));
-  mkdirSync(join(folder, 'main/base'));
-  expect(directoryState(join(folder, 'main'))).toBe('database');
+  makeData(join(directory, 'main'));
+  rmSync(join(directory, 'main/base'), { recursive: true });
+  symlinkSync(join(directory, 'lost'), join(directory, 'main/base'));
+  expect(directoryState(join(directory, 'main'))).toBe('database');
+  rmSync(join(directory, 'main/base'));
+  mkdirSync(join(directory, 'main/base'));
+  expect(directoryState(join(directory, 'main'))).toBe('database');
 });
 
 test('the WAL ends at the first invalid record, at a recycled page, or at a missing segment', () => {
-  const end = (said: string) => {
-    const at = endOfLog(`pg_waldump: error: ${said}`, 16n * 1024n * 1024n);
-    return at === undefined ? undefined : walText(at);
+  const end = (output: string) => {
+    const at = endOfWal(`pg_waldump: error: ${output}`, 16n * 1024n * 1024n);
+    return at === undefined ? undefined : formatLsn(at);
   };
   const record = 'error in WAL record at 0/3000148:';
   expect(end(`${record} invalid record length at 0/30001C0: wanted 24, got 0`)).toBe('0/30001C0');
@@ -171,17 +171,17 @@ test('the WAL ends at the first invalid record, at a recycled page, or at a miss
   expect(end(`${record} ${page}`)).toBe('0/3000148');
   expect(end('could not find file "00000002000000010000000A": No such file or directory')).toBe('1/A000000');
   expect(end('could not find a valid record after 0/30001C0')).toBeUndefined();
-  expect(walBytes('1/A000000')).toBe(0x10a000000n);
+  expect(parseLsn('1/A000000')).toBe(0x10a000000n);
 });
 
 test('a symlink in the data directory cannot redirect writes to another file', () => {
-  const pgdata = join(folder, 'main');
+  const pgdata = join(directory, 'main');
   makeData(pgdata);
-  const other = join(folder, 'other');
+  const other = join(directory, 'other');
   writeFileSync(other, 'precious');
   symlinkSync(other, join(pgdata, 'postgresql.auto.conf'));
   changeSettings(contextOf(pgdata), { primary_conninfo: 'host=n1' });
-  symlinkSync(join(folder, 'new'), join(pgdata, 'standby.signal'));
+  symlinkSync(join(directory, 'new'), join(pgdata, 'standby.signal'));
   expect(() => becomeStandby(pgdata)).toThrow('EEXIST');
   expect(readFileSync(other, 'utf8')).toBe('precious');
   expect(readFileSync(join(pgdata, 'postgresql.auto.conf'), 'utf8')).toContain(
@@ -193,36 +193,36 @@ test('a symlink in the data directory cannot redirect writes to another file', (
 test.skipIf(!isRoot)(
   "server programs do not inherit the agent's HOME, so they read the server user's password file",
   async () => {
-    const programs = join(folder, 'bin');
+    const programs = join(directory, 'bin');
     mkdirSync(programs);
     writeFileSync(join(programs, 'pg_ctl'), '#!/bin/sh\necho "home=$HOME"\n', { mode: 0o755 });
-    chmodSync(folder, 0o755);
-    const context = contextOf(join(folder, 'main'), { bindir: programs, user: 'nobody' });
-    expect((await asServer(context, 'pg_ctl', [])).stdout).toBe('home=\n');
+    chmodSync(directory, 0o755);
+    const context = contextOf(join(directory, 'main'), { bindir: programs, user: 'nobody' });
+    expect((await runAsServerUser(context, 'pg_ctl', [])).stdout).toBe('home=\n');
   },
 );
 
 test('the file lock admits one holder at a time and is released when its holder is killed', async () => {
-  const lock = join(folder, 'lock');
-  const told: string[] = [];
+  const lock = join(directory, 'lock');
+  const events: string[] = [];
   const work = (name: string) => async () => {
-    told.push(`${name} begins`);
+    events.push(`${name} begins`);
     await new Promise((resolve) => setTimeout(resolve, 50));
-    told.push(`${name} ends`);
+    events.push(`${name} ends`);
   };
-  await Promise.all([inTurn(lock, work('one')), inTurn(lock, work('one'))]);
-  expect(told).toEqual(['one begins', 'one ends', 'one begins', 'one ends']);
+  await Promise.all([withFileLock(lock, work('one')), withFileLock(lock, work('one'))]);
+  expect(events).toEqual(['one begins', 'one ends', 'one begins', 'one ends']);
   const module = join(import.meta.dirname, '../postgres/in-turn.ts');
-  const script = `import { inTurn } from '${module}'; inTurn('${lock}', () => new Promise(() => console.log('has it')));`;
+  const script = `import { withFileLock } from '${module}'; withFileLock('${lock}', () => new Promise(() => console.log('has it')));`;
   const other = spawn(process.execPath, [
     '--input-type=module',
     '-e',
     `${script} setInterval(() => {}, 1000);`,
   ]);
   await new Promise((resolve) => other.stdout.once('data', resolve));
-  expect(await inTurn(lock, work('two'), 100)).toBe(false);
+  expect(await withFileLock(lock, work('two'), 100)).toBe(false);
   other.kill('SIGKILL');
-  expect(await inTurn(lock, work('two'))).toBe(true);
+  expect(await withFileLock(lock, work('two'))).toBe(true);
 }, 20_000);
 
 test('rejects a standby name that PostgreSQL would truncate, since synchronous replication could not match it', async () => {
@@ -230,8 +230,8 @@ test('rejects a standby name that PostgreSQL would truncate, since synchronous r
     executeAction(postgres, {
       action: 'validate-all',
       environment: {
-        OCF_RESKEY_pgdata: folder,
-        OCF_RESKEY_bindir: folder,
+        OCF_RESKEY_pgdata: directory,
+        OCF_RESKEY_bindir: directory,
         OCF_RESOURCE_INSTANCE: 'orders',
         OCF_RESKEY_CRM_meta_on_node: node,
       },
@@ -245,8 +245,8 @@ test('rejects a standby name that PostgreSQL would truncate, since synchronous r
 });
 
 test("selects the programs that match the data directory's version, in any distribution's layout", () => {
-  const root = join(folder, 'root');
-  const pgdata = join(folder, 'versioned');
+  const root = join(directory, 'root');
+  const pgdata = join(directory, 'versioned');
   const place = (path: string) => {
     mkdirSync(join(root, path), { recursive: true });
     writeFileSync(join(root, path, 'pg_ctl'), '', { mode: 0o755 });
@@ -259,21 +259,21 @@ test("selects the programs that match the data directory's version, in any distr
     'usr/libexec/postgresql18',
   ].map(place);
   mkdirSync(pgdata);
-  expect(programFolder(contextOf(pgdata), root)).toBe(alpine);
+  expect(programDirectory(contextOf(pgdata), root)).toBe(alpine);
   const found = ['9.6', '16', '17', '18'].map((version) => {
     writeFileSync(join(pgdata, 'PG_VERSION'), `${version}\n`);
-    return programFolder(contextOf(pgdata), root);
+    return programDirectory(contextOf(pgdata), root);
   });
   expect(found).toEqual([debian, suse, redHat, alpine]);
 });
 
 test('a start failure caused by the environment is not a reason to rebuild the replica', () => {
-  const log = join(folder, 'startup.log');
+  const log = join(directory, 'startup.log');
   const problem = (...lines: string[]) => {
     writeFileSync(log, 'FATAL:  lock file "old" exists\n');
     const before = endOfServerLog(log);
     appendFileSync(log, `${lines.map((line) => `2026-12-23 04:00:00 UTC [7] ${line}`).join('\n')}\n`);
-    return problemAround(log, before);
+    return environmentErrorInLog(log, before);
   };
   const address = 'LOG:  could not bind IPv4 address "0.0.0.0": Address already in use';
   expect(problem(address, 'FATAL:  could not create any TCP/IP sockets')).toMatch(
@@ -294,7 +294,7 @@ test('a start failure caused by the environment is not a reason to rebuild the r
   expect(problem(`FATAL:  ${receiver}`)).toBeUndefined();
   expect(problem('PANIC:  could not locate a valid checkpoint record')).toBeUndefined();
   expect(problem("FATAL:  requested timeline 3 is not a child of this server's history")).toBeUndefined();
-  expect(problemAround(join(folder, 'none'), 0)).toBeUndefined();
+  expect(environmentErrorInLog(join(directory, 'none'), 0)).toBeUndefined();
 });
 
 test('names a setting that the server does not recognise, as happens after an upgrade', () => {
@@ -302,18 +302,18 @@ test('names a setting that the server does not recognise, as happens after an up
   const name =
     'unrecognized configuration parameter "old_snapshot_threshold" in file "postgresql.conf" line 7';
   const end = `${time} FATAL:  configuration file "postgresql.conf" contains errors\n`;
-  expect(mistakeIn(`${time} LOG:  ${name}\n${end}`)).toBe(name);
-  expect(mistakeIn('no such file\n')).toBe('no such file');
+  expect(configErrorIn(`${time} LOG:  ${name}\n${end}`)).toBe(name);
+  expect(configErrorIn('no such file\n')).toBe('no such file');
 });
 
 test.skipIf(!isRoot)('detects a full WAL disk before any data is abandoned because of it', () => {
-  const pgdata = join(folder, 'main');
+  const pgdata = join(directory, 'main');
   makeData(pgdata);
-  expect(lackOfSpaceFor(contextOf(pgdata))).toBeUndefined();
+  expect(pgdataFullReason(contextOf(pgdata))).toBeUndefined();
   mkdirSync(join(pgdata, 'pg_wal'));
   sh(`mount -t tmpfs -o size=32m none ${pgdata}/pg_wal`);
   try {
-    expect(lackOfSpaceFor(contextOf(pgdata))).toBe(`the disk of ${pgdata}/pg_wal is full: make room there`);
+    expect(pgdataFullReason(contextOf(pgdata))).toBe(`the disk of ${pgdata}/pg_wal is full: make room there`);
   } finally {
     sh(`umount ${pgdata}/pg_wal`);
   }
@@ -339,15 +339,15 @@ test('each timeline ID is used by only one promotion, even if no node has seen t
 });
 
 test("writes history files for other nodes' timelines, even if pg_wal is on another disk", async () => {
-  const pgdata = join(folder, 'main');
+  const pgdata = join(directory, 'main');
   makeData(pgdata);
-  mkdirSync(join(folder, 'log'));
-  symlinkSync(join(folder, 'log'), join(pgdata, 'pg_wal'));
+  mkdirSync(join(directory, 'log'));
+  symlinkSync(join(directory, 'log'), join(pgdata, 'pg_wal'));
   for (const name of ['pg_ctl', 'psql'])
-    writeFileSync(join(folder, name), `#!/bin/sh\necho ${0x3000148}\n`, { mode: 0o755 });
-  chmodSync(folder, 0o755);
-  await prepareTimeline(contextOf(pgdata, { bindir: folder }), 4);
-  expect(readdirSync(join(folder, 'log')).sort()).toEqual(['00000002.history', '00000003.history']);
+    writeFileSync(join(directory, name), `#!/bin/sh\necho ${0x3000148}\n`, { mode: 0o755 });
+  chmodSync(directory, 0o755);
+  await prepareTimeline(contextOf(pgdata, { bindir: directory }), 4);
+  expect(readdirSync(join(directory, 'log')).sort()).toEqual(['00000002.history', '00000003.history']);
   expect(timelineHistory(pgdata, 3)).toEqual([
     { name: '1', from: 0n },
     { name: '2', from: 0x3000148n },

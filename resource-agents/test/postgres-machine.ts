@@ -15,30 +15,30 @@ import { sh } from './built-agents.ts';
 const PROGRAMS = process.env.HOLDFAST_POSTGRES || '$(ls -d /usr/lib/postgresql/*/bin | tail -n 1)';
 
 /** A simulated PostgreSQL node. Several of them share this host and the state of a fake cluster. */
-export class Machine {
-  readonly folder: string;
+export class PostgresNode {
+  readonly directory: string;
   readonly name: string;
   readonly port: number;
   readonly pgdata: string;
   /** Additional parameters for this node's agent. */
   parameters: Readonly<Record<string, string>> = {};
 
-  constructor(folder: string, name: string, port: number) {
-    this.folder = folder;
+  constructor(directory: string, name: string, port: number) {
+    this.directory = directory;
     this.name = name;
     this.port = port;
-    this.pgdata = join(folder, name, 'data');
+    this.pgdata = join(directory, name, 'data');
   }
 
   /** Runs an agent action and returns its exit code, followed on failure by the last line of stderr. */
   run(action: string, intervalMs = 0, timeoutMs = 30_000): Promise<string> {
-    const { folder } = this;
+    const { directory } = this;
     const env = {
-      PATH: `${folder}/commands:${process.env.PATH}`,
+      PATH: `${directory}/commands:${process.env.PATH}`,
       HOLDFAST_NODE_BINARY: process.execPath,
-      FAKE_CLUSTER: `${folder}/cluster`,
+      FAKE_CLUSTER: `${directory}/cluster`,
       FAKE_NODE: this.name,
-      HA_RSCTMP: `${folder}/${this.name}/run`,
+      HA_RSCTMP: `${directory}/${this.name}/run`,
       OCF_RESOURCE_INSTANCE: 'pg',
       OCF_RESKEY_pgdata: `${this.pgdata}/`,
       OCF_RESKEY_hosts: 'n1=127.0.0.1 n2=127.0.0.1 n3=127.0.0.1',
@@ -52,7 +52,7 @@ export class Machine {
       OCF_RESKEY_CRM_meta_interval: String(intervalMs),
     };
     return new Promise((resolve) => {
-      execFile(`${folder}/dist/ocf/holdfast/postgres`, [action], { env }, (error, _stdout, stderr) => {
+      execFile(`${directory}/dist/ocf/holdfast/postgres`, [action], { env }, (error, _stdout, stderr) => {
         // Exit code 8 (OCF_RUNNING_PROMOTED) means a healthy primary.
         const isGood = error === null || error.code === 8;
         resolve(`${error?.code ?? 0}${isGood ? '' : `: ${stderr.trim().split('\n').at(-1)}`}`);
@@ -62,13 +62,13 @@ export class Machine {
 
   /** Returns a transient attribute of this node, by default its replication report. */
   attribute(name = 'replication-of-pg'): string {
-    const file = join(this.folder, 'cluster', name, this.name);
+    const file = join(this.directory, 'cluster', name, this.name);
     return existsSync(file) ? readFileSync(file, 'utf8') : '';
   }
 
   /** Returns the replication record of the cluster. */
   record(): string {
-    return readFileSync(join(this.folder, 'cluster/record'), 'utf8');
+    return readFileSync(join(this.directory, 'cluster/record'), 'utf8');
   }
 
   monitor(): Promise<string> {
@@ -81,13 +81,13 @@ export class Machine {
   }
 
   /** Starts the server outside the cluster, as an init system would. Returns the output once it is up or has exited. */
-  startByHand(): string {
-    const { folder } = this;
+  startManually(): string {
+    const { directory } = this;
     const start = `${PROGRAMS}/pg_ctl start -D ${this.pgdata} -o "-p ${this.port}"`;
     sh(
-      `cd / && setpriv --reuid=postgres --regid=postgres --clear-groups ${start} > ${folder}/by-hand.log 2>&1 || true`,
+      `cd / && setpriv --reuid=postgres --regid=postgres --clear-groups ${start} > ${directory}/by-hand.log 2>&1 || true`,
     );
-    return readFileSync(`${folder}/by-hand.log`, 'utf8');
+    return readFileSync(`${directory}/by-hand.log`, 'utf8');
   }
 
   /** Returns the newest timeline that has a history file. */
@@ -96,8 +96,8 @@ export class Machine {
     return Number.parseInt(names.sort().at(-1) ?? '', 16);
   }
 
-  ask(statement: string): string {
-    const psql = `psql -h ${this.folder}/socket -p ${this.port} -U postgres -Atqc`;
+  query(statement: string): string {
+    const psql = `psql -h ${this.directory}/socket -p ${this.port} -U postgres -Atqc`;
     return sh(
       `cd / && setpriv --reuid=postgres --regid=postgres --clear-groups ${psql} "${statement}"`,
     ).trim();
@@ -105,17 +105,17 @@ export class Machine {
 }
 
 /** Sets up the fake cluster commands, a new database on the first node, and empty data directories on the others. */
-export function prepareMachines(folder: string, machines: readonly [Machine, ...Machine[]]): void {
+export function prepareNodes(directory: string, machines: readonly [PostgresNode, ...PostgresNode[]]): void {
   const names = machines.map(({ name }) => name);
   for (const each of ['cluster', 'commands', ...names.map((name) => `${name}/run`)])
-    mkdirSync(join(folder, each), { recursive: true });
+    mkdirSync(join(directory, each), { recursive: true });
   for (const name of ['attrd_updater', 'cibadmin', 'crm_attribute', 'crm_node'])
-    copyFileSync(join(import.meta.dirname, 'cluster-commands.sh'), join(folder, 'commands', name));
-  writeFileSync(join(folder, 'cluster/members'), `${names.join(' ')}\n`);
-  sh(`install -d -o postgres ${folder}/socket ${machines.map(({ pgdata }) => pgdata).join(' ')}`);
+    copyFileSync(join(import.meta.dirname, 'cluster-commands.sh'), join(directory, 'commands', name));
+  writeFileSync(join(directory, 'cluster/members'), `${names.join(' ')}\n`);
+  sh(`install -d -o postgres ${directory}/socket ${machines.map(({ pgdata }) => pgdata).join(' ')}`);
   const [{ pgdata }] = machines;
   const initdb = `${PROGRAMS}/initdb -D ${pgdata} -A trust`;
   sh(`cd / && setpriv --reuid=postgres --regid=postgres --clear-groups ${initdb} > /dev/null`);
-  const settings = `listen_addresses = '127.0.0.1'\nunix_socket_directories = '${folder}/socket'\n`;
+  const settings = `listen_addresses = '127.0.0.1'\nunix_socket_directories = '${directory}/socket'\n`;
   appendFileSync(join(pgdata, 'postgresql.conf'), settings);
 }

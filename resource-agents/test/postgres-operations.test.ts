@@ -9,16 +9,16 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { join } from 'node:path';
-import { copyReportFromText } from '@holdfast/model';
+import { replicaReportFromText } from '@holdfast/model';
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
 import { slotName } from '../postgres/slot-names.ts';
 import { BuiltAgents, isMissing, isRoot, sh } from './built-agents.ts';
-import { Machine, prepareMachines } from './postgres-machine.ts';
+import { PostgresNode, prepareNodes } from './postgres-machine.ts';
 
 const agents = new BuiltAgents();
-const { folder } = agents;
+const { directory } = agents;
 const needs = { root: isRoot, PostgreSQL: existsSync('/usr/lib/postgresql') };
-const PATIENCE = { timeout: 40_000, interval: 200 };
+const POLL_OPTIONS = { timeout: 40_000, interval: 200 };
 const TEST_MS = 120_000;
 /** The grants that docs/databases.md prescribes for the replication role. */
 const GRANTS = `grant execute on function pg_ls_dir(text, boolean, boolean), pg_stat_file(text, boolean),
@@ -33,40 +33,41 @@ test('different node names yield different, valid replication slot names', () =>
 /** These tests build on each other. All of them replicate with a role that is not a superuser. */
 describe.skipIf(isMissing(needs, 'operating PostgreSQL'))('operating PostgreSQL', () => {
   // These ports are below the ephemeral range, so other tests' connections cannot occupy them.
-  const [n1, n2] = [new Machine(folder, 'n1', 5451), new Machine(folder, 'n2', 5452)];
+  const [n1, n2] = [new PostgresNode(directory, 'n1', 5451), new PostgresNode(directory, 'n2', 5452)];
   const configure = (parameters: Readonly<Record<string, string>> = {}) => {
     for (const each of [n1, n2]) each.parameters = { replication_user: 'replicator', ...parameters };
   };
-  const members = (names: string) => writeFileSync(join(folder, 'cluster/members'), `${names}\n`);
-  const reportOf = (node: Machine) => copyReportFromText(node.name, node.attribute());
-  const monitored = (node: Machine) => node.monitor().then(() => reportOf(node));
+  const members = (names: string) => writeFileSync(join(directory, 'cluster/members'), `${names}\n`);
+  const reportOf = (node: PostgresNode) => replicaReportFromText(node.name, node.attribute());
+  const monitored = (node: PostgresNode) => node.monitor().then(() => reportOf(node));
   const monitorBoth = async () => [await n1.monitor(), await n2.monitor()];
-  const eventually = <T>(read: () => T) => expect.poll(() => monitorBoth().then(read), PATIENCE);
-  const follows = (standby: Machine, primary: Machine) =>
+  const eventually = <T>(read: () => T) => expect.poll(() => monitorBoth().then(read), POLL_OPTIONS);
+  const follows = (standby: PostgresNode, primary: PostgresNode) =>
     eventually(() => [
       reportOf(standby)?.upstream,
-      primary.ask('select active from pg_replication_slots'),
+      primary.query('select active from pg_replication_slots'),
     ]).toEqual([primary.name, 't']);
-  const edit = (node: Machine, line: string) =>
+  const edit = (node: PostgresNode, line: string) =>
     appendFileSync(join(node.pgdata, 'postgresql.conf'), `${line}\n`);
-  const slots = (node: Machine) => node.ask('select slot_name from pg_replication_slots order by 1');
-  const asides = (node: Machine) => readdirSync(join(folder, node.name)).filter((name) => /aside/.test(name));
-  const logOf = (node: Machine) =>
-    readFileSync(join(folder, node.name, 'run/postgres-pg-bring-up.log'), 'utf8');
-  const writeSegments = (node: Machine, count: number) => {
-    for (let each = 0; each < count; each++) node.ask('insert into t values (0); select pg_switch_wal()');
-    node.ask('checkpoint');
+  const slots = (node: PostgresNode) => node.query('select slot_name from pg_replication_slots order by 1');
+  const asides = (node: PostgresNode) =>
+    readdirSync(join(directory, node.name)).filter((name) => /aside/.test(name));
+  const logOf = (node: PostgresNode) =>
+    readFileSync(join(directory, node.name, 'run/postgres-pg-bring-up.log'), 'utf8');
+  const writeSegments = (node: PostgresNode, count: number) => {
+    for (let each = 0; each < count; each++) node.query('insert into t values (0); select pg_switch_wal()');
+    node.query('checkpoint');
   };
   const stopStandby = async () => {
     expect(await n2.run('stop')).toBe('0');
-    await expect.poll(() => n1.monitor().then(() => n1.record()), PATIENCE).toContain('wait=0');
+    await expect.poll(() => n1.monitor().then(() => n1.record()), POLL_OPTIONS).toContain('wait=0');
   };
-  const reinit = async (node: Machine) => {
+  const reinit = async (node: PostgresNode) => {
     expect(await node.run('stop')).toBe('0');
-    for (const name of asides(node)) rmSync(join(folder, node.name, name), { recursive: true });
-    mkdirSync(join(folder, 'cluster/reinit-of-pg'), { recursive: true });
+    for (const name of asides(node)) rmSync(join(directory, node.name, name), { recursive: true });
+    mkdirSync(join(directory, 'cluster/reinit-of-pg'), { recursive: true });
     writeFileSync(
-      join(folder, 'cluster/reinit-of-pg', node.name),
+      join(directory, 'cluster/reinit-of-pg', node.name),
       /term=(\d+)/.exec(node.record())?.[1] ?? '',
     );
     expect(await node.run('start')).toBe('0');
@@ -74,12 +75,12 @@ describe.skipIf(isMissing(needs, 'operating PostgreSQL'))('operating PostgreSQL'
 
   beforeAll(async () => {
     await agents.start();
-    prepareMachines(folder, [n1, n2]);
+    prepareNodes(directory, [n1, n2]);
     edit(n1, 'port = 5\nwal_buffers = -1\nshared_buffers = 16MB\nwal_retrieve_retry_interval = 200ms');
     configure();
     members('n1');
     expect([await n1.run('start'), await n1.run('promote')]).toEqual(['0', '0']);
-    n1.ask('create role replicator login replication; create table t (v integer)');
+    n1.query('create role replicator login replication; create table t (v integer)');
     members('n1 n2');
     expect(await n2.run('start')).toBe('0');
   }, TEST_MS);
@@ -88,7 +89,7 @@ describe.skipIf(isMissing(needs, 'operating PostgreSQL'))('operating PostgreSQL'
     if (task.result?.state === 'fail')
       console.error(
         sh(
-          `tail -n 25 ${folder}/n?/data/startup.log ${folder}/n?/run/*.log ${folder}/cluster/*-pg/* || true`,
+          `tail -n 25 ${directory}/n?/data/startup.log ${directory}/n?/run/*.log ${directory}/cluster/*-pg/* || true`,
         ),
       );
   });
@@ -105,17 +106,17 @@ describe.skipIf(isMissing(needs, 'operating PostgreSQL'))('operating PostgreSQL'
       // Poll, because a standby reports that it is streaming before it maintains its slots.
       await eventually(() => [slots(n1), slots(n2)]).toEqual(['holdfast_n2', 'holdfast_n1']);
       for (const each of [n1, n2])
-        await eventually(() => each.ask('show max_slot_wal_keep_size')).toMatch(/^\d+[MGT]B$/);
+        await eventually(() => each.query('show max_slot_wal_keep_size')).toMatch(/^\d+[MGT]B$/);
       await stopStandby();
       writeSegments(n1, 3);
       expect(await n2.run('start')).toBe('0');
       await follows(n2, n1);
-      await expect.poll(() => n2.ask('select count(*) from t'), PATIENCE).toBe('3');
+      await expect.poll(() => n2.query('select count(*) from t'), POLL_OPTIONS).toBe('3');
       expect(asides(n2)).toEqual([]);
       // The slot on the standby must advance, or it would retain those segments forever.
-      const restart = () => n2.ask('select restart_lsn from pg_replication_slots');
+      const restart = () => n2.query('select restart_lsn from pg_replication_slots');
       const before = restart();
-      n2.ask('checkpoint');
+      n2.query('checkpoint');
       await eventually(restart).not.toBe(before);
     },
     TEST_MS,
@@ -124,22 +125,22 @@ describe.skipIf(isMissing(needs, 'operating PostgreSQL'))('operating PostgreSQL'
   test(
     "respects the DBA's slots and size limit, and drops lost or abandoned slots",
     async () => {
-      const limit = () => n1.ask('show max_slot_wal_keep_size');
-      n1.ask(
+      const limit = () => n1.query('show max_slot_wal_keep_size');
+      n1.query(
         "select pg_create_physical_replication_slot(n, true) from unnest(array['theirs', 'holdfast_gone']) n",
       );
       await eventually(limit).toBe('-1');
       expect(slots(n1)).toBe('holdfast_gone\nholdfast_n2\ntheirs');
-      utimesSync(join(folder, 'n1/run/postgres-pg.absent-holdfast_gone'), 0, 0);
+      utimesSync(join(directory, 'n1/run/postgres-pg.absent-holdfast_gone'), 0, 0);
       await n1.monitor();
       expect(slots(n1)).toBe('holdfast_n2\ntheirs');
-      n1.ask("select pg_drop_replication_slot('theirs')");
+      n1.query("select pg_drop_replication_slot('theirs')");
       await eventually(limit).not.toBe('-1');
       edit(n1, 'max_slot_wal_keep_size = 16MB');
       await eventually(limit).toBe('16MB');
       await stopStandby();
       writeSegments(n1, 3);
-      expect(n1.ask('select wal_status from pg_replication_slots')).toBe('lost');
+      expect(n1.query('select wal_status from pg_replication_slots')).toBe('lost');
       await n1.monitor();
       expect(slots(n1)).toBe('');
       edit(n1, 'max_slot_wal_keep_size = 1GB');
@@ -150,14 +151,14 @@ describe.skipIf(isMissing(needs, 'operating PostgreSQL'))('operating PostgreSQL'
   test(
     'a damaged replica is set aside on request and rebuilt even if no slot is free',
     async () => {
-      n1.ask("select pg_create_physical_replication_slot('theirs' || n) from generate_series(1, 10) n");
+      n1.query("select pg_create_physical_replication_slot('theirs' || n) from generate_series(1, 10) n");
       writeFileSync(join(n2.pgdata, 'PG_VERSION'), 'damaged');
       writeFileSync(join(n2.pgdata, 'global/pg_control'), 'damaged');
       await reinit(n2);
       await eventually(() => reportOf(n2)).toMatchObject({ role: 'replica', upstream: 'n1' });
-      expect(readFileSync(join(folder, 'n2', asides(n2)[0] ?? '', 'PG_VERSION'), 'utf8')).toBe('damaged');
-      expect(n2.ask('show primary_slot_name')).toBe('');
-      n1.ask('select pg_drop_replication_slot(slot_name) from pg_replication_slots');
+      expect(readFileSync(join(directory, 'n2', asides(n2)[0] ?? '', 'PG_VERSION'), 'utf8')).toBe('damaged');
+      expect(n2.query('show primary_slot_name')).toBe('');
+      n1.query('select pg_drop_replication_slot(slot_name) from pg_replication_slots');
       await follows(n2, n1);
     },
     TEST_MS,
@@ -166,26 +167,28 @@ describe.skipIf(isMissing(needs, 'operating PostgreSQL'))('operating PostgreSQL'
   test(
     'a replica built by create_replica_command counts as incomplete until it has caught up',
     async () => {
-      sh(`install -d -o postgres -m 700 ${folder}/backup`);
-      n1.ask("select pg_create_physical_replication_slot('archive', true)");
+      sh(`install -d -o postgres -m 700 ${directory}/backup`);
+      n1.query("select pg_create_physical_replication_slot('archive', true)");
       sh(
-        `cd / && su postgres -c '${process.env.HOLDFAST_POSTGRES || '/usr/bin'}/pg_basebackup -h 127.0.0.1 -p ${n1.port} -c fast -D ${folder}/backup'`,
+        `cd / && su postgres -c '${process.env.HOLDFAST_POSTGRES || '/usr/bin'}/pg_basebackup -h 127.0.0.1 -p ${n1.port} -c fast -D ${directory}/backup'`,
       );
-      writeFileSync(join(folder, 'backup/from-the-backup'), '', { mode: 0o644 });
+      writeFileSync(join(directory, 'backup/from-the-backup'), '', { mode: 0o644 });
       writeSegments(n1, 1);
       // A standby that cannot stream simulates one that is far behind.
       configure({
-        create_replica_command: `cp -r ${folder}/backup/. "$PGDATA"`,
+        create_replica_command: `cp -r ${directory}/backup/. "$PGDATA"`,
         options: `-p ${n2.port} -c primary_slot_name=missing`,
       });
       n1.parameters = { replication_user: 'replicator' };
       await reinit(n2);
-      await expect.poll(() => monitored(n2), PATIENCE).toMatchObject({ role: 'replica', incomplete: true });
+      await expect
+        .poll(() => monitored(n2), POLL_OPTIONS)
+        .toMatchObject({ role: 'replica', incomplete: true });
       expect(existsSync(join(n2.pgdata, 'from-the-backup'))).toBe(true);
       configure();
       expect([await n2.run('stop'), await n2.run('start')]).toEqual(['0', '0']);
       await eventually(() => [reportOf(n2)?.upstream, reportOf(n2)?.incomplete]).toEqual(['n1', undefined]);
-      n1.ask("select pg_drop_replication_slot('archive')");
+      n1.query("select pg_drop_replication_slot('archive')");
     },
     TEST_MS,
   );
@@ -206,7 +209,7 @@ describe.skipIf(isMissing(needs, 'operating PostgreSQL'))('operating PostgreSQL'
   test(
     'reports a pending restart until it happens, and requires the primary first when a limit is lowered',
     async () => {
-      const pending = (node: Machine) =>
+      const pending = (node: PostgresNode) =>
         monitored(node).then((report) => [report?.pendingRestart, report?.primaryFirst]);
       const restartStandby = async () => {
         expect([await n2.run('stop'), await n2.run('start')]).toEqual(['0', '0']);
@@ -220,10 +223,10 @@ describe.skipIf(isMissing(needs, 'operating PostgreSQL'))('operating PostgreSQL'
       await restartStandby();
       expect(await pending(n2)).toEqual([['max_connections=50'], true]);
       expect([await n1.run('demote'), await n1.run('promote')]).toEqual(['0', '0']);
-      expect(n1.ask('show max_connections')).toBe('50');
+      expect(n1.query('show max_connections')).toBe('50');
       expect(await pending(n1)).toEqual([undefined, undefined]);
-      n1.ask('insert into t values (50)');
-      await eventually(() => n2.ask('select max(v) from t')).toBe('50');
+      n1.query('insert into t values (50)');
+      await eventually(() => n2.query('select max(v) from t')).toBe('50');
       await restartStandby();
       expect(await pending(n2)).toEqual([undefined, undefined]);
       sh(`sed -i /^shared_buffers/d ${n2.pgdata}/postgresql.conf`);
@@ -240,8 +243,8 @@ describe.skipIf(isMissing(needs, 'operating PostgreSQL'))('operating PostgreSQL'
       const rules = join(n1.pgdata, 'pg_hba.conf');
       const allowed = readFileSync(rules, 'utf8');
       writeFileSync(rules, `host replication all 127.0.0.1/32 reject\n${allowed}`);
-      n1.ask('select pg_reload_conf(), pg_sleep(0.3)');
-      n1.ask('select pg_terminate_backend(pid) from pg_stat_replication');
+      n1.query('select pg_reload_conf(), pg_sleep(0.3)');
+      n1.query('select pg_terminate_backend(pid) from pg_stat_replication');
       writeSegments(n1, 2);
       await n1.monitor();
       expect(n1.record()).not.toContain('withinLagLimit');
@@ -263,12 +266,12 @@ describe.skipIf(isMissing(needs, 'operating PostgreSQL'))('operating PostgreSQL'
       members('n1 n2');
       expect([await n1.run('stop'), await n1.run('start')]).toEqual(['0', '0']);
       await eventually(() => logOf(n1)).toContain('GRANT EXECUTE ON FUNCTION pg_ls_dir');
-      n2.ask(GRANTS);
+      n2.query(GRANTS);
       await follows(n1, n2);
       expect(asides(n1)).toEqual([]);
-      n2.ask('insert into t values (99)');
-      await expect.poll(() => n1.ask('select max(v) from t'), PATIENCE).toBe('99');
-      expect(n1.ask('select count(*) from t')).toBe(n2.ask('select count(*) from t'));
+      n2.query('insert into t values (99)');
+      await expect.poll(() => n1.query('select max(v) from t'), POLL_OPTIONS).toBe('99');
+      expect(n1.query('select count(*) from t')).toBe(n2.query('select count(*) from t'));
     },
     TEST_MS,
   );
@@ -279,13 +282,13 @@ describe.skipIf(isMissing(needs, 'operating PostgreSQL'))('operating PostgreSQL'
       edit(n2, "archive_mode = on\narchive_command = 'sleep 600'");
       expect([await n2.run('demote'), await n2.run('promote')]).toEqual(['0', '0']);
       await follows(n1, n2);
-      n2.ask('insert into t values (100); select pg_switch_wal()');
-      const beganMs = performance.now();
+      n2.query('insert into t values (100); select pg_switch_wal()');
+      const startMs = performance.now();
       expect(await n2.run('demote', 0, 120_000)).toBe('0');
-      expect(performance.now() - beganMs).toBeLessThan(30_000);
+      expect(performance.now() - startMs).toBeLessThan(30_000);
       expect(n2.record()).toContain('shutdown=');
       expect(await n1.run('promote')).toBe('0');
-      expect(n1.ask('select max(v) from t')).toBe('100');
+      expect(n1.query('select max(v) from t')).toBe('100');
     },
     2 * TEST_MS,
   );

@@ -6,15 +6,15 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { serverProcesses } from '../database/server-processes.ts';
 import { changeSettings } from '../postgres/own-settings.ts';
 import { PARAMETERS } from '../postgres/parameters.ts';
-import { refusalOf } from '../postgres/remote-primary.ts';
-import { writtenWithoutWait } from '../postgres/server-facts.ts';
+import { replicationError } from '../postgres/remote-primary.ts';
+import { asyncCommitHorizon } from '../postgres/server-facts.ts';
 import {
+  formatLsn,
+  formatPosition,
   isOnOtherTimeline,
-  newestStart,
-  shownPosition,
-  walBytes,
+  newestTimelineStart,
+  parseLsn,
   walPosition,
-  walText,
 } from '../postgres/wal-position.ts';
 import { BuiltAgents, isMissing, isRoot, sh } from './built-agents.ts';
 
@@ -34,7 +34,7 @@ test('derives the timelines and their start positions from the files in pg_wal',
       write(name);
     write('00000002.history', '1\t0/3000148\tno recovery target specified\n');
     write('00000003.history', '1\t0/3000148\tno recovery target specified\n\n2\t0/5000060\tthe same\n');
-    const position = walPosition(pgdata, log, walBytes('0/5000148'));
+    const position = walPosition(pgdata, log, parseLsn('0/5000148'));
     expect(position).toEqual({
       7: {
         at: 0x5000148n,
@@ -45,15 +45,15 @@ test('derives the timelines and their start positions from the files in pg_wal',
         ],
       },
     });
-    expect(shownPosition(position)).toBe('3:0/5000148');
-    expect(shownPosition(newestStart(pgdata, '7'))).toBe('3:0/5000060');
-    const standby = walPosition(pgdata, log, walBytes('0/4000000')) ?? {};
+    expect(formatPosition(position)).toBe('3:0/5000148');
+    expect(formatPosition(newestTimelineStart(pgdata, '7'))).toBe('3:0/5000060');
+    const standby = walPosition(pgdata, log, parseLsn('0/4000000')) ?? {};
     expect(isOnOtherTimeline(standby, position ?? {})).toBe(false);
     // Here the standby is on a newer timeline than the primary, as after a manual promotion.
     expect(isOnOtherTimeline(position ?? {}, standby)).toBe(true);
     // A position at a segment boundary belongs to the segment that ends there.
-    expect(shownPosition(walPosition(pgdata, log, walBytes('0/4000000')))).toBe('2:0/4000000');
-    expect(walText(walBytes('1A/B374D848'))).toBe('1A/B374D848');
+    expect(formatPosition(walPosition(pgdata, log, parseLsn('0/4000000')))).toBe('2:0/4000000');
+    expect(formatLsn(parseLsn('1A/B374D848'))).toBe('1A/B374D848');
   } finally {
     rmSync(pgdata, { recursive: true });
   }
@@ -63,7 +63,7 @@ const agents = new BuiltAgents();
 const needs = { root: isRoot, PostgreSQL: existsSync('/usr/lib/postgresql') };
 
 describe.skipIf(isMissing(needs, 'a database with standbys'))('a primary', () => {
-  const pgdata = join(agents.folder, 'pgdata');
+  const pgdata = join(agents.directory, 'pgdata');
   const parameters = { pgdata };
   const asPostgres = (command: string) =>
     sh(`cd / && setpriv --reuid=postgres --regid=postgres --clear-groups ${command}`);
@@ -118,15 +118,17 @@ describe.skipIf(isMissing(needs, 'a database with standbys'))('a primary', () =>
       opStatus: 0,
     });
     // Poll, because the position is available only once the checkpointer is idle.
-    await expect.poll(async () => (await writtenWithoutWait(context())) ?? 0n).toBeGreaterThan(0n);
+    await expect.poll(async () => (await asyncCommitHorizon(context())) ?? 0n).toBeGreaterThan(0n);
     const connection = `host='${pgdata}' port=54331 user=postgres`;
-    expect(await refusalOf(context(), connection)).toBeUndefined();
+    expect(await replicationError(context(), connection)).toBeUndefined();
     // The result is the error itself, not the hint that PostgreSQL prints below it.
-    expect(await refusalOf(context(), `host='${pgdata}/nobody'`)).toMatch(/nobody.*failed: No such file/);
+    expect(await replicationError(context(), `host='${pgdata}/nobody'`)).toMatch(
+      /nobody.*failed: No such file/,
+    );
     sh(`sed -i /replication/d ${pgdata}/pg_hba.conf`);
     asPostgres(`${programs}/pg_ctl reload -D ${pgdata} > /dev/null`);
     await expect
-      .poll(() => refusalOf(context(), connection))
+      .poll(() => replicationError(context(), connection))
       .toContain('no pg_hba.conf entry for replication');
     await agents.expectCode('postgres', 'validate-all', parameters, 0);
     await agents.expectCode('postgres', 'stop', parameters, 0);

@@ -11,7 +11,7 @@ beforeAll(() => agents.start());
 afterAll(() => agents.stop());
 
 describe('a data directory', () => {
-  const directory = join(agents.folder, 'shared');
+  const directory = join(agents.directory, 'shared');
   const act = (node: string, action: string) =>
     executeAction(dataDirectory, {
       action,
@@ -19,13 +19,13 @@ describe('a data directory', () => {
         OCF_RESOURCE_INSTANCE: 'data',
         OCF_RESKEY_directory: directory,
         HOLDFAST_NODE: node,
-        HA_RSCTMP: join(agents.folder, node),
+        HA_RSCTMP: join(agents.directory, node),
       },
       log: () => {},
     });
 
   test('is created, claimed and released', async () => {
-    await agents.lifeCycle('data-directory', { directory }, () => {
+    await agents.checkLifecycle('data-directory', { directory }, () => {
       expect(readFileSync(join(directory, '.holdfast-claim'), 'utf8')).toMatch(/^test on n1 since /);
     });
   });
@@ -37,36 +37,36 @@ describe('a data directory', () => {
     expect(await act('n1', 'stop')).toEqual({ code: 0 });
     expect(await act('n2', 'monitor')).toEqual({ code: 0 });
     // Simulate a reboot, which loses the run directory.
-    renameSync(join(agents.folder, 'n2'), join(agents.folder, 'lost'));
+    renameSync(join(agents.directory, 'n2'), join(agents.directory, 'lost'));
     expect(await act('n2', 'monitor')).toEqual({ code: 7 });
-    renameSync(join(agents.folder, 'lost'), join(agents.folder, 'n2'));
+    renameSync(join(agents.directory, 'lost'), join(agents.directory, 'n2'));
     expect(await act('n2', 'stop')).toEqual({ code: 0 });
   });
 
   test('that cannot be created fails with the reason', async () => {
-    writeFileSync(join(agents.folder, 'file'), '');
+    writeFileSync(join(agents.directory, 'file'), '');
     const result = await agents.expectCode(
       'data-directory',
       'start',
-      { directory: join(agents.folder, 'file/x') },
+      { directory: join(agents.directory, 'file/x') },
       1,
     );
     expect(result.exitReason).toContain('ENOTDIR');
     await agents.expectCode('data-directory', 'validate-all', { directory: 'relative' }, 6);
     await agents.expectCode('data-directory', 'validate-all', { directory, mode: '999' }, 6);
-    rmSync(join(agents.folder, 'file'));
+    rmSync(join(agents.directory, 'file'));
   });
 });
 
 describe('an endpoint', () => {
   // This port is below the ephemeral range, so other tests' connections cannot occupy it.
   const port = 10_000 + (process.pid % 10_000);
-  const socket = join(agents.folder, 'web.sock');
+  const socket = join(agents.directory, 'web.sock');
   const parameters = { listen: `127.0.0.1:${port}`, target: socket };
   let service: Server;
 
   beforeAll(async () => {
-    mkdirSync(agents.folder, { recursive: true });
+    mkdirSync(agents.directory, { recursive: true });
     service = createServer((client) => client.resume().end('HTTP/1.0 200 OK\r\n\r\nserved'));
     await new Promise<void>((resolve) => service.listen(socket, resolve));
   });
@@ -75,7 +75,7 @@ describe('an endpoint', () => {
   const get = async () => (await fetch(`http://127.0.0.1:${port}/`)).text();
 
   test('forwards connections while it is running', async () => {
-    await agents.lifeCycle('endpoint', parameters, async () => {
+    await agents.checkLifecycle('endpoint', parameters, async () => {
       expect(await get()).toBe('served');
     });
     await expect(get()).rejects.toThrow();

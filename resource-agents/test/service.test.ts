@@ -8,7 +8,7 @@ import { BuiltAgents, isMissing, isRoot, sh } from './built-agents.ts';
 
 const agents = new BuiltAgents({ HOLDFAST_DEV_NODE: 'x/n1' });
 const PORT = 20_000 + (process.pid % 10_000);
-const SERVER = join(agents.folder, 'server.mjs');
+const SERVER = join(agents.directory, 'server.mjs');
 const http = {
   command: `exec ${process.execPath} ${SERVER}`,
   environment: `PORT=${PORT} DELAY=300`,
@@ -36,12 +36,12 @@ const get = async (path: string) => (await fetch(`http://127.0.0.1:${PORT}${path
 describe('a service', () => {
   test('is ready when its start returns, and can be stopped', async () => {
     const parameters = { ...http, CRM_meta_on_node: 'n1' };
-    await agents.lifeCycle('service', parameters, async () => {
+    await agents.checkLifecycle('service', parameters, async () => {
       expect(await get('/')).toBe('n1 test');
     });
     await expect(get('/')).rejects.toThrow();
     const names = JSON.parse(
-      readFileSync(join(agents.folder, 'run/service-test.log'), 'utf8').split('\n')[0]!,
+      readFileSync(join(agents.directory, 'run/service-test.log'), 'utf8').split('\n')[0]!,
     ) as string[];
     expect(names).toContain('HOLDFAST_DEV_NODE');
     expect(names.filter((name) => /^(OCF|HA|PCMK)_/.test(name))).toEqual([]);
@@ -58,17 +58,17 @@ describe('a service', () => {
   test('whose process was killed is reported as stopped, with the path of its log', async () => {
     const parameters = { command: 'exec sleep 60' };
     await agents.expectCode('service', 'start', parameters, 0);
-    const pid = Number(readFileSync(join(agents.folder, 'run/service-test.pid'), 'utf8').split('\n')[0]);
+    const pid = Number(readFileSync(join(agents.directory, 'run/service-test.pid'), 'utf8').split('\n')[0]);
     process.kill(pid, 'SIGKILL');
     await expect.poll(async () => (await agents.run('service', 'monitor', parameters)).rcCode).toBe(7);
-    const log = join(agents.folder, 'run/service-test.log');
+    const log = join(agents.directory, 'run/service-test.log');
     const result = await agents.expectCode('service', 'monitor', parameters, 7);
     expect(result.exitReason).toBe(`the command has ended; see ${log}`);
     await agents.expectCode('service', 'stop', parameters, 0);
   });
 
   test('whose main process exited but left children fails its monitor, and a stop kills them', async () => {
-    const end = join(agents.folder, 'end');
+    const end = join(agents.directory, 'end');
     const parameters = { command: `setsid sleep 60 & until [ -e ${end} ]; do sleep 0.05; done` };
     await agents.expectCode('service', 'start', parameters, 0);
     writeFileSync(end, '');
@@ -80,7 +80,7 @@ describe('a service', () => {
   });
 
   test('that ignores the stop signal is killed after stop_timeout', async () => {
-    const ignoring = join(agents.folder, 'ignoring');
+    const ignoring = join(agents.directory, 'ignoring');
     const parameters = {
       command: `trap '' TERM; touch ${ignoring}; while :; do sleep 0.1; done`,
       ready_command: `test -e ${ignoring}`,
@@ -132,7 +132,7 @@ describe('a service', () => {
       try {
         const parameters = { command: 'exec sleep 60', user: name };
         await agents.expectCode('service', 'start', parameters, 0);
-        const pid = readFileSync(join(agents.folder, 'run/service-test.pid'), 'utf8').split('\n')[0];
+        const pid = readFileSync(join(agents.directory, 'run/service-test.pid'), 'utf8').split('\n')[0];
         await expect.poll(() => sh(`cat /proc/${pid}/comm`).trim()).toBe('sleep');
         const groups = sh(`grep Groups: /proc/${pid}/status`).trim().split(/\s+/).slice(1);
         expect(groups.sort()).toEqual(sh(`id -G ${name}`).trim().split(' ').sort());
@@ -148,18 +148,18 @@ describe('a service', () => {
     async () => {
       const parameters = { command: 'exec sleep 60', user: 'nobody' };
       await agents.expectCode('service', 'start', parameters, 0);
-      const pid = readFileSync(join(agents.folder, 'run/service-test.pid'), 'utf8').split('\n')[0];
+      const pid = readFileSync(join(agents.directory, 'run/service-test.pid'), 'utf8').split('\n')[0];
       await expect.poll(() => sh(`stat -c %U /proc/${pid}`).trim()).toBe('nobody');
       await agents.expectCode('service', 'stop', parameters, 0);
 
-      sh(`install -d -o nobody ${agents.folder}/nobody`);
-      const launcher = join(agents.folder, 'dist/ocf/holdfast/service');
+      sh(`install -d -o nobody ${agents.directory}/nobody`);
+      const launcher = join(agents.directory, 'dist/ocf/holdfast/service');
       const rootless = (action: string) =>
         spawnSync('setpriv', ['--reuid=nobody', '--regid=nogroup', '--clear-groups', launcher, action], {
           env: {
             PATH: process.env.PATH,
             HOLDFAST_NODE_BINARY: process.execPath,
-            HA_RSCTMP: `${agents.folder}/nobody`,
+            HA_RSCTMP: `${agents.directory}/nobody`,
             OCF_RESOURCE_INSTANCE: 'r',
             OCF_RESKEY_command: 'exec sleep 60',
           },

@@ -26,8 +26,8 @@ describe('IP addresses', () => {
 });
 
 describe("a host's statically configured addresses", () => {
-  const folder = mkdtempSync(join(tmpdir(), 'own-address-'));
-  afterAll(() => rmSync(folder, { recursive: true, force: true }));
+  const directory = mkdtempSync(join(tmpdir(), 'own-address-'));
+  afterAll(() => rmSync(directory, { recursive: true, force: true }));
 
   test.each([
     ['interfaces', 'iface eth0 inet static\n  address 10.0.0.5/24\n  gateway 10.0.0.6\n', 2],
@@ -45,7 +45,7 @@ describe("a host's statically configured addresses", () => {
     ['lan.nmconnection', '[ipv4]\naddress1=10.0.0.5/24,10.0.0.6\ndns=10.0.0.6;\n', 2],
     ['ifcfg-eth0', "BOOTPROTO='static'\nIPADDR='10.0.0.5/24'\nGATEWAY=10.0.0.6\n", 2],
   ])('are found in %s, excluding gateways', (name, text, line) => {
-    const place = join(folder, `of-${name}`);
+    const place = join(directory, `of-${name}`);
     mkdirSync(place);
     writeFileSync(join(place, name), text);
     expect(findInConfiguration('10.0.0.5', [place])).toBe(`${join(place, name)}:${line}`);
@@ -55,17 +55,17 @@ describe("a host's statically configured addresses", () => {
 
   test('are not taken from comments or backup files, and match in any IPv6 notation', () => {
     writeFileSync(
-      join(folder, 'a.network'),
+      join(directory, 'a.network'),
       '#Address=10.0.0.5/24\n; Address=10.0.0.5\nAddress=FD00:0::5/64\n',
     );
-    writeFileSync(join(folder, 'interfaces.bak'), 'address 10.0.0.5\n');
+    writeFileSync(join(directory, 'interfaces.bak'), 'address 10.0.0.5\n');
     // NetworkManager generates such a profile for the addresses it finds on an externally managed interface.
     writeFileSync(
-      join(folder, 'br0.nmconnection'),
+      join(directory, 'br0.nmconnection'),
       '[ipv4]\naddress1=10.0.0.5/24\nmethod=manual\n\n[.nmmeta]\nnm-generated=true\nexternal=true\n',
     );
-    expect(findInConfiguration('10.0.0.5', [folder, '/nowhere'])).toBeUndefined();
-    expect(findInConfiguration('fd00::5', [folder])).toBe(`${join(folder, 'a.network')}:3`);
+    expect(findInConfiguration('10.0.0.5', [directory, '/nowhere'])).toBeUndefined();
+    expect(findInConfiguration('fd00::5', [directory])).toBe(`${join(directory, 'a.network')}:3`);
   });
 });
 
@@ -107,7 +107,7 @@ describe.skipIf(skipped)('a virtual IP with two servers and a client', () => {
     (JSON.parse(inside(client, `ip -j neigh show ${address}`)) as { lladdr?: string }[])[0]?.lladdr;
 
   test('responds on the server that runs it, with prefix and interface derived from the network', async () => {
-    await agents.lifeCycle(`${one}:vip`, { ip: '10.8.0.50' }, () => {
+    await agents.checkLifecycle(`${one}:vip`, { ip: '10.8.0.50' }, () => {
       expect(inside(one, 'ip -o addr show dev eth0')).toContain('10.8.0.50/24');
       inside(client, 'ping -c 1 -W 2 10.8.0.50');
     });
@@ -165,8 +165,8 @@ describe.skipIf(skipped)('a virtual IP with two servers and a client', () => {
     const parameters = { ip: '10.8.0.90' };
     await agents.expectCode(`${one}:vip`, 'start', parameters, 0);
     const quicker = `#!/bin/sh\n[ "$1 $2" = "address del" ] && /sbin/ip "$@"\nexec /sbin/ip "$@"\n`;
-    writeFileSync(join(agents.folder, 'ip'), quicker, { mode: 0o755 });
-    agents.wrap('twice', 'vip', `ip netns exec ${one} env PATH=${agents.folder}:$PATH`);
+    writeFileSync(join(agents.directory, 'ip'), quicker, { mode: 0o755 });
+    agents.wrap('twice', 'vip', `ip netns exec ${one} env PATH=${agents.directory}:$PATH`);
     await agents.expectCode('twice:vip', 'stop', parameters, 0);
     await agents.expectCode(`${one}:vip`, 'monitor', parameters, 7);
   });
@@ -197,7 +197,9 @@ describe.skipIf(skipped)('a virtual IP with two servers and a client', () => {
     await agents.expectCode(`${one}:vip`, 'start', parameters, 0);
     inside(client, 'ping -c 1 -W 2 10.8.0.82');
     // A monitor sends no announcement while that of the start is still in progress.
-    const announcer = new SupervisedProcess({ pidFile: join(agents.folder, 'run/vip-test-announcer.pid') });
+    const announcer = new SupervisedProcess({
+      pidFile: join(agents.directory, 'run/vip-test-announcer.pid'),
+    });
     await expect.poll(() => announcer.find()).toBeUndefined();
     // Simulate a client that learned the address from the losing side of a partition.
     inside(client, `ip neigh replace 10.8.0.82 lladdr ${hardwareAddress(two)} dev eth0 nud stale`);
@@ -220,12 +222,12 @@ describe.skipIf(skipped)('a virtual IP with two servers and a client', () => {
   });
 
   test("that appears in the host's network configuration is removed only if it is a secondary address", async () => {
-    const etc = join(agents.folder, 'etc');
+    const etc = join(agents.directory, 'etc');
     mkdirSync(join(etc, 'network'), { recursive: true });
     writeFileSync(join(etc, 'network/interfaces'), 'address 10.8.0.1/24\naddress 10.8.0.86/24\n');
-    agents.wrap('written', 'vip', `ip netns exec ${one} ${agents.folder}/with-etc`);
+    agents.wrap('written', 'vip', `ip netns exec ${one} ${agents.directory}/with-etc`);
     const script = `#!/bin/sh\nmount --bind ${etc} /etc && exec "$@"\n`;
-    writeFileSync(join(agents.folder, 'with-etc'), script, { mode: 0o755 });
+    writeFileSync(join(agents.directory, 'with-etc'), script, { mode: 0o755 });
     sh(`ip -n ${one} addr add 10.8.0.86/24 dev eth0`);
     await agents.expectCode('written:vip', 'stop', { ip: '10.8.0.1' }, 0);
     await agents.expectCode('written:vip', 'stop', { ip: '10.8.0.86' }, 0);
@@ -246,11 +248,11 @@ describe.skipIf(skipped)('a virtual IP with two servers and a client', () => {
   test('is taken over from a lost node that still has it if unsafe-recovery is set', async () => {
     const parameters = { ip: '10.8.0.88' };
     writeFileSync(
-      join(agents.folder, 'crm_attribute'),
+      join(agents.directory, 'crm_attribute'),
       '#!/bin/sh\n[ "$*" = "--type crm_config --name unsafe-recovery --query --quiet" ] && echo true\n',
       { mode: 0o755 },
     );
-    agents.wrap('unsafe', 'vip', `ip netns exec ${one} env PATH=${agents.folder}:$PATH`);
+    agents.wrap('unsafe', 'vip', `ip netns exec ${one} env PATH=${agents.directory}:$PATH`);
     sh(`ip -n ${two} addr add 10.8.0.88/24 dev eth0`);
     await agents.expectCode('unsafe:vip', 'start', parameters, 0);
     inside(client, 'ping -c 1 -W 2 10.8.0.88');

@@ -1,10 +1,10 @@
 import { type PoolServer, readServer } from '@holdfast/model';
-import type { WantedService } from '../pool/balancer.ts';
+import type { DesiredService } from '../pool/balancer.ts';
 
 const server = (text: string) => readServer(text) as PoolServer;
 
 /** Builds the desired state of a pool with two weighted servers and one with weight 0. */
-export const wantedService = (more: Partial<WantedService> = {}): WantedService => ({
+export const desiredService = (more: Partial<DesiredService> = {}): DesiredService => ({
   pool: 'test',
   backend: 'ipvs',
   address: '10.0.0.100',

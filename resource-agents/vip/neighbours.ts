@@ -4,7 +4,7 @@ import { type AgentContext, parameter, SupervisedProcess } from '@holdfast/agent
 import type { NetworkInterface } from './network.ts';
 
 /** An address on an interface. */
-export interface Place {
+export interface AddressOnInterface {
   readonly address: string;
   readonly nic: string;
 }
@@ -12,10 +12,10 @@ export interface Place {
 /** Time that a start waits for an ARP reply. On the same network a reply takes a few milliseconds. */
 const PROBE_MS = 150;
 /** Allowance for starting `arping` on a busy host, as a multiple of the previous command's run time. */
-const SLOWNESS = 4;
+const STARTUP_FACTOR = 4;
 /** Time to wait for another host to release the address. A node that was just fenced may still reply. */
-const GOING_MS = 3000;
-const FOLDER = '/usr/libexec/heartbeat';
+const RELEASE_WAIT_MS = 3000;
+const DIRECTORY = '/usr/libexec/heartbeat';
 
 /** Returns the background process that announces a resource's address. Only one runs at a time. */
 export function announcer(context: AgentContext): SupervisedProcess {
@@ -26,18 +26,22 @@ export function announcer(context: AgentContext): SupervisedProcess {
  * Sends gratuitous ARP or neighbour advertisements `times` times in the background, the first immediately. Does nothing
  * while an earlier announcement is still running.
  */
-export async function announce(context: AgentContext, { address, nic }: Place, times: number): Promise<void> {
+export async function announce(
+  context: AgentContext,
+  { address, nic }: AddressOnInterface,
+  times: number,
+): Promise<void> {
   const background = announcer(context);
   if (times === 0 || background.find() !== undefined) return;
   const count = String(times);
   const tools =
     isIP(address) === 6
-      ? [{ command: `${FOLDER}/send_ua`, args: ['-i', '200', '-c', count, address, '64', nic] }]
+      ? [{ command: `${DIRECTORY}/send_ua`, args: ['-i', '200', '-c', count, address, '64', nic] }]
       : [
           { command: 'arping', args: ['-U', '-q', '-c', count, '-I', nic, address] },
           // Fall back to the tool from Debian's resource-agents package.
           {
-            command: `${FOLDER}/send_arp`,
+            command: `${DIRECTORY}/send_arp`,
             args: ['-i', '200', '-r', count, nic, address, 'auto', 'not_used', 'not_used'],
           },
         ];
@@ -59,7 +63,7 @@ export async function announce(context: AgentContext, { address, nic }: Place, t
 }
 
 /** The facts about the local host that address conflict detection needs. */
-export interface OwnHost {
+export interface LocalHost {
   readonly interfaces: readonly NetworkInterface[];
   /** How long a small command currently takes to run on this host, in milliseconds. */
   readonly programMs: number;
@@ -72,35 +76,35 @@ export interface OwnHost {
  */
 export async function findOtherHolder(
   context: AgentContext,
-  place: Place,
-  { interfaces, programMs }: OwnHost,
+  target: AddressOnInterface,
+  { interfaces, programMs }: LocalHost,
 ): Promise<string | undefined> {
-  const timeoutMs = PROBE_MS + SLOWNESS * programMs;
+  const timeoutMs = PROBE_MS + STARTUP_FACTOR * programMs;
   const isOwn = (hardware: string) => interfaces.some((each) => each.address?.toLowerCase() === hardware);
-  const here = interfaces.find(({ ifname }) => ifname === place.nic)?.addr_info ?? [];
+  const here = interfaces.find(({ ifname }) => ifname === target.nic)?.addr_info ?? [];
   const ownAddress = here.find(({ local }) => isIP(local) === 4)?.local;
   let holder: string | undefined;
   let mayStay: boolean | undefined;
   const isFree = await context.waitUntil(
     async () => {
-      holder = await whoAnswers(context, place, timeoutMs);
+      holder = await arpProbe(context, target, timeoutMs);
       if (holder === undefined || isOwn(holder)) return true;
       // Only a proxy ARP router would also reply for one of this host's own addresses.
       mayStay ??=
         (ownAddress !== undefined &&
-          (await whoAnswers(context, { ...place, address: ownAddress }, timeoutMs)) === holder) ||
-        (await isUnsafe(context, place.address));
+          (await arpProbe(context, { ...target, address: ownAddress }, timeoutMs)) === holder) ||
+        (await isUnsafe(context, target.address));
       return mayStay;
     },
-    Math.min(GOING_MS, context.remainingMs),
+    Math.min(RELEASE_WAIT_MS, context.remainingMs),
   );
-  return isFree || holder === undefined ? undefined : await describeHost(context, place, holder);
+  return isFree || holder === undefined ? undefined : await describeHost(context, target, holder);
 }
 
 /** Returns true if `unsafe-recovery` allows taking the address from a lost node that may still have it. */
 async function isUnsafe(context: AgentContext, address: string): Promise<boolean> {
   const query = ['--type', 'crm_config', '--name', 'unsafe-recovery', '--query', '--quiet'];
-  const { code, stdout } = await context.run('crm_attribute', query, { timeoutMs: GOING_MS });
+  const { code, stdout } = await context.run('crm_attribute', query, { timeoutMs: RELEASE_WAIT_MS });
   if (code !== 0 || !parameter.boolean({ text: 'an option of the cluster' }).read(stdout)) return false;
   context.log(
     'warn',
@@ -109,9 +113,9 @@ async function isUnsafe(context: AgentContext, address: string): Promise<boolean
   return true;
 }
 
-async function whoAnswers(
+async function arpProbe(
   context: AgentContext,
-  { address, nic }: Place,
+  { address, nic }: AddressOnInterface,
   timeoutMs: number,
 ): Promise<string | undefined> {
   const args = ['-D', '-c', '1', '-w', '1', '-I', nic, address];
@@ -122,7 +126,7 @@ async function whoAnswers(
 /** Describes a host by its MAC address and any other addresses it has in the neighbour cache. */
 async function describeHost(
   context: AgentContext,
-  { address, nic }: Place,
+  { address, nic }: AddressOnInterface,
   hardware: string,
 ): Promise<string> {
   const { code, stdout } = await context.run('ip', ['-json', 'neigh', 'show', 'dev', nic]);

@@ -16,48 +16,48 @@ const CONFIGURATIONS = [
   '/etc/sysconfig/network',
 ];
 /** Marks profiles that NetworkManager generated from existing addresses, which may include virtual IPs. */
-const FOUND_THERE = /^nm-generated\s*=\s*true/m;
+const NM_GENERATED = /^nm-generated\s*=\s*true/m;
 /** Files larger than this are not network configuration. */
-const MOST_BYTES = 1_000_000;
+const MAX_BYTES = 1_000_000;
 
 /** Records, until the next boot, that this resource added its address. */
-export function noteAdded(context: AgentContext): void {
+export function recordAdded(context: AgentContext): void {
   mkdirSync(context.runFolder, { recursive: true });
-  writeFileSync(noteOf(context), bootId());
+  writeFileSync(markerPath(context), bootId());
 }
 
-/** Clears the marker of `noteAdded`, so that an address added later is not attributed to this resource. */
+/** Clears the marker of `recordAdded`, so that an address added later is not attributed to this resource. */
 export function forgetAdded(context: AgentContext): void {
-  rmSync(noteOf(context), { force: true });
+  rmSync(markerPath(context), { force: true });
 }
 
 /**
  * Returns the evidence that an address is the host's own, which no resource may remove. Returns undefined if this
  * resource added it, if there is no clear evidence, or if it is only a secondary address.
  */
-export function ownedBy(
+export function hostAddressSource(
   context: AgentContext,
   { local, dynamic, secondary }: InterfaceAddress,
 ): string | undefined {
-  if (readText(noteOf(context)) === bootId()) return undefined;
+  if (readText(markerPath(context)) === bootId()) return undefined;
   // Virtual IPs never expire, so an address with a lifetime comes from DHCP or a router.
   if (dynamic) return 'it has it by DHCP or from a router';
-  const place = findInConfiguration(local);
-  if (place === undefined || !secondary) return place;
+  const location = findInConfiguration(local);
+  if (location === undefined || !secondary) return location;
   // A service address was often configured as a secondary address before the cluster existed.
-  context.log('warn', `take ${local} out of ${place}: the machine would have it again after a boot`);
+  context.log('warn', `take ${local} out of ${location}: the machine would have it again after a boot`);
   return undefined;
 }
 
 /** Returns the file and line of the network configuration that assigns this address. */
 export function findInConfiguration(
   address: string,
-  places: readonly string[] = CONFIGURATIONS,
+  paths: readonly string[] = CONFIGURATIONS,
 ): string | undefined {
   const wanted = canonicalAddress(address);
-  for (const file of places.flatMap(filesOf)) {
+  for (const file of paths.flatMap(filesOf)) {
     const text = readText(file);
-    if (FOUND_THERE.test(text)) continue;
+    if (NM_GENERATED.test(text)) continue;
     const at = text.split('\n').findIndex((line) => addressesIn(line).includes(wanted));
     if (at >= 0) return `${file}:${at + 1}`;
   }
@@ -81,11 +81,11 @@ function addressesIn(line: string): (string | undefined)[] {
 function filesOf(path: string): string[] {
   try {
     const found = statSync(path);
-    if (!found.isDirectory()) return found.size <= MOST_BYTES ? [path] : [];
+    if (!found.isDirectory()) return found.size <= MAX_BYTES ? [path] : [];
     return readdirSync(path, { withFileTypes: true })
       .filter((entry) => !entry.isDirectory() && !/~$|\.(bak|disabled|dpkg-\w+|rpm\w+)$/.test(entry.name))
       .map(({ name }) => join(path, name))
-      .filter((file) => statSync(file).isFile() && statSync(file).size <= MOST_BYTES)
+      .filter((file) => statSync(file).isFile() && statSync(file).size <= MAX_BYTES)
       .sort();
   } catch {
     return [];
@@ -100,7 +100,7 @@ function readText(path: string): string {
   }
 }
 
-function noteOf(context: AgentContext): string {
+function markerPath(context: AgentContext): string {
   return join(context.runFolder, `vip-${context.instance}.added`);
 }
 

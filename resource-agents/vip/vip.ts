@@ -10,9 +10,15 @@ import {
   PermissionError,
   parameter,
 } from '@holdfast/agent-sdk';
-import { announce, announcer, findOtherHolder, type OwnHost, type Place } from './neighbours.ts';
+import {
+  type AddressOnInterface,
+  announce,
+  announcer,
+  findOtherHolder,
+  type LocalHost,
+} from './neighbours.ts';
 import { canonicalAddress, type InterfaceAddress, isInNetwork, type NetworkInterface } from './network.ts';
-import { forgetAdded, noteAdded, ownedBy } from './own-address.ts';
+import { forgetAdded, hostAddressSource, recordAdded } from './own-address.ts';
 
 const PARAMETERS = {
   ip: parameter.string({
@@ -82,7 +88,7 @@ export const vip = defineAgent({
 
   async validate(context) {
     addressOf(context);
-    placeFor(context, await interfaces(context));
+    resolveInterface(context, await interfaces(context));
   },
 
   async monitor(context) {
@@ -91,7 +97,7 @@ export const vip = defineAgent({
       forgetAdded(context);
       return 'stopped';
     }
-    if (context.operation === 'stop' && isLeft(context, found.address)) return 'stopped';
+    if (context.operation === 'stop' && isHostAddress(context, found.address)) return 'stopped';
     if (found.address.dadfailed) throw new AgentError(`another host has ${context.parameters.ip}`);
     const problem = linkProblem(found.on);
     if (problem !== undefined) throw new AgentError(problem);
@@ -101,15 +107,15 @@ export const vip = defineAgent({
 
   async start(context) {
     const address = addressOf(context);
-    const beganMs = performance.now();
+    const startMs = performance.now();
     const all = await interfaces(context);
-    const host = { interfaces: all, programMs: performance.now() - beganMs };
-    const { nic, prefix } = placeFor(context, all);
+    const host = { interfaces: all, programMs: performance.now() - startMs };
+    const { nic, prefix } = resolveInterface(context, all);
     await waitForLink(context, nic);
     if (isIP(address) === 6) await addIpv6(context, { address, nic, prefix });
     else {
-      await refuseTaken(context, { address, nic }, host);
-      noteAdded(context);
+      await rejectAddressInUse(context, { address, nic }, host);
+      recordAdded(context);
       await ip(context, ['address', 'add', `${address}/${prefix}`, 'brd', '+', 'dev', nic]);
       await announce(context, { address, nic }, context.parameters.arp_count);
     }
@@ -136,15 +142,19 @@ async function announceAgain(context: Context, nic: string): Promise<void> {
   await announce(context, { address: addressOf(context), nic }, Math.min(count, again));
 }
 
-async function refuseTaken(context: Context, place: Place, host: OwnHost): Promise<void> {
+async function rejectAddressInUse(
+  context: Context,
+  target: AddressOnInterface,
+  host: LocalHost,
+): Promise<void> {
   if (!context.parameters.collision_detection) return;
-  const holder = await findOtherHolder(context, place, host);
-  if (holder !== undefined) throw new AgentError(`another host has ${place.address}: ${holder}`);
+  const holder = await findOtherHolder(context, target, host);
+  if (holder !== undefined) throw new AgentError(`another host has ${target.address}: ${holder}`);
 }
 
 /** Returns true for the host's own address, which a stop keeps because it may be the only way to reach it. */
-function isLeft(context: Context, address: InterfaceAddress): boolean {
-  const owner = ownedBy(context, address);
+function isHostAddress(context: Context, address: InterfaceAddress): boolean {
+  const owner = hostAddressSource(context, address);
   if (owner === undefined) return false;
   context.log(
     'error',
@@ -184,10 +194,11 @@ function addressOf(context: Context): string {
 async function ip(context: Context, args: readonly string[]): Promise<string> {
   const result = await context.run('ip', args);
   if (result.code === 0) return result.stdout;
-  const said = result.stderr.trim();
+  const errorOutput = result.stderr.trim();
   if (result.code === 127) throw new NotInstalledError('the command ip is missing');
-  if (/Operation not permitted/.test(said)) throw new PermissionError(`ip ${args.join(' ')}: ${said}`);
-  throw new AgentError(`ip ${args.join(' ')}: ${said}`);
+  if (/Operation not permitted/.test(errorOutput))
+    throw new PermissionError(`ip ${args.join(' ')}: ${errorOutput}`);
+  throw new AgentError(`ip ${args.join(' ')}: ${errorOutput}`);
 }
 
 async function interfaces(context: Context): Promise<readonly NetworkInterface[]> {
@@ -211,7 +222,10 @@ function findAddress(
 }
 
 /** Returns the interface and prefix length: as configured, or else those of the address's subnet. */
-function placeFor(context: Context, all: readonly NetworkInterface[]): { nic: string; prefix: number } {
+function resolveInterface(
+  context: Context,
+  all: readonly NetworkInterface[],
+): { nic: string; prefix: number } {
   const address = addressOf(context);
   const { nic, cidr_netmask: prefix } = context.parameters;
   const longest = isIP(address) === 4 ? 32 : 128;
@@ -232,8 +246,8 @@ function placeFor(context: Context, all: readonly NetworkInterface[]): { nic: st
   return { nic, prefix: prefix ?? longest };
 }
 
-async function addIpv6(context: Context, place: Place & { prefix: number }): Promise<void> {
-  const { address, nic, prefix } = place;
+async function addIpv6(context: Context, target: AddressOnInterface & { prefix: number }): Promise<void> {
+  const { address, nic, prefix } = target;
   // With ndisc_notify, the kernel announces the address itself after duplicate address detection.
   const notify = `/proc/sys/net/ipv6/conf/${nic}/ndisc_notify`;
   if (context.parameters.arp_count > 0 && existsSync(notify)) {
@@ -243,7 +257,7 @@ async function addIpv6(context: Context, place: Place & { prefix: number }): Pro
       context.log('warn', `neighbours are not told: ${(error as Error).message}`);
     }
   }
-  noteAdded(context);
+  recordAdded(context);
   await ip(context, ['-6', 'address', 'add', `${address}/${prefix}`, 'dev', nic]);
   let failed = false;
   const settled = await context.waitUntil(

@@ -18,171 +18,178 @@ const STEP_MS = 90_000;
 const SLOW = { timeout: 2 * STEP_MS };
 
 /** These tests use real daemons and a real browser. Each continues with the cluster that the previous one left. */
-describe.skipIf(reason !== undefined)(`the dashboard in Chromium${reason ? \` (skipped: ${reason})` : ''}`, () => {
-  let cluster: Awaited<ReturnType<typeof startLoopbackCluster>>;
-  let browser: Browser;
-  let page: Page;
-  let program: ChildProcess | undefined;
-  const complaints: string[] = [];
+describe.skipIf(reason !== undefined)(
+  `the dashboard in Chromium${reason ? ` (skipped: ${reason})` : ''}`,
+  () => {
+    let cluster: Awaited<ReturnType<typeof startLoopbackCluster>>;
+    let browser: Browser;
+    let page: Page;
+    let program: ChildProcess | undefined;
+    const complaints: string[] = [];
 
-  beforeAll(async () => {
-    cluster = await startLoopbackCluster({
-      example: `${ROOT}/examples/first-cluster`,
-      // A killed node stays down until a test starts it, so that the dashboard cannot miss its absence.
-      restartDelayMs: 3_600_000,
-      settings: ({ addresses }) => ({ dashboard: `${addresses[0]?.split(':')[0]}:${PORT}` }),
+    beforeAll(async () => {
+      cluster = await startLoopbackCluster({
+        example: `${ROOT}/examples/first-cluster`,
+        // A killed node stays down until a test starts it, so that the dashboard cannot miss its absence.
+        restartDelayMs: 3_600_000,
+        settings: ({ addresses }) => ({ dashboard: `${addresses[0]?.split(':')[0]}:${PORT}` }),
+      });
+      browser = await openBrowser();
+    }, 90_000);
+
+    afterAll(async () => {
+      program?.kill();
+      await browser?.close();
+      await cluster?.stop();
     });
-    browser = await openBrowser();
-  }, 90_000);
 
-  afterAll(async () => {
-    program?.kill();
-    await browser?.close();
-    await cluster?.stop();
-  });
-
-  const socketOf = (at: number): string => cluster.record.members[at]?.socket ?? '';
-  const statusOfN2 = () => new ControlClient({ socketPath: socketOf(1) }).status();
-  const addressOf = (at: number): string =>
-    `https://${cluster.record.members[at]?.addresses[0]?.split(':')[0]}:${PORT}`;
-  const holdfast = (...words: string[]): string => {
-    const { stdout, stderr, status } = spawnSync(HOLDFAST, words, {
-      encoding: 'utf8',
-      env: { ...process.env, HOLDFAST_SOCKET: socketOf(1) },
-    });
-    expect(status, stderr).toBe(0);
-    return stdout.trim();
-  };
-  const open = async (url: string): Promise<Page> => {
-    const opened = await browser.newPage();
-    opened.setDefaultTimeout(STEP_MS);
-    opened.on('console', (message) => {
-      // Ignore the console errors that rejected requests and lost nodes cause.
-      if (message.type() === 'error' && !/Failed to load resource/.test(message.text()))
-        complaints.push(message.text());
-    });
-    opened.on('pageerror', (error) => complaints.push(error.message));
-    await opened.goto(url);
-    return opened;
-  };
-
-  it("is smaller than 60 kB and refers to no other site", () => {
-    const folder = `${ROOT}/packages/dashboard/dist/bundle/page`;
-    const texts = readdirSync(folder).map((name) => readFileSync(`${folder}/${name}`, 'utf8'));
-    expect(texts.reduce((sum, text) => sum + Buffer.byteLength(text), 0)).toBeLessThan(60_000);
-    // XML namespace URIs are never fetched.
-    expect(texts.join('').replaceAll(/http:\/\/www\.w3\.org\/[\w/]+/g, '')).not.toMatch(/https?:\/\/[\w.]/);
-  });
-
-  it("opens only once with the URL printed in the terminal, and shows the summary first", SLOW, async () => {
-    program = spawn(HOLDFAST, ['dashboard'], { env: { ...process.env, HOLDFAST_SOCKET: socketOf(1) } });
-    const address = await new Promise<string>((resolve) =>
-      createInterface({ input: program!.stdout! }).on('line', (line) => {
-        const [found] = /http:\S+/.exec(line) ?? [];
-        if (found) resolve(found);
-      }),
-    );
-    page = await open(address);
-    await page.getByRole('heading', { level: 1 }).getByText('All 4 services run.').waitFor();
-    expect(await page.getByRole('region', { name: 'Members' }).getByRole('button').count()).toBe(3);
-    expect(page.url()).not.toContain('key');
-    const second = await open(address);
-    await second.getByRole('alert').getByText('does not open the page').waitFor();
-    await second.close();
-  });
-
-  it("previews a move and then executes it", SLOW, async () => {
-    // The first monitors may still be in flight when all services are running.
-    const { resources } = await until('an idle cluster', STEP_MS, async () => {
-      const status = await statusOfN2();
-      return status.transition?.state === 'idle' && status;
-    });
-    const from = resources.find(({ id }) => id === 'web')?.nodes[0] ?? '';
-    const to = ['n1', 'n2', 'n3'].find((name) => name !== from) ?? '';
-    await page.getByRole('button', { name: 'web', exact: true }).click();
-    const dialog = page.getByRole('dialog');
-    await dialog.getByLabel('Move to').selectOption(to);
-    await dialog.getByRole('button', { name: 'Move', exact: true }).click();
-    await dialog.getByText(`web stops on ${from} and starts on ${to}`).waitFor();
-    await dialog.getByText(`holdfast resource move web ${to}`, { exact: true }).waitFor();
-    expect((await statusOfN2()).transition?.state).toBe('idle');
-    await dialog.getByRole('button', { name: `Move web to ${to}` }).click();
-    await dialog.getByText(`web runs on ${to}`).waitFor();
-    await page.keyboard.press('Escape');
-    await dialog.waitFor({ state: 'detached' });
-  });
-
-  it(
-    "fits a phone screen without horizontal scrolling, with large enough touch targets",
-    SLOW,
-    async () => {
-      await page.setViewportSize({ width: 390, height: 844 });
-      expect(await page.evaluate('document.documentElement.scrollWidth')).toBe(390);
-      const heights = await page.evaluate<number[]>(
-        `[...document.querySelectorAll('button, summary')].map((each) => each.getBoundingClientRect().height)`,
-      );
-      // WCAG 2.2 level AA requires 24 pixels. Collapsed elements have no height.
-      expect(heights.filter((height) => height > 0 && height < 24)).toEqual([]);
-      await page.setViewportSize({ width: 1280, height: 720 });
-    },
-  );
-
-  it("shows at once that a node was killed", SLOW, async () => {
-    await killMember(cluster.record, 'n3');
-    await page.getByRole('region', { name: 'Problems' }).getByText(/^n3 /).first().waitFor();
-    await page.getByRole('button', { name: /^n3 (off|lost|offline)/ }).waitFor();
-    // The fence agent would kill a daemon that started before the fencing has finished.
-    await until('the fencing of n3', STEP_MS, async () =>
-      (await statusOfN2()).nodes.some(({ name, state }) => name === 'n3' && state === 'fenced'),
-    );
-    cluster.supervisor.start(cluster.record.members[2]!);
-  });
-
-  it("signs in users with a token and enforces their role", SLOW, async () => {
-    page = await open(addressOf(0));
-    await page.getByLabel('Token', { exact: true }).fill('hfp_guessed-guessed-guessed-guessed');
-    await page.getByRole('button', { name: 'Sign in' }).click();
-    await page.getByRole('alert').getByText('does not open the page').waitFor();
-    await page
-      .getByLabel('Token', { exact: true })
-      .fill(holdfast('dashboard', 'token', 'create', 'alice', '--role', 'viewer'));
-    await page.getByRole('button', { name: 'Sign in' }).click();
-    await page.getByText('alice (viewer)').waitFor();
-    await page.getByRole('button', { name: 'web', exact: true }).click();
-    await page.getByRole('button', { name: 'Stop', exact: true }).click();
-    await page.getByText(/user alice may not/).waitFor();
-    await page.keyboard.press('Escape');
-  });
-
-  it("switches to another node when the node that serves it is lost", SLOW, async () => {
-    await page.getByText('live from n1').waitFor();
-    await page.getByRole('button', { name: /^n3 online/ }).waitFor();
-    await killMember(cluster.record, 'n1');
-    await page.getByText(/live from n[23]/).waitFor();
-  });
-
-  it("signs a user out when the token is revoked", SLOW, async () => {
-    // The dashboard may have found another node before the cluster has elected a new leader.
-    await until('another leader', STEP_MS, async () =>
-      ['n2', 'n3'].includes((await statusOfN2()).leader ?? ''),
-    );
-    const user = 'bob';
-    const token = holdfast('dashboard', 'token', 'create', user, '--role', 'operator');
-    const other = await open(`${addressOf(1)}/#key=${token}`);
-    await other.getByText(`${user} (operator)`).waitFor();
-    const mine = holdfast('dashboard', 'token', 'list')
-      .split('\n')
-      .find((line) => line.includes(user));
-    holdfast('dashboard', 'token', 'revoke', mine?.split(' ')[0] ?? '');
-    // A node caches the result of a token check for five seconds.
-    const field = other.getByLabel('Token', { exact: true });
-    const isSignedOut = async () => {
-      await other.reload();
-      // A freshly loaded dashboard shows neither element until its server has responded.
-      await field.or(other.getByText(`${user} (operator)`)).waitFor();
-      return field.isVisible();
+    const socketOf = (at: number): string => cluster.record.members[at]?.socket ?? '';
+    const statusOfN2 = () => new ControlClient({ socketPath: socketOf(1) }).status();
+    const addressOf = (at: number): string =>
+      `https://${cluster.record.members[at]?.addresses[0]?.split(':')[0]}:${PORT}`;
+    const holdfast = (...words: string[]): string => {
+      const { stdout, stderr, status } = spawnSync(HOLDFAST, words, {
+        encoding: 'utf8',
+        env: { ...process.env, HOLDFAST_SOCKET: socketOf(1) },
+      });
+      expect(status, stderr).toBe(0);
+      return stdout.trim();
     };
-    await expect.poll(isSignedOut, { timeout: 45_000, interval: 1_000 }).toBe(true);
-    expect(complaints).toEqual([]);
-  });
-});
+    const open = async (url: string): Promise<Page> => {
+      const opened = await browser.newPage();
+      opened.setDefaultTimeout(STEP_MS);
+      opened.on('console', (message) => {
+        // Ignore the console errors that rejected requests and lost nodes cause.
+        if (message.type() === 'error' && !/Failed to load resource/.test(message.text()))
+          complaints.push(message.text());
+      });
+      opened.on('pageerror', (error) => complaints.push(error.message));
+      await opened.goto(url);
+      return opened;
+    };
+
+    it('is smaller than 60 kB and refers to no other site', () => {
+      const directory = `${ROOT}/packages/dashboard/dist/bundle/page`;
+      const texts = readdirSync(directory).map((name) => readFileSync(`${directory}/${name}`, 'utf8'));
+      expect(texts.reduce((sum, text) => sum + Buffer.byteLength(text), 0)).toBeLessThan(60_000);
+      // XML namespace URIs are never fetched.
+      expect(texts.join('').replaceAll(/http:\/\/www\.w3\.org\/[\w/]+/g, '')).not.toMatch(/https?:\/\/[\w.]/);
+    });
+
+    it(
+      'opens only once with the URL printed in the terminal, and shows the summary first',
+      SLOW,
+      async () => {
+        program = spawn(HOLDFAST, ['dashboard'], { env: { ...process.env, HOLDFAST_SOCKET: socketOf(1) } });
+        const address = await new Promise<string>((resolve) =>
+          createInterface({ input: program!.stdout! }).on('line', (line) => {
+            const [found] = /http:\S+/.exec(line) ?? [];
+            if (found) resolve(found);
+          }),
+        );
+        page = await open(address);
+        await page.getByRole('heading', { level: 1 }).getByText('All 4 services run.').waitFor();
+        expect(await page.getByRole('region', { name: 'Members' }).getByRole('button').count()).toBe(3);
+        expect(page.url()).not.toContain('key');
+        const second = await open(address);
+        await second.getByRole('alert').getByText('does not open the page').waitFor();
+        await second.close();
+      },
+    );
+
+    it('previews a move and then executes it', SLOW, async () => {
+      // The first monitors may still be in flight when all services are running.
+      const { resources } = await until('an idle cluster', STEP_MS, async () => {
+        const status = await statusOfN2();
+        return status.transition?.state === 'idle' && status;
+      });
+      const from = resources.find(({ id }) => id === 'web')?.nodes[0] ?? '';
+      const to = ['n1', 'n2', 'n3'].find((name) => name !== from) ?? '';
+      await page.getByRole('button', { name: 'web', exact: true }).click();
+      const dialog = page.getByRole('dialog');
+      await dialog.getByLabel('Move to').selectOption(to);
+      await dialog.getByRole('button', { name: 'Move', exact: true }).click();
+      await dialog.getByText(`web stops on ${from} and starts on ${to}`).waitFor();
+      await dialog.getByText(`holdfast resource move web ${to}`, { exact: true }).waitFor();
+      expect((await statusOfN2()).transition?.state).toBe('idle');
+      await dialog.getByRole('button', { name: `Move web to ${to}` }).click();
+      await dialog.getByText(`web runs on ${to}`).waitFor();
+      await page.keyboard.press('Escape');
+      await dialog.waitFor({ state: 'detached' });
+    });
+
+    it(
+      'fits a phone screen without horizontal scrolling, with large enough touch targets',
+      SLOW,
+      async () => {
+        await page.setViewportSize({ width: 390, height: 844 });
+        expect(await page.evaluate('document.documentElement.scrollWidth')).toBe(390);
+        const heights = await page.evaluate<number[]>(
+          `[...document.querySelectorAll('button, summary')].map((each) => each.getBoundingClientRect().height)`,
+        );
+        // WCAG 2.2 level AA requires 24 pixels. Collapsed elements have no height.
+        expect(heights.filter((height) => height > 0 && height < 24)).toEqual([]);
+        await page.setViewportSize({ width: 1280, height: 720 });
+      },
+    );
+
+    it('shows at once that a node was killed', SLOW, async () => {
+      await killMember(cluster.record, 'n3');
+      await page.getByRole('region', { name: 'Problems' }).getByText(/^n3 /).first().waitFor();
+      await page.getByRole('button', { name: /^n3 (off|lost|offline)/ }).waitFor();
+      // The fence agent would kill a daemon that started before the fencing has finished.
+      await until('the fencing of n3', STEP_MS, async () =>
+        (await statusOfN2()).nodes.some(({ name, state }) => name === 'n3' && state === 'fenced'),
+      );
+      cluster.supervisor.start(cluster.record.members[2]!);
+    });
+
+    it('signs in users with a token and enforces their role', SLOW, async () => {
+      page = await open(addressOf(0));
+      await page.getByLabel('Token', { exact: true }).fill('hfp_guessed-guessed-guessed-guessed');
+      await page.getByRole('button', { name: 'Sign in' }).click();
+      await page.getByRole('alert').getByText('does not open the page').waitFor();
+      await page
+        .getByLabel('Token', { exact: true })
+        .fill(holdfast('dashboard', 'token', 'create', 'alice', '--role', 'viewer'));
+      await page.getByRole('button', { name: 'Sign in' }).click();
+      await page.getByText('alice (viewer)').waitFor();
+      await page.getByRole('button', { name: 'web', exact: true }).click();
+      await page.getByRole('button', { name: 'Stop', exact: true }).click();
+      await page.getByText(/user alice may not/).waitFor();
+      await page.keyboard.press('Escape');
+    });
+
+    it('switches to another node when the node that serves it is lost', SLOW, async () => {
+      await page.getByText('live from n1').waitFor();
+      await page.getByRole('button', { name: /^n3 online/ }).waitFor();
+      await killMember(cluster.record, 'n1');
+      await page.getByText(/live from n[23]/).waitFor();
+    });
+
+    it('signs a user out when the token is revoked', SLOW, async () => {
+      // The dashboard may have found another node before the cluster has elected a new leader.
+      await until('another leader', STEP_MS, async () =>
+        ['n2', 'n3'].includes((await statusOfN2()).leader ?? ''),
+      );
+      const user = 'bob';
+      const token = holdfast('dashboard', 'token', 'create', user, '--role', 'operator');
+      const other = await open(`${addressOf(1)}/#key=${token}`);
+      await other.getByText(`${user} (operator)`).waitFor();
+      const mine = holdfast('dashboard', 'token', 'list')
+        .split('\n')
+        .find((line) => line.includes(user));
+      holdfast('dashboard', 'token', 'revoke', mine?.split(' ')[0] ?? '');
+      // A node caches the result of a token check for five seconds.
+      const field = other.getByLabel('Token', { exact: true });
+      const isSignedOut = async () => {
+        await other.reload();
+        // A freshly loaded dashboard shows neither element until its server has responded.
+        await field.or(other.getByText(`${user} (operator)`)).waitFor();
+        return field.isVisible();
+      };
+      await expect.poll(isSignedOut, { timeout: 45_000, interval: 1_000 }).toBe(true);
+      expect(complaints).toEqual([]);
+    });
+  },
+);

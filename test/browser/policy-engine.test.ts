@@ -33,7 +33,7 @@ beforeAll(async () => {
 }, 60_000);
 
 describe('the policy engine in a browser', () => {
-  it("is a bundle of less than 500 kB gzipped that uses no Node API", () => {
+  it('is a bundle of less than 500 kB gzipped that uses no Node API', () => {
     const size = gzipSync(bundle).length;
     console.log(`bundle: ${bundle.length} bytes, ${size} gzipped`);
     expect(size).toBeLessThan(LARGEST_BYTES);
@@ -41,7 +41,7 @@ describe('the policy engine in a browser', () => {
   });
 
   it.skipIf(reason !== undefined)(
-    `computes the same results in Chromium as in Node${reason === undefined ? '' : \` (skipped: ${reason})`}`,
+    `computes the same results in Chromium as in Node${reason === undefined ? '' : ` (skipped: ${reason})`}`,
     { timeout: 120_000 },
     async () => {
       const documents = Array.from({ length: SEEDS }, (_unused, index) =>

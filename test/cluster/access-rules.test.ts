@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { UNIT_TESTS_RUN, UnitDaemon } from './unit-daemon.ts';
+import { CAN_RUN_AS_UNIT, UnitDaemon } from './unit-daemon.ts';
 
 const CONFIGURATION = `
 primitive web ocf:heartbeat:Dummy params fake=secret meta target-role=Stopped
@@ -14,16 +14,16 @@ property enable-acl=true
 `;
 
 /** The tests use real system users, all of which may connect to the control socket. */
-describe.runIf(UNIT_TESTS_RUN)('access rules', () => {
+describe.runIf(CAN_RUN_AS_UNIT)('access rules', () => {
   const daemon = new UnitDaemon();
   const as = (user: string, ...args: string[]) => daemon.holdfast(args, { user });
 
   beforeAll(async () => {
-    await daemon.found();
+    await daemon.initCluster();
     const made = daemon.holdfast(['configure', 'load', 'update', '-'], { input: CONFIGURATION });
     expect(made).toMatchObject({ code: 0 });
   }, 60_000);
-  afterAll(() => daemon.end());
+  afterAll(() => daemon.destroy());
 
   test('apply to the user that the kernel reports for the socket, whatever the client claims', () => {
     const curl = ['curl', '-s', '--unix-socket', daemon.socket, 'http://x/v1/configuration'];

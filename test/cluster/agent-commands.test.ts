@@ -18,9 +18,9 @@ const CONFIGURATION = `
 
 const DUMMY = '/usr/lib/ocf/resource.d/pacemaker/Dummy';
 /** Time allowed for an update to reach all nodes before a call that cannot be retried. Milliseconds. */
-const TELLING_MS = 300;
+const PROPAGATION_MS = 300;
 /** Matches read-only calls, which can be retried until an update has reached all nodes. */
-const QUESTION = /\s(-G|--query)\b|^attrd_updater .*-Q\b/;
+const READ_ONLY_CALL = /\s(-G|--query)\b|^attrd_updater .*-Q\b/;
 /** Another node's score arrives through the Raft log, so it is polled even if the recording has no pause. */
 const SCORE_OF_PEER = /crm_attribute -p -G -N n2\b/;
 const RECORDINGS = [
@@ -34,20 +34,20 @@ const RECORDINGS = [
 
 describe("the commands that agents call behave like Pacemaker's", () => {
   let cluster: Awaited<ReturnType<typeof startLoopbackCluster>>;
-  let folder = '';
+  let directory = '';
 
   beforeAll(async () => {
     cluster = await startLoopbackCluster();
     const [first] = cluster.record.members;
     await loadConfiguration(clientOf(first!), CONFIGURATION, 'test');
-    folder = join(first!.directory, 'state/commands');
+    directory = join(first!.directory, 'state/commands');
   }, 60_000);
 
   afterAll(() => cluster?.stop(), 30_000);
 
   /** Runs a command as an agent does, in a shell that finds it through `PATH`. */
   function call(command: string): Promise<{ code: number; stdout: string; stderr: string }> {
-    const options = { env: { PATH: `${folder}:/usr/bin:/bin` }, timeout: 20_000 };
+    const options = { env: { PATH: `${directory}:/usr/bin:/bin` }, timeout: 20_000 };
     return new Promise((resolve) => {
       const child = execFile('/bin/sh', ['-c', command], options, (_error, stdout, stderr) =>
         resolve({ code: child.exitCode ?? -1, stdout, stderr }),
@@ -67,10 +67,10 @@ describe("the commands that agents call behave like Pacemaker's", () => {
         expect({ command, ...got }).toEqual({ command, code, stdout, errors: errorsOf(stderr) });
         return true;
       };
-      if ((afterPause && QUESTION.test(command)) || SCORE_OF_PEER.test(command))
+      if ((afterPause && READ_ONLY_CALL.test(command)) || SCORE_OF_PEER.test(command))
         await until(command, 10_000, compare);
       else {
-        if (afterPause) await pause(TELLING_MS);
+        if (afterPause) await pause(PROPAGATION_MS);
         await compare();
       }
     }
@@ -85,7 +85,7 @@ describe("the commands that agents call behave like Pacemaker's", () => {
   });
 
   test("commands use CIB_file instead of the cluster, and respect the caller's time zone", async () => {
-    const copy = join(folder, 'copy.xml');
+    const copy = join(directory, 'copy.xml');
     const ask = 'crm_attribute -t crm_config -n batch-limit';
     expect(await call(`cibadmin -Q >${copy} && export CIB_file=${copy} && ${ask} -v 7`)).toMatchObject({
       code: 0,
@@ -97,7 +97,7 @@ describe("the commands that agents call behave like Pacemaker's", () => {
   });
 
   test('the CLI lets the daemon run an agent and writes the output file itself', async () => {
-    const file = join(folder, 'validated.txt');
+    const file = join(directory, 'validated.txt');
     const validate = 'crm_resource --validate --class ocf --provider nobody --agent nothing';
     const direct = await call(`${validate} --output-as=xml`);
     expect(direct.stdout).toContain('<resource-agent-action action="validate"');

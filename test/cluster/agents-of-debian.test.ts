@@ -1,13 +1,13 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
-import { MachineRoom, roomConfiguration } from './namespaces/machine-room.ts';
-import { noNamespaces } from './namespaces/no-namespaces.ts';
+import { baseConfiguration, NamespaceCluster } from './namespaces/machine-room.ts';
+import { namespacesSkipReason } from './namespaces/no-namespaces.ts';
 import { until } from './namespaces/run-command.ts';
 
 const NEEDED = ['/usr/lib/ocf/resource.d/pacemaker/attribute', '/usr/bin/bc', '/usr/sbin/nginx'];
 const missing = NEEDED.find((path) => !existsSync(path));
-const reason = noNamespaces() ?? (missing === undefined ? undefined : `${missing} is not installed`);
+const reason = namespacesSkipReason() ?? (missing === undefined ? undefined : `${missing} is not installed`);
 if (reason) console.warn(`agents of Debian in a cluster: skipped, ${reason}`);
 
 /** Agents that publish information about their node. */
@@ -45,20 +45,20 @@ http { access_log off; server { listen 8080; location / { return 200 "here"; } }
 `;
 
 /** Marks its node unhealthy as soon as it starts, because no disk has that much free space. */
-const ILL = `
+const UNHEALTHY = `
 property node-health-strategy=migrate-on-red
 primitive full ocf:pacemaker:SysInfo params min_disk_free=900000T meta allow-unhealthy-nodes=true
 `;
 
 describe.skipIf(reason)("Debian's unmodified agents", () => {
-  const room = new MachineRoom();
+  const room = new NamespaceCluster();
 
   beforeAll(async () => {
     await room.open(2);
     // Some agents look for network interfaces in /sys.
     const prepare = 'mount -t sysfs sysfs /sys && printf "%s" "$0" > /srv/nginx.conf';
     for (const machine of room.machines) await machine.script(prepare, WEB);
-    await room.configure(`${roomConfiguration(room)}${REPORTERS}${OTHERS}`);
+    await room.configure(`${baseConfiguration(room)}${REPORTERS}${OTHERS}`);
   }, 120_000);
 
   afterAll(() => room.close(), 30_000);
@@ -103,12 +103,12 @@ describe.skipIf(reason)("Debian's unmodified agents", () => {
   }, 180_000);
 
   test('move all resources off a node that a health agent marks unhealthy', async () => {
-    await room.configure(ILL);
-    const ill = await until('the unhealthy machine', 20_000, () => room.holderOf('full'));
+    await room.configure(UNHEALTHY);
+    const unhealthyNode = await until('the unhealthy machine', 20_000, () => room.holderOf('full'));
     const others = await until('the others to leave', 60_000, async () => {
       const { resources } = await room.status();
       const left = resources.filter(({ id, agent }) => id !== 'full' && !agent.startsWith('stonith:'));
-      return left.every(({ nodes, role }) => role === 'Started' && !nodes.includes(ill)) && left;
+      return left.every(({ nodes, role }) => role === 'Started' && !nodes.includes(unhealthyNode)) && left;
     });
     expect(others.length).toBeGreaterThan(10);
     expect(others.filter(({ failed }) => failed)).toEqual([]);

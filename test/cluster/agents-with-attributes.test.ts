@@ -1,13 +1,13 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
-import { MachineRoom, roomConfiguration } from './namespaces/machine-room.ts';
-import { noNamespaces } from './namespaces/no-namespaces.ts';
+import { baseConfiguration, NamespaceCluster } from './namespaces/machine-room.ts';
+import { namespacesSkipReason } from './namespaces/no-namespaces.ts';
 import { until } from './namespaces/run-command.ts';
 import { CLIENT_ADDRESS } from './namespaces/switch.ts';
 
 const reason =
-  noNamespaces() ??
+  namespacesSkipReason() ??
   (existsSync('/usr/lib/ocf/resource.d/pacemaker/ping') ? undefined : 'pacemaker is not installed');
 if (reason) console.warn(`agents that set node attributes: skipped, ${reason}`);
 
@@ -22,11 +22,11 @@ clone dbs db meta promotable=true notify=true
 `;
 
 describe.skipIf(reason)("Pacemaker's unmodified agents", () => {
-  const room = new MachineRoom();
+  const room = new NamespaceCluster();
 
   beforeAll(async () => {
     await room.open(3);
-    await room.configure(`${roomConfiguration(room)}${CONFIGURATION}`);
+    await room.configure(`${baseConfiguration(room)}${CONFIGURATION}`);
   }, 120_000);
 
   afterAll(() => room.close(), 30_000);
@@ -52,7 +52,7 @@ describe.skipIf(reason)("Pacemaker's unmodified agents", () => {
     // The virtual IP has no stickiness and may move back as soon as the link is restored.
     expect(await room.machine(after).exec('ip', 'address', 'show', 'eth2')).toContain('10.77.2.100');
     await room.network.heal(machine, ['public']);
-    expect(room.power.orders).toEqual([]);
+    expect(room.power.executed).toEqual([]);
   }, 120_000);
 
   test('Stateful is promoted by its promotion scores, and fails over when the promoted node is lost', async () => {
@@ -73,8 +73,8 @@ describe.skipIf(reason)("Pacemaker's unmodified agents", () => {
     const machine = room.machine(name);
     const program = join(machine.options.directory, 'state/commands/attrd_updater');
     const call = `OCF_RESOURCE_INSTANCE=router ${program} --claim --name speaker`;
-    const told = await machine.exec('sh', '-c', `${call} --update ${name} || :; ${call} --query`);
-    return /host="(\w+)" value="\1"/.exec(told)?.[1];
+    const output = await machine.exec('sh', '-c', `${call} --update ${name} || :; ${call} --query`);
+    return /host="(\w+)" value="\1"/.exec(output)?.[1];
   }
 
   test('clone instances agree on one claim holder, and on another only after its node is fenced', async () => {

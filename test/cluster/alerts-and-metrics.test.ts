@@ -102,9 +102,9 @@ describe('alerts and metrics when a node is killed', () => {
       return web?.role === 'Started' && web.nodes[0] !== home;
     });
     await startReceiver();
-    const told = () => posted.flatMap(({ events }) => events);
-    const ofKind = (wanted: string) => told().filter(({ kind }) => kind === wanted);
-    const lost = () => told().filter(({ text }) => text === `Node ${home} is now lost`);
+    const reported = () => posted.flatMap(({ events }) => events);
+    const ofKind = (wanted: string) => reported().filter(({ kind }) => kind === wanted);
+    const lost = () => reported().filter(({ text }) => text === `Node ${home} is now lost`);
     // After three failed deliveries an event is retried a minute later.
     await until(
       'the webhook',
@@ -112,7 +112,7 @@ describe('alerts and metrics when a node is killed', () => {
       () => lost().length > 0 && ofKind('fencing').length > 0 && ofKind('resource').length > 0,
     );
     expect(lost()).toHaveLength(1);
-    expect(new Set(told().map(({ id }) => id)).size).toBe(told().length);
+    expect(new Set(reported().map(({ id }) => id)).size).toBe(reported().length);
     if (!existsSync(SAMPLE)) return;
     const written = (text: RegExp) => readFileSync(log(), 'utf8').match(text) ?? [];
     const wanted = [
@@ -151,10 +151,10 @@ describe('alerts and metrics when a node is killed', () => {
     );
     expect(Math.max(...downtimes.map(Number))).toBeGreaterThan(1);
     await until('the end of the failover', 20_000, async () => {
-      const told = await Promise.all(
+      const reported = await Promise.all(
         [0, 1, 2].map(async (index) => (await holdfast(index, 'metrics')).stdout),
       );
-      return /holdfast_failover_duration_seconds_count\{phase="start"\} [1-9]/.test(told.join(''));
+      return /holdfast_failover_duration_seconds_count\{phase="start"\} [1-9]/.test(reported.join(''));
     });
     const scraped = await fetch(`http://127.0.0.1:${metricsPort}/metrics`);
     expect(await scraped.text()).toContain('ha_cluster_corosync_quorate 1\n');
@@ -169,34 +169,37 @@ describe('alerts and metrics when a node is killed', () => {
   }, 90_000);
 
   test('a new leader delivers the pending alerts of a killed leader with the same ids', async () => {
-    const [hang, told] = ['hang', 'told'].map((name) => join(cluster.directory, name)) as [string, string];
+    const [hang, reported] = ['hang', 'told'].map((name) => join(cluster.directory, name)) as [
+      string,
+      string,
+    ];
     const agent = join(cluster.directory, 'agent');
-    const script = `echo "$HOLDFAST_NODE $HOLDFAST_alert_id $CRM_alert_node" >> ${told}; [ ! -e ${hang} ] || sleep 1000`;
+    const script = `echo "$HOLDFAST_NODE $HOLDFAST_alert_id $CRM_alert_node" >> ${reported}; [ ! -e ${hang} ] || sleep 1000`;
     writeFileSync(agent, `#!/bin/sh\n${script}\n`);
     chmodSync(agent, 0o755);
     writeFileSync(hang, '');
-    writeFileSync(told, '');
+    writeFileSync(reported, '');
     expect(await holdfast(0, 'configure', 'alert', 'own', agent, 'select', 'nodes')).toMatchObject({
       code: 0,
     });
     const { leader, nodes: before } = await settled();
-    const livesOf = new Map(before.map(({ name, incarnation }) => [name, incarnation]));
+    const incarnations = new Map(before.map(({ name, incarnation }) => [name, incarnation]));
     const victim = cluster.record.members.find(({ name }) => name !== leader)!.name;
     const lines = () =>
-      readFileSync(told, 'utf8')
+      readFileSync(reported, 'utf8')
         .trim()
         .split('\n')
         .map((line) => line.split(' '));
     const isBack = async (name: string, from: number) => {
       const { nodes } = await clientOf(cluster.record.members[from]!).status();
       return nodes.some(
-        (node) => node.name === name && node.state === 'online' && node.incarnation > livesOf.get(name)!,
+        (node) => node.name === name && node.state === 'online' && node.incarnation > incarnations.get(name)!,
       );
     };
     killMember(cluster.record, victim);
     await until('the first attempt', 60_000, () => lines().some((line) => line[2] === victim));
-    const [teller, id] = lines().find((line) => line[2] === victim)!;
-    expect(teller).toBe(leader);
+    const [sender, id] = lines().find((line) => line[2] === victim)!;
+    expect(sender).toBe(leader);
     const other = cluster.record.members.findIndex(({ name }) => name !== leader && name !== victim);
     await until('its return', 60_000, () => isBack(victim, other));
     rmSync(hang);

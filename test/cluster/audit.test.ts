@@ -1,16 +1,16 @@
 import { readFileSync } from 'node:fs';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { until } from './namespaces/run-command.ts';
-import { UNIT_TESTS_RUN, UnitDaemon } from './unit-daemon.ts';
+import { CAN_RUN_AS_UNIT, UnitDaemon } from './unit-daemon.ts';
 
-describe.runIf(UNIT_TESTS_RUN)('the audit log', () => {
+describe.runIf(CAN_RUN_AS_UNIT)('the audit log', () => {
   const daemon = new UnitDaemon();
   let second: UnitDaemon;
 
-  beforeAll(() => daemon.found(), 60_000);
+  beforeAll(() => daemon.initCluster(), 60_000);
   afterAll(async () => {
-    await second?.end();
-    await daemon.end();
+    await second?.destroy();
+    await daemon.destroy();
   });
 
   const done = (args: readonly string[], user = 'root') =>

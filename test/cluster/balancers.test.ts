@@ -4,14 +4,14 @@ import { connect } from 'node:net';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
-import { MachineRoom, roomConfiguration } from './namespaces/machine-room.ts';
-import { noNamespaces } from './namespaces/no-namespaces.ts';
+import { baseConfiguration, NamespaceCluster } from './namespaces/machine-room.ts';
+import { namespacesSkipReason } from './namespaces/no-namespaces.ts';
 import { pause, until } from './namespaces/run-command.ts';
 import { addressOf } from './namespaces/switch.ts';
-import { askAllTheTime, WEB_SERVER } from './web-traffic.ts';
+import { startWebClient, WEB_SERVER } from './web-traffic.ts';
 
 const reason =
-  noNamespaces() ??
+  namespacesSkipReason() ??
   (existsSync('/usr/sbin/haproxy') ? undefined : 'haproxy is not installed') ??
   (existsSync('/usr/lib/ocf/resource.d/pacemaker/Stateful') ? undefined : 'pacemaker is not installed');
 if (reason) console.warn(`HAProxy before a cluster: skipped, ${reason}`);
@@ -49,8 +49,8 @@ import os, signal, threading
 signal.signal(signal.SIGTERM, lambda *_: threading.Timer(1, os._exit, [0]).start())
 ${WEB_SERVER}`;
 
-const CONFIGURATION = (folder: string) => `
-primitive web ocf:holdfast:service params command="exec python3 ${folder}/web.py" ready_tcp=127.0.0.1:8000 \
+const CONFIGURATION = (directory: string) => `
+primitive web ocf:holdfast:service params command="exec python3 ${directory}/web.py" ready_tcp=127.0.0.1:8000 \
   op monitor interval=5s timeout=20s
 clone webs web
 primitive db ocf:pacemaker:Stateful op monitor interval=5s timeout=20s op monitor role=Promoted interval=6s timeout=20s
@@ -58,7 +58,7 @@ clone dbs db meta promotable=true notify=true
 `;
 
 describe.skipIf(reason)('HAProxy with health checks against the daemons', () => {
-  const room = new MachineRoom();
+  const room = new NamespaceCluster();
   const answers: string[] = [];
   const started: ChildProcess[] = [];
   const socket = () => join(room.directory, 'haproxy.sock');
@@ -91,7 +91,7 @@ describe.skipIf(reason)('HAProxy with health checks against the daemons', () => 
   beforeAll(async () => {
     await room.open(3, { balancers: '0.0.0.0' });
     writeFileSync(join(room.directory, 'web.py'), GRACEFUL_SERVER);
-    await room.configure(`${roomConfiguration(room)}${CONFIGURATION(room.directory)}`);
+    await room.configure(`${baseConfiguration(room)}${CONFIGURATION(room.directory)}`);
     // HAProxy shows every server as UP until its first check, even if the server is not running.
     await room.settled();
     writeFileSync(join(room.directory, 'haproxy.cfg'), haproxy(socket()));
@@ -111,7 +111,7 @@ describe.skipIf(reason)('HAProxy with health checks against the daemons', () => 
 
   test('drains a node in standby without a failed request, and uses it again when it is online', async () => {
     await untilStates('web', { m1: /^UP/, m2: /^UP/, m3: /^UP/ });
-    started.push(askAllTheTime(room.network, 'http://127.0.0.1:8080/', answers));
+    started.push(startWebClient(room.network, 'http://127.0.0.1:8080/', answers));
     await until('answers of all', 20_000, () => room.machines.every(({ name }) => answers.includes(name)));
     const before = answers.length;
     const cli = (command: string) => room.machine('m1').holdfast(command);

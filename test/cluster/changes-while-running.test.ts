@@ -7,7 +7,7 @@ import { editConfiguration } from '../../packages/admin/src/configuration/edit-c
 import { isMissing } from '../../resource-agents/test/built-agents.ts';
 import { ROOT } from './loopback-cluster.ts';
 import type { Machine } from './namespaces/machine.ts';
-import { MachineRoom, roomConfiguration } from './namespaces/machine-room.ts';
+import { baseConfiguration, NamespaceCluster } from './namespaces/machine-room.ts';
 import { pause, until } from './namespaces/run-command.ts';
 
 const skipped = isMissing(
@@ -24,7 +24,7 @@ const TIMED =
   'op start interval=0 timeout=60s op stop interval=0 timeout=60s op monitor interval=5s timeout=30s';
 
 /** A shell script that lists the test services on a host with the operating system's own tools. */
-const LOOK = `
+const LIST_SERVICES = `
 ip -o -4 address show dev eth2 | grep -o '10[.]77[.]2[.]20[0-9]'
 awk '$2 ~ "^/run/disk" { print $2 }' /proc/mounts
 ps -C sleep -o args= | grep -o 'sleep 770[0-9]'
@@ -58,7 +58,7 @@ function running(place: number): string[] {
 }
 
 describe.skipIf(skipped)('changes to running resources of five different agents', () => {
-  const room = new MachineRoom();
+  const room = new NamespaceCluster();
 
   beforeAll(async () => {
     await room.open(3, {
@@ -67,9 +67,9 @@ describe.skipIf(skipped)('changes to running resources of five different agents'
       heartbeatIntervalMs: 500,
       detectionTimeoutMs: 15_000,
     });
-    await room.configure(roomConfiguration(room).split('primitive vip')[0] ?? '');
+    await room.configure(baseConfiguration(room).split('primitive vip')[0] ?? '');
     await put(resources(1));
-    await runs(running(1));
+    await expectOnlyRunning(running(1));
   }, 240_000);
 
   afterAll(() => room.close(), 30_000);
@@ -84,8 +84,8 @@ describe.skipIf(skipped)('changes to running resources of five different agents'
   }
 
   /** Returns the test services that are running on all hosts. */
-  async function everything(): Promise<string[]> {
-    const found = await Promise.all(room.machines.map((machine) => machine.exec('sh', '-c', LOOK)));
+  async function runningServices(): Promise<string[]> {
+    const found = await Promise.all(room.machines.map((machine) => machine.exec('sh', '-c', LIST_SERVICES)));
     return found
       .flatMap((text) => text.trim().split('\n'))
       .filter(Boolean)
@@ -93,18 +93,18 @@ describe.skipIf(skipped)('changes to running resources of five different agents'
   }
 
   /** Waits until exactly these services run, once each, and checks that the status shows no leftovers. */
-  async function runs(wanted: readonly string[]): Promise<void> {
+  async function expectOnlyRunning(wanted: readonly string[]): Promise<void> {
     await until(`only ${wanted.join(', ') || 'nothing'} to run`, 90_000, async () => {
-      const now = await everything();
+      const now = await runningServices();
       if (now.join() !== [...wanted].sort().join()) throw new Error(`it is ${now.join(', ')}`);
       const status = await room.status();
       if (status.transition?.state !== 'idle') throw new Error(JSON.stringify(status.transition));
       return true;
     });
-    const { resources: told, failures } = await room.status();
-    expect(told.filter(({ removed }) => removed)).toEqual([]);
+    const { resources: reported, failures } = await room.status();
+    expect(reported.filter(({ removed }) => removed)).toEqual([]);
     expect(failures).toEqual([]);
-    expect(room.power.orders).toEqual([]);
+    expect(room.power.executed).toEqual([]);
   }
 
   async function restart(machine: Machine): Promise<void> {
@@ -113,7 +113,7 @@ describe.skipIf(skipped)('changes to running resources of five different agents'
     // A daemon that is killed during disk I/O holds the lock on its store until the I/O completes.
     await until('the end of the daemon', 30_000, () => !existsSync(`/proc/${machine.pid}/root/proc/${pid}`));
     machine.startDaemon();
-    await machine.answering();
+    await machine.awaitDaemon();
   }
 
   /** Kills and restarts every daemon in the middle of the transition, starting with the leader. */
@@ -125,18 +125,18 @@ describe.skipIf(skipped)('changes to running resources of five different agents'
 
   test('changed parameters replace the old instances', async () => {
     await put(resources(2));
-    await runs(running(2));
+    await expectOnlyRunning(running(2));
   }, 120_000);
 
   test('changed parameters replace the old instances even if every daemon restarts meanwhile', async () => {
     await put(resources(3));
     await restartAll();
-    await runs(running(3));
+    await expectOnlyRunning(running(3));
   }, 180_000);
 
   test('changed agents replace the old instances', async () => {
     await put(resources(4, 'second'));
-    await runs(running(4));
+    await expectOnlyRunning(running(4));
   }, 120_000);
 
   test('renamed resources run once each, under their new names', async () => {
@@ -144,9 +144,16 @@ describe.skipIf(skipped)('changes to running resources of five different agents'
     await editConfiguration(client(), (draft) => {
       for (const id of ids) draft.rename(id, `new-${id}`);
     });
-    await runs(running(4));
-    const told = (await room.status()).resources.map(({ id }) => id);
-    expect(told.sort()).toEqual(['fence', 'new-address', 'new-disk', 'new-job', 'new-store', 'new-strict']);
+    await expectOnlyRunning(running(4));
+    const reported = (await room.status()).resources.map(({ id }) => id);
+    expect(reported.sort()).toEqual([
+      'fence',
+      'new-address',
+      'new-disk',
+      'new-job',
+      'new-store',
+      'new-strict',
+    ]);
   }, 240_000);
 
   test('deleted resources stop even if every daemon restarts meanwhile', async () => {
@@ -154,7 +161,7 @@ describe.skipIf(skipped)('changes to running resources of five different agents'
       draft.delete(['address', 'disk', 'job', 'store', 'strict'].map((id) => `new-${id}`)),
     );
     await restartAll();
-    await runs([]);
+    await expectOnlyRunning([]);
   }, 180_000);
 
   test('clones with notify=true run once even if the agent lacks notify, and stop when deleted', async () => {
@@ -184,18 +191,18 @@ clone deaf-clone deaf meta notify=true clone-max=1
         failed: false,
       });
     expect(status.failures).toEqual([]);
-    const plans = room
+    const transitions = room
       .logs(100_000)
       .split('\n')
       .filter((line) => line.includes('"transition-ended"'));
-    const failed = plans.filter((line) => {
+    const failed = transitions.filter((line) => {
       const { time, failed: count } = JSON.parse(line) as { time: number | string; failed: number };
       return count > 0 && new Date(time).getTime() > began;
     });
     expect(failed).toEqual([]);
     await editConfiguration(client(), (draft) => draft.delete(ids.flatMap((id) => [`${id}-clone`, id])));
     await until('their end', 60_000, async () => (await states()).length === 0);
-    await runs([]);
+    await expectOnlyRunning([]);
   }, 180_000);
 
   test('a resource with a misspelled parameter causes no fencing and can be deleted', async () => {
@@ -218,6 +225,6 @@ clone deaf-clone deaf meta notify=true clone-max=1
     });
     await pause(10_000);
     await editConfiguration(client(), (draft) => draft.delete(['typo']));
-    await runs([]);
+    await expectOnlyRunning([]);
   }, 120_000);
 });

@@ -4,7 +4,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { StatusReport } from '@holdfast/protocol';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { clientOf } from '../../packages/lab/src/dev-faults.ts';
-import { findReturnedCopies, ServicePoller } from '../../packages/lab/src/service-poller.ts';
+import { findOverlappingInstances, ServicePoller } from '../../packages/lab/src/service-poller.ts';
 import { ROOT, startLoopbackCluster } from './loopback-cluster.ts';
 import { until } from './namespaces/run-command.ts';
 
@@ -36,7 +36,7 @@ describe('SIGTERM to the daemon on the node that runs the service', () => {
     const home = await until(
       'the service',
       30_000,
-      async () => poller.lastAnswer && runningOn(await statusFrom(first)),
+      async () => poller.lastResponse && runningOn(await statusFrom(first)),
     );
     const witness = cluster.record.members.find((member) => member.name !== home)!.name;
     const pid = cluster.supervisor.pidOf(home)!;
@@ -57,7 +57,7 @@ describe('SIGTERM to the daemon on the node that runs the service', () => {
       const node = (await statusFrom(witness)).nodes.find((candidate) => candidate.name === home);
       return node?.state === 'online' && node.voter;
     });
-    expect(findReturnedCopies(poller.samples)).toEqual([]);
+    expect(findOverlappingInstances(poller.samples)).toEqual([]);
   }, 120_000);
 
   test('exits with code 0 while it is still starting', async () => {

@@ -4,9 +4,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { pause, until } from './namespaces/run-command.ts';
-import { UNIT_TESTS_RUN, UnitDaemon, type UnitDaemonOptions } from './unit-daemon.ts';
+import { CAN_RUN_AS_UNIT, UnitDaemon, type UnitDaemonOptions } from './unit-daemon.ts';
 
-describe.runIf(UNIT_TESTS_RUN)('two hosts with the same node identity', () => {
+describe.runIf(CAN_RUN_AS_UNIT)('two hosts with the same node identity', () => {
   const daemons = new Map<string, UnitDaemon>();
   const started: UnitDaemon[] = [];
 
@@ -29,28 +29,28 @@ describe.runIf(UNIT_TESTS_RUN)('two hosts with the same node identity', () => {
   function nodesOf(asked: UnitDaemon): readonly { name: string; state: string; incarnation: number }[] {
     return JSON.parse(asked.holdfast(['status', '--json']).stdout).nodes;
   }
-  const livesOf = () => nodesOf(first()).map(({ name, incarnation }) => [name, incarnation]);
+  const incarnations = () => nodesOf(first()).map(({ name, incarnation }) => [name, incarnation]);
   const stateOf = (name: string, asked = first()) =>
     nodesOf(asked).find((each) => each.name === name)?.state ?? 'unknown';
 
-  const endOf = (daemon: UnitDaemon) =>
+  const exitCodeOf = (daemon: UnitDaemon) =>
     until('its end', 40_000, () =>
       daemon.process.exitCode === null ? undefined : `${daemon.process.exitCode}`,
     );
 
-  async function begin(): Promise<void> {
+  async function startCluster(): Promise<void> {
     daemons.set('n1', start('n1'));
-    await first().found();
+    await first().initCluster();
     for (const name of ['n2', 'n3']) daemons.set(name, await admit(name));
   }
 
-  async function end(): Promise<void> {
-    for (const daemon of started.splice(0)) await daemon.end();
+  async function stopCluster(): Promise<void> {
+    for (const daemon of started.splice(0)) await daemon.destroy();
     daemons.clear();
   }
 
-  beforeAll(begin, 90_000);
-  afterAll(end);
+  beforeAll(startCluster, 90_000);
+  afterAll(stopCluster);
 
   // The keys of two nodes determine which of them dials the other, so every node is tested.
   test.each(['n1', 'n2', 'n3'])(
@@ -62,16 +62,16 @@ describe.runIf(UNIT_TESTS_RUN)('two hosts with the same node identity', () => {
       cpSync(join(original.folder, 'state'), join(folder, 'state'), { recursive: true });
       // On another host, no process would have the PID that is in the lock file.
       rmSync(join(folder, 'state/store/lock'), { force: true });
-      const livesBefore = livesOf();
+      const incarnationsBefore = incarnations();
       const copy = start(name, { folder, within: anotherBoot(folder) });
-      expect(await endOf(copy)).toBe('65');
+      expect(await exitCodeOf(copy)).toBe('65');
       expect(readFileSync(copy.logFile, 'utf8')).toMatch(/"code":"MEMBER_COPIED"/);
       await pause(3000);
       expect(original.process.exitCode).toBeNull();
       // On a busy host any node may be briefly unreachable, with or without a clone.
       for (const each of daemons.keys())
         await until(`${each} online`, 20_000, () => stateOf(each, original) === 'online');
-      expect(livesOf()).toEqual(livesBefore);
+      expect(incarnations()).toEqual(incarnationsBefore);
       const since = readFileSync(first().logFile, 'utf8').slice(before);
       expect(since).not.toMatch(/"event":"store-outdated"/);
     },
@@ -99,12 +99,12 @@ describe.runIf(UNIT_TESTS_RUN)('two hosts with the same node identity', () => {
     const before = [first(), old].map((each) => linesOf(each));
     old.process.kill('SIGCONT');
     let last = old;
-    if ((await endOf(old)) === '1') {
+    if ((await exitCodeOf(old)) === '1') {
       // The daemon first learned from the Raft log that its incarnation was fenced. systemd would restart it.
       expect(readFileSync(old.logFile, 'utf8')).toContain('this life of the member was proven fenced');
       last = start('n3', { folder: old.folder });
     }
-    expect(await endOf(last)).toBe('65');
+    expect(await exitCodeOf(last)).toBe('65');
     expect(readFileSync(last.logFile, 'utf8')).toMatch(/"code":"MEMBER_REPLACED"/);
     const after = [first(), old].map((each) => linesOf(each));
     expect(after.map((count, at) => count - before[at]!).filter((added) => added > 40)).toEqual([]);
@@ -113,17 +113,17 @@ describe.runIf(UNIT_TESTS_RUN)('two hosts with the same node identity', () => {
   test('a removed node logs who removed it when it restarts, and can rejoin', async () => {
     const old = daemons.get('n2')!;
     expect(first().holdfast(['cluster', 'remove', 'n2'])).toMatchObject({ code: 0 });
-    expect(await endOf(old)).toBe('0');
+    expect(await exitCodeOf(old)).toBe('0');
     const again = start('n2', { folder: old.folder });
-    expect(await endOf(again)).toBe('65');
+    expect(await exitCodeOf(again)).toBe('65');
     expect(readFileSync(again.logFile, 'utf8')).toMatch(/not n2 any more: root on n1 removed it at 20/);
     daemons.set('n2', await admit('n2'));
   }, 90_000);
 });
 
 /** Returns a command prefix that runs a daemon with a different boot ID. */
-function anotherBoot(folder: string): readonly string[] {
-  const file = join(folder, 'boot-id');
+function anotherBoot(directory: string): readonly string[] {
+  const file = join(directory, 'boot-id');
   writeFileSync(file, `${randomUUID()}\n`);
   const script = 'mount --bind "$0" /proc/sys/kernel/random/boot_id && exec "$@"';
   return ['unshare', '--mount', 'sh', '-c', script, file];

@@ -2,13 +2,13 @@ import { appendFileSync, existsSync, readdirSync, readFileSync, writeFileSync } 
 import { join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
-import { DatabaseRoom } from './databases/database-room.ts';
-import { ownMariadb } from './databases/own-mariadb.ts';
-import { ownPostgres } from './databases/own-postgres.ts';
+import { DatabaseCluster } from './databases/database-room.ts';
+import { holdfastMariadb } from './databases/own-mariadb.ts';
+import { holdfastPostgres } from './databases/own-postgres.ts';
 import { PROGRAMS } from './databases/postgres.ts';
 import { WriteObserver } from './databases/write-observer.ts';
 import type { Machine } from './namespaces/machine.ts';
-import { noNamespaces } from './namespaces/no-namespaces.ts';
+import { namespacesSkipReason } from './namespaces/no-namespaces.ts';
 import { until } from './namespaces/run-command.ts';
 
 const IS_SHORT = process.env.HOLDFAST_EVENTS !== 'all';
@@ -17,18 +17,18 @@ const LONGEST_MS = 600_000;
 const CASES = [
   {
     name: 'PostgreSQL',
-    database: ownPostgres,
+    database: holdfastPostgres,
     clone: 'pgs',
     server: `${PROGRAMS}/postgres`,
     settings: 'pg/data/postgresql.conf',
     data: { parent: 'pg', name: 'data', vital: 'global/pg_control' },
-    limit: [...ownPostgres.client(), '-c', 'show max_connections'],
+    limit: [...holdfastPostgres.client(), '-c', 'show max_connections'],
     /** PostgreSQL refuses to start a standby whose `max_connections` is lower than the primary's. */
     lowersPrimaryFirst: true,
   },
   {
     name: 'MariaDB',
-    database: ownMariadb,
+    database: holdfastMariadb,
     clone: 'dbs',
     server: '/usr/sbin/mariadbd',
     settings: 'my.cnf',
@@ -40,13 +40,13 @@ const CASES = [
 
 for (const { name, database, clone, server, settings, data, limit, lowersPrimaryFirst } of CASES) {
   const reason =
-    noNamespaces() ??
+    namespacesSkipReason() ??
     (existsSync(server) ? undefined : `${name} is not installed`) ??
-    (IS_SHORT && database !== ownPostgres ? 'it takes minutes (npm run test:soak)' : undefined);
+    (IS_SHORT && database !== holdfastPostgres ? 'it takes minutes (npm run test:soak)' : undefined);
   if (reason) console.warn(`db commands on ${name}: skipped, ${reason}`);
 
   describe.skipIf(reason)(`db commands on ${name}`, { timeout: LONGEST_MS }, () => {
-    const databases = new DatabaseRoom(database);
+    const databases = new DatabaseCluster(database);
     const { room } = databases;
     const id = database.resource;
     let observer: WriteObserver;
@@ -58,7 +58,7 @@ for (const { name, database, clone, server, settings, data, limit, lowersPrimary
     const configure = (line: string, machines: readonly Machine[] = room.machines) => {
       for (const { disk } of machines) appendFileSync(join(disk, settings), `${line}\n`);
     };
-    const whole = () =>
+    const awaitHealthy = () =>
       until('a primary with two synchronous replicas', 180_000, async () => {
         const primary = room.machine(await databases.ready());
         const text = await primary.holdfast('db status');
@@ -69,7 +69,7 @@ for (const { name, database, clone, server, settings, data, limit, lowersPrimary
     /** Runs a command while clients write, and checks that no commit is lost and no constraint is left. */
     const underLoad = async (machine: Machine, command: string) => {
       let output = '';
-      const { lost, awayMs } = await databases.under(async () => {
+      const { lost, awayMs } = await databases.underWriteLoad(async () => {
         output = await run(machine, command);
       });
       console.log(`${command}: no writes for ${awayMs} ms\n${output}`);
@@ -92,7 +92,7 @@ for (const { name, database, clone, server, settings, data, limit, lowersPrimary
     });
 
     test('a switchover promotes the named replica, and the virtual IP follows', async () => {
-      const { primary, other } = await whole();
+      const { primary, other } = await awaitHealthy();
       expect(await underLoad(primary, `db switchover --to ${other.name}`)).toContain('exit 0');
       expect(await databases.promoted()).toBe(other.name);
       expect(await room.holderOf('vip')).toBe(other.name);
@@ -106,17 +106,17 @@ for (const { name, database, clone, server, settings, data, limit, lowersPrimary
     test.skipIf(IS_SHORT).each(['move', 'node'])(
       'a %s drill returns the primary to its node',
       async (kind) => {
-        const { primary, other } = await whole();
+        const { primary, other } = await awaitHealthy();
         const output = await underLoad(other, `drill ${id} --kind ${kind} --yes`);
         expect(output).toContain('exit 0');
         expect(output).not.toContain('answered all the time');
-        expect((await whole()).primary.name).toBe(primary.name);
+        expect((await awaitHealthy()).primary.name).toBe(primary.name);
         expect((await room.status()).failures).toEqual([]);
       },
     );
 
     test.skipIf(IS_SHORT)('commands that cannot succeed are refused, and change nothing', async () => {
-      const { primary, replica, other } = await whole();
+      const { primary, replica, other } = await awaitHealthy();
       const refuses = async (command: string, problem: string) =>
         expect((await run(primary, `${command} --wait 2`)).replace(/\s+/g, ' ')).toMatch(
           new RegExp(`${problem}.*exit 1 $`),
@@ -142,8 +142,8 @@ for (const { name, database, clone, server, settings, data, limit, lowersPrimary
     test.skipIf(IS_SHORT)(
       'a switchover that is interrupted after the demotion does not switch back',
       async () => {
-        const { primary, replica } = await whole();
-        const { lost } = await databases.under(async () => {
+        const { primary, replica } = await awaitHealthy();
+        const { lost } = await databases.underWriteLoad(async () => {
           const pidFile = '/run/switchover.pid';
           const command = primary.holdfast(
             `db switchover --to ${replica.name} 2>&1 & echo $! > ${pidFile}; wait $!; echo "exit $?"`,
@@ -157,14 +157,14 @@ for (const { name, database, clone, server, settings, data, limit, lowersPrimary
         expect(lost).toEqual([]);
         for (const endMs = Date.now() + 40_000; Date.now() < endMs; await setTimeout(500))
           expect(await databases.promoted()).toBe(replica.name);
-        await whole();
+        await awaitHealthy();
         expect(await underLoad(primary, 'db switchover')).toContain('exit 0');
       },
     );
 
     test.skipIf(IS_SHORT)('the running database can be renamed, and renamed back', async () => {
-      const { primary } = await whole();
-      const { lost } = await databases.under(async () => {
+      const { primary } = await awaitHealthy();
+      const { lost } = await databases.underWriteLoad(async () => {
         for (const [from, to] of [
           [id, 'orders'],
           ['orders', id],
@@ -189,8 +189,8 @@ for (const { name, database, clone, server, settings, data, limit, lowersPrimary
     test.skipIf(IS_SHORT)(
       'a replica takes over from a primary that died while its daemon was down',
       async () => {
-        const { primary } = await whole();
-        const { lost } = await databases.under(async () => {
+        const { primary } = await awaitHealthy();
+        const { lost } = await databases.underWriteLoad(async () => {
           await primary.holdfast('maintenance on');
           const pid = String(await databases.serverPid(primary.name));
           // A change that is larger than the state causes a snapshot, from which the daemon then starts.
@@ -200,7 +200,7 @@ for (const { name, database, clone, server, settings, data, limit, lowersPrimary
           await primary.exec('kill', '-KILL', pid);
           // The probe is the only action that sees the server gone.
           primary.startDaemon();
-          await primary.answering();
+          await primary.awaitDaemon();
           await until('the probe', 30_000, async () => !(await databases.roles()).has(primary.name));
           await primary.holdfast(`node standby ${primary.name}`);
           await until('the status to drop the dead server', 30_000, async () => {
@@ -219,7 +219,7 @@ for (const { name, database, clone, server, settings, data, limit, lowersPrimary
     test.skipIf(IS_SHORT)(
       'a node that was off during a rename returns without restarting the others',
       async () => {
-        const { primary, replica, other } = await whole();
+        const { primary, replica, other } = await awaitHealthy();
         const pids = () => Promise.all([primary, other].map((each) => databases.serverPid(each.name)));
         const shows = (pattern: RegExp) =>
           until(`${pattern}`, 180_000, async () => pattern.test(await primary.holdfast('db status')));
@@ -244,8 +244,8 @@ for (const { name, database, clone, server, settings, data, limit, lowersPrimary
     );
 
     test.skipIf(IS_SHORT)('the database recovers from the deletion of its replication record', async () => {
-      const { primary } = await whole();
-      const { lost } = await databases.under(async () => {
+      const { primary } = await awaitHealthy();
+      const { lost } = await databases.underWriteLoad(async () => {
         await primary.holdfast(`configure delete replication-of-${id}`);
         await until('a new record', 120_000, async () =>
           (await primary.holdfast('configure show')).includes(`replication-of-${id}=`),
@@ -253,12 +253,12 @@ for (const { name, database, clone, server, settings, data, limit, lowersPrimary
       });
       expect(lost).toEqual([]);
       await primary.holdfast(`resource cleanup ${id}`);
-      await whole();
+      await awaitHealthy();
       expect(await underLoad(primary, 'db switchover')).toContain('exit 0');
     });
 
     test.skipIf(IS_SHORT)('a restart raises a setting with one switchover', async () => {
-      const { primary } = await whole();
+      const { primary } = await awaitHealthy();
       configure('max_connections = 170');
       await until('the pending restart', 30_000, async () => {
         return (
@@ -275,7 +275,7 @@ for (const { name, database, clone, server, settings, data, limit, lowersPrimary
     });
 
     test.skipIf(IS_SHORT)('a restart lowers a setting', async () => {
-      const { primary } = await whole();
+      const { primary } = await awaitHealthy();
       configure('max_connections = 60');
       expect(await underLoad(primary, 'db restart')).toContain('exit 0');
       expect(await Promise.all(room.machines.map(limitOn))).toEqual([60, 60, 60]);
@@ -285,7 +285,7 @@ for (const { name, database, clone, server, settings, data, limit, lowersPrimary
     test.skipIf(IS_SHORT)(
       'a restart does not switch over when only the primary has a changed setting',
       async () => {
-        const { primary } = await whole();
+        const { primary } = await awaitHealthy();
         configure('max_connections = 180', [primary]);
         // PostgreSQL standbys must run with the primary's value, so the value in their own files stays pending.
         const end = lowersPrimaryFirst ? /has not taken max_connections.*exit 1/s : /exit 0/;
@@ -299,12 +299,12 @@ for (const { name, database, clone, server, settings, data, limit, lowersPrimary
     );
 
     test.skipIf(IS_SHORT)('a restart stops at the first server that does not start', async () => {
-      const { primary, replica, other } = await whole();
+      const { primary, replica, other } = await awaitHealthy();
       const pids = () => Promise.all([primary, other].map((each) => databases.serverPid(each.name)));
       const before = await pids();
       const path = join(replica.disk, settings);
       const sound = readFileSync(path, 'utf8');
-      configure(database === ownPostgres ? "shared_preload_libraries = 'absent'" : 'absent_option = 1', [
+      configure(database === holdfastPostgres ? "shared_preload_libraries = 'absent'" : 'absent_option = 1', [
         replica,
       ]);
       expect(await underLoad(primary, 'db restart')).toMatch(
@@ -316,7 +316,7 @@ for (const { name, database, clone, server, settings, data, limit, lowersPrimary
     });
 
     test.skipIf(IS_SHORT)('reinit replaces a replica that does not start, and keeps its data', async () => {
-      const { primary, replica } = await whole();
+      const { primary, replica } = await awaitHealthy();
       await primary.holdfast(`node standby ${replica.name}`);
       await until('the stop', 60_000, async () => !(await databases.roles()).has(replica.name));
       writeFileSync(join(replica.disk, data.parent, data.name, data.vital), 'damaged');
@@ -327,15 +327,15 @@ for (const { name, database, clone, server, settings, data, limit, lowersPrimary
       expect(await run(primary, `db reinit ${replica.name}`)).toContain('exit 0');
       const aside = readdirSync(join(replica.disk, data.parent)).filter((each) => each.includes('.aside-'));
       expect(aside).toHaveLength(1);
-      await whole();
+      await awaitHealthy();
       expect(await underLoad(primary, `db switchover --to ${replica.name}`)).toContain('exit 0');
     });
 
     test.skipIf(IS_SHORT)(
       'the database returns when the command and the target are lost in a switchover',
       async () => {
-        const { primary, replica } = await whole();
-        const { lost } = await databases.under(async () => {
+        const { primary, replica } = await awaitHealthy();
+        const { lost } = await databases.underWriteLoad(async () => {
           const command = run(replica, `db switchover --to ${replica.name}`).catch(() => '');
           await until(
             'the demotion',
@@ -348,10 +348,10 @@ for (const { name, database, clone, server, settings, data, limit, lowersPrimary
         expect(lost).toEqual([]);
         expect(observer.overlaps()).toEqual([]);
         await databases.repair(replica.name);
-        await whole();
+        await awaitHealthy();
         expect(await run(primary, 'db restart --wait 1')).toMatch(/another db command.*exit 1/s);
         await primary.holdfast(`resource clear ${clone}`);
-        await whole();
+        await awaitHealthy();
         expect(await underLoad(primary, 'db switchover')).toContain('exit 0');
       },
     );

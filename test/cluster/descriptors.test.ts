@@ -14,7 +14,7 @@ import { clientOf } from '../../packages/lab/src/dev-faults.ts';
 import { loadConfiguration } from '../../packages/lab/src/load-configuration.ts';
 import { ROOT, startLoopbackCluster } from './loopback-cluster.ts';
 import { until } from './namespaces/run-command.ts';
-import { UNIT_TESTS_RUN, UnitDaemon } from './unit-daemon.ts';
+import { CAN_RUN_AS_UNIT, UnitDaemon } from './unit-daemon.ts';
 
 /** An agent that lists its open descriptors and, like many agents, lets its service inherit them. */
 const AGENT = `#!/bin/sh
@@ -50,8 +50,8 @@ exit 0
 `;
 
 /** A running node, started either by hand or as the systemd unit starts it. */
-interface Started {
-  readonly folder: string;
+interface StartedNode {
+  readonly directory: string;
   readonly pid: () => number;
   load(text: string): Promise<void>;
   /** Waits until the cluster is idle. Operations in flight when the spawner dies might never be cleaned up. */
@@ -63,11 +63,11 @@ interface Started {
 
 type Settings = Readonly<Record<string, unknown>>;
 
-async function startByHand(settings: Settings): Promise<Started> {
+async function startByHand(settings: Settings): Promise<StartedNode> {
   const cluster = await startLoopbackCluster({ nodes: 1, settings });
   const [member] = cluster.record.members;
   return {
-    folder: cluster.directory,
+    directory: cluster.directory,
     pid: () => cluster.supervisor.pidOf('n1')!,
     load: async (text) => void (await loadConfiguration(clientOf(member!), text, 'test')),
     rest: async () => {
@@ -82,11 +82,11 @@ async function startByHand(settings: Settings): Promise<Started> {
   };
 }
 
-async function startAsUnit(settings: Settings): Promise<Started> {
+async function startAsUnit(settings: Settings): Promise<StartedNode> {
   const daemon = new UnitDaemon({ settings });
-  await daemon.found();
+  await daemon.initCluster();
   return {
-    folder: daemon.folder,
+    directory: daemon.folder,
     pid: () => daemon.process.pid!,
     load: async (text) => {
       const loaded = daemon.holdfast(['configure', 'load', 'update', '-'], { input: text });
@@ -103,18 +103,18 @@ async function startAsUnit(settings: Settings): Promise<Started> {
     },
     stop: async () => {
       daemon.holdfast(['cluster', 'stop', '--all']);
-      await daemon.end();
+      await daemon.destroy();
     },
   };
 }
 
 describe.each([
   { as: 'by hand', start: startByHand, runs: true, sleeps: 0 },
-  { as: 'as the unit does', start: startAsUnit, runs: UNIT_TESTS_RUN, sleeps: 2 },
+  { as: 'as the unit does', start: startAsUnit, runs: CAN_RUN_AS_UNIT, sleeps: 2 },
 ])(
   'the children of a daemon started $as inherit only stdin, stdout and stderr',
   ({ start, runs, sleeps }) => {
-    let member: Started;
+    let member: StartedNode;
     let seen = '';
     // A unique sleep duration identifies the services among all processes of the host.
     const seconds = 100_000 + (process.pid % 80_000) * 10 + sleeps;
@@ -122,21 +122,21 @@ describe.each([
 
     beforeAll(async () => {
       if (!runs) return;
-      const folder = join(ROOT, 'node_modules/.cache/holdfast-descriptors');
+      const directory = join(ROOT, 'node_modules/.cache/holdfast-descriptors');
       for (const [path, text] of [
-        [join(folder, 'ocf/test/lister'), AGENT],
-        [join(folder, 'fence/fence_lister'), FENCE_AGENT],
+        [join(directory, 'ocf/test/lister'), AGENT],
+        [join(directory, 'fence/fence_lister'), FENCE_AGENT],
       ] as const) {
         mkdirSync(dirname(path), { recursive: true });
         writeFileSync(path, text);
         chmodSync(path, 0o755);
       }
       const settings = {
-        agentDirs: [join(ROOT, 'resource-agents/dist/ocf'), join(folder, 'ocf')],
-        fenceAgentDirs: [join(folder, 'fence')],
+        agentDirs: [join(ROOT, 'resource-agents/dist/ocf'), join(directory, 'ocf')],
+        fenceAgentDirs: [join(directory, 'fence')],
       };
       member = await start(settings);
-      seen = join(member.folder, 'seen');
+      seen = join(member.directory, 'seen');
       const monitor = 'op monitor interval=1s timeout=20s';
       await member.load(`
       primitive fence stonith:fence_lister params seen="${seen}" ${monitor}
@@ -147,7 +147,7 @@ describe.each([
     afterAll(() => member?.stop(), 30_000);
 
     /** Waits for a new spawner and new services, checks their descriptors and returns their PIDs. */
-    async function lookAtAll(before: readonly number[]): Promise<number[]> {
+    async function checkDescriptors(before: readonly number[]): Promise<number[]> {
       const fresh = (text: string) =>
         until(text, 40_000, () => member.processesWith(text).find((pid) => !before.includes(pid)));
       const spawner = await fresh('spawner.mjs');
@@ -174,11 +174,11 @@ describe.each([
     test.runIf(runs)(
       'holds for agents, fence agents, services and the spawner, also after each is restarted',
       async () => {
-        const first = await lookAtAll([]);
+        const first = await checkDescriptors([]);
         await member.rest();
         for (const run of ['start', 'monitor', 'fence']) rmSync(`${seen}.${run}`);
         for (const pid of first) process.kill(pid, 'SIGKILL');
-        await lookAtAll(first);
+        await checkDescriptors(first);
       },
       120_000,
     );

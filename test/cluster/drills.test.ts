@@ -1,20 +1,20 @@
 import { existsSync } from 'node:fs';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import type { DrillKind, DrillReport } from '../../packages/client/src/index.ts';
-import { MachineRoom, roomConfiguration, VIRTUAL_ADDRESS } from './namespaces/machine-room.ts';
-import { noNamespaces } from './namespaces/no-namespaces.ts';
+import { baseConfiguration, NamespaceCluster, VIRTUAL_IP } from './namespaces/machine-room.ts';
+import { namespacesSkipReason } from './namespaces/no-namespaces.ts';
 import { until } from './namespaces/run-command.ts';
 
-const reason = noNamespaces();
+const reason = namespacesSkipReason();
 if (reason) console.warn(`drills in network namespaces: skipped, ${reason}`);
 const noStateful = !existsSync('/usr/lib/ocf/resource.d/pacemaker/Stateful');
 if (noStateful)
   console.warn('the drill of a promoted role: skipped, ocf:pacemaker:Stateful is not installed');
 
-const SERVER = `require('net').createServer((s) => s.end()).listen(8080, '${VIRTUAL_ADDRESS}')`;
+const SERVER = `require('net').createServer((s) => s.end()).listen(8080, '${VIRTUAL_IP}')`;
 
 describe.skipIf(reason)('drills on three nodes', () => {
-  const room = new MachineRoom();
+  const room = new NamespaceCluster();
 
   beforeAll(async () => {
     await room.open(3);
@@ -26,7 +26,7 @@ primitive each ocf:holdfast:service params command="exec sleep 100000" op monito
 clone eachs each
 rsc_defaults resource-stickiness=1
 `;
-    await room.configure(roomConfiguration(room) + web);
+    await room.configure(baseConfiguration(room) + web);
     await room.settled();
   }, 120_000);
 
@@ -45,16 +45,16 @@ rsc_defaults resource-stickiness=1
     return until(`the report of ${id}`, 90_000, async () => (await reports()).find((each) => each.id === id));
   }
 
-  async function begin(kind: DrillKind, from: string) {
+  async function startDrill(kind: DrillKind, from: string) {
     await until('a forecast', 20_000, async () => (await room.status()).forecast);
-    const wish = { resource: 'web', kind, probe: `${VIRTUAL_ADDRESS}:8080` };
-    const answer = await room.machine(from).client.drill(wish);
+    const request = { resource: 'web', kind, probe: `${VIRTUAL_IP}:8080` };
+    const answer = await room.machine(from).client.drill(request);
     if (!('id' in answer)) throw new Error('it was put in the calendar');
     return answer;
   }
 
   /** Checks that the service is back on `home` and that the drill left no constraint or record. */
-  async function untouched(home: string | undefined): Promise<void> {
+  async function expectRestored(home: string | undefined): Promise<void> {
     await room.settled();
     expect(await room.holderOf('web')).toBe(home);
     const text = JSON.stringify(await room.machines[0]!.client.configuration());
@@ -65,7 +65,7 @@ rsc_defaults resource-stickiness=1
   test('a move drill measures the outage that a client sees, and moves the service back', async () => {
     const home = (await room.holderOf('web')) ?? '';
     const beganMs = Date.now();
-    const { id, runner } = await begin('move', home);
+    const { id, runner } = await startDrill('move', home);
     expect(runner).not.toBe(home);
     const report = await reportOf(id);
     expect(report).toMatchObject({ outcome: 'done', differences: [] });
@@ -74,19 +74,19 @@ rsc_defaults resource-stickiness=1
     const longestMs = Math.max(...report.silences.map(({ lastedMs }) => lastedMs));
     // The virtual IP is back before the service that listens on it.
     expect(longestMs).toBeGreaterThan((room.observer?.longestSilenceMs(beganMs) ?? 0) - 500);
-    await untouched(home);
+    await expectRestored(home);
   }, 240_000);
 
   test('a node drill resets the node, which returns with all its resources', async () => {
     const home = await room.holderOf('web');
-    const { id } = await begin('node', 'm1');
+    const { id } = await startDrill('node', 'm1');
     expect(await reportOf(id)).toMatchObject({ outcome: 'done', differences: [] });
-    await untouched(home);
+    await expectRestored(home);
   }, 240_000);
 
   test('another node rolls a drill back when the node that runs it loses power', async () => {
     const home = await room.holderOf('web');
-    const { id, runner } = await begin('move', 'm1');
+    const { id, runner } = await startDrill('move', 'm1');
     await until('the service elsewhere', 30_000, async () => {
       const now = await room.holderOf('web');
       return now !== undefined && now !== home;
@@ -94,7 +94,7 @@ rsc_defaults resource-stickiness=1
     await room.powerOff(room.machine(runner));
     const report = await reportOf(id);
     expect(report.outcome).toBe('interrupted');
-    await untouched(home);
+    await expectRestored(home);
   }, 240_000);
 
   test('a scheduled kill drill runs once, regardless of the leader, and records no failure', async () => {
@@ -103,13 +103,13 @@ rsc_defaults resource-stickiness=1
     const { client } = room.machines.find(({ name }) => name !== leader)!;
     const before = (await reports()).length;
     const when = new Date(Date.now() + 6000).toISOString().slice(0, 19).replace('T', ' ');
-    const wish = { resource: 'web', kind: 'kill', probe: `${VIRTUAL_ADDRESS}:8080` } as const;
-    await client.drill({ ...wish, when, zone: 'UTC' });
+    const request = { resource: 'web', kind: 'kill', probe: `${VIRTUAL_IP}:8080` } as const;
+    await client.drill({ ...request, when, zone: 'UTC' });
     const report = await until('its report', 120_000, async () => (await reports()).at(before));
     expect(report).toMatchObject({ outcome: 'done', differences: [] });
     expect(report.silences.length).toBeGreaterThan(0);
     expect((await room.status()).failures).toEqual([]);
-    await untouched(home);
+    await expectRestored(home);
     expect((await reports()).length).toBe(before + 1);
   }, 240_000);
 
@@ -127,7 +127,7 @@ clone dbs db meta promotable=true`);
       await room.settled();
       await until('a forecast', 20_000, async () => (await room.status()).forecast);
       const sinceMs = Date.now();
-      const answer = await client.drill({ resource: 'dbs', kind: 'move', probe: `${VIRTUAL_ADDRESS}:8080` });
+      const answer = await client.drill({ resource: 'dbs', kind: 'move', probe: `${VIRTUAL_IP}:8080` });
       if (!('id' in answer)) throw new Error('it was put in the calendar');
       expect(await reportOf(answer.id)).toMatchObject({ outcome: 'done', differences: [] });
       const { events } = await client.history({ sinceMs, untilMs: Date.now(), words: ['operation-ended'] });

@@ -5,16 +5,19 @@ import { eventText } from '@holdfast/client';
 import { type ClusterEvent, isTypedEvent, type TypedEvent } from '@holdfast/protocol';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { clientOf } from '../../packages/lab/src/dev-faults.ts';
-import { noInstalledMachines } from '../../packages/lab/src/machines/installed-machine.ts';
-import { readDesign } from '../../packages/lab/src/machines/run-design.ts';
-import { loadDesign, unloadDesign } from '../../packages/lab/src/machines/start-design.ts';
+import { whyNoContainers } from '../../packages/lab/src/machines/installed-machine.ts';
+import { readRunnableExample } from '../../packages/lab/src/machines/run-design.ts';
+import { deployExample, undeployExample } from '../../packages/lab/src/machines/start-design.ts';
 import { missingPrograms } from '../../packages/lab/src/machines/start-machines.ts';
-import { startTrialMachines, type TrialMachines } from '../../packages/lab/src/machines/trial-machines.ts';
-import { type DesignResult, measureDesign } from '../../packages/lab/src/machines/try-design.ts';
+import {
+  type ContainerCluster,
+  startContainerCluster,
+} from '../../packages/lab/src/machines/trial-machines.ts';
+import { type DowntimeResult, measureDowntime } from '../../packages/lab/src/machines/try-design.ts';
 import { ROOT } from './loopback-cluster.ts';
 
 /** Groups of examples that run one after another on the same hosts, with the number of hosts. */
-export const TOGETHER = {
+export const EXAMPLE_GROUPS = {
   pairs: { machines: 2, names: ['hot-standby', 'mutual-takeover', 'balancer-pair', 'haproxy-pair'] },
   databases: { machines: 3, names: ['redis', 'postgres', 'mariadb', 'web-with-database'] },
   others: {
@@ -27,23 +30,26 @@ export const TOGETHER = {
 export const TABLE = join(ROOT, 'examples/README.md');
 
 /** Tests examples from an outside client: first a planned move off the active node, then a power loss. */
-export function tryTogether({ machines: nodes, names }: (typeof TOGETHER)[keyof typeof TOGETHER]): void {
-  const reason = noInstalledMachines();
+export function testExampleGroup({
+  machines: nodes,
+  names,
+}: (typeof EXAMPLE_GROUPS)[keyof typeof EXAMPLE_GROUPS]): void {
+  const reason = whyNoContainers();
   if (reason) console.warn(`${names.join(', ')}: skipped, ${reason}`);
 
   describe.skipIf(reason)('examples on shared hosts, seen from an outside client', () => {
     const directory = mkdtempSync(join(tmpdir(), 'holdfast-examples-'));
-    const designs = new Map(names.map((name) => [name, readDesign(join(ROOT, 'examples', name))!]));
+    const designs = new Map(names.map((name) => [name, readRunnableExample(join(ROOT, 'examples', name))!]));
     const startMs = performance.now();
-    const say = (line: string) =>
+    const log = (line: string) =>
       console.log(`${((performance.now() - startMs) / 1000).toFixed(1)} s  ${line}`);
-    let machines: TrialMachines;
+    let machines: ContainerCluster;
 
     beforeAll(async () => {
       const diskMib = Math.max(...[...designs.values()].map(({ trial }) => trial.diskMib));
       const place = join(directory, 'machines');
       const options = { directory: place, root: ROOT, clusterName: 'designs', nodes, diskMib };
-      machines = await startTrialMachines({ ...options, progress: say });
+      machines = await startContainerCluster({ ...options, progress: log });
     }, 300_000);
 
     afterAll(async () => {
@@ -58,12 +64,12 @@ export function tryTogether({ machines: nodes, names }: (typeof TOGETHER)[keyof 
         const tried = designs.get(name)!;
         const missing = missingPrograms(tried.trial.needs);
         if (missing.length > 0) skip(`${missing.join(', ')} are not installed`);
-        await loadDesign(machines, { ...tried, progress: say });
+        await deployExample(machines, { ...tried, progress: log });
         const sinceMs = Date.now();
         // This rejects unless the client gets responses again after each of the two events.
-        const result = await measureDesign(machines, tried, say);
-        await unloadDesign(machines, tried);
-        say(`${name} has ended`);
+        const result = await measureDowntime(machines, tried, log);
+        await undeployExample(machines, tried);
+        log(`${name} has ended`);
         expectNoDetours(await eventsSince(machines, sinceMs));
         if (process.env.HOLDFAST_REWRITE === '1') writeRow(name, result);
       },
@@ -71,7 +77,7 @@ export function tryTogether({ machines: nodes, names }: (typeof TOGETHER)[keyof 
   });
 }
 
-async function eventsSince({ record }: TrialMachines, sinceMs: number): Promise<TypedEvent[]> {
+async function eventsSince({ record }: ContainerCluster, sinceMs: number): Promise<TypedEvent[]> {
   const { events } = await clientOf(record.members[0]!).history({ sinceMs, untilMs: Date.now() });
   const all: readonly ClusterEvent[] = events;
   return all.filter(isTypedEvent);
@@ -93,7 +99,7 @@ function expectNoDetours(events: readonly TypedEvent[]): void {
   expect(new Set(lost).size, timeline).toBe(1);
 }
 
-function writeRow(name: string, { movedMs, killedMs }: DesignResult): void {
+function writeRow(name: string, { movedMs, killedMs }: DowntimeResult): void {
   const cell = (ms: number): string => `${ms} ms`.padEnd('12345 ms'.length);
   const text = readFileSync(TABLE, 'utf8').replace(
     new RegExp(`^(\\| ${name} +\\|) *\\d+ ms *\\| *\\d+ ms *\\|$`, 'm'),

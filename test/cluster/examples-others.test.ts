@@ -1,3 +1,3 @@
-import { TOGETHER, tryTogether } from './example-designs.ts';
+import { EXAMPLE_GROUPS, testExampleGroup } from './example-designs.ts';
 
-tryTogether(TOGETHER.others);
+testExampleGroup(EXAMPLE_GROUPS.others);

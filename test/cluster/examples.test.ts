@@ -7,21 +7,21 @@ import { isDeepStrictEqual } from 'node:util';
 import { afterAll, describe, expect, test } from 'vitest';
 import { exampleNames } from '../../packages/admin/src/example/example-files.ts';
 import {
-  groupOf,
-  noInstalledMachines,
-  removeMachineGroup,
+  cgroupOf,
+  removeContainerCgroup,
+  whyNoContainers,
 } from '../../packages/lab/src/machines/installed-machine.ts';
 import { activeMachine, canBeLost, statusOf } from '../../packages/lab/src/machines/machine-status.ts';
-import { readDesign } from '../../packages/lab/src/machines/run-design.ts';
-import { runPlaced } from '../../packages/lab/src/machines/run-program.ts';
+import { readRunnableExample } from '../../packages/lab/src/machines/run-design.ts';
+import { runArgv } from '../../packages/lab/src/machines/run-program.ts';
 import { disksOf } from '../../packages/lab/src/machines/serve-machines.ts';
-import { startDesign } from '../../packages/lab/src/machines/start-design.ts';
-import { machinePlace, orderMachine } from '../../packages/lab/src/machines/start-machines.ts';
-import { TABLE, TOGETHER } from './example-designs.ts';
+import { startExample } from '../../packages/lab/src/machines/start-design.ts';
+import { containerPrefix, controlContainer } from '../../packages/lab/src/machines/start-machines.ts';
+import { EXAMPLE_GROUPS, TABLE } from './example-designs.ts';
 import { ROOT } from './loopback-cluster.ts';
 import { until } from './namespaces/run-command.ts';
 
-const reason = noInstalledMachines();
+const reason = whyNoContainers();
 if (reason) console.warn(`examples on machines: skipped, ${reason}`);
 
 const isAll = process.env.HOLDFAST_EVENTS === 'all';
@@ -36,11 +36,11 @@ describe.skipIf(reason)('the hosts of an example cluster', () => {
     'mariadb keeps all writes when its first primary is put in standby before the replicas have data',
     async () => {
       const place = join(directory, 'first-move');
-      const design = readDesign(join(ROOT, 'examples/mariadb'))!;
-      const { record, stop } = await startDesign({ ...design, directory: place, root: ROOT });
+      const design = readRunnableExample(join(ROOT, 'examples/mariadb'))!;
+      const { record, stop } = await startExample({ ...design, directory: place, root: ROOT });
       try {
         const on = (machine: string, ...command: string[]): Promise<string> =>
-          runPlaced([...machinePlace(record.machinesPid, place, machine), ...command], 60_000);
+          runArgv([...containerPrefix(record.machinesPid, place, machine), ...command], 60_000);
         const active = async () => activeMachine(await statusOf(record), design.trial);
         const first = (await active())!;
         await on(first, 'mariadb', '-e', 'insert into shop.asked values (), (), ()');
@@ -61,11 +61,11 @@ describe.skipIf(reason)('the hosts of an example cluster', () => {
   );
 
   test('the cgroup of a host is removed once its last process has exited', async () => {
-    const group = groupOf({ directory }, 'late');
+    const group = cgroupOf({ directory }, 'late');
     mkdirSync(group);
     const last = spawn('sh', ['-c', 'echo $$ > "$0/cgroup.procs" && echo in && exec sleep 1', group]);
     await once(last.stdout, 'data');
-    await removeMachineGroup({ directory }, 'late');
+    await removeContainerCgroup({ directory }, 'late');
     expect(existsSync(group)).toBe(false);
   }, 20_000);
 
@@ -81,21 +81,23 @@ describe.skipIf(reason)('the hosts of an example cluster', () => {
       const cluster = spawn(process.execPath, [program, '--example', 'read-only-clones', '--dir', place], {
         stdio: ['ignore', 'pipe', 'inherit'],
       });
-      let said = '';
+      let output = '';
       cluster.stdout.on('data', (data) => {
-        said += data;
+        output += data;
       });
       const ended = new Promise((resolve) => cluster.once('exit', resolve));
-      await until('machines that boot', 60_000, () => said.includes('cluster join'));
+      await until('machines that boot', 60_000, () => output.includes('cluster join'));
       // The host is already on. Booting it twice would leave a second system on its disk and in its cgroup.
-      await orderMachine(place, 'on', 'n1');
+      await controlContainer(place, 'on', 'n1');
       cluster.kill(signal);
       expect(await ended).toBe(code);
       const left = () => ({
         processes: readdirSync('/proc').filter((pid) => /^\d+$/.test(pid) && commandOf(pid).includes(place)),
         folder: existsSync(place),
         disks: loopFiles(place),
-        groups: ['n1', 'n2', 'n3'].filter((name) => existsSync(groupOf({ directory: disksOf(place) }, name))),
+        groups: ['n1', 'n2', 'n3'].filter((name) =>
+          existsSync(cgroupOf({ directory: disksOf(place) }, name)),
+        ),
       });
       const nothing = { processes: [], folder: false, disks: [], groups: [] };
       if (signal === 'SIGKILL')
@@ -111,7 +113,7 @@ test('every runnable example is tested and has a row in the table of outages', (
   const rows = readFileSync(TABLE, 'utf8').matchAll(/^\| (\S+) +\| *\d+ ms *\| *\d+ ms *\|$/gm);
   expect([...rows].map(([, name]) => name).sort()).toEqual(tried);
   expect(
-    Object.values(TOGETHER)
+    Object.values(EXAMPLE_GROUPS)
       .flatMap(({ names }) => [...names])
       .sort(),
   ).toEqual(tried);
@@ -126,8 +128,8 @@ function commandOf(pid: string): string {
 }
 
 /** Returns the loop devices' `backing_file` entries that point into a directory. */
-function loopFiles(folder: string): string[] {
+function loopFiles(directory: string): string[] {
   return readdirSync('/sys/block')
     .map((name) => `/sys/block/${name}/loop/backing_file`)
-    .filter((file) => existsSync(file) && readFileSync(file, 'utf8').startsWith(folder));
+    .filter((file) => existsSync(file) && readFileSync(file, 'utf8').startsWith(directory));
 }

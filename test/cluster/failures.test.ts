@@ -1,18 +1,18 @@
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
-import { MachineRoom, roomConfiguration } from './namespaces/machine-room.ts';
-import { noNamespaces } from './namespaces/no-namespaces.ts';
+import { baseConfiguration, NamespaceCluster } from './namespaces/machine-room.ts';
+import { namespacesSkipReason } from './namespaces/no-namespaces.ts';
 import { pause, until } from './namespaces/run-command.ts';
 
-const reason = noNamespaces();
+const reason = namespacesSkipReason();
 if (reason) console.warn(`cluster failures in network namespaces: skipped, ${reason}`);
 
 describe.skipIf(reason)('real daemons on three nodes with two links', () => {
-  const room = new MachineRoom();
+  const room = new NamespaceCluster();
   let beganMs = 0;
 
   beforeAll(async () => {
     await room.open(3);
-    await room.configure(roomConfiguration(room));
+    await room.configure(baseConfiguration(room));
     await room.settled();
   }, 120_000);
 
@@ -56,7 +56,7 @@ describe.skipIf(reason)('real daemons on three nodes with two links', () => {
     const victim = await holder();
     await room.machine(victim).signalDaemon('KILL');
     await movedFrom(victim);
-    expect(room.power.orders.at(-1)).toMatchObject({ machine: victim });
+    expect(room.power.executed.at(-1)).toMatchObject({ machine: victim });
     await answersAgain();
   }, 90_000);
 
@@ -78,7 +78,7 @@ describe.skipIf(reason)('real daemons on three nodes with two links', () => {
       return status?.quorate && status.leader !== null && status.leader !== leader;
     });
     await until(`fencing of ${leader}`, 30_000, () =>
-      room.power.orders.some((order) => order.machine === leader && order.atMs > beganMs),
+      room.power.executed.some((order) => order.machine === leader && order.atMs > beganMs),
     );
     await room.network.heal(room.machine(leader), ['link0', 'link1']);
   }, 90_000);
@@ -102,12 +102,12 @@ describe.skipIf(reason)('real daemons on three nodes with two links', () => {
       return nodes.every(({ name, links }) => name === leader || links.filter(({ up }) => up).length === 2);
     });
     const before = await holder();
-    const fences = room.power.orders.length;
+    const fences = room.power.executed.length;
     await room.network.cut(room.machine(before), ['link0']);
     await pause(5_000);
     expect(await room.holderOf('vip')).toBe(before);
     expect((await room.status()).nodes.map((node) => node.state)).toEqual(['online', 'online', 'online']);
-    expect(room.power.orders.length).toBe(fences);
+    expect(room.power.executed.length).toBe(fences);
     await answersAgain();
     await room.network.heal(room.machine(before), ['link0']);
     // The virtual IP was not restarted in the meantime either.
@@ -123,14 +123,14 @@ describe.skipIf(reason)('real daemons on three nodes with two links', () => {
     const leader = (await room.status()).leader ?? '';
     const far =
       room.machines.map(({ name }) => name).find((name) => name !== victim && name !== leader) ?? '';
-    const configuration = roomConfiguration(room);
+    const configuration = baseConfiguration(room);
     await room.configure(
       configuration.replace('stonith:fence_rack params', `stonith:fence_far params from=${far}`),
     );
     await room.settled();
     await room.powerOff(room.machine(victim));
     const orders = () =>
-      room.power.orders.filter(({ machine, atMs }) => machine === victim && atMs > beganMs);
+      room.power.executed.filter(({ machine, atMs }) => machine === victim && atMs > beganMs);
     await until(`${victim} to be switched off and on`, 30_000, async () => orders().length >= 2);
     expect(orders().map(({ action }) => action)).toEqual(['off', 'on']);
     await until('the address', 30_000, () => room.holderOf('vip'));
@@ -142,7 +142,7 @@ describe.skipIf(reason)('real daemons on three nodes with two links', () => {
     const victim = await holder();
     await room.machine(victim).signalDaemon('STOP');
     await movedFrom(victim);
-    const reset = room.power.orders.filter(({ atMs }) => atMs > beganMs).map(({ machine }) => machine);
+    const reset = room.power.executed.filter(({ atMs }) => atMs > beganMs).map(({ machine }) => machine);
     expect(new Set(reset)).toEqual(new Set([victim]));
   }, 120_000);
 });

@@ -27,14 +27,14 @@ const SLEEPER = ['-x', '-f', '/bin/sleep 7777'];
 /** Checks the host's real state after configuration changes. One node suffices, as all would share the host. */
 describe.skipIf(skipped)('field cases on a running cluster', () => {
   let cluster: Awaited<ReturnType<typeof startLoopbackCluster>>;
-  const folder = mkdtempSync(join(tmpdir(), 'holdfast-field-'));
+  const directory = mkdtempSync(join(tmpdir(), 'holdfast-field-'));
 
   beforeAll(async () => {
     cluster = await startLoopbackCluster({ nodes: 1 });
   }, 60_000);
   afterAll(async () => {
     await cluster?.stop();
-    rmSync(folder, { recursive: true, force: true });
+    rmSync(directory, { recursive: true, force: true });
   }, 60_000);
   afterEach(() => {
     process.exitCode = 0;
@@ -77,9 +77,9 @@ describe.skipIf(skipped)('field cases on a running cluster', () => {
   }, 120_000);
 
   test('deleting a resource stops its process', async () => {
-    const file = join(folder, 'delete-running.crm');
+    const file = join(directory, 'delete-running.crm');
     const text = readFileSync(join(CASES, 'delete-running.crm'), 'utf8');
-    writeFileSync(file, text.replace('/run/napper.pid', join(folder, 'napper.pid')));
+    writeFileSync(file, text.replace('/run/napper.pid', join(directory, 'napper.pid')));
     await run(ConfigureLoad, 'replace', file);
     await settled('Started');
     // The agent's start returns once the process exists, which may be before it has executed the program.

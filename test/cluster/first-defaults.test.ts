@@ -1,17 +1,17 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { UNIT_TESTS_RUN, UnitDaemon } from './unit-daemon.ts';
+import { CAN_RUN_AS_UNIT, UnitDaemon } from './unit-daemon.ts';
 
 const DEFAULTS = ['resource-stickiness=1', 'start-retry-interval=10s', 'monitor-retries=1'];
 
-describe.runIf(UNIT_TESTS_RUN)('a cluster created by cluster init', () => {
+describe.runIf(CAN_RUN_AS_UNIT)('a cluster created by cluster init', () => {
   let daemon: UnitDaemon;
   beforeAll(async () => {
     daemon = new UnitDaemon();
-    await daemon.found();
+    await daemon.initCluster();
   }, 60_000);
-  afterAll(() => daemon?.end());
+  afterAll(() => daemon?.destroy());
   const shown = () => daemon.holdfast(['configure', 'show']).stdout;
 
   test('has default stickiness, start retries and monitor retries', () => {

@@ -2,13 +2,13 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, describe, expect, test } from 'vitest';
 import { until } from './namespaces/run-command.ts';
-import { UNIT_TESTS_RUN, UnitDaemon } from './unit-daemon.ts';
+import { CAN_RUN_AS_UNIT, UnitDaemon } from './unit-daemon.ts';
 
-describe.runIf(UNIT_TESTS_RUN)("the operators' Unix group", () => {
+describe.runIf(CAN_RUN_AS_UNIT)("the operators' Unix group", () => {
   let daemon: UnitDaemon;
   afterEach(async () => {
     daemon.holdfast(['cluster', 'stop', '--all']);
-    await daemon.end();
+    await daemon.destroy();
   });
 
   test.each([
@@ -18,7 +18,7 @@ describe.runIf(UNIT_TESTS_RUN)("the operators' Unix group", () => {
     'with %s owns the control socket and is not inherited by services',
     async (_, group) => {
       daemon = new UnitDaemon(group === undefined ? {} : { group });
-      await daemon.found();
+      await daemon.initCluster();
       // The program drops its user but keeps its groups, as careless services do.
       const seen = join(daemon.folder, 'seen');
       const command = `command=exec setpriv --reuid nobody --keep-groups sh -c 'id -G; exec sleep 1000' > ${seen}`;

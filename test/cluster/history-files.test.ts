@@ -3,14 +3,14 @@ import { join } from 'node:path';
 import { afterAll, describe, expect, test } from 'vitest';
 import { until } from './namespaces/run-command.ts';
 import { ownAddress } from './own-places.ts';
-import { UNIT_TESTS_RUN, UnitDaemon } from './unit-daemon.ts';
+import { CAN_RUN_AS_UNIT, UnitDaemon } from './unit-daemon.ts';
 
-describe.runIf(UNIT_TESTS_RUN)('the history files of a node', () => {
+describe.runIf(CAN_RUN_AS_UNIT)('the history files of a node', () => {
   const LISTEN = ownAddress();
   let daemon = new UnitDaemon({ listen: LISTEN });
   const history = join(daemon.folder, 'state/history');
 
-  afterAll(() => daemon.end());
+  afterAll(() => daemon.destroy());
 
   /** Kills the daemon as a power failure would, applies `damage` to its files and restarts it. */
   async function restart(damage: () => void): Promise<void> {
@@ -26,7 +26,7 @@ describe.runIf(UNIT_TESTS_RUN)('the history files of a node', () => {
   }
 
   test('survive a restart, and corruption loses only the damaged records', async () => {
-    await daemon.found();
+    await daemon.initCluster();
     for (const value of ['10s', '20s'])
       expect(daemon.holdfast(['configure', 'property', `cluster-delay=${value}`])).toMatchObject({ code: 0 });
     await until('both versions', 10_000, () => daemon.holdfast(['history', '--all']).stdout.includes('=20s'));

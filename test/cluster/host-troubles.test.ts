@@ -4,25 +4,25 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { run, until } from './namespaces/run-command.ts';
-import { UNIT_TESTS_RUN, UnitDaemon } from './unit-daemon.ts';
+import { CAN_RUN_AS_UNIT, UnitDaemon } from './unit-daemon.ts';
 
-describe.runIf(UNIT_TESTS_RUN)('a daemon on a host with a problem', () => {
+describe.runIf(CAN_RUN_AS_UNIT)('a daemon on a host with a problem', () => {
   let daemon: UnitDaemon;
-  let folder: string;
+  let directory: string;
   beforeEach(() => {
-    folder = mkdtempSync(join(tmpdir(), 'holdfast-troubles-'));
+    directory = mkdtempSync(join(tmpdir(), 'holdfast-troubles-'));
   });
   afterEach(async () => {
-    await daemon.end();
-    rmSync(folder, { recursive: true, force: true });
+    await daemon.destroy();
+    rmSync(directory, { recursive: true, force: true });
   });
   const log = (): string => (existsSync(daemon.logFile) ? readFileSync(daemon.logFile, 'utf8') : '');
 
   test('keeps running with a full log disk, reports it, and resumes logging when there is space', async () => {
-    const logFile = join(folder, 'holdfastd.log');
+    const logFile = join(directory, 'holdfastd.log');
     symlinkSync('/dev/full', logFile);
     daemon = new UnitDaemon({ settings: { logFile } });
-    await daemon.found();
+    await daemon.initCluster();
     expect(daemon.holdfast(['status', '--all']).stdout).toMatch(/n1 goes on without a log: ENOSPC/);
     // Remove the file and send SIGHUP, as an administrator or logrotate would.
     rmSync(logFile);
@@ -57,13 +57,15 @@ describe.runIf(UNIT_TESTS_RUN)('a daemon on a host with a problem', () => {
       'machine',
     ];
     daemon = new UnitDaemon({ listen, within: within(give) });
-    await daemon.found();
+    await daemon.initCluster();
     await daemon.signal('SIGKILL');
-    const socket = join(folder, 'notify');
-    const listener = spawn('python3', ['-c', HEAR_STATUS, socket], { stdio: ['ignore', 'pipe', 'inherit'] });
-    let heard = '';
+    const socket = join(directory, 'notify');
+    const listener = spawn('python3', ['-c', NOTIFY_LISTENER, socket], {
+      stdio: ['ignore', 'pipe', 'inherit'],
+    });
+    let notifications = '';
     listener.stdout.on('data', (text) => {
-      heard += text;
+      notifications += text;
     });
     try {
       await until('a service manager', 10_000, () => existsSync(socket));
@@ -74,16 +76,16 @@ describe.runIf(UNIT_TESTS_RUN)('a daemon on a host with a problem', () => {
         environment: { NOTIFY_SOCKET: socket },
       });
       await until('the wait', 20_000, () => log().includes('"event":"address-awaited"'));
-      const asked = daemon.holdfast(['status']);
-      expect(asked.code).toBe(69);
-      expect(asked.stderr).toMatch(
+      const result = daemon.holdfast(['status']);
+      expect(result.code).toBe(69);
+      expect(result.stderr).toMatch(
         /member of unit is starting: waits up to 120 s for its address: .*10\.77\.9\.1/,
       );
       expect(daemon.holdfast(['cluster', 'init']).stderr).toMatch(/already belongs to the cluster unit/);
-      await until('its word', 10_000, () => /STATUS=waits up to 120 s for its address/.test(heard));
+      await until('its word', 10_000, () => /STATUS=waits up to 120 s for its address/.test(notifications));
       await run('nsenter', ['--net', '-t', String(daemon.process.pid), ...give.split(' ')]);
       await until('the member', 20_000, () => /online|leader/.test(daemon.holdfast(['status']).stdout));
-      await until('its next word', 10_000, () => /STATUS=member of unit/.test(heard));
+      await until('its next word', 10_000, () => /STATUS=member of unit/.test(notifications));
     } finally {
       listener.kill('SIGKILL');
     }
@@ -91,7 +93,7 @@ describe.runIf(UNIT_TESTS_RUN)('a daemon on a host with a problem', () => {
 });
 
 /** A Python program that prints the `sd_notify` messages of a service. */
-const HEAR_STATUS = `
+const NOTIFY_LISTENER = `
 import socket, sys
 heard = socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM)
 heard.bind(sys.argv[1])

@@ -40,7 +40,7 @@ describe('a node rejects hostile input', () => {
     return transport;
   }
 
-  async function stillAlive(): Promise<void> {
+  async function expectStillHealthy(): Promise<void> {
     const { pid, state } = await clientOf(target).daemon();
     expect(state).toBe('member');
     expect(pid).toBe(cluster.supervisor.pidOf(target.name));
@@ -58,7 +58,7 @@ describe('a node rejects hostile input', () => {
         socket.on('close', () => resolve());
       });
     }
-    await stillAlive();
+    await expectStillHealthy();
   }, 30_000);
 
   test('an identity that is not in the member list', async () => {
@@ -68,7 +68,7 @@ describe('a node rejects hostile input', () => {
     const [record] = await until('the refusal', 10_000, () => about.exec(logOf(target)) ?? undefined);
     expect(JSON.parse(record)).toMatchObject({ code: 'UNKNOWN_PEER' });
     await transport.stop();
-    await stillAlive();
+    await expectStillHealthy();
   }, 30_000);
 
   test('a configuration of 100 MB, with bounded memory', async () => {
@@ -79,7 +79,7 @@ describe('a node rejects hostile input', () => {
       code: 'REQUEST_TOO_LARGE',
     });
     expect(residentKiB(pid) - before).toBeLessThan(64 * 1024);
-    await stillAlive();
+    await expectStillHealthy();
   }, 60_000);
 
   test('malformed frames and frames of another cluster from an admitted peer', async () => {
@@ -107,6 +107,6 @@ describe('a node rejects hostile input', () => {
     }
     await pause(500);
     await transport.stop();
-    await stillAlive();
+    await expectStillHealthy();
   }, 60_000);
 });

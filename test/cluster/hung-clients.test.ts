@@ -1,16 +1,16 @@
 import { connect, type Socket } from 'node:net';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { pause, until } from './namespaces/run-command.ts';
-import { UNIT_TESTS_RUN, UnitDaemon } from './unit-daemon.ts';
+import { CAN_RUN_AS_UNIT, UnitDaemon } from './unit-daemon.ts';
 
-describe.runIf(UNIT_TESTS_RUN)('hung control clients', () => {
+describe.runIf(CAN_RUN_AS_UNIT)('hung control clients', () => {
   const daemon = new UnitDaemon();
   const hung: Socket[] = [];
 
-  beforeAll(() => daemon.found(), 60_000);
+  beforeAll(() => daemon.initCluster(), 60_000);
   afterAll(async () => {
     for (const socket of hung) socket.destroy();
-    await daemon.end();
+    await daemon.destroy();
   });
 
   /** Opens `count` connections that send `text` and then neither read nor close. */

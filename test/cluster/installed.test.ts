@@ -14,12 +14,12 @@ import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
 import { buildPackage } from './built-package.ts';
 import {
   type Disks,
-  InstalledMachine,
+  FIND_LEFTOVERS,
+  installedMachinesSkipReason,
   installImage,
-  noInstalledMachines,
-  TRACES,
+  SystemdContainer,
 } from './namespaces/installed-machine.ts';
-import { PowerControl } from './namespaces/power-control.ts';
+import { PowerSwitch } from './namespaces/power-control.ts';
 import { pause, run, until } from './namespaces/run-command.ts';
 import { addressOf, Switch } from './namespaces/switch.ts';
 
@@ -30,7 +30,7 @@ const CONFIGURATION = (/```\n(primitive power[^`]*)```/.exec(DOCUMENT)?.[1] ?? '
   .replace(/fence_ipmilan params (\S+) .*/g, 'fence_rack params $1 socket=/mnt/shared/power.sock')
   .replace('192.0.2.10 ', `${SERVICE} nic=eth2 `);
 
-const reason = noInstalledMachines();
+const reason = installedMachinesSkipReason();
 if (reason) console.warn(`the installed package: skipped, ${reason}`);
 
 describe.skipIf(reason)('the Debian package on fresh hosts with systemd', () => {
@@ -40,33 +40,33 @@ describe.skipIf(reason)('the Debian package on fresh hosts with systemd', () => 
   const base = process.env.HOLDFAST_BASE ?? '/';
   const disks: Disks = { directory: join(directory, 'disks'), base, shared };
   const network = new Switch();
-  const machines = ['m1', 'm2', 'm3'].map((name) => new InstalledMachine(name, disks));
-  const [m1, , m3] = machines as [InstalledMachine, InstalledMachine, InstalledMachine];
-  const power = new PowerControl(async (action, name) => {
+  const machines = ['m1', 'm2', 'm3'].map((name) => new SystemdContainer(name, disks));
+  const [m1, , m3] = machines as [SystemdContainer, SystemdContainer, SystemdContainer];
+  const power = new PowerSwitch(async (action, name) => {
     const machine = machines.find((each) => each.name === name)!;
     if (action !== 'on') await switchOff(machine);
     if (action !== 'off') void pause(500).then(() => boot(machine).catch(() => undefined));
   });
   let joinLine = '';
 
-  async function boot(machine: InstalledMachine): Promise<void> {
+  async function boot(machine: SystemdContainer): Promise<void> {
     if (machine.poweredOn) return;
     await machine.powerOn(() => network.connect(machine, machines.indexOf(machine) + 1));
   }
 
-  async function switchOff(machine: InstalledMachine): Promise<void> {
+  async function switchOff(machine: SystemdContainer): Promise<void> {
     await network.disconnect(machine);
     await machine.powerOff();
   }
 
   /** Runs the commands of a section of the document on their hosts. Joins run concurrently, as when pasted. */
-  async function typeSection(title: string): Promise<string[]> {
+  async function runSection(title: string): Promise<string[]> {
     const section = DOCUMENT.slice(DOCUMENT.indexOf(`## ${title}`)).split('\n## ')[0]!;
-    const said: string[] = [];
+    const outputs: string[] = [];
     const joining: Promise<string>[] = [];
     for (const [, name, command = ''] of section.matchAll(/^ {4}(m\d) +(\S.*?)(?: {2,}.*)?$/gm)) {
       const machine = machines.find((each) => each.name === name)!;
-      const token = /cluster join (\S+)/.exec(said[0] ?? '')?.[1] ?? '';
+      const token = /cluster join (\S+)/.exec(outputs[0] ?? '')?.[1] ?? '';
       const line = command
         .replace('TOKEN', token)
         .replace('shop.crm', '/mnt/shared/shop.crm')
@@ -75,10 +75,10 @@ describe.skipIf(reason)('the Debian package on fresh hosts with systemd', () => 
       else {
         await Promise.all(joining);
         // `cluster check` exits with 1 if it finds a problem.
-        said.push(await machine.type(line.endsWith('check') ? `${line}; true` : line));
+        outputs.push(await machine.type(line.endsWith('check') ? `${line}; true` : line));
       }
     }
-    return said;
+    return outputs;
   }
 
   beforeAll(async () => {
@@ -114,7 +114,7 @@ describe.skipIf(reason)('the Debian package on fresh hosts with systemd', () => 
   });
 
   test('three commands create a cluster', async () => {
-    const [made = ''] = await typeSection('Three commands');
+    const [made = ''] = await runSection('Three commands');
     joinLine = /^holdfast cluster join \S+$/m.exec(made)?.[0] ?? '';
     expect(made).toContain(`this machine is m1, at ${addressOf('link0', 1)}`);
     const checked = await until('all members', 60_000, async () => {
@@ -130,9 +130,9 @@ describe.skipIf(reason)('the Debian package on fresh hosts with systemd', () => 
   }, 90_000);
 
   test('the fencing test resets a node, and a service survives the loss of its node', async () => {
-    const said = await typeSection('Power control and a service');
-    expect(said.at(-1)).toContain('fencing of m3 works');
-    expect(power.orders.map(({ machine }) => machine)).toEqual(['m3']);
+    const outputs = await runSection('Power control and a service');
+    expect(outputs.at(-1)).toContain('fencing of m3 works');
+    expect(power.executed.map(({ machine }) => machine)).toEqual(['m3']);
     const where = await m3.type('holdfast resource locate address');
     const holder = machines.find(({ name }) => where.includes(`: ${name}`))!;
     await switchOff(holder);
@@ -158,8 +158,8 @@ describe.skipIf(reason)('the Debian package on fresh hosts with systemd', () => 
   }, 90_000);
 
   test('removing the node and purging the package leaves no files', async () => {
-    await typeSection('Take it away again');
-    expect(await m3.type(TRACES)).toBe(readFileSync(join(shared, 'before'), 'utf8'));
+    await runSection('Take it away again');
+    expect(await m3.type(FIND_LEFTOVERS)).toBe(readFileSync(join(shared, 'before'), 'utf8'));
     expect(await m1.type('holdfast status')).toMatch(/2 (?:of 2 )?members|m1.*m2/s);
   }, 90_000);
 
@@ -189,9 +189,9 @@ describe.skipIf(reason)('the Debian package on fresh hosts with systemd', () => 
     const pid = await m3.type('systemctl show -P MainPID holdfastd');
     await m3.type('rpm --upgrade --replacepkgs --nodeps /mnt/shared/holdfast.rpm');
     expect(await m3.type('systemctl show -P MainPID holdfastd')).toBe(pid);
-    const said = await m3.type('rpm --erase holdfast');
-    const [, line = ''] = /^ *(rm -r .*)$/m.exec(said) ?? [];
+    const outputs = await m3.type('rpm --erase holdfast');
+    const [, line = ''] = /^ *(rm -r .*)$/m.exec(outputs) ?? [];
     await m3.type(line);
-    expect(await m3.type(TRACES)).toBe(readFileSync(join(shared, 'before'), 'utf8'));
+    expect(await m3.type(FIND_LEFTOVERS)).toBe(readFileSync(join(shared, 'before'), 'utf8'));
   }, 180_000);
 });

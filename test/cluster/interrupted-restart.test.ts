@@ -23,7 +23,7 @@ const runs = async () => {
 };
 
 /** Starts `resource restart` and returns its process once it is waiting for the service to stop. */
-async function beginRestart(member = cluster.record.members[0]!): Promise<ChildProcess> {
+async function startRestart(member = cluster.record.members[0]!): Promise<ChildProcess> {
   await until('the service', 30_000, runs);
   const program = join(ROOT, 'packages/cli/dist/bundle/holdfast');
   const child = spawn(program, ['resource', 'restart', 'slow', '--wait', '10'], {
@@ -49,19 +49,19 @@ beforeAll(async () => {
 afterAll(() => cluster?.stop(), 30_000);
 
 test('a restart interrupted by Ctrl-C is rolled back and reports that', async () => {
-  const child = await beginRestart();
-  const said: string[] = [];
-  child.stderr!.setEncoding('utf8').on('data', (text: string) => said.push(text));
+  const child = await startRestart();
+  const stderrChunks: string[] = [];
+  child.stderr!.setEncoding('utf8').on('data', (text: string) => stderrChunks.push(text));
   child.kill('SIGINT');
   expect(await once(child, 'close')).toEqual([130, null]);
-  expect(said.join('')).toContain('interrupted: slow starts again');
+  expect(stderrChunks.join('')).toContain('interrupted: slow starts again');
   // A node's status lags slightly behind the commit. The stop would expire by itself only after 40 s.
   await until('the end of the stop', 15_000, async () => (await slow()).disabled === false);
   await until('the service again', 30_000, runs);
 }, 120_000);
 
 test('the cluster completes a restart whose command was killed', async () => {
-  const child = await beginRestart();
+  const child = await startRestart();
   child.kill('SIGKILL');
   await once(child, 'close');
   await until('the stopped service', 30_000, async () => (await slow()).role === 'Stopped');
@@ -70,7 +70,7 @@ test('the cluster completes a restart whose command was killed', async () => {
 
 test('a restart completes when the leader and the connection are lost midway', async () => {
   const { leader } = await slow();
-  const child = await beginRestart(cluster.record.members.find(({ name }) => name === leader));
+  const child = await startRestart(cluster.record.members.find(({ name }) => name === leader));
   killMember(cluster.record, leader!);
   const [code] = await once(child, 'close');
   expect(code).not.toBe(null);

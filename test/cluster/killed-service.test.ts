@@ -61,9 +61,11 @@ describe('a service whose process is killed', () => {
     const happened = (what: string, sinceMs: number, fields: Readonly<Record<string, unknown>> = {}) =>
       until(what, 30_000, async () => {
         const { events } = await client().history({ sinceMs, untilMs: Date.now() });
-        const isSo = (told: object) =>
-          Object.entries(fields).every(([name, value]) => (told as Record<string, unknown>)[name] === value);
-        return events.some((each) => each.event === what && each.atMs >= sinceMs && isSo(each.fields));
+        const matches = (eventFields: object) =>
+          Object.entries(fields).every(
+            ([name, value]) => (eventFields as Record<string, unknown>)[name] === value,
+          );
+        return events.some((each) => each.event === what && each.atMs >= sinceMs && matches(each.fields));
       });
     const maintain = (on: boolean) =>
       loadConfiguration(client(), `property fencing-enabled=false maintenance-mode=${on}`, 'maintenance.crm');

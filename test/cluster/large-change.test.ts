@@ -61,9 +61,9 @@ describe('a configuration with thousands of resources', () => {
     await clientOf(via).change(change(resources, description), { timeoutMs: 60_000 });
     await pause(2 * DETECTION_MS);
     return members.map((member, at) => {
-      const news = logOf(member).slice(before[at]);
-      expect(news.filter(({ event }) => ALARMS.has(event))).toEqual([]);
-      const busyMs = news
+      const newRecords = logOf(member).slice(before[at]);
+      expect(newRecords.filter(({ event }) => ALARMS.has(event))).toEqual([]);
+      const busyMs = newRecords
         .filter(({ event }) => event === 'main-loop-busy')
         .map((each) => each.durationMs ?? 0);
       return Math.round(Math.max(0, ...busyMs));

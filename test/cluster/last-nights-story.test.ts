@@ -33,7 +33,7 @@ let cluster: Awaited<ReturnType<typeof startLoopbackCluster>>;
 beforeAll(async () => {
   writeFileSync(join(example, 'cluster.crm'), CONFIGURATION);
   cluster = await startLoopbackCluster({ example, restartDelayMs: 2000 });
-  await atRest();
+  await awaitSettled();
 }, 120_000);
 
 afterAll(async () => {
@@ -51,7 +51,7 @@ function holdfast(line: string, member = 'n1'): string {
 }
 
 /** Waits until the cluster is healthy and idle, then pauses so that later events form a separate incident. */
-async function atRest(): Promise<StatusReport> {
+async function awaitSettled(): Promise<StatusReport> {
   const status = await until('the cluster to be at rest', 60_000, async () => {
     for (const member of cluster.record.members) {
       const now = await clientOf(member)
@@ -72,18 +72,19 @@ async function atRest(): Promise<StatusReport> {
 }
 
 /** Waits until any quorate node's status matches. A fault may not be visible immediately. */
-async function awaitStatus(what: string, isSo: (status: StatusReport) => boolean): Promise<void> {
+async function awaitStatus(what: string, predicate: (status: StatusReport) => boolean): Promise<void> {
   await until(what, 60_000, async () => {
     const all = cluster.record.members.map((member) => clientOf(member).status({ timeoutMs: 1000 }));
     const answers = await Promise.allSettled(all);
-    return answers.some((each) => each.status === 'fulfilled' && each.value.quorate && isSo(each.value));
+    return answers.some((each) => each.status === 'fulfilled' && each.value.quorate && predicate(each.value));
   });
 }
 
 /** Returns a predicate that holds once the node has a newer incarnation than in `before`. */
 function isReplaced(name: string, before: StatusReport): (status: StatusReport) => boolean {
-  const lifeOf = ({ nodes }: StatusReport) => nodes.find((node) => node.name === name)?.incarnation ?? 0;
-  return (status) => lifeOf(status) > lifeOf(before);
+  const incarnationOf = ({ nodes }: StatusReport) =>
+    nodes.find((node) => node.name === name)?.incarnation ?? 0;
+  return (status) => incarnationOf(status) > incarnationOf(before);
 }
 
 function isFenced(name: string): (status: StatusReport) => boolean {
@@ -103,12 +104,12 @@ test('the history shows five faults with cause and effect, even after a node was
   // 1. A service dies.
   failResource(record, 'web');
   await awaitStatus('the failure', ({ failures }) => failures.some(({ resource }) => resource === 'web'));
-  const whole = await atRest();
+  const whole = await awaitSettled();
   // 2. A node that runs a service dies.
   killMember(record, 'n2');
   await awaitStatus('the next life of n2', isReplaced('n2', whole));
   // 3. The leader is partitioned.
-  const before = await atRest();
+  const before = await awaitSettled();
   const leader = before.leader ?? '';
   await cutMember(record, leader);
   // An old leader that is reachable again before the new leader declares it lost would not be fenced.
@@ -121,7 +122,7 @@ test('the history shows five faults with cause and effect, even after a node was
     ),
   );
   await awaitStatus(`the next life of ${leader}`, isReplaced(leader, before));
-  await atRest();
+  await awaitSettled();
   // 4. An operator makes a harmful change.
   holdfast('configure property stop-all-resources=true');
   await awaitStatus(
@@ -130,7 +131,7 @@ test('the history shows five faults with cause and effect, even after a node was
       transition?.state === 'idle' && resources.every(({ nodes }) => nodes.length === 0),
   );
   holdfast('configure property stop-all-resources=false');
-  await atRest();
+  await awaitSettled();
   // 5. A new service fails to start.
   holdfast(
     'configure primitive broken ocf:holdfast:service params command=/nonexistent ready_command=false op start timeout=5s',
@@ -139,12 +140,12 @@ test('the history shows five faults with cause and effect, even after a node was
   holdfast('configure delete broken');
 
   // Replace the leader's node with a new host.
-  const gone = (await atRest()).leader ?? '';
-  const heir = record.members.find(({ name }) => name !== gone)?.name ?? '';
-  await replace(gone, heir);
-  await atRest();
+  const gone = (await awaitSettled()).leader ?? '';
+  const survivor = record.members.find(({ name }) => name !== gone)?.name ?? '';
+  await replace(gone, survivor);
+  await awaitSettled();
 
-  for (const name of [heir, gone]) {
+  for (const name of [survivor, gone]) {
     const history = holdfast('history --all --since 1h', name);
     console.log(history);
     expect(paragraph(history, /web: check on n2 FAILED|web was found stopped on n2/)).toMatch(
@@ -157,7 +158,7 @@ test('the history shows five faults with cause and effect, even after a node was
   }
 
   // Show, replay and diff a transition whose leader no longer exists.
-  const [, transition = ''] = /n2 was lost {2}\[([\d.]+)\]/.exec(holdfast('history --all', heir)) ?? [];
+  const [, transition = ''] = /n2 was lost {2}\[([\d.]+)\]/.exec(holdfast('history --all', survivor)) ?? [];
   // The new host copies the history to its own disk, so that it survives the replacement of the other nodes.
   const learnt = join(findMember(record, gone).directory, 'state/history');
   await until('the new machine to learn what was before it', 30_000, () =>
@@ -165,9 +166,9 @@ test('the history shows five faults with cause and effect, even after a node was
       .filter((file) => /^events-\d+\.log$/.test(file))
       .some((file) => readFileSync(join(learnt, file), 'utf8').includes(`"transition":"${transition}"`)),
   );
-  expect(holdfast(`history show ${transition}`, heir)).toMatch(/start web on n[13]/);
-  expect(holdfast(`simulate --transition ${transition}`, heir)).toMatch(/Fenc(e|ing).*n2/);
-  expect(holdfast(`history diff ${transition}`, heir)).toMatch(/node n2: offline -> online/);
+  expect(holdfast(`history show ${transition}`, survivor)).toMatch(/start web on n[13]/);
+  expect(holdfast(`simulate --transition ${transition}`, survivor)).toMatch(/Fenc(e|ing).*n2/);
+  expect(holdfast(`history diff ${transition}`, survivor)).toMatch(/node n2: offline -> online/);
 }, 400_000);
 
 /** Replaces a node with a new host that has the same name and an empty state directory. */
@@ -209,21 +210,21 @@ test('configure restore reverts to a version in one transaction, and shows a pre
   expect(holdfast('configure show')).not.toContain('primitive web');
   expect(holdfast(`configure restore ${version}`)).toMatch(/web.*start(.|\n)*version/i);
   expect(holdfast(`configure diff ${version}`)).toBe('they are the same\n');
-  await atRest();
+  await awaitSettled();
 }, 120_000);
 
 test('a report contains the logs of all nodes and no password', async () => {
   holdfast('configure property password=hunter2 --force');
   const archive = join(cluster.directory, 'night.tar.gz');
   expect(holdfast(`report ${archive} --since 1h`)).toContain('is written');
-  const folder = join(cluster.directory, 'unpacked');
-  mkdirSync(folder);
-  execFileSync('tar', ['-xzf', archive, '-C', folder]);
-  const files = execFileSync('find', [folder, '-type', 'f'], { encoding: 'utf8' }).trim().split('\n');
+  const directory = join(cluster.directory, 'unpacked');
+  mkdirSync(directory);
+  execFileSync('tar', ['-xzf', archive, '-C', directory]);
+  const files = execFileSync('find', [directory, '-type', 'f'], { encoding: 'utf8' }).trim().split('\n');
   for (const name of ['n1', 'n2', 'n3'])
-    expect(readFileSync(join(folder, 'night/members', name, 'holdfastd.log'), 'utf8')).toContain(
+    expect(readFileSync(join(directory, 'night/members', name, 'holdfastd.log'), 'utf8')).toContain(
       '"event":"booted"',
     );
-  expect(readFileSync(join(folder, 'night/configuration.crm'), 'utf8')).toContain('primitive web');
+  expect(readFileSync(join(directory, 'night/configuration.crm'), 'utf8')).toContain('primitive web');
   expect(files.filter((file) => readFileSync(file, 'utf8').includes('hunter2'))).toEqual([]);
 }, 60_000);

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { startLoopbackCluster } from './loopback-cluster.ts';
-import { loadProcessors, loseLeaders, writeExample } from './lost-leaders.ts';
+import { killLeaders, startCpuLoad, writeExample } from './lost-leaders.ts';
 
 const example = mkdtempSync(join(tmpdir(), 'holdfast-leaders-'));
 let cluster: Awaited<ReturnType<typeof startLoopbackCluster>>;
@@ -20,11 +20,11 @@ afterAll(async () => {
 
 // The benchmark in test/bench/lost-leader repeats this a hundred times.
 test('five nodes under CPU load lose their leader without stopping a service on the survivors', async () => {
-  const relieve = loadProcessors();
+  const stopLoad = startCpuLoad();
   try {
-    const { interrupted } = await loseLeaders(cluster, 2, console.log);
+    const { interrupted } = await killLeaders(cluster, 2, console.log);
     expect(interrupted).toEqual([]);
   } finally {
-    relieve();
+    stopLoad();
   }
 }, 300_000);

@@ -9,7 +9,7 @@ import { clientOf, killMember } from '../../packages/lab/src/dev-faults.ts';
 import { until } from './namespaces/run-command.ts';
 
 /** The results of repeatedly killing the leader of one cluster. */
-export interface LostLeaders {
+export interface LeaderKillResults {
   /** Times from the kill until the new leader logs the old one as lost or readmitted. Milliseconds. */
   readonly decidedMs: readonly number[];
   /** Times from the kill until the new leader has a transition and starts fencing the old one. Milliseconds. */
@@ -35,7 +35,7 @@ ${services.join('\n')}
 }
 
 /** Starts two busy loops per CPU. Returns a function that stops them. */
-export function loadProcessors(): () => void {
+export function startCpuLoad(): () => void {
   const busy: ChildProcess[] = Array.from({ length: 2 * availableParallelism() }, () =>
     spawn(process.execPath, ['-e', 'for (;;) {}'], { stdio: 'ignore' }),
   );
@@ -45,16 +45,16 @@ export function loadProcessors(): () => void {
 }
 
 /** Kills the leader's daemon `rounds` times. */
-export async function loseLeaders(
+export async function killLeaders(
   { record }: Pick<DevCluster, 'record'>,
   rounds: number,
-  told: (line: string) => void = () => undefined,
-): Promise<LostLeaders> {
+  log: (line: string) => void = () => undefined,
+): Promise<LeaderKillResults> {
   const decidedMs: number[] = [];
   const actedMs: number[] = [];
   const interrupted: string[] = [];
   for (let round = 1; round <= rounds; round++) {
-    const status = await until('a cluster at rest', 120_000, () => atRest(record.members));
+    const status = await until('a cluster at rest', 120_000, () => settledStatus(record.members));
     const survivors = record.members.filter(({ name }) => name !== status.leader);
     const before = survivors.map(servicePid);
     const killedAt = Date.now();
@@ -65,17 +65,17 @@ export async function loseLeaders(
     const acted = await after('its plan', ['fencing', 'transition']);
     decidedMs.push(decided);
     actedMs.push(acted);
-    await until('a cluster at rest again', 120_000, () => atRest(record.members));
+    await until('a cluster at rest again', 120_000, () => settledStatus(record.members));
     survivors.forEach((member, at) => {
       if (servicePid(member) !== before[at]) interrupted.push(`${member.name} in round ${round}`);
     });
-    told(`${round}: ${status.leader} killed, decided after ${decided} ms, acted after ${acted} ms`);
+    log(`${round}: ${status.leader} killed, decided after ${decided} ms, acted after ${acted} ms`);
   }
   return { decidedMs, actedMs, interrupted };
 }
 
 /** Returns the status once every node is online and each service runs on its preferred node. */
-async function atRest(members: readonly DevMember[]): Promise<StatusReport | undefined> {
+async function settledStatus(members: readonly DevMember[]): Promise<StatusReport | undefined> {
   for (const member of members) {
     const status = await clientOf(member)
       .status({ timeoutMs: 5000 })

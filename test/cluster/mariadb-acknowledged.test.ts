@@ -1,15 +1,15 @@
 import { appendFileSync, chmodSync, existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
-import { DatabaseRoom } from './databases/database-room.ts';
-import { ownMariadb } from './databases/own-mariadb.ts';
+import { DatabaseCluster } from './databases/database-room.ts';
+import { holdfastMariadb } from './databases/own-mariadb.ts';
 import { WriteObserver } from './databases/write-observer.ts';
 import type { Machine } from './namespaces/machine.ts';
-import { noNamespaces } from './namespaces/no-namespaces.ts';
+import { namespacesSkipReason } from './namespaces/no-namespaces.ts';
 import { pause, until } from './namespaces/run-command.ts';
 
 const reason =
-  noNamespaces() ??
+  namespacesSkipReason() ??
   (existsSync('/usr/sbin/mariadbd') ? undefined : 'MariaDB is not installed') ??
   (process.env.HOLDFAST_EVENTS === 'all' ? undefined : 'it takes minutes (npm run test:soak)');
 if (reason) console.warn(`acknowledged commits of MariaDB: skipped, ${reason}`);
@@ -31,11 +31,14 @@ mount -t tmpfs -o size=600m,uid=$(id -u mysql) tmpfs /srv/mysql && cp -a /srv/my
 const FILL = 'fallocate -l $(($(df --output=avail -B 1M /srv/mysql | tail -n 1) - 48))M /srv/mysql/full';
 
 describe.skipIf(reason)('MariaDB keeps every acknowledged commit', () => {
-  const databases = new DatabaseRoom({
-    ...ownMariadb,
-    configuration: ownMariadb.configuration.replace('=replicates', "='repli\\cates' tls_ca=/srv/server.pem"),
+  const databases = new DatabaseCluster({
+    ...holdfastMariadb,
+    configuration: holdfastMariadb.configuration.replace(
+      '=replicates',
+      "='repli\\cates' tls_ca=/srv/server.pem",
+    ),
     prepare: async (room) => {
-      await ownMariadb.prepare(room);
+      await holdfastMariadb.prepare(room);
       const first = room.machine('m1');
       await first.script(CERTIFICATE);
       for (const { disk } of room.machines) {
@@ -60,7 +63,7 @@ describe.skipIf(reason)('MariaDB keeps every acknowledged commit', () => {
       if (!output.replace(/\s+/g, ' ').includes(text)) throw new Error(output);
       return true;
     });
-  const whole = async () => {
+  const awaitHealthy = async () => {
     const primary = room.machine(await databases.ready());
     await prints(primary, 'db status', 'commits wait for 1 of');
     await until('every node to be safe to lose', 60_000, async () =>
@@ -72,7 +75,7 @@ describe.skipIf(reason)('MariaDB keeps every acknowledged commit', () => {
   /** Blocks the replicas from applying the commits that they receive. Returns a function that unblocks them. */
   async function blockReplicas(primary: string): Promise<() => void> {
     const holders = replicasOf(primary).map((each) =>
-      each.converse('mariadb', '-n', '-S/run/mysqld/mysqld.sock'),
+      each.spawnInteractive('mariadb', '-n', '-S/run/mysqld/mysqld.sock'),
     );
     for (const { stdin } of holders) stdin?.write('lock tables app.written read;\n');
     await pause(4000);
@@ -95,8 +98,8 @@ describe.skipIf(reason)('MariaDB keeps every acknowledged commit', () => {
   });
 
   test('when the primary hangs while the replicas lag, and is replaced within seconds', async () => {
-    await whole();
-    const { lost, awayMs } = await databases.under(async (primary) => {
+    await awaitHealthy();
+    const { lost, awayMs } = await databases.underWriteLoad(async (primary) => {
       const unblock = await blockReplicas(primary);
       await room.machine(primary).exec('kill', '-STOP', await databases.serverPid(primary));
       await pause(15_000);
@@ -107,8 +110,8 @@ describe.skipIf(reason)('MariaDB keeps every acknowledged commit', () => {
   }, 400_000);
 
   test('when all nodes lose power while the replicas lag, and the replicas boot first', async () => {
-    await whole();
-    const { lost } = await databases.under(async (primary) => {
+    await awaitHealthy();
+    const { lost } = await databases.underWriteLoad(async (primary) => {
       await blockReplicas(primary);
       await Promise.all(room.machines.map((machine) => room.powerOff(machine)));
       // The fence device would switch the primary on again.
@@ -116,7 +119,7 @@ describe.skipIf(reason)('MariaDB keeps every acknowledged commit', () => {
       for (const machine of replicasOf(primary)) await room.boot(machine);
       await pause(20_000);
       await prints(replicasOf(primary)[0]!, 'status', `the newest commits may be on ${primary} alone`);
-      await expect(databases.ask(databases.database.write.statement(0))).rejects.toThrow();
+      await expect(databases.queryPrimary(databases.database.write.statement(0))).rejects.toThrow();
       room.power.keepsOff.clear();
       await room.boot(room.machine(primary));
     });
@@ -124,8 +127,8 @@ describe.skipIf(reason)('MariaDB keeps every acknowledged commit', () => {
   }, 400_000);
 
   test('when the replicas have stopped with an error, which the status reports', async () => {
-    await whole();
-    const { lost } = await databases.under(async (name) => {
+    await awaitHealthy();
+    const { lost } = await databases.underWriteLoad(async (name) => {
       const primary = room.machine(name);
       const create = 'set sql_log_bin=0; create table app.scratch (a int)';
       await sql(primary, `${create}; set sql_log_bin=1; insert into app.scratch values (1)`);
@@ -145,11 +148,11 @@ describe.skipIf(reason)('MariaDB keeps every acknowledged commit', () => {
       for (const replica of replicasOf(name)) await sql(replica, create);
     });
     expect(lost).toEqual([]);
-    await whole();
+    await awaitHealthy();
   }, 400_000);
 
   test('and promotes a replica that was stopped cleanly, without the old primary', async () => {
-    const primary = await whole();
+    const primary = await awaitHealthy();
     await primary.holdfast(`node standby ${primary.name}`);
     const next = await until('another primary', 60_000, async () => {
       const promoted = await databases.promoted();
@@ -164,7 +167,7 @@ describe.skipIf(reason)('MariaDB keeps every acknowledged commit', () => {
   }, 400_000);
 
   test('and runs scheduled events on the primary only, across a switchover', async () => {
-    const first = await whole();
+    const first = await awaitHealthy();
     await sql(
       first,
       `create table app.ticks (at timestamp(6));
@@ -181,7 +184,7 @@ describe.skipIf(reason)('MariaDB keeps every acknowledged commit', () => {
       async () => ![undefined, first.name].includes(await databases.promoted()),
     );
     await first.holdfast(`node online ${first.name}`);
-    const next = await whole();
+    const next = await awaitHealthy();
     expect(next.name).not.toBe(first.name);
     const ticks = async () => Number(await sql(next, 'select count(*) from app.ticks'));
     const counted = await ticks();
@@ -191,7 +194,7 @@ describe.skipIf(reason)('MariaDB keeps every acknowledged commit', () => {
   }, 400_000);
 
   test('and releases a commit whose acknowledgement was lost', async () => {
-    const primary = await whole();
+    const primary = await awaitHealthy();
     await sql(primary, 'create table app.released (a int)');
     const reconnect = (acknowledges: string) =>
       Promise.all(
@@ -214,15 +217,15 @@ describe.skipIf(reason)('MariaDB keeps every acknowledged commit', () => {
     expect(await rows()).toBe('0');
     await primary.holdfast('maintenance off');
     await until('the commit', 30_000, async () => (await rows()) === '1');
-    expect((await whole()).name).toBe(primary.name);
+    expect((await awaitHealthy()).name).toBe(primary.name);
   }, 200_000);
 
   test('and resumes commits with synchronous=strict when a replica returns', async () => {
     // The change restarts the servers.
     const setMode = async (mode: string) => {
-      await (await whole()).holdfast(`resource param db set synchronous ${mode}`);
+      await (await awaitHealthy()).holdfast(`resource param db set synchronous ${mode}`);
       await pause(3000);
-      return whole();
+      return awaitHealthy();
     };
     const primary = await setMode('strict');
     const [first, second] = replicasOf(primary.name) as [Machine, Machine];
@@ -263,7 +266,7 @@ describe.skipIf(reason)('MariaDB keeps every acknowledged commit', () => {
   }, 300_000);
 
   test('and copies a row of 10 MB to a new replica', async () => {
-    const primary = await whole();
+    const primary = await awaitHealthy();
     await sql(
       primary,
       "create table app.files (a longblob); insert into app.files values (repeat('x', 10000000))",
@@ -273,14 +276,14 @@ describe.skipIf(reason)('MariaDB keeps every acknowledged commit', () => {
     await until('its server to stop', 60_000, async () => !(await databases.roles()).has(replica.name));
     await replica.exec('rm', '-rf', '/srv/mysql');
     await primary.holdfast(`node online ${replica.name}`);
-    await whole();
+    await awaitHealthy();
     expect(await sql(replica, 'select length(a), @@max_allowed_packet from app.files')).toBe(
       '10000000\t16777216',
     );
   }, 400_000);
 
   test('and replicates over TLS, with the certificate verified', async () => {
-    for (const replica of replicasOf((await whole()).name)) {
+    for (const replica of replicasOf((await awaitHealthy()).name)) {
       const status = await replica.exec('mariadb', '-S/run/mysqld/mysqld.sock', '-Ee', 'show slave status');
       for (const field of ['Slave_IO_Running', 'Master_SSL_Allowed', 'Master_SSL_Verify_Server_Cert'])
         expect(status).toContain(`${field}: Yes`);
@@ -288,20 +291,20 @@ describe.skipIf(reason)('MariaDB keeps every acknowledged commit', () => {
   }, 200_000);
 
   test("and switches over when the primary's disk is nearly full", async () => {
-    const [small = room.machine('m1')] = replicasOf((await whole()).name);
+    const [small = room.machine('m1')] = replicasOf((await awaitHealthy()).name);
     await small.holdfast(`node standby ${small.name}`);
     await until('its server to stop', 60_000, async () => !(await databases.roles()).has(small.name));
     await small.script(SMALL_DISK);
     await small.holdfast(`node online ${small.name}`);
-    await whole();
+    await awaitHealthy();
     const others = replicasOf(small.name)
       .map(({ name }) => name)
       .join(' ');
     await small.holdfast(`node standby ${others}`);
     await until('its promotion', 90_000, async () => (await databases.promoted()) === small.name);
     await small.holdfast(`node online ${others}`);
-    await whole();
-    const { lost } = await databases.under(async () => {
+    await awaitHealthy();
+    const { lost } = await databases.underWriteLoad(async () => {
       await small.script(FILL);
       await until(
         'another primary',

@@ -1,15 +1,15 @@
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
-import { DatabaseRoom } from './databases/database-room.ts';
-import { ownMariadb } from './databases/own-mariadb.ts';
+import { DatabaseCluster } from './databases/database-room.ts';
+import { holdfastMariadb } from './databases/own-mariadb.ts';
 import type { Machine } from './namespaces/machine.ts';
-import { noNamespaces } from './namespaces/no-namespaces.ts';
+import { namespacesSkipReason } from './namespaces/no-namespaces.ts';
 import { pause, until } from './namespaces/run-command.ts';
 
 const TOOL = '/usr/bin/mariadb-backup';
 const reason =
-  noNamespaces() ??
+  namespacesSkipReason() ??
   (existsSync('/usr/sbin/mariadbd') && existsSync(TOOL) ? undefined : 'mariadb-backup is not installed') ??
   (process.env.HOLDFAST_EVENTS === 'all' ? undefined : 'it takes minutes (npm run test:soak)');
 if (reason) console.warn(`MariaDB replicas from backups: skipped, ${reason}`);
@@ -30,7 +30,7 @@ const NO_FIREWALL = 'nft delete table inet backup';
 const STALL = firewall('quota over 15 mbytes drop');
 
 describe.skipIf(reason)('a MariaDB replica is built from a backup', () => {
-  const databases = new DatabaseRoom(ownMariadb);
+  const databases = new DatabaseCluster(holdfastMariadb);
   const { room } = databases;
   let checksum = '';
   const sql = async (machine: Machine, statement: string) =>
@@ -66,7 +66,7 @@ describe.skipIf(reason)('a MariaDB replica is built from a backup', () => {
 
   async function rebuildUnderWrites(replica: Machine, meanwhile?: () => Promise<unknown>): Promise<string> {
     let log = '';
-    const { lost } = await databases.under(async () => {
+    const { lost } = await databases.underWriteLoad(async () => {
       log = await rebuild(replica, meanwhile);
     });
     expect(lost).toEqual([]);
@@ -76,7 +76,7 @@ describe.skipIf(reason)('a MariaDB replica is built from a backup', () => {
   /** Rebuilds a replica, and kills the primary when only that replica can take over. */
   async function rebuildAndFailOver({ primary, replica, other }: Awaited<ReturnType<typeof nodes>>) {
     let log = '';
-    const { lost } = await databases.under(async () => {
+    const { lost } = await databases.underWriteLoad(async () => {
       log = await rebuild(replica);
       await primary.holdfast(`node standby ${other.name}`);
       await until('one synchronous replica', 60_000, async () =>
@@ -173,11 +173,11 @@ describe.skipIf(reason)('a MariaDB replica is built from a backup', () => {
     const { primary, replica } = await nodes();
     await sql(primary, 'create table large.slow (value integer) engine=myisam');
     const log = await rebuild(replica, async () => {
-      const client = primary.converse('mariadb', '-S/run/mysqld/mysqld.sock');
+      const client = primary.spawnInteractive('mariadb', '-S/run/mysqld/mysqld.sock');
       client.stdin?.write("do get_lock('slow', 0);\n");
       await until('the lock', 5000, async () => (await sql(primary, "select is_free_lock('slow')")) === '0');
       // A backup waits for a write to a non-transactional table.
-      const writer = primary.converse('mariadb', '-S/run/mysqld/mysqld.sock');
+      const writer = primary.spawnInteractive('mariadb', '-S/run/mysqld/mysqld.sock');
       writer.stdin?.end("insert into large.slow select get_lock('slow', 100);\n");
       await until('the cancellation', 60_000, () => logOf(replica).includes('not used')).finally(() =>
         client.stdin?.end(),

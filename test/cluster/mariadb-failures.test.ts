@@ -1,12 +1,12 @@
 import { existsSync, readdirSync } from 'node:fs';
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
-import { DatabaseRoom } from './databases/database-room.ts';
-import { ownMariadb } from './databases/own-mariadb.ts';
-import { noNamespaces } from './namespaces/no-namespaces.ts';
+import { DatabaseCluster } from './databases/database-room.ts';
+import { holdfastMariadb } from './databases/own-mariadb.ts';
+import { namespacesSkipReason } from './namespaces/no-namespaces.ts';
 import { pause, until } from './namespaces/run-command.ts';
 
 const reason =
-  noNamespaces() ??
+  namespacesSkipReason() ??
   (existsSync('/usr/sbin/mariadbd') ? undefined : 'MariaDB is not installed') ??
   (process.env.HOLDFAST_EVENTS === 'all' ? undefined : 'it takes minutes (npm run test:soak)');
 if (reason) console.warn(`failures of MariaDB: skipped, ${reason}`);
@@ -22,10 +22,10 @@ mariadb -S /run/mysqld/old.sock -e 'create database old; create table old.kept s
 mariadb-admin -S /run/mysqld/old.sock shutdown && wait`;
 
 describe.skipIf(reason)('a MariaDB database with replicas', () => {
-  const databases = new DatabaseRoom({
-    ...ownMariadb,
+  const databases = new DatabaseCluster({
+    ...holdfastMariadb,
     prepare: async (room) => {
-      await ownMariadb.prepare(room);
+      await holdfastMariadb.prepare(room);
       await room.machines[0]?.script(OLD_DATABASE);
     },
   });

@@ -4,11 +4,11 @@ import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } fr
 import { ENGINES } from './databases/random/engines.ts';
 import { RECOVERY_MS, TestedCluster } from './databases/random/tested-cluster.ts';
 import type { Machine } from './namespaces/machine.ts';
-import { noNamespaces } from './namespaces/no-namespaces.ts';
+import { namespacesSkipReason } from './namespaces/no-namespaces.ts';
 import { pause, until } from './namespaces/run-command.ts';
 
 const reason =
-  noNamespaces() ??
+  namespacesSkipReason() ??
   (existsSync('/usr/sbin/mariadbd') ? undefined : 'MariaDB is not installed') ??
   (process.env.HOLDFAST_EVENTS === 'all' ? undefined : 'it takes minutes (npm run test:soak)');
 if (reason) console.warn(`recovery of MariaDB: skipped, ${reason}`);
@@ -69,7 +69,7 @@ describe.skipIf(reason)('MariaDB recovers without an administrator', { timeout: 
   async function useUpConnections(node: Machine, user: 'application' | 'administrator'): Promise<void> {
     const client = user === 'administrator' ? ROOT : cluster.database.client(node.options.addresses[0]);
     await query(node, `set global max_connections = ${MAX_CONNECTIONS}`);
-    const sessions: ReturnType<Machine['converse']>[] = [];
+    const sessions: ReturnType<Machine['spawnInteractive']>[] = [];
     cleanups.push(async () => {
       for (const { stdin } of sessions) stdin?.end();
       await pause(1000);
@@ -77,7 +77,7 @@ describe.skipIf(reason)('MariaDB recovers without an administrator', { timeout: 
     });
     // The agent's own connections come and go, and leave gaps.
     for (let count = 0; count < 2 * MAX_CONNECTIONS; count++) {
-      const session = node.converse(...client);
+      const session = node.spawnInteractive(...client);
       session.stdin?.on('error', () => undefined);
       sessions.push(session);
       await pause(60);
@@ -271,7 +271,7 @@ describe.skipIf(reason)('MariaDB recovers without an administrator', { timeout: 
   test('finishes a dump that outlasts every timeout', async () => {
     const [replica] = replicas;
     await query(primary, 'create table app.locked (a int)');
-    const holder = primary.converse(...ROOT);
+    const holder = primary.spawnInteractive(...ROOT);
     cleanups.push(() => holder.stdin?.end());
     await primary.holdfast(`node standby ${replica.name}`);
     await until('its server to stop', 60_000, async () => !(await cluster.roles()).has(replica.name));

@@ -3,7 +3,7 @@ import { fileURLToPath } from 'node:url';
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
 import { viewSince } from './namespaces/client-view.ts';
 import type { Machine } from './namespaces/machine.ts';
-import { MachineRoom, roomConfiguration } from './namespaces/machine-room.ts';
+import { baseConfiguration, NamespaceCluster } from './namespaces/machine-room.ts';
 import { buildReleased, hasReleased } from './namespaces/released-version.ts';
 import { pause, until } from './namespaces/run-command.ts';
 
@@ -25,13 +25,13 @@ if (reason) console.warn(`a cluster of two versions: skipped, ${reason}`);
 const dummy = (name: string): string => `primitive ${name} ocf:pacemaker:Dummy op monitor interval=5s\n`;
 
 describe.skipIf(reason)('a cluster that mixes the released version and this one', () => {
-  const room = new MachineRoom();
+  const room = new NamespaceCluster();
   let released = '';
 
   beforeAll(async () => {
     released = buildReleased(LAST);
     await room.open(3, {}, released);
-    await room.configure(roomConfiguration(room) + dummy('d0') + dummy('d1'));
+    await room.configure(baseConfiguration(room) + dummy('d0') + dummy('d1'));
     await room.settled();
   }, 180_000);
 
@@ -40,7 +40,7 @@ describe.skipIf(reason)('a cluster that mixes the released version and this one'
   afterEach((context) => {
     if (context.task.result?.state === 'fail') console.error(room.logs());
     // Every upgrade used a clean shutdown, so no node had to be fenced.
-    expect(room.power.orders).toEqual([]);
+    expect(room.power.executed).toEqual([]);
   });
 
   /** Stops a daemon cleanly and starts the version that was built in `root`. */
@@ -48,7 +48,7 @@ describe.skipIf(reason)('a cluster that mixes the released version and this one'
     await machine.signalDaemon('TERM');
     await until(`the end of ${machine.name}`, 60_000, () => !machine.daemonRuns());
     machine.startDaemon(root);
-    await machine.answering();
+    await machine.awaitDaemon();
     await room.settled();
   }
 
@@ -78,11 +78,11 @@ describe.skipIf(reason)('a cluster that mixes the released version and this one'
 });
 
 describe.skipIf(reason)('two nodes with the released version', () => {
-  const room = new MachineRoom();
+  const room = new NamespaceCluster();
 
   beforeAll(async () => {
     await room.open(2, {}, buildReleased(FIRST));
-    await room.configure(roomConfiguration(room));
+    await room.configure(baseConfiguration(room));
     await room.settled();
   }, 180_000);
 
@@ -94,10 +94,10 @@ describe.skipIf(reason)('two nodes with the released version', () => {
     const commands = [...upgrades.matchAll(/^ {4}m1 +holdfast (.*)$/gm)];
     expect(commands).toHaveLength(2);
     for (const [, command = ''] of commands) await room.machine('m1').holdfast(command);
-    const runner = await until('the address', 20_000, () => room.holderOf('vip'));
+    const activeNode = await until('the address', 20_000, () => room.holderOf('vip'));
     const beganMs = Date.now();
     // Upgrade the idle node first, so that the active one has to continue without it.
-    for (const machine of [...room.machines].sort((a) => (a.name === runner ? 1 : -1))) {
+    for (const machine of [...room.machines].sort((a) => (a.name === activeNode ? 1 : -1))) {
       await machine.holdfast('cluster stop');
       await until(`the end of ${machine.name}`, 60_000, () => !machine.daemonRuns());
       await pause(3000);
@@ -113,6 +113,6 @@ describe.skipIf(reason)('two nodes with the released version', () => {
     expect(servedBy).toHaveLength(2);
     // A switchover takes a second, whereas waiting for an unreachable node would take 20 s.
     expect(awayMs).toBeLessThan(15_000);
-    expect(room.power.orders).toEqual([]);
+    expect(room.power.executed).toEqual([]);
   }, 300_000);
 });

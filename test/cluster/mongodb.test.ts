@@ -4,12 +4,13 @@ import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
 import { MONGODB_DIRECTORY } from '../../resource-agents/test/installed-mongodb.ts';
 import type { Machine } from './namespaces/machine.ts';
-import { MachineRoom, roomConfiguration } from './namespaces/machine-room.ts';
-import { noNamespaces } from './namespaces/no-namespaces.ts';
+import { baseConfiguration, NamespaceCluster } from './namespaces/machine-room.ts';
+import { namespacesSkipReason } from './namespaces/no-namespaces.ts';
 import { pause, run, until } from './namespaces/run-command.ts';
 
 const reason =
-  noNamespaces() ?? (MONGODB_DIRECTORY ? undefined : 'there is no mongod in PATH or HOLDFAST_MONGODB');
+  namespacesSkipReason() ??
+  (MONGODB_DIRECTORY ? undefined : 'there is no mongod in PATH or HOLDFAST_MONGODB');
 if (reason) console.warn(`MongoDB replica sets: skipped, ${reason}`);
 const isAll = process.env.HOLDFAST_EVENTS === 'all';
 if (!isAll) console.log('failures of a MongoDB replica set: skipped, they run with HOLDFAST_EVENTS=all');
@@ -35,7 +36,7 @@ const CERTIFICATE = `openssl req -x509 -newkey rsa:2048 -nodes -days 2 -subj /O=
 const ENOUGH_WRITES = 30;
 
 describe.skipIf(reason)('a MongoDB replica set with a key file and TLS', () => {
-  const room = new MachineRoom();
+  const room = new NamespaceCluster();
   const certificate = join(room.directory, 'tls.pem');
   const client = (...words: string[]) => room.network.run(process.execPath, CLIENT, certificate, ...words);
   const command = async (body: object) => JSON.parse(await client('command', JSON.stringify(body)));
@@ -51,7 +52,7 @@ describe.skipIf(reason)('a MongoDB replica set with a key file and TLS', () => {
       return output;
     });
   /** Waits until all members are healthy, and returns the primary. */
-  const whole = async () => {
+  const awaitHealthy = async () => {
     const output = await prints('db status', /(?=.* primary \d).*safe to lose: any one of m1, m2, m3/);
     return room.machine(/(m\d) primary/.exec(output)![1]!);
   };
@@ -72,7 +73,7 @@ describe.skipIf(reason)('a MongoDB replica set with a key file and TLS', () => {
 
   /** Writes during an event, and checks that the same set has every acknowledged write. */
   async function underWrites(event: (primary: Machine) => Promise<unknown>): Promise<void> {
-    const primary = await whole();
+    const primary = await awaitHealthy();
     const writes: { id: string; atMs: number }[] = [];
     const writer = room.network.followClient(process.execPath, [CLIENT, certificate, 'write'], (id) =>
       writes.push({ id, atMs: performance.now() }),
@@ -113,14 +114,14 @@ describe.skipIf(reason)('a MongoDB replica set with a key file and TLS', () => {
 
   test('is initiated with all nodes, and not before the last one is running', async () => {
     await holdfast('node standby m3');
-    await room.configure(`${roomConfiguration(room)}${CONFIGURATION}`);
+    await room.configure(`${baseConfiguration(room)}${CONFIGURATION}`);
     await prints('status', 'the clone needs "meta ordered=true"');
     await holdfast('resource meta mongo-set set ordered true');
     await holdfast('resource cleanup mongo');
     const waiting = await prints('status', 'the replica set is not initiated: only 2 of 3 instances');
     expect(waiting).toContain('1 of 2 services has a problem');
     await online(room.machine('m3'));
-    const primary = await whole();
+    const primary = await awaitHealthy();
     await primary.exec(process.execPath, CLIENT, certificate, 'create-user');
     const { members, settings } = await configOfSet();
     expect(members.map(({ host }: { host: string }) => host).sort()).toEqual([
@@ -134,7 +135,7 @@ describe.skipIf(reason)('a MongoDB replica set with a key file and TLS', () => {
   }, 240_000);
 
   test("steps down when the primary's node is put in standby, and then warns about its majority", async () => {
-    const primary = await whole();
+    const primary = await awaitHealthy();
     const [next = primary] = othersThan(primary);
     expect(await holdfast(`node standby ${primary.name} --dry-run 2>&1`)).not.toContain(
       'no majority for writes',
@@ -199,7 +200,7 @@ describe.skipIf(reason)('a MongoDB replica set with a key file and TLS', () => {
         await standby(primary);
         rmSync(dataOf(primary), { recursive: true });
         await online(primary);
-        await whole();
+        await awaitHealthy();
       });
     });
 
@@ -211,11 +212,11 @@ describe.skipIf(reason)('a MongoDB replica set with a key file and TLS', () => {
           await machine.signalDaemon('TERM');
           await until('the daemon to exit', 60_000, () => !machine.daemonRuns());
           machine.startDaemon();
-          await machine.answering();
+          await machine.awaitDaemon();
           await room.settled();
         }
         await holdfast('maintenance off');
-        await whole();
+        await awaitHealthy();
         await pause(7000);
         expect(room.machines.map(pidOf)).toEqual(pids);
       });
@@ -262,7 +263,7 @@ describe.skipIf(reason)('a MongoDB replica set with a key file and TLS', () => {
         await online(node);
         await prints('status', `run rs.add("${host}") on the primary`);
         await reconfigure([...others, { _id: 9, host }]);
-        await whole();
+        await awaitHealthy();
       });
     });
   });
@@ -276,7 +277,7 @@ describe.skipIf(reason)('a MongoDB replica set with a key file and TLS', () => {
       await prints('db status', /(it waits for a member that has the data.*){3}/);
       // From here on, the monitors of all three nodes race to initiate the set.
       await holdfast('configure delete replication-of-mongo');
-      await whole();
+      await awaitHealthy();
       const initiations = ({ disk }: Machine) =>
         readFileSync(join(disk, 'mongo.log'), 'utf8').match(/replSetInitiate admin command received/g) ?? [];
       // One of the two initiations is from the first start.

@@ -12,15 +12,15 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
 import { buildPackage } from './built-package.ts';
-import { Conversation } from './databases/conversation.ts';
+import { ReconnectingClient } from './databases/conversation.ts';
 import {
   type Disks,
-  InstalledMachine,
+  installedMachinesSkipReason,
   installImage,
-  noInstalledMachines,
+  SystemdContainer,
 } from './namespaces/installed-machine.ts';
 import { cibOf, corosyncConf, startPacemaker } from './namespaces/pacemaker-machines.ts';
-import { PowerControl } from './namespaces/power-control.ts';
+import { PowerSwitch } from './namespaces/power-control.ts';
 import { run, until } from './namespaces/run-command.ts';
 import { addressOf, Switch } from './namespaces/switch.ts';
 
@@ -34,7 +34,7 @@ const DATABASE = addressOf('public', 101);
  * The longest acceptable outage: far longer than a request on a busy host, and shorter than the change of cluster
  * manager. A shorter restart would still show in the PIDs and the number of connections.
  */
-const AWAY_MS = 5000;
+const MAX_OUTAGE_MS = 5000;
 
 const primitive = (id: string, agent: string, params: Readonly<Record<string, string>>): string => {
   const [agentClass, ...rest] = agent.split(':');
@@ -67,7 +67,7 @@ echo "unix_socket_directories = '/srv/pg'" >> /srv/pg/data/postgresql.conf &&
 echo "listen_addresses = '*'" >> /srv/pg/data/postgresql.conf &&
 echo 'host all all 10.77.0.0/16 trust' >> /srv/pg/data/pg_hba.conf`;
 /** A client program that sends the web server a request on a new connection every 25 ms. */
-const ASK_WEB = `const { get } = require('node:http');
+const WEB_CLIENT = `const { get } = require('node:http');
 const ask = () => {
   const again = () => setTimeout(ask, 25);
   get({ host: process.argv[1], timeout: 1000, agent: false }, (answer) => {
@@ -80,7 +80,7 @@ ask();`;
 const missing = ['/usr/sbin/pacemakerd', '/usr/sbin/crm', '/usr/sbin/nginx', `${PROGRAMS}/psql`].find(
   (program) => !existsSync(program),
 );
-const reason = noInstalledMachines() ?? (missing && `${missing} is missing`);
+const reason = installedMachinesSkipReason() ?? (missing && `${missing} is missing`);
 if (reason) console.warn(`moving from Pacemaker: skipped, ${reason}`);
 
 describe.skipIf(reason)('migration of a running Pacemaker and Corosync cluster', () => {
@@ -88,9 +88,9 @@ describe.skipIf(reason)('migration of a running Pacemaker and Corosync cluster',
   const shared = join(directory, 'shared');
   const disks: Disks = { directory: join(directory, 'disks'), base: '/', shared };
   const network = new Switch();
-  const machines = ['m1', 'm2', 'm3'].map((name) => new InstalledMachine(name, disks));
-  const [m1, m2] = machines as [InstalledMachine, InstalledMachine, InstalledMachine];
-  const power = new PowerControl(async () => undefined);
+  const machines = ['m1', 'm2', 'm3'].map((name) => new SystemdContainer(name, disks));
+  const [m1, m2] = machines as [SystemdContainer, SystemdContainer, SystemdContainer];
+  const power = new PowerSwitch(async () => undefined);
   /** The times at which the clients got responses. Epoch milliseconds. */
   const answers = { web: [] as number[], database: [] as number[] };
   let connections = 0;
@@ -99,9 +99,9 @@ describe.skipIf(reason)('migration of a running Pacemaker and Corosync cluster',
   let before = '';
 
   /** Runs the commands of a section of the document, each on its host. */
-  async function typeSection(title: string): Promise<string[]> {
+  async function runSection(title: string): Promise<string[]> {
     const section = DOCUMENT.slice(DOCUMENT.indexOf(`## ${title}`)).split('\n## ')[0]!;
-    const said: string[] = [];
+    const outputs: string[] = [];
     const roles = await Promise.all(
       machines.map((each) => each.type('cat /run/resource-agents/Stateful-roles*')),
     );
@@ -113,17 +113,17 @@ describe.skipIf(reason)('migration of a running Pacemaker and Corosync cluster',
         .replace('TOKEN', token)
         .replace('NODE', promoted)
         .replace('master-ID', 'master-roles');
-      const type = (machine: InstalledMachine): Promise<string> =>
+      const type = (machine: SystemdContainer): Promise<string> =>
         line === 'crm status' ? allOnline(machine) : machine.type(line);
       const texts = await Promise.all(chosen.map(type));
       token = /cluster join (\S+)/.exec(texts[0] ?? '')?.[1] ?? token;
-      said.push(...texts);
+      outputs.push(...texts);
     }
-    return said;
+    return outputs;
   }
 
   /** Polls `crm status` until Pacemaker shows all nodes online. */
-  function allOnline(machine: InstalledMachine): Promise<string> {
+  function allOnline(machine: SystemdContainer): Promise<string> {
     return until('Pacemaker on every machine', 60_000, async () => {
       const text = await machine.type('crm status');
       if (text.includes('Online: [ m1 m2 m3 ]')) return text;
@@ -148,9 +148,9 @@ cd /run/resource-agents; grep . Stateful-roles*; stat -c %y Stateful-roles*`;
     expect(await processes()).toBe(before);
     const silences = [answers.web, answers.database].map((times) => longestSilenceMs(times, sinceMs));
     console.log(`longest without an answer: web ${silences[0]} ms, database ${silences[1]} ms`);
-    expect(Math.max(...silences)).toBeLessThan(AWAY_MS);
+    expect(Math.max(...silences)).toBeLessThan(MAX_OUTAGE_MS);
     expect(connections).toBe(1);
-    expect(power.orders).toEqual([]);
+    expect(power.executed).toEqual([]);
   }
 
   beforeAll(async () => {
@@ -180,21 +180,21 @@ cd /run/resource-agents; grep . Stateful-roles*; stat -c %y Stateful-roles*`;
       if (areThere.every((each) => each.test(text))) return true;
       throw new Error(text);
     });
-    const server = network.followClient(process.execPath, ['-e', ASK_WEB, WEB], (status) => {
+    const server = network.followClient(process.execPath, ['-e', WEB_CLIENT, WEB], (status) => {
       if (status === '200') answers.web.push(Date.now());
     });
     const psql = [`${PROGRAMS}/psql`, '-qAt', `host=${DATABASE} user=postgres connect_timeout=2`];
-    const database = new Conversation({
+    const database = new ReconnectingClient({
       start: () => {
         connections += 1;
-        return network.converse('stdbuf', '-oL', ...psql);
+        return network.spawnInteractive('stdbuf', '-oL', ...psql);
       },
       statement: () =>
         written === 0
           ? 'create table written (value integer); insert into written values (1) returning value;'
           : `insert into written values (${written + 1}) returning value;`,
       answerLines: 1,
-      hear: (answer) => {
+      onResponse: (answer) => {
         if (Number(answer) !== written + 1) return false;
         written += 1;
         answers.database.push(Date.now());
@@ -224,10 +224,10 @@ cd /run/resource-agents; grep . Stateful-roles*; stat -c %y Stateful-roles*`;
 
   test('Holdfast runs beside Pacemaker, finds the running resources and does not touch them', async () => {
     const sinceMs = Date.now();
-    const [list = ''] = await typeSection('Look first');
+    const [list = ''] = await runSection('Look first');
     expect(list).toMatch(/kept +cib\.xml:\d+ +primitive web \(systemd:nginx\)/);
-    const said = await typeSection('Both side by side');
-    expect(said.at(-1)).toContain('m3 is a member of cluster shop');
+    const outputs = await runSection('Both side by side');
+    expect(outputs.at(-1)).toContain('m3 is a member of cluster shop');
     expect(await m1.type('holdfast maintenance off; true')).toMatch(/Pacemaker manages services/);
     await expectUndisturbed(sinceMs);
   }, 240_000);
@@ -242,16 +242,16 @@ cd /run/resource-agents; grep . Stateful-roles*; stat -c %y Stateful-roles*`;
     before = await processes();
     expect(await isThere()).toBe(goal === 'm3');
     const sinceMs = Date.now();
-    const said = await typeSection('Change over');
-    expect(said.find((text) => text.includes('3 of 3 members online'))).toContain('in maintenance');
-    expect(said.at(-1)).toMatch(/All \d+ services run/);
-    expect(said.at(-1)).not.toContain('in maintenance');
+    const outputs = await runSection('Change over');
+    expect(outputs.find((text) => text.includes('3 of 3 members online'))).toContain('in maintenance');
+    expect(outputs.at(-1)).toMatch(/All \d+ services run/);
+    expect(outputs.at(-1)).not.toContain('in maintenance');
     await expectUndisturbed(sinceMs);
   }, 240_000);
 
   test('Holdfast hands the resources back to Pacemaker without an outage', async () => {
     const sinceMs = Date.now();
-    await typeSection('Back to Pacemaker');
+    await runSection('Back to Pacemaker');
     await until('Pacemaker', 30_000, async () => {
       const text = await m1.type('/usr/sbin/crm_mon -1');
       if (/data-server.*Started m2/.test(text) && /power.*Started/.test(text)) return true;

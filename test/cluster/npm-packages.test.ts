@@ -41,8 +41,8 @@ const TYPES = {
 };
 
 describe('the npm packages', () => {
-  const folder = mkdtempSync(join(tmpdir(), 'holdfast-npm-'));
-  const project = join(folder, 'project');
+  const directory = mkdtempSync(join(tmpdir(), 'holdfast-npm-'));
+  const project = join(directory, 'project');
   /** This file exists while the development cluster is running. */
   const record = join(project, '.holdfast/dev/cluster.json');
   const environment = {
@@ -60,11 +60,11 @@ describe('the npm packages', () => {
 
   beforeAll(() => {
     mkdirSync(project);
-    const packing = ['pack', '--pack-destination', folder, '--loglevel=error'];
+    const packing = ['pack', '--pack-destination', directory, '--loglevel=error'];
     const libraries = ['-w', '@holdfast/client', '-w', '@holdfast/agent-sdk'];
     for (const which of [[], libraries])
       execFileSync('npm', [...packing, ...which], { cwd: ROOT, env: environment, stdio: 'pipe' });
-    const archives = readdirSync(folder).filter((name) => name.endsWith('.tgz'));
+    const archives = readdirSync(directory).filter((name) => name.endsWith('.tgz'));
     expect(archives).toHaveLength(3);
     writeFileSync(join(project, 'package.json'), '{ "name": "shop", "type": "module" }');
     run(
@@ -73,11 +73,11 @@ describe('the npm packages', () => {
       '--prefer-offline',
       '--no-audit',
       '--no-fund',
-      ...archives.map((name) => join(folder, name)),
+      ...archives.map((name) => join(directory, name)),
     );
   }, 240_000);
 
-  async function endCluster(): Promise<void> {
+  async function stopCluster(): Promise<void> {
     // Stop the cluster explicitly, because a signal terminates `npx` at once, before the daemons exit.
     if (existsSync(record)) run('npx', 'holdfast', 'dev', 'stop');
     await until('the end of the cluster', 30_000, () => !existsSync(record));
@@ -85,8 +85,8 @@ describe('the npm packages', () => {
   }
 
   afterAll(async () => {
-    await endCluster();
-    rmSync(folder, { recursive: true, force: true });
+    await stopCluster();
+    rmSync(directory, { recursive: true, force: true });
   }, 60_000);
 
   test('provide the commands and the development cluster', async () => {

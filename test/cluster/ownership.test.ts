@@ -9,12 +9,12 @@ import { clientOf } from '../../packages/lab/src/dev-faults.ts';
 import { ROOT, startLoopbackCluster } from './loopback-cluster.ts';
 import { until } from './namespaces/run-command.ts';
 
-const folder = mkdtempSync(join(tmpdir(), 'holdfast-ownership-'));
-const CALLS = join(folder, 'calls');
+const directory = mkdtempSync(join(tmpdir(), 'holdfast-ownership-'));
+const CALLS = join(directory, 'calls');
 
 /** An agent that identifies its service by the parameter `name` and records every call that changes it. */
 const AGENT = `#!/bin/sh
-state=${folder}/$HOLDFAST_NODE-$OCF_RESKEY_name
+state=${directory}/$HOLDFAST_NODE-$OCF_RESKEY_name
 case $1 in
 meta-data) echo '<resource-agent name="svc"><parameters>
 <parameter name="name"><content type="string"/></parameter></parameters><actions/></resource-agent>'; exit 0;;
@@ -30,15 +30,15 @@ echo $1 $OCF_RESKEY_name $HOLDFAST_NODE >> ${CALLS}
 let cluster: Awaited<ReturnType<typeof startLoopbackCluster>>;
 
 beforeAll(async () => {
-  mkdirSync(join(folder, 'test'));
-  writeFileSync(join(folder, 'test/svc'), AGENT, { mode: 0o755 });
-  const settings = { agentDirs: [folder], heartbeatIntervalMs: 500, detectionTimeoutMs: 15_000 };
+  mkdirSync(join(directory, 'test'));
+  writeFileSync(join(directory, 'test/svc'), AGENT, { mode: 0o755 });
+  const settings = { agentDirs: [directory], heartbeatIntervalMs: 500, detectionTimeoutMs: 15_000 };
   cluster = await startLoopbackCluster({ settings });
 }, 90_000);
 
 afterAll(async () => {
   await cluster?.stop();
-  rmSync(folder, { recursive: true, force: true });
+  rmSync(directory, { recursive: true, force: true });
 }, 30_000);
 
 function takeCalls(): string[] {
@@ -66,7 +66,7 @@ test('instances that a stopped daemon left running are never duplicated, even af
   const isOnline = (status: StatusReport, name: string) =>
     status.nodes.some((each) => each.name === name && each.state === 'online');
 
-  const file = join(folder, 'cluster.crm');
+  const file = join(directory, 'cluster.crm');
   writeFileSync(
     file,
     `property fencing-enabled=false
@@ -97,7 +97,7 @@ order db-then-web Mandatory: dbs:promote web:start
   // A change that is larger than the state causes a snapshot.
   for (const letter of 'xy') await holdfast('configure', 'rsc_defaults', `filler=${letter.repeat(30_000)}`);
   await holdfast('cluster', 'stop', '--all');
-  await supervisor.allEnded(60_000);
+  await supervisor.waitForAllExited(60_000);
   for (const member of [first, second]) supervisor.start(member);
   await settled('the restart', (status) => isOnline(status, first.name) && isOnline(status, second.name));
   await holdfast('node', 'ready', away.name);

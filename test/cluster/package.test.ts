@@ -19,15 +19,15 @@ import { until } from './namespaces/run-command.ts';
 import { ownAddress } from './own-places.ts';
 
 describe('the archive built by npm run package', () => {
-  const folder = realpathSync(mkdtempSync(join(tmpdir(), 'holdfast-machine-')));
-  const home = join(folder, 'usr/lib/holdfast');
-  const socket = join(folder, 'run/holdfast.sock');
+  const directory = realpathSync(mkdtempSync(join(tmpdir(), 'holdfast-machine-')));
+  const home = join(directory, 'usr/lib/holdfast');
+  const socket = join(directory, 'run/holdfast.sock');
   let daemon: ChildProcess | undefined;
 
   /** Runs the installed command line in an environment that contains nothing from this repository. */
   function holdfast(...args: string[]): string {
-    const env = { PATH: '/usr/bin:/bin:/usr/sbin:/sbin', HOLDFAST_SOCKET: socket, HOME: folder };
-    const result = spawnSync(join(folder, 'usr/bin/holdfast'), args, { cwd: '/', env, encoding: 'utf8' });
+    const env = { PATH: '/usr/bin:/bin:/usr/sbin:/sbin', HOLDFAST_SOCKET: socket, HOME: directory };
+    const result = spawnSync(join(directory, 'usr/bin/holdfast'), args, { cwd: '/', env, encoding: 'utf8' });
     if (result.status !== 0) throw new Error(`holdfast ${args.join(' ')}: ${result.stdout}${result.stderr}`);
     return result.stdout;
   }
@@ -35,23 +35,23 @@ describe('the archive built by npm run package', () => {
   beforeAll(() => {
     const { archive } = buildPackage();
     // Imitate distributions on which /usr/sbin is a link to /usr/bin.
-    mkdirSync(join(folder, 'usr/bin'), { recursive: true });
-    symlinkSync('bin', join(folder, 'usr/sbin'));
-    execFileSync('tar', ['-C', folder, '-xzf', archive]);
+    mkdirSync(join(directory, 'usr/bin'), { recursive: true });
+    symlinkSync('bin', join(directory, 'usr/sbin'));
+    execFileSync('tar', ['-C', directory, '-xzf', archive]);
   }, 180_000);
 
   afterAll(() => {
     daemon?.kill('SIGKILL');
-    rmSync(folder, { recursive: true, force: true });
+    rmSync(directory, { recursive: true, force: true });
   });
 
   test("contains the systemd unit, the socket's group and the licences", () => {
-    const unit = readdirSync(join(folder, 'usr/lib/systemd/system'));
-    expect([unit, readdirSync(join(folder, 'usr/lib/sysusers.d'))]).toEqual([
+    const unit = readdirSync(join(directory, 'usr/lib/systemd/system'));
+    expect([unit, readdirSync(join(directory, 'usr/lib/sysusers.d'))]).toEqual([
       ['holdfastd.service'],
       ['holdfast.conf'],
     ]);
-    const licences = join(folder, 'usr/share/doc/holdfast/licenses');
+    const licences = join(directory, 'usr/share/doc/holdfast/licenses');
     const list = readFileSync(join(licences, 'packages.txt'), 'utf8');
     expect(list).toMatch(/^libp2p \S+: Apache-2.0 OR MIT$/m);
     expect(readFileSync(join(licences, 'node/LICENSE'), 'utf8')).toMatch(/OpenSSL/);
@@ -62,13 +62,13 @@ describe('the archive built by npm run package', () => {
   });
 
   test('replaces no system directory, and contains the manual and the crm and pcs commands', () => {
-    expect(readlinkSync(join(folder, 'usr/sbin'))).toBe('bin');
-    const manual = join(folder, 'usr/share/man/man1');
+    expect(readlinkSync(join(directory, 'usr/sbin'))).toBe('bin');
+    const manual = join(directory, 'usr/share/man/man1');
     const page = gunzipSync(readFileSync(join(manual, 'holdfast-resource-move.1.gz'))).toString();
     expect(page).toMatch(/\.SH OPTIONS.*\\-\\-keep/s);
     expect(readdirSync(manual)).toEqual(expect.arrayContaining(['holdfast.1.gz', 'crm.1.gz']));
-    expect(readdirSync(join(folder, 'usr/share/doc/holdfast'))).toContain('operations.md');
-    expect(readdirSync(join(folder, 'usr/bin')).sort()).toEqual(['crm', 'holdfast', 'holdfastd', 'pcs']);
+    expect(readdirSync(join(directory, 'usr/share/doc/holdfast'))).toContain('operations.md');
+    expect(readdirSync(join(directory, 'usr/bin')).sort()).toEqual(['crm', 'holdfast', 'holdfastd', 'pcs']);
   });
 
   test('contains no tests, and has a complete bill of materials', () => {
@@ -76,7 +76,7 @@ describe('the archive built by npm run package', () => {
     expect(packages.filter((path) => /\/(tests?|fixtures|examples?)\/|[./]test\.|\.md$/.test(path))).toEqual(
       [],
     );
-    const text = readFileSync(join(folder, 'usr/share/doc/holdfast/holdfast.cdx.json'), 'utf8');
+    const text = readFileSync(join(directory, 'usr/share/doc/holdfast/holdfast.cdx.json'), 'utf8');
     const bill = JSON.parse(text) as {
       specVersion: string;
       components: { 'bom-ref': string; purl: string; hashes?: unknown[]; components?: { name: string }[] }[];
@@ -98,17 +98,17 @@ describe('the archive built by npm run package', () => {
   });
 
   test('runs a node and a service from the unpacked directory, with no other dependency', async () => {
-    mkdirSync(join(folder, 'run'), { recursive: true });
+    mkdirSync(join(directory, 'run'), { recursive: true });
     const settings = {
       name: 'n1',
       links: [ownAddress()],
-      stateDir: join(folder, 'state'),
+      stateDir: join(directory, 'state'),
       socket,
       agentDirs: [join(home, 'agents')],
-      logFile: join(folder, 'log'),
+      logFile: join(directory, 'log'),
     };
-    writeFileSync(join(folder, 'holdfast.json'), JSON.stringify(settings));
-    const args = ['--config', join(folder, 'holdfast.json')];
+    writeFileSync(join(directory, 'holdfast.json'), JSON.stringify(settings));
+    const args = ['--config', join(directory, 'holdfast.json')];
     daemon = spawn(join(home, 'bin/holdfastd'), args, {
       cwd: '/',
       env: { PATH: '/usr/bin:/bin' },
@@ -125,7 +125,7 @@ describe('the archive built by npm run package', () => {
       throw new Error(JSON.stringify(resources));
     });
     // The daemon can identify its callers only if the component for that was packaged.
-    expect(readFileSync(join(folder, 'log'), 'utf8')).not.toContain('peers-unknown');
+    expect(readFileSync(join(directory, 'log'), 'utf8')).not.toContain('peers-unknown');
     const ended = new Promise((resolve) => daemon?.once('exit', resolve));
     holdfast('cluster', 'stop', '--all');
     expect(await ended).toBe(0);
@@ -133,9 +133,9 @@ describe('the archive built by npm run package', () => {
 });
 
 /** Returns the relative paths of all files below a directory. */
-function filesBelow(folder: string): string[] {
-  const entries = readdirSync(folder, { recursive: true, withFileTypes: true });
+function filesBelow(directory: string): string[] {
+  const entries = readdirSync(directory, { recursive: true, withFileTypes: true });
   return entries
     .filter((each) => each.isFile())
-    .map((each) => relative(folder, join(each.parentPath, each.name)));
+    .map((each) => relative(directory, join(each.parentPath, each.name)));
 }

@@ -20,15 +20,15 @@ import { startLoopbackCluster } from './loopback-cluster.ts';
 describe('changes to a running cluster', () => {
   let cluster: Awaited<ReturnType<typeof startLoopbackCluster>>;
   let member: DevMember;
-  let folder = '';
+  let directory = '';
 
   beforeAll(async () => {
     cluster = await startLoopbackCluster();
     member = cluster.record.members[1]!;
-    folder = mkdtempSync(join(tmpdir(), 'holdfast-changes-'));
-    const file = join(folder, 'site.crm');
+    directory = mkdtempSync(join(tmpdir(), 'holdfast-changes-'));
+    const file = join(directory, 'site.crm');
     const agent = (id: string): string =>
-      `primitive ${id} ocf:holdfast:data-directory params directory=${folder}/${id} op monitor interval=5s timeout=20s`;
+      `primitive ${id} ocf:holdfast:data-directory params directory=${directory}/${id} op monitor interval=5s timeout=20s`;
     writeFileSync(
       file,
       [agent('d1'), agent('d2'), 'location here d1 100: n1', 'location never d2 -inf: n2'].join('\n'),
@@ -94,11 +94,11 @@ describe('changes to a running cluster', () => {
   });
 
   test('--dry-run prints a preview, and --ask rejects a disruptive change in a script', async () => {
-    const plan = 'd1 stops on n1 and is started nowhere else: it is removed';
-    expect((await run(ConfigureDelete, 'd1', '--dry-run')).out).toContain(`  ${plan}\n`);
+    const preview = 'd1 stops on n1 and is started nowhere else: it is removed';
+    expect((await run(ConfigureDelete, 'd1', '--dry-run')).out).toContain(`  ${preview}\n`);
     expect(await run(ConfigureDelete, 'd1', '--ask')).toMatchObject({
       code: 107,
-      err: expect.stringContaining(plan),
+      err: expect.stringContaining(preview),
     });
     expect((await run(ResourceStop, 'd1', '--dry-run')).out).toContain('d1 stops on n1');
     const fencing = await run(NodeFence, 'n1', '--dry-run');
@@ -108,7 +108,7 @@ describe('changes to a running cluster', () => {
   });
 
   test('a file is simulated against the current state of the cluster', async () => {
-    const file = join(folder, 'more.crm');
+    const file = join(directory, 'more.crm');
     writeFileSync(file, 'location here d1 100: n3\n');
     const { out } = await run(Simulate, file);
     expect(out).toContain('With');
@@ -116,7 +116,7 @@ describe('changes to a running cluster', () => {
   });
 
   test('load replace with input that has no statements deletes nothing', async () => {
-    const file = join(folder, 'empty.crm');
+    const file = join(directory, 'empty.crm');
     writeFileSync(file, '# a failed export\n');
     expect(await run(ConfigureLoad, 'replace', file)).toMatchObject({ code: 107 });
     expect(await shown()).toContain('primitive d1 ');

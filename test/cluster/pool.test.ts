@@ -2,12 +2,13 @@ import type { ChildProcess } from 'node:child_process';
 import { existsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
-import { MachineRoom, roomConfiguration, VIRTUAL_ADDRESS } from './namespaces/machine-room.ts';
-import { noNamespaces } from './namespaces/no-namespaces.ts';
+import { baseConfiguration, NamespaceCluster, VIRTUAL_IP } from './namespaces/machine-room.ts';
+import { namespacesSkipReason } from './namespaces/no-namespaces.ts';
 import { until } from './namespaces/run-command.ts';
-import { askAllTheTime, WEB_SERVER } from './web-traffic.ts';
+import { startWebClient, WEB_SERVER } from './web-traffic.ts';
 
-const reason = noNamespaces() ?? (existsSync('/usr/sbin/nft') ? undefined : 'nftables is not installed');
+const reason =
+  namespacesSkipReason() ?? (existsSync('/usr/sbin/nft') ? undefined : 'nftables is not installed');
 if (reason) console.warn(`a pool in a cluster: skipped, ${reason}`);
 
 const noChange =
@@ -23,14 +24,14 @@ if (noChange) console.log(`another back end for a running pool: skipped, ${noCha
  * because a move resets the open connections. The balancer's monitors are rare, because one that is running when a
  * reload finishes delays the next change by a minute.
  */
-const CONFIGURATION = (folder: string) => `
+const CONFIGURATION = (directory: string) => `
 rsc_defaults resource-stickiness=1
-primitive balancer ocf:holdfast:pool params ip=${VIRTUAL_ADDRESS} port=80 check_interval=500ms \
+primitive balancer ocf:holdfast:pool params ip=${VIRTUAL_IP} port=80 check_interval=500ms \
   op monitor interval=10min timeout=20s
 clone balancers balancer
 colocation address-with-balancer inf: vip balancers
 order balancer-first Mandatory: balancers vip
-primitive web ocf:holdfast:service params command="exec python3 ${folder}/web.py" ready_tcp=127.0.0.1:8000 \
+primitive web ocf:holdfast:service params command="exec python3 ${directory}/web.py" ready_tcp=127.0.0.1:8000 \
   op monitor interval=5s timeout=20s
 primitive place ocf:holdfast:pool-member params pool=balancer port=8000 network=10.77.2.0/24 \
   op monitor interval=5s timeout=20s
@@ -39,7 +40,7 @@ clone servers server
 `;
 
 describe.skipIf(reason)('a pool whose servers and balancers run on cluster nodes', () => {
-  const room = new MachineRoom();
+  const room = new NamespaceCluster();
   const answers: string[] = [];
   let client: ChildProcess | undefined;
 
@@ -55,9 +56,9 @@ describe.skipIf(reason)('a pool whose servers and balancers run on cluster nodes
   beforeAll(async () => {
     await room.open(3);
     writeFileSync(join(room.directory, 'web.py'), WEB_SERVER);
-    await room.configure(`${roomConfiguration(room)}${CONFIGURATION(room.directory)}`);
+    await room.configure(`${baseConfiguration(room)}${CONFIGURATION(room.directory)}`);
     await room.settled();
-    client = askAllTheTime(room.network, `http://${VIRTUAL_ADDRESS}/`, answers);
+    client = startWebClient(room.network, `http://${VIRTUAL_IP}/`, answers);
     // Compare the names, because a failure is also a line and must not count as the third server.
     await until(
       'answers of all',
@@ -84,9 +85,9 @@ describe.skipIf(reason)('a pool whose servers and balancers run on cluster nodes
     // A server stops getting new clients before it has left the pool, so poll the status.
     await expect
       .poll(() => room.machine(front).holdfast('pool status balancers'), { timeout: 60_000 })
-      .toContain(`balancer on ${front}: ${VIRTUAL_ADDRESS}:80, 2 of 2 servers get clients`);
-    const slip = room.machine(front).holdfast('resource param balancer set servers 10.77.2.300:80');
-    await expect(slip).rejects.toThrow('does not name an IP address');
+      .toContain(`balancer on ${front}: ${VIRTUAL_IP}:80, 2 of 2 servers get clients`);
+    const typo = room.machine(front).holdfast('resource param balancer set servers 10.77.2.300:80');
+    await expect(typo).rejects.toThrow('does not name an IP address');
     await room.machine(front).holdfast(`node online ${other}`);
     await until(`answers of ${other}`, 30_000, async () => (await next(10)).includes(other));
     expect(await director()).toBe(front);

@@ -2,15 +2,15 @@ import type { ChildProcess } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
-import { DatabaseRoom } from './databases/database-room.ts';
-import { ownPostgres } from './databases/own-postgres.ts';
+import { DatabaseCluster } from './databases/database-room.ts';
+import { holdfastPostgres } from './databases/own-postgres.ts';
 import { PROGRAMS } from './databases/postgres.ts';
 import type { Machine } from './namespaces/machine.ts';
-import { noNamespaces } from './namespaces/no-namespaces.ts';
+import { namespacesSkipReason } from './namespaces/no-namespaces.ts';
 import { pause, until } from './namespaces/run-command.ts';
 
 const reason =
-  noNamespaces() ??
+  namespacesSkipReason() ??
   (existsSync(`${PROGRAMS}/postgres`) ? undefined : 'PostgreSQL is not installed') ??
   (process.env.HOLDFAST_EVENTS === 'all' ? undefined : 'it takes minutes (npm run test:soak)');
 if (reason) console.warn(`passwords and connection limits of PostgreSQL: skipped, ${reason}`);
@@ -39,25 +39,25 @@ function writePassword(machine: Machine, password: string): Promise<string> {
 }
 
 describe.skipIf(reason)('passwords and connection limits of PostgreSQL', () => {
-  const databases = new DatabaseRoom({
-    ...ownPostgres,
-    configuration: ownPostgres.configuration.replace(
+  const databases = new DatabaseCluster({
+    ...holdfastPostgres,
+    configuration: holdfastPostgres.configuration.replace(
       'params ',
       `params replication_user=replicator conninfo="connect_timeout=5 passfile=${PASSFILE}" `,
     ),
     prepare: async (room) => {
-      await ownPostgres.prepare(room);
+      await holdfastPostgres.prepare(room);
       await room.machines[0]?.script(SETUP, 'setup', ...ROLES);
       for (const machine of room.machines) await writePassword(machine, 'first');
     },
   });
   const { room } = databases;
   const sql = async (machine: Machine, statement: string) =>
-    (await machine.exec(...ownPostgres.client(), '-c', statement)).trim();
+    (await machine.exec(...holdfastPostgres.client(), '-c', statement)).trim();
   const serverPids = () => Promise.all(room.machines.map(({ name }) => databases.serverPid(name)));
   const streams = (primary: Machine) =>
     sql(primary, "select count(*) from pg_stat_replication where state = 'streaming'");
-  const whole = () =>
+  const awaitHealthy = () =>
     until('a primary with two synchronous standbys', 120_000, async () => {
       const primary = room.machine(await databases.ready());
       const text = await primary.holdfast('db status');
@@ -73,14 +73,14 @@ describe.skipIf(reason)('passwords and connection limits of PostgreSQL', () => {
   });
 
   test('exhausted connections cause neither a failover nor a restart', async () => {
-    const primary = await whole();
+    const primary = await awaitHealthy();
     const before = await serverPids();
     const sessions: ChildProcess[] = [];
     const psql = (user: string) =>
       [`${PROGRAMS}/psql`, `host=/srv/pg/socket dbname=postgres user=${user}`] as const;
     const connect = (user: string) =>
       new Promise<void>((resolve) => {
-        const session = primary.converse(...psql(user));
+        const session = primary.spawnInteractive(...psql(user));
         session.stdout?.once('data', () => {
           sessions.push(session);
           resolve();
@@ -107,12 +107,12 @@ describe.skipIf(reason)('passwords and connection limits of PostgreSQL', () => {
     } finally {
       for (const session of sessions) session.stdin?.end();
     }
-    expect((await whole()).name).toBe(primary.name);
+    expect((await awaitHealthy()).name).toBe(primary.name);
     expect(await serverPids()).toEqual(before);
   }, 300_000);
 
   test('a changed replication password needs no restart, and a failover works with it', async () => {
-    const primary = await whole();
+    const primary = await awaitHealthy();
     const before = await serverPids();
     await sql(primary, "alter role replicator password 'second'");
     expect(await streams(primary)).toBe('2');
@@ -126,9 +126,9 @@ describe.skipIf(reason)('passwords and connection limits of PostgreSQL', () => {
       (await primary.holdfast('db status || true')).includes(`it receives nothing from ${primary.name}`),
     );
     for (const machine of room.machines) await writePassword(machine, 'second');
-    await whole();
+    await awaitHealthy();
     expect(await serverPids()).toEqual(before);
-    expect((await databases.under(() => databases.killServer(primary.name))).lost).toEqual([]);
-    expect((await whole()).name).not.toBe(primary.name);
+    expect((await databases.underWriteLoad(() => databases.killServer(primary.name))).lost).toEqual([]);
+    expect((await awaitHealthy()).name).not.toBe(primary.name);
   }, 400_000);
 });

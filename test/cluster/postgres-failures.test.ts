@@ -1,13 +1,13 @@
 import { existsSync } from 'node:fs';
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
-import { DatabaseRoom } from './databases/database-room.ts';
-import { ownPostgres } from './databases/own-postgres.ts';
+import { DatabaseCluster } from './databases/database-room.ts';
+import { holdfastPostgres } from './databases/own-postgres.ts';
 import { PROGRAMS } from './databases/postgres.ts';
-import { noNamespaces } from './namespaces/no-namespaces.ts';
+import { namespacesSkipReason } from './namespaces/no-namespaces.ts';
 import { pause, until } from './namespaces/run-command.ts';
 
 const reason =
-  noNamespaces() ??
+  namespacesSkipReason() ??
   (existsSync(`${PROGRAMS}/postgres`) ? undefined : 'PostgreSQL is not installed') ??
   (process.env.HOLDFAST_EVENTS === 'all' ? undefined : 'it takes minutes (npm run test:soak)');
 if (reason) console.warn(`failures of PostgreSQL: skipped, ${reason}`);
@@ -22,20 +22,20 @@ free=$(df --output=avail -B 1M /srv/pg/small | tail -n 1) && fallocate -l $((fre
 
 /** These failures are known weak points of other managers of replicated databases. */
 describe.skipIf(reason)('a PostgreSQL database with standbys', () => {
-  const databases = new DatabaseRoom({
-    ...ownPostgres,
+  const databases = new DatabaseCluster({
+    ...holdfastPostgres,
     prepare: async (room) => {
-      await ownPostgres.prepare(room);
+      await holdfastPostgres.prepare(room);
       await room.machines[0]?.script(SMALL_DISK);
     },
   });
   const { room } = databases;
   const sql = (name: string, ...statements: string[]) =>
-    room.machine(name).exec(...ownPostgres.client(), ...statements.flatMap((each) => ['-c', each]));
+    room.machine(name).exec(...holdfastPostgres.client(), ...statements.flatMap((each) => ['-c', each]));
   const others = (promoted: string) =>
     room.machines.map(({ name }) => name).filter((name) => name !== promoted);
   /** A command may time out on a busy host. These commands are idempotent, so they are retried. */
-  const tell = (name: string, command: string) =>
+  const runWithRetry = (name: string, command: string) =>
     until(command, 90_000, async () => {
       await room.machine(name).holdfast(command);
       return true;
@@ -50,28 +50,28 @@ describe.skipIf(reason)('a PostgreSQL database with standbys', () => {
 
   test('reports roles, WAL positions and the nodes that are safe to lose', async () => {
     const promoted = await databases.ready();
-    const told = await until('a safe database', 30_000, async () => {
+    const report = await until('a safe database', 30_000, async () => {
       const text = await databaseStatus(promoted);
       // Each standby reports at its next monitor that commits wait for it.
       return text.includes('safe to lose: any one of') && text.split('; synchronous').length > 2 && text;
     });
-    expect(told).toMatch(new RegExp(`${promoted}\\s+primary\\s+\\d+:0/[0-9A-F]+`));
-    expect(told.match(/replica .*follows .*; synchronous/g)).toHaveLength(2);
-    expect(told).toContain('0 bytes lost');
+    expect(report).toMatch(new RegExp(`${promoted}\\s+primary\\s+\\d+:0/[0-9A-F]+`));
+    expect(report.match(/replica .*follows .*; synchronous/g)).toHaveLength(2);
+    expect(report).toContain('0 bytes lost');
   }, 150_000);
 
   test('keeps the primary whose WAL disk is nearly full until a standby with space can take over safely', async () => {
     const promoted = await databases.ready();
     expect(promoted).toBe('m1');
     const machine = room.machine(promoted);
-    for (const name of others(promoted)) await tell(promoted, `node standby ${name}`);
+    for (const name of others(promoted)) await runWithRetry(promoted, `node standby ${name}`);
     await machine.script(FILL);
     await until('word of it', 30_000, async () => (await databaseStatus(promoted)).includes('is full'));
     // Wait for several monitors.
     await pause(8000);
     expect(await databases.promoted()).toBe(promoted);
-    await databases.ask('create table written_without_room (value integer);');
-    for (const name of others(promoted)) await tell(promoted, `node online ${name}`);
+    await databases.queryPrimary('create table written_without_room (value integer);');
+    for (const name of others(promoted)) await runWithRetry(promoted, `node online ${name}`);
     const next = await until('a promoted copy elsewhere', 90_000, async () => {
       const name = await databases.promoted();
       return name !== undefined && name !== promoted && name;
@@ -108,19 +108,19 @@ describe.skipIf(reason)('a PostgreSQL database with standbys', () => {
   test('promotes no standby while only an unavailable node has the last commits', async () => {
     const promoted = await databases.ready();
     const [first = '', second = ''] = others(promoted);
-    for (const name of [first, second]) await tell(promoted, `node standby ${name}`);
+    for (const name of [first, second]) await runWithRetry(promoted, `node standby ${name}`);
     await until('a primary alone', 60_000, async () =>
       (await databaseStatus(promoted)).includes('commits wait for no standby'),
     );
-    await databases.ask('create table written_alone (value integer);');
-    await tell(promoted, `node standby ${promoted}`);
-    await tell(promoted, `node online ${first}`);
+    await databases.queryPrimary('create table written_alone (value integer);');
+    await runWithRetry(promoted, `node standby ${promoted}`);
+    await runWithRetry(promoted, `node online ${first}`);
     await pause(15_000);
     expect(await databases.promoted()).toBeUndefined();
-    await tell(promoted, `node online ${promoted}`);
+    await runWithRetry(promoted, `node online ${promoted}`);
     expect(await databases.ready().catch(() => undefined)).toBe(promoted);
     expect(await sql(promoted, `select to_regclass('written_alone')`)).toBe('written_alone\n');
-    await tell(promoted, `node online ${second}`);
+    await runWithRetry(promoted, `node online ${second}`);
   }, 300_000);
 
   test('waits for the last primary even if the replication record was deleted', async () => {
@@ -128,19 +128,19 @@ describe.skipIf(reason)('a PostgreSQL database with standbys', () => {
     const standbys = others(promoted);
     const slot = `select count(*) from pg_replication_slots where slot_name = 'holdfast_${promoted}'`;
     for (const name of standbys) await until('a slot', 60_000, async () => (await sql(name, slot)) === '1\n');
-    for (const name of standbys) await tell(promoted, `node standby ${name}`);
+    for (const name of standbys) await runWithRetry(promoted, `node standby ${name}`);
     await until('a primary alone', 60_000, async () =>
       (await databaseStatus(promoted)).includes('commits wait for no standby'),
     );
-    await databases.ask('create table written_last (value integer);');
-    await tell(promoted, `node standby ${promoted}`);
+    await databases.queryPrimary('create table written_last (value integer);');
+    await runWithRetry(promoted, `node standby ${promoted}`);
     await room.machine(promoted).holdfast('configure delete replication-of-pg');
-    for (const name of standbys) await tell(promoted, `node online ${name}`);
+    for (const name of standbys) await runWithRetry(promoted, `node online ${name}`);
     // This is longer than the agent waits at a first start for instances that have not reported.
     await pause(30_000);
     expect(await databases.promoted()).toBeUndefined();
     expect(await databaseStatus(promoted)).toContain(`${promoted} may have newer commits`);
-    await tell(promoted, `node online ${promoted}`);
+    await runWithRetry(promoted, `node online ${promoted}`);
     expect(await sql(await databases.ready(), `select to_regclass('written_last')`)).toBe('written_last\n');
   }, 300_000);
 });

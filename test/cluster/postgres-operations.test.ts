@@ -2,15 +2,15 @@ import { execFileSync } from 'node:child_process';
 import { existsSync, readdirSync, readlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
-import { DatabaseRoom } from './databases/database-room.ts';
-import { ownPostgres } from './databases/own-postgres.ts';
+import { DatabaseCluster } from './databases/database-room.ts';
+import { holdfastPostgres } from './databases/own-postgres.ts';
 import { PROGRAMS } from './databases/postgres.ts';
 import type { Machine } from './namespaces/machine.ts';
-import { noNamespaces } from './namespaces/no-namespaces.ts';
+import { namespacesSkipReason } from './namespaces/no-namespaces.ts';
 import { until } from './namespaces/run-command.ts';
 
 const reason =
-  noNamespaces() ??
+  namespacesSkipReason() ??
   (existsSync(`${PROGRAMS}/postgres`) ? undefined : 'PostgreSQL is not installed') ??
   (process.env.HOLDFAST_EVENTS === 'all' ? undefined : 'it takes minutes (npm run test:soak)');
 if (reason) console.warn(`slots, tablespaces and the lag limit of PostgreSQL: skipped, ${reason}`);
@@ -24,19 +24,19 @@ if (!reason && version < 17)
 const SETTINGS = "printf 'wal_level = logical\\nwal_keep_size = 0\\n' >> /srv/pg/data/postgresql.conf";
 
 describe.skipIf(reason)('slots, tablespaces and the lag limit of PostgreSQL', () => {
-  const databases = new DatabaseRoom({
-    ...ownPostgres,
+  const databases = new DatabaseCluster({
+    ...holdfastPostgres,
     prepare: async (room) => {
-      await ownPostgres.prepare(room);
+      await holdfastPostgres.prepare(room);
       await room.machines[0]?.script(SETTINGS);
     },
   });
   const { room } = databases;
   const sql = async (machine: Machine, statement: string) =>
-    (await machine.exec(...ownPostgres.client(), '-c', statement)).trim();
+    (await machine.exec(...holdfastPostgres.client(), '-c', statement)).trim();
   const standbysOf = (primary: Machine) => room.machines.filter((each) => each !== primary);
   const asidesOf = ({ disk }: Machine) => readdirSync(join(disk, 'pg')).filter((name) => /aside/.test(name));
-  const whole = () =>
+  const awaitHealthy = () =>
     until('a primary with two synchronous standbys that use their slots', 120_000, async () => {
       const primary = room.machine(await databases.ready());
       const text = await primary.holdfast('db status');
@@ -55,27 +55,27 @@ describe.skipIf(reason)('slots, tablespaces and the lag limit of PostgreSQL', ()
   });
 
   test('a standby that was down during a failover gets its WAL from the new primary', async () => {
-    const primary = await whole();
-    const [away, heir] = standbysOf(primary) as [Machine, Machine];
+    const primary = await awaitHealthy();
+    const [away, successor] = standbysOf(primary) as [Machine, Machine];
     await primary.holdfast(`node standby ${away.name}`);
     await until('one standby', 60_000, async () =>
-      (await primary.holdfast('db status')).includes(`commits wait for ${heir.name}\n`),
+      (await primary.holdfast('db status')).includes(`commits wait for ${successor.name}\n`),
     );
     for (let each = 0; each < 4; each++) {
       await sql(primary, `create table filler${each} (); select pg_switch_wal()`);
-      for (const machine of [primary, heir]) await sql(machine, 'checkpoint');
+      for (const machine of [primary, successor]) await sql(machine, 'checkpoint');
     }
-    expect((await databases.under(() => databases.killServer(primary.name))).lost).toEqual([]);
-    await sql(heir, 'checkpoint');
-    await heir.holdfast(`node online ${away.name}`);
-    await whole();
+    expect((await databases.underWriteLoad(() => databases.killServer(primary.name))).lost).toEqual([]);
+    await sql(successor, 'checkpoint');
+    await successor.holdfast(`node online ${away.name}`);
+    await awaitHealthy();
     expect(room.machines.flatMap(asidesOf)).toEqual([]);
   }, 300_000);
 
   test.skipIf(version < 17)(
     'a logical slot survives a switchover and a failover',
     async () => {
-      let primary = await whole();
+      let primary = await awaitHealthy();
       await sql(primary, 'create table events (v integer)');
       await sql(
         primary,
@@ -105,7 +105,7 @@ describe.skipIf(reason)('slots, tablespaces and the lag limit of PostgreSQL', ()
         const before = primary;
         await event();
         await until('another primary', 60_000, async () => (await databases.ready()) !== before.name);
-        primary = await whole();
+        primary = await awaitHealthy();
         expect(await consume(primary)).toContain(`events: INSERT: v[integer]:${value}`);
       }
       await sql(primary, "select pg_drop_replication_slot('feed')");
@@ -114,7 +114,7 @@ describe.skipIf(reason)('slots, tablespaces and the lag limit of PostgreSQL', ()
   );
 
   test('a replica with a tablespace is rebuilt, and the old tablespace is kept with the old data', async () => {
-    const primary = await whole();
+    const primary = await awaitHealthy();
     for (const machine of room.machines)
       await machine.exec('install', '-d', '-o', 'postgres', '/srv/pg/space');
     await sql(primary, "create tablespace space location '/srv/pg/space'");
@@ -122,7 +122,7 @@ describe.skipIf(reason)('slots, tablespaces and the lag limit of PostgreSQL', ()
     const [standby] = standbysOf(primary) as [Machine];
     await until('the table', 30_000, async () => (await sql(standby, 'select v from spaced')) === '7');
     // Leave the marker file of a `pg_rewind` that failed halfway.
-    await standby.exec('sh', '-c', `touch /srv/pg/data.rewinding; kill -9 $(${ownPostgres.serverPid})`);
+    await standby.exec('sh', '-c', `touch /srv/pg/data.rewinding; kill -9 $(${holdfastPostgres.serverPid})`);
     await until('both folders set aside', 60_000, () => asidesOf(standby).length === 2);
     await until('the new replica', 120_000, async () => (await sql(standby, 'select v from spaced')) === '7');
     const [data = '', space] = asidesOf(standby).sort();
@@ -131,13 +131,13 @@ describe.skipIf(reason)('slots, tablespaces and the lag limit of PostgreSQL', ()
   }, 300_000);
 
   test('status says when no standby is within the lag limit, and a failover works when one is', async () => {
-    const first = await whole();
+    const first = await awaitHealthy();
     await first.holdfast('resource stop pg');
     await first.holdfast('resource param pg set synchronous off');
     await first.holdfast('resource param pg set maximum_lag_on_failover 1048576');
     await first.holdfast('resource start pg');
     const primary = room.machine(await until('a primary', 60_000, () => databases.promoted()));
-    const says = (words: string) =>
+    const awaitStatusText = (words: string) =>
       until(words, 60_000, async () => {
         const text = (await primary.holdfast('status || true')).replace(/\s+/g, ' ');
         if (!text.includes(words)) throw new Error(text);
@@ -147,16 +147,16 @@ describe.skipIf(reason)('slots, tablespaces and the lag limit of PostgreSQL', ()
       await primary.exec('sed', '-i', edit, '/srv/pg/data/pg_hba.conf');
       await sql(primary, 'select pg_reload_conf(), pg_sleep(0.5)');
     };
-    await says('You can lose any 1');
+    await awaitStatusText('You can lose any 1');
     await rules('1i host replication all 10.77.0.0/16 reject');
     await sql(primary, 'select pg_terminate_backend(pid) from pg_stat_replication');
     await sql(primary, 'create table large as select generate_series(1, 100000)');
-    await says(`Losing ${primary.name} stops`);
+    await awaitStatusText(`Losing ${primary.name} stops`);
     await rules('1d');
-    await says('You can lose any 1');
+    await awaitStatusText('You can lose any 1');
     await room.powerOff(primary);
     await until('the rows on a new primary', 60_000, async () =>
-      (await databases.ask('select count(*) from large;')).includes('100000'),
+      (await databases.queryPrimary('select count(*) from large;')).includes('100000'),
     );
   }, 400_000);
 });

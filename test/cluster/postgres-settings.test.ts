@@ -1,15 +1,15 @@
 import { appendFileSync, existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
-import { DatabaseRoom } from './databases/database-room.ts';
-import { ownPostgres } from './databases/own-postgres.ts';
+import { DatabaseCluster } from './databases/database-room.ts';
+import { holdfastPostgres } from './databases/own-postgres.ts';
 import { PROGRAMS } from './databases/postgres.ts';
 import type { Machine } from './namespaces/machine.ts';
-import { noNamespaces } from './namespaces/no-namespaces.ts';
+import { namespacesSkipReason } from './namespaces/no-namespaces.ts';
 import { pause, until } from './namespaces/run-command.ts';
 
 const reason =
-  noNamespaces() ??
+  namespacesSkipReason() ??
   (existsSync(`${PROGRAMS}/postgres`) ? undefined : 'PostgreSQL is not installed') ??
   (process.env.HOLDFAST_EVENTS === 'all' ? undefined : 'it takes minutes (npm run test:soak)');
 if (reason) console.warn(`settings of PostgreSQL: skipped, ${reason}`);
@@ -21,19 +21,19 @@ echo 'create unlogged table cache as select generate_series(1, 1000)' |
 echo "recovery_target_time = '2099-01-01 00:00:00+00'" >> /srv/pg/data/postgresql.auto.conf`;
 
 describe.skipIf(reason)('a DBA changes PostgreSQL settings', () => {
-  const databases = new DatabaseRoom({
-    ...ownPostgres,
+  const databases = new DatabaseCluster({
+    ...holdfastPostgres,
     prepare: async (room) => {
-      await ownPostgres.prepare(room);
+      await holdfastPostgres.prepare(room);
       await room.machines[0]?.script(EXISTING);
     },
   });
   const { room } = databases;
   const sql = async (machine: Machine, statement: string) =>
-    (await machine.exec(...ownPostgres.client(), '-c', statement)).trim();
+    (await machine.exec(...holdfastPostgres.client(), '-c', statement)).trim();
   const standbysOf = (primary: Machine) => room.machines.filter((each) => each !== primary);
   const fileOf = ({ disk }: Machine, name: string) => join(disk, 'pg/data', name);
-  const whole = () =>
+  const awaitHealthy = () =>
     until('a primary with two synchronous standbys', 120_000, async () => {
       const primary = room.machine(await databases.ready());
       const text = await primary.holdfast('db status');
@@ -41,8 +41,8 @@ describe.skipIf(reason)('a DBA changes PostgreSQL settings', () => {
       return primary;
     });
   const restart = async () => {
-    await (await whole()).holdfast('resource restart pg');
-    return whole();
+    await (await awaitHealthy()).holdfast('resource restart pg');
+    return awaitHealthy();
   };
 
   beforeAll(() => databases.open({ heartbeatIntervalMs: 500, detectionTimeoutMs: 4000 }), 180_000);
@@ -52,12 +52,12 @@ describe.skipIf(reason)('a DBA changes PostgreSQL settings', () => {
   });
 
   test('unlogged tables survive the first start and a restart', async () => {
-    expect(await sql(await whole(), 'select count(*) from cache')).toBe('1000');
+    expect(await sql(await awaitHealthy(), 'select count(*) from cache')).toBe('1000');
     expect(await sql(await restart(), 'select count(*) from cache')).toBe('1000');
   }, 300_000);
 
   test('max_connections can be lowered', async () => {
-    await whole();
+    await awaitHealthy();
     for (const machine of room.machines)
       appendFileSync(fileOf(machine, 'postgresql.conf'), 'max_connections = 50\n');
     expect(await sql(await restart(), 'show max_connections')).toBe('50');
@@ -66,7 +66,7 @@ describe.skipIf(reason)('a DBA changes PostgreSQL settings', () => {
   }, 300_000);
 
   test('max_connections can be raised on the primary alone, and a failover still works', async () => {
-    await sql(await whole(), 'alter system set max_connections = 120');
+    await sql(await awaitHealthy(), 'alter system set max_connections = 120');
     const primary = await restart();
     expect(await sql(primary, 'show max_connections')).toBe('120');
     for (const standby of standbysOf(primary))
@@ -75,14 +75,14 @@ describe.skipIf(reason)('a DBA changes PostgreSQL settings', () => {
         60_000,
         async () => (await sql(standby, 'show max_connections')) === '120',
       );
-    await whole();
-    const { lost } = await databases.under(() => room.powerOff(primary));
+    await awaitHealthy();
+    const { lost } = await databases.underWriteLoad(() => room.powerOff(primary));
     expect(lost).toEqual([]);
-    await whole();
+    await awaitHealthy();
   }, 400_000);
 
   test('paused standbys cause a warning, and the primary is not safe to lose', async () => {
-    const primary = await whole();
+    const primary = await awaitHealthy();
     for (const standby of standbysOf(primary)) await sql(standby, 'select pg_wal_replay_pause()');
     await until('the warning', 60_000, async () => {
       const text = (await primary.holdfast('status || true')).replace(/\s+/g, ' ');
@@ -94,7 +94,7 @@ describe.skipIf(reason)('a DBA changes PostgreSQL settings', () => {
   }, 300_000);
 
   test('standbys that were locked out for over a minute keep their data', async () => {
-    const primary = await whole();
+    const primary = await awaitHealthy();
     const asides = () =>
       room.machines.flatMap(({ disk }) => readdirSync(join(disk, 'pg'))).filter((name) => /aside/.test(name));
     const [before, path] = [asides(), fileOf(primary, 'pg_hba.conf')];
@@ -109,7 +109,7 @@ describe.skipIf(reason)('a DBA changes PostgreSQL settings', () => {
     await pause(70_000);
     writeFileSync(path, allowed);
     await sql(primary, 'select pg_reload_conf()');
-    await whole();
+    await awaitHealthy();
     expect(asides()).toEqual(before);
   }, 400_000);
 });

@@ -1,12 +1,12 @@
 import { existsSync } from 'node:fs';
 import { describe, test } from 'vitest';
-import { Choices } from './databases/random/choices.ts';
+import { RandomChoices } from './databases/random/choices.ts';
 import { ENGINES } from './databases/random/engines.ts';
 import { Episode } from './databases/random/episode.ts';
 import { describePlan, planEpisode } from './databases/random/plan.ts';
 import { RunReport } from './databases/random/run-report.ts';
 import { TestedCluster } from './databases/random/tested-cluster.ts';
-import { noNamespaces } from './namespaces/no-namespaces.ts';
+import { namespacesSkipReason } from './namespaces/no-namespaces.ts';
 
 const MINUTES = Number(process.env.HOLDFAST_DATABASE_MINUTES ?? 0);
 /** The default run: a switchover, then the loss of the new primary as soon as the status reports it as safe. */
@@ -36,7 +36,7 @@ async function checkGuarantees(cluster: TestedCluster, report: RunReport, known:
 }
 
 async function runEpisodes(cluster: TestedCluster, report: RunReport): Promise<void> {
-  const seed = new Choices(String(SEED));
+  const seed = new RandomChoices(String(SEED));
   const known = new Set<string>();
   await cluster.open();
   let primary = await cluster.awaitHealthy();
@@ -57,7 +57,7 @@ async function runEpisodes(cluster: TestedCluster, report: RunReport): Promise<v
 
 describe.concurrent.each(ENGINES)('$name under random faults and DBA commands', (engine) => {
   const reason =
-    noNamespaces() ?? (existsSync(engine.server) ? undefined : `${engine.name} is not installed`);
+    namespacesSkipReason() ?? (existsSync(engine.server) ? undefined : `${engine.name} is not installed`);
   if (reason) console.warn(`random faults of ${engine.name}: skipped, ${reason}`);
 
   test.skipIf(reason)(
@@ -77,7 +77,7 @@ describe.concurrent.each(ENGINES)('$name under random faults and DBA commands', 
       }
       cluster.stopClients();
       report.count('acknowledged commits', cluster.commits.length);
-      report.count('fencing operations', room.power.orders.length);
+      report.count('fencing operations', room.power.executed.length);
       report.log(`seed ${SEED}: ${report.summary()}`);
       room.keepsFiles ||= report.violations.length > 0;
       await cluster.close();

@@ -10,7 +10,7 @@ import {
   pauseMember,
   resumeMember,
 } from '../../packages/lab/src/dev-faults.ts';
-import { findReturnedCopies, ServicePoller } from '../../packages/lab/src/service-poller.ts';
+import { findOverlappingInstances, ServicePoller } from '../../packages/lab/src/service-poller.ts';
 import { ROOT, startLoopbackCluster } from './loopback-cluster.ts';
 import { pause, until } from './namespaces/run-command.ts';
 import { randomNumbers } from './random-numbers.ts';
@@ -95,7 +95,7 @@ describe('random faults', () => {
       await settled(180_000);
       const violations = join(record.dataDirectory, 'web', 'violations');
       expect(existsSync(violations) ? readFileSync(violations, 'utf8') : '').toBe('');
-      expect(findReturnedCopies(poller.samples)).toEqual([]);
+      expect(findOverlappingInstances(poller.samples)).toEqual([]);
       for (const member of record.members) {
         const lines = readFileSync(member.logFile, 'utf8').split('\n');
         expect(lines.filter((line) => line.includes('"daemon-failed"'))).toEqual([]);

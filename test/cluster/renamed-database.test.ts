@@ -1,23 +1,23 @@
 import { existsSync } from 'node:fs';
 import { setTimeout as pause } from 'node:timers/promises';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { DatabaseRoom } from './databases/database-room.ts';
-import { ownPostgres } from './databases/own-postgres.ts';
+import { DatabaseCluster } from './databases/database-room.ts';
+import { holdfastPostgres } from './databases/own-postgres.ts';
 import { PROGRAMS } from './databases/postgres.ts';
-import { noNamespaces } from './namespaces/no-namespaces.ts';
+import { namespacesSkipReason } from './namespaces/no-namespaces.ts';
 import { until } from './namespaces/run-command.ts';
 
 /** How long to watch for a wrong promotion. Without a record the agent would promote after 20 s. Milliseconds. */
 const WATCH_MS = 35_000;
 
 const reason =
-  noNamespaces() ??
+  namespacesSkipReason() ??
   (existsSync(`${PROGRAMS}/postgres`) ? undefined : 'PostgreSQL is not installed') ??
   (process.env.HOLDFAST_EVENTS === 'all' ? undefined : 'it takes minutes (npm run test:soak)');
 if (reason) console.warn(`a renamed database: skipped, ${reason}`);
 
 describe.skipIf(reason)('a renamed PostgreSQL database', { timeout: 400_000 }, () => {
-  const databases = new DatabaseRoom(ownPostgres);
+  const databases = new DatabaseCluster(holdfastPostgres);
   const { room } = databases;
   beforeAll(() => databases.open({ heartbeatIntervalMs: 500, detectionTimeoutMs: 4000 }), 180_000);
   afterAll(() => databases.close(), 90_000);
@@ -26,7 +26,9 @@ describe.skipIf(reason)('a renamed PostgreSQL database', { timeout: 400_000 }, (
     const primary = room.machine(await databases.ready());
     const replicas = room.machines.filter((each) => each !== primary).map(({ name }) => name);
     const sql = (statement: string) =>
-      primary.exec('timeout', '30', ...ownPostgres.client(), '-c', statement).then((text) => text.trim());
+      primary
+        .exec('timeout', '30', ...holdfastPostgres.client(), '-c', statement)
+        .then((text) => text.trim());
     const promoted = async () => {
       const { resources } = await room.status();
       return resources.flatMap(({ copies = [] }) => copies).find(({ role }) => role === 'Promoted')?.node;

@@ -1,27 +1,27 @@
 import { existsSync } from 'node:fs';
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
-import { DatabaseRoom } from './databases/database-room.ts';
-import { ownMariadb } from './databases/own-mariadb.ts';
-import { ownPostgres } from './databases/own-postgres.ts';
+import { DatabaseCluster } from './databases/database-room.ts';
+import { holdfastMariadb } from './databases/own-mariadb.ts';
+import { holdfastPostgres } from './databases/own-postgres.ts';
 import { PROGRAMS } from './databases/postgres.ts';
 import { WriteObserver } from './databases/write-observer.ts';
-import { noNamespaces } from './namespaces/no-namespaces.ts';
+import { namespacesSkipReason } from './namespaces/no-namespaces.ts';
 import { until } from './namespaces/run-command.ts';
 
 const DATABASES = [
-  { name: 'PostgreSQL', database: ownPostgres, server: `${PROGRAMS}/postgres` },
-  { name: 'MariaDB', database: ownMariadb, server: '/usr/sbin/mariadbd' },
+  { name: 'PostgreSQL', database: holdfastPostgres, server: `${PROGRAMS}/postgres` },
+  { name: 'MariaDB', database: holdfastMariadb, server: '/usr/sbin/mariadbd' },
 ];
 const LONGEST_MS = 600_000;
 const reason =
-  noNamespaces() ??
+  namespacesSkipReason() ??
   (process.env.HOLDFAST_EVENTS === 'all' ? undefined : 'it takes minutes (npm run test:soak)');
 if (reason) console.warn(`databases whose machines are all in trouble: skipped, ${reason}`);
 
 /** These failures involve more than the primary's node. */
 describe.skipIf(reason).each(DATABASES)('$name under continuous writes', ({ database, server }) => {
   const isMissing = !existsSync(server);
-  const databases = new DatabaseRoom(database);
+  const databases = new DatabaseCluster(database);
   const { room } = databases;
   let observer: WriteObserver | undefined;
 
@@ -46,7 +46,7 @@ describe.skipIf(reason).each(DATABASES)('$name under continuous writes', ({ data
   }
 
   /** Waits until `db status` reports that the last promotion lost nothing, or where the lost data is kept. */
-  async function expectToldLoss(): Promise<void> {
+  async function expectLossReported(): Promise<void> {
     const promoted = await databases.ready();
     const wanted = new RegExp(`${promoted} promoted .* ago: (0 \\w+ lost|.* kept in )`);
     await until('word of the promotion', 60_000, async () => {
@@ -60,7 +60,7 @@ describe.skipIf(reason).each(DATABASES)('$name under continuous writes', ({ data
     'loses no write when the primary is partitioned from the cluster but not from its clients',
     async () => {
       let first = '';
-      const { lost } = await databases.under(async (promoted) => {
+      const { lost } = await databases.underWriteLoad(async (promoted) => {
         first = promoted;
         await room.network.cut(room.machine(promoted), ['link0', 'link1']);
         await until('a promoted copy elsewhere', 120_000, async () => {
@@ -72,7 +72,7 @@ describe.skipIf(reason).each(DATABASES)('$name under continuous writes', ({ data
       expectOneWriter();
       await room.network.heal(room.machine(first), ['link0', 'link1']);
       await databases.repair(first);
-      await expectToldLoss();
+      await expectLossReported();
     },
     LONGEST_MS,
   );
@@ -80,13 +80,13 @@ describe.skipIf(reason).each(DATABASES)('$name under continuous writes', ({ data
   test.skipIf(isMissing)(
     'loses no write when all nodes lose power at once, and has one primary again',
     async () => {
-      const { lost } = await databases.under(async () => {
+      const { lost } = await databases.underWriteLoad(async () => {
         await Promise.all(room.machines.map((machine) => room.powerOff(machine)));
         await Promise.all(room.machines.map((machine) => room.boot(machine)));
       });
       expect(lost).toEqual([]);
       expectOneWriter();
-      await expectToldLoss();
+      await expectLossReported();
     },
     LONGEST_MS,
   );

@@ -1,22 +1,22 @@
-import { AGENTS, keepsPromises } from './databases/keeps-promises.ts';
-import { holdBack, mariadb } from './databases/mariadb.ts';
-import { holdUp, mysql } from './databases/mysql.ts';
-import { ownMariadb } from './databases/own-mariadb.ts';
+import { AGENTS, testDurability } from './databases/keeps-promises.ts';
+import { mariadb, stallReplica } from './databases/mariadb.ts';
+import { delayApply, mysql } from './databases/mysql.ts';
+import { holdfastMariadb } from './databases/own-mariadb.ts';
 
 const SERVER = '/usr/sbin/mariadbd';
 
-keepsPromises('MariaDB with ocf:holdfast:mariadb', {
-  database: ownMariadb,
+testDurability('MariaDB with ocf:holdfast:mariadb', {
+  database: holdfastMariadb,
   needs: [SERVER],
-  handicap: holdBack,
+  handicap: stallReplica,
 });
-keepsPromises('MariaDB with its unchanged agent', {
+testDurability('MariaDB with its unchanged agent', {
   database: mariadb,
   needs: [SERVER, `${AGENTS}/mariadb`, '/usr/bin/bc'],
-  handicap: holdBack,
+  handicap: stallReplica,
 });
-keepsPromises('MariaDB with the unchanged agent of MySQL', {
+testDurability('MariaDB with the unchanged agent of MySQL', {
   database: mysql,
   needs: [SERVER, `${AGENTS}/mysql`],
-  handicap: holdUp,
+  handicap: delayApply,
 });

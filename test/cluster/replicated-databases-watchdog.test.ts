@@ -1,21 +1,21 @@
 import { existsSync } from 'node:fs';
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
-import { DatabaseRoom } from './databases/database-room.ts';
-import { ownMariadb } from './databases/own-mariadb.ts';
-import { ownPostgres } from './databases/own-postgres.ts';
+import { DatabaseCluster } from './databases/database-room.ts';
+import { holdfastMariadb } from './databases/own-mariadb.ts';
+import { holdfastPostgres } from './databases/own-postgres.ts';
 import { PROGRAMS } from './databases/postgres.ts';
 import { WriteObserver } from './databases/write-observer.ts';
-import { noNamespaces } from './namespaces/no-namespaces.ts';
+import { namespacesSkipReason } from './namespaces/no-namespaces.ts';
 import { until } from './namespaces/run-command.ts';
 import { WatchdogDevice } from './namespaces/watchdog-device.ts';
 
 const DATABASES = [
-  { name: 'PostgreSQL', database: ownPostgres, server: `${PROGRAMS}/postgres`, process: 'postgres' },
-  { name: 'MariaDB', database: ownMariadb, server: '/usr/sbin/mariadbd', process: 'mariadbd' },
+  { name: 'PostgreSQL', database: holdfastPostgres, server: `${PROGRAMS}/postgres`, process: 'postgres' },
+  { name: 'MariaDB', database: holdfastMariadb, server: '/usr/sbin/mariadbd', process: 'mariadbd' },
 ];
 const LONGEST_MS = 600_000;
 const reason =
-  noNamespaces() ??
+  namespacesSkipReason() ??
   (process.env.HOLDFAST_EVENTS === 'all' ? undefined : 'it takes minutes (npm run test:soak)');
 if (reason) console.warn(`databases on machines with a watchdog: skipped, ${reason}`);
 
@@ -24,13 +24,13 @@ describe.skipIf(reason).each(DATABASES)(
   '$name on nodes with a watchdog',
   ({ database, server, process: program }) => {
     const isMissing = !existsSync(server);
-    const databases = new DatabaseRoom({
+    const databases = new DatabaseCluster({
       ...database,
       prepare: async (room) => {
         await database.prepare(room);
         for (const machine of room.machines) {
           const end = () => room.powerOff(machine);
-          const device = new WatchdogDevice(machine, end, () => lookForRest(machine.name));
+          const device = new WatchdogDevice(machine, end, () => recordLeftovers(machine.name));
           await device.install();
           devices.push(device);
         }
@@ -42,11 +42,11 @@ property fencing-watchdog-timeout=${WatchdogDevice.timeoutMs / 1000}s
     const { room } = databases;
     const devices: WatchdogDevice[] = [];
     /** The server processes that were running on each node when its watchdog was disarmed. */
-    const rest = new Map<string, Promise<string>>();
+    const leftovers = new Map<string, Promise<string>>();
     let observer: WriteObserver | undefined;
 
-    function lookForRest(name: string): void {
-      rest.set(name, room.machine(name).exec('sh', '-c', `pgrep -a -x ${program} || :`));
+    function recordLeftovers(name: string): void {
+      leftovers.set(name, room.machine(name).exec('sh', '-c', `pgrep -a -x ${program} || :`));
     }
 
     const deviceOf = (name: string) => devices.find(({ machine }) => machine.name === name);
@@ -73,14 +73,14 @@ property fencing-watchdog-timeout=${WatchdogDevice.timeoutMs / 1000}s
       'the watchdog is disarmed only after the last server process has exited',
       async () => {
         let first = '';
-        const { lost } = await databases.under(async (promoted) => {
+        const { lost } = await databases.underWriteLoad(async (promoted) => {
           first = promoted;
           await room.machine(promoted).signalDaemon('TERM');
           await until('the end of the daemon', 90_000, () => !room.machine(promoted).daemonRuns());
         });
         expect(lost).toEqual([]);
-        expect(await rest.get(first)).toBe('');
-        expect(deviceOf(first)?.hasActed).toBe(false);
+        expect(await leftovers.get(first)).toBe('');
+        expect(deviceOf(first)?.hasFired).toBe(false);
         expect(observer?.overlaps()).toEqual([]);
         room.machine(first).startDaemon();
         await databases.repair(first);
@@ -93,10 +93,10 @@ property fencing-watchdog-timeout=${WatchdogDevice.timeoutMs / 1000}s
       'the watchdog resets a node whose daemon hangs before another instance is promoted',
       async () => {
         let first = '';
-        const { lost } = await databases.under(async (promoted) => {
+        const { lost } = await databases.underWriteLoad(async (promoted) => {
           first = promoted;
           await room.machine(promoted).signalDaemon('STOP');
-          await until('the end of the machine', 60_000, () => deviceOf(promoted)?.hasActed);
+          await until('the end of the machine', 60_000, () => deviceOf(promoted)?.hasFired);
         });
         expect(lost).toEqual([]);
         expect(await databases.promoted()).not.toBe(first);

@@ -1,17 +1,17 @@
-import { AGENTS, keepsPromises } from './databases/keeps-promises.ts';
-import { ownPostgres } from './databases/own-postgres.ts';
+import { AGENTS, testDurability } from './databases/keeps-promises.ts';
+import { holdfastPostgres } from './databases/own-postgres.ts';
 import { paf } from './databases/paf.ts';
 import { PROGRAMS, postgres } from './databases/postgres.ts';
 
 const SERVER = `${PROGRAMS}/postgres`;
 
-keepsPromises('PostgreSQL with ocf:holdfast:postgres', {
-  database: ownPostgres,
+testDurability('PostgreSQL with ocf:holdfast:postgres', {
+  database: holdfastPostgres,
   needs: [SERVER],
   events: ['server', 'power', 'switch', 'daemons'],
 });
-keepsPromises('PostgreSQL with its unchanged agent', {
+testDurability('PostgreSQL with its unchanged agent', {
   database: postgres,
   needs: [SERVER, `${AGENTS}/pgsql`],
 });
-keepsPromises('PostgreSQL with PAF, unchanged', { database: paf, needs: [SERVER, `${AGENTS}/pgsqlms`] });
+testDurability('PostgreSQL with PAF, unchanged', { database: paf, needs: [SERVER, `${AGENTS}/pgsqlms`] });

@@ -1,29 +1,29 @@
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
 import { viewSince } from './namespaces/client-view.ts';
-import { MachineRoom, roomConfiguration } from './namespaces/machine-room.ts';
-import { noNamespaces } from './namespaces/no-namespaces.ts';
+import { baseConfiguration, NamespaceCluster } from './namespaces/machine-room.ts';
+import { namespacesSkipReason } from './namespaces/no-namespaces.ts';
 import { pause, until } from './namespaces/run-command.ts';
 import { randomNumbers } from './random-numbers.ts';
 
 const ROUNDS = Number(process.env.HOLDFAST_SWITCHES ?? 20);
 const LINKS = ['link0', 'link1'] as const;
 /** Maximum time between the first and the last switch port coming back up. Milliseconds. */
-const APART_MS = 3000;
+const PORT_SPREAD_MS = 3000;
 
 const reason =
-  noNamespaces() ??
+  namespacesSkipReason() ??
   (process.env.HOLDFAST_EVENTS === 'all' ? undefined : 'it takes many minutes (npm run test:soak)');
 if (reason) console.warn(`restarted switches: skipped, ${reason}`);
 
 describe.skipIf(reason).each([3, 5, 2])('%i nodes and their fence device on one switch', (count) => {
-  const room = new MachineRoom();
+  const room = new NamespaceCluster();
   const seed = Number(process.env.HOLDFAST_SEED ?? Date.now() % 1_000_000);
   const random = randomNumbers(seed);
 
   beforeAll(async () => {
     await room.open(count);
     // The fence device fails along with the switch. Stickiness keeps other resources from moving as a result.
-    await room.configure(`${roomConfiguration(room)}\nrsc_defaults resource-stickiness=1`);
+    await room.configure(`${baseConfiguration(room)}\nrsc_defaults resource-stickiness=1`);
     await until('the virtual IP', 60_000, () => room.holderOf('vip'));
     await room.settled();
   }, 180_000);
@@ -36,7 +36,7 @@ describe.skipIf(reason).each([3, 5, 2])('%i nodes and their fence device on one 
 
   /** Runs a repair after a random delay. */
   async function later(happen: () => Promise<void> | void): Promise<void> {
-    await pause(random() * APART_MS);
+    await pause(random() * PORT_SPREAD_MS);
     await happen();
   }
 
@@ -55,7 +55,7 @@ describe.skipIf(reason).each([3, 5, 2])('%i nodes and their fence device on one 
         });
         await Promise.all([...ports, power]);
         await room.settled();
-        expect(room.power.orders, `round ${round}`).toEqual([]);
+        expect(room.power.executed, `round ${round}`).toEqual([]);
         expect(viewSince(room.observer!, beganMs).servedBy).toEqual([runner]);
       }
     },

@@ -22,7 +22,7 @@ describe('a node whose store is restored from a backup (rule 16)', () => {
   const isUp = () => cluster.supervisor.pidOf('n3') !== undefined;
   const state = () => join(n3.directory, 'state');
   const backup = () => join(n3.directory, 'backup');
-  const endings = () =>
+  const fatalErrors = () =>
     readFileSync(n3.logFile, 'utf8')
       .split('\n')
       .filter((line) => line.includes('"daemon-failed"'))
@@ -33,10 +33,10 @@ describe('a node whose store is restored from a backup (rule 16)', () => {
     const change = { operations: [{ kind: 'put', entity }] } as const;
     await clientOf(n1).change({ change }, { timeoutMs: 10_000 });
   };
-  const isOnline = async (life: number) => {
+  const isOnline = async (expectedIncarnation: number) => {
     const { nodes } = await clientOf(n1).status();
     return nodes.some(({ name, state, incarnation }) => {
-      return name === 'n3' && state === 'online' && incarnation === life;
+      return name === 'n3' && state === 'online' && incarnation === expectedIncarnation;
     });
   };
 
@@ -56,9 +56,9 @@ describe('a node whose store is restored from a backup (rule 16)', () => {
     cpSync(backup(), state(), { recursive: true });
     for (const start of [1, 2]) {
       cluster.supervisor.start(n3);
-      await until(`an end of start ${start}`, 30_000, () => endings().length === start && !isUp());
+      await until(`an end of start ${start}`, 30_000, () => fatalErrors().length === start && !isUp());
     }
-    expect(endings()).toEqual(['STORE_OUTDATED', 'STORE_OUTDATED']);
+    expect(fatalErrors()).toEqual(['STORE_OUTDATED', 'STORE_OUTDATED']);
     // The daemon exits without waiting for the leader to commit the finding and remove its vote.
     await expect
       .poll(() => clientOf(n1).status(), { timeout: 60_000 })

@@ -3,8 +3,8 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import type { Machine } from './namespaces/machine.ts';
-import { MachineRoom } from './namespaces/machine-room.ts';
-import { noNamespaces } from './namespaces/no-namespaces.ts';
+import { NamespaceCluster } from './namespaces/machine-room.ts';
+import { namespacesSkipReason } from './namespaces/no-namespaces.ts';
 import { pause, until } from './namespaces/run-command.ts';
 
 const ROOT = fileURLToPath(new URL('../..', import.meta.url));
@@ -34,12 +34,12 @@ esac
 exit 0`;
 
 const reason =
-  noNamespaces() ??
+  namespacesSkipReason() ??
   (process.env.HOLDFAST_EVENTS === 'all' ? undefined : 'it takes a minute (npm run test:soak)');
 if (reason) console.warn(`a returning machine: skipped, ${reason}`);
 
 describe.skipIf(reason)('a node that rejoins with a hanging agent', () => {
-  const room = new MachineRoom();
+  const room = new NamespaceCluster();
   const back = () => room.machine('m3');
 
   beforeAll(async () => {

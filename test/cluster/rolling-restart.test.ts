@@ -30,7 +30,7 @@ const incarnationOf = ({ nodes }: StatusReport, name: string) =>
   nodes.find((node) => node.name === name)?.incarnation ?? 0;
 
 /** Waits until every node is online, every service is running and the cluster is idle. */
-async function atRest(): Promise<StatusReport> {
+async function awaitSettled(): Promise<StatusReport> {
   return until('a cluster at rest', 60_000, async () => {
     const status = await clientOf(cluster.record.members[0]!).status({ timeoutMs: 5000 });
     const absent = status.nodes.filter(({ state, voter }) => state !== 'online' || !voter);
@@ -46,12 +46,12 @@ test('a rolling restart of the daemons in maintenance fails no request of a clie
     expect(outcome).toMatchObject({ code: 0 });
   };
   const homes = (status: StatusReport) => servicesOf(status).map(({ id, nodes }) => `${id} ${nodes.join()}`);
-  const before = await atRest();
+  const before = await awaitSettled();
   poller.start();
-  await until('the first answer', 20_000, () => poller.lastAnswer !== undefined);
+  await until('the first answer', 20_000, () => poller.lastResponse !== undefined);
   const first = poller.samples.length;
   await maintain('on');
-  await atRest();
+  await awaitSettled();
   for (const member of cluster.record.members) {
     const pid = cluster.supervisor.pidOf(member.name)!;
     process.kill(pid, 'SIGTERM');
@@ -69,12 +69,12 @@ test('a rolling restart of the daemons in maintenance fails no request of a clie
       const status = await clientOf(cluster.record.members[0]!).status({ timeoutMs: 5000 });
       return incarnationOf(status, member.name) > incarnationOf(before, member.name);
     });
-    await atRest();
+    await awaitSettled();
   }
   await maintain('off');
   // Wait until every monitor has run.
   await pause(6000);
-  const after = await atRest();
+  const after = await awaitSettled();
   await poller.stop();
   const answers = poller.samples.slice(first);
   expect(answers.length).toBeGreaterThan(100);

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { ROOT } from './loopback-cluster.ts';
 import { until } from './namespaces/run-command.ts';
-import { UNIT_TESTS_RUN, UnitDaemon } from './unit-daemon.ts';
+import { CAN_RUN_AS_UNIT, UnitDaemon } from './unit-daemon.ts';
 
 /** An agent whose exit reason contains escape sequences that clear the screen and overwrite it. */
 const HOSTILE = `#!/bin/sh
@@ -24,7 +24,7 @@ exit 0
 `;
 const HAS_PTY = spawnSync('script', ['-qec', 'true', '/dev/null']).status === 0;
 
-describe.runIf(UNIT_TESTS_RUN && HAS_PTY)('on a terminal', () => {
+describe.runIf(CAN_RUN_AS_UNIT && HAS_PTY)('on a terminal', () => {
   const agents = join(ROOT, 'node_modules/.cache/holdfast-terminal');
   mkdirSync(join(agents, 'test'), { recursive: true });
   writeFileSync(join(agents, 'test/hostile'), HOSTILE);
@@ -35,13 +35,13 @@ describe.runIf(UNIT_TESTS_RUN && HAS_PTY)('on a terminal', () => {
     daemon.run(['script', '-qec', `${holdfast} ${command}`, '/dev/null']).stdout;
 
   beforeAll(async () => {
-    await daemon.found();
+    await daemon.initCluster();
     const params = ['params', 'monitor_password=s3cret', 'motto=qu1et'];
     const made = daemon.holdfast(['configure', 'primitive', 'bad', 'ocf:test:hostile', ...params]);
     expect(made).toMatchObject({ code: 0 });
     await until('the failure', 20_000, () => daemon.holdfast(['status']).stdout.includes('all is well'));
   }, 60_000);
-  afterAll(() => daemon.end());
+  afterAll(() => daemon.destroy());
 
   test("control characters in an agent's output are escaped", () => {
     for (const command of ['status', 'status --json', 'resource list', 'resource why bad']) {

@@ -1,18 +1,19 @@
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { viewSince } from './namespaces/client-view.ts';
-import { MachineRoom, VIRTUAL_ADDRESS } from './namespaces/machine-room.ts';
-import { noNamespaces } from './namespaces/no-namespaces.ts';
+import { NamespaceCluster, VIRTUAL_IP } from './namespaces/machine-room.ts';
+import { namespacesSkipReason } from './namespaces/no-namespaces.ts';
 import { pause, until } from './namespaces/run-command.ts';
 
 const reason =
-  noNamespaces() ??
+  namespacesSkipReason() ??
   (process.env.HOLDFAST_EVENTS === 'all' ? undefined : 'it takes two minutes (npm run test:soak)');
 if (reason) console.warn(`a short silence: skipped, ${reason}`);
 
 describe.skipIf(reason)('two nodes with a fence device that takes longer than a node takes to boot', () => {
-  const room = new MachineRoom();
-  const runner = async () => room.machine(await until('the address', 30_000, () => room.holderOf('address')));
+  const room = new NamespaceCluster();
+  const activeNode = async () =>
+    room.machine(await until('the address', 30_000, () => room.holderOf('address')));
 
   beforeAll(async () => {
     await room.open(2);
@@ -20,11 +21,11 @@ describe.skipIf(reason)('two nodes with a fence device that takes longer than a 
     await room.configure(`
 primitive power-m1 stonith:fence_rack params pcmk_host_list=m1 socket="${socket}"
 primitive power-m2 stonith:fence_rack params pcmk_host_list=m2 socket="${socket}"
-primitive address ocf:heartbeat:IPaddr2 params ip=${VIRTUAL_ADDRESS} cidr_netmask=24 op monitor interval=10s
+primitive address ocf:heartbeat:IPaddr2 params ip=${VIRTUAL_IP} cidr_netmask=24 op monitor interval=10s
 rsc_defaults resource-stickiness=1`);
     await room.settled();
     room.power.delayMs = 3000;
-    const { name, client } = await runner();
+    const { name, client } = await activeNode();
     await client.fence({ node: name === 'm1' ? 'm2' : 'm1', action: 'reboot' }, { timeoutMs: 60_000 });
     await room.settled();
   }, 120_000);
@@ -38,7 +39,7 @@ rsc_defaults resource-stickiness=1`);
   ])(
     'a partition of %i ms causes at most %i reset',
     async (silenceMs, atMost) => {
-      const serving = await runner();
+      const serving = await activeNode();
       const idle = room.machine(serving.name === 'm1' ? 'm2' : 'm1');
       await pause(3000);
       const beganMs = Date.now();
@@ -48,7 +49,7 @@ rsc_defaults resource-stickiness=1`);
       // A second fencing request would have been executed within this time.
       await pause(12_000);
       await room.settled();
-      const reset = room.power.orders.filter(({ atMs }) => atMs > beganMs).map(({ machine }) => machine);
+      const reset = room.power.executed.filter(({ atMs }) => atMs > beganMs).map(({ machine }) => machine);
       expect(reset.filter((name) => name !== idle.name)).toEqual([]);
       expect(reset.length).toBeLessThanOrEqual(atMost);
       expect(viewSince(room.observer!, beganMs)).toMatchObject({ servedBy: [serving.name], awayMs: 0 });

@@ -6,11 +6,11 @@ import { fileURLToPath } from 'node:url';
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
 import { viewSince } from './namespaces/client-view.ts';
 import type { Machine } from './namespaces/machine.ts';
-import { MachineRoom, VIRTUAL_ADDRESS } from './namespaces/machine-room.ts';
-import { noNamespaces } from './namespaces/no-namespaces.ts';
+import { NamespaceCluster, VIRTUAL_IP } from './namespaces/machine-room.ts';
+import { namespacesSkipReason } from './namespaces/no-namespaces.ts';
 import { pause, until } from './namespaces/run-command.ts';
 import { CLIENT_ADDRESS } from './namespaces/switch.ts';
-import { type Scene, TWO_MACHINE_EVENTS } from './namespaces/two-machine-events.ts';
+import { type EventContext, TWO_MACHINE_EVENTS } from './namespaces/two-machine-events.ts';
 import { WatchdogDevice } from './namespaces/watchdog-device.ts';
 
 const DOCUMENT = readFileSync(fileURLToPath(new URL('../../docs/two-machines.md', import.meta.url)), 'utf8');
@@ -26,7 +26,7 @@ const POWER_MS = 1000;
 const BUSY_MS = 10_000;
 
 const OBJECT = 'watchdogs and object';
-const WITHOUT_POWER_CONTROL = ['neither', OBJECT];
+const WITHOUT_FENCE_DEVICE = ['neither', OBJECT];
 const STORE_PORT = 9000;
 const STORE = `http://${CLIENT_ADDRESS}:${STORE_PORT}/shop/ha`;
 
@@ -38,14 +38,14 @@ const [SETUPS = [], , ...EVENTS] = DOCUMENT.slice(DOCUMENT.indexOf('| event |'))
   .map((cells) => cells.map((cell) => cell.trim()));
 
 /** Runs the document's commands for this setup in order. */
-async function setUp(room: MachineRoom, setup: string): Promise<void> {
+async function setUp(room: NamespaceCluster, setup: string): Promise<void> {
   const names = room.machines.map(({ name }) => name);
   const socket = join(room.directory, 'power.sock');
   const text = (/```\n(primitive power[^`]*)```/.exec(DOCUMENT)?.[1] ?? '')
     .split('\n')
-    .filter((line) => !WITHOUT_POWER_CONTROL.includes(setup) || !line.includes('stonith:'))
+    .filter((line) => !WITHOUT_FENCE_DEVICE.includes(setup) || !line.includes('stonith:'))
     .map((line) => line.replace(/fence_ipmilan params (\S+) .*/, `fence_rack params $1 socket="${socket}"`))
-    .map((line) => line.replace('192.0.2.10 ', `${VIRTUAL_ADDRESS} `));
+    .map((line) => line.replace('192.0.2.10 ', `${VIRTUAL_IP} `));
   const file = join(room.directory, 'shop.crm');
   writeFileSync(file, text.join('\n'));
   const key = join(room.directory, 'key');
@@ -60,21 +60,21 @@ async function setUp(room: MachineRoom, setup: string): Promise<void> {
       .replace('shop.crm', file)
       .replace(/s3:\S+/, STORE)
       .replace('FILE', key);
-    const said = await room.machine(name).holdfast(typed);
-    token = said.trim().split(' ').at(-1) ?? '';
+    const output = await room.machine(name).holdfast(typed);
+    token = output.trim().split(' ').at(-1) ?? '';
   }
 }
 
 /** Starts an object store on the client network. */
-async function openStore({ network }: MachineRoom): Promise<ChildProcess> {
+async function startObjectStore({ network }: NamespaceCluster): Promise<ChildProcess> {
   const program = fileURLToPath(new URL('./namespaces/object-server.mjs', import.meta.url));
-  const store = network.converse(process.execPath, program, CLIENT_ADDRESS, String(STORE_PORT));
+  const store = network.spawnInteractive(process.execPath, program, CLIENT_ADDRESS, String(STORE_PORT));
   await once(store.stdout!, 'data');
   return store;
 }
 
 /** Fences each node once while it is idle, as the document describes. In the document m2 is the idle node. */
-async function testPowerControl(room: MachineRoom, { runner, idle }: Scene): Promise<void> {
+async function testFencing(room: NamespaceCluster, { runner, idle }: EventContext): Promise<void> {
   const named = (text: string) =>
     text.replace(/\bm[12]\b/g, (name) => (name === 'm2' ? idle.name : runner.name));
   const section = DOCUMENT.slice(
@@ -82,21 +82,21 @@ async function testPowerControl(room: MachineRoom, { runner, idle }: Scene): Pro
     DOCUMENT.indexOf('## What happens'),
   );
   for (const [, name = '', command = ''] of section.matchAll(/^ {4}(m\d) +holdfast (.*?)(?: {2,}.*)?$/gm)) {
-    const before = room.power.orders.length;
+    const before = room.power.executed.length;
     await room.machine(named(name)).holdfast(named(command));
     if (command.startsWith('node fence'))
-      await until('the power control', 60_000, () => room.power.orders.length > before);
+      await until('the power control', 60_000, () => room.power.executed.length > before);
     await room.settled();
   }
 }
 
-const reason = noNamespaces();
+const reason = namespacesSkipReason();
 if (reason) console.warn(`two machines: skipped, ${reason}`);
 
 /** Defines a test for every event of the document. @param setup a column of its event table */
 export function testTwoMachines(setup: string): void {
   describe.skipIf(reason)(`two nodes with ${setup}`, () => {
-    const room = new MachineRoom();
+    const room = new NamespaceCluster();
     const seconds: string[] = [];
     const watchdogs = new Map<Machine, WatchdogDevice>();
     let store: ChildProcess | undefined;
@@ -116,7 +116,7 @@ export function testTwoMachines(setup: string): void {
       await device.install();
     }
 
-    async function scene(): Promise<Scene> {
+    async function eventContext(): Promise<EventContext> {
       const name = await until('the address to run', 30_000, () => room.holderOf('address'));
       const idle = room.machine(name === 'm1' ? 'm2' : 'm1');
       // A node that has just rejoined is online shortly before it is allowed to continue alone.
@@ -129,7 +129,7 @@ export function testTwoMachines(setup: string): void {
       if (setup === OBJECT) room.equip = equip;
       const settings = setup === OBJECT ? { watchdog: WatchdogDevice.path } : {};
       await room.open(count, settings, undefined, async () => {
-        if (setup === OBJECT) store = await openStore(room);
+        if (setup === OBJECT) store = await startObjectStore(room);
         await setUp(room, setup);
       });
       room.power.delayMs = POWER_MS;
@@ -137,8 +137,8 @@ export function testTwoMachines(setup: string): void {
         const isArmed = () => [...watchdogs.values()].every((device) => device.isArmed);
         await until('armed watchdogs', 60_000, isArmed);
       }
-      if (WITHOUT_POWER_CONTROL.includes(setup)) return;
-      await testPowerControl(room, await scene());
+      if (WITHOUT_FENCE_DEVICE.includes(setup)) return;
+      await testFencing(room, await eventContext());
       expect((await room.status()).warnings.join()).not.toContain('has not been used');
     }, 180_000);
 
@@ -154,9 +154,9 @@ export function testTwoMachines(setup: string): void {
     });
 
     const column = SETUPS.indexOf(setup);
-    const told = EVENTS.filter((cells) => cells[column] !== '-');
+    const documented = EVENTS.filter((cells) => cells[column] !== '-');
     /** Compares what the client sees with the documented outcome, before the event is repaired. */
-    async function watch(claim: string, { runner, idle }: Scene): Promise<void> {
+    async function watch(claim: string, { runner, idle }: EventContext): Promise<void> {
       const view = () => viewSince(room.observer!, beganMs);
       const [, atMost] = /^moves, (\d+) s$/.exec(claim) ?? [];
       if (atMost) {
@@ -175,16 +175,16 @@ export function testTwoMachines(setup: string): void {
     /** Runs the document's `node confirm` command on the surviving node. */
     async function confirmOff(dead: Machine, left: Machine): Promise<void> {
       const [, command = ''] = /^ {4}m1 +holdfast (node confirm .*)$/m.exec(DOCUMENT) ?? [];
-      await left.holdfastByHand(command.replace('m2', dead.name));
+      await left.holdfastOnTerminal(command.replace('m2', dead.name));
       await until('the service after a word', 60_000, () => !viewSince(room.observer!, beganMs).isAway);
       expect(await left.holdfast('audit')).toContain('seen by Ann');
     }
 
-    test.each(told.map((cells) => [cells[0] ?? '', cells[column] ?? '']))(
+    test.each(documented.map((cells) => [cells[0] ?? '', cells[column] ?? '']))(
       '%s: %s',
       async (event, claim) => {
         const { happen, repair, mayReset } = TWO_MACHINE_EVENTS[event]!;
-        const now = await scene();
+        const now = await eventContext();
         const observer = room.observer!;
         beganMs = Date.now();
         try {
@@ -198,7 +198,7 @@ export function testTwoMachines(setup: string): void {
         await until('the service', 60_000, () => !viewSince(observer, beganMs).isAway);
         if (claim === 'serves on')
           expect(viewSince(observer, beganMs)).toMatchObject({ servedBy: [now.runner.name], awayMs: 0 });
-        const reset = room.power.orders.filter(({ atMs }) => atMs > beganMs).map(({ machine }) => machine);
+        const reset = room.power.executed.filter(({ atMs }) => atMs > beganMs).map(({ machine }) => machine);
         const allowed = mayReset?.(now).map(({ name }) => name) ?? [];
         expect(reset.filter((name) => !allowed.includes(name))).toEqual([]);
         expect(reset.length).toBeLessThan(2);
@@ -211,9 +211,9 @@ export function testTwoMachines(setup: string): void {
     test.runIf(setup === 'power control').each([100, 20_000])(
       'only one of the two nodes is fenced, with a fence device that takes %i ms',
       async (delayMs) => {
-        const { runner, idle } = await scene();
+        const { runner, idle } = await eventContext();
         room.power.delayMs = delayMs;
-        const orders = () => room.power.orders.filter(({ atMs }) => atMs > beganMs);
+        const orders = () => room.power.executed.filter(({ atMs }) => atMs > beganMs);
         await runner.client.fence({ node: idle.name, action: 'reboot' }, { timeoutMs: 60_000 });
         await room.settled();
         beganMs = Date.now();
@@ -234,7 +234,7 @@ export function testTwoMachines(setup: string): void {
     test.runIf(setup === OBJECT)(
       'cluster witness shows the object store and its role, and no warning demands fencing',
       async () => {
-        const { runner } = await scene();
+        const { runner } = await eventContext();
         const shown = await runner.holdfast('cluster witness');
         expect(shown).toMatch(
           /m1: can use it .*\nm2: can use it .*\nIt decides when m1, m2 lose each other\./,
@@ -248,18 +248,18 @@ export function testTwoMachines(setup: string): void {
     test.runIf(setup === 'power control')(
       'node fence shows the affected resources before it asks for confirmation',
       async () => {
-        const { runner } = await scene();
-        const before = room.power.orders.length;
-        const asked = await runner.holdfastByHand(`node fence ${runner.name}`, 'n').catch(String);
+        const { runner } = await eventContext();
+        const before = room.power.executed.length;
+        const asked = await runner.holdfastOnTerminal(`node fence ${runner.name}`, 'n').catch(String);
         expect(asked).toMatch(new RegExp(`address stops on ${runner.name} and starts on m\\d\\s+Go on\\?`));
-        expect(room.power.orders).toHaveLength(before);
+        expect(room.power.executed).toHaveLength(before);
       },
     );
 
     test.runIf(setup === 'neither')(
       'a fence device that one node cannot reach is reported before it is needed',
       async () => {
-        const { runner, idle } = await scene();
+        const { runner, idle } = await eventContext();
         const file = join(room.directory, 'far.crm');
         const params = `from=${runner.name} pcmk_host_list="m1 m2" socket="${join(room.directory, 'power.sock')}"`;
         writeFileSync(
@@ -270,14 +270,14 @@ export function testTwoMachines(setup: string): void {
         const provable = async () =>
           (await runner.client.status()).forecast?.filter(({ proof }) => proof).map(({ member }) => member);
         await until('the trial', 60_000, async () => (await provable())?.join() === idle.name);
-        const told = await runner.holdfast('status');
-        expect(told).toContain(`${idle.name} does not reach the fence device far`);
-        expect(told).not.toContain('You can lose any');
+        const documented = await runner.holdfast('status');
+        expect(documented).toContain(`${idle.name} does not reach the fence device far`);
+        expect(documented).not.toContain('You can lose any');
         expect(await runner.holdfast('cluster check').catch(String)).toContain(
           `${idle.name} does not reach far: exit code 1: no route to the power control`,
         );
         await runner.holdfast('configure delete near far');
-        expect(room.power.orders).toEqual([]);
+        expect(room.power.executed).toEqual([]);
       },
       150_000,
     );
@@ -286,21 +286,21 @@ export function testTwoMachines(setup: string): void {
     test.runIf(setup === 'neither')(
       'a stopped node that is the only survivor recovers with the command that its status prints',
       async () => {
-        const { runner, idle } = await scene();
+        const { runner, idle } = await eventContext();
         await idle.holdfast('cluster stop');
         await until(`the end of the daemon on ${idle.name}`, 60_000, () => !idle.daemonRuns());
         beganMs = Date.now();
         await room.powerOff(runner);
         idle.startDaemon();
-        await idle.answering();
+        await idle.awaitDaemon();
         const help = /^ +> holdfast (cluster recover --survivor .*?)\s*$/m;
         const command = await until(
           'what helps',
           60_000,
           async () => help.exec(await idle.holdfast('status'))?.[1],
         );
-        const [, told = ''] = /^ {4}m1 +holdfast (cluster recover .*)$/m.exec(DOCUMENT) ?? [];
-        expect(command).toBe(told.replace('m1', idle.name).replace('"m2 burnt"', 'TEXT'));
+        const [, documented = ''] = /^ {4}m1 +holdfast (cluster recover .*)$/m.exec(DOCUMENT) ?? [];
+        expect(command).toBe(documented.replace('m1', idle.name).replace('"m2 burnt"', 'TEXT'));
         await idle.holdfast(command);
         await confirmOff(runner, idle);
       },

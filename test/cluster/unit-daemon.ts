@@ -7,7 +7,7 @@ import { until } from './namespaces/run-command.ts';
 import { ownAddress } from './own-places.ts';
 
 /** True if tests can start the daemon as root and connect to it as other users. */
-export const UNIT_TESTS_RUN = process.getuid?.() === 0 && groupId('haclient') !== undefined;
+export const CAN_RUN_AS_UNIT = process.getuid?.() === 0 && groupId('haclient') !== undefined;
 
 export interface UnitDaemonOptions {
   readonly name?: string;
@@ -81,7 +81,7 @@ export class UnitDaemon {
   }
 
   /** Waits for the daemon and initializes a cluster on it. */
-  async found(): Promise<void> {
+  async initCluster(): Promise<void> {
     await until('the socket', 20_000, () => this.isListening());
     const outcome = this.holdfast(['cluster', 'init', '--name', 'unit']);
     if (outcome.code !== 0) throw new Error(outcome.stdout + outcome.stderr);
@@ -120,7 +120,7 @@ export class UnitDaemon {
   }
 
   /** Kills the daemon and removes its files. */
-  async end(): Promise<void> {
+  async destroy(): Promise<void> {
     await this.signal('SIGKILL');
     if (!process.env.HOLDFAST_KEEP) rmSync(this.folder, { recursive: true, force: true });
   }

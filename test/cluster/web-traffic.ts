@@ -25,6 +25,6 @@ while True:
 `;
 
 /** Starts an outside client that sends 40 requests a second and appends each response or error to `answers`. */
-export function askAllTheTime(network: Switch, url: string, answers: string[]): ChildProcess {
+export function startWebClient(network: Switch, url: string, answers: string[]): ChildProcess {
   return network.followClient('python3', ['-c', CLIENT, url], (line) => answers.push(line));
 }

@@ -29,25 +29,29 @@ const FENCE = /^```(\w+)(?: (\S+))?\n([\s\S]*?)^```$/gm;
 const SSH = '#!/bin/sh\nshift\nexec sh -c "$*"\n';
 
 describe('the guide for agent authors', () => {
-  const folder = mkdtempSync(join(tmpdir(), 'holdfast-guide-'));
-  const written = join(folder, 'ticker-time');
-  let project = folder;
+  const directory = mkdtempSync(join(tmpdir(), 'holdfast-guide-'));
+  const written = join(directory, 'ticker-time');
+  let project = directory;
   let cluster: Awaited<ReturnType<typeof startLoopbackCluster>>;
 
   beforeAll(async () => {
-    mkdirSync(join(folder, 'bin'));
-    writeFileSync(join(folder, 'bin/ssh'), SSH);
-    chmodSync(join(folder, 'bin/ssh'), 0o755);
-    cluster = await startLoopbackCluster({ settings: { ocfRoot: join(folder, 'ocf') } });
+    mkdirSync(join(directory, 'bin'));
+    writeFileSync(join(directory, 'bin/ssh'), SSH);
+    chmodSync(join(directory, 'bin/ssh'), 0o755);
+    cluster = await startLoopbackCluster({ settings: { ocfRoot: join(directory, 'ocf') } });
   }, 60_000);
 
   afterAll(async () => {
     await cluster?.stop();
-    rmSync(folder, { recursive: true, force: true });
+    rmSync(directory, { recursive: true, force: true });
   }, 30_000);
 
   function run(script: string): string {
-    const programs = [join(folder, 'bin'), join(ROOT, 'packages/cli/dist/bundle'), dirname(process.execPath)];
+    const programs = [
+      join(directory, 'bin'),
+      join(ROOT, 'packages/cli/dist/bundle'),
+      dirname(process.execPath),
+    ];
     return execFileSync('/bin/sh', ['-ec', script], {
       cwd: project,
       encoding: 'utf8',
@@ -64,7 +68,7 @@ describe('the guide for agent authors', () => {
 
   test('produces a working promotable agent when followed literally', async () => {
     const guide = readFileSync(join(ROOT, 'docs/writing-agents.md'), 'utf8')
-      .replaceAll('/usr/lib/ocf', join(folder, 'ocf'))
+      .replaceAll('/usr/lib/ocf', join(directory, 'ocf'))
       .replaceAll('/tmp/ticker-time', written);
     const snippets = [...guide.matchAll(FENCE)].map(
       ([, language = '', file, text = '']): Snippet => ({ language, file, text }),
@@ -74,7 +78,7 @@ describe('the guide for agent authors', () => {
     for (const { language, file, text } of snippets) {
       if (file !== undefined) writeFileSync(join(project, file), text);
       else if (language === 'sh') printed.push(run(text));
-      if (text.includes('cd ticker')) project = join(folder, 'ticker');
+      if (text.includes('cd ticker')) project = join(directory, 'ticker');
     }
     const output = printed.join('');
     expect(output).toContain(' 0 broken');

@@ -2,14 +2,14 @@ import { decodeText, printConfiguration, readConfiguration } from '@holdfast/for
 import { importPacemaker } from '@holdfast/importers';
 import { validateConfiguration } from '@holdfast/model';
 import { describe, expect, it } from 'vitest';
-import { CASE_FOLDERS, listCases, readInput } from './scheduler/case-files.ts';
+import { CASE_DIRECTORIES, listCases, readInput } from './scheduler/case-files.ts';
 
 /** The sampling interval for each directory. Many cases are nearly identical. */
 const STEPS = { 'scheduler-cases': 4, 'scheduler-new': 1, 'scheduler-generated': 50 } as const;
 
-for (const folder of CASE_FOLDERS) {
-  const cases = listCases(folder)?.filter((_, at) => at % STEPS[folder] === 0);
-  describe.skipIf(cases === undefined)(`importing the clusters of ${folder}`, () => {
+for (const directory of CASE_DIRECTORIES) {
+  const cases = listCases(directory)?.filter((_, at) => at % STEPS[directory] === 0);
+  describe.skipIf(cases === undefined)(`importing the clusters of ${directory}`, () => {
     it('produces loadable statements, with a note for each error that needs manual correction', () => {
       const wrong = (cases ?? []).filter((each) => {
         const cib = { name: 'cib.xml', text: decodeText(readInput(each)) };
@@ -17,9 +17,10 @@ for (const folder of CASE_FOLDERS) {
         // Fencing levels are excluded because they have IDs only in a CIB.
         const text = printConfiguration({ ...configuration, fencingTopology: [] });
         const loaded = readConfiguration(text);
-        const told = notes.filter(({ reason }) => reason.startsWith('correct this'));
+        const corrections = notes.filter(({ reason }) => reason.startsWith('correct this'));
         return (
-          printConfiguration(loaded) !== text || validateConfiguration(loaded).errors.length !== told.length
+          printConfiguration(loaded) !== text ||
+          validateConfiguration(loaded).errors.length !== corrections.length
         );
       });
       expect(wrong.map(({ name }) => name)).toEqual([]);

@@ -42,14 +42,14 @@ function runScript<Context extends ScriptContext>(
 
 /** Defines one test per script in a directory. Each script must produce the output recorded in it. */
 export function testScripts<Context extends ScriptContext>(
-  folder: URL,
+  directory: URL,
   language: ScriptLanguage<Context>,
 ): void {
   const rewrite = process.env.HOLDFAST_REWRITE === '1';
   describe('scripts', () => {
-    for (const name of readdirSync(folder).sort()) {
+    for (const name of readdirSync(directory).sort()) {
       it(name.replace('.txt', '').replaceAll('-', ' '), () => {
-        const file = new URL(name, folder);
+        const file = new URL(name, directory);
         const expected = readFileSync(file, 'utf8');
         expect(expected, 'a script begins by telling what is shown and for which rule').toMatch(
           /^# [^\n]*[Rr]ule/,

@@ -31,15 +31,15 @@ describe('a database in a cluster without quorum', () => {
       const [primary = ''] = primariesOf(run);
       const names = world.design.hostNames.toSorted((a, b) => Number(b === primary) - Number(a === primary));
       let wasAway = false;
-      const look = () => {
+      const checkPrimary = () => {
         wasAway ||= primariesOf(run).join() !== primary;
         return wasAway;
       };
       // Only the daemons die. The hosts and their services keep running.
-      for (const name of names.slice(left)) world.host(name).endDaemon('killed', false);
-      run.run(60_000, look);
+      for (const name of names.slice(left)) world.host(name).terminateDaemon('killed', false);
+      run.run(60_000, checkPrimary);
       for (const name of names) world.startDaemon(name);
-      run.run(60_000, look);
+      run.run(60_000, checkPrimary);
       expect(wasAway).toBe(false);
       expect(world.fencing.executed).toBe(0);
       expect(world.checkers.findings).toEqual([]);

@@ -28,14 +28,14 @@ it.each([1, 2])(
     const run = balancedCluster(seed);
     const { world } = run;
     const { hostNames } = world.design;
-    const placesOf = (id: string) => hostNames.filter((name) => world.services.get(name)?.isActive(id));
-    const before = SERVICES.map(placesOf);
+    const nodesOf = (id: string) => hostNames.filter((name) => world.services.get(name)?.isActive(id));
+    const before = SERVICES.map(nodesOf);
     expect(before.flat()).toEqual(['n1', 'n2', 'n3', 'n1', 'n2', 'n3']);
     world.fencing.faults = { ...world.fencing.faults, failure: 1 };
     world.observeQuorum();
     world.powerOff('n3', 'power loss');
     run.run(60_000);
     expect(world.checkers.findings).toEqual([]);
-    expect(SERVICES.map(placesOf)).toEqual(before.map((places) => places.filter((name) => name !== 'n3')));
+    expect(SERVICES.map(nodesOf)).toEqual(before.map((places) => places.filter((name) => name !== 'n3')));
   },
 );

@@ -19,7 +19,7 @@ export interface ForgottenVote {
  *
  * @param restartsBetween how often the follower's daemon restarts between the backup and the restore
  */
-export function electByForgottenVote(livesBetween: number): ForgottenVote {
+export function electByForgottenVote(restartsBetween: number): ForgottenVote {
   const design = { shape: 'plain', hosts: 3, fencing: false, linkCount: 1 } as const;
   const run = new Scenario({ seed: 2, computePolicy, design });
   const { world } = run;
@@ -29,11 +29,11 @@ export function electByForgottenVote(livesBetween: number): ForgottenVote {
   const host = world.host(forgetful);
   const kill = (name: string) => {
     world.observeQuorum();
-    world.host(name).endDaemon('killed', false);
+    world.host(name).terminateDaemon('killed', false);
     run.run(100);
   };
   const copy = host.disk.load();
-  for (let life = 0; life < livesBetween; life++) {
+  for (let restart = 0; restart < restartsBetween; restart++) {
     kill(forgetful);
     world.startDaemon(forgetful);
     run.run(8000);

@@ -2,14 +2,14 @@ import { Scenario } from '@holdfast/simulator';
 import { computePolicy } from './compute-policy.ts';
 
 /** A cluster of three in which all resources run on one follower, and the other follower is idle. */
-interface Stage {
+interface Setup {
   readonly run: Scenario;
   readonly leader: string;
   readonly home: string;
   readonly spare: string;
 }
 
-function standby({ run, leader }: Pick<Stage, 'run' | 'leader'>, node: string, on: boolean): void {
+function standby({ run, leader }: Pick<Setup, 'run' | 'leader'>, node: string, on: boolean): void {
   const value = on ? 'on' : null;
   const name = 'standby';
   run.world.request(
@@ -19,7 +19,7 @@ function standby({ run, leader }: Pick<Stage, 'run' | 'leader'>, node: string, o
   );
 }
 
-function stage(seed: number): Stage {
+function setUp(seed: number): Setup {
   const design = { shape: 'plain', hosts: 3, fencing: true, linkCount: 2 } as const;
   const run = new Scenario({ seed, computePolicy, design });
   const { world } = run;
@@ -35,14 +35,14 @@ function stage(seed: number): Stage {
 }
 
 /** Delays start commands in the network until their target has a new incarnation. Returns the findings. */
-export function ordersForAnEarlierLife(seed: number): readonly string[] {
-  const { run, leader, home, spare } = stage(seed);
+export function commandsForEarlierIncarnation(seed: number): readonly string[] {
+  const { run, leader, home, spare } = setUp(seed);
   const { world } = run;
   for (const link of world.linkNumbers()) world.network.quality(leader, spare, link).clogged = true;
   standby({ run, leader }, home, true);
   run.run(400);
   world.observeQuorum();
-  world.host(spare).endDaemon('killed', false);
+  world.host(spare).terminateDaemon('killed', false);
   run.run(100);
   world.startDaemon(spare);
   run.run(100);
@@ -52,8 +52,8 @@ export function ordersForAnEarlierLife(seed: number): readonly string[] {
 }
 
 /** Delays start commands in the network until their target has executed newer ones. Returns the findings. */
-export function ordersThatWereOvertaken(seed: number): readonly string[] {
-  const { run, leader, home, spare } = stage(seed);
+export function overtakenCommands(seed: number): readonly string[] {
+  const { run, leader, home, spare } = setUp(seed);
   const { world } = run;
   world.network.quality(leader, spare, 0).clogged = true;
   standby({ run, leader }, home, true);

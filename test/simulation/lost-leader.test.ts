@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest';
-import { type Hardship, loseLeader } from './lost-leader.ts';
+import { type ElectionConditions, loseLeader } from './lost-leader.ts';
 
 const SEEDS = Array.from({ length: 15 }, (_, at) => at + 1);
 
 /** Detection takes 1000 ms; see docs/operations.md for the formula. */
-const CASES: readonly (readonly [string, Hardship, number])[] = [
+const CASES: readonly (readonly [string, ElectionConditions, number])[] = [
   ['in peace', {}, 1100],
   ['with a quarter of the messages lost', { loss: 0.25 }, 2000],
   ['with disks that take 200 ms', { diskMs: 200 }, 3500],
@@ -19,8 +19,8 @@ describe('a majority that loses its leader', () => {
   it.each(CASES)(
     '%s keeps running and soon elects a new leader',
     { timeout: 120_000 },
-    (_, hardship, boundMs) => {
-      const outcomes = SEEDS.map((seed) => loseLeader(seed, hardship));
+    (_, conditions, boundMs) => {
+      const outcomes = SEEDS.map((seed) => loseLeader(seed, conditions));
       expect(outcomes.flatMap(({ findings }) => findings)).toEqual([]);
       expect(Math.max(...outcomes.map(({ electedMs }) => electedMs))).toBeLessThan(boundMs);
     },

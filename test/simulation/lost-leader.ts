@@ -2,7 +2,7 @@ import { Scenario } from '@holdfast/simulator';
 import { computePolicy } from './compute-policy.ts';
 
 /** Adverse conditions under which the surviving nodes elect a new leader. */
-export interface Hardship {
+export interface ElectionConditions {
   /** The fraction of messages that every link drops. */
   readonly loss?: number;
   /** Mean time of a synced write. Milliseconds. */
@@ -23,7 +23,10 @@ function leaderOf({ world }: Scenario) {
 }
 
 /** Kills the leader of a simulated five-node cluster under adverse conditions. */
-export function loseLeader(seed: number, { loss = 0, diskMs = 1, starveMs = 0 }: Hardship): Outcome {
+export function loseLeader(
+  seed: number,
+  { loss = 0, diskMs = 1, starveMs = 0 }: ElectionConditions,
+): Outcome {
   const design = { shape: 'plain', hosts: 5, fencing: true, linkCount: 1, noQuorumPolicy: 'stop' } as const;
   const run = new Scenario({ seed, computePolicy, design });
   const { world } = run;
@@ -39,7 +42,7 @@ export function loseLeader(seed: number, { loss = 0, diskMs = 1, starveMs = 0 }:
   if (!leader) throw new Error(`seed ${seed}: nobody leads`);
   const beganMs = run.nowMs;
   world.observeQuorum();
-  leader.endDaemon('killed', false);
+  leader.terminateDaemon('killed', false);
   run.run(20_000, () => leaderOf(run) !== undefined);
   const electedMs = run.nowMs - beganMs;
   run.run(10_000);

@@ -4,7 +4,7 @@ import { computePolicy } from './compute-policy.ts';
 type Options = ConstructorParameters<typeof Scenario>[0];
 
 /** Five nodes and a virtual machine that a location constraint pins to one of them. */
-export interface MachineStory {
+export interface VmScenario {
   readonly run: Scenario;
   readonly leader: string;
   /** The followers. */
@@ -15,11 +15,11 @@ export interface MachineStory {
 }
 
 /** Starts a scenario with one virtual machine, which runs on the first follower. */
-export function startMachineStory(options: {
+export function startVmScenario(options: {
   readonly seed: number;
   readonly design: Partial<NonNullable<Options['design']>>;
   readonly watchdogMs: number;
-}): MachineStory {
+}): VmScenario {
   const design = { shape: 'plain', hosts: 5, linkCount: 1, ...options.design } as const;
   const extras = { slow: 0, lifelike: true, watchdogMs: options.watchdogMs, database: false };
   const run = new Scenario({ seed: options.seed, computePolicy, design, extras });

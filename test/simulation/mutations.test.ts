@@ -1,30 +1,30 @@
-import { type ClusterInformation, ConfigurationReading } from '@holdfast/model';
+import { type ClusterInformation, StreamableConfiguration } from '@holdfast/model';
 import { ClusterNode, type PolicyAnswer } from '@holdfast/node';
 import { type FaultKind, type FixedDesign, runSeed, SimulatedDisk, WriteQueue } from '@holdfast/simulator';
 import { afterEach, describe, expect, it } from 'vitest';
 import { TieBreak } from '../../packages/node/src/authority/tie-break.ts';
-import { Arrivals } from '../../packages/node/src/leader/ownership/arrivals.ts';
-import { OwnershipDesk } from '../../packages/node/src/leader/ownership/ownership-desk.ts';
-import { StagedCare } from '../../packages/node/src/leader/staged-care.ts';
-import { LifeCheck } from '../../packages/node/src/lives/life-check.ts';
+import { MigrationTargets } from '../../packages/node/src/leader/ownership/arrivals.ts';
+import { OwnershipTracker } from '../../packages/node/src/leader/ownership/ownership-desk.ts';
+import { StagedChangeExpiry } from '../../packages/node/src/leader/staged-care.ts';
+import { RollbackDetector } from '../../packages/node/src/lives/life-check.ts';
 import { CommandGuard } from '../../packages/node/src/member/command-guard.ts';
 import { CommandIntake } from '../../packages/node/src/member/command-intake.ts';
 import { FenceExecutor } from '../../packages/node/src/member/fence-executor.ts';
 import { LocalMember } from '../../packages/node/src/member/local-member.ts';
 import { QuorumLoss } from '../../packages/node/src/member/quorum-loss.ts';
-import { RecurringDesk } from '../../packages/node/src/member/recurring-desk.ts';
+import { MonitorScheduler } from '../../packages/node/src/member/recurring-desk.ts';
 import { ConfigurationFacts } from '../../packages/node/src/replicated/configuration-facts.ts';
 import { ReplicatedState } from '../../packages/node/src/replicated/replicated-state.ts';
-import { StatusBoard } from '../../packages/node/src/status/status-board.ts';
+import { StatusPublisher } from '../../packages/node/src/status/status-board.ts';
 import { FenceDevice } from '../../packages/simulator/src/world/fence-device.ts';
 import { SimulatedNetwork } from '../../packages/simulator/src/world/network.ts';
 import { SimulatedWatchdog } from '../../packages/simulator/src/world/simulated-watchdog.ts';
 import { computePolicy } from './compute-policy.ts';
 import { electByForgottenVote } from './forgotten-vote.ts';
-import { ordersForAnEarlierLife, ordersThatWereOvertaken } from './late-orders.ts';
-import { recoverByOldProbe } from './old-probe.ts';
-import { fallSilentBeforeStaleList } from './stale-list.ts';
-import { sendToOneCutOff } from './unheard-arrival.ts';
+import { commandsForEarlierIncarnation, overtakenCommands } from './late-orders.ts';
+import { recoverWithStaleProbe } from './old-probe.ts';
+import { pauseLeaderWithStalePeer } from './stale-list.ts';
+import { migrateToPartitionedNode } from './unheard-arrival.ts';
 
 /**
  * A checker that never fires proves nothing. Each test here deliberately breaks one rule, in this process only, and
@@ -32,7 +32,7 @@ import { sendToOneCutOff } from './unheard-arrival.ts';
  * and otherwise a few seeds, most of which would show it.
  */
 
-interface Broken {
+interface Mutation {
   /** The checkers of which one must fire. */
   readonly by: readonly string[];
   readonly seeds: number;
@@ -44,11 +44,11 @@ interface Broken {
 }
 
 /** Runs seeds until a checker fires, and returns the name of that checker. */
-function firstFinding(broken: Broken): string {
-  const { seeds, design = {}, wide = false, hanging = false } = broken;
+function firstFinding(mutation: Mutation): string {
+  const { seeds, design = {}, wide = false, hanging = false } = mutation;
   for (let seed = 1; seed <= seeds; seed++) {
-    const policy = broken.computePolicy ?? computePolicy;
-    const faults = broken.faults ? { faults: broken.faults } : {};
+    const policy = mutation.computePolicy ?? computePolicy;
+    const faults = mutation.faults ? { faults: mutation.faults } : {};
     const { findings } = runSeed({ seed, design, wide, hanging, computePolicy: policy, ...faults });
     const [finding] = findings;
     if (finding) return finding.checker;
@@ -56,8 +56,8 @@ function firstFinding(broken: Broken): string {
   return 'nothing';
 }
 
-function expectCaught(broken: Broken): void {
-  expect(broken.by).toContain(firstFinding(broken));
+function expectCaught(mutation: Mutation): void {
+  expect(mutation.by).toContain(firstFinding(mutation));
 }
 
 /** Faults that make nodes suspect each other and make fence devices fail. */
@@ -89,40 +89,40 @@ describe('the checkers catch a node that breaks a rule', () => {
   });
 
   it('staged changes of hung clients never expire', LONG, () => {
-    replace(StagedCare.prototype, 'advance', () => undefined);
+    replace(StagedChangeExpiry.prototype, 'advance', () => undefined);
     expectCaught({ by: ['L5-clients'], seeds: 3, faults: [], hanging: true });
   });
 
   it('rule 6 alone: one of two voters counts as caught up after a restart', LONG, () => {
-    expect(fallSilentBeforeStaleList(1)).toEqual({ findings: [], hasFenced: false });
+    expect(pauseLeaderWithStalePeer(1)).toEqual({ findings: [], hasFenced: false });
     replace(LocalMember.prototype, 'startsRefused', function (this: LocalMember, nowMs) {
       return this.lease.holds(nowMs) ? null : 'this member has lost its authority';
     });
     // An incarnation that has not caught up fences its peer and continues alone with a stale voter list.
-    const { findings, hasFenced } = fallSilentBeforeStaleList(1);
+    const { findings, hasFenced } = pauseLeaderWithStalePeer(1);
     expect(hasFenced).toBe(true);
     expect(findings).toContain('S5-log');
   });
 
   it('rules 6 and 7: an unacknowledged incarnation executes commands meant for an earlier one', LONG, () => {
-    expect(ordersForAnEarlierLife(1)).toEqual([]);
+    expect(commandsForEarlierIncarnation(1)).toEqual([]);
     replace(CommandGuard.prototype, 'refuse', () => null);
     replace(LocalMember.prototype, 'startsRefused', () => null);
     // The node still refuses a start for which its own log has no grant.
-    expect(ordersForAnEarlierLife(1)).toEqual([]);
+    expect(commandsForEarlierIncarnation(1)).toEqual([]);
     replace(LocalMember.prototype, 'notGranted', () => null);
-    expect(ordersForAnEarlierLife(1)).toContain('S9-zero-authority');
+    expect(commandsForEarlierIncarnation(1)).toContain('S9-zero-authority');
   });
 
   it('rule 7: a node executes commands that newer ones have overtaken', LONG, () => {
-    expect(ordersThatWereOvertaken(1)).toEqual([]);
+    expect(overtakenCommands(1)).toEqual([]);
     replace(CommandGuard.prototype, 'refuse', () => null);
-    expect(ordersThatWereOvertaken(1)).toEqual([]);
+    expect(overtakenCommands(1)).toEqual([]);
     replace(LocalMember.prototype, 'notGranted', () => null);
     // For a command that it has already executed, the node would only repeat its response.
-    expect(ordersThatWereOvertaken(1)).toEqual([]);
-    replace(CommandIntake.prototype, 'answerKnown', () => undefined);
-    const caught = ordersThatWereOvertaken(1);
+    expect(overtakenCommands(1)).toEqual([]);
+    replace(CommandIntake.prototype, 'knownResult', () => undefined);
+    const caught = overtakenCommands(1);
     expect(caught).toContain('S6-obedience');
     expect(caught).toContain('S2-fence-before-recover');
   });
@@ -160,9 +160,9 @@ describe('the checkers catch a node that breaks a rule', () => {
 
   it('rules 11 and 15: a live migration starts before its target knows of it', LONG, () => {
     const seeds = [4, 5, 8];
-    expect(seeds.flatMap((seed) => sendToOneCutOff(seed))).toEqual([]);
-    replace(Arrivals.prototype, 'isAnnounced', () => true);
-    expect(seeds.flatMap((seed) => sendToOneCutOff(seed))).toContain('S10-proof');
+    expect(seeds.flatMap((seed) => migrateToPartitionedNode(seed))).toEqual([]);
+    replace(MigrationTargets.prototype, 'isAnnounced', () => true);
+    expect(seeds.flatMap((seed) => migrateToPartitionedNode(seed))).toContain('S10-proof');
   });
 
   it(
@@ -172,18 +172,18 @@ describe('the checkers catch a node that breaks a rule', () => {
       // The duration of `migrate_to` is random. In some of these seeds it is too short or too long to show the bug.
       const seeds = [5, 6, 7, 8];
       for (const seed of seeds) {
-        const { findings, places } = recoverByOldProbe(seed);
+        const { findings, places } = recoverWithStaleProbe(seed);
         expect({ findings, copies: places.length }).toEqual({ findings: [], copies: 1 });
       }
-      replace(Arrivals.prototype, 'isFresh', () => true);
-      expect(seeds.flatMap((seed) => recoverByOldProbe(seed).findings)).toContain('S1-exclusive');
+      replace(MigrationTargets.prototype, 'isFresh', () => true);
+      expect(seeds.flatMap((seed) => recoverWithStaleProbe(seed).findings)).toContain('S1-exclusive');
     },
   );
 
   it('rule 16: the rollback of a restored store is not detected', LONG, () => {
-    replace(LifeCheck.prototype, 'hears', () => 'all');
-    replace(LifeCheck.prototype, 'receive', (_from, _life, { kind }) => kind === 'remembered');
-    replace(LifeCheck.prototype, 'watchOwnRecord', () => undefined);
+    replace(RollbackDetector.prototype, 'screenEnvelope', () => 'all');
+    replace(RollbackDetector.prototype, 'receive', (_from, _incarnation, { kind }) => kind === 'remembered');
+    replace(RollbackDetector.prototype, 'watchOwnRecord', () => undefined);
     const { findings, isOutdated } = electByForgottenVote(0);
     expect(isOutdated).toBe(false);
     expect(['S3-acknowledged-survives', 'S5-log', 'assertion']).toContain(findings[0]);
@@ -194,8 +194,8 @@ describe('the checkers catch a node that breaks a rule', () => {
     let odd: ReplicatedState | undefined;
     replace(ReplicatedState.prototype, 'apply', function (this: ReplicatedState, index, commands) {
       if (index > 20) odd ??= this;
-      const heard = this === odd ? commands.filter(({ kind }) => kind !== 'release') : commands;
-      return apply.call(this, index, heard);
+      const applied = this === odd ? commands.filter(({ kind }) => kind !== 'release') : commands;
+      return apply.call(this, index, applied);
     });
     expectCaught({ by: ['S5-log', 'assertion'], seeds: 3, faults: ['standby', 'serviceCrash'] });
   });
@@ -208,7 +208,7 @@ describe('the checkers catch a wrong response', () => {
       const own = this.configuration();
       if (input.kind !== 'request' || input.request.kind !== 'configuration' || !own)
         return step.call(this, input);
-      const response = { ok: true, value: new ConfigurationReading(own) } as const;
+      const response = { ok: true, value: new StreamableConfiguration(own) } as const;
       return [{ kind: 'answer', requestId: input.requestId, response }];
     });
     const by = ['S3-acknowledged-survives', 'S4-linearizable'];
@@ -216,12 +216,12 @@ describe('the checkers catch a wrong response', () => {
   });
 
   it('S4: a stale status claims to be current', LONG, () => {
-    const { latest } = StatusBoard.prototype;
+    const { latest } = StatusPublisher.prototype;
     replace(
-      StatusBoard.prototype,
+      StatusPublisher.prototype,
       'latest',
-      function (this: StatusBoard, ...desk: Parameters<typeof latest>) {
-        return { ...latest.apply(this, desk), ageMs: 0 };
+      function (this: StatusPublisher, ...args: Parameters<typeof latest>) {
+        return { ...latest.apply(this, args), ageMs: 0 };
       },
     );
     expectCaught({ by: ['S4-status-label'], seeds: 20, faults: ['isolate', 'partition'] });
@@ -248,7 +248,7 @@ describe('a faulty policy engine', () => {
   });
 
   it('is caught when it omits fencing and the ownership check is disabled', LONG, () => {
-    replace(OwnershipDesk.prototype, 'rivals', () => []);
+    replace(OwnershipTracker.prototype, 'rivals', () => []);
     const by = ['S1-exclusive', 'S2-fence-before-recover', 'S7-order'];
     expectCaught({ by, seeds: 5, faults: CRASHES, computePolicy: careless });
   });
@@ -299,8 +299,8 @@ describe('the checkers catch an environment that breaks an assumption', () => {
   });
 
   it('L1: monitors that do not recur', LONG, () => {
-    replace(RecurringDesk.prototype, 'takeDue', function* () {});
-    replace(RecurringDesk.prototype, 'nextDeadlineMs', () => Number.POSITIVE_INFINITY);
+    replace(MonitorScheduler.prototype, 'takeDue', function* () {});
+    replace(MonitorScheduler.prototype, 'nextDeadlineMs', () => Number.POSITIVE_INFINITY);
     expectCaught({ by: ['L1-settles'], seeds: 1, faults: [] });
   });
 

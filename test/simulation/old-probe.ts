@@ -1,7 +1,7 @@
-import { startMachineStory } from './machine-story.ts';
+import { startVmScenario } from './machine-story.ts';
 
-/** The result of `recoverByOldProbe`. */
-export interface OldProbe {
+/** The result of `recoverWithStaleProbe`. */
+export interface StaleProbeResult {
   readonly findings: readonly string[];
   /** The nodes on which the virtual machine runs at the end. */
   readonly places: readonly string[];
@@ -12,8 +12,8 @@ export interface OldProbe {
  * the machine arrives, and the source loses power afterwards, so no surviving node knows of the migration. The target
  * has only its earlier probe result.
  */
-export function recoverByOldProbe(seed: number): OldProbe {
-  const { run, leader, others, move, isOn } = startMachineStory({
+export function recoverWithStaleProbe(seed: number): StaleProbeResult {
+  const { run, leader, others, move, isOn } = startVmScenario({
     seed,
     design: { fencing: true },
     watchdogMs: 0,
@@ -27,7 +27,7 @@ export function recoverByOldProbe(seed: number): OldProbe {
   move(third);
   run.run(100);
   world.observeQuorum();
-  world.host(leader).endDaemon('killed', false);
+  world.host(leader).terminateDaemon('killed', false);
   run.run(20_000, () => isOn(target));
   world.powerOff(source, 'power loss');
   run.run(40_000);

@@ -19,7 +19,7 @@ export interface SwitchRestart {
 }
 
 /** Time from the last port coming up to the next restart, too short for links to prove stable. Milliseconds. */
-const APART_MS = 4000;
+const RESTART_GAP_MS = 4000;
 
 /** The outcome of a switch restart, observed from outside. Times are in milliseconds. */
 export interface RestartOutcome {
@@ -70,7 +70,7 @@ export function restartSwitch(seed: number, restart: SwitchRestart): RestartOutc
     world.powerOff(hostNames[dead] ?? '', 'power loss');
   }
   for (let time = 1; time < times; time++) {
-    run.run(darkMs + Math.max(...backMs.map(Number)) + APART_MS);
+    run.run(darkMs + Math.max(...backMs.map(Number)) + RESTART_GAP_MS);
     restartOnce();
   }
   run.run(darkMs + 60_000, () => world.fencing.executed > 0);

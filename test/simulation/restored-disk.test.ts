@@ -9,8 +9,8 @@ describe('rule 16: a node whose disk was restored from a backup', () => {
   it.each([0, 1, 3])(
     'does not help to elect a candidate that lacks committed entries (%i restarts in between)',
     LONG,
-    (lives) => {
-      const { findings, isOutdated, ledMeanwhile } = electByForgottenVote(lives);
+    (restarts) => {
+      const { findings, isOutdated, ledMeanwhile } = electByForgottenVote(restarts);
       expect(findings).toEqual([]);
       expect(isOutdated).toBe(true);
       expect(ledMeanwhile).toEqual([]);
@@ -31,7 +31,7 @@ describe('rule 16: a node whose disk was restored from a backup', () => {
       run.run(300);
     }
     world.observeQuorum();
-    host.endDaemon('killed', false);
+    host.terminateDaemon('killed', false);
     host.disk.restore(copy);
     world.checkers.log.wiped(name);
     world.startDaemon(name);

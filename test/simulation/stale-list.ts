@@ -2,8 +2,8 @@ import type { Envelope } from '@holdfast/protocol';
 import { Scenario } from '@holdfast/simulator';
 import { computePolicy } from './compute-policy.ts';
 
-/** The result of `fallSilentBeforeStaleList`. */
-export interface StaleList {
+/** The result of `pauseLeaderWithStalePeer`. */
+export interface StaleVoterListResult {
   readonly findings: readonly string[];
   /** True if the lagging node has fenced the leader. */
   readonly hasFenced: boolean;
@@ -25,7 +25,7 @@ function carriesEntries(frame: unknown): boolean {
  * two voters. The leader, which alone has the new commits, is then paused. The lagging node must not fence it, because
  * its current incarnation has not caught up (rule 6).
  */
-export function fallSilentBeforeStaleList(seed: number): StaleList {
+export function pauseLeaderWithStalePeer(seed: number): StaleVoterListResult {
   const design = { shape: 'pair', fencing: true, linkCount: 1 } as const;
   const run = new Scenario({ seed, computePolicy, design });
   const { world } = run;

@@ -31,27 +31,27 @@ describe('L3: a persistent fault removes no node without cause', () => {
     (seed) => {
       const run = cluster(seed);
       const leader = leaderOf(run);
-      const deaf = run.world.design.hostNames.find((name) => name !== leader) ?? '';
+      const lossyNode = run.world.design.hostNames.find((name) => name !== leader) ?? '';
       const sinceMs = run.nowMs;
-      run.lose((_from, to) => (to === deaf ? 0.8 : 0));
+      run.lose((_from, to) => (to === lossyNode ? 0.8 : 0));
       run.run(10 * MINUTE_MS);
       expect(run.world.checkers.findings).toEqual([]);
-      expect(run.world.checkers.removals.since(sinceMs)).toEqual([deaf]);
+      expect(run.world.checkers.removals.since(sinceMs)).toEqual([lossyNode]);
       run.lose(() => 0);
       run.run(2 * MINUTE_MS);
-      expect(run.world.host(deaf).node?.inspect().authority).toBe(true);
-      expect(run.world.checkers.removals.since(sinceMs)).toEqual([deaf]);
+      expect(run.world.host(lossyNode).node?.inspect().authority).toBe(true);
+      expect(run.world.checkers.removals.since(sinceMs)).toEqual([lossyNode]);
     },
   );
 
   it('80 % inbound packet loss on the leader removes only that node, once', { timeout: 120_000 }, () => {
     const run = cluster(4);
-    const deaf = leaderOf(run);
+    const lossyNode = leaderOf(run);
     const sinceMs = run.nowMs;
-    run.lose((_from, to) => (to === deaf ? 0.8 : 0));
+    run.lose((_from, to) => (to === lossyNode ? 0.8 : 0));
     run.run(10 * MINUTE_MS);
     expect(run.world.checkers.findings).toEqual([]);
-    expect(run.world.checkers.removals.since(sinceMs)).toEqual([deaf]);
+    expect(run.world.checkers.removals.since(sinceMs)).toEqual([lossyNode]);
   });
 
   it.each([

@@ -68,7 +68,7 @@ interface State {
   order: { readonly to: number; readonly life: number } | undefined;
 }
 
-const MAX_LIVES = 3;
+const MAX_INCARNATIONS = 3;
 const MAX_PROOFS = 2;
 
 /** Packs a state into a number: 12 bits per node, 3 for link and writes, 7 per fencing, 4 for the command. */
@@ -163,7 +163,7 @@ function stepsOfOne(state: State, at: 0 | 1, rules: ModelRules, emit: Emit): voi
   const member = state.members[at];
   const { up, life, joined, list, active } = member;
   if (!up) {
-    if (life < MAX_LIVES)
+    if (life < MAX_INCARNATIONS)
       emit(`boot ${at}`, ({ members }) => {
         const joins = !rules.zeroAuthority || isSole(member, at);
         Object.assign(members[at], { up: true, life: life + 1, joined: joins });
@@ -260,7 +260,7 @@ function stepsTogether(state: State, emit: Emit): void {
 }
 
 /** Emits the steps of rule 13: the leader appends a list without its peer, both persist it, and it commits. */
-function stepsOfGoodbye(state: State, at: 0 | 1, rules: ModelRules, emit: Emit): void {
+function stepsOfCleanLeave(state: State, at: 0 | 1, rules: ModelRules, emit: Emit): void {
   const other = 1 - at;
   const stays = state.members[at];
   const leaver = state.members[other] as Member;
@@ -286,7 +286,7 @@ function stepsOfGoodbye(state: State, at: 0 | 1, rules: ModelRules, emit: Emit):
     });
 }
 
-function stepsOfReturn(state: State, at: 0 | 1, emit: Emit): void {
+function stepsOfRejoin(state: State, at: 0 | 1, emit: Emit): void {
   const sole = state.members[at];
   const other = state.members[1 - at] as Member;
   if (!isSole(sole, at) || !sole.joined || !other.up || isSole(other, 1 - at)) return;
@@ -315,8 +315,8 @@ function stepsFrom(state: State, rules: ModelRules, emit: Emit): void {
   });
   for (const at of [0, 1] as const) {
     stepsOfOne(state, at, rules, emit);
-    stepsOfGoodbye(state, at, rules, emit);
-    if (state.linked) stepsOfReturn(state, at, emit);
+    stepsOfCleanLeave(state, at, rules, emit);
+    if (state.linked) stepsOfRejoin(state, at, emit);
   }
   stepsOfProofs(state, rules, emit);
   if (state.linked && state.members[0].up && state.members[1].up) stepsTogether(state, emit);

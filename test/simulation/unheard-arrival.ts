@@ -1,4 +1,4 @@
-import { startMachineStory } from './machine-story.ts';
+import { startVmScenario } from './machine-story.ts';
 
 /**
  * Live-migrates a virtual machine to a node that has just been partitioned from all nodes except the source. The target
@@ -7,9 +7,9 @@ import { startMachineStory } from './machine-story.ts';
  *
  * @returns the findings of the checkers
  */
-export function sendToOneCutOff(seed: number): readonly string[] {
+export function migrateToPartitionedNode(seed: number): readonly string[] {
   const design = { fencing: false, noQuorumPolicy: 'freeze' } as const;
-  const { run, others, move } = startMachineStory({ seed, design, watchdogMs: 3000 });
+  const { run, others, move } = startVmScenario({ seed, design, watchdogMs: 3000 });
   const { world } = run;
   const [source = '', target = ''] = others;
   world.observeQuorum();

@@ -5,21 +5,21 @@ import { expect, it } from 'vitest';
 import { ROOT } from './source-files.ts';
 
 const { writeDocuments } = (await import(join(ROOT, 'scripts/documents.mjs'))) as {
-  writeDocuments: (folder: string) => void;
+  writeDocuments: (directory: string) => void;
 };
 
 it('every relative link in the installed documents resolves', () => {
-  const folder = mkdtempSync(join(tmpdir(), 'holdfast-documents-'));
+  const directory = mkdtempSync(join(tmpdir(), 'holdfast-documents-'));
   try {
-    writeDocuments(folder);
-    const pages = readdirSync(folder, { recursive: true, encoding: 'utf8' }).filter((name) =>
+    writeDocuments(directory);
+    const pages = readdirSync(directory, { recursive: true, encoding: 'utf8' }).filter((name) =>
       name.endsWith('.md'),
     );
     expect(pages).toEqual(
       expect.arrayContaining(['operations.md', 'SECURITY.md', 'resource-agents/pool/README.md']),
     );
     const links = pages.flatMap((page) =>
-      [...readFileSync(join(folder, page), 'utf8').matchAll(/\]\((?!\w+:|#)([^)\s#]+)/g)].map(
+      [...readFileSync(join(directory, page), 'utf8').matchAll(/\]\((?!\w+:|#)([^)\s#]+)/g)].map(
         ([, target = '']) => ({
           page,
           target,
@@ -27,8 +27,10 @@ it('every relative link in the installed documents resolves', () => {
       ),
     );
     expect(links.length).toBeGreaterThan(50);
-    expect(links.filter(({ page, target }) => !existsSync(join(folder, dirname(page), target)))).toEqual([]);
+    expect(links.filter(({ page, target }) => !existsSync(join(directory, dirname(page), target)))).toEqual(
+      [],
+    );
   } finally {
-    rmSync(folder, { recursive: true });
+    rmSync(directory, { recursive: true });
   }
 });

@@ -20,23 +20,23 @@ const ORDER = [
 ];
 
 /** Returns the directory of an engine file, or undefined for the top-level files that connect the stages. */
-function folderOf(path: string): string | undefined {
-  const [folder, ...rest] = path.slice(ENGINE.length + 1).split('/');
-  return rest.length === 0 ? undefined : folder;
+function directoryOf(path: string): string | undefined {
+  const [directory, ...rest] = path.slice(ENGINE.length + 1).split('/');
+  return rest.length === 0 ? undefined : directory;
 }
 
 it('a stage of the policy engine imports only earlier stages', () => {
   const files = sourceFiles(ENGINE);
-  expect([...new Set(files.map(({ path }) => folderOf(path)))].filter(Boolean).sort()).toEqual(
+  expect([...new Set(files.map(({ path }) => directoryOf(path)))].filter(Boolean).sort()).toEqual(
     [...ORDER].sort(),
   );
   const wrong = files.flatMap(({ path, text }) => {
-    const folder = folderOf(path);
-    if (folder === undefined) return [];
+    const directory = directoryOf(path);
+    if (directory === undefined) return [];
     return importsOf(text)
       .filter((target) => target.startsWith('.'))
       .map((target) => join(path, '..', target))
-      .filter((target) => ORDER.indexOf(folderOf(target) ?? '') > ORDER.indexOf(folder))
+      .filter((target) => ORDER.indexOf(directoryOf(target) ?? '') > ORDER.indexOf(directory))
       .map((target) => `${path} imports ${target}`);
   });
   expect(wrong).toEqual([]);

@@ -1,16 +1,16 @@
 import { describe, expect, it } from 'vitest';
 import { sourceFiles } from './source-files.ts';
 
-const MOST_LINES = 500;
+const MAX_LINES = 500;
 const LONGEST_LINE = 120;
 
-const FOLDERS = ['packages', 'resource-agents', 'test', 'examples'];
+const DIRECTORIES = ['packages', 'resource-agents', 'test', 'examples'];
 
 describe('sizes and shape of files', () => {
-  const files = sourceFiles(...FOLDERS);
+  const files = sourceFiles(...DIRECTORIES);
 
-  it(`no file has more than ${MOST_LINES} lines`, () => {
-    const long = files.filter((file) => file.lines.length > MOST_LINES + 1);
+  it(`no file has more than ${MAX_LINES} lines`, () => {
+    const long = files.filter((file) => file.lines.length > MAX_LINES + 1);
     expect(long.map((file) => `${file.path}: ${file.lines.length}`)).toEqual([]);
   });
 

@@ -15,8 +15,8 @@ export interface SourceFile {
 const SKIPPED = new Set(['node_modules', 'dist', 'testdata', '.git']);
 
 /** Returns every TypeScript or .mjs source file below the given directories. */
-export function sourceFiles(...folders: string[]): SourceFile[] {
-  return folders.flatMap((folder) => walk(join(ROOT, folder))).map(read);
+export function sourceFiles(...directories: string[]): SourceFile[] {
+  return directories.flatMap((directory) => walk(join(ROOT, directory))).map(read);
 }
 
 /** Returns the sorted names of the packages. */
@@ -27,23 +27,23 @@ export function packageNames(): string[] {
     .sort();
 }
 
-function walk(folder: string): string[] {
+function walk(directory: string): string[] {
   let entries: ReturnType<typeof readEntries>;
   try {
-    entries = readEntries(folder);
+    entries = readEntries(directory);
   } catch {
     return [];
   }
   return entries.flatMap((entry) => {
     if (SKIPPED.has(entry.name)) return [];
-    const path = join(folder, entry.name);
+    const path = join(directory, entry.name);
     if (entry.isDirectory()) return walk(path);
     return /\.(tsx?|mts|mjs)$/.test(entry.name) ? [path] : [];
   });
 }
 
-function readEntries(folder: string) {
-  return readdirSync(folder, { withFileTypes: true }).sort((a, b) => (a.name < b.name ? -1 : 1));
+function readEntries(directory: string) {
+  return readdirSync(directory, { withFileTypes: true }).sort((a, b) => (a.name < b.name ? -1 : 1));
 }
 
 function read(path: string): SourceFile {

@@ -58,12 +58,12 @@ function libraryLines(name: string, library: Readonly<Record<string, unknown>>):
 }
 
 async function agentLines(): Promise<string[]> {
-  const folders = [AGENTS, join(AGENTS, 'fencing')].flatMap((above) =>
+  const directories = [AGENTS, join(AGENTS, 'fencing')].flatMap((above) =>
     readdirSync(above, { withFileTypes: true })
       .filter((entry) => entry.isDirectory() && readdirSync(join(above, entry.name)).includes('main.ts'))
       .map((entry) => join(above, entry.name, `${entry.name}.ts`)),
   );
-  const modules = (await Promise.all(folders.map((path) => import(path)))) as Record<string, unknown>[];
+  const modules = (await Promise.all(directories.map((path) => import(path)))) as Record<string, unknown>[];
   return modules.flatMap((module) => Object.values(module)).flatMap(parametersOf);
 }
 

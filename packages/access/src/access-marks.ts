@@ -9,18 +9,18 @@ type Kind = Permission['kind'];
  * One user's effective permissions on each element of a CIB. A permission applies to the elements that it selects and
  * their descendants, unless a more specific one overrides it. On the same element, deny wins. The default is deny.
  */
-export class AccessMarks {
+export class EffectivePermissions {
   readonly root: AccessNode;
-  readonly #marks = new Map<AccessNode, Set<Kind>>();
+  readonly #kindsByNode = new Map<AccessNode, Set<Kind>>();
 
   constructor(root: XmlOutput, permissions: readonly Permission[]) {
     const document = new AccessDocument(root);
     this.root = document.documentElement;
     for (const { kind, xpath } of permissions) {
       for (const node of selectNodes(document, xpath)) {
-        const marks = this.#marks.get(node);
+        const marks = this.#kindsByNode.get(node);
         if (marks) marks.add(kind);
-        else this.#marks.set(node, new Set([kind]));
+        else this.#kindsByNode.set(node, new Set([kind]));
       }
     }
   }
@@ -36,7 +36,7 @@ export class AccessMarks {
   /** Write permission implies read. Read permission does not deny writing, which the ancestors then decide. */
   #may(node: AccessNode, wanted: 'read' | 'write'): boolean {
     for (let at: AccessNode | null = node; at !== null; at = at.parentElement) {
-      const marks = this.#marks.get(at);
+      const marks = this.#kindsByNode.get(at);
       if (marks === undefined) continue;
       if (marks.has('deny')) return false;
       if (marks.has('write') || marks.has(wanted)) return true;

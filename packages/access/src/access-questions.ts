@@ -3,13 +3,13 @@ import type { StatusReport } from '@holdfast/protocol';
 import type { Permission } from './access-rules.ts';
 
 /** A user who is subject to ACLs, with their permissions. */
-export interface BoundUser {
+export interface RestrictedUser {
   readonly user: string;
   readonly permissions: readonly Permission[];
 }
 
 /** An authorization query about one user and one configuration. */
-export type AccessQuestion =
+export type AccessQuery =
   /**
    * Requests the configuration filtered for the user, as serialized JSON. The result is null if all of it is visible.
    */

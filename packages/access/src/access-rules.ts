@@ -15,7 +15,7 @@ export interface Identity {
 }
 
 /** Users who are exempt from ACLs, in addition to the daemon's owner. */
-export const FREE_USERS: readonly string[] = ['root', 'hacluster'];
+export const ACL_EXEMPT_USERS: readonly string[] = ['root', 'hacluster'];
 
 /** Returns the permissions of a user's roles and of their groups' roles, in document order. */
 export function permissionsOf(configuration: Configuration, { user, groups }: Identity): Permission[] {

@@ -9,42 +9,45 @@ import {
   revisionedConfiguration,
   revisionedConfigurationText,
 } from '@holdfast/model';
-import { AccessMarks } from './access-marks.ts';
+import { EffectivePermissions } from './access-marks.ts';
 import type { AccessNode } from './access-node.ts';
-import type { AccessQuestion, AccessVerdict, BoundUser } from './access-questions.ts';
+import type { AccessQuery, AccessVerdict, RestrictedUser } from './access-questions.ts';
 import { cibTree, configurationIn } from './cib-tree.ts';
-import { isWhole } from './hidden-parts.ts';
+import { isFullyReadable } from './hidden-parts.ts';
 import { permittedOperations } from './permitted-change.ts';
 import { visibleStatus } from './visible-status.ts';
 
-type Question<K extends AccessQuestion['kind']> = Extract<AccessQuestion, { kind: K }>;
+type Query<K extends AccessQuery['kind']> = Extract<AccessQuery, { kind: K }>;
 
 /** Evaluates one authorization query. Takes about a second for thousands of resources. */
-export function answerQuestion(
+export function evaluateAccess(
   configuration: Configuration,
-  { permissions }: BoundUser,
-  question: AccessQuestion,
+  { permissions }: RestrictedUser,
+  query: AccessQuery,
 ): AccessVerdict {
   try {
-    switch (question.kind) {
+    switch (query.kind) {
       case 'configuration':
-        return visibleConfiguration(new AccessMarks(cibTree(configuration), permissions), question);
+        return visibleConfiguration(new EffectivePermissions(cibTree(configuration), permissions), query);
       case 'change':
-        if (question.operations.some(isAboutDrills)) {
-          const marks = new AccessMarks(cibTree(configuration), permissions);
-          if (mayAll(marks, { kind: 'all', right: 'write' }).kind !== 'answer')
+        if (query.operations.some(isAboutDrills)) {
+          const rights = new EffectivePermissions(cibTree(configuration), permissions);
+          if (checkGlobalRight(rights, { kind: 'all', right: 'write' }).kind !== 'answer')
             return refused('write down drills');
         }
-        return permittedOperations(configuration, question.operations, permissions);
+        return permittedOperations(configuration, query.operations, permissions);
       case 'status': {
-        const marks = new AccessMarks(cibTree(configuration, question.status), permissions);
-        if (marks.visible() === undefined) return refused('see anything');
-        return { kind: 'answer', value: visibleStatus(question.status, marks) };
+        const rights = new EffectivePermissions(cibTree(configuration, query.status), permissions);
+        if (rights.visible() === undefined) return refused('see anything');
+        return { kind: 'answer', value: visibleStatus(query.status, rights) };
       }
       case 'all':
-        return mayAll(new AccessMarks(cibTree(configuration), permissions), question);
+        return checkGlobalRight(new EffectivePermissions(cibTree(configuration), permissions), query);
       case 'memory':
-        return mayForget(new AccessMarks(cibTree(configuration, question.status), permissions), question);
+        return checkStatusWrite(
+          new EffectivePermissions(cibTree(configuration, query.status), permissions),
+          query,
+        );
     }
   } catch (error) {
     if (error instanceof HoldfastError) return { kind: 'error', error: error.toJSON() };
@@ -62,40 +65,43 @@ function refused(problem: string): AccessVerdict {
   return { kind: 'refused', problem };
 }
 
-function visibleConfiguration(marks: AccessMarks, question: Question<'configuration'>): AccessVerdict {
-  if (isWhole(marks, marks.root)) return { kind: 'answer', value: null };
-  const visible = marks.visible();
+function visibleConfiguration(rights: EffectivePermissions, query: Query<'configuration'>): AccessVerdict {
+  if (isFullyReadable(rights, rights.root)) return { kind: 'answer', value: null };
+  const visible = rights.visible();
   if (visible === undefined) return refused('see the configuration');
   const configuration = configurationIn(visible);
-  const known = new Map(question.revisions);
+  const known = new Map(query.revisions);
   const revisions = entitiesOf(configuration).map((each) => {
     const key = entityKey(each);
-    return [key, known.get(key) ?? question.counter] as const;
+    return [key, known.get(key) ?? query.counter] as const;
   });
-  const state = revisionedConfiguration(configuration, question.counter, revisions);
+  const state = revisionedConfiguration(configuration, query.counter, revisions);
   return { kind: 'answer', value: revisionedConfigurationText(state) };
 }
 
-function mayAll(marks: AccessMarks, { right, section }: Question<'all'>): AccessVerdict {
-  const inside = elementsIn(marks.root);
-  const asked = section ? inside.filter((node) => node.parentElement?.nodeName === section) : inside;
+function checkGlobalRight(rights: EffectivePermissions, { right, section }: Query<'all'>): AccessVerdict {
+  const inside = elementsIn(rights.root);
+  const targets = section ? inside.filter((node) => node.parentElement?.nodeName === section) : inside;
   const may = (node: AccessNode): boolean => {
-    if (right === 'write') return marks.mayWrite(node);
+    if (right === 'write') return rights.mayWrite(node);
     // Events never include parameter values, so following them needs no read access to `nvpair` elements.
-    return marks.mayRead(node) || (right === 'follow' && node.nodeName === 'nvpair');
+    return rights.mayRead(node) || (right === 'follow' && node.nodeName === 'nvpair');
   };
-  return asked.every(may) ? { kind: 'answer', value: null } : refused('');
+  return targets.every(may) ? { kind: 'answer', value: null } : refused('');
 }
 
 /** Authorizes clearing status records. If none matches, write access to the whole status section is required. */
-function mayForget(marks: AccessMarks, { about, resource, node }: Question<'memory'>): AccessVerdict {
-  const status = marks.root.childNodes.find(({ nodeName }) => nodeName === 'status');
+function checkStatusWrite(
+  rights: EffectivePermissions,
+  { about, resource, node }: Query<'memory'>,
+): AccessVerdict {
+  const status = rights.root.childNodes.find(({ nodeName }) => nodeName === 'status');
   const states = (status?.childNodes ?? []).filter(({ id }) => node === undefined || id === node);
-  const meant = states
+  const matching = states
     .flatMap(elementsIn)
     .filter(({ nodeName, id }) => nodeName === about && (!resource || id?.replace(/:\d+$/, '') === resource));
-  const asked = meant.length > 0 || !status ? meant : [status];
-  return asked.length > 0 && asked.every((each) => marks.mayWrite(each))
+  const targets = matching.length > 0 || !status ? matching : [status];
+  return targets.length > 0 && targets.every((each) => rights.mayWrite(each))
     ? { kind: 'answer', value: null }
     : refused('');
 }

@@ -4,7 +4,7 @@ import type { StatusReport } from '@holdfast/protocol';
 
 const HEADER = { 'validate-with': 'pacemaker-3.9' };
 /** Placeholders for required attributes, so that an element whose own attributes are hidden can still be parsed. */
-const NEEDED: Readonly<Record<string, Readonly<Record<string, string>>>> = {
+const REQUIRED_PLACEHOLDERS: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   rsc_ticket: { ticket: 'hidden' },
 };
 
@@ -35,10 +35,10 @@ function statusTree(status: StatusReport | undefined): XmlOutput {
 /** Parses the configuration from a tree that may have been filtered for a user. */
 export function configurationIn(tree: XmlOutput): Configuration {
   const root = { ...tree, attributes: HEADER };
-  return parseCib(formatXml(readable(root))).configuration;
+  return parseCib(formatXml(withPlaceholders(root))).configuration;
 }
 
-function readable(element: XmlOutput): XmlOutput {
-  const attributes = { ...NEEDED[element.name], ...element.attributes };
-  return { ...element, attributes, children: element.children.map(readable) };
+function withPlaceholders(element: XmlOutput): XmlOutput {
+  const attributes = { ...REQUIRED_PLACEHOLDERS[element.name], ...element.attributes };
+  return { ...element, attributes, children: element.children.map(withPlaceholders) };
 }

@@ -1,4 +1,4 @@
-import type { AccessMarks } from './access-marks.ts';
+import type { EffectivePermissions } from './access-marks.ts';
 import type { AccessNode } from './access-node.ts';
 
 /**
@@ -6,15 +6,15 @@ import type { AccessNode } from './access-node.ts';
  * @param before the author's permissions on the current document
  * @param after the author's permissions on the changed document
  */
-export function refusedEdit(before: AccessMarks, after: AccessMarks): string | undefined {
+export function refusedEdit(before: EffectivePermissions, after: EffectivePermissions): string | undefined {
   return refusedIn(before.root, after.root, before, after);
 }
 
 function refusedIn(
   old: AccessNode,
   next: AccessNode,
-  before: AccessMarks,
-  after: AccessMarks,
+  before: EffectivePermissions,
+  after: EffectivePermissions,
 ): string | undefined {
   if (!sameAttributes(old, next) && !before.mayWrite(old)) return `change ${nameOf(old)}`;
   if (!sameOrder(old, next) && !before.mayWrite(old)) return `reorder ${nameOf(old)}`;
@@ -33,10 +33,10 @@ function refusedIn(
  * Checks a new element. One with only an id needs no permission if the user may create all its children. Empty
  * elements, such as `obj_ref` and `resource_ref`, and all elements under `acls` always need write permission.
  */
-function refusedNew(node: AccessNode, after: AccessMarks): string | undefined {
+function refusedNew(node: AccessNode, after: EffectivePermissions): string | undefined {
   const hasOnlyId = [...node.values.keys()].every((name) => name === 'id');
-  const isFrame = hasOnlyId && node.childNodes.length > 0 && !isInside(node, 'acls');
-  if (!isFrame && !after.mayWrite(node)) return `create ${nameOf(node)}`;
+  const isWrapper = hasOnlyId && node.childNodes.length > 0 && !isInside(node, 'acls');
+  if (!isWrapper && !after.mayWrite(node)) return `create ${nameOf(node)}`;
   for (const child of node.childNodes) {
     const problem = refusedNew(child, after);
     if (problem !== undefined) return problem;

@@ -1,10 +1,10 @@
 /** @holdfast/access: evaluates Pacemaker-style ACLs. See README.md. */
 
 export { AccessDocument, AccessNode } from './access-node.ts';
-export type { AccessQuestion, AccessVerdict, BoundUser } from './access-questions.ts';
-export { FREE_USERS, permissionsOf } from './access-rules.ts';
-export { answerQuestion } from './answer-question.ts';
+export type { AccessQuery, AccessVerdict, RestrictedUser } from './access-questions.ts';
+export { ACL_EXEMPT_USERS, permissionsOf } from './access-rules.ts';
+export { evaluateAccess } from './answer-question.ts';
 export { selectNodes } from './select-nodes.ts';
-export { TextReading } from './text-reading.ts';
-export { refuseUnreadableRules } from './unreadable-rules.ts';
-export { boundVisitor } from './visitor-rights.ts';
+export { SerializedConfiguration } from './text-reading.ts';
+export { validateAclXpaths } from './unreadable-rules.ts';
+export { restrictDashboardUser } from './visitor-rights.ts';

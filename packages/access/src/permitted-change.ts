@@ -8,13 +8,13 @@ import {
   HoldfastError,
   revisionedConfiguration,
 } from '@holdfast/model';
-import { AccessMarks } from './access-marks.ts';
+import { EffectivePermissions } from './access-marks.ts';
 import type { AccessNode } from './access-node.ts';
 import type { AccessVerdict } from './access-questions.ts';
 import type { Permission } from './access-rules.ts';
 import { cibTree } from './cib-tree.ts';
 import { refusedEdit } from './edit-check.ts';
-import { isWhole, withHiddenParts } from './hidden-parts.ts';
+import { isFullyReadable, withHiddenParts } from './hidden-parts.ts';
 
 /**
  * Authorizes a change and returns its operations with the parts hidden from the user restored. Refuses the whole change
@@ -26,13 +26,13 @@ export function permittedOperations(
   wanted: readonly ChangeOperation[],
   permissions: readonly Permission[],
 ): AccessVerdict {
-  const before = new AccessMarks(cibTree(configuration), permissions);
-  const operations = wanted.map((operation) => completed(operation, before));
+  const before = new EffectivePermissions(cibTree(configuration), permissions);
+  const operations = wanted.map((operation) => restoreHiddenParts(operation, before));
   // Expected revisions are dropped here, because they are checked when the change is really applied.
   const checked = operations.map(({ expectedRevision: _, ...operation }) => operation);
   const next = applyChange(revisionedConfiguration(configuration, 0), { operations: checked });
   if (next instanceof HoldfastError) throw next;
-  const problem = refusedEdit(before, new AccessMarks(cibTree(next.configuration), permissions));
+  const problem = refusedEdit(before, new EffectivePermissions(cibTree(next.configuration), permissions));
   if (problem !== undefined) return { kind: 'refused', problem };
   // Comments and revisions are not in the checked document, so a user without any write permission is refused here.
   if (!permissions.some(({ kind }) => kind === 'write'))
@@ -40,15 +40,15 @@ export function permittedOperations(
   return { kind: 'answer', value: operations };
 }
 
-function completed(operation: ChangeOperation, marks: AccessMarks): ChangeOperation {
+function restoreHiddenParts(operation: ChangeOperation, rights: EffectivePermissions): ChangeOperation {
   if (operation.kind === 'delete') return operation;
   const { entity } = operation;
-  const real = findNode(marks.root, entityId(entity));
-  if (real === undefined || isWhole(marks, real)) return operation;
-  const meant = withHiddenParts(marks, real, elementOf(entity));
+  const real = findNode(rights.root, entityId(entity));
+  if (real === undefined || isFullyReadable(rights, real)) return operation;
+  const restored = withHiddenParts(rights, real, elementOf(entity));
   const wrapped = WRAPPERS[entity.kind];
-  const source = wrapped === undefined ? meant : { name: wrapped, attributes: {}, children: [meant] };
-  const [whole] = readEntities(asRead(source), { upgrade: false });
+  const source = wrapped === undefined ? restored : { name: wrapped, attributes: {}, children: [restored] };
+  const [whole] = readEntities(toXmlElement(source), { upgrade: false });
   return { ...operation, entity: whole ?? entity };
 }
 
@@ -72,10 +72,10 @@ function findNode(node: AccessNode, id: string): AccessNode | undefined {
   return undefined;
 }
 
-function asRead({ name, attributes, children, text = '' }: XmlOutput): XmlElement {
+function toXmlElement({ name, attributes, children, text = '' }: XmlOutput): XmlElement {
   const given = Object.entries(attributes).flatMap(([key, value]) =>
     value === undefined ? [] : [[key, String(value)] as const],
   );
-  const read = children.map(asRead);
+  const read = children.map(toXmlElement);
   return { name, attributes: Object.fromEntries(given), children: read, text, line: 0, column: 0 };
 }

@@ -1,9 +1,9 @@
-import { ConfigurationReading, type RevisionedConfiguration } from '@holdfast/model';
+import { type RevisionedConfiguration, StreamableConfiguration } from '@holdfast/model';
 
 const PIECE_LENGTH = 64 * 1024;
 
 /** A configuration that has already been filtered for one user and serialized to JSON. */
-export class TextReading extends ConfigurationReading {
+export class SerializedConfiguration extends StreamableConfiguration {
   readonly #text: string;
 
   constructor(state: RevisionedConfiguration, text: string) {

@@ -7,7 +7,7 @@ import { parseXpath } from './select-nodes.ts';
  * @param operations the operations of a change, not yet validated
  * @throws HoldfastError CONFIG_INVALID
  */
-export function refuseUnreadableRules(operations: unknown): void {
+export function validateAclXpaths(operations: unknown): void {
   if (!Array.isArray(operations)) return;
   for (const { entity } of operations as { entity?: { kind?: unknown; value?: unknown } }[]) {
     if (entity?.kind !== 'acl') continue;

@@ -1,21 +1,21 @@
 import { type StatusReport, warningFields } from '@holdfast/protocol';
-import type { AccessMarks } from './access-marks.ts';
+import type { EffectivePermissions } from './access-marks.ts';
 import type { AccessNode } from './access-node.ts';
 
 /**
  * Filters a status to the nodes and resources that a user may read. Fencing history, tickets and warnings require read
  * access to the whole status section.
  */
-export function visibleStatus(status: StatusReport, marks: AccessMarks): StatusReport {
-  const section = marks.root.childNodes.find(({ nodeName }) => nodeName === 'status');
+export function visibleStatus(status: StatusReport, rights: EffectivePermissions): StatusReport {
+  const section = rights.root.childNodes.find(({ nodeName }) => nodeName === 'status');
   const states = new Map(section?.childNodes.map((state) => [state.values.get('uname') ?? '', state]));
   const histories = new Map<string, AccessNode>();
   for (const [node, state] of states)
     for (const each of descendants(state, 'lrm_resource')) histories.set(`${each.id} ${node}`, each);
   const configured = new Map(
-    marks.root.childNodes.flatMap((each) => descendants(each)).map((each) => [each.id, each]),
+    rights.root.childNodes.flatMap((each) => descendants(each)).map((each) => [each.id, each]),
   );
-  const sees = (node: AccessNode | undefined) => node !== undefined && marks.mayRead(node);
+  const sees = (node: AccessNode | undefined) => node !== undefined && rights.mayRead(node);
   const seesHistory = (resource: string, node: string) => sees(histories.get(`${resource} ${node}`));
   const seesAll = sees(section);
   const { object: _, ...votes } = status.votes;

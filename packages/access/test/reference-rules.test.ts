@@ -4,17 +4,17 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { formatXml, parseCib, readXml } from '@holdfast/formats';
 import { afterAll, describe, expect, test } from 'vitest';
-import { AccessMarks } from '../src/access-marks.ts';
+import { EffectivePermissions } from '../src/access-marks.ts';
 import { permissionsOf } from '../src/access-rules.ts';
 import { refusedEdit } from '../src/edit-check.ts';
 
 const INSTALLED = spawnSync('cibadmin', ['--version']).status === 0;
 const ROUNDS = Number(process.env.HOLDFAST_ACCESS_ROUNDS ?? 40);
 const CONFIGURATION = readFileSync(new URL('./rules.xml', import.meta.url), 'utf8');
-const folder = mkdtempSync(join(tmpdir(), 'access-rules-'));
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
+const directory = mkdtempSync(join(tmpdir(), 'access-rules-'));
+afterAll(() => rmSync(directory, { recursive: true, force: true }));
 
-const PLACES = [
+const XPATHS = [
   '/cib',
   '/cib/configuration',
   '//resources',
@@ -36,7 +36,7 @@ const PLACES = [
   '//acls',
 ].map((xpath) => `xpath="${xpath}"`);
 const SELECTORS = [
-  ...PLACES,
+  ...XPATHS,
   'reference="web-m"',
   'reference="g"',
   'object-type="primitive"',
@@ -76,7 +76,7 @@ const EDITS: Readonly<Record<string, readonly [RegExp | string, string]>> = {
 };
 
 /** Returns a function that picks list elements pseudo-randomly, reproducibly for a given seed. */
-function draws(seed: number): <T>(list: readonly T[]) => T {
+function seededPicker(seed: number): <T>(list: readonly T[]) => T {
   let state = seed;
   return (list) => {
     state = (state * 48_271) % 2_147_483_647;
@@ -84,7 +84,7 @@ function draws(seed: number): <T>(list: readonly T[]) => T {
   };
 }
 
-function drawCib(pick: <T>(list: readonly T[]) => T, count: number, kinds: readonly string[]): string {
+function randomCib(pick: <T>(list: readonly T[]) => T, count: number, kinds: readonly string[]): string {
   const rules = Array.from(
     { length: count },
     (_, at) => `<acl_permission id="p${at}" kind="${pick(kinds)}" ${pick(SELECTORS)}/>`,
@@ -93,43 +93,44 @@ function drawCib(pick: <T>(list: readonly T[]) => T, count: number, kinds: reado
 }
 
 function cibadmin(cib: string, ...args: string[]) {
-  const file = join(folder, 'cib.xml');
+  const file = join(directory, 'cib.xml');
   writeFileSync(file, cib);
   rmSync(`${file}.sig`, { force: true });
   const env = { PATH: process.env.PATH, CIB_file: file, CIB_user: 'games' };
   return spawnSync('cibadmin', args, { env, encoding: 'utf8' });
 }
 
-function marksOf(cib: string, rules = cib): AccessMarks {
+function effectivePermissionsOf(cib: string, rules = cib): EffectivePermissions {
   const permissions = permissionsOf(parseCib(rules).configuration, { user: 'games', groups: [] });
-  return new AccessMarks(readXml(cib), permissions);
+  return new EffectivePermissions(readXml(cib), permissions);
 }
 
 describe.runIf(INSTALLED)("ACLs have the same meaning as in Pacemaker's cibadmin", () => {
   test(`the same elements are visible in ${ROUNDS} random configurations`, () => {
-    const pick = draws(11);
+    const pick = seededPicker(11);
     for (let round = 0; round < ROUNDS; round++) {
-      const cib = drawCib(pick, 1 + (round % 4), ['read', 'read', 'write', 'deny']);
+      const cib = randomCib(pick, 1 + (round % 4), ['read', 'read', 'write', 'deny']);
       const { stdout, signal } = cibadmin(cib, '--query');
       // cibadmin crashes if one denied element is nested in another.
       if (signal !== null) continue;
-      const seen = marksOf(cib).visible();
+      const seen = effectivePermissionsOf(cib).visible();
       const shown = seen === undefined ? '' : formatXml(seen);
       expect({ round, shown }).toEqual({ round, shown: stdout.replaceAll('&apos;', "'") });
     }
   });
 
   test(`the same edits are permitted in ${ROUNDS} random changes`, () => {
-    const pick = draws(12);
+    const pick = seededPicker(12);
     const verdicts = new Set<boolean>();
     for (let round = 0; round < ROUNDS; round++) {
-      const cib = drawCib(pick, 1 + (round % 4), ['read', 'write', 'write', 'write', 'deny']);
+      const cib = randomCib(pick, 1 + (round % 4), ['read', 'write', 'write', 'write', 'deny']);
       const edit = pick(Object.keys(EDITS));
       const next = cib.replace(...EDITS[edit]!);
-      writeFileSync(join(folder, 'next.xml'), next);
-      const { stderr, signal } = cibadmin(cib, '--replace', '--xml-file', join(folder, 'next.xml'));
+      writeFileSync(join(directory, 'next.xml'), next);
+      const { stderr, signal } = cibadmin(cib, '--replace', '--xml-file', join(directory, 'next.xml'));
       if (signal !== null) continue;
-      const refused = refusedEdit(marksOf(cib), marksOf(next, cib)) !== undefined;
+      const refused =
+        refusedEdit(effectivePermissionsOf(cib), effectivePermissionsOf(next, cib)) !== undefined;
       const wasRefused = stderr.includes('Permission denied');
       // Pacemaker lets every user create elements that have only an id.
       const isStricter = refused && (edit === 'a tag' || edit === 'an empty block');
@@ -154,5 +155,5 @@ test('reordering a group requires write permission on it', () => {
   const cib = CONFIGURATION.replace('RULES', '<acl_permission id="p" kind="read" xpath="/cib"/>');
   const swapped = cib.replace(/(<primitive id="db".*?\/>)\s*(<primitive id="ip".*?<\/primitive>)/s, '$2$1');
   expect(swapped).not.toBe(cib);
-  expect(refusedEdit(marksOf(cib), marksOf(swapped))).toBe('reorder group g');
+  expect(refusedEdit(effectivePermissionsOf(cib), effectivePermissionsOf(swapped))).toBe('reorder group g');
 });

@@ -1,6 +1,6 @@
 import { type StatusReport, statusWarning, warningFields } from '@holdfast/protocol';
 import { expect, test } from 'vitest';
-import type { AccessMarks } from '../src/access-marks.ts';
+import type { EffectivePermissions } from '../src/access-marks.ts';
 import { visibleStatus } from '../src/visible-status.ts';
 
 const status = {
@@ -17,7 +17,7 @@ const status = {
 
 function visible(mayReadStatus: boolean): StatusReport {
   const root = { childNodes: [{ nodeName: 'status', childNodes: [] }] };
-  return visibleStatus(status, { root, mayRead: () => mayReadStatus } as unknown as AccessMarks);
+  return visibleStatus(status, { root, mayRead: () => mayReadStatus } as unknown as EffectivePermissions);
 }
 
 test('a user who may not read the status section sees no warning in any field', () => {

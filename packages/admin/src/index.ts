@@ -10,8 +10,8 @@ export {
   fetchConfiguration,
 } from './configuration/edit-configuration.ts';
 export { type EditedText, editText } from './configuration/edit-text.ts';
-export { writeFirstDefaults } from './configuration/first-defaults.ts';
-export { HeldStop } from './configuration/held-stop.ts';
+export { writeInitialDefaults } from './configuration/first-defaults.ts';
+export { TemporaryStop } from './configuration/held-stop.ts';
 export { withEverythingStopped, withoutFailures, withoutNode } from './configuration/imagined.ts';
 export {
   adviceOf,
@@ -20,12 +20,12 @@ export {
   installedAgents,
   seconds,
 } from './configuration/installed-agents.ts';
-export { endOf, LIFETIME_FLAGS } from './configuration/lifetime.ts';
-export { lostSafety } from './configuration/lost-safety.ts';
+export { expiryOf, LIFETIME_FLAGS } from './configuration/lifetime.ts';
+export { redundancyWarnings } from './configuration/lost-safety.ts';
 export { optionOrDefault } from './configuration/option-defaults.ts';
 export { primitivesIn } from './configuration/primitives-in.ts';
 export { readInput, readSecretInput, readStandardInput, readTextFile } from './configuration/read-input.ts';
-export { type Destination, refuseVainMove } from './configuration/refuse-vain-move.ts';
+export { type Destination, refuseImpossibleMove } from './configuration/refuse-vain-move.ts';
 export { secretParameters } from './configuration/secret-parameters.ts';
 export { SHOWN_SCHEMA, selectedIds, showConfiguration, showXml } from './configuration/show-configuration.ts';
 export { statementText } from './configuration/statement-text.ts';
@@ -35,7 +35,12 @@ export { readCluster } from './database/database-state.ts';
 export { formatDatabase } from './database/format-database.ts';
 export { databaseAsJson, readDatabases, withForecast, withMaintenance } from './database/read-databases.ts';
 export { reinitReplica } from './database/restart-instance.ts';
-export { describeStep, planRestart, type RestartStep, restartInTurn } from './database/rolling-restart.ts';
+export {
+  describeStep,
+  planRestart,
+  type RestartStep,
+  runRollingRestart,
+} from './database/rolling-restart.ts';
 export { requireSwitchover, switchOver } from './database/switchover.ts';
 export {
   clearDirectory,
@@ -52,28 +57,28 @@ export {
   writeDevRecord,
   writeMemberConfiguration,
 } from './dev-cluster/dev-layout.ts';
-export { listMarkedProcesses, signalProcess, startOf } from './dev-cluster/marked-processes.ts';
+export { listMarkedProcesses, processStartTime, signalProcess } from './dev-cluster/marked-processes.ts';
 export {
-  type Ask,
   collectValues,
-  isForSoMany,
   machinesText,
+  type Prompt,
   readMachines,
+  supportsNodeCount,
 } from './example/collect-values.ts';
-export { Dialogue } from './example/dialogue.ts';
-export { exampleFolder, exampleNames, loadExample } from './example/example-files.ts';
+export { TerminalPrompter } from './example/dialogue.ts';
+export { exampleDirectory, exampleNames, loadExample } from './example/example-files.ts';
 export { type ExampleValues, fillExample } from './example/fill-example.ts';
-export { demandMembers, ownMachinesOnly, withoutTakenAddress } from './example/place-in-cluster.ts';
+export { refuseAddressConflict, requireMembers, restrictToNodes } from './example/place-in-cluster.ts';
 export { type Example, readExample } from './example/read-example.ts';
 export { configurationDifference } from './history/configuration-difference.ts';
 export { type FetchedHistory, fetchHistory, findStory } from './history/fetch-history.ts';
 export { historyLines, storyDetails, timeText } from './history/history-lines.ts';
-export { fetchMoment } from './history/moments.ts';
+export { fetchHistoricalState } from './history/moments.ts';
 export { dayBefore, readTime } from './history/read-time.ts';
-export { reportFiles } from './history/report-files.ts';
+export { collectSupportBundle } from './history/report-files.ts';
 export { statusDifference } from './history/status-difference.ts';
 export { fetchMembership, fetchVersion, fetchVersions, type Version } from './history/versions.ts';
-export { servePage } from './page-program.ts';
+export { spawnDashboard } from './page-program.ts';
 export { readSimulationInput } from './simulation/read-input.ts';
 export type { SimulationRequest } from './simulation/simulation-request.ts';
 export { formatConfiguredNodes } from './status/configured-nodes.ts';
@@ -84,22 +89,22 @@ export { liveScores } from './status/live-scores.ts';
 export { MigrationWatch } from './status/migration-watch.ts';
 export { paint, wantsColour } from './status/paint.ts';
 export {
-  copiesOf,
   explainState,
+  instancesOf,
   isPromoted,
   isRunning,
   isStopped,
-  isUnproven,
+  mayStillRun,
   nodesOf,
-  refuseStranger,
   reportsOf,
+  requireKnownNode,
 } from './status/resource-state.ts';
 export { type StatusView, showStatus } from './status/show-status.ts';
 export { CHECK_EXIT, checkExit } from './status/simple-line.ts';
 export { readCondition } from './status/wait-condition.ts';
-export { waitForLasting } from './status/wait-for-lasting.ts';
+export { waitUntilStable } from './status/wait-for-lasting.ts';
 export { waitForStatus } from './status/wait-for-status.ts';
 export { ticketUsers, waitForTicketRelease } from './status/wait-for-ticket.ts';
-export { whyNow } from './status/why-now.ts';
+export { explainPlacement } from './status/why-now.ts';
 export { wrapText } from './status/wrap-text.ts';
-export { textFor } from './text-for.ts';
+export { escapeForTerminal } from './text-for.ts';

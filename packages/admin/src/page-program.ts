@@ -7,7 +7,7 @@ import { HoldfastError } from '@holdfast/model';
 
 const PROGRAM = 'packages/dashboard/dist/bundle/dashboard.mjs';
 
-export interface PageProgramOptions {
+export interface DashboardProcessOptions {
   /** Control sockets of the nodes. If one does not respond, the next is tried. */
   readonly sockets: readonly string[];
   /** @default any free port */
@@ -20,9 +20,9 @@ export interface PageProgramOptions {
  * Spawns the dashboard on a loopback port, with this user's permissions on the sockets, and returns the child. The
  * child never outlives this process. @throws HoldfastError NO_SUCH_OBJECT if the dashboard is not built
  */
-export function servePage({ sockets, port = 0, onAddress }: PageProgramOptions): ChildProcess {
+export function spawnDashboard({ sockets, port = 0, onAddress }: DashboardProcessOptions): ChildProcess {
   const args = sockets.flatMap((socket) => ['--socket', socket]);
-  const child = spawn(process.execPath, [pageProgram(), ...args, '--port', String(port)], {
+  const child = spawn(process.execPath, [findDashboardBundle(), ...args, '--port', String(port)], {
     // The child detects the exit of this process by end-of-file on its standard input.
     stdio: ['pipe', 'pipe', 'inherit'],
   });
@@ -31,11 +31,11 @@ export function servePage({ sockets, port = 0, onAddress }: PageProgramOptions):
 }
 
 /** Finds the dashboard bundle by searching upwards from this file, whose depth varies between bundles. */
-function pageProgram(): string {
-  for (let folder = dirname(fileURLToPath(import.meta.url)); ; folder = dirname(folder)) {
-    const program = join(folder, PROGRAM);
+function findDashboardBundle(): string {
+  for (let directory = dirname(fileURLToPath(import.meta.url)); ; directory = dirname(directory)) {
+    const program = join(directory, PROGRAM);
     if (existsSync(program)) return program;
-    if (folder === dirname(folder))
+    if (directory === dirname(directory))
       throw new HoldfastError('NO_SUCH_OBJECT', { kind: 'program', id: PROGRAM });
   }
 }

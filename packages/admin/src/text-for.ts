@@ -1,6 +1,6 @@
-import { visibleText } from '@holdfast/model';
+import { escapeControlCharacters } from '@holdfast/model';
 
 /** Escapes control characters if the stream is a terminal. Text for files and pipes is left unchanged. */
-export function textFor(stream: { readonly isTTY?: boolean }, text: string): string {
-  return stream.isTTY === true ? visibleText(text) : text;
+export function escapeForTerminal(stream: { readonly isTTY?: boolean }, text: string): string {
+  return stream.isTTY === true ? escapeControlCharacters(text) : text;
 }

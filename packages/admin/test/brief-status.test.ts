@@ -3,7 +3,7 @@ import { reasonsByNode, statusWarning, warningFields } from '@holdfast/protocol'
 import { describe, expect, test } from 'vitest';
 import { formatBrief } from '../src/status/format-brief.ts';
 import { paint } from '../src/status/paint.ts';
-import { checkExit, simpleLine } from '../src/status/simple-line.ts';
+import { checkExit, oneLineStatus } from '../src/status/simple-line.ts';
 import { readCondition } from '../src/status/wait-condition.ts';
 import { wrapText } from '../src/status/wrap-text.ts';
 import { node, resource, status } from './status-fixtures.ts';
@@ -16,8 +16,8 @@ const brief = (changes: Partial<StatusReport>): string => formatBrief(status(cha
 describe('the brief status', () => {
   test('prints past and future timestamps in local time', () => {
     const at = (afterMs: number) => new Date(NOW_MS + afterMs).toISOString();
-    const told = brief({ warnings: [`n1 waits since ${at(-5000)}, until ${at(34_000)}.`] });
-    expect(told.replace(/\s+/g, ' ')).toContain('since 14:09:55 (5 s), until 14:10:34 (in 34 s).');
+    const output = brief({ warnings: [`n1 waits since ${at(-5000)}, until ${at(34_000)}.`] });
+    expect(output.replace(/\s+/g, ' ')).toContain('since 14:09:55 (5 s), until 14:10:34 (in 34 s).');
   });
 
   test('is one sentence for a healthy cluster of any size', () => {
@@ -217,7 +217,7 @@ describe('the one-line status for monitoring', () => {
       { quorate: false, leader: null, votes: { total: 3, present: 1, needed: 2 } },
     ],
   ])('%s', (line, code, changes) => {
-    expect(simpleLine(status(changes))).toBe(line);
+    expect(oneLineStatus(status(changes))).toBe(line);
     expect(checkExit(status(changes))).toBe(code);
   });
 });
@@ -273,7 +273,7 @@ describe('a wait condition', () => {
 describe('a degraded cluster is not reported as healthy', () => {
   const check = (changes: Partial<StatusReport>) => {
     const report = status(changes);
-    return [simpleLine(report), checkExit(report), readCondition('well').isMet(report)];
+    return [oneLineStatus(report), checkExit(report), readCondition('well').isMet(report)];
   };
 
   test('a database without a primary', () => {
@@ -336,7 +336,7 @@ describe('a degraded cluster is not reported as healthy', () => {
   });
 
   test('a node that has not received a report from the leader yet', () => {
-    expect(simpleLine(status({ resources: [], ageMs: null, leader: 'n1' }))).toContain(
+    expect(oneLineStatus(status({ resources: [], ageMs: null, leader: 'n1' }))).toContain(
       'n1 leads since a moment ago',
     );
     const early = { resources: [], ageMs: null, leader: 'n2' };
@@ -400,8 +400,8 @@ describe('a degraded cluster is not reported as healthy', () => {
   });
 
   test('a starting instance is reported with its own node', () => {
-    const copies = ['n1', 'n2'].map((on) => ({ id: 'web', node: on, failed: false }));
-    const [first, second] = copies.map(
+    const instances = ['n1', 'n2'].map((on) => ({ id: 'web', node: on, failed: false }));
+    const [first, second] = instances.map(
       (each, at) => ({ ...each, role: at === 0 ? 'Starting' : 'Stopping' }) as const,
     );
     const web = resource('web', { role: 'Starting', nodes: ['n1', 'n2'], copies: [first!, second!] });

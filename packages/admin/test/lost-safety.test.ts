@@ -1,7 +1,7 @@
 import type { ControlClient } from '@holdfast/client';
 import { parseCib } from '@holdfast/formats';
 import { expect, test, vi } from 'vitest';
-import { lostSafety } from '../src/configuration/lost-safety.ts';
+import { redundancyWarnings } from '../src/configuration/lost-safety.ts';
 
 const NODES = ['n1', 'n2', 'n3'];
 
@@ -38,7 +38,7 @@ test('a change warns only about the additional resources that a node failure wou
   const client = { status: async () => ({ resources: [], forecast }) } as unknown as ControlClient;
   // Freeze the clock, because on a busy host the command would run out of time and skip the warnings.
   const clock = vi.spyOn(performance, 'now').mockReturnValue(0);
-  const told = await lostSafety(client, async () => ({ now: after, after }));
+  const warnings = await redundancyWarnings(client, async () => ({ now: after, after }));
   clock.mockRestore();
-  expect(told).toEqual(['after this: Losing n1 stops web: n2, n3: the node is in standby.']);
+  expect(warnings).toEqual(['after this: Losing n1 stops web: n2, n3: the node is in standby.']);
 }, 60_000);

@@ -2,7 +2,7 @@ import type { ControlClient } from '@holdfast/client';
 import { readConfiguration } from '@holdfast/formats';
 import { HoldfastError, revisionedConfiguration, revisionedConfigurationToJson } from '@holdfast/model';
 import { expect, test } from 'vitest';
-import { reportFiles } from '../src/history/report-files.ts';
+import { collectSupportBundle } from '../src/history/report-files.ts';
 
 test('a support bundle contains neither passwords nor the full URL of a webhook', async () => {
   const configuration = readConfiguration(`primitive db ocf:acme:db params password=SECRET1
@@ -18,7 +18,7 @@ alert admins mail to ops@example.com`);
     status: silent,
     history: silent,
   } as unknown as ControlClient;
-  const files = await reportFiles(client, { sinceMs: 0, untilMs: 1 });
+  const files = await collectSupportBundle(client, { sinceMs: 0, untilMs: 1 });
   const text = [...files.values()].join('\n');
   expect(text).not.toContain('SECRET');
   expect(text).toContain('to "chat.example.com/..."');

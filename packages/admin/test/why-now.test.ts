@@ -3,12 +3,12 @@ import { parseCib } from '@holdfast/formats';
 import { type StatusWarning, statusWarning, warningFields } from '@holdfast/protocol';
 import { describe, expect, test } from 'vitest';
 import { reportsOfDocument } from '../../../test/conformance/status/told.ts';
-import { whyNow } from '../src/status/why-now.ts';
+import { explainPlacement } from '../src/status/why-now.ts';
 
 const NODES = ['n1', 'n2', 'n3'];
 const EMPTY = { quorate: true, cluster: {}, failures: [], fencing: { pending: [], history: [] } };
 
-interface Drawn {
+interface Scenario {
   readonly constraints?: string;
   readonly meta?: string;
   /** The node on which `web` runs. `failedOn` is the node on which its start failed. */
@@ -28,7 +28,7 @@ function record(id: string, operation: string, code: number, callId: number): st
 }
 
 /** Returns the placement explanation of `web` in a three-node cluster. */
-function why({
+function explain({
   constraints = '',
   meta = '',
   on,
@@ -36,7 +36,7 @@ function why({
   warnings = [],
   missing = [],
   inGroup,
-}: Drawn): string {
+}: Scenario): string {
   const status = NODES.map((name, index) => {
     const records = name === on ? record('web_last_0', 'start', 0, 2) : '';
     const failure =
@@ -61,7 +61,7 @@ function why({
   const resources = reportsOfDocument(document, 1000).map((each) => ({ ...each, missing }));
   const nodes = NODES.map((name) => ({ name, state: 'online', standby: false, links: [] }));
   const report = { ...EMPTY, nodes, resources, ...warningFields(warnings) } as unknown as StatusReport;
-  return whyNow({ id: 'web', status: report, now: parseCib(document) }).join('\n');
+  return explainPlacement({ id: 'web', status: report, now: parseCib(document) }).join('\n');
 }
 
 const ban = (node: string, resource = 'web'): string =>
@@ -70,7 +70,7 @@ const ban = (node: string, resource = 'web'): string =>
 describe('the placement explanation of a resource', () => {
   test('gives the reasons for its current node and against each other node', () => {
     const constraints = `<rsc_location id="prefer-n1" rsc="web" node="n1" score="100"/>${ban('n2')}`;
-    expect(why({ constraints, on: 'n1' })).toMatchInlineSnapshot(`
+    expect(explain({ constraints, on: 'n1' })).toMatchInlineSnapshot(`
       "web runs on n1
         there because: prefer-n1
         not on n2: banned by no-n2
@@ -79,7 +79,7 @@ describe('the placement explanation of a resource', () => {
   });
 
   test('lists everything that prevents it from running, and how to let it start', () => {
-    expect(why({ constraints: ban('n2') + ban('n3'), failedOn: 'n1' })).toMatchInlineSnapshot(`
+    expect(explain({ constraints: ban('n2') + ban('n3'), failedOn: 'n1' })).toMatchInlineSnapshot(`
       "web does not run
         not on n1: its start failed there: no such file
         not on n2: banned by no-n2
@@ -91,7 +91,7 @@ describe('the placement explanation of a resource', () => {
   });
 
   test('names the constraint on another group member that bans its group from a node', () => {
-    expect(why({ constraints: ban('n2', 'site'), inGroup: true })).toContain(
+    expect(explain({ constraints: ban('n2', 'site'), inGroup: true })).toContain(
       'not on n2: stays with the other members of its group (vip: banned by no-n2)',
     );
   });
@@ -99,25 +99,25 @@ describe('the placement explanation of a resource', () => {
   test('reports that it is in maintenance, and the command that turns maintenance off', () => {
     const meta = '<nvpair id="m1" name="maintenance" value="true"/>';
     const end = 'in maintenance: nobody looks whether it still runs. To end that:';
-    expect(why({ meta, on: 'n1' })).toContain(`${end} holdfast resource maintenance web off`);
+    expect(explain({ meta, on: 'n1' })).toContain(`${end} holdfast resource maintenance web off`);
     const warnings = [
       statusWarning(
         'CLUSTER_MAINTENANCE',
         'The whole cluster is in maintenance. To end that: holdfast maintenance off',
       ),
     ];
-    expect(why({ meta, on: 'n1', warnings })).toContain(`${end} holdfast maintenance off`);
+    expect(explain({ meta, on: 'n1', warnings })).toContain(`${end} holdfast maintenance off`);
   });
 
   test('reports which instance of a globally-unique clone is not running', () => {
     const missing = [{ resource: 'web:2', reason: 'n1: no more instances fit on the node' }];
-    expect(why({ on: 'n1', missing })).toContain(
+    expect(explain({ on: 'n1', missing })).toContain(
       '\n  web:2 does not run: n1: no more instances fit on the node',
     );
   });
 
   test('reports that its target-role is Stopped', () => {
-    expect(why({ meta: '<nvpair id="t" name="target-role" value="Stopped"/>' })).toMatchInlineSnapshot(`
+    expect(explain({ meta: '<nvpair id="t" name="target-role" value="Stopped"/>' })).toMatchInlineSnapshot(`
       "web does not run
         not on n1, n2, n3: is to be stopped (target-role)
         what can let it start:

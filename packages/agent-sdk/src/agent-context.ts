@@ -136,9 +136,9 @@ export class AgentContext<P extends Parameters = Parameters> {
   async runChecked(command: string, args: readonly string[], options: CommandOptions = {}): Promise<string> {
     const result = await this.run(command, args, options);
     if (result.code === 0) return result.stdout;
-    const said = (result.stderr.trim() || result.stdout.trim()).split('\n').at(-1);
+    const lastLine = (result.stderr.trim() || result.stdout.trim()).split('\n').at(-1);
     throw new AgentError(
-      `${command} ${args.join(' ')} failed with code ${result.code}${said ? `: ${said}` : ''}`,
+      `${command} ${args.join(' ')} failed with code ${result.code}${lastLine ? `: ${lastLine}` : ''}`,
     );
   }
 

@@ -11,7 +11,7 @@ export const CLUSTER_EXIT = {
 } as const;
 
 /** Runs a cluster tool such as `crm_attribute`. @throws AgentError unless it exits with 0 or `expected` */
-export async function askCluster(
+export async function runClusterCommand(
   context: AgentContext,
   [command, ...args]: readonly [string, ...string[]],
   expected: readonly number[] = [],
@@ -19,13 +19,13 @@ export async function askCluster(
 ): Promise<CommandResult> {
   const result = await context.run(command, args, { env });
   if (result.code === 0 || expected.includes(result.code)) return result;
-  throw notAsked(command, result);
+  throw clusterCommandError(command, result);
 }
 
 /** Builds the error for a cluster command that exited with an unexpected code. */
-export function notAsked(command: string, { code, stderr }: CommandResult): AgentError {
-  const said = stderr.trim().split('\n').at(-1);
+export function clusterCommandError(command: string, { code, stderr }: CommandResult): AgentError {
+  const lastLine = stderr.trim().split('\n').at(-1);
   return new AgentError(
-    `the cluster cannot be asked: ${command} ended with ${code}${said ? `: ${said}` : ''}`,
+    `the cluster cannot be asked: ${command} ended with ${code}${lastLine ? `: ${lastLine}` : ''}`,
   );
 }

@@ -1,5 +1,5 @@
 import type { AgentContext } from './agent-context.ts';
-import { askCluster, CLUSTER_EXIT } from './ask-cluster.ts';
+import { CLUSTER_EXIT, runClusterCommand } from './ask-cluster.ts';
 
 /** The instance that holds a claim. */
 export interface ClaimOwner {
@@ -9,7 +9,7 @@ export interface ClaimOwner {
 }
 
 /** Exit codes seen while the cluster has no leader or the local daemon is restarting. */
-const NO_ANSWER: readonly number[] = [CLUSTER_EXIT.noContact, CLUSTER_EXIT.timeout];
+const UNAVAILABLE_CODES: readonly number[] = [CLUSTER_EXIT.noContact, CLUSTER_EXIT.timeout];
 
 /**
  * A cluster-wide lock that one instance of a resource holds at a time, used to elect the instance that performs a task.
@@ -32,24 +32,24 @@ export class Claim {
    * cluster does not support claims
    */
   async take(value = ''): Promise<boolean | undefined> {
-    const { code } = await this.#ask(['--update', value], [CLUSTER_EXIT.exists]);
-    return NO_ANSWER.includes(code) ? undefined : code === 0;
+    const { code } = await this.#runUpdater(['--update', value], [CLUSTER_EXIT.exists]);
+    return UNAVAILABLE_CODES.includes(code) ? undefined : code === 0;
   }
 
   /** Releases the claim while this instance keeps running. Returns false if the cluster is unavailable. */
   async release(): Promise<boolean> {
-    return (await this.#ask(['--delete'])).code === 0;
+    return (await this.#runUpdater(['--delete'])).code === 0;
   }
 
   /** Returns the holder, or undefined if the claim is free or the cluster is unavailable. */
   async owner(): Promise<ClaimOwner | undefined> {
-    const { stdout } = await this.#ask(['--query'], [CLUSTER_EXIT.noSuchAttribute]);
+    const { stdout } = await this.#runUpdater(['--query'], [CLUSTER_EXIT.noSuchAttribute]);
     const [, node, value = ''] = /host="([^"]*)" value="(.*)"\n$/s.exec(stdout) ?? [];
     return node === undefined ? undefined : { node, value };
   }
 
-  #ask(args: readonly string[], expected: readonly number[] = []) {
+  #runUpdater(args: readonly string[], expected: readonly number[] = []) {
     const command = ['attrd_updater', '--claim', '--name', this.#name, ...args] as const;
-    return askCluster(this.#context, command, [...expected, ...NO_ANSWER]);
+    return runClusterCommand(this.#context, command, [...expected, ...UNAVAILABLE_CODES]);
   }
 }

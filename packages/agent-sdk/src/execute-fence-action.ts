@@ -36,8 +36,8 @@ export async function executeFenceAction<P extends Parameters>(
 /** Entry point of a fence agent. Reads stdin, runs the action and exits with its result code. */
 export async function runFenceAgent<P extends Parameters>(agent: FenceAgent<P>): Promise<never> {
   const byArgument = /^(-o|--action=)(.*)$/.exec(process.argv[2] ?? '');
-  const asked = byArgument === null ? undefined : byArgument[2] || process.argv[3];
-  const input = asked === 'metadata' ? 'action=metadata' : await streamText(process.stdin);
+  const argumentAction = byArgument === null ? undefined : byArgument[2] || process.argv[3];
+  const input = argumentAction === 'metadata' ? 'action=metadata' : await streamText(process.stdin);
   const result = await executeFenceAction(agent, input);
   if (result.output !== undefined) writeSync(1, result.output);
   if (result.reason !== undefined) writeSync(2, `Failed: ${result.reason}\n`);

@@ -26,13 +26,13 @@ ${Object.entries(agent.parameters).map(parameterXml).join('\n')}
 </parameters>
 <actions>
 ${actions.join('\n')}
-</actions>${holdfastNote(agent)}
+</actions>${holdfastExtensions(agent)}
 </resource-agent>
 `;
 }
 
 /** Encodes Holdfast's extensions as an XML processing instruction, since the DTD has no place for them. */
-function holdfastNote<P extends Parameters>({ pidFile, hosted, prestarted }: Agent<P>): string {
+function holdfastExtensions<P extends Parameters>({ pidFile, hosted, prestarted }: Agent<P>): string {
   const facts = [
     ...(pidFile === undefined ? [] : [`pid-file="${escapeXml(pidFile)}"`]),
     ...(hosted ? ['hosted="1"'] : []),

@@ -16,11 +16,11 @@ import {
   testAgent,
 } from '../src/index.ts';
 
-let folder = '';
+let directory = '';
 beforeEach(() => {
-  folder = mkdtempSync(join(tmpdir(), 'sdk-'));
+  directory = mkdtempSync(join(tmpdir(), 'sdk-'));
 });
-afterEach(() => rmSync(folder, { recursive: true, force: true }));
+afterEach(() => rmSync(directory, { recursive: true, force: true }));
 
 const calls: string[] = [];
 const fileAgent = defineAgent({
@@ -82,7 +82,7 @@ test('an agent reserves part of its timeout for reporting why it gave up', () =>
   expect(context.remainingMs).toBeGreaterThan(0);
 });
 
-const environment = () => ({ OCF_RESKEY_state: join(folder, 'state'), OCF_RESOURCE_INSTANCE: 'f' });
+const environment = () => ({ OCF_RESKEY_state: join(directory, 'state'), OCF_RESOURCE_INSTANCE: 'f' });
 const act = (agent: Agent<(typeof fileAgent)['parameters']>, action: string) =>
   executeAction(agent, { action, environment: environment(), log: () => {} });
 
@@ -90,10 +90,10 @@ describe('an agent', () => {
   test('passes the test harness, which follows the sequence of ocf-tester', async () => {
     let seen = false;
     const steps = await testAgent(fileAgent, {
-      parameters: { state: join(folder, 'state') },
-      runFolder: folder,
+      parameters: { state: join(directory, 'state') },
+      runFolder: directory,
       whileRunning: () => {
-        seen = existsSync(join(folder, 'state'));
+        seen = existsSync(join(directory, 'state'));
       },
     });
     expect(steps.filter((step) => !step.passed)).toEqual([]);
@@ -104,8 +104,8 @@ describe('an agent', () => {
   test('that violates an OCF rule fails the corresponding step', async () => {
     const stubborn = { ...fileAgent, stop: async () => {} };
     const steps = await testAgent(stubborn, {
-      parameters: { state: join(folder, 'state') },
-      runFolder: folder,
+      parameters: { state: join(directory, 'state') },
+      runFolder: directory,
     });
     const failed = steps.filter((step) => !step.passed);
     expect(failed[0]).toMatchObject({ name: 'stop', code: 1, reason: 'it was stopped, but is running' });
@@ -178,7 +178,7 @@ describe('meta-data', () => {
 });
 
 test('run as a program, an agent takes the action as its argument and prints an exit reason on failure', () => {
-  const program = join(folder, 'agent.ts');
+  const program = join(directory, 'agent.ts');
   const index = new URL('../src/index.ts', import.meta.url).pathname;
   writeFileSync(
     program,

@@ -1,6 +1,6 @@
 // Entry point of `holdfast`. All other modules load after the compile cache is enabled, so they compile only once.
 // `getBuiltinModule` is used because importing a Node module would evaluate all of its exports.
-const cache = ownCacheFolder();
+const cache = ownCacheDirectory();
 if (cache !== undefined) process.getBuiltinModule('node:module').enableCompileCache(cache);
 const words = process.argv.slice(2);
 // Hide the join token: any local user can read a process's arguments, and an unused token grants access.
@@ -11,7 +11,7 @@ void main(words);
  * Returns a cache directory in the home from the user database. Cached code is executed, and another user could plant
  * code in Node's default under /tmp or in a directory named by the environment.
  */
-function ownCacheFolder(): string | undefined {
+function ownCacheDirectory(): string | undefined {
   try {
     return `${process.getBuiltinModule('node:os').userInfo().homedir}/.cache/holdfast`;
   } catch {

@@ -1,6 +1,6 @@
 import { execute, settings } from '@oclif/core';
 import { takeLeadingFile } from './command/chosen-file.ts';
-import { endQuietlyWithoutReader } from './command/end-quietly.ts';
+import { exitOnBrokenPipe } from './command/end-quietly.ts';
 
 /** Runs a command through oclif, which exits the process itself on failure. */
 export async function runCli(argv: readonly string[]): Promise<void> {
@@ -8,7 +8,7 @@ export async function runCli(argv: readonly string[]): Promise<void> {
   settings.enableAutoTranspile = false;
   // Launchers such as `crm` set this variable to the command that they stand for.
   const calledAs = process.env.HOLDFAST_CALLED_AS;
-  endQuietlyWithoutReader();
+  exitOnBrokenPipe();
   // Under a launcher, `--file` is left alone because in crmsh it names a script.
   const args = calledAs ? [calledAs, ...argv] : [...takeLeadingFile(argv)];
   await execute({ args, dir: import.meta.url });

@@ -5,10 +5,10 @@ import { afterAll, afterEach, expect, test } from 'vitest';
 import { runById } from './run-by-id.ts';
 import type { Outcome } from './run-command.ts';
 
-const folder = mkdtempSync(join(tmpdir(), 'agent-authors-'));
-const flag = join(folder, 'flag');
+const directory = mkdtempSync(join(tmpdir(), 'agent-authors-'));
+const flag = join(directory, 'flag');
 
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
+afterAll(() => rmSync(directory, { recursive: true, force: true }));
 afterEach(() => {
   rmSync(flag, { force: true });
   process.exitCode = 0;
@@ -32,15 +32,15 @@ function agent(name: string, actions: Readonly<Record<string, string>> = {}): st
     ...actions,
   };
   const cases = Object.entries(all).map(([action, text]) => `${action}) ${text}\n;;`);
-  const path = join(folder, name);
+  const path = join(directory, name);
   writeFileSync(path, `#!/bin/sh\ncase "$1" in\n${cases.join('\n')}\nesac\n`, { mode: 0o755 });
   return path;
 }
 
-const tryAgent = (...words: string[]): Promise<Outcome> => runById('agent:test', words);
+const runAgentTest = (...words: string[]): Promise<Outcome> => runById('agent:test', words);
 
 test('an OCF-compliant agent in any language passes and leaves nothing behind', async () => {
-  const { out, code } = await tryAgent(agent('good'), `path=${flag}`);
+  const { out, code } = await runAgentTest(agent('good'), `path=${flag}`);
   expect(out).toContain(' 0 broken');
   expect(out).not.toContain('FAILED');
   expect(code).toBe(0);
@@ -53,7 +53,7 @@ test("reports each violated OCF rule with the expected result and the agent's ex
       '[ -e "$OCF_RESKEY_path" ] && { echo ocf-exit-reason:it is there >&2; exit 1; }; touch "$OCF_RESKEY_path"',
     '*': 'exit 0',
   };
-  const { out, code } = await tryAgent(agent('broken', broken), `path=${flag}`, '--quiet');
+  const { out, code } = await runAgentTest(agent('broken', broken), `path=${flag}`, '--quiet');
   expect(out).toContain(
     'an action that does not exist is not implemented: no-such-action ended with 0 (ok), not 3',
   );
@@ -64,10 +64,10 @@ test("reports each violated OCF rule with the expected result and the agent's ex
 
 test('leaves an already running resource alone, and reports misspelt parameters', async () => {
   writeFileSync(flag, '');
-  expect((await tryAgent(agent('good'), `path=${flag}`)).err).toContain('runs here already');
+  expect((await runAgentTest(agent('good'), `path=${flag}`)).err).toContain('runs here already');
   expect(existsSync(flag)).toBe(true);
-  expect((await tryAgent(agent('good'), `pth=${flag}`)).err).toContain('no parameter pth; it has path');
-  expect((await tryAgent(join(folder, 'missing'))).out).toContain('is missing, or not executable');
+  expect((await runAgentTest(agent('good'), `pth=${flag}`)).err).toContain('no parameter pth; it has path');
+  expect((await runAgentTest(join(directory, 'missing'))).out).toContain('is missing, or not executable');
 });
 
 test("generates Markdown documentation from the agent's metadata", async () => {
@@ -86,7 +86,7 @@ test('the documentation contains no temporary directory, and a missing agent is 
   );
   const path = agent('stateful', { 'meta-data': `cat <<END\n${state}\nEND` });
   expect((await runById('agent:docs', [path])).out).toContain('`$HA_RSCTMP/x`');
-  expect((await runById('agent:docs', [join(folder, 'missing')])).err).toContain(
+  expect((await runById('agent:docs', [join(directory, 'missing')])).err).toContain(
     'is missing, or not executable',
   );
 });

@@ -1,6 +1,6 @@
 import { parseAgentMetadata } from '@holdfast/formats';
 import { expect, test } from 'vitest';
-import { agentPage } from '../src/agents/agent-page.ts';
+import { agentMarkdown } from '../src/agents/agent-page.ts';
 
 /** Returns the configuration example in the Markdown documentation of an agent with these actions. */
 function exampleFor(...actions: string[]): string {
@@ -8,7 +8,7 @@ function exampleFor(...actions: string[]): string {
     parseAgentMetadata(`<resource-agent name="x"><longdesc>Text</longdesc><shortdesc>Text</shortdesc>
     <parameters/><actions>${actions.join('')}</actions></resource-agent>`);
   if (!read.ok) throw new Error(read.problem);
-  return /```\n([\s\S]*)\n```/.exec(agentPage('ocf:acme:x', read.metadata))?.[1] ?? '';
+  return /```\n([\s\S]*)\n```/.exec(agentMarkdown('ocf:acme:x', read.metadata))?.[1] ?? '';
 }
 
 const MONITOR = '<action name="monitor" timeout="20s" interval="10s"/>';

@@ -17,10 +17,10 @@ afterEach(() => {
 });
 
 test('an agent can be tested by its class:provider:type name', async () => {
-  const folder = join(root, 'resource.d/acme');
-  mkdirSync(folder, { recursive: true });
+  const directory = join(root, 'resource.d/acme');
+  mkdirSync(directory, { recursive: true });
   // The file is not executable, so nothing is run.
-  writeFileSync(join(folder, 'web'), '#!/bin/sh\n', { mode: 0o644 });
+  writeFileSync(join(directory, 'web'), '#!/bin/sh\n', { mode: 0o644 });
   const { out } = await runAt(join(root, 'no.sock'), AgentTest, ['ocf:acme:web']);
-  expect(out).toContain(`${folder}/web is missing, or not executable`);
+  expect(out).toContain(`${directory}/web is missing, or not executable`);
 });

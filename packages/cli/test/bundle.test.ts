@@ -2,7 +2,7 @@ import { execFile } from 'node:child_process';
 import { existsSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { ControlServer } from './control-server.ts';
+import { FakeControlServer } from './control-server.ts';
 
 const ROOT = join(import.meta.dirname, '..');
 const BUNDLE = join(ROOT, 'dist/bundle/holdfast.mjs');
@@ -12,14 +12,14 @@ if (!isBuilt)
     'the bundled command is not tested: it is not built, or older than its sources (npm run build)',
   );
 
-interface Ended {
+interface ProcessResult {
   readonly code: number;
   readonly out: string;
   readonly err: string;
 }
 
 /** Runs a program until it exits. */
-function run(program: string, args: readonly string[], socket = '/nonexistent'): Promise<Ended> {
+function run(program: string, args: readonly string[], socket = '/nonexistent'): Promise<ProcessResult> {
   const env = { ...process.env, HOLDFAST_SOCKET: socket, NO_COLOR: '1' };
   return new Promise((resolve) => {
     execFile(program, args, { env, timeout: 20_000 }, (error, out, err) => {
@@ -40,7 +40,7 @@ function childrenMs(text: string): number {
 const program = (name: string): string => join(ROOT, 'bin', name);
 
 describe.skipIf(!isBuilt)('the bundled command', () => {
-  const server = new ControlServer();
+  const server = new FakeControlServer();
   beforeAll(() => server.listen());
   afterAll(() => server.close());
 
@@ -82,12 +82,12 @@ describe.skipIf(!isBuilt)('the bundled command', () => {
       'erase',
     ];
     const script = lines.map((each) => `${each}\n`).join('');
-    const played = (command: string): ReturnType<typeof run> =>
+    const runScript = (command: string): ReturnType<typeof run> =>
       run('/bin/sh', ['-c', `printf '${script}' | ${command}`], server.socket);
-    const { out, err, code } = await played(`${program('holdfast')} shell`);
+    const { out, err, code } = await runScript(`${program('holdfast')} shell`);
     expect([out, code]).toEqual([expect.stringMatching(/^committed: s\nn1\n/), 65]);
     expect(err).toContain('the id is missing');
-    const all = await played(program('crm'));
+    const all = await runScript(program('crm'));
     expect(all.code).toBe(1);
     // The line after the error was executed, but only an explicit commit in the script applies changes.
     expect(all.err).toContain('what is not committed is not applied');
@@ -96,8 +96,8 @@ describe.skipIf(!isBuilt)('the bundled command', () => {
   test('completes the names of cluster objects', async () => {
     const { out } = await run(program('holdfast'), ['complete', 'crm resource stop '], server.socket);
     expect(out.split('\n')).toContain('web');
-    const nobody = await run(program('holdfast'), ['complete', 'crm resource stop ']);
-    expect(nobody).toEqual({ code: 0, out: '', err: '' });
+    const withoutDaemon = await run(program('holdfast'), ['complete', 'crm resource stop ']);
+    expect(withoutDaemon).toEqual({ code: 0, out: '', err: '' });
   });
 
   test('suggests the intended command for a misspelt one', async () => {

@@ -1,12 +1,12 @@
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { ClusterStop } from '../src/commands/cluster/stop.ts';
 import { NodeFence } from '../src/commands/node/fence.ts';
-import { ControlServer } from './control-server.ts';
+import { FakeControlServer } from './control-server.ts';
 import { runAt } from './run-command.ts';
 
-let server: ControlServer;
+let server: FakeControlServer;
 beforeEach(async () => {
-  server = new ControlServer();
+  server = new FakeControlServer();
   await server.listen();
 });
 afterEach(() => server.close());
@@ -17,14 +17,14 @@ test.each([
   [['n2', 'n3'], 'warning: until n1 is back no other member can be lost: the rest would have no quorum\n'],
 ])(
   "stopping a node warns that %j can no longer be lost, according to the cluster's forecast",
-  async (left, told) => {
+  async (left, warning) => {
     const loss = { quorum: true, proof: true, stops: [] };
     server.forecast = ['n1', 'n2', 'n3'].map((member) => ({
       ...loss,
       member,
       ...(member === 'n1' ? { binds: { left, fenced: [] } } : {}),
     }));
-    expect((await runAt(server.socket, ClusterStop, [])).err).toBe(told);
+    expect((await runAt(server.socket, ClusterStop, [])).err).toBe(warning);
     expect((await runAt(server.socket, NodeFence, ['n1', '--dry-run'])).err).toBe('');
   },
 );

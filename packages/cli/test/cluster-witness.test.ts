@@ -5,25 +5,25 @@ import { findInBlocks } from '@holdfast/formats';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { ClusterWitness } from '../src/commands/cluster/witness.ts';
 import { Configure } from '../src/commands/configure/index.ts';
-import { keyIn } from '../src/witness/read-key.ts';
-import { ControlServer } from './control-server.ts';
+import { parseAccessKey } from '../src/witness/read-key.ts';
+import { FakeControlServer } from './control-server.ts';
 import { runAt } from './run-command.ts';
 
 const STORE = 'https://store.example/shop/ha?region=here';
-let server: ControlServer;
-let folder = '';
+let server: FakeControlServer;
+let directory = '';
 let file = '';
 
 beforeEach(async () => {
-  folder = mkdtempSync(join(tmpdir(), 'holdfast-witness-'));
-  file = join(folder, 'key');
+  directory = mkdtempSync(join(tmpdir(), 'holdfast-witness-'));
+  file = join(directory, 'key');
   writeFileSync(file, 'ID\nSE"CRET\n');
-  server = new ControlServer();
+  server = new FakeControlServer();
   await server.listen();
 });
 afterEach(async () => {
   await server.close();
-  rmSync(folder, { recursive: true, force: true });
+  rmSync(directory, { recursive: true, force: true });
 });
 
 const type = (...words: string[]) => runAt(server.socket, ClusterWitness, words);
@@ -74,8 +74,10 @@ test.each([
   ['ID SECRET', 'ID', 'SECRET'],
   [' ID\n SECRET+/=\n', 'ID', 'SECRET+/='],
   ['[default]\naws_access_key_id = ID\naws_secret_access_key=SEC=RET\nregion = x\n', 'ID', 'SEC=RET'],
-])('parses %j as an access key', (text, keyId, secret) => expect(keyIn(text)).toEqual({ keyId, secret }));
+])('parses %j as an access key', (text, keyId, secret) =>
+  expect(parseAccessKey(text)).toEqual({ keyId, secret }),
+);
 
 test.each(['', 'ID', 'ID SECRET more'])('rejects %j as an access key', (text) =>
-  expect(keyIn(text)).toBeUndefined(),
+  expect(parseAccessKey(text)).toBeUndefined(),
 );

@@ -8,9 +8,9 @@ test.each([
   [['configure', 'xml', '<nvpair id="i" name="passwd" value="s3cret"/>']],
   [['resource', 'param', 'p', 'set', 'passwd', 's3cret']],
 ])('%j is recorded without its password', (words) => {
-  const told = commandLine(words);
-  expect(told).not.toContain('s3cret');
-  expect(told).toContain('(hidden)');
+  const recorded = commandLine(words);
+  expect(recorded).not.toContain('s3cret');
+  expect(recorded).toContain('(hidden)');
 });
 
 test('a command without secrets is recorded in full, quoted so that it can be run again', () => {

@@ -31,13 +31,13 @@ import { Status } from '../src/commands/status.ts';
 import { Ticket } from '../src/commands/ticket.ts';
 import { Verify } from '../src/commands/verify.ts';
 import { quickStatus } from '../src/status/quick-status.ts';
-import { ControlServer } from './control-server.ts';
+import { FakeControlServer } from './control-server.ts';
 import { type Outcome, type Runnable, runAt, runCommand } from './run-command.ts';
 
-let server: ControlServer;
+let server: FakeControlServer;
 
 beforeEach(async () => {
-  server = new ControlServer();
+  server = new FakeControlServer();
   await server.listen();
 });
 
@@ -437,16 +437,16 @@ test('cluster recover is rejected on a possibly removed node while other nodes a
 });
 
 test('waiting for a status continues while the daemon is still starting', async () => {
-  const late = new ControlServer();
+  const late = new FakeControlServer();
   const options = { timeoutMs: 60_000, operation: 'the start', problem: () => 'it has not started' };
   const client = new ControlClient({ socketPath: late.socket, origin: 'test' });
   await expect(waitForStatus(client, () => true, options)).rejects.toMatchObject({ code: 'NOT_CONNECTED' });
   const away: string[] = [];
-  const onAway = ({ code }: HoldfastError): void => {
+  const onUnreachable = ({ code }: HoldfastError): void => {
     away.push(code);
     void late.listen();
   };
-  expect((await waitForStatus(client, () => true, { ...options, onAway })).leader).toBe('n1');
+  expect((await waitForStatus(client, () => true, { ...options, onUnreachable })).leader).toBe('n1');
   expect(away).toEqual(['NOT_CONNECTED']);
   await late.close();
 });

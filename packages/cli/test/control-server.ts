@@ -40,7 +40,7 @@ const VIP: AgentDescription = {
  * A fake control API on a Unix socket, backed by a real configuration. Resources follow it immediately: each runs on
  * its preferred node, or else on the first node from which it is not banned.
  */
-export class ControlServer {
+export class FakeControlServer {
   readonly socket: string;
   /** The path and body of each request other than a configuration change. */
   readonly requests: { readonly path: string; readonly body: unknown }[] = [];
@@ -52,7 +52,7 @@ export class ControlServer {
   /** The response to a request for any configuration version. */
   version: { readonly base: RevisionedConfiguration; readonly changes: readonly unknown[] } | undefined;
   /** The CA that signs dashboard certificates. */
-  pageAuthority: PageAuthorityReport | null = null;
+  dashboardCa: PageAuthorityReport | null = null;
   /** The nodes, their addresses, and whether the daemon is connected to each. */
   reach: readonly MemberReach[] = [];
   /** The forecast for the loss of each node. */
@@ -60,12 +60,12 @@ export class ControlServer {
   /** The error that each node reports when it tests the witness object store, or null for success. */
   storeProblem: string | null = null;
   state: RevisionedConfiguration = EMPTY_REVISIONED_CONFIGURATION;
-  readonly #folder = mkdtempSync(join(tmpdir(), 'holdfast-cli-'));
+  readonly #directory = mkdtempSync(join(tmpdir(), 'holdfast-cli-'));
   readonly #server = createServer((request, response) => void this.#handle(request, response));
   readonly #watchers = new Set<ServerResponse>();
 
   constructor() {
-    this.socket = join(this.#folder, 'control.sock');
+    this.socket = join(this.#directory, 'control.sock');
   }
 
   async listen(): Promise<void> {
@@ -76,7 +76,7 @@ export class ControlServer {
     for (const watcher of this.#watchers) watcher.end();
     this.#server.closeAllConnections();
     await new Promise((resolve) => this.#server.close(resolve));
-    rmSync(this.#folder, { recursive: true, force: true });
+    rmSync(this.#directory, { recursive: true, force: true });
   }
 
   async #handle(request: IncomingMessage, response: ServerResponse): Promise<void> {
@@ -90,16 +90,16 @@ export class ControlServer {
     }
     const body = await readJson(request);
     try {
-      answer(response, { ok: true, value: this.#value(request.method ?? '', path, body) });
+      sendJson(response, { ok: true, value: this.#value(request.method ?? '', path, body) });
     } catch (error) {
       if (!(error instanceof HoldfastError)) throw error;
-      answer(response, { ok: false, error: error.toJSON() });
+      sendJson(response, { ok: false, error: error.toJSON() });
     }
   }
 
   #value(method: string, path: string, body: unknown): unknown {
     if (path === '/v1/status') return this.status();
-    if (path === '/v1/dashboard/authority') return this.pageAuthority;
+    if (path === '/v1/dashboard/authority') return this.dashboardCa;
     if (path === '/v1/daemon') return { name: 'n1', reach: this.reach };
     if (path === '/v1/configuration' && method === 'GET') return revisionedConfigurationToJson(this.state);
     if (path === '/v1/configuration') return this.#change(body as { change: unknown; dryRun?: boolean });
@@ -162,7 +162,7 @@ export class ControlServer {
   #report(resource: Resource): ResourceReport {
     const stopped = resource.meta.some(
       ({ rules, pairs }) =>
-        rules.every(isNow) && findInBlocks([{ rules: [], pairs }], 'target-role') === 'Stopped',
+        rules.every(isUnexpired) && findInBlocks([{ rules: [], pairs }], 'target-role') === 'Stopped',
     );
     const scores = this.state.configuration.constraints.filter(
       (each) => each.kind === 'location' && each.resource === resource.id,
@@ -189,7 +189,7 @@ export class ControlServer {
 }
 
 /** Returns true if a rule has not expired. */
-function isNow({ expressions }: Rule): boolean {
+function isUnexpired({ expressions }: Rule): boolean {
   return expressions.every((each) => each.kind !== 'date' || Date.parse(each.end ?? '') > Date.now());
 }
 
@@ -200,7 +200,7 @@ async function readJson(request: IncomingMessage): Promise<unknown> {
   return text === '' ? undefined : (JSON.parse(text) as unknown);
 }
 
-function answer(response: ServerResponse, value: unknown): void {
+function sendJson(response: ServerResponse, value: unknown): void {
   response.writeHead(200, { 'content-type': 'application/json' });
   response.end(JSON.stringify(value));
 }

@@ -6,20 +6,20 @@ import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { Crm } from '../src/commands/crm.ts';
 import { type Outcome, runCommand } from './run-command.ts';
 
-let folder: string;
+let directory: string;
 let file: string;
 const text = (): string => readFileSync(file, 'utf8');
 
 beforeEach(() => {
-  folder = mkdtempSync(join(tmpdir(), 'holdfast-levels-'));
-  file = join(folder, 'cluster.crm');
+  directory = mkdtempSync(join(tmpdir(), 'holdfast-levels-'));
+  file = join(directory, 'cluster.crm');
   writeFileSync(file, 'primitive web Dummy\n');
   vi.stubEnv('CIB_file', file);
 });
 afterEach(() => {
   vi.unstubAllEnvs();
   vi.restoreAllMocks();
-  rmSync(folder, { recursive: true, force: true });
+  rmSync(directory, { recursive: true, force: true });
 });
 
 /** Runs `crm` with the given lines on standard input. */
@@ -49,7 +49,7 @@ test('a script with an explicit commit runs line by line if it cannot be committ
 });
 
 test('crm -f creates the objects of a script and does not replace existing ones', async () => {
-  const script = join(folder, 'more.crm');
+  const script = join(directory, 'more.crm');
   writeFileSync(script, 'configure\nprimitive web Stateful\nprimitive db Dummy\n');
   const refused = await runCommand(Crm, ['-f', script]);
   expect(refused).toMatchObject({ code: 1, err: expect.stringContaining('there is already an object web') });

@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { DashboardAuthority } from '../src/commands/dashboard/authority.ts';
-import { ControlServer } from './control-server.ts';
+import { FakeControlServer } from './control-server.ts';
 import { runAt } from './run-command.ts';
 
 /** A CA certificate that a real cluster generated, without its key. */
@@ -17,15 +17,15 @@ JSDOVf48VL4JtKsDDwIgZ+JP8xUpiG528HPPE/bAjliCq7vcHohK3vwTrGUklao=
 -----END CERTIFICATE-----
 `;
 
-let server: ControlServer;
+let server: FakeControlServer;
 beforeEach(async () => {
-  server = new ControlServer();
+  server = new FakeControlServer();
   await server.listen();
 });
 afterEach(() => server.close());
 
 test('prints only the CA certificate to stdout and its description to stderr', async () => {
-  server.pageAuthority = { certificate: CERTIFICATE, names: ['10.77.0.1'], signsUntilMs: 0 };
+  server.dashboardCa = { certificate: CERTIFICATE, names: ['10.77.0.1'], signsUntilMs: 0 };
   const { out, err } = await runAt(server.socket, DashboardAuthority, []);
   expect(out).toBe(CERTIFICATE);
   expect(err).toMatch(/^Holdfast 404b93, until 2036-12-20, for 10\.77\.0\.1; SHA-256 20:32:9B/);
@@ -35,7 +35,7 @@ test('there is no CA to replace before a dashboard has been started', async () =
   const replace = () => runAt(server.socket, DashboardAuthority, ['replace']);
   expect((await replace()).err).toContain('there is none yet');
   expect(server.requests).toEqual([]);
-  server.pageAuthority = { certificate: CERTIFICATE, names: [], signsUntilMs: 0 };
+  server.dashboardCa = { certificate: CERTIFICATE, names: [], signsUntilMs: 0 };
   expect((await replace()).out).toContain('have browsers trust');
   expect(server.requests.map(({ path }) => path)).toEqual(['/v1/dashboard/authority/end']);
 });

@@ -1,14 +1,14 @@
 import { ConfigurationDraft, parseCib, setResourceValue } from '@holdfast/formats';
-import { copyReportToText, replicationRecordToText } from '@holdfast/model';
+import { replicaReportToText, replicationRecordToText } from '@holdfast/model';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { withForecast } from '../../admin/src/database/read-databases.ts';
 import { DbStatus } from '../src/commands/db/status.ts';
-import { ControlServer } from './control-server.ts';
+import { FakeControlServer } from './control-server.ts';
 import { runAt } from './run-command.ts';
 
-let server: ControlServer;
+let server: FakeControlServer;
 beforeEach(() => {
-  server = new ControlServer();
+  server = new FakeControlServer();
   return server.listen();
 });
 afterEach(async () => {
@@ -21,7 +21,7 @@ function cluster(
   agent: string,
   option: string,
   attributes: Readonly<Record<string, Readonly<Record<string, string>>>>,
-  lasting: Readonly<Record<string, string>> = {},
+  permanent: Readonly<Record<string, string>> = {},
 ) {
   const pair =
     (id: string) =>
@@ -39,7 +39,7 @@ function cluster(
   );
   const configured = nodes.map(
     (node) => `<node id="${node}" uname="${node}"><instance_attributes id="l-${node}"><nvpair id="d-${node}"
-      name="pg-data-status" value="${lasting[node] ?? ''}"/></instance_attributes></node>`,
+      name="pg-data-status" value="${permanent[node] ?? ''}"/></instance_attributes></node>`,
   );
   return parseCib(`<cib validate-with="pacemaker-3.9"><configuration><crm_config>${option}</crm_config>
     <nodes>${configured.join('')}</nodes><resources><clone id="pgs"><primitive id="pg" class="ocf" ${agent}/></clone>
@@ -65,12 +65,12 @@ test('shows a database from the reports of its replicas and its replication reco
   const follows = { role: 'replica', upstream: 'n1', sync: 'waits', lag: 2048n, lagMs: 300 } as const;
   server.information = cluster('provider="holdfast" type="postgres"', option, {
     n1: report(
-      copyReportToText({ node: '', role: 'primary', position: position(9000n), shown: '1:0/2328', atMs }),
+      replicaReportToText({ node: '', role: 'primary', position: position(9000n), shown: '1:0/2328', atMs }),
     ),
     n2: report(
-      copyReportToText({ node: '', ...follows, position: position(9000n), shown: '1:0/2328', atMs }),
+      replicaReportToText({ node: '', ...follows, position: position(9000n), shown: '1:0/2328', atMs }),
     ),
-    n3: report(copyReportToText({ node: '', role: 'building', upstream: 'n1', atMs: atMs - 600_000 })),
+    n3: report(replicaReportToText({ node: '', role: 'building', upstream: 'n1', atMs: atMs - 600_000 })),
   });
   expect((await runAt(server.socket, DbStatus, [])).out).toBe(
     [
@@ -90,8 +90,8 @@ test('shows a database from the reports of its replicas and its replication reco
 test('shows a database of the stock pgsql agent from its node attributes', async () => {
   const primary = { 'pg-status': 'PRI', 'pg-master-baseline': '0000000003000148' };
   const states = { n1: primary, n2: { 'pg-status': 'HS:sync' }, n3: { 'pg-status': 'HS:alone' } };
-  const lasting = { n1: 'LATEST', n2: 'STREAMING|SYNC', n3: 'DISCONNECT' };
-  server.information = cluster('provider="heartbeat" type="pgsql"', '', states, lasting);
+  const permanent = { n1: 'LATEST', n2: 'STREAMING|SYNC', n3: 'DISCONNECT' };
+  server.information = cluster('provider="heartbeat" type="pgsql"', '', states, permanent);
   const { out } = await runAt(server.socket, DbStatus, ['pg']);
   expect(out).toContain('n1  primary  0000000003000148');
   expect(out).toMatch(/n2 {2}replica .*synchronous\n/);
@@ -111,16 +111,16 @@ test('a standby with a stale report does not count as a failover target', async 
   });
   const option = `<cluster_property_set id="replication-of-pg"><nvpair id="v" name="replication-of-pg" value="${record}"/>
     </cluster_property_set>`;
-  const report = (role: 'primary' | 'replica', saidMs: number) => ({
-    'private:replication-of-pg': copyReportToText({ node: '', role, position, atMs: saidMs }),
+  const report = (role: 'primary' | 'replica', reportedMs: number) => ({
+    'private:replication-of-pg': replicaReportToText({ node: '', role, position, atMs: reportedMs }),
   });
-  const told = async (standbySaidMs: number) => {
-    const reports = { n1: report('primary', atMs), n2: report('replica', standbySaidMs) };
+  const statusOutput = async (standbyReportedMs: number) => {
+    const reports = { n1: report('primary', atMs), n2: report('replica', standbyReportedMs) };
     server.information = cluster('provider="holdfast" type="postgres"', option, reports);
     return (await runAt(server.socket, DbStatus, [])).out;
   };
-  expect(await told(atMs)).toContain('safe to lose: any one of n1, n2\n');
-  const silent = await told(atMs - 600_000);
+  expect(await statusOutput(atMs)).toContain('safe to lose: any one of n1, n2\n');
+  const silent = await statusOutput(atMs - 600_000);
   expect(silent).toContain('said so 10 min ago');
   expect(silent).toContain('safe to lose: n2\n');
 });
@@ -150,7 +150,7 @@ test('a strict primary without a replica is shown as blocked, and no node is saf
   const option = `<cluster_property_set id="replication-of-pg"><nvpair id="v" name="replication-of-pg" value="${record}"/>
     </cluster_property_set>`;
   const report = (role: 'primary' | 'building') => ({
-    'private:replication-of-pg': copyReportToText({ node: '', role, atMs: Date.now() }),
+    'private:replication-of-pg': replicaReportToText({ node: '', role, atMs: Date.now() }),
   });
   const nodes = { n1: report('primary'), n2: report('building') };
   const { configuration, status, ...rest } = cluster('provider="holdfast" type="postgres"', option, nodes);

@@ -9,7 +9,7 @@ import { translateCrm } from '../../crmsh-pcs/src/crm/translate-crm.ts';
 import { translateTool } from '../../crmsh-pcs/src/crm/translate-tool.ts';
 import { translatePcs } from '../../crmsh-pcs/src/pcs/translate-pcs.ts';
 import { Configure } from '../src/commands/configure/index.ts';
-import { ControlServer } from './control-server.ts';
+import { FakeControlServer } from './control-server.ts';
 import { runById } from './run-by-id.ts';
 import { type Outcome, runAt } from './run-command.ts';
 
@@ -36,12 +36,12 @@ const CIB = `<?xml version="1.0"?>
   </status>
 </cib>`;
 
-const folder = mkdtempSync(join(tmpdir(), 'holdfast-everyday-'));
-const file = join(folder, 'cib.xml');
+const directory = mkdtempSync(join(tmpdir(), 'holdfast-everyday-'));
+const file = join(directory, 'cib.xml');
 beforeEach(() => writeFileSync(file, CIB));
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
+afterAll(() => rmSync(directory, { recursive: true, force: true }));
 
-async function type(line: string, ...to: readonly string[]): Promise<Outcome> {
+async function runLine(line: string, ...to: readonly string[]): Promise<Outcome> {
   const words = (line.match(/"[^"]*"|\S+/g) ?? []).map((each) => each.replaceAll('"', ''));
   try {
     if (words[0] === 'pcs') return await runPcs(words.slice(1), to);
@@ -88,7 +88,7 @@ test.each([
   ['crm corosync status', 'web'],
   ['crm configure ptest', 'web'],
   ['crm configure ptest nograph scores', 'allocation score'],
-  [`crm configure save ${join(folder, 'saved.crm')}`, ''],
+  [`crm configure save ${join(directory, 'saved.crm')}`, ''],
   ['crm configure schema', 'pacemaker-4.0'],
   ['crm configure refresh', ''],
   ['crm configure validate-all web', 'the configuration is valid'],
@@ -174,58 +174,60 @@ test.each([
   ['pcs node unstandby p2', 'nothing to change'],
   ['pcs tag create t web', 'done'],
 ])('%s', async (line, printed) => {
-  const outcome = await type(line, '--file', file);
+  const outcome = await runLine(line, '--file', file);
   expect(outcome).toMatchObject({ code: 0, err: '' });
   expect(outcome.out).toContain(printed);
 });
 
 test('crm cib manages shadow CIBs', async () => {
-  process.env['CIB_shadow_dir'] = join(folder, 'copies');
+  process.env['CIB_shadow_dir'] = join(directory, 'copies');
   try {
-    const made = await type('crm cib new sandbox', '--file', file);
+    const made = await runLine('crm cib new sandbox', '--file', file);
     expect(made).toMatchObject({ code: 0, out: expect.stringContaining('shadow.sandbox') });
-    expect((await type('crm cib new sandbox', '--file', file)).code).not.toBe(0);
-    expect(await type('crm cib list', '--file', file)).toMatchObject({ code: 0, out: 'sandbox\n' });
+    expect((await runLine('crm cib new sandbox', '--file', file)).code).not.toBe(0);
+    expect(await runLine('crm cib list', '--file', file)).toMatchObject({ code: 0, out: 'sandbox\n' });
     const copy = shadowFile('sandbox');
     expect(statSync(copy).mode & 0o777).toBe(0o600);
-    await type('crm configure primitive db Dummy', '--file', copy);
-    expect((await type('crm cib diff sandbox', '--file', file)).out).toBe('+ primitive db Dummy\n');
-    expect(await type('crm cib delete sandbox', '--file', file)).toMatchObject({ code: 0 });
-    expect((await type('crm cib list', '--file', file)).out).toBe('');
-    expect((await type('crm cib diff ../x', '--file', file)).code).toBe(64);
+    await runLine('crm configure primitive db Dummy', '--file', copy);
+    expect((await runLine('crm cib diff sandbox', '--file', file)).out).toBe('+ primitive db Dummy\n');
+    expect(await runLine('crm cib delete sandbox', '--file', file)).toMatchObject({ code: 0 });
+    expect((await runLine('crm cib list', '--file', file)).out).toBe('');
+    expect((await runLine('crm cib diff ../x', '--file', file)).code).toBe(64);
   } finally {
     delete process.env['CIB_shadow_dir'];
   }
 });
 
 test('pcs stonith level adds, lists and removes the fencing levels of each node', async () => {
-  await type('pcs stonith create f fence_ipmilan ip=10.0.0.9', '--file', file);
-  await type('pcs stonith create g fence_ipmilan ip=10.0.0.8', '--file', file);
+  await runLine('pcs stonith create f fence_ipmilan ip=10.0.0.9', '--file', file);
+  await runLine('pcs stonith create g fence_ipmilan ip=10.0.0.8', '--file', file);
   for (const line of ['add 1 p1 f', 'add 2 p1 g', 'add 1 p2 f,g'])
-    expect(await type(`pcs stonith level ${line}`, '--file', file)).toMatchObject({ code: 0, err: '' });
-  const shown = async (): Promise<string> => (await type('pcs stonith level', '--file', file)).out;
+    expect(await runLine(`pcs stonith level ${line}`, '--file', file)).toMatchObject({ code: 0, err: '' });
+  const shown = async (): Promise<string> => (await runLine('pcs stonith level', '--file', file)).out;
   expect(await shown()).toBe('Target: p1\n  Level 1 - f\n  Level 2 - g\nTarget: p2\n  Level 1 - f,g\n');
-  expect((await type('pcs stonith level add 1 p1 web', '--file', file)).err).toContain('no fence device web');
-  expect((await type('pcs stonith level add 1 p1 g', '--file', file)).code).not.toBe(0);
-  await type('pcs stonith level remove 2 target p1', '--file', file);
+  expect((await runLine('pcs stonith level add 1 p1 web', '--file', file)).err).toContain(
+    'no fence device web',
+  );
+  expect((await runLine('pcs stonith level add 1 p1 g', '--file', file)).code).not.toBe(0);
+  await runLine('pcs stonith level remove 2 target p1', '--file', file);
   expect(await shown()).toBe('Target: p1\n  Level 1 - f\nTarget: p2\n  Level 1 - f,g\n');
-  expect(await type('pcs stonith level clear', '--file', file)).toMatchObject({ code: 0 });
+  expect(await runLine('pcs stonith level clear', '--file', file)).toMatchObject({ code: 0 });
   expect(await shown()).toBe('');
 });
 
 test('pcs cluster cib-push diff-against preserves concurrent changes', async () => {
-  const [original, changed] = [join(folder, 'original.xml'), join(folder, 'changed.xml')];
+  const [original, changed] = [join(directory, 'original.xml'), join(directory, 'changed.xml')];
   for (const copy of [original, changed]) writeFileSync(copy, CIB);
-  await type('pcs resource create db ocf:heartbeat:Dummy', '--file', changed);
-  await type('pcs property set stonith-enabled=', '--file', changed);
-  await type('pcs resource create other ocf:heartbeat:Dummy', '--file', file);
-  const pushed = await type(`pcs cluster cib-push ${changed} diff-against=${original}`, '--file', file);
+  await runLine('pcs resource create db ocf:heartbeat:Dummy', '--file', changed);
+  await runLine('pcs property set stonith-enabled=', '--file', changed);
+  await runLine('pcs resource create other ocf:heartbeat:Dummy', '--file', file);
+  const pushed = await runLine(`pcs cluster cib-push ${changed} diff-against=${original}`, '--file', file);
   expect(pushed).toMatchObject({ code: 0, err: '' });
   const text = readFileSync(file, 'utf8');
   for (const id of ['web', 'db', 'other']) expect(text).toContain(`<primitive id="${id}"`);
   expect(text).not.toContain('stonith-enabled');
-  const missing = await type(
-    `pcs cluster cib-push ${changed} diff-against=${folder}/none.xml`,
+  const missing = await runLine(
+    `pcs cluster cib-push ${changed} diff-against=${directory}/none.xml`,
     '--file',
     file,
   );
@@ -256,28 +258,28 @@ test.each([
   ['pcs resource cleanup web operation=start', 'leave out "operation=start"'],
   ['pcs resource move web p2 --promoted', 'move-with-constraint'],
 ])('%s is rejected because it would affect more than requested', async (line, reason) => {
-  const { code, err } = await type(line, '--file', file);
+  const { code, err } = await runLine(line, '--file', file);
   expect(code).toBe(64);
   expect(err).toContain(reason);
 });
 
 test.each(['move', 'ban'])('crm resource %s rejects an unknown node even with force', async (command) => {
-  const { code, err } = await type(`crm resource ${command} web p9 PT5M force`, '--file', file);
+  const { code, err } = await runLine(`crm resource ${command} web p9 PT5M force`, '--file', file);
   expect(code).not.toBe(0);
   expect(err).toContain('no node p9');
   expect(readFileSync(file, 'utf8')).not.toContain('p9');
 });
 
 test('pcs stonith config shows only fence devices', async () => {
-  expect(await type('pcs stonith config', '--file', file)).toMatchObject({ code: 0, out: '', err: '' });
-  await type('pcs stonith create f fence_ipmilan ip=10.0.0.9', '--file', file);
-  const { out } = await type('pcs stonith config', '--file', file);
+  expect(await runLine('pcs stonith config', '--file', file)).toMatchObject({ code: 0, out: '', err: '' });
+  await runLine('pcs stonith create f fence_ipmilan ip=10.0.0.9', '--file', file);
+  const { out } = await runLine('pcs stonith config', '--file', file);
   expect(out).toContain('Resource: f (class=stonith type=fence_ipmilan)');
   expect(out).not.toContain('web');
 });
 
 test('the error for a duplicate password parameter does not print the values', async () => {
-  const { err } = await type(
+  const { err } = await runLine(
     'pcs stonith create f fence_ipmilan password=Q1w2 password=E3r4',
     '--file',
     file,
@@ -290,24 +292,24 @@ test('several or all nodes are put in standby or online in one change', async ()
   const count = (value: string): number =>
     readFileSync(file, 'utf8').split(`name="standby" value="${value}"`).length - 1;
   const epoch = (): string | undefined => / epoch="(\d+)"/.exec(readFileSync(file, 'utf8'))?.[1];
-  expect(await type('crm node standby p1 p2', '--file', file)).toMatchObject({
+  expect(await runLine('crm node standby p1 p2', '--file', file)).toMatchObject({
     code: 0,
     out: 'p1 p2: standby\n',
   });
   expect([count('on'), epoch()]).toEqual([2, '5']);
-  await type('crm node online --all', '--file', file);
+  await runLine('crm node online --all', '--file', file);
   expect([count('off'), epoch()]).toEqual([2, '6']);
-  expect((await type('crm node standby p1 nowhere', '--file', file)).err).toContain(
+  expect((await runLine('crm node standby p1 nowhere', '--file', file)).err).toContain(
     'there is no node nowhere',
   );
-  expect((await type('crm node standby --all p1', '--file', file)).err).toContain('either --all or nodes');
-  await type('crm node standby p1 p2 reboot', '--file', file);
+  expect((await runLine('crm node standby --all p1', '--file', file)).err).toContain('either --all or nodes');
+  await runLine('crm node standby p1 p2 reboot', '--file', file);
   expect([count('on'), count('off')]).toEqual([2, 2]);
 });
 
 test('pcs resource ban --promoted applies only to the promoted role', async () => {
-  await type('pcs resource promotable web all --force', '--file', file);
-  expect(await type('pcs resource ban all p1 --promoted', '--file', file)).toMatchObject({
+  await runLine('pcs resource promotable web all --force', '--file', file);
+  expect(await runLine('pcs resource ban all p1 --promoted', '--file', file)).toMatchObject({
     code: 0,
     err: '',
   });
@@ -316,15 +318,15 @@ test('pcs resource ban --promoted applies only to the promoted role', async () =
 
 test('pcs resource disable --simulate changes nothing, and --safe stops only the named resources', async () => {
   const isStopped = (): boolean => readFileSync(file, 'utf8').includes('"Stopped"');
-  const told = await type('pcs resource disable web --simulate', '--file', file);
-  expect(told).toMatchObject({ code: 0, out: expect.stringMatching(/nothing was applied[\s\S]*web/) });
+  const simulated = await runLine('pcs resource disable web --simulate', '--file', file);
+  expect(simulated).toMatchObject({ code: 0, out: expect.stringMatching(/nothing was applied[\s\S]*web/) });
   expect(isStopped()).toBe(false);
-  await type('pcs resource create db Dummy', '--file', file);
-  await type('pcs constraint colocation add db with web', '--file', file);
-  const refused = await type('pcs resource safe-disable web', '--file', file);
+  await runLine('pcs resource create db Dummy', '--file', file);
+  await runLine('pcs constraint colocation add db with web', '--file', file);
+  const refused = await runLine('pcs resource safe-disable web', '--file', file);
   expect(refused).toMatchObject({ code: 64, err: expect.stringContaining('others would be affected') });
   expect(isStopped()).toBe(false);
-  expect(await type('pcs resource disable db --safe', '--file', file)).toMatchObject({ code: 0 });
+  expect(await runLine('pcs resource disable db --safe', '--file', file)).toMatchObject({ code: 0 });
   expect(isStopped()).toBe(true);
 });
 
@@ -340,7 +342,7 @@ test.each([
   ['crm corosync get totem.version', '/etc/holdfast/holdfast.json'],
   ['pcs host auth n1', 'holdfast cluster init'],
 ])('%s suggests a replacement', async (line, replacement) => {
-  const { code, err } = await type(line, '--file', file);
+  const { code, err } = await runLine(line, '--file', file);
   expect(code).toBe(64);
   expect(err).toContain(replacement);
 });
@@ -368,11 +370,11 @@ test.each([
   ['crm ra info ocf:acme:vip', 'ip* (string)'],
   ['crm configure default-timeouts v', 'nothing to commit'],
 ])('%s', async (line, printed) => {
-  const server = new ControlServer();
+  const server = new FakeControlServer();
   await server.listen();
   try {
     await runAt(server.socket, Configure, ['primitive', 'v', 'ocf:acme:vip', 'params', 'ip=10.0.0.1']);
-    const outcome = await type(line, '--socket', server.socket);
+    const outcome = await runLine(line, '--socket', server.socket);
     expect(outcome).toMatchObject({ code: 0, err: '' });
     expect(outcome.out).toContain(printed);
   } finally {
@@ -381,7 +383,7 @@ test.each([
 });
 
 test('crm site ticket grants, shows and revokes tickets, and requires force as Pacemaker does', async () => {
-  const ticket = (words: string) => type(`crm ${words}`, '--file', file);
+  const ticket = (words: string) => runLine(`crm ${words}`, '--file', file);
   expect(await ticket('site ticket grant siteA')).toMatchObject({ code: 1 });
   expect(await ticket('site ticket show siteA')).toMatchObject({ code: 105 });
   expect(await ticket('-F site ticket grant siteA')).toMatchObject({ code: 0, out: '' });
@@ -392,8 +394,8 @@ test('crm site ticket grants, shows and revokes tickets, and requires force as P
 });
 
 test('Pacemaker tool invocations translate to Holdfast commands in every option spelling', () => {
-  const asked = (line: string) => translateTool(line.split(' '));
-  expect(asked('crm_node --remove=p2 --force')).toEqual({ id: 'cluster:remove', argv: ['p2'] });
-  expect(asked('crm_resource --restart -r web')).toEqual({ id: 'resource:restart', argv: ['web'] });
-  expect(asked('crm_resource --why --resource=web')).toEqual({ id: 'resource:why', argv: ['web'] });
+  const translate = (line: string) => translateTool(line.split(' '));
+  expect(translate('crm_node --remove=p2 --force')).toEqual({ id: 'cluster:remove', argv: ['p2'] });
+  expect(translate('crm_resource --restart -r web')).toEqual({ id: 'resource:restart', argv: ['web'] });
+  expect(translate('crm_resource --why --resource=web')).toEqual({ id: 'resource:why', argv: ['web'] });
 });

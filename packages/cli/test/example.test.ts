@@ -2,13 +2,13 @@ import { PassThrough, Writable } from 'node:stream';
 import { printConfiguration } from '@holdfast/formats';
 import { afterEach, expect, test, vi } from 'vitest';
 import { collectValues } from '../../admin/src/example/collect-values.ts';
-import { Dialogue } from '../../admin/src/example/dialogue.ts';
+import { TerminalPrompter } from '../../admin/src/example/dialogue.ts';
 import { loadExample } from '../../admin/src/example/example-files.ts';
 import { fillExample } from '../../admin/src/example/fill-example.ts';
-import { foretell } from '../../admin/src/example/foretell.ts';
+import { forecastPlacement } from '../../admin/src/example/foretell.ts';
 import { commandLine } from '../src/command/command-line.ts';
 import { Example } from '../src/commands/example.ts';
-import { ControlServer } from './control-server.ts';
+import { FakeControlServer } from './control-server.ts';
 import { type Outcome, runAt, runCommand } from './run-command.ts';
 
 afterEach(() => {
@@ -99,26 +99,26 @@ test('prompts for missing values and does not echo passwords', async () => {
       done();
     },
   });
-  const dialogue = new Dialogue(input, output);
+  const prompter = new TerminalPrompter(input, output);
   // Paste all input at once, with an invalid address in the first line.
   input.write('192.0.2\r192.0.2.10\r192.0.2.101\r192.0.2.102\r\rs3cret\r');
   const example = loadExample('hot-standby');
   const machines = ['a1', 'a2'];
-  const tell = (line: string): void => void output.write(`${line}\n`);
+  const print = (line: string): void => void output.write(`${line}\n`);
   const given = new Map([['unit', 'nginx']]);
-  const values = await collectValues(example, { machines, given, ask: dialogue.ask, tell });
+  const values = await collectValues(example, { machines, given, ask: prompter.ask, log: print });
   expect(fillExample(example, machines, values)).toContain('ip=192.0.2.102 username=admin password=s3cret');
   expect(screen).toContain('that is not an IPv4 or IPv6 address');
   expect(screen).toContain('power of a2: ');
   expect(screen).toContain('power_user [admin]: ');
   expect(screen).not.toContain('s3cret');
-  const unanswered = expect(dialogue.ask('more? ')).rejects.toThrow('the question was not answered');
+  const unanswered = expect(prompter.ask('more? ')).rejects.toThrow('the question was not answered');
   input.write('\x03');
   await unanswered;
 });
 
 test('loads an example for all nodes and never overwrites existing objects', async () => {
-  const server = new ControlServer();
+  const server = new FakeControlServer();
   await server.listen();
   try {
     const words = ['hot-standby', '--load', '--force', ...set(...PAIR, 'power=none')];
@@ -136,7 +136,7 @@ test('loads an example for all nodes and never overwrites existing objects', asy
 });
 
 test('a loaded example runs only on the named nodes, which must belong to the cluster', async () => {
-  const server = new ControlServer();
+  const server = new FakeControlServer();
   await server.listen();
   try {
     const load = (name: string, ...words: string[]): Promise<Outcome> =>
@@ -149,7 +149,7 @@ test('a loaded example runs only on the named nodes, which must belong to the cl
     expect(server.state.configuration.resources).toEqual([]);
     const files = ['--for', 'n2', ...set('device=-L files', 'unit=nginx')];
     expect(await load('read-only-clones', ...files)).toMatchObject({ code: 0 });
-    const [{ places } = {}] = foretell(server.state.configuration, ['n1', 'n2']);
+    const [{ places } = {}] = forecastPlacement(server.state.configuration, ['n1', 'n2']);
     expect([...(places ?? [])]).toEqual([
       ['n1', []],
       ['n2', ['files', 'files-server']],

@@ -6,7 +6,7 @@ import { ConfigureDelete } from '../src/commands/configure/delete.ts';
 import { ConfigureLoad } from '../src/commands/configure/load.ts';
 import { Simulate } from '../src/commands/simulate.ts';
 import { Verify } from '../src/commands/verify.ts';
-import { ControlServer } from './control-server.ts';
+import { FakeControlServer } from './control-server.ts';
 import { type Outcome, type Runnable, runAt } from './run-command.ts';
 
 const SHARED = process.env.HOLDFAST_SHARED ?? join(import.meta.dirname, '../../../../shared');
@@ -16,10 +16,10 @@ if (!available) console.log(`field cases are skipped: ${CASES} is not there`);
 
 /** Configuration files that users supplied, with the expected results. */
 describe.skipIf(!available)('field cases', () => {
-  let server: ControlServer;
+  let server: FakeControlServer;
 
   beforeEach(async () => {
-    server = new ControlServer();
+    server = new FakeControlServer();
     await server.listen();
   });
   afterEach(async () => {
@@ -61,9 +61,9 @@ describe.skipIf(!available)('field cases', () => {
 
   test('a legacy option has the same effect as in an old CIB, and its conversion is reported', async () => {
     const name = 'old-options.crm';
-    const told =
+    const note =
       'default-resource-stickiness is an old option: rsc_defaults resource-stickiness=100 is set instead';
-    expect((await run(Verify, join(CASES, name))).out).toContain(told);
+    expect((await run(Verify, join(CASES, name))).out).toContain(note);
     const { out } = await simulate(name, '--op', 'd1_start_0@n2=0', '--scores');
     expect(out).toContain('d1 allocation score on n2: 100');
   });

@@ -42,8 +42,8 @@ const CIB = `<?xml version="1.0"?>
 </cib>`;
 
 describe('commands on a CIB file', () => {
-  const folder = mkdtempSync(join(tmpdir(), 'holdfast-file-'));
-  const file = join(folder, 'cib.xml');
+  const directory = mkdtempSync(join(tmpdir(), 'holdfast-file-'));
+  const file = join(directory, 'cib.xml');
   const text = (): string => readFileSync(file, 'utf8');
   const run = (command: Runnable, ...argv: string[]): Promise<Outcome> =>
     runCommand(command, [...argv, '--file', file]);

@@ -4,22 +4,25 @@ import { followDrill } from '../src/drill/follow-drill.ts';
 
 test('Ctrl-C stops a drill even if the first stop request fails', async () => {
   const report = { id: 'web-move-1', outcome: 'stopped' } as DrillReport;
-  let asked = 0;
+  let stopRequests = 0;
   const client = {
     stopDrill: async () => {
-      asked += 1;
-      if (asked === 1) throw new Error('there is no leader');
+      stopRequests += 1;
+      if (stopRequests === 1) throw new Error('there is no leader');
     },
-    drills: async () => ({ running: asked > 1 ? null : { id: 'web-move-1', phase: 'moves' }, planned: [] }),
-    history: async () => ({ events: asked > 1 ? [{ event: 'drill-ended', fields: report }] : [] }),
+    drills: async () => ({
+      running: stopRequests > 1 ? null : { id: 'web-move-1', phase: 'moves' },
+      planned: [],
+    }),
+    history: async () => ({ events: stopRequests > 1 ? [{ event: 'drill-ended', fields: report }] : [] }),
   } as unknown as ControlClient;
-  let told = 0;
+  let stopCallbacks = 0;
   const following = followDrill(client, 'web-move-1', {
     onPhase: () => void process.emit('SIGINT'),
     onStop: () => {
-      told += 1;
+      stopCallbacks += 1;
     },
   });
   expect(await following).toEqual(report);
-  expect([asked, told]).toEqual([2, 1]);
+  expect([stopRequests, stopCallbacks]).toEqual([2, 1]);
 });

@@ -6,13 +6,13 @@ import { Configure } from '../src/commands/configure/index.ts';
 import { ConfigureRestore } from '../src/commands/configure/restore.ts';
 import { History } from '../src/commands/history/index.ts';
 import { HistoryShow } from '../src/commands/history/show.ts';
-import { ControlServer } from './control-server.ts';
+import { FakeControlServer } from './control-server.ts';
 import { type Outcome, type Runnable, runAt } from './run-command.ts';
 
-let server: ControlServer;
+let server: FakeControlServer;
 
 beforeEach(async () => {
-  server = new ControlServer();
+  server = new FakeControlServer();
   await server.listen();
 });
 

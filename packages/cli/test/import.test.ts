@@ -12,24 +12,24 @@ const CIB = `<cib validate-with="pacemaker-3.9"><configuration><crm_config/><nod
 const COROSYNC = `totem {\n  version: 2\n}\nnodelist {\n  node {\n    name: n1\n    ring0_addr: localhost\n  }\n}\n`;
 const VIP = 'vrrp_instance V {\n interface eth0\n virtual_ipaddress {\n 10.0.0.1/24\n }\n}\n';
 
-let folder: string;
+let directory: string;
 const file = (name: string, text: string): string => {
-  const path = join(folder, name);
+  const path = join(directory, name);
   mkdirSync(join(path, '..'), { recursive: true });
   writeFileSync(path, text);
   return path;
 };
 
 beforeEach(() => {
-  folder = mkdtempSync(join(tmpdir(), 'holdfast-import-'));
+  directory = mkdtempSync(join(tmpdir(), 'holdfast-import-'));
 });
-afterEach(() => rmSync(folder, { recursive: true }));
+afterEach(() => rmSync(directory, { recursive: true }));
 
 describe('import pacemaker', () => {
   test('--out writes the statements, the import report and one file per node, readable only by the owner', async () => {
-    const out = join(folder, 'moved');
+    const out = join(directory, 'moved');
     const corosync = file('corosync.conf', COROSYNC);
-    const told = await runCommand(ImportPacemaker, [
+    const result = await runCommand(ImportPacemaker, [
       file('cib.xml', CIB),
       '--corosync',
       corosync,
@@ -39,11 +39,11 @@ describe('import pacemaker', () => {
     expect(readdirSync(out).sort()).toEqual(['attributes.sh', 'cluster.crm', 'list.txt', 'n1']);
     expect(readFileSync(join(out, 'cluster.crm'), 'utf8')).toContain('hunter2');
     expect(statSync(join(out, 'cluster.crm')).mode & 0o777).toBe(0o600);
-    expect(told.out + readFileSync(join(out, 'list.txt'), 'utf8')).not.toContain('hunter2');
+    expect(result.out + readFileSync(join(out, 'list.txt'), 'utf8')).not.toContain('hunter2');
     // localhost is not resolved, because a loopback address is useless to other nodes.
     expect(JSON.parse(readFileSync(join(out, 'n1/holdfast.json'), 'utf8')).links).toEqual(['localhost']);
-    expect(told.out).toMatch(/nobody here knows the address of localhost/);
-    const again = await runCommand(ImportPacemaker, [join(folder, 'cib.xml'), '--out', out]);
+    expect(result.out).toMatch(/nobody here knows the address of localhost/);
+    const again = await runCommand(ImportPacemaker, [join(directory, 'cib.xml'), '--out', out]);
     expect(again.code).toBe(1);
     expect(again.err).toMatch(/there already, and may have been changed/);
   });
@@ -56,16 +56,16 @@ describe('import pacemaker', () => {
 
   test('writes no file for a node whose name would escape the output directory', async () => {
     const corosync = file('corosync.conf', COROSYNC.replace('name: n1', 'name: ../../evil'));
-    const out = join(folder, 'a/b');
-    const told = await runCommand(ImportPacemaker, [
+    const out = join(directory, 'a/b');
+    const result = await runCommand(ImportPacemaker, [
       file('cib.xml', CIB),
       '--corosync',
       corosync,
       '--out',
       out,
     ]);
-    expect(readdirSync(folder).sort()).toEqual(['a', 'cib.xml', 'corosync.conf']);
-    expect(told.out).toMatch(/dropped .*evil: is no name for a member/);
+    expect(readdirSync(directory).sort()).toEqual(['a', 'cib.xml', 'corosync.conf']);
+    expect(result.out).toMatch(/dropped .*evil: is no name for a member/);
   });
 });
 

@@ -4,8 +4,8 @@ import { join } from 'node:path';
 import { afterAll, beforeEach, expect, test } from 'vitest';
 import { runById } from './run-by-id.ts';
 
-const folder = mkdtempSync(join(tmpdir(), 'holdfast-agents-'));
-const file = join(folder, 'cib.xml');
+const directory = mkdtempSync(join(tmpdir(), 'holdfast-agents-'));
+const file = join(directory, 'cib.xml');
 const before = process.env['OCF_ROOT'];
 
 const METADATA = `<?xml version="1.0"?>
@@ -16,10 +16,10 @@ const METADATA = `<?xml version="1.0"?>
 <action name="monitor" timeout="20s" interval="15s"/><action name="meta-data" timeout="5s"/>
 </actions></resource-agent>`;
 
-process.env['OCF_ROOT'] = folder;
-mkdirSync(join(folder, 'resource.d/acme'), { recursive: true });
-writeFileSync(join(folder, 'resource.d/acme/thing'), `#!/bin/sh\ncat <<'END'\n${METADATA}\nEND\n`);
-chmodSync(join(folder, 'resource.d/acme/thing'), 0o755);
+process.env['OCF_ROOT'] = directory;
+mkdirSync(join(directory, 'resource.d/acme'), { recursive: true });
+writeFileSync(join(directory, 'resource.d/acme/thing'), `#!/bin/sh\ncat <<'END'\n${METADATA}\nEND\n`);
+chmodSync(join(directory, 'resource.d/acme/thing'), 0o755);
 
 beforeEach(() => {
   writeFileSync(file, '<cib validate-with="pacemaker-3.9"><configuration/><status/></cib>');
@@ -28,7 +28,7 @@ beforeEach(() => {
 afterAll(() => {
   if (before === undefined) delete process.env['OCF_ROOT'];
   else process.env['OCF_ROOT'] = before;
-  rmSync(folder, { recursive: true, force: true });
+  rmSync(directory, { recursive: true, force: true });
 });
 
 async function pcs(line: string): Promise<{ readonly code: number; readonly err: string }> {
@@ -81,11 +81,11 @@ test('accepts agents of a provider that is not installed locally, since other ho
 });
 
 test('an agent that is killed during meta-data does not block the command', async () => {
-  const agent = join(folder, 'resource.d/acme/stuck');
+  const agent = join(directory, 'resource.d/acme/stuck');
   writeFileSync(agent, '#!/bin/sh\nsleep 30 &\necho $! >> "$OCF_ROOT/pids"\nkill -9 $$\n', { mode: 0o755 });
-  const beganMs = performance.now();
+  const startMs = performance.now();
   await pcs('resource create stuck ocf:acme:stuck');
-  const left = readFileSync(join(folder, 'pids'), 'utf8').trim().split('\n');
+  const left = readFileSync(join(directory, 'pids'), 'utf8').trim().split('\n');
   for (const pid of left) process.kill(Number(pid));
-  expect(performance.now() - beganMs).toBeLessThan(20_000);
+  expect(performance.now() - startMs).toBeLessThan(20_000);
 }, 40_000);

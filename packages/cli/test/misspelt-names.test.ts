@@ -4,7 +4,7 @@ import { expect, test } from 'vitest';
 import { explainError } from '../src/command/explain-error.ts';
 
 /** Returns the error message that `work` produces on a configuration with `web` and `database`. */
-function told(work: (draft: ConfigurationDraft) => void): string {
+function errorMessage(work: (draft: ConfigurationDraft) => void): string {
   const draft = new ConfigurationDraft();
   const text = 'primitive web ocf:x:web\nprimitive database ocf:x:database';
   draft.update(readStatements(text, { source: 'x' }), 'create');
@@ -17,9 +17,9 @@ function told(work: (draft: ConfigurationDraft) => void): string {
 }
 
 test('an unknown name is reported with a suggestion', () => {
-  expect(told((draft) => setTargetRole(draft, 'wbe', 'Stopped'))).toMatch(
+  expect(errorMessage((draft) => setTargetRole(draft, 'wbe', 'Stopped'))).toMatch(
     /no resource wbe(.|\n)*did you mean web\?/,
   );
-  expect(told((draft) => draft.delete(['databse']))).toContain('did you mean database?');
-  expect(told((draft) => draft.delete(['mail']))).toContain('holdfast configure show');
+  expect(errorMessage((draft) => draft.delete(['databse']))).toContain('did you mean database?');
+  expect(errorMessage((draft) => draft.delete(['mail']))).toContain('holdfast configure show');
 });

@@ -18,16 +18,16 @@ const CIB = `<cib validate-with="pacemaker-3.7" epoch="1" num_updates="0" admin_
 <fencing-topology><fencing-level id="fl" index="1" target="n1" devices="f"/></fencing-topology>
 </configuration><status/></cib>`;
 
-const folder = mkdtempSync(join(tmpdir(), 'holdfast-pcs-lines-'));
-const file = join(folder, 'cib.xml');
+const directory = mkdtempSync(join(tmpdir(), 'holdfast-pcs-lines-'));
+const file = join(directory, 'cib.xml');
 const before = process.env['OCF_ROOT'];
 // Use an empty `OCF_ROOT`, so that the agents installed on this host do not matter.
-process.env['OCF_ROOT'] = folder;
+process.env['OCF_ROOT'] = directory;
 beforeEach(() => writeFileSync(file, CIB));
 afterAll(() => {
   if (before === undefined) delete process.env['OCF_ROOT'];
   else process.env['OCF_ROOT'] = before;
-  rmSync(folder, { recursive: true, force: true });
+  rmSync(directory, { recursive: true, force: true });
 });
 
 async function pcs(line: string): Promise<string> {

@@ -1,7 +1,7 @@
 import { networkInterfaces } from 'node:os';
 import type { DaemonReport } from '@holdfast/client';
 import { expect, test } from 'vitest';
-import { demandOwn } from '../src/cluster/local-configuration.ts';
+import { requireLocalAddress } from '../src/cluster/local-configuration.ts';
 import { isSettled } from '../src/cluster/prepare-machine.ts';
 
 const report = (state: DaemonReport['state'], addresses = ['10.0.0.1:7420']): DaemonReport =>
@@ -23,6 +23,6 @@ test('a waiting daemon needs no reconfiguration if it already has the requested 
 test('a local address is accepted in any notation', () => {
   const own = Object.values(networkInterfaces()).flatMap((each = []) => each.map(({ address }) => address));
   for (const each of [...own, ...(own.includes('::1') ? ['0:0::1', '[::1]:7420'] : [])])
-    expect(() => demandOwn(each)).not.toThrow();
-  expect(() => demandOwn('203.0.113.77')).toThrow(/is not an address of this machine/);
+    expect(() => requireLocalAddress(each)).not.toThrow();
+  expect(() => requireLocalAddress('203.0.113.77')).toThrow(/is not an address of this machine/);
 });

@@ -2,10 +2,10 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { answerHere } from '../src/tool/answer-here.ts';
+import { runPacemakerCommand } from '../src/tool/answer-here.ts';
 
-const folder = mkdtempSync(join(tmpdir(), 'holdfast-programs-'));
-const file = join(folder, 'cib.xml');
+const directory = mkdtempSync(join(tmpdir(), 'holdfast-programs-'));
+const file = join(directory, 'cib.xml');
 const option = (name: string, value: string) => `<nvpair id="o-${name}" name="${name}" value="${value}"/>`;
 
 function cib(options: string, resources = ''): string {
@@ -23,9 +23,9 @@ beforeAll(() => {
   const known = option('cluster-infrastructure', 'corosync') + option('dc-version', '2.1.5');
   writeFileSync(file, cib(WITHOUT_FENCING + known, CLONE));
 });
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
+afterAll(() => rmSync(directory, { recursive: true, force: true }));
 
-const verify = (...args: readonly string[]) => answerHere('crm_verify', args, { file });
+const verify = (...args: readonly string[]) => runPacemakerCommand('crm_verify', args, { file });
 
 test('crm_verify prints nothing for a valid configuration, and otherwise exits with a specific code', async () => {
   const silent = { code: 0, stdout: '', stderr: '' };
@@ -35,12 +35,12 @@ test('crm_verify prints nothing for a valid configuration, and otherwise exits w
   expect(await verify('-X', cib(''))).toMatchObject({ code: 78, stdout: '' });
   expect((await verify('-X', cib(''))).stderr).toContain('there is no fence device');
   expect(await verify('-X', '<nodes/>')).toMatchObject({ code: 76 });
-  expect(await verify('-x', join(folder, 'nothing.xml'))).toMatchObject({ code: 1 });
+  expect(await verify('-x', join(directory, 'nothing.xml'))).toMatchObject({ code: 1 });
   expect(await verify()).toMatchObject({ code: 1 });
 });
 
 test('crm_mon shows the DC recorded in a file and omits a stopped clone', async () => {
-  const { stdout } = await answerHere('crm_mon', ['-1'], { file });
+  const { stdout } = await runPacemakerCommand('crm_mon', ['-1'], { file });
   expect(stdout).toContain(
     '  * Stack: corosync\n  * Current DC: n1 (version 2.1.5) - partition with quorum\n',
   );
@@ -48,7 +48,7 @@ test('crm_mon shows the DC recorded in a file and omits a stopped clone', async 
 });
 
 test('crm_mon --resource also filters the XML output', async () => {
-  const { stdout } = await answerHere('crm_mon', ['--output-as=xml', '--resource=other'], { file });
+  const { stdout } = await runPacemakerCommand('crm_mon', ['--output-as=xml', '--resource=other'], { file });
   expect(stdout).toContain('<pacemaker-result');
   expect(stdout).not.toContain('id="web"');
 });
@@ -59,9 +59,9 @@ test.each([
 ])('%s writes every instance of a globally unique clone, and bundles, in XML', async (program, args) => {
   const unique = `<meta_attributes id="m">${option('globally-unique', 'true')}${option('clone-max', '2')}</meta_attributes>`;
   const bundle = '<bundle id="box"><podman image="localhost/box" replicas="2"/></bundle>';
-  const kinds = join(folder, 'kinds.xml');
+  const kinds = join(directory, 'kinds.xml');
   writeFileSync(kinds, cib(WITHOUT_FENCING, CLONE.replace('<primitive', `${unique}<primitive`) + bundle));
-  const { stdout } = await answerHere(program, args, { file: kinds });
+  const { stdout } = await runPacemakerCommand(program, args, { file: kinds });
   expect(stdout).toContain('<clone id="all" multi_state="false" unique="true"');
   expect(stdout).toContain('<bundle id="box" type="podman" image="localhost/box"');
   const ids = [...stdout.matchAll(/<resource id="([^"]*)"/g)].map(([, id]) => id);

@@ -10,8 +10,8 @@ import { Simulate } from '../src/commands/simulate.ts';
 import { runAt, runCommand } from './run-command.ts';
 
 describe('a resource that is ordered after a failed, unmanaged one', () => {
-  const folder = mkdtempSync(join(tmpdir(), 'holdfast-simulate-'));
-  const file = join(folder, 'cib.xml');
+  const directory = mkdtempSync(join(tmpdir(), 'holdfast-simulate-'));
+  const file = join(directory, 'cib.xml');
   const histories = { data: [operation('data', 'monitor', 1, 1, 7)], app: stopped('app') };
   const input = cluster({
     nodes: [{ name: 'n1', histories }],
@@ -19,10 +19,10 @@ describe('a resource that is ordered after a failed, unmanaged one', () => {
     constraints: [order('data', 'app')],
   });
   writeFileSync(file, formatCib(input));
-  afterAll(() => rmSync(folder, { recursive: true }));
+  afterAll(() => rmSync(directory, { recursive: true }));
 
   test('is blocked in holdfast simulate, as it is in a running cluster', async () => {
-    const { out } = await runAt(join(folder, 'none.sock'), Simulate, [file]);
+    const { out } = await runAt(join(directory, 'none.sock'), Simulate, [file]);
     expect(out).toMatch(/\* Start +app .*\(blocked\)/);
     expect(out).not.toContain('Started n1');
   });

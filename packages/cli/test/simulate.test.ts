@@ -90,16 +90,16 @@ describe('a simulation', () => {
   });
 
   test('writes the requested output files', async () => {
-    const folder = mkdtempSync(join(tmpdir(), 'holdfast-simulate-'));
+    const directory = mkdtempSync(join(tmpdir(), 'holdfast-simulate-'));
     const files = { D: 'g.dot', G: 'g.xml', I: 'in.xml', O: 'out.xml' };
     await simulated(
       '-S',
-      ...Object.entries(files).flatMap(([option, name]) => [`-${option}`, join(folder, name)]),
+      ...Object.entries(files).flatMap(([option, name]) => [`-${option}`, join(directory, name)]),
     );
-    expect(readFileSync(join(folder, 'g.dot'), 'utf8')).toContain('digraph');
-    expect(readFileSync(join(folder, 'g.xml'), 'utf8')).toContain('<transition_graph');
-    expect(readFileSync(join(folder, 'in.xml'), 'utf8')).toContain('<cib');
-    expect(readFileSync(join(folder, 'out.xml'), 'utf8')).toContain('web_start_0');
+    expect(readFileSync(join(directory, 'g.dot'), 'utf8')).toContain('digraph');
+    expect(readFileSync(join(directory, 'g.xml'), 'utf8')).toContain('<transition_graph');
+    expect(readFileSync(join(directory, 'in.xml'), 'utf8')).toContain('<cib');
+    expect(readFileSync(join(directory, 'out.xml'), 'utf8')).toContain('web_start_0');
   });
 
   test('a batch simulates every CIB in a directory with the arguments of its case', () => {

@@ -1,17 +1,17 @@
 import { ControlClient } from '@holdfast/client';
 import { expect, test } from 'vitest';
-import { untilItTakesPart } from '../src/cluster/take-part.ts';
-import { ControlServer } from './control-server.ts';
+import { waitUntilOnline } from '../src/cluster/take-part.ts';
+import { FakeControlServer } from './control-server.ts';
 
 test('waits for a joined node to come online and reports why it does not', async () => {
-  const server = new ControlServer();
+  const server = new FakeControlServer();
   await server.listen();
   const client = new ControlClient({ socketPath: server.socket, origin: 'test' });
   try {
-    expect(await untilItTakesPart(client, 'n2')).toBeUndefined();
-    expect(await untilItTakesPart(client, 'n3', 300)).toContain('n3');
+    expect(await waitUntilOnline(client, 'n2')).toBeUndefined();
+    expect(await waitUntilOnline(client, 'n3', 300)).toContain('n3');
   } finally {
     await server.close();
   }
-  await expect(untilItTakesPart(client, 'n2')).rejects.toMatchObject({ code: 'NOT_CONNECTED' });
+  await expect(waitUntilOnline(client, 'n2')).rejects.toMatchObject({ code: 'NOT_CONNECTED' });
 });

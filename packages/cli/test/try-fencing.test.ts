@@ -2,9 +2,9 @@ import type { ControlClient, StatusReport } from '@holdfast/client';
 import { HoldfastError } from '@holdfast/model';
 import { expect, test } from 'vitest';
 import { followFencing } from '../src/cluster/follow-fencing.ts';
-import { tryFencing } from '../src/cluster/try-fencing.ts';
+import { testFencing } from '../src/cluster/try-fencing.ts';
 
-interface Now {
+interface StatusOptions {
   readonly leader?: string | null;
   readonly ended?: 'done' | 'failed';
   readonly isBusy?: boolean;
@@ -13,7 +13,13 @@ interface Now {
 }
 
 /** Builds the status of a cluster in which node `b` may be fenced. */
-function status({ leader = 'a', ended, isBusy, state = 'online', life = 3 }: Now = {}): StatusReport {
+function status({
+  leader = 'a',
+  ended,
+  isBusy,
+  state = 'online',
+  life = 3,
+}: StatusOptions = {}): StatusReport {
   const about = { target: 'b', targetIncarnation: 3, device: 'power', atMs: 1 };
   return {
     leader,
@@ -27,7 +33,7 @@ function status({ leader = 'a', ended, isBusy, state = 'online', life = 3 }: Now
 }
 
 /** Fakes a client that returns these statuses in order, repeats the last one, and uses `fence` for fencing requests. */
-function member(seen: readonly StatusReport[], fence: () => Promise<unknown>): ControlClient {
+function fakeClient(seen: readonly StatusReport[], fence: () => Promise<unknown>): ControlClient {
   let next = 0;
   return {
     status: async () => seen[Math.min(next++, seen.length - 1)],
@@ -49,55 +55,55 @@ test('a fenced node counts as back only when its next incarnation is online', as
   const next = [status({ state: 'pending', life: 4, ended }), status({ life: 4, ended })];
   const seen = [status(), status(), status({ ended }), status({ state: 'fenced', ended }), ...next];
   let isBack = false;
-  const client = member(seen, async () => null);
+  const client = fakeClient(seen, async () => null);
   client.watch = async function* () {
     for (const each of seen) {
       isBack = each === seen.at(-1);
       yield { kind: 'status', status: each };
     }
   };
-  await tryFencing(client, 'b', () => undefined);
+  await testFencing(client, 'b', () => undefined);
   expect(isBack).toBe(true);
 });
 
 test('follows fencing to the next leader if the response is lost with the previous leader', async () => {
   const away = status({ leader: null });
-  const proven = member(
+  const proven = fakeClient(
     [status(), away, status({ leader: 'c' }), status({ leader: 'c', ended: 'done' })],
     lost,
   );
-  expect(await followFencing(proven, b, { say: () => undefined })).toMatchObject({ device: 'power' });
-  const failed = member([status(), away, status({ leader: 'c', ended: 'failed' })], lost);
-  await expect(followFencing(failed, b, { say: () => undefined })).rejects.toMatchObject({
+  expect(await followFencing(proven, b, { log: () => undefined })).toMatchObject({ device: 'power' });
+  const failed = fakeClient([status(), away, status({ leader: 'c', ended: 'failed' })], lost);
+  await expect(followFencing(failed, b, { log: () => undefined })).rejects.toMatchObject({
     code: 'FENCING_FAILED',
     details: { problem: 'no route to host' },
   });
 });
 
 test('waits for a slow fence device and prints progress', async () => {
-  const said: string[] = [];
+  const printed: string[] = [];
   let confirm = (_answer: null): void => undefined;
   const slow = () =>
     new Promise<null>((resolve) => {
       confirm = resolve;
     });
-  const client = member([status(), status({ ended: 'done' })], slow);
-  const say = (line: string): void => {
-    said.push(line);
+  const client = fakeClient([status(), status({ ended: 'done' })], slow);
+  const log = (line: string): void => {
+    printed.push(line);
     confirm(null);
   };
-  expect(await followFencing(client, b, { say })).toMatchObject({ device: 'power' });
-  expect(said).toEqual([expect.stringMatching(/^fencing b for \d+ s; a leads$/)]);
+  expect(await followFencing(client, b, { log })).toMatchObject({ device: 'power' });
+  expect(printed).toEqual([expect.stringMatching(/^fencing b for \d+ s; a leads$/)]);
 }, 60_000);
 
 test('stops waiting after the given timeout', async () => {
-  const client = member([status({ isBusy: true })], () => new Promise(() => undefined));
-  const waiting = followFencing(client, b, { say: () => undefined, timeoutMs: 1 });
+  const client = fakeClient([status({ isBusy: true })], () => new Promise(() => undefined));
+  const waiting = followFencing(client, b, { log: () => undefined, timeoutMs: 1 });
   await expect(waiting).rejects.toMatchObject({ code: 'TIMEOUT', details: { problem: 'it goes on' } });
 });
 
 test('passes on an error from the cluster unchanged', async () => {
   const refused = new HoldfastError('NO_SUCH_OBJECT', { kind: 'member', id: 'b' });
-  const client = member([status()], () => Promise.reject(refused));
-  await expect(followFencing(client, b, { say: () => undefined })).rejects.toBe(refused);
+  const client = fakeClient([status()], () => Promise.reject(refused));
+  await expect(followFencing(client, b, { log: () => undefined })).rejects.toBe(refused);
 });

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { afterAll, afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { Crm } from '../src/commands/crm.ts';
 import { Pcs } from '../src/commands/pcs.ts';
-import { answerHere } from '../src/tool/answer-here.ts';
+import { runPacemakerCommand } from '../src/tool/answer-here.ts';
 import { runCommand } from './run-command.ts';
 
 const dummy = (id: string): string => `<primitive id="${id}" class="ocf" provider="pacemaker" type="Dummy"/>`;
@@ -29,8 +29,8 @@ const CIB = `<cib validate-with="pacemaker-3.9" epoch="4" num_updates="7" admin_
 </cib>`;
 
 describe('crm and pcs commands on a CIB file', () => {
-  const folder = mkdtempSync(join(tmpdir(), 'holdfast-typed-file-'));
-  const file = join(folder, 'cib.xml');
+  const directory = mkdtempSync(join(tmpdir(), 'holdfast-typed-file-'));
+  const file = join(directory, 'cib.xml');
   const text = (): string => readFileSync(file, 'utf8');
   const type = (program: typeof Crm | typeof Pcs, line: string) =>
     runCommand(program, [...line.split(' '), '--file', file]);
@@ -39,7 +39,7 @@ describe('crm and pcs commands on a CIB file', () => {
   afterEach(() => {
     process.exitCode = 0;
   });
-  afterAll(() => rmSync(folder, { recursive: true, force: true }));
+  afterAll(() => rmSync(directory, { recursive: true, force: true }));
 
   test('crm resource failcount sets the fail count of each failed operation', async () => {
     expect(await type(Crm, 'resource failcount web set n1 5')).toMatchObject({ code: 0 });
@@ -78,12 +78,16 @@ describe('crm and pcs commands on a CIB file', () => {
   });
 
   test('the output of a tool goes to the file named by --output-to', async () => {
-    const answer = await answerHere('crm_attribute', ['-n', 'stonith-enabled', '--output-to=out.txt'], {
-      file,
-    });
+    const answer = await runPacemakerCommand(
+      'crm_attribute',
+      ['-n', 'stonith-enabled', '--output-to=out.txt'],
+      {
+        file,
+      },
+    );
     expect(answer).toMatchObject({ code: 0, report: { file: 'out.txt' } });
     expect(answer.stdout).toBe('scope=crm_config  name=stonith-enabled value=false\n');
-    const refused = await answerHere('crm_attribute', ['-n', 'x', '--output-as=xml'], { file });
+    const refused = await runPacemakerCommand('crm_attribute', ['-n', 'x', '--output-as=xml'], { file });
     expect(refused).toMatchObject({ code: 105, stderr: '' });
     expect(refused.stdout).toContain('<status code="105" message="No such object">');
   });

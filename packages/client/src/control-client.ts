@@ -46,7 +46,7 @@ import { partsOf } from './staged-change.ts';
 /** The control socket of a daemon with the default configuration. */
 export const DEFAULT_SOCKET = '/run/holdfast/holdfast.sock';
 /** Maximum response size: 64 MiB. */
-const ANSWER_LIMIT_BYTES = 64 * 1024 * 1024;
+const MAX_RESPONSE_BYTES = 64 * 1024 * 1024;
 /**
  * The default request timeout. A change is acknowledged once a majority has it on disk, which takes one election
  * timeout longer during an election, so 10 s does not cut off a request that would have succeeded.
@@ -102,14 +102,14 @@ export class ControlClient {
   readonly socketPath: string;
   readonly #timeoutMs: number;
   readonly #origin: string;
-  readonly #answer: ControlClientOptions['answer'];
+  readonly #localHandler: ControlClientOptions['answer'];
   readonly #token: string | undefined;
 
   constructor(options: ControlClientOptions = {}) {
     this.socketPath = options.socketPath ?? DEFAULT_SOCKET;
     this.#timeoutMs = options.timeoutMs ?? DEFAULT_TIMEOUT_MS;
     this.#origin = options.origin ?? 'client';
-    this.#answer = options.answer;
+    this.#localHandler = options.answer;
     this.#token = options.token;
   }
 
@@ -151,7 +151,7 @@ export class ControlClient {
     const { change, dryRun = false } = body;
     const origin = this.#origin;
     // An in-process handler has no message size limit, so the change is not split.
-    const parts = this.#answer ? undefined : partsOf(change);
+    const parts = this.#localHandler ? undefined : partsOf(change);
     if (!parts) return this.#call(CONTROL_PATHS.change, { ...body, origin }, options);
     const staged = randomUUID();
     for (const [part, operations] of parts.entries())
@@ -376,7 +376,7 @@ export class ControlClient {
    * if the daemon exits or is silent for three keep-alive intervals (5 s each).
    */
   async *watch(options: { readonly signal?: AbortSignal } = {}): AsyncGenerator<WatchItem> {
-    if (this.#answer) await this.#answer(CONTROL_PATHS.watch, undefined);
+    if (this.#localHandler) await this.#localHandler(CONTROL_PATHS.watch, undefined);
     const { method, path } = split(CONTROL_PATHS.watch);
     const { signal } = options;
     const incoming = await socketRequest({
@@ -388,7 +388,7 @@ export class ControlClient {
       signal,
     });
     if (incoming.statusCode !== 200) {
-      unwrap(await readBody(incoming, ANSWER_LIMIT_BYTES, { timeoutMs: this.#timeoutMs, signal }));
+      unwrap(await readBody(incoming, MAX_RESPONSE_BYTES, { timeoutMs: this.#timeoutMs, signal }));
     }
     const onAbort = (): void => void incoming.destroy();
     signal?.addEventListener('abort', onAbort, { once: true });
@@ -419,8 +419,8 @@ export class ControlClient {
         await this.#call(CONTROL_PATHS.stage, body, options);
         return;
       } catch (error) {
-        const isPassing = error instanceof HoldfastError && ['NO_LEADER', 'TIMEOUT'].includes(error.code);
-        if (!isPassing || attempt >= STAGE_ATTEMPTS) throw error;
+        const isTransient = error instanceof HoldfastError && ['NO_LEADER', 'TIMEOUT'].includes(error.code);
+        if (!isTransient || attempt >= STAGE_ATTEMPTS) throw error;
         await setTimeout(STAGE_PAUSE_MS, undefined, options?.signal ? { signal: options.signal } : {});
       }
   }
@@ -430,7 +430,7 @@ export class ControlClient {
   }
 
   async #call(route: string, body: unknown, options: CallOptions = {}): Promise<unknown> {
-    if (this.#answer) return this.#answer(route, body);
+    if (this.#localHandler) return this.#localHandler(route, body);
     const timeoutMs = options.timeoutMs ?? this.#timeoutMs;
     const { signal } = options;
     const incoming = await socketRequest({
@@ -441,7 +441,7 @@ export class ControlClient {
       timeoutMs,
       signal,
     });
-    return unwrap(await readBody(incoming, ANSWER_LIMIT_BYTES, { timeoutMs, signal }));
+    return unwrap(await readBody(incoming, MAX_RESPONSE_BYTES, { timeoutMs, signal }));
   }
 }
 

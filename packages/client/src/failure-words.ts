@@ -1,11 +1,11 @@
-import { foundCodeText, INFINITY_SCORE, OCF } from '@holdfast/model';
+import { INFINITY_SCORE, OCF, unexpectedCodeText } from '@holdfast/model';
 import type { FailureReport } from '@holdfast/protocol';
 
 /** Describes a failure: the operation, its result, the agent's exit reason, and the fail count. */
 export function describeFailed(failure: FailureReport): string {
   const { node, operation, rcCode, exitReason, failCount, retryInMs } = failure;
   // A monitor that finds the resource running is a failure only if it was expected to be promoted.
-  const found = foundCodeText(rcCode, OCF.promoted) ?? `exit code ${rcCode}`;
+  const found = unexpectedCodeText(rcCode, OCF.promoted) ?? `exit code ${rcCode}`;
   const code = rcCode === OCF.unknown ? undefined : found;
   const what = operation === 'monitor' ? 'check' : operation;
   const words = [code, exitReason ?? undefined].filter((each) => each !== undefined && each !== '');

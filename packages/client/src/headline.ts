@@ -3,11 +3,11 @@ import { isStoppedOnPurpose, type ResourceReport, type StatusReport } from '@hol
 import { lossSentence } from './loss-sentence.ts';
 
 /** Age at which a status is stale; the leader publishes one at least every 5 s. Milliseconds. */
-const OLD_MS = 15_000;
+const STALE_MS = 15_000;
 
 /** Returns whether the responding node has quorum, but its status from the leader is missing or stale. */
 export function isUnheard({ quorate, ageMs }: Pick<StatusReport, 'quorate' | 'ageMs'>): boolean {
-  return quorate && (ageMs === null || ageMs > OLD_MS);
+  return quorate && (ageMs === null || ageMs > STALE_MS);
 }
 
 /** Counts of services by state. Fence devices are not counted. */
@@ -29,7 +29,7 @@ export function countServices(status: StatusReport): ServiceCount {
   const wanted = services.filter((each) => !isStoppedOnPurpose(each));
   return {
     wanted: wanted.length,
-    well: wanted.filter(isWell).length,
+    well: wanted.filter(isHealthy).length,
     unwatched: wanted.filter(({ maintenance }) => maintenance).length,
     disabled: services.length - wanted.length,
     copies: services.reduce((sum, { nodes }) => sum + nodes.length, 0),
@@ -40,22 +40,22 @@ function servicesOf({ resources }: StatusReport): ResourceReport[] {
   return resources.filter(({ agent, removed }) => !removed && !agent.startsWith('stonith:'));
 }
 
-function isWell({ nodes, role, failed, blocked, lacksPromoted, missing = [] }: ResourceReport): boolean {
-  const isWhole = !lacksPromoted && missing.length === 0;
-  return nodes.length > 0 && role !== 'Starting' && !failed && !blocked && isWhole;
+function isHealthy({ nodes, role, failed, blocked, lacksPromoted, missing = [] }: ResourceReport): boolean {
+  const isComplete = !lacksPromoted && missing.length === 0;
+  return nodes.length > 0 && role !== 'Starting' && !failed && !blocked && isComplete;
 }
 
 /** Summarizes the cluster's health and which node failures it tolerates, in one or two sentences. */
 export function headlineOf(status: StatusReport): string {
   const { quorate, forecast } = status;
-  const stands = standOf(status);
+  const summary = stateSentence(status);
   const { wanted, well } = countServices(status);
   const isAllLost = wanted > 0 && well === 0;
-  if (!quorate || isUnheard(status) || forecast === undefined || isAllLost) return stands;
-  return `${stands} ${lossSentence(forecast, well === wanted)}`;
+  if (!quorate || isUnheard(status) || forecast === undefined || isAllLost) return summary;
+  return `${summary} ${lossSentence(forecast, well === wanted)}`;
 }
 
-function standOf(status: StatusReport): string {
+function stateSentence(status: StatusReport): string {
   const { quorate, votes, answeredBy, leader, resources, ageMs } = status;
   if (!quorate) {
     if (leader === null && votes.present >= votes.needed) return 'A leader is being elected.';

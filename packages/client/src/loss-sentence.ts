@@ -24,14 +24,14 @@ export function lossOf({ member, quorum, proof, stops }: LossForecast): string {
   if (!quorum) return `Losing ${member} leaves the others without quorum.`;
   if (stops.length === 0) return `Losing ${member} stops nothing.`;
   const names = stops.map(({ resource, unpromoted }) => (unpromoted ? `${resource} (promoted)` : resource));
-  const reason = proof ? whyFirst(stops, member) : 'nobody could prove that it is off';
+  const reason = proof ? firstStopReason(stops, member) : 'nobody could prove that it is off';
   return `Losing ${member} stops ${listed(names)}${reason === '' ? '' : `: ${reason}`}.`;
 }
 
 /** Returns the reason that the first resource stops. The others depend on it or have their own reasons. */
-function whyFirst(stops: LossForecast['stops'], member: string): string {
+function firstStopReason(stops: LossForecast['stops'], member: string): string {
   const [first, ...others] = stops;
-  const reason = whyOthers(first?.reason, member);
+  const reason = reasonsOnOtherNodes(first?.reason, member);
   const isShared = others.every((each) => each.reason === first?.reason);
   return isShared || reason === '' || first?.unpromoted
     ? reason
@@ -39,7 +39,7 @@ function whyFirst(stops: LossForecast['stops'], member: string): string {
 }
 
 /** Removes the lost node's own entry from a list of per-node reasons. */
-function whyOthers(reason: string | undefined, member: string): string {
+function reasonsOnOtherNodes(reason: string | undefined, member: string): string {
   const parts = (reason ?? '').split('; ').filter((part) => !part.startsWith(`${member}: `));
   return parts.join('; ').replace(/\.$/, '');
 }

@@ -13,7 +13,7 @@ export function problemsOf(status: StatusReport): Problem[] {
     ...(status.quorate ? resourceProblems(status) : []),
     ...warningProblems(status),
   ];
-  return together(status.quorate ? found : found.map(withoutQuorum)).sort(
+  return mergeProblems(status.quorate ? found : found.map(withoutQuorum)).sort(
     (a, b) => RANK.indexOf(a.level) - RANK.indexOf(b.level),
   );
 }
@@ -154,7 +154,7 @@ function warningProblems(status: StatusReport): Problem[] {
 const NAME_END = /(?<=[\s,;()])|(?=[\s,;()])|(?<=:) |:(?= )/;
 
 /** Merges problems that differ only in their subject. */
-function together(problems: readonly Problem[]): Problem[] {
+function mergeProblems(problems: readonly Problem[]): Problem[] {
   const groups = new Map<string, Problem>();
   for (const problem of problems) {
     const [subject = ''] = problem.subjects;
@@ -166,12 +166,12 @@ function together(problems: readonly Problem[]): Problem[] {
         : JSON.stringify([problem.level, problem.text, about(problem.cause), about(problem.help)]);
     const known = groups.get(key);
     if (known === undefined || subject === '') groups.set(key, problem);
-    else groups.set(key, joined(known, problem));
+    else groups.set(key, mergePair(known, problem));
   }
   return [...groups.values()];
 }
 
-function joined(one: Problem, other: Problem): Problem {
+function mergePair(one: Problem, other: Problem): Problem {
   const sinceMs = Math.min(
     one.sinceMs ?? Number.POSITIVE_INFINITY,
     other.sinceMs ?? Number.POSITIVE_INFINITY,

@@ -15,7 +15,7 @@ const NOT_RUNNING = { text: 'does not run', manyText: 'do not run' } as const;
 /** Returns the problems of stopped, failed and unmanaged resources. Requires a status from a leader. */
 export function resourceProblems(status: StatusReport): Problem[] {
   return [
-    ...troubles(status),
+    ...currentProblems(status),
     ...missingInstances(status),
     ...unattendedResources(status),
     ...unmanagedResources(status),
@@ -52,22 +52,22 @@ function unreachedDevices({ fencing: { unreached = [] } }: StatusReport): Proble
   }));
 }
 
-function troubles(status: StatusReport): Problem[] {
+function currentProblems(status: StatusReport): Problem[] {
   const { nodes, resources, failures, fencing } = status;
   const warnings = warningsOf(status);
   const found: Problem[] = [];
   const lost = nodes.filter(({ state }) => state === 'unclean').map(({ name }) => name);
   // A stopped resource with no reason of its own is waiting for the lost nodes to be fenced.
   const unproven = lost.length === 0 ? undefined : `waits for a proof that ${listed(lost)} is off`;
-  const told = new Set<string>();
+  const reported = new Set<string>();
   const isFencing = fencing.pending.length > 0;
   const isAllStopped = warnings.some(({ code }) => code === 'ALL_RESOURCES_STOPPED');
   for (const resource of resources) {
-    const text = troubleOf(resource);
+    const text = describeProblem(resource);
     const own = failures.filter((each) => each.resource.replace(/:\d+$/, '') === resource.id);
     const { id, reason, reasonParts, sinceMs, blocked, failed } = resource;
     if (text === undefined || (isAllStopped && !blocked && !failed)) continue;
-    told.add(id);
+    reported.add(id);
     const last = [...own].sort((a, b) => b.atMs - a.atMs)[0];
     const why =
       reason === null ? (resource.nodes.length === 0 ? unproven : undefined) : causeOf(reason, reasonParts);
@@ -75,13 +75,13 @@ function troubles(status: StatusReport): Problem[] {
       (each) => each.code === 'NO_PROMOTION_SCORE' && each.resources.includes(id),
     );
     // The per-node reason may already include the agent's exit reason.
-    const isTold = last?.exitReason ? why?.includes(last.exitReason) : false;
-    const causes = [last && !isTold ? describeFailed(last) : undefined, why, unpromoted?.cause];
+    const isInReason = last?.exitReason ? why?.includes(last.exitReason) : false;
+    const causes = [last && !isInReason ? describeFailed(last) : undefined, why, unpromoted?.cause];
     const cause = causes.filter((each) => each !== undefined).join('. ');
-    const isUnderWay = resource.role === 'Starting' || reasonParts?.waiting === true || isFencing;
-    const waits = isUnderWay && !failed && !blocked;
+    const isInProgress = resource.role === 'Starting' || reasonParts?.waiting === true || isFencing;
+    const waits = isInProgress && !failed && !blocked;
     found.push({
-      level: waits ? 'warning' : levelOfTrouble(resource, last !== undefined),
+      level: waits ? 'warning' : severityOf(resource, last !== undefined),
       subjects: [id],
       ...text,
       ...(sinceMs === undefined ? {} : { sinceMs }),
@@ -89,14 +89,14 @@ function troubles(status: StatusReport): Problem[] {
       ...(waits ? {} : { help: `holdfast resource ${remedyOf(resource, last)} ${id}` }),
     });
   }
-  return [...found, ...pastFailures(failures, resources, told)];
+  return [...found, ...pastFailures(failures, resources, reported)];
 }
 
 /**
  * Returns the severity of a resource problem. A fence device is never critical, as services run without it and the
  * forecast shows the risk. A stopped device is common: it is banned from its target, and the other node may be down.
  */
-function levelOfTrouble({ agent, failed, blocked }: ResourceReport, hasFailures: boolean): ProblemLevel {
+function severityOf({ agent, failed, blocked }: ResourceReport, hasFailures: boolean): ProblemLevel {
   if (!agent.startsWith('stonith:')) return 'critical';
   return failed || blocked || hasFailures ? 'warning' : 'note';
 }
@@ -164,12 +164,12 @@ function unmanagedResources(status: StatusReport): Problem[] {
 
 /** Returns the nodes with unmanaged instances. One such instance marks the whole clone as unmanaged. */
 function unmanagedOn({ copies, nodes }: ResourceReport): readonly string[] {
-  const unmanaged = copies?.filter((copy) => copy.unmanaged).map(({ node }) => node) ?? [];
+  const unmanaged = copies?.filter((instance) => instance.unmanaged).map(({ node }) => node) ?? [];
   return unmanaged.length > 0 ? unmanaged : nodes;
 }
 
 /** Describes what is wrong with a resource; undefined if it is in its intended state. */
-function troubleOf(resource: ResourceReport): Pick<Problem, 'text' | 'manyText'> | undefined {
+function describeProblem(resource: ResourceReport): Pick<Problem, 'text' | 'manyText'> | undefined {
   const { role, nodes, disabled, failed, blocked, removed, lacksPromoted, copies = [] } = resource;
   const bad = [...new Set(copies.filter((each) => each.failed || each.blocked).map(({ node }) => node))];
   const places = bad.length > 0 ? ` on ${listed(bad)}` : '';
@@ -178,7 +178,7 @@ function troubleOf(resource: ResourceReport): Pick<Problem, 'text' | 'manyText'>
   if (failed) return { text: `has failed${places}`, manyText: `have failed${places}` };
   if (lacksPromoted && !disabled) return { text: 'has no promoted copy', manyText: 'have no promoted copy' };
   if (isStoppedOnPurpose(resource) || (nodes.length > 0 && role !== 'Starting')) return undefined;
-  const starting = copies.filter((copy) => copy.role === 'Starting').map(({ node }) => node);
+  const starting = copies.filter((instance) => instance.role === 'Starting').map(({ node }) => node);
   if (role === 'Starting') {
     const where = listed(starting.length > 0 ? starting : nodes);
     return { text: `is starting on ${where}`, manyText: `are starting on ${where}` };
@@ -190,12 +190,12 @@ function troubleOf(resource: ResourceReport): Pick<Problem, 'text' | 'manyText'>
 function pastFailures(
   failures: readonly FailureReport[],
   resources: readonly ResourceReport[],
-  told: ReadonlySet<string>,
+  reported: ReadonlySet<string>,
 ): Problem[] {
   const byId = new Map(resources.map((each) => [each.id, each]));
   return failures.flatMap((failure): Problem[] => {
     const id = failure.resource.replace(/:\d+$/, '');
-    if (told.has(id)) return [];
+    if (reported.has(id)) return [];
     const help = `holdfast resource ${isClearedByCleanup(failure, byId.get(id)) ? 'cleanup' : 'why'} ${id}`;
     const about = { subjects: [failure.resource], atMs: failure.atMs, cause: describeFailed(failure) };
     return [{ level: 'warning', ...about, text: `failed on ${failure.node}`, help }];

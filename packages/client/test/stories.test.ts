@@ -126,8 +126,8 @@ describe('grouping history events into incidents', () => {
       fields: { ...done(0, 'monitor', 'n1', 'db').fields, failed: true, targetRc, ...more },
     });
     const checks = [check(8), check(7), check(7, { rcCode: 8 })];
-    const told = checks.map((each) => storiesOf([each])[0]);
-    expect(told.map((story) => [story?.level, story?.causes[0]])).toEqual([
+    const stories = checks.map((each) => storiesOf([each])[0]);
+    expect(stories.map((story) => [story?.level, story?.causes[0]])).toEqual([
       ['fault', 'db: check on n1 FAILED after 800 ms: not promoted'],
       ['note', 'db was found running on n1'],
       ['note', 'db was found promoted on n1'],

@@ -2,7 +2,7 @@ import type { Core } from './core.ts';
 import { hasCommittedOwnTerm, quorumContactMs } from './leadership.ts';
 import { isReachable } from './membership-change.ts';
 import type { Role } from './outputs.ts';
-import { forgottenOf, type Pledge, pledgeOf, type StartPosition } from './pledge.ts';
+import { findRollback, type Pledge, pledgeOf, type StartPosition } from './pledge.ts';
 import { totalWeight, weightOf } from './quorum/quorum.ts';
 import type { Members } from './quorum/voters.ts';
 import { type SoleVoterNeeds, soleVoterNeeds } from './sole-voter.ts';
@@ -123,7 +123,7 @@ export class ConsensusView {
   }
 
   /** Leader only: returns whether `member` has voted for it or replied to it within the election timeout. */
-  follows(member: string): boolean {
+  isActiveFollower(member: string): boolean {
     return this.core.role === 'leader' && isReachable(this.core, member);
   }
 
@@ -133,15 +133,15 @@ export class ConsensusView {
   }
 
   /** Leader only: time since which pending entries have waited for the commit index to advance. */
-  get undecidedSinceMs(): number | undefined {
-    return this.core.role === 'leader' ? this.core.undecidedSinceMs : undefined;
+  get commitStalledSinceMs(): number | undefined {
+    return this.core.role === 'leader' ? this.core.commitStalledSinceMs : undefined;
   }
 
   /**
    * Returns the time since which `member` has made no progress in persisting the log, on this member's clock. Only the
    * leader knows this for other members. Undefined if `member` is up to date or is being sent a snapshot.
    */
-  storesNothingSinceMs(member: string): number | undefined {
+  writeStalledSinceMs(member: string): number | undefined {
     const { options, writingSinceMs, peers, log, leaderSinceMs } = this.core;
     if (member === options.self) return writingSinceMs;
     const progress = peers.get(member);
@@ -166,8 +166,8 @@ export class ConsensusView {
   }
 
   /** Describes what the store lacked at startup of an earlier incarnation's pledge, if anything (rule 16). */
-  forgotten(pledge: Pledge): string | undefined {
-    return forgottenOf(this.#start, pledge);
+  describeRollback(pledge: Pledge): string | undefined {
+    return findRollback(this.#start, pledge);
   }
 
   /** Returns the term of the entry at `index`, or undefined if the log does not contain it. */

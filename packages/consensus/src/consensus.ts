@@ -1,15 +1,15 @@
 import { assert } from '@holdfast/ports';
 import { ConsensusView } from './consensus-view.ts';
 import { appendEntry, becomeFollower, isWitness, resetElectionDeadline } from './core.ts';
-import { mayStand } from './deciding.ts';
-import { askAgainAtMs, askVoters, countOwnVote, electionTimedOut } from './election.ts';
+import { mayCampaign } from './deciding.ts';
+import { countOwnVote, electionTimedOut, requestVotes, voteRetryAtMs } from './election.ts';
 import { type Entry, type Snapshot, smallEntryBytes } from './entry.ts';
 import {
   checkQuorum,
-  handsOver,
   hasCommittedOwnTerm,
+  isTransferringLeadership,
   maybeCommit,
-  maybeHandOver,
+  maybeTransferLeadership,
   sendHeartbeats,
 } from './leadership.ts';
 import {
@@ -21,7 +21,7 @@ import {
 import type { Message } from './message.ts';
 import type { ConsensusOptions } from './options.ts';
 import type { Outputs } from './outputs.ts';
-import { checkOwnDisk, noteWriting, noteWritten } from './own-disk.ts';
+import { noteWriting, noteWritten, stepDownIfDiskHung } from './own-disk.ts';
 import type { PersistentState } from './persistent-state.ts';
 import { startPosition } from './pledge.ts';
 import { findVoter } from './quorum/voters.ts';
@@ -29,7 +29,7 @@ import { receive } from './receive.ts';
 import type { Refused } from './refusal.ts';
 import { confirmReads, flushReplication } from './replication.ts';
 import { commitSoleVoter, type SoleVoterFacts, type SoleVoterStarted } from './sole-voter.ts';
-import { startingCore } from './starting-core.ts';
+import { createCore } from './starting-core.ts';
 
 /** A command to append to the log. */
 export interface Proposal {
@@ -49,11 +49,11 @@ export interface Proposal {
 export class Consensus extends ConsensusView {
   /** @param random seeded generator of numbers in [0, 1), used to randomize election timeouts */
   constructor(options: ConsensusOptions, state: PersistentState, random: () => number, nowMs: number) {
-    const core = startingCore(options, state, random, nowMs);
+    const core = createCore(options, state, random, nowMs);
     super(core, startPosition(state, core.log));
     resetElectionDeadline(this.core);
     const { members } = core.log.members;
-    if (!mayStand(this.core)) this.core.electionDeadlineMs = Number.POSITIVE_INFINITY;
+    if (!mayCampaign(this.core)) this.core.electionDeadlineMs = Number.POSITIVE_INFINITY;
     // The only member can campaign at once. With learners it waits, as they may report that its store was rolled back.
     else if (members.voters.length === 1 && members.learners.length === 0)
       this.core.electionDeadlineMs = nowMs;
@@ -65,7 +65,7 @@ export class Consensus extends ConsensusView {
     this.#advance(nowMs);
     if (core.role !== 'leader') {
       if (core.nowMs >= core.electionDeadlineMs) electionTimedOut(core);
-      else if (core.nowMs >= askAgainAtMs(core)) askVoters(core);
+      else if (core.nowMs >= voteRetryAtMs(core)) requestVotes(core);
       return;
     }
     if (core.transfer !== undefined && core.nowMs >= core.transfer.deadlineMs) {
@@ -78,7 +78,7 @@ export class Consensus extends ConsensusView {
   /** Returns the time at which `tick` is next due, or Infinity if no timer is pending. */
   nextDeadlineMs(): number {
     const { core } = this;
-    if (core.role !== 'leader') return Math.min(core.electionDeadlineMs, askAgainAtMs(core));
+    if (core.role !== 'leader') return Math.min(core.electionDeadlineMs, voteRetryAtMs(core));
     const soonest = Math.min(core.nextHeartbeatMs, core.quorumDeadlineMs);
     return core.transfer === undefined ? soonest : Math.min(soonest, core.transfer.deadlineMs);
   }
@@ -91,7 +91,7 @@ export class Consensus extends ConsensusView {
     this.#advance(nowMs);
     const before = this.core.log.members.index;
     receive(this.core, from, message);
-    if (this.core.log.members.index !== before) this.#votingRightMayHaveChanged();
+    if (this.core.log.members.index !== before) this.#updateCampaignEligibility();
   }
 
   /** Records that all batches up to `token` are on disk. If a write fails, exit instead (rule 3). */
@@ -100,7 +100,7 @@ export class Consensus extends ConsensusView {
     this.#advance(nowMs);
     core.persist.done(token, core.log, core.outMessages);
     noteWritten(core);
-    if (core.electionDeadlineMs === Number.POSITIVE_INFINITY) this.#votingRightMayHaveChanged();
+    if (core.electionDeadlineMs === Number.POSITIVE_INFINITY) this.#updateCampaignEligibility();
     countOwnVote(core);
     maybeCommit(core);
   }
@@ -111,7 +111,7 @@ export class Consensus extends ConsensusView {
     this.#advance(nowMs);
     assert(proposals.length > 0, 'a proposal has at least one command');
     if (core.role !== 'leader') return { ok: false, reason: 'not-leader', leader: core.leader };
-    if (handsOver(core)) return { ok: false, reason: 'transferring' };
+    if (isTransferringLeadership(core)) return { ok: false, reason: 'transferring' };
     let bytes = 0;
     for (const proposal of proposals) bytes += Math.max(proposal.bytes, smallEntryBytes);
     // An oversized group is accepted when nothing else is uncommitted; otherwise it could never be proposed.
@@ -170,7 +170,7 @@ export class Consensus extends ConsensusView {
     if (!isReachable(core, to)) return { ok: false, reason: 'not-caught-up' };
     core.transfer = { to, deadlineMs: core.nowMs + core.options.electionTimeoutMinMs };
     core.replicationDue = true;
-    maybeHandOver(core, to);
+    maybeTransferLeadership(core, to);
     return { ok: true };
   }
 
@@ -188,9 +188,9 @@ export class Consensus extends ConsensusView {
   suspectLeader(leader: string, nowMs: number): void {
     const { core } = this;
     this.#advance(nowMs);
-    if (core.role !== 'follower' || core.leader !== leader || !mayStand(core)) return;
+    if (core.role !== 'follower' || core.leader !== leader || !mayCampaign(core)) return;
     const spread = core.options.suspicionSpreadMs * (isWitness(core) ? 1 + core.random() : core.random());
-    const earliest = Math.max(core.nowMs, core.loyalUntilMs, core.favour?.untilMs ?? 0);
+    const earliest = Math.max(core.nowMs, core.leaderLeaseUntilMs, core.preferredCandidate?.untilMs ?? 0);
     core.electionDeadlineMs = Math.min(core.electionDeadlineMs, earliest + spread);
   }
 
@@ -198,10 +198,10 @@ export class Consensus extends ConsensusView {
    * Stops honouring the leader lease because the leader's process is known to have exited (it announced a clean
    * shutdown, or a newer incarnation was seen). Ignored unless `leader` is the current leader.
    */
-  leaderEnded(leader: string, nowMs: number): void {
+  leaderExited(leader: string, nowMs: number): void {
     const { core } = this;
     if (core.leader !== leader || core.role === 'leader') return;
-    core.loyalUntilMs = nowMs;
+    core.leaderLeaseUntilMs = nowMs;
     this.suspectLeader(leader, nowMs);
   }
 
@@ -274,13 +274,13 @@ export class Consensus extends ConsensusView {
     const { core } = this;
     if (nowMs > core.nowMs) core.nowMs = nowMs;
     // CheckQuorum runs first so that a leader that was paused does not act on stale leadership.
-    if (core.role === 'leader' && checkQuorum(core)) checkOwnDisk(core);
+    if (core.role === 'leader' && checkQuorum(core)) stepDownIfDiskHung(core);
   }
 
-  #votingRightMayHaveChanged(): void {
+  #updateCampaignEligibility(): void {
     const { core } = this;
     if (core.role === 'leader') return;
-    if (!mayStand(core)) {
+    if (!mayCampaign(core)) {
       if (core.role !== 'follower') becomeFollower(core, core.term, core.leader);
       core.electionDeadlineMs = Number.POSITIVE_INFINITY;
     } else if (core.electionDeadlineMs === Number.POSITIVE_INFINITY) {
@@ -295,10 +295,10 @@ export class Consensus extends ConsensusView {
   }
 
   #deliverableIndex(): number {
-    const { commitIndex, log, membersSettling, persist } = this.core;
+    const { commitIndex, log, pendingMembersCommit, persist } = this.core;
     const index = Math.min(commitIndex, log.stableIndex);
-    if (membersSettling === undefined || persist.isDone(membersSettling.token)) return index;
-    return Math.min(index, membersSettling.index - 1);
+    if (pendingMembersCommit === undefined || persist.isDone(pendingMembersCommit.token)) return index;
+    return Math.min(index, pendingMembersCommit.index - 1);
   }
 
   #takeInstalled(): Snapshot | undefined {

@@ -47,9 +47,9 @@ export interface Core {
   /** Time since which pending disk writes have made no progress; undefined if none are pending. */
   writingSinceMs: number | undefined;
   /** Leader only: time since which the commit index has not advanced; undefined if all is committed. */
-  undecidedSinceMs: number | undefined;
+  commitStalledSinceMs: number | undefined;
   /** A newly committed member list, and the write batch that persists the commit index covering it. */
-  membersSettling: { readonly index: number; readonly token: number } | undefined;
+  pendingMembersCommit: { readonly index: number; readonly token: number } | undefined;
   /** A snapshot from the leader that is not on disk yet, and the write batch that contains it. */
   installing: { readonly snapshot: Snapshot; readonly token: number } | undefined;
   /** A partially received snapshot from the leader. */
@@ -58,24 +58,24 @@ export interface Core {
   /** Time at which this member starts an election, unless a leader makes contact first. */
   electionDeadlineMs: number;
   /** End of the leader lease, during which this member grants no votes (rule 5). */
-  loyalUntilMs: number;
-  /** Latest possible expiry of the previous leader's leases. `leaderEnded` does not shorten it. */
-  leasesUntilMs: number;
+  leaderLeaseUntilMs: number;
+  /** Latest possible expiry of the previous leader's leases. `leaderExited` does not shorten it. */
+  maxLeaseExpiryMs: number;
   /** Whether a vote in this election was granted while the previous leader's leases could still be valid. */
   electedEarly: boolean;
   lastLeaderContactMs: number | undefined;
   /** Replies received in the current pre-vote or election, including this member's own vote. */
   readonly votes: Map<string, boolean>;
   /** When unanswered vote requests are next resent, and the backoff before the retry after that. */
-  asking: { atMs: number; gapMs: number };
+  voteRetry: { atMs: number; gapMs: number };
   /** Time at which this member last became a candidate. */
-  stoodAtMs: number;
+  campaignStartedMs: number;
   /** The candidate whose turn it is: pre-votes for other candidates are withheld until `untilMs`. */
-  favour: { readonly name: string; readonly untilMs: number } | undefined;
+  preferredCandidate: { readonly name: string; readonly untilMs: number } | undefined;
   /** Time since which no leader has been known; undefined if one is known. */
   leaderlessSinceMs: number | undefined;
   /** The latest term in which a leader was known. */
-  ledTerm: number;
+  lastLeaderTerm: number;
 
   /** Leader only: replication progress of the other members. */
   readonly peers: Map<string, Progress>;
@@ -101,7 +101,7 @@ export interface Core {
 
 /** Sends a message once term and vote are on disk; with `afterEntries`, once the log is on disk too. */
 export function emit(core: Core, to: string, message: Message, afterEntries = false): void {
-  if (core.persist.mayGo(to, message, afterEntries)) core.outMessages.push({ to, message });
+  if (core.persist.passOrHold(to, message, afterEntries)) core.outMessages.push({ to, message });
 }
 
 /** Returns whether this member is a voter in the active member list. */
@@ -121,7 +121,7 @@ export function setRole(core: Core, role: Role): void {
 }
 
 export function setLeader(core: Core, leader: string | undefined): void {
-  if (leader !== undefined) core.ledTerm = core.term;
+  if (leader !== undefined) core.lastLeaderTerm = core.term;
   if (core.leader === leader) return;
   core.leader = leader;
   core.leaderlessSinceMs = leader === undefined ? core.nowMs : undefined;
@@ -130,7 +130,7 @@ export function setLeader(core: Core, leader: string | undefined): void {
 }
 
 /** Sets a short randomized election deadline, for use while an election is already in progress. */
-export function waitForOutcome(core: Core, waitMs: number): void {
+export function scheduleElectionRetry(core: Core, waitMs: number): void {
   core.electionDeadlineMs = core.nowMs + waitMs * (1 + core.random());
 }
 
@@ -158,7 +158,7 @@ export function becomeFollower(core: Core, term: number, leader: string | undefi
   setLeader(core, leader);
   if (before === 'leader') resetElectionDeadline(core);
   // After an abandoned campaign, retry soon in case no other candidate wins.
-  else if (before !== 'follower') waitForOutcome(core, turnMs(core));
+  else if (before !== 'follower') scheduleElectionRetry(core, turnMs(core));
 }
 
 function endLeadership(core: Core): void {
@@ -176,7 +176,7 @@ function endLeadership(core: Core): void {
 export function appendEntry(core: Core, entry: Entry): void {
   core.log.append(entry);
   core.persist.markAppended(entry.index);
-  core.undecidedSinceMs ??= core.nowMs;
+  core.commitStalledSinceMs ??= core.nowMs;
   if (entry.kind === 'voters') announceMembers(core);
 }
 
@@ -196,10 +196,10 @@ export function advanceCommit(core: Core, index: number): void {
   if (list.index > core.commitIndex && list.index <= index) {
     // After a restart this member must still know that the old list is obsolete, because its voters may be gone
     // permanently. The change is therefore not reported as committed until the commit index is on disk.
-    core.membersSettling = { index: list.index, token: core.persist.markCommit() };
+    core.pendingMembersCommit = { index: list.index, token: core.persist.markCommit() };
   }
   core.commitIndex = index;
-  core.undecidedSinceMs = index < core.log.lastIndex ? core.nowMs : undefined;
+  core.commitStalledSinceMs = index < core.log.lastIndex ? core.nowMs : undefined;
 }
 
 /**
@@ -207,11 +207,11 @@ export function advanceCommit(core: Core, index: number): void {
  * disk writes of the vote and the first heartbeat. A larger value delays the election if the candidate dies; a smaller
  * one causes split votes with slow disks or links.
  */
-const TURN_PART = 0.2;
+const TURN_FRACTION = 0.2;
 
 /** Returns the length of a candidate's turn in milliseconds. It doubles after each failed election. */
 export function turnMs(core: Core): number {
   const { electionTimeoutMinMs } = core.options;
-  const failed = Math.min(3, Math.max(0, core.term - core.ledTerm - 1));
-  return Math.min(electionTimeoutMinMs, electionTimeoutMinMs * TURN_PART * 2 ** failed);
+  const failed = Math.min(3, Math.max(0, core.term - core.lastLeaderTerm - 1));
+  return Math.min(electionTimeoutMinMs, electionTimeoutMinMs * TURN_FRACTION * 2 ** failed);
 }

@@ -17,14 +17,14 @@ function previousVoters(core: Core): readonly Voter[] | undefined {
 }
 
 /** Returns the highest value reached by a majority of the active and, if needed, the previous voters. */
-export function decidedValue(core: Core, reachedBy: (name: string) => number): number {
+export function quorumValue(core: Core, reachedBy: (name: string) => number): number {
   const value = majorityValue(core.log.members.members.voters, reachedBy);
   const previous = previousVoters(core);
   return previous === undefined ? value : Math.min(value, majorityValue(previous, reachedBy));
 }
 
 /** Tallies an election over the active voters and, during a membership change, the previous ones. */
-export function decidedTally(core: Core, voteOf: (name: string) => boolean | undefined): Tally {
+export function quorumTally(core: Core, voteOf: (name: string) => boolean | undefined): Tally {
   const result = tally(core.log.members.members.voters, voteOf);
   const previous = previousVoters(core);
   if (previous === undefined || result === 'lost') return result;
@@ -46,7 +46,7 @@ export function otherVoters(core: Core): string[] {
  * the previous one. A voter that is being removed may be the only member with the entry that removes it, so it may lead
  * long enough to commit that entry (Raft thesis §4.2.2).
  */
-export function mayStand(core: Core): boolean {
+export function mayCampaign(core: Core): boolean {
   // With a hung disk its own vote would never be persisted, and the others would wait for it in the election.
   if (isDiskHung(core)) return false;
   const { self } = core.options;

@@ -2,26 +2,31 @@ import { type Core, turnMs } from './core.ts';
 import type { PreVoteRequest } from './message.ts';
 
 /** Starts this member's own turn, during which it withholds pre-votes from other candidates. */
-export function takeTurn(core: Core): void {
-  core.favour = { name: core.options.self, untilMs: core.nowMs + turnMs(core) };
+export function preferSelf(core: Core): void {
+  core.preferredCandidate = { name: core.options.self, untilMs: core.nowMs + turnMs(core) };
 }
 
 /** Returns how long `from` must wait for a pre-vote, or 0. Real votes are first come, first served. */
 export function waitForTurnMs(core: Core, from: string, message: PreVoteRequest): number {
-  const { favour, nowMs } = core;
-  if (favour === undefined || favour.name === from || nowMs >= favour.untilMs) return 0;
-  const ownTurn = favour.name === core.options.self && core.role === 'pre-candidate';
-  return ownTurn && goesFirst(core, from, message) ? 0 : favour.untilMs - nowMs;
+  const { preferredCandidate, nowMs } = core;
+  if (
+    preferredCandidate === undefined ||
+    preferredCandidate.name === from ||
+    nowMs >= preferredCandidate.untilMs
+  )
+    return 0;
+  const ownTurn = preferredCandidate.name === core.options.self && core.role === 'pre-candidate';
+  return ownTurn && winsTiebreak(core, from, message) ? 0 : preferredCandidate.untilMs - nowMs;
 }
 
 /** Gives a candidate one turn. Repeated requests do not extend it, as others may be better connected. */
-export function encourage(core: Core, name: string): void {
-  if (core.favour?.name === name && core.nowMs < core.favour.untilMs) return;
-  core.favour = { name, untilMs: core.nowMs + turnMs(core) };
+export function preferCandidate(core: Core, name: string): void {
+  if (core.preferredCandidate?.name === name && core.nowMs < core.preferredCandidate.untilMs) return;
+  core.preferredCandidate = { name, untilMs: core.nowMs + turnMs(core) };
 }
 
 /** Breaks a tie between simultaneous pre-candidates: `other` wins with a newer log or else a lower name. */
-function goesFirst({ log, options }: Core, other: string, message: PreVoteRequest): boolean {
+function winsTiebreak({ log, options }: Core, other: string, message: PreVoteRequest): boolean {
   const equal = message.lastTerm === log.lastTerm && message.lastIndex === log.lastIndex;
   return !equal || other < options.self;
 }

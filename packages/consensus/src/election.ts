@@ -5,30 +5,30 @@ import {
   isVoter,
   isWitness,
   resetElectionDeadline,
+  scheduleElectionRetry,
   setLeader,
   setRole,
   turnMs,
-  waitForOutcome,
 } from './core.ts';
-import { decidedTally, mayStand, otherVoters } from './deciding.ts';
-import { encourage, takeTurn, waitForTurnMs } from './election-turn.ts';
+import { mayCampaign, otherVoters, quorumTally } from './deciding.ts';
+import { preferCandidate, preferSelf, waitForTurnMs } from './election-turn.ts';
 import { becomeLeader } from './leadership.ts';
 import type { PreVoteReply, PreVoteRequest, TimeoutNow, VoteReply, VoteRequest } from './message.ts';
 
 /** A disk is slow if persisting a vote takes longer than this fraction of the election timeout. */
-const SLOW_DISK_PART = 0.25;
+const SLOW_DISK_FRACTION = 0.25;
 
 /** Returns whether the leader lease forbids granting votes (Raft thesis §4.2.3; rule 5). */
-export function isLoyal(core: Core): boolean {
+export function inLeaderLease(core: Core): boolean {
   // A leader is always within its own lease, because CheckQuorum makes it step down when it loses its majority.
-  return core.role === 'leader' || core.nowMs < core.loyalUntilMs;
+  return core.role === 'leader' || core.nowMs < core.leaderLeaseUntilMs;
 }
 
 /** Records a message from the current leader: renews the leader lease and resets the election timer. */
 export function noteLeaderContact(core: Core, leader: string): void {
   core.lastLeaderContactMs = core.nowMs;
-  core.loyalUntilMs = core.nowMs + core.options.electionTimeoutMinMs;
-  core.leasesUntilMs = core.loyalUntilMs;
+  core.leaderLeaseUntilMs = core.nowMs + core.options.electionTimeoutMinMs;
+  core.maxLeaseExpiryMs = core.leaderLeaseUntilMs;
   if (core.role !== 'follower') becomeFollower(core, core.term, leader);
   else setLeader(core, leader);
   resetElectionDeadline(core);
@@ -39,13 +39,13 @@ export function electionTimedOut(core: Core): void {
   if (core.role !== 'leader' && !core.persist.hardStateStored) {
     // The previous vote is still being written to a slow disk. A new election would only restart that wait.
     setLeader(core, undefined);
-    core.electionDeadlineMs = core.nowMs + core.options.electionTimeoutMinMs * SLOW_DISK_PART;
+    core.electionDeadlineMs = core.nowMs + core.options.electionTimeoutMinMs * SLOW_DISK_FRACTION;
     return;
   }
   resetElectionDeadline(core);
   if (core.role === 'leader') return;
   setLeader(core, undefined);
-  if (!mayStand(core)) {
+  if (!mayCampaign(core)) {
     core.electionDeadlineMs = Number.POSITIVE_INFINITY;
     return;
   }
@@ -56,26 +56,26 @@ function startPreVote(core: Core): void {
   core.votes.clear();
   core.votes.set(core.options.self, true);
   setRole(core, 'pre-candidate');
-  takeTurn(core);
-  beginAsking(core);
+  preferSelf(core);
+  startVoteRequests(core);
   countPreVotes(core);
 }
 
-function beginAsking(core: Core): void {
-  core.asking.gapMs = core.options.askAgainMs;
-  askVoters(core);
+function startVoteRequests(core: Core): void {
+  core.voteRetry.gapMs = core.options.voteRetryMs;
+  requestVotes(core);
 }
 
 /** Returns when unanswered vote requests are next resent, or Infinity if this member is not campaigning. */
-export function askAgainAtMs({ role, asking }: Core): number {
-  return role === 'pre-candidate' || role === 'candidate' ? asking.atMs : Number.POSITIVE_INFINITY;
+export function voteRetryAtMs({ role, voteRetry }: Core): number {
+  return role === 'pre-candidate' || role === 'candidate' ? voteRetry.atMs : Number.POSITIVE_INFINITY;
 }
 
 /** Sends a vote or pre-vote request to every voter that has not replied yet. */
-export function askVoters(core: Core): void {
-  const { asking, log, role } = core;
-  asking.atMs = core.nowMs + asking.gapMs;
-  asking.gapMs *= 2;
+export function requestVotes(core: Core): void {
+  const { voteRetry, log, role } = core;
+  voteRetry.atMs = core.nowMs + voteRetry.gapMs;
+  voteRetry.gapMs *= 2;
   const position = { lastIndex: log.lastIndex, lastTerm: log.lastTerm };
   const request: PreVoteRequest | VoteRequest =
     role === 'candidate'
@@ -85,78 +85,82 @@ export function askVoters(core: Core): void {
 }
 
 function countPreVotes(core: Core): void {
-  const result = decidedTally(core, (name) => core.votes.get(name));
+  const result = quorumTally(core, (name) => core.votes.get(name));
   if (result === 'won') startElection(core, false);
   else if (result === 'lost') setRole(core, 'follower');
 }
 
 /** Increments the term and votes for itself (Raft thesis §3.4). The vote counts once on disk (rule 3). */
-export function stand(core: Core): void {
+export function becomeCandidate(core: Core): void {
   if (core.role === 'leader') becomeFollower(core, core.term, undefined);
   core.term++;
-  core.stoodAtMs = core.nowMs;
+  core.campaignStartedMs = core.nowMs;
   core.votedFor = core.options.self;
   core.persist.markHardState();
   core.votes.clear();
   setLeader(core, undefined);
   setRole(core, 'candidate');
-  waitForOutcome(core, core.options.electionTimeoutMinMs / 2);
+  scheduleElectionRetry(core, core.options.electionTimeoutMinMs / 2);
 }
 
 function startElection(core: Core, transfer: boolean): void {
-  core.electedEarly = core.nowMs < core.leasesUntilMs;
-  stand(core);
+  core.electedEarly = core.nowMs < core.maxLeaseExpiryMs;
+  becomeCandidate(core);
   core.byTransfer = transfer;
-  beginAsking(core);
+  startVoteRequests(core);
 }
 
 /** Counts the candidate's own vote once it is on disk. Called after every completed write. */
 export function countOwnVote(core: Core): void {
   if (core.role !== 'candidate' || core.votes.has(core.options.self) || !core.persist.hardStateStored) return;
   core.votes.set(core.options.self, true);
-  const tookMs = core.nowMs - core.stoodAtMs;
+  const tookMs = core.nowMs - core.campaignStartedMs;
   // The other voters' disks may be equally slow, and some of them start writing later.
-  if (tookMs > core.options.electionTimeoutMinMs * SLOW_DISK_PART) waitForOutcome(core, 2 * tookMs);
+  if (tookMs > core.options.electionTimeoutMinMs * SLOW_DISK_FRACTION)
+    scheduleElectionRetry(core, 2 * tookMs);
   countVotes(core);
 }
 
 function countVotes(core: Core): void {
-  const result = decidedTally(core, (name) => core.votes.get(name));
+  const result = quorumTally(core, (name) => core.votes.get(name));
   if (result === 'won') becomeLeader(core);
   else if (result === 'lost') becomeFollower(core, core.term, undefined);
 }
 
 export function onPreVoteRequest(core: Core, from: string, message: PreVoteRequest): void {
   const { log } = core;
-  const loyal = isLoyal(core);
+  const inLease = inLeaderLease(core);
   // A data member refuses a witness with an equal log, since it is the better leader and will campaign soon (rule 12;
   // not needed for safety). It does not refuse while its member list may be uncommitted, because its own campaign would
   // then also need a majority of the previous list, which may be gone.
-  const stepBack =
+  const outranksWitness =
     message.witness &&
     isVoter(core) &&
     !isWitness(core) &&
     log.members.index <= core.commitIndex &&
     message.lastTerm === log.lastTerm &&
     message.lastIndex === log.lastIndex;
-  const fit =
-    message.term > core.term && !loyal && !stepBack && log.isUpToDate(message.lastTerm, message.lastIndex);
+  const eligible =
+    message.term > core.term &&
+    !inLease &&
+    !outranksWitness &&
+    log.isUpToDate(message.lastTerm, message.lastIndex);
   // A pre-vote changes neither term nor vote, so a partitioned member cannot disrupt the cluster (Raft thesis §9.6).
-  const turnInMs = fit ? waitForTurnMs(core, from, message) : 0;
-  const granted = fit && turnInMs === 0;
-  const until = core.role === 'leader' ? core.quorumDeadlineMs : core.loyalUntilMs;
+  const turnInMs = eligible ? waitForTurnMs(core, from, message) : 0;
+  const granted = eligible && turnInMs === 0;
+  const until = core.role === 'leader' ? core.quorumDeadlineMs : core.leaderLeaseUntilMs;
   const reply: PreVoteReply = {
     type: 'pre-vote-reply',
     term: granted ? message.term : core.term,
     granted,
-    waitMs: loyal ? Math.max(1, until - core.nowMs) : turnInMs,
+    waitMs: inLease ? Math.max(1, until - core.nowMs) : turnInMs,
   };
   emit(core, from, reply);
   if (!granted) return;
   // Yield to this candidate, because two simultaneous campaigns would split the vote.
-  encourage(core, from);
+  preferCandidate(core, from);
   if (core.role === 'pre-candidate') setRole(core, 'follower');
-  if (mayStand(core)) waitForOutcome(core, turnMs(core));
+  if (mayCampaign(core)) scheduleElectionRetry(core, turnMs(core));
 }
 
 export function onPreVoteReply(core: Core, from: string, message: PreVoteReply): void {
@@ -173,17 +177,17 @@ export function onPreVoteReply(core: Core, from: string, message: PreVoteReply):
 
 export function onVoteRequest(core: Core, from: string, message: VoteRequest): void {
   // A member votes for at most one candidate per term, first come, first served (Raft thesis §3.4).
-  const free = core.votedFor === from || (core.votedFor === null && core.leader === undefined);
+  const canVote = core.votedFor === from || (core.votedFor === null && core.leader === undefined);
   // Election restriction: the candidate's log must be at least as up to date as this one (Raft thesis §3.6.1).
-  const granted = free && core.log.isUpToDate(message.lastTerm, message.lastIndex);
-  const early = core.nowMs < core.leasesUntilMs;
+  const granted = canVote && core.log.isUpToDate(message.lastTerm, message.lastIndex);
+  const early = core.nowMs < core.maxLeaseExpiryMs;
   if (granted && core.votedFor === null) {
     becomeFollower(core, core.term, undefined);
     // The reply is held until the vote is on disk, so a restart cannot cause a second vote (Raft thesis §3.8).
     core.votedFor = from;
     core.persist.markHardState();
-    encourage(core, from);
-    if (mayStand(core)) waitForOutcome(core, core.options.electionTimeoutMinMs / 2);
+    preferCandidate(core, from);
+    if (mayCampaign(core)) scheduleElectionRetry(core, core.options.electionTimeoutMinMs / 2);
   }
   const reply: VoteReply = {
     type: 'vote-reply',
@@ -207,7 +211,7 @@ export function onVoteReply(core: Core, from: string, message: VoteReply): void 
 }
 
 export function onTimeoutNow(core: Core, _message: TimeoutNow): void {
-  if (core.role === 'leader' || !mayStand(core)) return;
+  if (core.role === 'leader' || !mayCampaign(core)) return;
   // A leadership transfer skips the pre-vote and overrides the voters' leader lease (Raft thesis §3.10, §4.2.3).
   startElection(core, true);
 }

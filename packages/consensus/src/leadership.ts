@@ -10,7 +10,7 @@ import {
   setLeader,
   setRole,
 } from './core.ts';
-import { decidedValue } from './deciding.ts';
+import { quorumValue } from './deciding.ts';
 import { smallEntryBytes } from './entry.ts';
 import type { Heartbeat, HeartbeatReply } from './message.ts';
 import { newProgress, type Progress, startProbing } from './progress.ts';
@@ -27,7 +27,7 @@ export function becomeLeader(core: Core): void {
   setLeader(core, core.options.self);
   core.peers.clear();
   core.leaderSinceMs = core.nowMs;
-  core.undecidedSinceMs = undefined;
+  core.commitStalledSinceMs = undefined;
   core.quorumDeadlineMs = core.nowMs + core.options.electionTimeoutMinMs;
   core.transfer = undefined;
   core.uncommittedBytes = 0;
@@ -78,7 +78,7 @@ export function onHeartbeatReply(core: Core, from: string, message: HeartbeatRep
   const progress = core.peers.get(from);
   if (progress === undefined || progress.regressed || message.round > core.round) return;
   if (hasRegressed(progress, message)) {
-    forgetMember(core, progress);
+    markRegressed(core, progress);
     return;
   }
   progress.lastReplyMs = core.nowMs;
@@ -108,7 +108,7 @@ function hasRegressed({ matchIndex, matchRound }: Progress, { round, lastIndex }
 }
 
 /** Ignores a member for the rest of the term: its replies count for neither commit, quorum nor lease. */
-function forgetMember(core: Core, progress: Progress): void {
+function markRegressed(core: Core, progress: Progress): void {
   core.outEvents.push({ type: 'member-regressed', member: progress.name, acknowledged: progress.matchIndex });
   Object.assign(progress, newProgress(progress.name, core.log.lastIndex + 1), { regressed: true });
 }
@@ -118,7 +118,7 @@ function forgetMember(core: Core, progress: Progress): void {
  * that a delayed reply never extends a lease (Raft thesis §6.4.1; rule 5).
  */
 export function quorumContactMs(core: Core): number {
-  return decidedValue(core, (name) =>
+  return quorumValue(core, (name) =>
     name === core.options.self
       ? core.nowMs
       : (core.peers.get(name)?.ackedSentAtMs ?? Number.NEGATIVE_INFINITY),
@@ -142,7 +142,7 @@ export function checkQuorum(core: Core): boolean {
 /** Advances the commit index to the highest entry of the current term that a majority has on disk. */
 export function maybeCommit(core: Core): void {
   if (core.role !== 'leader') return;
-  const stored = decidedValue(core, (name) =>
+  const stored = quorumValue(core, (name) =>
     // The leader writes in parallel with replication and counts only what is on its disk (Raft thesis §10.2.1).
     name === core.options.self ? core.log.stableIndex : (core.peers.get(name)?.matchIndex ?? 0),
   );
@@ -167,13 +167,13 @@ export function hasCommittedOwnTerm(core: Core): boolean {
  * Returns whether the leader must give up leadership and so rejects proposals: a transfer was requested, or it is a
  * witness (rule 12), or it is not a voter.
  */
-export function handsOver(core: Core): boolean {
+export function isTransferringLeadership(core: Core): boolean {
   return core.transfer !== undefined || isWitness(core) || !isVoter(core);
 }
 
 /** Transfers leadership to `member` if a transfer is due and `member` has the whole log. */
-export function maybeHandOver(core: Core, member: string): void {
-  if (core.role !== 'leader' || !handsOver(core)) return;
+export function maybeTransferLeadership(core: Core, member: string): void {
+  if (core.role !== 'leader' || !isTransferringLeadership(core)) return;
   const progress = core.peers.get(member);
   if (progress === undefined || progress.matchIndex < core.log.lastIndex) return;
   const receiver = findVoter(core.log.members.members, member);

@@ -1,6 +1,6 @@
 import { appendEntry, type Core } from './core.ts';
 import { type MembersChangeNote, smallEntryBytes } from './entry.ts';
-import { handsOver, hasCommittedOwnTerm, syncPeers } from './leadership.ts';
+import { hasCommittedOwnTerm, isTransferringLeadership, syncPeers } from './leadership.ts';
 import { isMajority } from './quorum/quorum.ts';
 import { findVoter, type Members, makeMembers, voter, type WitnessObject } from './quorum/voters.ts';
 import type { Refused } from './refusal.ts';
@@ -37,7 +37,7 @@ export interface Proposed {
 /** Proposes a membership change. The change is complete when its entry appears in `committed`. */
 export function proposeMembershipChange(core: Core, change: MembershipChange): Proposed | Refused {
   if (core.role !== 'leader') return { ok: false, reason: 'not-leader', leader: core.leader };
-  if (handsOver(core)) return { ok: false, reason: 'transferring' };
+  if (isTransferringLeadership(core)) return { ok: false, reason: 'transferring' };
   // Allow one change at a time (Raft thesis §4.1), and only after an entry of this term is committed (rule 4).
   // Otherwise leaders of two terms could change the same list into two whose majorities do not overlap.
   if (core.log.members.index > core.commitIndex) return { ok: false, reason: 'change-in-progress' };
@@ -70,20 +70,20 @@ function applyChange(core: Core, change: MembershipChange): Members | Refused {
       : { ok: false, reason: 'not-half' };
   }
   const current = findVoter(members, change.member);
-  const learns = learners.includes(change.member);
+  const isLearner = learners.includes(change.member);
   const withoutLearner = learners.filter((name) => name !== change.member);
   switch (change.type) {
     case 'add-learner':
-      if (current !== undefined || learns) return { ok: false, reason: 'already-member' };
+      if (current !== undefined || isLearner) return { ok: false, reason: 'already-member' };
       return makeMembers(voters, [...learners, change.member], object);
     case 'remove-learner':
-      if (!learns) return { ok: false, reason: 'unknown-member' };
+      if (!isLearner) return { ok: false, reason: 'unknown-member' };
       return makeMembers(voters, withoutLearner, object);
     case 'promote': {
       if (current !== undefined) return { ok: false, reason: 'already-member' };
-      if (!learns) return { ok: false, reason: 'unknown-member' };
+      if (!isLearner) return { ok: false, reason: 'unknown-member' };
       const next = makeMembers([...voters, voter(change.member, 1, change.witness ?? false)], withoutLearner);
-      return mayPromote(core, change.member, next) ?? next;
+      return checkPromotion(core, change.member, next) ?? next;
     }
     case 'demote': {
       if (current === undefined) return { ok: false, reason: 'unknown-member' };
@@ -102,7 +102,7 @@ function hasMajority(core: Core, { voters }: Members): boolean {
   return isMajority(voters, (name) => isReachable(core, name));
 }
 
-function mayPromote(core: Core, member: string, next: Members): Refused | undefined {
+function checkPromotion(core: Core, member: string, next: Members): Refused | undefined {
   const progress = core.peers.get(member);
   const lag = core.log.lastIndex - (progress?.matchIndex ?? 0);
   // A new voter that lags far behind could stall commits until it has caught up (Raft thesis §4.2.1).

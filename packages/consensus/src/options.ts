@@ -28,7 +28,7 @@ export interface ConsensusOptions {
    * Delay before an unanswered vote request is resent; it doubles with each retry. This keeps a lost message from
    * failing an election. At least one round trip. @default a quarter of heartbeatIntervalMs
    */
-  readonly askAgainMs?: number;
+  readonly voteRetryMs?: number;
   /** @default 256 */
   readonly maxEntriesPerMessage?: number;
   /** Size limit of an append message, which always holds at least one entry. @default 131072 */
@@ -69,7 +69,7 @@ export function resolveOptions(options: ConsensusOptions): ResolvedConsensusOpti
     electionTimeoutMaxMs: Math.max(2000, 2 * (options.electionTimeoutMinMs ?? 1000)),
     heartbeatIntervalMs: 200,
     suspicionSpreadMs: 60,
-    askAgainMs: (options.heartbeatIntervalMs ?? 200) / 4,
+    voteRetryMs: (options.heartbeatIntervalMs ?? 200) / 4,
     maxEntriesPerMessage: 256,
     maxBytesPerMessage: 128 * 1024,
     maxInflight: 32,

@@ -5,7 +5,7 @@ import { findVoter } from './quorum/voters.ts';
  * Number of election timeouts without a completed write after which the disk is considered hung. A lower value lets a
  * merely slow disk cause an election; a higher one stalls the cluster for longer if the leader's disk hangs.
  */
-const HUNG_AFTER = 5;
+const HUNG_AFTER_TIMEOUTS = 5;
 
 /** Records that a disk write is in flight. */
 export function noteWriting(core: Core): void {
@@ -19,7 +19,10 @@ export function noteWritten(core: Core): void {
 
 /** Returns whether the disk has completed no write for so long that this member cannot vote or apply. */
 export function isDiskHung({ writingSinceMs, nowMs, options }: Core): boolean {
-  return writingSinceMs !== undefined && nowMs - writingSinceMs >= HUNG_AFTER * options.electionTimeoutMinMs;
+  return (
+    writingSinceMs !== undefined &&
+    nowMs - writingSinceMs >= HUNG_AFTER_TIMEOUTS * options.electionTimeoutMinMs
+  );
 }
 
 /**
@@ -27,17 +30,17 @@ export function isDiskHung({ writingSinceMs, nowMs, options }: Core): boolean {
  * (rule 3), even when a majority has more. Leadership passes to a voter that has every committed entry. Returns whether
  * this member is still the leader.
  */
-export function checkOwnDisk(core: Core): boolean {
+export function stepDownIfDiskHung(core: Core): boolean {
   if (core.commitIndex <= core.log.stableIndex || !isDiskHung(core)) return true;
   const { term, commitIndex, nowMs, options, log } = core;
-  const heir = [...core.peers.values()].find(
+  const successor = [...core.peers.values()].find(
     ({ name, matchIndex, lastReplyMs }) =>
       matchIndex >= commitIndex &&
       nowMs - lastReplyMs < options.electionTimeoutMinMs &&
       findVoter(log.members.members, name)?.witness === false,
   );
   core.outEvents.push({ type: 'disk-hung', term });
-  if (heir) emit(core, heir.name, { type: 'timeout-now', term });
+  if (successor) emit(core, successor.name, { type: 'timeout-now', term });
   // As in any leadership transfer, the lease is revoked before another member can be elected.
   becomeFollower(core, term, undefined);
   return false;

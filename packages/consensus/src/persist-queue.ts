@@ -96,7 +96,7 @@ export class PersistQueue {
    * Returns true if the message can be sent now; otherwise holds it until its batch is written. Every message waits for
    * the term and vote, and with `afterEntries` also for the current log.
    */
-  mayGo(to: string, message: Message, afterEntries: boolean): boolean {
+  passOrHold(to: string, message: Message, afterEntries: boolean): boolean {
     const token = afterEntries ? Math.max(this.#hardStateToken, this.#entriesToken) : this.#hardStateToken;
     if (token <= this.#doneToken) return true;
     this.#held.push({ to, message, token });

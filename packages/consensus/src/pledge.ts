@@ -18,15 +18,15 @@ export interface Pledge {
 export function pledgeOf(core: Core): Pledge | undefined {
   if (!core.persist.hardStateStored) return undefined;
   const { log, term, votedFor, matched } = core;
-  const told = core.role === 'leader' ? log.stableIndex : matched.term === term ? matched.index : 0;
-  const index = Math.min(told, log.stableIndex);
+  const acknowledged = core.role === 'leader' ? log.stableIndex : matched.term === term ? matched.index : 0;
+  const index = Math.min(acknowledged, log.stableIndex);
   const entryTerm = log.termAt(index);
   if (entryTerm === undefined) return { term, votedFor, index: 0, entryTerm: 0 };
   return { term, votedFor, index, entryTerm };
 }
 
 /** Merges two pledges. The newer term wins; within one term, the vote and the index only move forward. */
-export function joinPledges(a: Pledge, b: Pledge): Pledge {
+export function mergePledges(a: Pledge, b: Pledge): Pledge {
   if (a.term !== b.term) return a.term > b.term ? a : b;
   const { index, entryTerm } = a.index >= b.index ? a : b;
   if (index === a.index && (b.votedFor === null || b.votedFor === a.votedFor)) return a;
@@ -56,7 +56,7 @@ export function startPosition({ term, votedFor }: PersistentState, log: Replicat
  * Describes the part of an earlier incarnation's pledge that the store lacked at startup, or returns undefined if
  * nothing is missing. A pledge from a term older than the store's no longer applies.
  */
-export function forgottenOf(position: StartPosition, pledge: Pledge): string | undefined {
+export function findRollback(position: StartPosition, pledge: Pledge): string | undefined {
   if (pledge.term < position.term) return undefined;
   if (pledge.term > position.term)
     return `it had entered term ${pledge.term}, the store says ${position.term}`;

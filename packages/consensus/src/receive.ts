@@ -1,6 +1,6 @@
 import { becomeFollower, type Core, emit } from './core.ts';
 import {
-  isLoyal,
+  inLeaderLease,
   onPreVoteReply,
   onPreVoteRequest,
   onTimeoutNow,
@@ -8,7 +8,7 @@ import {
   onVoteRequest,
 } from './election.ts';
 import { onAppendRequest, onCommitNotice, onHeartbeat } from './following.ts';
-import { maybeCommit, maybeHandOver, onHeartbeatReply } from './leadership.ts';
+import { maybeCommit, maybeTransferLeadership, onHeartbeatReply } from './leadership.ts';
 import type { Message } from './message.ts';
 import { onAppendRefusal, onAppendReply } from './replication.ts';
 import { onSnapshotPart } from './snapshot-receiving.ts';
@@ -18,7 +18,7 @@ import { onSnapshotPartReply } from './snapshot-sending.ts';
 export function receive(core: Core, from: string, message: Message): void {
   if (message.term > core.term && !adoptTerm(core, from, message)) return;
   if (message.term < core.term) {
-    answerOldTerm(core, from, message);
+    rejectStaleTerm(core, from, message);
     return;
   }
   dispatch(core, from, message);
@@ -38,7 +38,7 @@ function adoptTerm(core: Core, from: string, message: Message): boolean {
       break;
     case 'vote':
       // Otherwise a member cut off from the leader could depose it repeatedly (Raft thesis §4.2.3; rule 5).
-      if (isLoyal(core) && !message.transfer) return false;
+      if (inLeaderLease(core) && !message.transfer) return false;
       break;
     default:
       break;
@@ -47,7 +47,7 @@ function adoptTerm(core: Core, from: string, message: Message): boolean {
   return true;
 }
 
-function answerOldTerm(core: Core, from: string, message: Message): void {
+function rejectStaleTerm(core: Core, from: string, message: Message): void {
   switch (message.type) {
     case 'append':
     case 'heartbeat':
@@ -75,14 +75,14 @@ function dispatch(core: Core, from: string, message: Message): void {
     case 'heartbeat-reply':
       onHeartbeatReply(core, from, message);
       // The leader's own write may have committed the last entry after the last append was acknowledged.
-      maybeHandOver(core, from);
+      maybeTransferLeadership(core, from);
       break;
     case 'append':
       onAppendRequest(core, from, message);
       break;
     case 'append-reply':
       if (onAppendReply(core, from, message)) maybeCommit(core);
-      maybeHandOver(core, from);
+      maybeTransferLeadership(core, from);
       break;
     case 'append-refusal':
       onAppendRefusal(core, from, message);

@@ -1,5 +1,5 @@
 import { type Core, emit } from './core.ts';
-import { decidedValue } from './deciding.ts';
+import { quorumValue } from './deciding.ts';
 import type { AppendRefusal, AppendReply, CommitNotice } from './message.ts';
 import { advanceMatch, type Progress, startProbing } from './progress.ts';
 import { startSnapshot } from './snapshot-sending.ts';
@@ -104,7 +104,7 @@ export function onAppendRefusal(core: Core, from: string, message: AppendRefusal
 
 /** Releases the reads whose heartbeat round a majority has acknowledged (Raft thesis §6.4; rule 5). */
 export function confirmReads(core: Core): void {
-  const confirmed = decidedValue(core, (name) =>
+  const confirmed = quorumValue(core, (name) =>
     name === core.options.self ? core.round : (core.peers.get(name)?.ackedRound ?? 0),
   );
   let head = core.reads[0];

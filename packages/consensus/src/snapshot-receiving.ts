@@ -17,7 +17,7 @@ export function onSnapshotPart(core: Core, from: string, message: SnapshotPart):
     return;
   }
   const incoming = incomingFor(core, from, message);
-  if (message.part === incoming.texts.length && !take(incoming, message)) core.incoming = undefined;
+  if (message.part === incoming.texts.length && !appendPart(incoming, message)) core.incoming = undefined;
   if (core.incoming !== undefined && incoming.texts.length === incoming.parts) {
     core.incoming = undefined;
     install(core, from, { index, term: snapshotTerm, members, data: incoming.texts.join('') });
@@ -47,7 +47,7 @@ function incomingFor(core: Core, from: string, message: SnapshotPart): IncomingS
 }
 
 /** Appends a part to the buffer. Returns whether the running checksum still matches. */
-function take(incoming: IncomingSnapshot, { text, checksum }: SnapshotPart): boolean {
+function appendPart(incoming: IncomingSnapshot, { text, checksum }: SnapshotPart): boolean {
   incoming.checksum = continueChecksum(incoming.checksum, text);
   incoming.texts.push(text);
   return incoming.checksum === checksum;

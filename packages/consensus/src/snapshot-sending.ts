@@ -7,7 +7,7 @@ import { SnapshotParts } from './snapshot-parts.ts';
  * Maximum snapshot parts in flight per member. Heartbeats and votes share the link and queue behind them. Two are
  * enough to keep the link busy while the first is being acknowledged.
  */
-const partsUnderWay = 2;
+const maxPartsInFlight = 2;
 
 /** Starts sending the latest snapshot to a member that needs entries that have been compacted. */
 export function startSnapshot(core: Core, progress: Progress): void {
@@ -56,7 +56,7 @@ function sendParts(core: Core, progress: Progress): void {
   const transfer = progress.snapshot;
   if (transfer === undefined) return;
   const { snapshot, parts } = transfer;
-  const until = Math.min(transfer.acked + partsUnderWay, parts.count);
+  const until = Math.min(transfer.acked + maxPartsInFlight, parts.count);
   for (; transfer.sent < until; transfer.sent++) {
     const { text, checksum } = parts.at(transfer.sent);
     emit(core, progress.name, {

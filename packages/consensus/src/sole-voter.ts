@@ -1,6 +1,6 @@
 import { assert } from '@holdfast/ports';
 import { appendEntry, type Core, isVoter, isWitness } from './core.ts';
-import { isLoyal, stand } from './election.ts';
+import { becomeCandidate, inLeaderLease } from './election.ts';
 import { smallEntryBytes } from './entry.ts';
 import { isExactlyHalf } from './quorum/quorum.ts';
 import { findVoter, makeMembers, type WitnessObject } from './quorum/voters.ts';
@@ -79,9 +79,9 @@ export function soleVoterNeeds(core: Core): SoleVoterNeeds | Refused {
   assert(other !== undefined, 'two voters, one of them this member');
   const objects = new Map<string, WitnessObject>();
   let proof = false;
-  for (const { members: open } of core.log.listsFrom(core.commitIndex)) {
-    if (open.object !== undefined) objects.set(open.object.name, open.object);
-    else if (open.voters.some(({ name }) => name !== self)) proof = true;
+  for (const { members: candidateList } of core.log.listsFrom(core.commitIndex)) {
+    if (candidateList.object !== undefined) objects.set(candidateList.object.name, candidateList.object);
+    else if (candidateList.voters.some(({ name }) => name !== self)) proof = true;
   }
   return { other: other.name, objects: [...objects.values()], proof };
 }
@@ -102,10 +102,10 @@ export function commitSoleVoter(core: Core, facts: SoleVoterFacts): SoleVoterSta
   if (!objects.every(({ name }) => facts.claims?.includes(name))) return { ok: false, reason: 'not-claimed' };
   if (proof) checkProof(core, other, facts);
   // Without fencing the other voter may still be alive, so its leader lease must expire first (rule 5).
-  else if (isLoyal(core)) return { ok: false, reason: 'still-loyal' };
+  else if (inLeaderLease(core)) return { ok: false, reason: 'still-loyal' };
   const latest = core.log.members.members;
-  core.electedEarly = core.nowMs < core.leasesUntilMs;
-  stand(core);
+  core.electedEarly = core.nowMs < core.maxLeaseExpiryMs;
+  becomeCandidate(core);
   const own = findVoter(core.log.membersAt(core.commitIndex).members, core.options.self);
   assert(own !== undefined, 'this member has a vote');
   const learners = latest.learners.filter((name) => name !== other);

@@ -6,7 +6,7 @@ import { type PersistentState, toEntry } from './persistent-state.ts';
 import { ReplicatedLog } from './replicated-log.ts';
 
 /** Builds a member's initial Raft state from its persisted state. */
-export function startingCore(
+export function createCore(
   options: ConsensusOptions,
   state: PersistentState,
   random: () => number,
@@ -34,22 +34,22 @@ export function startingCore(
     matched: { term: 0, index: 0 },
     deliveredIndex: snapshotIndex,
     writingSinceMs: undefined,
-    undecidedSinceMs: undefined,
-    membersSettling: undefined,
+    commitStalledSinceMs: undefined,
+    pendingMembersCommit: undefined,
     installing: undefined,
     incoming: undefined,
     electionDeadlineMs: Number.POSITIVE_INFINITY,
     // A restart loses the time of the last leader contact. Assume it was just now, as a lease may depend on it.
-    loyalUntilMs: nowMs + resolved.electionTimeoutMinMs,
-    leasesUntilMs: nowMs + resolved.electionTimeoutMinMs,
+    leaderLeaseUntilMs: nowMs + resolved.electionTimeoutMinMs,
+    maxLeaseExpiryMs: nowMs + resolved.electionTimeoutMinMs,
     electedEarly: false,
     lastLeaderContactMs: undefined,
     votes: new Map(),
-    asking: { atMs: Number.POSITIVE_INFINITY, gapMs: 0 },
-    stoodAtMs: 0,
-    favour: undefined,
+    voteRetry: { atMs: Number.POSITIVE_INFINITY, gapMs: 0 },
+    campaignStartedMs: 0,
+    preferredCandidate: undefined,
     leaderlessSinceMs: nowMs,
-    ledTerm: state.term,
+    lastLeaderTerm: state.term,
     peers: new Map(),
     leaderSinceMs: 0,
     byTransfer: false,

@@ -17,8 +17,8 @@ const state = bootstrapState(makeMembers(['a', 'b', 'c'].map((name) => voter(nam
 /** Returns every message that three members send through elections, a transfer, a crash and a snapshot. */
 function realMessages(): Message[] {
   const world = new World();
-  const said: Message[] = [];
-  world.watcher = { sent: (_from, _to, message) => said.push(message) };
+  const sentMessages: Message[] = [];
+  world.watcher = { sent: (_from, _to, message) => sentMessages.push(message) };
   for (const name of ['a', 'b', 'c']) world.add(name, state);
   for (let turn = 0; turn < 20; turn++) {
     world.advance(500);
@@ -31,7 +31,7 @@ function realMessages(): Message[] {
     if (turn === 13) world.start(world.machine('c'));
     if (turn === 16) world.cut('a', 'b');
   }
-  return said;
+  return sentMessages;
 }
 
 describe('consensus message validation', () => {

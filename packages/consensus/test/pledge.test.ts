@@ -1,14 +1,14 @@
 import { describe, expect, it } from 'vitest';
 import {
   emptyState,
-  joinPledges,
   makeMembers,
+  mergePledges,
   type PersistentState,
   type Pledge,
   voter,
 } from '../src/index.ts';
 import { toEntry } from '../src/persistent-state.ts';
-import { forgottenOf, startPosition } from '../src/pledge.ts';
+import { findRollback, startPosition } from '../src/pledge.ts';
 import { ReplicatedLog } from '../src/replicated-log.ts';
 
 const members = makeMembers(['a', 'b', 'c'].map((name) => voter(name)));
@@ -24,62 +24,62 @@ function store(term: number, votedFor: string | null, ...terms: number[]): Persi
   return { ...emptyState(), term, votedFor, entries };
 }
 
-function forgotten(state: PersistentState, pledge: Pledge): string | undefined {
+function rollbackOf(state: PersistentState, pledge: Pledge): string | undefined {
   const log = new ReplicatedLog(state.snapshot ?? undefined, state.entries.map(toEntry));
-  return forgottenOf(startPosition(state, log), pledge);
+  return findRollback(startPosition(state, log), pledge);
 }
 
 const pledge: Pledge = { term: 4, votedFor: 'b', index: 3, entryTerm: 4 };
 
 describe('comparing a store with its acknowledged term, vote and log position (rule 16)', () => {
   it('finds no rollback if the store holds everything acknowledged, or more', () => {
-    expect(forgotten(store(4, 'b', 1, 2, 4), pledge)).toBeUndefined();
-    expect(forgotten(store(4, 'b', 1, 2, 4, 4), pledge)).toBeUndefined();
+    expect(rollbackOf(store(4, 'b', 1, 2, 4), pledge)).toBeUndefined();
+    expect(rollbackOf(store(4, 'b', 1, 2, 4, 4), pledge)).toBeUndefined();
   });
 
   it('finds no rollback in a newer term, which supersedes the earlier acknowledgements', () => {
-    expect(forgotten(store(5, null, 1, 2), pledge)).toBeUndefined();
+    expect(rollbackOf(store(5, null, 1, 2), pledge)).toBeUndefined();
   });
 
-  it('detects a lost term', () => expect(forgotten(store(3, 'b', 1, 2, 3), pledge)).toMatch(/term 4/));
+  it('detects a lost term', () => expect(rollbackOf(store(3, 'b', 1, 2, 3), pledge)).toMatch(/term 4/));
 
   it('detects a lost or changed vote', () => {
-    expect(forgotten(store(4, null, 1, 2, 4), pledge)).toMatch(/voted for b/);
-    expect(forgotten(store(4, 'c', 1, 2, 4), pledge)).toMatch(/voted for b/);
+    expect(rollbackOf(store(4, null, 1, 2, 4), pledge)).toMatch(/voted for b/);
+    expect(rollbackOf(store(4, 'c', 1, 2, 4), pledge)).toMatch(/voted for b/);
   });
 
   it('detects a lost entry at the end of the log', () =>
-    expect(forgotten(store(4, 'b', 1, 2), pledge)).toMatch(/entry 3/));
+    expect(rollbackOf(store(4, 'b', 1, 2), pledge)).toMatch(/entry 3/));
 
   it('detects an entry that was replaced by another', () => {
-    expect(forgotten(store(4, 'b', 1, 2, 3, 3), pledge)).toMatch(/another entry 3/);
+    expect(rollbackOf(store(4, 'b', 1, 2, 3, 3), pledge)).toMatch(/another entry 3/);
   });
 
   it('checks only the index if the term of the entry is unknown', () => {
-    expect(forgotten(store(4, 'b', 1, 2, 4), { ...pledge, entryTerm: 0 })).toBeUndefined();
-    expect(forgotten(store(4, 'b', 1, 2), { ...pledge, entryTerm: 0 })).toMatch(/entry 3/);
+    expect(rollbackOf(store(4, 'b', 1, 2, 4), { ...pledge, entryTerm: 0 })).toBeUndefined();
+    expect(rollbackOf(store(4, 'b', 1, 2), { ...pledge, entryTerm: 0 })).toMatch(/entry 3/);
   });
 
   it('treats entries covered by a snapshot as present', () => {
     const snapshot = { index: 3, term: 4, members, data: '' };
     const state = { ...store(4, 'b'), snapshot, commitIndex: 3 };
-    expect(forgotten(state, { ...pledge, index: 2, entryTerm: 2 })).toBeUndefined();
-    expect(forgotten(state, { ...pledge, index: 4 })).toMatch(/entry 4/);
+    expect(rollbackOf(state, { ...pledge, index: 2, entryTerm: 2 })).toBeUndefined();
+    expect(rollbackOf(state, { ...pledge, index: 4 })).toMatch(/entry 4/);
   });
 });
 
 describe('merging two pledges (durable states) of one member', () => {
   it('keeps the newer one if the terms differ', () => {
     const newer = { term: 5, votedFor: null, index: 0, entryTerm: 0 };
-    expect(joinPledges(pledge, newer)).toBe(newer);
-    expect(joinPledges(newer, pledge)).toBe(newer);
+    expect(mergePledges(pledge, newer)).toBe(newer);
+    expect(mergePledges(newer, pledge)).toBe(newer);
   });
 
   it('keeps the vote and the higher log position if the terms are equal', () => {
     const further = { term: 4, votedFor: null, index: 7, entryTerm: 4 };
     const both = { term: 4, votedFor: 'b', index: 7, entryTerm: 4 };
-    expect(joinPledges(pledge, further)).toEqual(both);
-    expect(joinPledges(further, pledge)).toEqual(both);
-    expect(joinPledges(both, pledge)).toBe(both);
+    expect(mergePledges(pledge, further)).toEqual(both);
+    expect(mergePledges(further, pledge)).toEqual(both);
+    expect(mergePledges(both, pledge)).toBe(both);
   });
 });

@@ -97,19 +97,19 @@ describe('persisting before sending (rule 3)', () => {
     const log = new ReplicatedLog(undefined, [list(1, 1, 'a')]);
     const queue = new PersistQueue();
     const message = { type: 'vote-reply', term: 2, granted: true } as const;
-    expect(queue.mayGo('b', message, true)).toBe(true);
+    expect(queue.passOrHold('b', message, true)).toBe(true);
     queue.markHardState();
-    expect(queue.mayGo('b', message, false)).toBe(false);
+    expect(queue.passOrHold('b', message, false)).toBe(false);
     const batch = queue.take(log, 2, 'b', 1);
     expect(batch?.hardState).toEqual({ term: 2, votedFor: 'b' });
     expect(batch?.mustSync).toBe(true);
     log.append(command(2, 2));
     queue.markAppended(2);
-    expect(queue.mayGo('c', message, true)).toBe(false);
+    expect(queue.passOrHold('c', message, true)).toBe(false);
     const released: OutboundMessage[] = [];
     queue.done(batch?.token ?? 0, log, released);
     expect(released.map(({ to }) => to)).toEqual(['b']);
-    expect(queue.mayGo('d', message, false)).toBe(true);
+    expect(queue.passOrHold('d', message, false)).toBe(true);
   });
 });
 

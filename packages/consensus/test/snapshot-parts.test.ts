@@ -29,8 +29,8 @@ class Receiver {
     this.core.receive('a', message, 10);
     for (let next = 0; ; ) {
       const outputs: Outputs = this.core.takeOutputs();
-      for (const { message: said } of outputs.messages) {
-        if (said.type === 'snapshot-part-reply') next = said.next;
+      for (const { message: reply } of outputs.messages) {
+        if (reply.type === 'snapshot-part-reply') next = reply.next;
       }
       if (outputs.install) {
         this.installed = outputs.install.data;
@@ -91,17 +91,17 @@ describe('a snapshot sent in parts', () => {
 
   it('replaces the large entries that it covers, which are not retained in the log', () => {
     const core = new Consensus({ self: 'a' }, bootstrapState(makeMembers([voter('a')])), () => 0.5, 0);
-    const carryOut = () => {
+    const drainOutputs = () => {
       while (core.hasOutputs()) {
         const { persist } = core.takeOutputs();
         if (persist) core.persisted(persist.token, 10);
       }
     };
     core.tick(5000);
-    carryOut();
+    drainOutputs();
     core.propose([{ payload: 'large', bytes: 3_000_000 }], 5000);
     core.propose([{ payload: 'large', bytes: 3_000_000 }], 5000);
-    carryOut();
+    drainOutputs();
     core.compact(core.commitIndex, '[]');
     expect(core.lastIndex - core.firstIndex + 1).toBe(1);
   });

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { agentQuestion, answerInShort } from '../src/crm/agent-questions.ts';
+import { formatAgentQuery, parseAgentQuery } from '../src/crm/agent-questions.ts';
 
 const AGENTS = ['ocf:heartbeat:Dummy', 'ocf:heartbeat:IPaddr2', 'ocf:pacemaker:Dummy', 'stonith:fence_x'];
 
@@ -12,10 +12,10 @@ test.each([
   ['providers:Dummy', ['heartbeat pacemaker']],
   ['providers:nothing', []],
 ])('the query %s returns the same result as in crmsh', (word, lines) => {
-  const question = agentQuestion(word);
-  expect(question && answerInShort(question, AGENTS)).toEqual(lines);
+  const question = parseAgentQuery(word);
+  expect(question && formatAgentQuery(question, AGENTS)).toEqual(lines);
 });
 
 test('a partial agent name is not a query', () => {
-  expect(agentQuestion('ocf:heartbeat')).toBeUndefined();
+  expect(parseAgentQuery('ocf:heartbeat')).toBeUndefined();
 });

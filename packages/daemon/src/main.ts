@@ -1,7 +1,7 @@
 // holdfastd: the cluster daemon that runs on every node.
 import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
-import { takePriority } from '@holdfast/executor';
+import { raisePriority } from '@holdfast/executor';
 import { EXIT } from '@holdfast/model';
 import { ClusterNode } from '@holdfast/node';
 import { DEFAULT_CONFIGURATION_PATH } from './configuration/local-configuration.ts';
@@ -55,7 +55,7 @@ const values = readArguments();
 if (values.version) process.stdout.write(`holdfastd ${DAEMON_VERSION}\n`);
 else if (values.help) process.stdout.write(USAGE);
 else {
-  takePriority();
+  raisePriority();
   await runDaemon(values.config, {
     ...networkAdapters(GOSSIP_TOPICS),
     ...hostAdapters(programFiles()),

@@ -4,19 +4,19 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { EMPTY_REVISIONED_CONFIGURATION } from '@holdfast/model';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
-import { CallPort } from '../src/agent-commands/call-port.ts';
+import { AgentCommandServer } from '../src/agent-commands/call-port.ts';
 
 describe('a command that an agent calls', () => {
   let directory = '';
   let folder = '';
-  let port: CallPort;
+  let port: AgentCommandServer;
   let values: Record<string, string> = {};
 
   beforeEach(() => {
     directory = mkdtempSync(join(tmpdir(), "holdfast 'commands'-"));
     folder = join(directory, 'commands');
     values = { short: 'x' };
-    port = new CallPort({
+    port = new AgentCommandServer({
       folder,
       socket: join(directory, 'socket'),
       cluster: {
@@ -108,7 +108,7 @@ describe('a command that an agent calls', () => {
     port.stop();
     const source = new URL('../src/agent-commands/call-port.ts', import.meta.url).href;
     const program = `
-      const { CallPort } = await import(${JSON.stringify(source)});
+      const { AgentCommandServer } = await import(${JSON.stringify(source)});
       const configuration = { nodes: [], options: [] };
       const cluster = {
         self: 'n1',
@@ -116,7 +116,7 @@ describe('a command that an agent calls', () => {
         configuration: () => ({ configuration, revisions: new Map() }),
         request: () => process.exit(1),
       };
-      new CallPort({ folder: ${JSON.stringify(folder)}, socket: '', cluster }).start();
+      new AgentCommandServer({ folder: ${JSON.stringify(folder)}, socket: '', cluster }).start();
       console.log('started');`;
     const args = ['--conditions', 'source', '--input-type=module', '-e', program];
     const daemon = spawn(process.execPath, args, { stdio: ['ignore', 'pipe', 'inherit'], timeout: 20_000 });

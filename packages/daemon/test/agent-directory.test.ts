@@ -21,7 +21,7 @@ function directory(node: string, { silent = [] as string[], old = [] as string[]
       agents.filter(has).map((agent) => ({ agent, metadata: `<${node}/>`, reads: [] })),
     installed: () => INSTALLED[node] ?? [],
     others: () => Object.keys(INSTALLED).filter((each) => each !== node),
-    ask: async (member, request): Promise<AgentsReport> => {
+    queryPeer: async (member, request): Promise<AgentsReport> => {
       asked.push(member);
       if (silent.includes(member)) throw new Error('no answer');
       if (old.includes(member)) return decodeAgentsReport(encodeJson({ ok: false, error: {} }));
@@ -35,7 +35,7 @@ function directory(node: string, { silent = [] as string[], old = [] as string[]
 test('an agent installed on another node is described by that node, and the result is cached', async () => {
   const { directory: n1, asked } = directory('n1');
   const request = { agents: ['ocf:a:one', 'ocf:a:two', 'systemd:x'], describe: true };
-  const told = {
+  const expected = {
     node: 'n1',
     missing: ['ocf:a:two', 'systemd:x'],
     descriptions: [
@@ -44,8 +44,8 @@ test('an agent installed on another node is described by that node, and the resu
     ],
     unheard: [],
   };
-  expect(await n1.ofCluster(request)).toEqual(told);
-  expect(await n1.ofCluster(request)).toEqual(told);
+  expect(await n1.ofCluster(request)).toEqual(expected);
+  expect(await n1.ofCluster(request)).toEqual(expected);
   expect(asked).toEqual(['n2', 'n3']);
 });
 

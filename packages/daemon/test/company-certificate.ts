@@ -4,13 +4,13 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
 /** A self-signed certificate for 127.0.0.1 and its key. Clients do not trust it by default. */
-export class CompanyCertificate {
-  readonly #folder = mkdtempSync(join(tmpdir(), 'holdfast-company-'));
-  readonly file = join(this.#folder, 'cert.pem');
+export class SelfSignedCertificate {
+  readonly #directory = mkdtempSync(join(tmpdir(), 'holdfast-company-'));
+  readonly file = join(this.#directory, 'cert.pem');
   readonly pair: { readonly cert: string; readonly key: string };
 
   constructor() {
-    const key = join(this.#folder, 'key.pem');
+    const key = join(this.#directory, 'key.pem');
     const name = ['-subj', '/CN=company', '-addext', 'subjectAltName=IP:127.0.0.1'];
     const kind = ['-x509', '-newkey', 'ec', '-pkeyopt', 'ec_paramgen_curve:P-256', '-nodes', '-days', '2'];
     execFileSync('openssl', ['req', ...kind, ...name, '-keyout', key, '-out', this.file], {
@@ -20,6 +20,6 @@ export class CompanyCertificate {
   }
 
   remove(): void {
-    rmSync(this.#folder, { recursive: true, force: true });
+    rmSync(this.#directory, { recursive: true, force: true });
   }
 }

@@ -13,9 +13,9 @@ test('a configuration is received as sent, and unchanged lists are not sent agai
   expect(sent.tags?.length).toBe(5);
   expect(receiver.take(sent)).toEqual(first);
   const second: Configuration = { ...first, tags: first.tags.slice(1) };
-  const news = sender.lists(second);
-  expect(Object.keys(news)).toEqual(['tags']);
-  expect(receiver.take(news)).toEqual(second);
+  const update = sender.lists(second);
+  expect(Object.keys(update)).toEqual(['tags']);
+  expect(receiver.take(update)).toEqual(second);
   expect(sender.lists({ ...second })).toEqual({});
   expect(receiver.take({})).toEqual(second);
 });

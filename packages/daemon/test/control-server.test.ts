@@ -4,10 +4,10 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import {
   applyChange,
-  ConfigurationReading,
   EMPTY_REVISIONED_CONFIGURATION,
   type RevisionedConfiguration,
   revisionedConfigurationToJson,
+  StreamableConfiguration,
 } from '@holdfast/model';
 import type { ApiResponse, StatusReport } from '@holdfast/protocol';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
@@ -88,7 +88,7 @@ describe('control server', () => {
     });
     const state = applyChange(EMPTY_REVISIONED_CONFIGURATION, { operations }) as RevisionedConfiguration;
     await server.stop();
-    const handlers = { 'GET /v1/configuration': () => ok(new ConfigurationReading(state)) };
+    const handlers = { 'GET /v1/configuration': () => ok(new StreamableConfiguration(state)) };
     const errors: unknown[] = [];
     server = new ControlServer({ socketPath, handlers, watch, logger: { log: (each) => errors.push(each) } });
     await server.start();

@@ -16,7 +16,7 @@ import { networkAdapters } from '../src/lifecycle/network-adapters.ts';
 import type { NodeCore } from '../src/member/node-core.ts';
 
 /** A stub core that handles only invitations and joins, for testing the daemon with a real disk and network. */
-class DoorkeeperCore implements NodeCore {
+class JoinOnlyCore implements NodeCore {
   readonly #options: NodeOptions;
   #invitation: { peerId: string; expiresAtMs: number } | undefined;
   constructor(options: NodeOptions) {
@@ -109,7 +109,7 @@ async function startDaemon(
       adapters: {
         ...networkAdapters([]),
         ...hostAdapters({ policyWorker: new URL('file:///none'), accessWorker: new URL('file:///none') }),
-        createCore: (options) => new DoorkeeperCore(options),
+        createCore: (options) => new JoinOnlyCore(options),
       },
       logger: {
         log: ({ event }) => onLog(event),

@@ -1,13 +1,13 @@
 import { writeFileSync } from 'node:fs';
 import { HoldfastError } from '@holdfast/model';
 import { expect, test } from 'vitest';
-import { asDiskTrouble } from '../src/lifecycle/disk-trouble.ts';
+import { asDiskError } from '../src/lifecycle/disk-trouble.ts';
 
 function errorOf(path: string): unknown {
   try {
     writeFileSync(path, 'x');
   } catch (error) {
-    return asDiskTrouble(error);
+    return asDiskError(error);
   }
   return undefined;
 }
@@ -16,5 +16,5 @@ test('a full disk is reported as STORE_WRITE_FAILED, and other errors are passed
   expect(errorOf('/dev/full')).toMatchObject({ code: 'STORE_WRITE_FAILED', exitCode: 69 });
   expect(errorOf('/nowhere/file')).toMatchObject({ code: 'ENOENT' });
   const known = new HoldfastError('NO_QUORUM');
-  expect(asDiskTrouble(known)).toBe(known);
+  expect(asDiskError(known)).toBe(known);
 });

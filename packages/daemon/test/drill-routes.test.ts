@@ -1,6 +1,6 @@
 import type { DrillAuthor } from '@holdfast/protocol';
 import { expect, test } from 'vitest';
-import type { DrillDesk } from '../../observe/src/drills/drill-desk.ts';
+import type { DrillCoordinator } from '../../observe/src/drills/drill-desk.ts';
 import type { AccessControl } from '../src/access/access-control.ts';
 import { drillRoutes } from '../src/control/drill-routes.ts';
 
@@ -9,16 +9,19 @@ const body = { resource: 'web', kind: 'move', probe: 'monitor', origin: 'drill w
 test.each([
   [true, ['web-move-1']],
   [false, []],
-])('a drill is cancelled only if its client disconnected during preparation (%s)', async (hasGone, ended) => {
-  const told: string[] = [];
-  const desk = {
-    order: async () => ({ id: 'web-move-1', runner: 'n2', forecast: [] }),
-    end: async (name: string) => void told.push(name),
-  } as unknown as DrillDesk;
-  const access = { demandEverything: async () => undefined } as unknown as AccessControl;
-  const authorOf = async (): Promise<DrillAuthor> => ({ user: 'alice', host: 'n1', command: 'drill web' });
-  const routes = drillRoutes(() => desk, access, authorOf);
-  const signal = hasGone ? AbortSignal.abort() : new AbortController().signal;
-  await routes['POST /v1/drill']?.(body, { peer: null, signal });
-  expect(told).toEqual(ended);
-});
+])(
+  'a drill is cancelled only if its client disconnected during preparation (%s)',
+  async (hasGone, expected) => {
+    const cancelled: string[] = [];
+    const coordinator = {
+      order: async () => ({ id: 'web-move-1', runner: 'n2', forecast: [] }),
+      end: async (name: string) => void cancelled.push(name),
+    } as unknown as DrillCoordinator;
+    const access = { demandEverything: async () => undefined } as unknown as AccessControl;
+    const authorOf = async (): Promise<DrillAuthor> => ({ user: 'alice', host: 'n1', command: 'drill web' });
+    const routes = drillRoutes(() => coordinator, access, authorOf);
+    const signal = hasGone ? AbortSignal.abort() : new AbortController().signal;
+    await routes['POST /v1/drill']?.(body, { peer: null, signal });
+    expect(cancelled).toEqual(expected);
+  },
+);

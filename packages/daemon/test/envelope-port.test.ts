@@ -9,7 +9,7 @@ const joiner: TransportPeer = { name: 'joiner-T', peerId: 'T', addresses: [], ro
 
 let admitted: string[][];
 let sent: string[];
-let heard: unknown[];
+let received: unknown[];
 let logs: LogRecord[];
 let dropped: Set<string>;
 let leftBehind: string[];
@@ -22,7 +22,7 @@ beforeEach(() => {
   talk = Promise.resolve();
   admitted = [];
   sent = [];
-  heard = [];
+  received = [];
   logs = [];
   dropped = new Set();
   leftBehind = [];
@@ -49,9 +49,9 @@ beforeEach(() => {
     logger: { log: (record) => void logs.push(record) },
     epochs: new EpochGuard('U+1'),
     onLeftBehind: (cluster) => void leftBehind.push(cluster),
-    onMessage: (from, link, message) => void heard.push([from, link, message]),
+    onMessage: (from, link, message) => void received.push([from, link, message]),
     onGossip: () => undefined,
-    mayTalk: () => talk,
+    verifyIdentity: () => talk,
   });
 });
 
@@ -69,7 +69,7 @@ test('a joining node stays admitted for ten seconds after using its invitation, 
 
 test('malformed frames are dropped and logged at most once per second', () => {
   for (let count = 0; count < 50; count += 1) port.receive('n2', 0, new Uint8Array());
-  expect(heard).toEqual([]);
+  expect(received).toEqual([]);
   expect(logs.map((record) => record.fields.code)).toEqual(['FRAME_MALFORMED']);
 });
 
@@ -77,17 +77,17 @@ test('frames of a blocked peer are neither sent nor received', () => {
   dropped.add('n2');
   port.asDriverPort().send('n2', {});
   port.receive('n2', 0, new TextEncoder().encode('{}'));
-  expect([sent, heard]).toEqual([[], []]);
+  expect([sent, received]).toEqual([[], []]);
   dropped.clear();
   port.asDriverPort().send('n2', {});
   port.receive('n2', 1, new TextEncoder().encode('{"a":1}'));
-  expect([sent, heard]).toEqual([['n2'], [['n2', 1, { a: 1 }]]]);
+  expect([sent, received]).toEqual([['n2'], [['n2', 1, { a: 1 }]]]);
 });
 
 test('rule 10: a peer with an older epoch is notified that it is barred', () => {
   port.receive('n2', 0, new Uint8Array(1));
   expect(sent).toEqual(['n2']);
-  expect(heard).toEqual([]);
+  expect(received).toEqual([]);
   expect(logs[0]?.fields.code).toBe('WRONG_CLUSTER');
 });
 
@@ -98,7 +98,7 @@ test('rule 10: a barred node reports that once and delivers no further messages'
   port.receive('n2', 0, notice('U+2'));
   port.receive('n2', 0, notice('U+2'));
   expect(leftBehind).toEqual(['U+2']);
-  expect(heard).toHaveLength(1);
+  expect(received).toHaveLength(1);
 });
 
 test('peers can only send queries until the duplicate identity check has passed', async () => {

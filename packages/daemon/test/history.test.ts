@@ -19,7 +19,7 @@ import { EventSource } from '../../observe/src/event-source.ts';
 import { readEvents } from '../../observe/src/history/event-reading.ts';
 import { History } from '../../observe/src/history/history.ts';
 import { packText, writeInput } from '../../observe/src/history/pack-input.ts';
-import { keepersOf } from '../../observe/src/history/shared-lines.ts';
+import { replicaNodesOf } from '../../observe/src/history/shared-lines.ts';
 import type { JsonText } from '../../observe/src/json-text.ts';
 
 /** The nodes and their histories. A node that is not in this map does not respond. */
@@ -28,11 +28,11 @@ const members = new Map<string, Member>();
 const off = new Set<string>();
 /** The names of the nodes that were queried. */
 let asked: string[] = [];
-let folder: string;
+let directory: string;
 
 interface Member {
   readonly history: History;
-  tell<Name extends EventName>(event: Name, fields: EventFields[Name], message?: string): void;
+  emit<Name extends EventName>(event: Name, fields: EventFields[Name], message?: string): void;
 }
 
 const logger = { log: () => undefined };
@@ -41,7 +41,7 @@ const nothing = { name: '', version: '', machine: {}, log: '', logProblem: null 
 function start(self: string, place = self): Member {
   const source = new EventSource({ logger, wallMs: Date.now });
   const history = new History({
-    folder: join(folder, place),
+    folder: join(directory, place),
     self,
     source,
     logger,
@@ -56,7 +56,7 @@ function start(self: string, place = self): Member {
         }));
         return { ok: true, value: { nodes } };
       },
-      ask: async ({ to, bytes }) => {
+      request: async ({ to, bytes }) => {
         asked.push(to);
         const member = members.get(to);
         if (!member) throw new Error('not connected');
@@ -66,10 +66,10 @@ function start(self: string, place = self): Member {
   });
   const member: Member = {
     history,
-    tell: (event, fields, message = event) => source.take({ level: 'info', event, message, fields }),
+    emit: (event, fields, message = event) => source.onRecord({ level: 'info', event, message, fields }),
   };
   members.set(self, member);
-  member.tell('booted', { node: self, incarnation: 1 });
+  member.emit('booted', { node: self, incarnation: 1 });
   return member;
 }
 
@@ -82,30 +82,30 @@ async function read(member: Member, words?: readonly string[]): Promise<HistoryR
   return parse(await member.history.read(query));
 }
 
-async function shared(): Promise<void> {
+async function replicated(): Promise<void> {
   await new Promise((resolve) => setTimeout(resolve, 800));
 }
 
 beforeEach(() => {
-  folder = mkdtempSync(join(tmpdir(), 'holdfast-history-'));
+  directory = mkdtempSync(join(tmpdir(), 'holdfast-history-'));
 });
 
 afterEach(async () => {
   for (const { history } of members.values()) await history.stop();
   members.clear();
   off.clear();
-  rmSync(folder, { recursive: true, force: true });
+  rmSync(directory, { recursive: true, force: true });
 });
 
 test("a node's events remain available after it is gone, and each event is listed once", async () => {
   const [n1, n2] = [start('n1'), start('n2'), start('n3')];
-  n1.tell('member-lost', { node: 'n9', incarnation: 4, unsafe: false });
+  n1.emit('member-lost', { node: 'n9', incarnation: 4, unsafe: false });
   for (const member of members.values())
-    member.tell('audit', { index: 17, who: 'alice', action: 'token for n4', reason: '', atMs: Date.now() });
-  await shared();
+    member.emit('audit', { index: 17, who: 'alice', action: 'token for n4', reason: '', atMs: Date.now() });
+  await replicated();
   expect((await read(n2, ['n9'])).events).toHaveLength(1);
   members.delete('n1');
-  rmSync(join(folder, 'n1'), { recursive: true, force: true });
+  rmSync(join(directory, 'n1'), { recursive: true, force: true });
   const { events, heard, unheard } = await read(n2);
   expect(heard).toEqual(['n2', 'n3']);
   expect(unheard).toEqual(['n1']);
@@ -116,8 +116,8 @@ test("a node's events remain available after it is gone, and each event is liste
 
 test('a query does not wait for a fenced node, because other nodes have copies of its events', async () => {
   const [n1, n2] = [start('n1'), start('n2'), start('n3')];
-  n1.tell('running-twice', { resource: 'db', node: 'n1' });
-  await shared();
+  n1.emit('running-twice', { resource: 'db', node: 'n1' });
+  await replicated();
   off.add('n1');
   asked = [];
   const { events, ...rest } = await read(n2, ['running-twice']);
@@ -130,13 +130,13 @@ test('a query does not wait for a fenced node, because other nodes have copies o
 
 test('attribute events have their own journal on every node, so they do not evict other events', async () => {
   const [n1] = [start('n1'), start('n2'), start('n3')];
-  n1.tell('attributes', { node: 'n1', changes: { pingd: '1' } });
-  n1.tell('running-twice', { resource: 'db', node: 'n1' });
-  await shared();
+  n1.emit('attributes', { node: 'n1', changes: { pingd: '1' } });
+  n1.emit('running-twice', { resource: 'db', node: 'n1' });
+  await replicated();
   for (const { history } of members.values()) await history.stop();
   for (const member of ['n1', 'n2', 'n3']) {
     const [attributes = '', events = ''] = ['attributes', 'events'].map((name) =>
-      readFileSync(join(folder, member, `${name}-00000001.log`), 'utf8'),
+      readFileSync(join(directory, member, `${name}-00000001.log`), 'utf8'),
     );
     expect([attributes.includes('pingd'), events.includes('pingd')]).toEqual([true, false]);
     expect([attributes.includes('running-twice'), events.includes('running-twice')]).toEqual([false, true]);
@@ -145,17 +145,17 @@ test('attribute events have their own journal on every node, so they do not evic
 
 test('an older node is sent each event only once, even though it stores none', async () => {
   const n1 = start('n1');
-  const told: string[] = [];
+  const payloads: string[] = [];
   const answer = async (bytes: Uint8Array) => {
-    told.push(Buffer.from(bytes).toString());
+    payloads.push(Buffer.from(bytes).toString());
     return Buffer.from('{"ok":false}');
   };
   members.set('n2', { history: { answer, stop: async () => undefined }, tell: () => undefined } as never);
   for (const resource of ['first', 'second']) {
-    n1.tell('running-twice', { resource, node: 'n1' });
-    await shared();
+    n1.emit('running-twice', { resource, node: 'n1' });
+    await replicated();
   }
-  expect(told.map((text) => [text.includes('first'), text.includes('second')])).toEqual([
+  expect(payloads.map((text) => [text.includes('first'), text.includes('second')])).toEqual([
     [true, false],
     [false, true],
   ]);
@@ -163,8 +163,8 @@ test('an older node is sent each event only once, even though it stores none', a
 
 test('the logs of many nodes share the size limit of one support report', async () => {
   const [n1] = Array.from({ length: 40 }, (_, at) => start(`n${at + 1}`));
-  const told = parse<SupportReport>(await n1!.history.support({ sinceMs: 0, untilMs: 9 }));
-  const chars = Object.values(told.members).map((member) => Number(member?.machine.logChars));
+  const payloads = parse<SupportReport>(await n1!.history.support({ sinceMs: 0, untilMs: 9 }));
+  const chars = Object.values(payloads.members).map((member) => Number(member?.machine.logChars));
   expect(chars).toHaveLength(40);
   expect(Math.min(...chars)).toBeGreaterThan(500_000);
   expect(chars.reduce((sum, each) => sum + each, 0)).toBeLessThan(40 * 1024 * 1024);
@@ -172,7 +172,7 @@ test('the logs of many nodes share the size limit of one support report', async 
 
 test('a read that reaches its time limit returns the newest events', async () => {
   const journal = new Journal({
-    ...{ folder, name: 'events', totalBytes: 1_000_000, segmentBytes: 100 },
+    ...{ folder: directory, name: 'events', totalBytes: 1_000_000, segmentBytes: 100 },
     onProblem: () => undefined,
   });
   for (const atMs of [1, 2, 3]) {
@@ -198,15 +198,17 @@ test('a configuration version that cannot be stored is not fatal, and the next o
 
 test('passwords in events are masked before they are stored', async () => {
   const n1 = start('n1');
-  n1.tell('attributes', { node: 'n1', changes: { admin_password: 'hunter2', pingd: '1' } });
+  n1.emit('attributes', { node: 'n1', changes: { admin_password: 'hunter2', pingd: '1' } });
   const { events } = await read(n1);
   expect(events.at(-1)?.fields).toMatchObject({ changes: { admin_password: '******', pingd: '1' } });
-  const texts = readdirSync(join(folder, 'n1')).map((file) => readFileSync(join(folder, 'n1', file), 'utf8'));
+  const texts = readdirSync(join(directory, 'n1')).map((file) =>
+    readFileSync(join(directory, 'n1', file), 'utf8'),
+  );
   expect(texts.join()).not.toContain('hunter2');
 });
 
 test('a node whose history directory is unusable keeps working, and malformed requests are rejected', async () => {
-  writeFileSync(join(folder, 'n1'), 'no folder');
+  writeFileSync(join(directory, 'n1'), 'no folder');
   const n1 = start('n1');
   expect((await read(n1)).events).toEqual([]);
   await expect(n1.history.answer(Buffer.from('{"kind":"delete"}'))).rejects.toThrow('kind');
@@ -279,7 +281,7 @@ test('a configuration that is too large is not archived, but its audit event and
 test('a replacement node fetches the earlier history from its peers', async () => {
   start('n1');
   const n2 = start('n2');
-  n2.tell('running-twice', { resource: 'db', node: 'n2' });
+  n2.emit('running-twice', { resource: 'db', node: 'n2' });
   await n2.history.stop();
   members.delete('n3');
   const source = new EventSource({ logger, wallMs: Date.now });
@@ -293,13 +295,13 @@ test('a replacement node fetches the earlier history from its peers', async () =
       voters: () => ['n1', 'n2', 'n3'],
       members: () => [],
       status: async () => ({ ok: true, value: { nodes: [] } }),
-      ask: ({ to, bytes }) => members.get(to)!.history.answer(bytes),
+      request: ({ to, bytes }) => members.get(to)!.history.answer(bytes),
     },
-    take: (lines) => void taken.push(...lines),
+    store: (lines) => void taken.push(...lines),
     pauseMs: 1,
   });
   const fields = { leader: 'n2', term: 2 };
-  source.take({ level: 'info', event: 'leader-changed', message: '', fields });
+  source.onRecord({ level: 'info', event: 'leader-changed', message: '', fields });
   await expect.poll(() => JSON.stringify(taken)).toContain('running-twice');
   catchUp.stop();
 });
@@ -317,7 +319,7 @@ test('the input of a transition is stored without passwords, and can be read fro
   while (!step.done) step = steps.next();
   const packed = await packText(step.value);
   expect(gunzipSync(packed).toString()).not.toContain('hunter2');
-  n1.history.keepInput('3.12', packed);
+  n1.history.storeInput('3.12', packed);
   members.delete('n1');
   await expect
     .poll(async () => parse(await n2.history.input('3.12')))
@@ -326,7 +328,7 @@ test('the input of a transition is stored without passwords, and can be read fro
 });
 
 test("a node's events are replicated to the next three nodes", () => {
-  expect(keepersOf('n2', ['n1', 'n2', 'n3', 'n4', 'n5'])).toEqual(['n3', 'n4', 'n5']);
-  expect(keepersOf('n4', ['n1', 'n2', 'n3', 'n4', 'n5'])).toEqual(['n5', 'n1', 'n2']);
-  expect(keepersOf('n1', ['n1'])).toEqual([]);
+  expect(replicaNodesOf('n2', ['n1', 'n2', 'n3', 'n4', 'n5'])).toEqual(['n3', 'n4', 'n5']);
+  expect(replicaNodesOf('n4', ['n1', 'n2', 'n3', 'n4', 'n5'])).toEqual(['n5', 'n1', 'n2']);
+  expect(replicaNodesOf('n1', ['n1'])).toEqual([]);
 });

@@ -1,6 +1,6 @@
 import type { JoinRequest } from '@holdfast/protocol';
 import { expect, test } from 'vitest';
-import { answerJoin, encodeJson } from '../src/join/join-requests.ts';
+import { encodeJson, handleJoinRequest } from '../src/join/join-requests.ts';
 
 test('a joining node of version 0.3.0 or older sends no feature level, and level 2 is assumed', async () => {
   const levels: unknown[] = [];
@@ -9,6 +9,7 @@ test('a joining node of version 0.3.0 or older sends no feature level, and level
     return { ok: true, value: null } as const;
   };
   const request = { name: 'd', peerId: 'p', addresses: ['d:1'] };
-  for (const each of [request, { ...request, featureLevel: 7 }]) await answerJoin(encodeJson(each), admit);
+  for (const each of [request, { ...request, featureLevel: 7 }])
+    await handleJoinRequest(encodeJson(each), admit);
   expect(levels).toEqual([2, 7]);
 });

@@ -135,12 +135,12 @@ test('a 20 MB snapshot reaches a new member without delaying heartbeats', async 
   const delay = monitorEventLoopDelay({ resolution: 5 });
   for (const host of hosts) host.transport.setPeers(peers);
   await expect.poll(() => newcomer.heartbeatsMs.length, { timeout: 10_000, interval: 5 }).toBeGreaterThan(0);
-  const beganMs = performance.now();
+  const startMs = performance.now();
   delay.enable();
   await expect.poll(() => newcomer.installed !== undefined, { timeout: LIMIT_MS, interval: 20 }).toBe(true);
-  const tookMs = performance.now() - beganMs;
+  const tookMs = performance.now() - startMs;
   delay.disable();
-  await expect.poll(() => newcomer.heartbeatsMs.at(-1)! - beganMs > tookMs).toBe(true);
+  await expect.poll(() => newcomer.heartbeatsMs.at(-1)! - startMs > tookMs).toBe(true);
   const gaps = newcomer.heartbeatsMs.map((atMs, at) => atMs - (newcomer.heartbeatsMs[at - 1] ?? atMs));
   const largestGapMs = Math.max(...gaps);
   console.log(

@@ -4,13 +4,13 @@ import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
 import { readLog, readProgram } from '../src/logging/log-reading.ts';
 
-const folder = mkdtempSync(join(tmpdir(), 'holdfast-log-'));
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
+const directory = mkdtempSync(join(tmpdir(), 'holdfast-log-'));
+afterAll(() => rmSync(directory, { recursive: true, force: true }));
 
 const record = (time: number, more = '') => JSON.stringify({ level: 'info', time, msg: `at ${time}${more}` });
 
 test('reads the records in a time window, together with their continuation lines', async () => {
-  const path = join(folder, 'log');
+  const path = join(directory, 'log');
   writeFileSync(path, [record(1), record(5), '  a stack', record(6), record(9), '{"ti'].join('\n'));
   const { lines, problem } = await readLog(path, { sinceMs: 5, untilMs: 8 });
   expect(lines).toEqual([record(5), '  a stack', record(6)]);
@@ -18,7 +18,7 @@ test('reads the records in a time window, together with their continuation lines
 });
 
 test('reads only the newest part of a long log, and reports the truncation', async () => {
-  const path = join(folder, 'long');
+  const path = join(directory, 'long');
   writeFileSync(path, Array.from({ length: 60_000 }, (_, time) => record(time, 'x'.repeat(200))).join('\n'));
   const { lines, problem } = await readLog(path, { sinceMs: 0, untilMs: 59_999 });
   expect(lines.at(-1)).toContain('at 59999x');
@@ -30,7 +30,7 @@ test('reads only the newest part of a long log, and reports the truncation', asy
 });
 
 test('reports that older records are missing if the log was rotated within the window', async () => {
-  const path = join(folder, 'rotated.log');
+  const path = join(directory, 'rotated.log');
   writeFileSync(path, record(5));
   expect(await readLog(path, { sinceMs: 3, untilMs: 8 })).toEqual({ lines: [record(5)], problem: null });
   writeFileSync(`${path}.1`, record(4));
@@ -40,16 +40,16 @@ test('reports that older records are missing if the log was rotated within the w
 });
 
 test('returns no lines instead of failing if the log is missing or empty', async () => {
-  expect(await readLog(join(folder, 'none'), { sinceMs: 0, untilMs: 1 })).toMatchObject({ lines: [] });
-  writeFileSync(join(folder, 'empty'), '');
-  expect(await readLog(join(folder, 'empty'), { sinceMs: 0, untilMs: 1 })).toEqual({
+  expect(await readLog(join(directory, 'none'), { sinceMs: 0, untilMs: 1 })).toMatchObject({ lines: [] });
+  writeFileSync(join(directory, 'empty'), '');
+  expect(await readLog(join(directory, 'empty'), { sinceMs: 0, untilMs: 1 })).toEqual({
     lines: [],
     problem: null,
   });
 });
 
 test('returns partial output and the problem if the log program fails or times out', async () => {
-  const window = { sinceMs: 0, untilMs: 9, mostChars: 1000 };
+  const window = { sinceMs: 0, untilMs: 9, maxChars: 1000 };
   const read = (script: string, timeoutMs = 10_000) => readProgram(['sh', '-c', script], window, timeoutMs);
   const line = record(1).replaceAll('"', '\\"');
   expect(await read(`echo "${line}"`)).toEqual({ lines: [record(1)], problem: null });

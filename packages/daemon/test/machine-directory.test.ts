@@ -19,15 +19,15 @@ test("collects each host's facts, and lists the nodes that are unreachable or to
   const there = new MachineDirectory({
     facts: factsOf('c', 5000),
     others: () => [],
-    ask: () => Promise.reject(),
+    queryPeer: () => Promise.reject(),
   });
   const old = new TextEncoder().encode('{"ok":false,"error":{"code":"UNKNOWN_PEER"}}');
   const here = new MachineDirectory({
     facts: factsOf('b'),
     others: () => ['c', 'old', 'away'],
-    ask: async (member, bytes) => {
+    queryPeer: async (member, bytes) => {
       if (member === 'away') throw new Error('not connected');
-      return member === 'old' ? old : there.answer(bytes);
+      return member === 'old' ? old : there.handleRequest(bytes);
     },
   });
   const { machines, unheard } = await here.ofCluster(['ocf:x:y']);
@@ -38,5 +38,5 @@ test("collects each host's facts, and lists the nodes that are unreachable or to
   ]);
   expect(machines.map(({ timing }) => timing?.detectionTimeoutMs)).toEqual([undefined, 5000]);
   expect(Math.abs((machines[1]?.clockAheadMs ?? 0) - 5000)).toBeLessThan(1000);
-  expect(() => there.answer(old)).toThrow(/no list of names/);
+  expect(() => there.handleRequest(old)).toThrow(/no list of names/);
 });

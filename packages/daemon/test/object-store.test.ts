@@ -1,13 +1,13 @@
 import { createServer, type IncomingMessage, type Server } from 'node:http';
 import { createServer as createSecureServer } from 'node:https';
 import type { AddressInfo } from 'node:net';
-import type { ObjectQuestion } from '@holdfast/node';
+import type { WitnessRequest } from '@holdfast/node';
 import { afterEach, describe, expect, it } from 'vitest';
 import { ObjectStore } from '../src/witness/object-store.ts';
 import { readStoreAddress } from '../src/witness/store-address.ts';
-import { CompanyCertificate } from './company-certificate.ts';
+import { SelfSignedCertificate } from './company-certificate.ts';
 
-type Mood =
+type StoreBehaviour =
   | 'honest'
   | 'ignores the condition'
   | 'checks first and writes later'
@@ -24,7 +24,9 @@ const HOUR_MS = 3_600_000;
 let server: Server | undefined;
 
 /** Starts a fake object store on the loopback address with the given behaviour. */
-async function openStore(mood: Mood): Promise<{ store: string; objects: Map<string, string> }> {
+async function openStore(
+  behaviour: StoreBehaviour,
+): Promise<{ store: string; objects: Map<string, string> }> {
   const objects = new Map<string, string>();
   const served = new WeakSet<object>();
   server = createServer(async (request, response) => {
@@ -33,28 +35,28 @@ async function openStore(mood: Mood): Promise<{ store: string; objects: Map<stri
     const path = request.url ?? '';
     const known = objects.get(path);
     const answer = (status: number, text = '') => response.writeHead(status).end(text);
-    const wallMs = Date.now() + (mood === 'an hour ahead' ? HOUR_MS : 0);
+    const wallMs = Date.now() + (behaviour === 'an hour ahead' ? HOUR_MS : 0);
     response.setHeader('date', new Date(wallMs).toUTCString());
     const isKept = served.has(request.socket);
     served.add(request.socket);
-    if (mood === 'hangs up' || (mood === 'keeps no connection' && isKept)) request.socket.destroy();
+    if (behaviour === 'hangs up' || (behaviour === 'keeps no connection' && isKept)) request.socket.destroy();
     else if (Math.abs(signedAtMs(request) - wallMs) > HOUR_MS / 4)
       answer(403, '<Error><Code>RequestTimeTooSkewed</Code></Error>');
-    else if (mood === 'has no bucket') answer(404, '<Error><Code>NoSuchBucket</Code></Error>');
-    else if (mood === 'shows no list' && request.method === 'GET' && known === undefined)
+    else if (behaviour === 'has no bucket') answer(404, '<Error><Code>NoSuchBucket</Code></Error>');
+    else if (behaviour === 'shows no list' && request.method === 'GET' && known === undefined)
       answer(403, '<Error><Code>AccessDenied</Code></Error>');
-    else if (mood === 'refuses') answer(403, '<Error><Code>AccessDenied</Code></Error>');
-    else if (mood === 'talks nonsense') answer(200, 'welcome to the hotel');
+    else if (behaviour === 'refuses') answer(403, '<Error><Code>AccessDenied</Code></Error>');
+    else if (behaviour === 'talks nonsense') answer(200, 'welcome to the hotel');
     else if (request.method === 'DELETE') answer(objects.delete(path) ? 204 : 404);
     else if (request.method === 'GET') answer(known === undefined ? 404 : 200, known);
     else if (
       known !== undefined &&
-      mood !== 'ignores the condition' &&
+      behaviour !== 'ignores the condition' &&
       request.headers['if-none-match'] === '*'
     )
       answer(412);
     else {
-      if (mood === 'checks first and writes later') await letOthersArrive();
+      if (behaviour === 'checks first and writes later') await letOthersArrive();
       objects.set(path, Buffer.concat(chunks).toString());
       answer(200);
     }
@@ -82,9 +84,9 @@ afterEach(() => {
 });
 
 const settings = { keyId: 'key', secret: 'secret' };
-const ask = (member: string, action: ObjectQuestion['action'], store: string) =>
+const send = (member: string, action: WitnessRequest['action'], store: string) =>
   new ObjectStore(member).ask({ action, object: { store, name: 'cluster/3-7' }, settings });
-const askMarked = (member: string, action: ObjectQuestion['action'], store: string) =>
+const sendMarked = (member: string, action: WitnessRequest['action'], store: string) =>
   new ObjectStore(member).ask({
     action,
     object: { store, name: 'cluster/3-7', voters: ['n1', 'n2'] },
@@ -94,12 +96,12 @@ const askMarked = (member: string, action: ObjectQuestion['action'], store: stri
 describe('a witness object with markers', () => {
   const CLAIM = '/bucket/folder/cluster/3-7';
 
-  it.each(['honest', 'shows no list'] as const)('is won by the first claimant (%s)', async (mood) => {
-    const { store, objects } = await openStore(mood);
-    expect(await askMarked('n1', 'prepare', store)).toEqual({});
-    expect(await askMarked('n2', 'look', store)).toEqual({});
+  it.each(['honest', 'shows no list'] as const)('is won by the first claimant (%s)', async (behaviour) => {
+    const { store, objects } = await openStore(behaviour);
+    expect(await sendMarked('n1', 'prepare', store)).toEqual({});
+    expect(await sendMarked('n2', 'look', store)).toEqual({});
     for (const member of ['n1', 'n2', 'n1'])
-      expect(await askMarked(member, 'create', store)).toEqual({ owner: 'n1' });
+      expect(await sendMarked(member, 'create', store)).toEqual({ owner: 'n1' });
     expect([...objects.keys()].sort()).toEqual([CLAIM, `${CLAIM}.n1`, `${CLAIM}.n2`]);
   });
 
@@ -107,43 +109,43 @@ describe('a witness object with markers', () => {
     'cannot be won by the other node after %j is deleted',
     async (suffixes) => {
       const { store, objects } = await openStore('honest');
-      await askMarked('n1', 'prepare', store);
-      await askMarked('n1', 'create', store);
+      await sendMarked('n1', 'prepare', store);
+      await sendMarked('n1', 'create', store);
       for (const suffix of suffixes) objects.delete(`${CLAIM}${suffix}`);
       for (let attempt = 0; attempt < 2; attempt++)
-        expect((await askMarked('n2', 'create', store)).owner).not.toBe('n2');
+        expect((await sendMarked('n2', 'create', store)).owner).not.toBe('n2');
     },
   );
 
   it('is rewritten by its winner after the object store is restored from a backup', async () => {
     const { store, objects } = await openStore('honest');
-    await askMarked('n1', 'prepare', store);
+    await sendMarked('n1', 'prepare', store);
     const backup = [...objects];
-    await askMarked('n1', 'create', store);
-    expect(await askMarked('n1', 'keep', store)).toEqual({ owner: 'n1' });
+    await sendMarked('n1', 'create', store);
+    expect(await sendMarked('n1', 'keep', store)).toEqual({ owner: 'n1' });
     objects.clear();
     for (const [name, body] of backup) objects.set(name, body);
-    expect(await askMarked('n1', 'keep', store)).toEqual({ owner: 'n1', vanished: true });
-    expect(await askMarked('n2', 'create', store)).toEqual({ owner: 'n1' });
+    expect(await sendMarked('n1', 'keep', store)).toEqual({ owner: 'n1', vanished: true });
+    expect(await sendMarked('n2', 'create', store)).toEqual({ owner: 'n1' });
   });
 
   it('is reported as vanished if it is deleted before any tie', async () => {
     const { store, objects } = await openStore('honest');
-    await askMarked('n1', 'prepare', store);
+    await sendMarked('n1', 'prepare', store);
     objects.clear();
-    expect(await askMarked('n1', 'look', store)).toEqual({ vanished: true });
+    expect(await sendMarked('n1', 'look', store)).toEqual({ vanished: true });
   });
 
   it('has at most one winner in a non-atomic object store, which fails the health check', async () => {
     const { store, objects } = await openStore('checks first and writes later');
-    expect(await askMarked('n1', 'try', store)).toEqual({
+    expect(await sendMarked('n1', 'try', store)).toEqual({
       problem: expect.stringContaining('not atomic'),
       unsafe: true,
     });
     expect(objects.size).toBe(0);
-    await askMarked('n1', 'prepare', store);
+    await sendMarked('n1', 'prepare', store);
     const won = await Promise.all(
-      ['n1', 'n2'].map(async (name) => (await askMarked(name, 'create', store)).owner === name),
+      ['n1', 'n2'].map(async (name) => (await sendMarked(name, 'create', store)).owner === name),
     );
     expect(won).not.toEqual([true, true]);
   });
@@ -152,88 +154,88 @@ describe('a witness object with markers', () => {
 describe('the object store', () => {
   it("awards an object to the node that creates it first, even across that node's restarts", async () => {
     const { store, objects } = await openStore('honest');
-    expect(await ask('n2', 'look', store)).toEqual({});
-    expect(await ask('n1', 'create', store)).toEqual({ owner: 'n1' });
-    expect(await ask('n2', 'create', store)).toEqual({ owner: 'n1' });
-    expect(await ask('n1', 'create', store)).toEqual({ owner: 'n1' });
-    expect(await ask('n2', 'look', store)).toEqual({ owner: 'n1' });
+    expect(await send('n2', 'look', store)).toEqual({});
+    expect(await send('n1', 'create', store)).toEqual({ owner: 'n1' });
+    expect(await send('n2', 'create', store)).toEqual({ owner: 'n1' });
+    expect(await send('n1', 'create', store)).toEqual({ owner: 'n1' });
+    expect(await send('n2', 'look', store)).toEqual({ owner: 'n1' });
     expect([...objects.keys()]).toEqual(['/bucket/folder/cluster/3-7']);
   });
 
   it('is left without objects after a health check', async () => {
     const { store, objects } = await openStore('honest');
-    expect(await ask('n1', 'try', store)).toEqual({});
+    expect(await send('n1', 'try', store)).toEqual({});
     expect(objects.size).toBe(0);
   });
 
   it('is not trusted if it ignores If-None-Match', async () => {
     const { store } = await openStore('ignores the condition');
     const problem = 'it creates what exists: it does not keep to If-None-Match';
-    expect(await ask('n1', 'try', store)).toEqual({ problem, unsafe: true });
-    expect(await ask('n1', 'create', store)).toEqual({ problem });
+    expect(await send('n1', 'try', store)).toEqual({ problem, unsafe: true });
+    expect(await send('n1', 'create', store)).toEqual({ problem });
   });
 
   it('reports why a request failed', async () => {
     const { store } = await openStore('refuses');
-    expect(await ask('n1', 'create', store)).toEqual({ problem: 'it answers 403 AccessDenied' });
-    expect(await ask('n1', 'look', store)).toEqual({ problem: 'it answers 403 AccessDenied' });
-    expect(await ask('n1', 'look', 'bucket')).toEqual({
+    expect(await send('n1', 'create', store)).toEqual({ problem: 'it answers 403 AccessDenied' });
+    expect(await send('n1', 'look', store)).toEqual({ problem: 'it answers 403 AccessDenied' });
+    expect(await send('n1', 'look', 'bucket')).toEqual({
       problem: expect.stringContaining('"bucket" is neither'),
     });
   });
 
   it('is not trusted if it does not respond', async () => {
     const { store } = await openStore('hangs up');
-    expect(await ask('n1', 'look', store)).toEqual({ problem: expect.stringMatching(/./) });
+    expect(await send('n1', 'look', store)).toEqual({ problem: expect.stringMatching(/./) });
   });
 
   it('reports an untrusted certificate and a server without TLS as distinct problems', async () => {
-    const company = new CompanyCertificate();
-    const secure = createSecureServer(company.pair, (_, response) => void response.writeHead(404).end());
+    const certificate = new SelfSignedCertificate();
+    const secure = createSecureServer(certificate.pair, (_, response) => void response.writeHead(404).end());
     await new Promise<void>((resolve) => secure.listen(0, '127.0.0.1', resolve));
     const { port } = secure.address() as AddressInfo;
     const problem = 'this machine does not trust who has signed its certificate';
-    expect(await ask('n1', 'look', `https://127.0.0.1:${port}/shop`)).toEqual({ problem });
+    expect(await send('n1', 'look', `https://127.0.0.1:${port}/shop`)).toEqual({ problem });
     secure.closeAllConnections();
     secure.close();
-    company.remove();
+    certificate.remove();
     const { store } = await openStore('honest');
-    const spoken = 'it speaks no TLS here (wrong version number)';
-    expect(await ask('n1', 'look', store.replace('http:', 'https:'))).toEqual({ problem: spoken });
+    const tlsProblem = 'it speaks no TLS here (wrong version number)';
+    expect(await send('n1', 'look', store.replace('http:', 'https:'))).toEqual({ problem: tlsProblem });
   });
 
   it('reports a missing bucket as an error, not as a missing object', async () => {
     const { store } = await openStore('has no bucket');
     const problem = 'it answers 404 NoSuchBucket';
     for (const action of ['look', 'try', 'create'] as const)
-      expect(await ask('n1', action, store)).toEqual({ problem });
+      expect(await send('n1', action, store)).toEqual({ problem });
   });
 
   it('may close a kept-alive connection while the next request is in flight', async () => {
     const { store, objects } = await openStore('keeps no connection');
-    expect(await ask('n1', 'try', store)).toEqual({});
+    expect(await send('n1', 'try', store)).toEqual({});
     expect(objects.size).toBe(0);
-    expect(await ask('n1', 'create', store)).toEqual({ owner: 'n1' });
+    expect(await send('n1', 'create', store)).toEqual({ owner: 'n1' });
   });
 
   it('works without permission to list the bucket', async () => {
     const { store, objects } = await openStore('shows no list');
-    expect(await ask('n1', 'look', store)).toEqual({});
+    expect(await send('n1', 'look', store)).toEqual({});
     expect(objects.size).toBe(0);
-    expect(await ask('n1', 'create', store)).toEqual({ owner: 'n1' });
-    expect(await ask('n2', 'look', store)).toEqual({ owner: 'n1' });
+    expect(await send('n1', 'create', store)).toEqual({ owner: 'n1' });
+    expect(await send('n2', 'look', store)).toEqual({ owner: 'n1' });
   });
 
   it('works despite clock skew', async () => {
     const { store } = await openStore('an hour ahead');
-    for (const action of ['look', 'try'] as const) expect(await ask('n1', action, store)).toEqual({});
-    expect(await ask('n1', 'create', store)).toEqual({ owner: 'n1' });
+    for (const action of ['look', 'try'] as const) expect(await send('n1', action, store)).toEqual({});
+    expect(await send('n1', 'create', store)).toEqual({ owner: 'n1' });
   });
 
   it('is not trusted if the response comes from something else, such as a captive portal', async () => {
     const { store } = await openStore('talks nonsense');
-    expect(await ask('n1', 'create', store)).toHaveProperty('problem');
-    expect(await ask('n1', 'look', store)).toHaveProperty('problem');
+    expect(await send('n1', 'create', store)).toHaveProperty('problem');
+    expect(await send('n1', 'look', store)).toHaveProperty('problem');
   });
 });
 

@@ -1,25 +1,29 @@
 import { createServer } from 'node:net';
 import { expect, test } from 'vitest';
-import { awaitAddress, demandAddress } from '../src/lifecycle/own-addresses.ts';
+import { awaitAddress, requireAddress } from '../src/lifecycle/own-addresses.ts';
 
 const link = (listen: string) => ({ listen, advertise: listen });
 /** An address reserved for documentation (RFC 5737), which no host has. */
 const FOREIGN = link('192.0.2.1:7420');
 
 test('one available address out of several is enough', async () => {
-  await demandAddress([FOREIGN, link('127.0.0.1:0')]);
+  await requireAddress([FOREIGN, link('127.0.0.1:0')]);
 });
 
 test('startup waits for an address until the timeout, then fails and names the setting', async () => {
-  const told: string[] = [];
-  const wait = { patienceMs: 300, isStopping: () => false, onWait: (problem: string) => told.push(problem) };
-  const beganMs = performance.now();
+  const problems: string[] = [];
+  const wait = {
+    patienceMs: 300,
+    isStopping: () => false,
+    onWait: (problem: string) => problems.push(problem),
+  };
+  const startMs = performance.now();
   await expect(awaitAddress([FOREIGN], wait)).rejects.toMatchObject({
     code: 'SETTING_UNUSABLE',
     details: { setting: 'links', value: '192.0.2.1:7420' },
   });
-  expect(performance.now() - beganMs).toBeGreaterThanOrEqual(300);
-  expect(told).toEqual([expect.stringContaining('192.0.2.1')]);
+  expect(performance.now() - startMs).toBeGreaterThanOrEqual(300);
+  expect(problems).toEqual([expect.stringContaining('192.0.2.1')]);
 });
 
 test('a daemon that is being stopped does not wait for an address', async () => {
@@ -32,7 +36,7 @@ test('a port that is already in use is reported', async () => {
     other.listen(0, '127.0.0.1', () => resolve((other.address() as { port: number }).port));
   });
   try {
-    await expect(demandAddress([link('127.0.0.1:0'), link(`127.0.0.1:${port}`)])).rejects.toThrow(
+    await expect(requireAddress([link('127.0.0.1:0'), link(`127.0.0.1:${port}`)])).rejects.toThrow(
       /EADDRINUSE/,
     );
   } finally {

@@ -78,12 +78,12 @@ test.each([
     cleanups.push(() => socket.destroy());
     socket.write('GET /metrics HTTP/1.1\r\nHost: x\r\n\r\n'.repeat(requests));
   }
-  let mostInOneTurn = 0;
+  let maxInOneTurn = 0;
   for (let seen = 0; seen < connections * requests; seen = answers.mock.calls.length) {
     await setImmediate();
-    mostInOneTurn = Math.max(mostInOneTurn, answers.mock.calls.length - seen);
+    maxInOneTurn = Math.max(maxInOneTurn, answers.mock.calls.length - seen);
   }
-  expect(mostInOneTurn).toBeLessThanOrEqual(connections);
+  expect(maxInOneTurn).toBeLessThanOrEqual(connections);
 });
 
 test('a body with too many JSON values is refused before it is parsed', async () => {

@@ -11,13 +11,13 @@ afterEach(() => {
 
 /** Returns a store whose writes complete only when the test resolves them. */
 function slowStore() {
-  const ends: (() => void)[] = [];
-  const write = () => new Promise<void>((resolve) => ends.push(resolve));
-  return { ends, store: { write } as unknown as Store };
+  const completions: (() => void)[] = [];
+  const write = () => new Promise<void>((resolve) => completions.push(resolve));
+  return { ends: completions, store: { write } as unknown as Store };
 }
 
 test('a disk that hangs for a minute delays the writes but does not fail them', async () => {
-  const { ends, store } = slowStore();
+  const { ends: completions, store } = slowStore();
   const persisted: number[] = [];
   const failures: unknown[] = [];
   const queue = new PersistQueue({
@@ -29,7 +29,7 @@ test('a disk that hangs for a minute delays the writes but does not fail them', 
     queue.add(token, []);
     await vi.advanceTimersByTimeAsync(60_000);
     expect(persisted).toEqual(token === 1 ? [] : [1]);
-    ends.shift()?.();
+    completions.shift()?.();
     await vi.advanceTimersByTimeAsync(0);
   }
   await vi.advanceTimersByTimeAsync(600_000);
@@ -37,7 +37,7 @@ test('a disk that hangs for a minute delays the writes but does not fail them', 
 });
 
 test('a write that never completes is reported as failed, once', async () => {
-  const { ends, store } = slowStore();
+  const { ends: completions, store } = slowStore();
   const persisted: number[] = [];
   const failures: unknown[] = [];
   const queue = new PersistQueue({
@@ -49,7 +49,7 @@ test('a write that never completes is reported as failed, once', async () => {
   await vi.advanceTimersByTimeAsync(100_000);
   expect(failures).toMatchObject([{ code: 'STORE_WRITE_FAILED' }]);
   queue.add(2, []);
-  ends.shift()?.();
+  completions.shift()?.();
   await vi.advanceTimersByTimeAsync(100_000);
   expect(failures).toHaveLength(1);
   expect(persisted).toEqual([]);

@@ -12,8 +12,8 @@ const thread = new PolicyThread({
   memoryMb: 32,
   logger: { log: (record) => void events.push(record.event) },
   onDone: (token, result) => void answers.set(token, result),
-  onForeseen: (token) => void events.push(`foreseen ${token}`),
-  onKept: (transition) => void events.push(`kept ${transition}`),
+  onForecast: (token) => void events.push(`foreseen ${token}`),
+  onInputPacked: (transition) => void events.push(`kept ${transition}`),
 });
 
 const input = (behave: string, value = '') =>

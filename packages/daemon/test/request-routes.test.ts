@@ -4,7 +4,7 @@ import { API_REQUESTS } from '../src/control/api-requests.ts';
 import { RequestFields } from '../src/control/request-fields.ts';
 
 /** Request kinds whose routes have their own parser, or that only nodes send to each other. */
-const OTHERWISE = [
+const UNROUTED = [
   'token',
   'addPageToken',
   'revokePageToken',
@@ -13,7 +13,7 @@ const OTHERWISE = [
   'join',
 ] as const;
 
-type Routed = Exclude<ApiRequest['kind'], (typeof OTHERWISE)[number]>;
+type Routed = Exclude<ApiRequest['kind'], (typeof UNROUTED)[number]>;
 
 const origin = 'me';
 /** Every kind of request with its route. The type makes the compiler reject a missing kind. */

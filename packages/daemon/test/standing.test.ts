@@ -1,6 +1,6 @@
 import type { IdentityStanding } from '@holdfast/protocol';
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
-import { refuseSecondLife, StandingWatch, standingOf } from '../src/join/standing.ts';
+import { identityStatusOf, ReplacementWatch, refuseDuplicateIdentity } from '../src/join/standing.ts';
 
 const FACTS = { name: 'n2', stateDir: '/state' };
 
@@ -11,7 +11,7 @@ describe('a daemon that starts with an identity', () => {
   const start = (...rounds: (readonly IdentityStanding[])[]) => startOn(false, rounds);
   async function startOn(hasBooted: boolean, rounds: (readonly IdentityStanding[])[]): Promise<string> {
     const ask = async () => rounds.shift() ?? [];
-    const outcome = refuseSecondLife(ask, FACTS, hasBooted).then(
+    const outcome = refuseDuplicateIdentity(ask, FACTS, hasBooted).then(
       () => `after ${(performance.now() - startMs) / 1000} s`,
       (error) => error.code,
     );
@@ -19,53 +19,61 @@ describe('a daemon that starts with an identity', () => {
     await vi.advanceTimersByTimeAsync(10_000);
     return outcome;
   }
-  const heard = (silentMs: number | null): IdentityStanding => ({ kind: 'member', silentMs });
+  const lastSeen = (silentMs: number | null): IdentityStanding => ({ kind: 'member', silentMs });
 
   test('proceeds immediately if no peer responds or has recently received from that identity', async () => {
     expect(await start([])).toBe('after 0 s');
-    expect(await start([heard(null), heard(5000)])).toBe('after 0 s');
+    expect(await start([lastSeen(null), lastSeen(5000)])).toBe('after 0 s');
   });
 
   test('waits if the identity was recently active, and exits as a duplicate if it stays active', async () => {
-    expect(await start([heard(100)], [heard(1100)])).toBe('after 1 s');
-    expect(await start([heard(100)], [heard(150), heard(null)], [heard(20)])).toBe('MEMBER_COPIED');
+    expect(await start([lastSeen(100)], [lastSeen(1100)])).toBe('after 1 s');
+    expect(await start([lastSeen(100)], [lastSeen(150), lastSeen(null)], [lastSeen(20)])).toBe(
+      'MEMBER_COPIED',
+    );
   });
 
   test('does not mistake a busy original on another host for one that has exited', async () => {
-    expect(await startOn(true, [[heard(1500)], [heard(300)], [heard(1300)], [heard(20)], [heard(90)]])).toBe(
-      'MEMBER_COPIED',
-    );
-    expect(await startOn(true, [[heard(3500)], [heard(4500)], [heard(5500)]])).toBe('after 2 s');
-    expect(await startOn(true, [[heard(null), heard(20_000)]])).toBe('after 0 s');
+    expect(
+      await startOn(true, [
+        [lastSeen(1500)],
+        [lastSeen(300)],
+        [lastSeen(1300)],
+        [lastSeen(20)],
+        [lastSeen(90)],
+      ]),
+    ).toBe('MEMBER_COPIED');
+    expect(await startOn(true, [[lastSeen(3500)], [lastSeen(4500)], [lastSeen(5500)]])).toBe('after 2 s');
+    expect(await startOn(true, [[lastSeen(null), lastSeen(20_000)]])).toBe('after 0 s');
   });
 
   test('exits if its name was given to another host', async () => {
-    expect(await start([heard(null), { kind: 'replaced' }])).toBe('MEMBER_REPLACED');
+    expect(await start([lastSeen(null), { kind: 'replaced' }])).toBe('MEMBER_REPLACED');
   });
 
   test('exits if it was removed, and reports by whom and when', async () => {
     const removal = { by: 'ann on n1', atMs: Date.UTC(2026, 0, 2, 3, 4, 5) };
     // Nodes of version 0.6.0 do not report the details of a removal.
     const answers: IdentityStanding[] = [{ kind: 'replaced' }, { kind: 'replaced', removal }];
-    await expect(refuseSecondLife(async () => answers, FACTS)).rejects.toThrow(
+    await expect(refuseDuplicateIdentity(async () => answers, FACTS)).rejects.toThrow(
       'this machine is not n2 any more: ann on n1 removed it at 2026-01-02T03:04:05.000Z',
     );
   });
 });
 
 test('a node periodically checks whether it was replaced, but only while it has no leader', async () => {
-  const ended: unknown[] = [];
+  const exitCodes: unknown[] = [];
   let leader = true;
   let asked = 0;
   let answers: IdentityStanding[] = [];
-  const watch = new StandingWatch({
+  const watch = new ReplacementWatch({
     ...FACTS,
     knowsLeader: () => leader,
     ask: async () => {
       asked++;
       return answers;
     },
-    onReplaced: ({ code }) => ended.push(code),
+    onReplaced: ({ code }) => exitCodes.push(code),
   });
   watch.start();
   await vi.advanceTimersByTimeAsync(60_000);
@@ -74,10 +82,10 @@ test('a node periodically checks whether it was replaced, but only while it has 
   await vi.advanceTimersByTimeAsync(600_000);
   expect(asked).toBeGreaterThan(5);
   expect(asked).toBeLessThan(20);
-  expect(ended).toEqual([]);
+  expect(exitCodes).toEqual([]);
   answers = [{ kind: 'replaced' }];
   await vi.advanceTimersByTimeAsync(60_000);
-  expect(ended[0]).toBe('MEMBER_REPLACED');
+  expect(exitCodes[0]).toBe('MEMBER_REPLACED');
   watch.stop();
   const before = asked;
   await vi.advanceTimersByTimeAsync(600_000);
@@ -91,9 +99,9 @@ test("a node reports a peer's identity as a member, with the time since last con
     { ...link, link: 0, silentMs: 900 },
     { ...link, link: 1, silentMs: 40 },
   ];
-  expect(standingOf(peer, links)).toEqual({ kind: 'member', silentMs: 40 });
-  expect(standingOf(peer, [])).toEqual({ kind: 'member', silentMs: null });
-  expect(standingOf({ ...peer, role: 'asker' }, links)).toEqual({ kind: 'replaced' });
+  expect(identityStatusOf(peer, links)).toEqual({ kind: 'member', silentMs: 40 });
+  expect(identityStatusOf(peer, [])).toEqual({ kind: 'member', silentMs: null });
+  expect(identityStatusOf({ ...peer, role: 'asker' }, links)).toEqual({ kind: 'replaced' });
   const removal = { by: 'ann', atMs: 5 };
-  expect(standingOf({ ...peer, role: 'asker', removal }, [])).toEqual({ kind: 'replaced', removal });
+  expect(identityStatusOf({ ...peer, role: 'asker', removal }, [])).toEqual({ kind: 'replaced', removal });
 });

@@ -21,12 +21,12 @@ describe("the daemon's systemd unit", () => {
   });
 
   test.skipIf(!existsSync('/usr/bin/systemd-analyze'))('passes systemd-analyze verify', () => {
-    const folder = mkdtempSync(join(tmpdir(), 'unit-'));
-    const file = join(folder, 'holdfastd.service');
+    const directory = mkdtempSync(join(tmpdir(), 'unit-'));
+    const file = join(directory, 'holdfastd.service');
     // Replace the program, which is not installed on the test host.
     writeFileSync(file, unit.replace(/^ExecStart=\S+/m, 'ExecStart=/bin/true'));
-    const said = spawnSync('systemd-analyze', ['verify', '--man=no', file], { encoding: 'utf8' });
-    rmSync(folder, { recursive: true });
-    expect(said.stderr.split('\n').filter((line) => line.includes('holdfastd.service'))).toEqual([]);
+    const result = spawnSync('systemd-analyze', ['verify', '--man=no', file], { encoding: 'utf8' });
+    rmSync(directory, { recursive: true });
+    expect(result.stderr.split('\n').filter((line) => line.includes('holdfastd.service'))).toEqual([]);
   });
 });

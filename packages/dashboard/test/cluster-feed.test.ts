@@ -5,16 +5,16 @@ import { join } from 'node:path';
 import { ControlClient } from '@holdfast/client';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { ClusterFeed, type FeedItem } from '../src/server/cluster-feed.ts';
-import { someStatus } from './some-status.ts';
+import { sampleStatus } from './some-status.ts';
 
-const folder = mkdtempSync(join(tmpdir(), 'holdfast-feed-'));
-const sockets = ['n1', 'n2'].map((name) => join(folder, name));
+const directory = mkdtempSync(join(tmpdir(), 'holdfast-feed-'));
+const sockets = ['n1', 'n2'].map((name) => join(directory, name));
 const members: Server[] = [];
 
 /** Start fake nodes that send one status and keep the connection open. */
 beforeAll(async () => {
   for (const socket of sockets) {
-    const status = someStatus({ answeredBy: socket.slice(-2) });
+    const status = sampleStatus({ answeredBy: socket.slice(-2) });
     const member = createServer((request, response) => {
       if (request.url !== '/v1/watch') return void response.writeHead(500).end('{}');
       response.writeHead(200, { 'content-type': 'text/event-stream' });
@@ -30,51 +30,51 @@ afterAll(() => {
     member.closeAllConnections();
     member.close();
   }
-  rmSync(folder, { recursive: true, force: true });
+  rmSync(directory, { recursive: true, force: true });
 });
 
 it('switches to the next node when one goes down, and reports when none is left', async () => {
   const feed = new ClusterFeed({ sockets, clientFor: (socketPath) => new ControlClient({ socketPath }) });
   const items: FeedItem[] = [];
-  const end = feed.subscribe((item) => items.push(item));
-  const told = () => items.map((item) => (item.kind === 'view' ? item.value.answeredBy : item.kind));
+  const unsubscribe = feed.subscribe((item) => items.push(item));
+  const received = () => items.map((item) => (item.kind === 'view' ? item.value.answeredBy : item.kind));
   const kill = (at: number): void => {
     members[at]?.close();
     members[at]?.closeAllConnections();
   };
-  await expect.poll(told).toContain('n1');
+  await expect.poll(received).toContain('n1');
   kill(0);
-  await expect.poll(told).toContain('n2');
-  expect(told()).not.toContain('silent');
+  await expect.poll(received).toContain('n2');
+  expect(received()).not.toContain('silent');
   kill(1);
-  await expect.poll(told).toContain('silent');
-  end();
+  await expect.poll(received).toContain('silent');
+  unsubscribe();
   expect(feed.isWatched).toBe(false);
 });
 
 it('fetches the history once during a burst of events, not once per event', async () => {
-  const socket = join(folder, 'busy');
-  let asked = 0;
+  const socket = join(directory, 'busy');
+  let historyRequests = 0;
   const member = createServer((request, response) => {
     if (request.url !== '/v1/watch') {
-      asked += 1;
+      historyRequests += 1;
       setTimeout(() => response.writeHead(200).end('{"ok":true,"value":{"events":[]}}'), 200);
       return;
     }
     response.writeHead(200, { 'content-type': 'text/event-stream' });
-    const telling = setInterval(() => {
-      response.write(`event: status\ndata: ${JSON.stringify(someStatus())}\n\n`);
+    const eventTimer = setInterval(() => {
+      response.write(`event: status\ndata: ${JSON.stringify(sampleStatus())}\n\n`);
       response.write('event: event\ndata: {}\n\n');
     }, 20);
-    response.once('close', () => clearInterval(telling));
+    response.once('close', () => clearInterval(eventTimer));
   });
   members.push(member);
   await new Promise<void>((resolve) => member.listen(socket, resolve));
   const clientFor = (socketPath: string) => new ControlClient({ socketPath });
   const feed = new ClusterFeed({ sockets: [socket], clientFor });
   const items: FeedItem[] = [];
-  const end = feed.subscribe((item) => items.push(item));
+  const unsubscribe = feed.subscribe((item) => items.push(item));
   await expect.poll(() => items.map(({ kind }) => kind)).toContain('stories');
-  end();
-  expect(asked).toBe(1);
+  unsubscribe();
+  expect(historyRequests).toBe(1);
 });

@@ -9,17 +9,17 @@ import type { PageAuthority } from '@holdfast/client';
 import { HoldfastError } from '@holdfast/model';
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { makeCertificate, type ServerCertificate } from '../src/server/make-certificate.ts';
-import { ownCertificate } from '../src/server/own-certificate.ts';
+import { nodeCertificate } from '../src/server/own-certificate.ts';
 
-let folder = '';
+let directory = '';
 beforeEach(() => {
-  folder = mkdtempSync(join(tmpdir(), 'holdfast-certificate-'));
+  directory = mkdtempSync(join(tmpdir(), 'holdfast-certificate-'));
 });
-afterEach(() => rmSync(folder, { recursive: true, force: true }));
+afterEach(() => rmSync(directory, { recursive: true, force: true }));
 
 /** Returns the certificate path of a node. Each node has its own state directory. */
 function fileOf(member: string): string {
-  const own = join(folder, encodeURIComponent(member));
+  const own = join(directory, encodeURIComponent(member));
   mkdirSync(own, { recursive: true });
   return join(own, 'dashboard.pem');
 }
@@ -39,7 +39,7 @@ function cluster(problem?: HoldfastError) {
     others: readonly string[] = [],
     { file = name, present }: { readonly file?: string; readonly present?: ServerCertificate } = {},
   ) =>
-    ownCertificate(client, fileOf(file), {
+    nodeCertificate(client, fileOf(file), {
       name,
       present,
       others: async () => others,
@@ -99,9 +99,9 @@ it('the CA has name constraints, so it cannot be used to impersonate other sites
 });
 
 it('the certificate is self-signed, temporarily without a leader and until it expires with older nodes', async () => {
-  const lonely = cluster(new HoldfastError('NO_LEADER'));
-  const first = await lonely.certificateOf('10.0.0.1');
-  expect((await lonely.certificateOf('10.0.0.1')).cert).not.toBe(first.cert);
+  const leaderless = cluster(new HoldfastError('NO_LEADER'));
+  const first = await leaderless.certificateOf('10.0.0.1');
+  expect((await leaderless.certificateOf('10.0.0.1')).cert).not.toBe(first.cert);
   const older = cluster(new HoldfastError('REQUEST_INVALID', { problem: 'there is no such thing' }));
   const kept = await older.certificateOf('10.0.0.1');
   // The self-signed certificate is kept, because a user may have made a browser trust it.
@@ -128,10 +128,10 @@ it('the certificate is reissued when the CA is replaced, also for hosts that the
 it('the current certificate is kept while the cluster is unavailable', async () => {
   const { certificateOf } = cluster();
   const signed = await certificateOf('10.0.0.1');
-  const lonely = cluster(new HoldfastError('NO_LEADER'));
-  expect(await lonely.certificateOf('10.0.0.1')).toEqual(signed);
-  const present = await lonely.certificateOf('10.0.0.2');
-  expect(await lonely.certificateOf('10.0.0.2', [], { present })).toBe(present);
+  const leaderless = cluster(new HoldfastError('NO_LEADER'));
+  expect(await leaderless.certificateOf('10.0.0.1')).toEqual(signed);
+  const present = await leaderless.certificateOf('10.0.0.2');
+  expect(await leaderless.certificateOf('10.0.0.2', [], { present })).toBe(present);
   const next = await cluster().certificateOf('10.0.0.2', [], { present });
   expect(next.cert).not.toBe(present.cert);
 });

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { ownHosts } from '../src/server/own-hosts.ts';
+import { hostHeaderMatcher } from '../src/server/own-hosts.ts';
 
 it.each([
   ['Page.Example.com:7430', 'page.example.com:7430'],
@@ -7,7 +7,7 @@ it.each([
   ['page.example.com:443', 'page.example.com'],
   ['10.0.0.1:7430', '10.0.0.1:7430'],
 ])('the dashboard at %s accepts the Host header %s that browsers send', (address, host) => {
-  const isOwn = ownHosts(address);
+  const isOwn = hostHeaderMatcher(address);
   expect([host, address, 'evil.example', 'evil.example:7430', ''].map(isOwn)).toEqual([
     true,
     true,

@@ -4,9 +4,9 @@ import { ControlClient } from '@holdfast/client';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { ClusterFeed } from '../src/server/cluster-feed.ts';
 import { CommandRunner } from '../src/server/command-runner.ts';
-import { guardServer } from '../src/server/connection-limits.ts';
-import { PageServer } from '../src/server/page-server.ts';
-import { OneTimeAddresses } from '../src/server/visitors.ts';
+import { limitConnections } from '../src/server/connection-limits.ts';
+import { DashboardServer } from '../src/server/page-server.ts';
+import { OneTimeUrlAuthenticator } from '../src/server/visitors.ts';
 
 let server: Server;
 let port = 0;
@@ -16,9 +16,9 @@ beforeAll(async () => {
   const clientFor = () => new ControlClient({ socketPath: '/nowhere' });
   const feed = new ClusterFeed({ sockets: ['/nowhere'], clientFor });
   const body = Buffer.from('<p>page</p>');
-  const page = new PageServer({
+  const dashboard = new DashboardServer({
     files: new Map([['/', { type: 'text/html', body, tag: '"1"' }]]),
-    doorkeeper: new OneTimeAddresses('ann', (next) => {
+    authenticator: new OneTimeUrlAuthenticator('ann', (next) => {
       secret = next;
     }),
     // /bin/echo prints the arguments of each command instead of running it.
@@ -28,8 +28,8 @@ beforeAll(async () => {
     others: () => [],
     entrance: 'token',
   });
-  server = createServer((incoming, response) => void page.answer(incoming, response));
-  guardServer(server);
+  server = createServer((incoming, response) => void dashboard.handleRequest(incoming, response));
+  limitConnections(server);
   await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
   port = (server.address() as AddressInfo).port;
 });
@@ -39,13 +39,13 @@ afterAll(() => {
   server.close();
 });
 
-interface Answer {
+interface HttpResult {
   readonly status: number | undefined;
   readonly headers: Readonly<Record<string, unknown>>;
   readonly text: string;
 }
 
-function ask(route: string, headers: Record<string, string> = {}, body?: unknown): Promise<Answer> {
+function send(route: string, headers: Record<string, string> = {}, body?: unknown): Promise<HttpResult> {
   const [method = '', path = ''] = route.split(' ');
   return new Promise((resolve, reject) => {
     const outgoing = request({ host: '127.0.0.1', port, method, path, headers, agent: false }, (incoming) => {
@@ -61,41 +61,43 @@ function ask(route: string, headers: Record<string, string> = {}, body?: unknown
 }
 
 async function signedIn(): Promise<Record<string, string>> {
-  const { text } = await ask('POST /api/session', {}, { secret });
+  const { text } = await send('POST /api/session', {}, { secret });
   return { authorization: `Bearer ${JSON.parse(text).key}` };
 }
 
 describe('the dashboard server', () => {
   it('serves the dashboard with a Content Security Policy that allows only its own files', async () => {
-    const { status, headers, text } = await ask('GET /');
+    const { status, headers, text } = await send('GET /');
     expect([status, text]).toEqual([200, '<p>page</p>']);
     const policy = String(headers['content-security-policy']);
     expect(policy).toContain("default-src 'none'; script-src 'self'; style-src 'self'");
     expect(policy).not.toMatch(/unsafe|\*|data:/);
-    expect((await ask('GET /', { 'if-none-match': '"1"' })).status).toBe(304);
+    expect((await send('GET /', { 'if-none-match': '"1"' })).status).toBe(304);
   });
 
   it('rejects foreign Host headers, cross-origin requests and unauthenticated actions', async () => {
-    expect((await ask('GET /', { host: 'evil.example' })).status).toBe(421);
+    expect((await send('GET /', { host: 'evil.example' })).status).toBe(421);
     const key = await signedIn();
-    const deed = { about: 'resource', kind: 'stop', name: 'web' };
+    const action = { about: 'resource', kind: 'stop', name: 'web' };
     const foreign = { ...key, origin: 'https://evil.example' };
-    expect((await ask('POST /api/deed', foreign, deed)).status).toBe(403);
-    expect((await ask('POST /api/deed', { ...key, 'sec-fetch-site': 'cross-site' }, deed)).status).toBe(403);
-    expect((await ask('POST /api/deed', {}, deed)).status).toBe(401);
+    expect((await send('POST /api/deed', foreign, action)).status).toBe(403);
+    expect((await send('POST /api/deed', { ...key, 'sec-fetch-site': 'cross-site' }, action)).status).toBe(
+      403,
+    );
+    expect((await send('POST /api/deed', {}, action)).status).toBe(401);
   });
 
   it('runs the command line that the dashboard shows, with --dry-run for a preview', async () => {
     const key = await signedIn();
-    const deed = { about: 'resource', kind: 'move', name: "it's", to: 'n2' };
-    const forecast = JSON.parse((await ask('POST /api/forecast', key, deed)).text);
+    const action = { about: 'resource', kind: 'move', name: "it's", to: 'n2' };
+    const forecast = JSON.parse((await send('POST /api/forecast', key, action)).text);
     expect(forecast).toEqual({
       ok: true,
       command: `holdfast resource move 'it'\\''s' n2`,
       lines: ["resource move it's n2 --dry-run"],
       complaints: [],
     });
-    expect(JSON.parse((await ask('POST /api/deed', key, deed)).text).lines).toEqual([
+    expect(JSON.parse((await send('POST /api/deed', key, action)).text).lines).toEqual([
       "resource move it's n2",
     ]);
   });
@@ -107,22 +109,22 @@ describe('the dashboard server', () => {
     { about: 'member', kind: 'fence', name: 'a b' },
     { about: 'resource', kind: 'move', name: 'web', to: '-f' },
     null,
-  ])('rejects an invalid action: %j', async (deed) => {
-    expect((await ask('POST /api/deed', await signedIn(), deed)).status).toBe(400);
+  ])('rejects an invalid action: %j', async (action) => {
+    expect((await send('POST /api/deed', await signedIn(), action)).status).toBe(400);
   });
 
   it('rejects large request bodies', async () => {
-    expect((await ask('POST /api/session', {}, { secret: 'x'.repeat(9000) })).status).toBe(413);
+    expect((await send('POST /api/session', {}, { secret: 'x'.repeat(9000) })).status).toBe(413);
   });
 
   it('rate-limits key guessing without affecting signed-in users', async () => {
     const key = await signedIn();
     const statuses: (number | undefined)[] = [];
     for (let guess = 0; guess < 8; guess++)
-      statuses.push((await ask('POST /api/session', {}, { secret: `guess ${guess}` })).status);
+      statuses.push((await send('POST /api/session', {}, { secret: `guess ${guess}` })).status);
     expect(statuses.slice(0, 3)).toEqual([401, 401, 401]);
     expect(statuses.at(-1)).toBe(429);
-    expect((await ask('GET /api/nothing', key)).status).toBe(404);
-    expect((await ask('POST /api/deed', key, { about: 'nothing' })).status).toBe(400);
+    expect((await send('GET /api/nothing', key)).status).toBe(404);
+    expect((await send('POST /api/deed', key, { about: 'nothing' })).status).toBe(400);
   });
 });

@@ -13,7 +13,7 @@ let files = old;
 const complaints: string[] = [];
 const served = new ServedCertificate({
   read: async () => files,
-  complain: (problem) => complaints.push(problem),
+  onError: (problem) => complaints.push(problem),
 });
 let server: ReturnType<typeof createServer>;
 
@@ -24,7 +24,7 @@ beforeAll(async () => {
 afterAll(() => server.close());
 
 /** Returns the host name in the certificate that a new connection receives. */
-function shown(): Promise<string | undefined> {
+function servedHost(): Promise<string | undefined> {
   const { port } = server.address() as AddressInfo;
   return new Promise((resolve, reject) => {
     const socket = connect({ port, host: '127.0.0.1', rejectUnauthorized: false }, () => {
@@ -41,8 +41,8 @@ it('a replaced certificate is served without a restart, and a mismatched key is 
   await served.renew(server);
   await served.renew(server);
   expect(complaints).toEqual([expect.stringMatching(/mismatch/)]);
-  expect(await shown()).toBe('DNS:old');
+  expect(await servedHost()).toBe('DNS:old');
   files = next;
   await served.renew(server);
-  expect(await shown()).toBe('DNS:next');
+  expect(await servedHost()).toBe('DNS:next');
 });

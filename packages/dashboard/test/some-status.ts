@@ -1,7 +1,7 @@
 import type { ResourceReport, StatusReport } from '@holdfast/client';
 
 /** Builds the status of a two-node cluster in which n1 is the leader and runs `web`. */
-export function someStatus(changes: Partial<StatusReport> = {}): StatusReport {
+export function sampleStatus(changes: Partial<StatusReport> = {}): StatusReport {
   const node = (name: string) => ({
     name,
     peerId: name,

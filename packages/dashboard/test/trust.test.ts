@@ -1,5 +1,5 @@
 import { afterEach, expect, it, vi } from 'vitest';
-import { type Heard, trustOf } from '../src/page/trust.ts';
+import { type FreshnessInput, freshnessOf } from '../src/page/trust.ts';
 
 afterEach(() => vi.unstubAllGlobals());
 
@@ -9,11 +9,11 @@ it.each([
   ['old', { ageMs: 8_000 }, 0],
   ['minority', { ageMs: 8_000, quorate: false }, 0],
   ['lost', {}, 8_000],
-])('the data counts as %s for %j received %i ms ago', (trust, view, silentMs) => {
-  expect(trustOf({ view: { quorate: true, ageMs: 0, ...view }, heardMs: 1_000 }, 1_000 + silentMs)).toBe(
-    trust,
+])('the data counts as %s for %j received %i ms ago', (freshness, view, silentMs) => {
+  expect(freshnessOf({ view: { quorate: true, ageMs: 0, ...view }, heardMs: 1_000 }, 1_000 + silentMs)).toBe(
+    freshness,
   );
-  expect(trustOf({ heardMs: 1_000, problem: 'gone' }, 1_000)).toBe('lost');
+  expect(freshnessOf({ heardMs: 1_000, problem: 'gone' }, 1_000)).toBe('lost');
 });
 
 it('messages from the dashboard server itself do not count as updates from a hung node', async () => {
@@ -28,19 +28,19 @@ it('messages from the dashboard server itself do not count as updates from a hun
   vi.stubGlobal('history', { replaceState: () => undefined });
   vi.stubGlobal('sessionStorage', { getItem: () => null, setItem: () => undefined });
   vi.stubGlobal('fetch', async (path: string) => answers[path]?.());
-  const states: Heard[] = [];
+  const states: FreshnessInput[] = [];
   // The module is imported dynamically because it needs browser types.
   const file = new URL('../src/page/live-cluster.ts', import.meta.url).href;
   const { LiveCluster } = (await import(file)) as {
-    LiveCluster: new (onChange: (state: Heard) => void) => { start(): Promise<void> };
+    LiveCluster: new (onChange: (state: FreshnessInput) => void) => { start(): Promise<void> };
   };
   await new LiveCluster((state) => states.push(state)).start();
-  const say = (text: string) => streams[0]?.enqueue(new TextEncoder().encode(text));
-  say('event: view\ndata: {"quorate":true,"ageMs":0}\n\n');
+  const send = (text: string) => streams[0]?.enqueue(new TextEncoder().encode(text));
+  send('event: view\ndata: {"quorate":true,"ageMs":0}\n\n');
   await expect.poll(() => states.at(-1)?.view).toBeDefined();
   const count = states.length;
-  say(': here\n\n');
-  say('event: stories\ndata: []\n\n');
+  send(': here\n\n');
+  send('event: stories\ndata: []\n\n');
   await expect.poll(() => states.length).toBeGreaterThan(count);
   expect(states.at(-1)?.heardMs).toBe(states[count - 1]?.heardMs);
   expect(states.length).toBe(count + 1);

@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest';
 import { viewCluster } from '../src/view/view-cluster.ts';
-import { someStatus } from './some-status.ts';
+import { sampleStatus } from './some-status.ts';
 
 describe('the cluster view of the dashboard', () => {
   it('contains the summary sentence and the placement', () => {
-    const { sentence, level, resources, members } = viewCluster(someStatus());
+    const { sentence, level, resources, members } = viewCluster(sampleStatus());
     expect([sentence, level]).toEqual(['The one service runs.', 'well']);
     expect(resources[0]).toMatchObject({ state: 'runs', copies: { n1: 'S' } });
     expect(members.map(({ name, runs, marks }) => [name, runs, marks])).toEqual([
@@ -14,9 +14,9 @@ describe('the cluster view of the dashboard', () => {
   });
 
   it('offers the action that fixes a problem', () => {
-    const [web] = someStatus().resources;
+    const [web] = sampleStatus().resources;
     const failure = { resource: 'web', node: 'n1', operation: 'monitor', rcCode: 7, exitReason: null };
-    const status = someStatus({
+    const status = sampleStatus({
       resources: [{ ...web!, nodes: [], role: 'Stopped', failed: true }],
       failures: [{ ...failure, failCount: 1, atMs: 1 }],
     });
@@ -28,19 +28,19 @@ describe('the cluster view of the dashboard', () => {
   });
 
   it('does not show a clone with a missing instance as running', () => {
-    const [web] = someStatus().resources;
+    const [web] = sampleStatus().resources;
     const state = (reason?: string) => {
       const missing = [{ resource: 'web:1', ...(reason === undefined ? {} : { reason }) }];
-      return viewCluster(someStatus({ resources: [{ ...web!, missing }] })).resources[0];
+      return viewCluster(sampleStatus({ resources: [{ ...web!, missing }] })).resources[0];
     };
     expect(state('n2: banned')).toMatchObject({ state: '1 missing', level: 'critical' });
     expect(state()).toMatchObject({ state: '1 missing', level: 'warning' });
   });
 
   it('shows only locally known state in a minority partition', () => {
-    const [web] = someStatus().resources;
+    const [web] = sampleStatus().resources;
     const votes = { total: 3, present: 1, needed: 2 };
-    const status = someStatus({ quorate: false, leader: null, votes, resources: [{ ...web!, nodes: [] }] });
+    const status = sampleStatus({ quorate: false, leader: null, votes, resources: [{ ...web!, nodes: [] }] });
     expect(viewCluster(status).resources[0]).toMatchObject({ state: 'not here', level: 'note' });
   });
 });

@@ -4,8 +4,8 @@ import type { AgentRunner, AlertRunner, FenceRunner, Logger } from '@holdfast/po
 import { AgentDescriptions } from './agents/agent-descriptions.ts';
 import { AgentLocator } from './agents/agent-locator.ts';
 import { HostAgentRunner } from './agents/host-agent-runner.ts';
-import { KnownMetadata } from './agents/known-metadata.ts';
-import { FENCE_FOLDERS } from './agents/missing-agents.ts';
+import { MetadataCache } from './agents/known-metadata.ts';
+import { FENCE_DIRECTORIES } from './agents/missing-agents.ts';
 import { HostAlertRunner } from './alerts/host-alert-runner.ts';
 import { HostFenceRunner } from './fencing/host-fence-runner.ts';
 import { SpawnerClient } from './spawner/spawner-client.ts';
@@ -82,7 +82,7 @@ export function createHostExecutor(options: HostExecutorOptions): HostExecutor {
     spawner,
     locator,
     ocfRoot,
-    fenceFolders: options.fenceFolders ?? FENCE_FOLDERS,
+    fenceFolders: options.fenceFolders ?? FENCE_DIRECTORIES,
   });
   return {
     agentRunner: new HostAgentRunner({
@@ -94,7 +94,7 @@ export function createHostExecutor(options: HostExecutorOptions): HostExecutor {
         ...(options.unitFolder === undefined ? {} : { unitFolder: options.unitFolder }),
       },
       runFolder,
-      metadata: new KnownMetadata(descriptions),
+      metadata: new MetadataCache(descriptions),
       ...(options.maxParallel === undefined ? {} : { maxParallel: options.maxParallel }),
       ...(options.graceMs === undefined ? {} : { graceMs: options.graceMs }),
     }),

@@ -1,9 +1,9 @@
 /** @holdfast/executor: runs resource agents and fence agents as processes of this host. See README.md. */
 export { AgentDescriptions, type InstalledAgent } from './agents/agent-descriptions.ts';
-export { type AgentFolders, AgentLocator } from './agents/agent-locator.ts';
-export { type InstalledAgentFolders, missingAgents } from './agents/missing-agents.ts';
+export { type AgentDirectories, AgentLocator } from './agents/agent-locator.ts';
+export { type InstalledAgentDirectories, missingAgents } from './agents/missing-agents.ts';
 export { createHostExecutor, type HostExecutor, type HostExecutorOptions } from './host-executor.ts';
-export { giveUpMemoryProtection } from './spawner/memory-protection.ts';
-export { giveUpPriority, takePriority } from './spawner/processor-priority.ts';
+export { dropOomProtection } from './spawner/memory-protection.ts';
+export { raisePriority, restorePriority } from './spawner/processor-priority.ts';
 export { LinuxWatchdog, type LinuxWatchdogOptions } from './watchdog/linux-watchdog.ts';
 export { NoWatchdog } from './watchdog/no-watchdog.ts';

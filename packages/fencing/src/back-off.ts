@@ -11,7 +11,7 @@ export interface TriedOrder {
 interface Target {
   readonly order: TriedOrder;
   /** The fencing levels that were tried, serialized for comparison. */
-  way: string;
+  levelsKey: string;
   count: number;
   failedAtMs: number;
   retryAtMs: number;
@@ -48,9 +48,15 @@ export class BackOff {
   }
 
   /** Records the start of a request and the levels that it uses. */
-  trying(order: TriedOrder, levels: readonly DeviceLevel[]): void {
+  recordAttempt(order: TriedOrder, levels: readonly DeviceLevel[]): void {
     const { count = 0, failedAtMs = 0, retryAtMs = 0 } = this.#targets.get(order.target) ?? {};
-    this.#targets.set(order.target, { order, way: textOf(levels), count, failedAtMs, retryAtMs });
+    this.#targets.set(order.target, {
+      order,
+      levelsKey: serializeLevels(levels),
+      count,
+      failedAtMs,
+      retryAtMs,
+    });
   }
 
   failed(target: string, nowMs: number): void {
@@ -69,16 +75,16 @@ export class BackOff {
   /** Resets the backoff of targets whose devices or levels have changed. Other targets keep their delay. */
   reconfigured(levelsOf: (order: TriedOrder) => readonly DeviceLevel[]): void {
     for (const known of this.#targets.values()) {
-      const way = textOf(levelsOf(known.order));
-      if (way === known.way) continue;
-      known.way = way;
+      const levelsKey = serializeLevels(levelsOf(known.order));
+      if (levelsKey === known.levelsKey) continue;
+      known.levelsKey = levelsKey;
       known.count = 0;
       known.retryAtMs = Math.min(known.retryAtMs, known.failedAtMs + CHANGED_WAIT_MS);
     }
   }
 }
 
-function textOf(levels: readonly DeviceLevel[]): string {
+function serializeLevels(levels: readonly DeviceLevel[]): string {
   return JSON.stringify(
     levels.map((level) => level.map((device) => ({ ...device, hostMap: [...device.hostMap] }))),
   );

@@ -38,8 +38,8 @@ export interface FenceOutcome {
   readonly tookMs?: number;
 }
 
-/** Options of a `FenceDesk`. */
-export interface FenceDeskOptions {
+/** Options of a `FenceScheduler`. */
+export interface FenceSchedulerOptions {
   /** Generator of random numbers in [0, 1), for `pcmk_delay_max`. */
   readonly random: () => number;
   /** Initial backoff after a failed request; doubles with each failure. Milliseconds, default 500. */
@@ -66,8 +66,8 @@ interface Running {
 const CALLER: readonly string[] = [''];
 
 /** Schedules a leader's fence requests: delays, retries, action limits and backoff. No I/O or clock. */
-export class FenceDesk {
-  readonly #options: Required<FenceDeskOptions>;
+export class FenceScheduler {
+  readonly #options: Required<FenceSchedulerOptions>;
   #devices: readonly FenceDevice[] = [];
   #levels: readonly FencingLevel[] = [];
   readonly #requests = new Map<string, FenceRequest>();
@@ -77,7 +77,7 @@ export class FenceDesk {
   #outcomes: FenceOutcome[] = [];
   #nextAttempt = 1;
 
-  constructor(options: FenceDeskOptions) {
+  constructor(options: FenceSchedulerOptions) {
     this.#options = {
       backOffMs: 500,
       backOffMaxMs: 30_000,
@@ -136,9 +136,9 @@ export class FenceDesk {
       hostsOf: (step) => this.#options.hostsOf(step, target),
       notBeforeMs: nowMs + order.delayMs + this.#deviceDelayMs(order, levels),
     });
-    this.backOff.trying(tried, levels);
+    this.backOff.recordAttempt(tried, levels);
     this.#requests.set(target, request);
-    this.#settle(request, nowMs);
+    this.#finishIfDone(request, nowMs);
     return true;
   }
 
@@ -151,7 +151,7 @@ export class FenceDesk {
   }
 
   /** Clears the failure history of a target, as an operator's cleanup does. */
-  forgive(target: string): void {
+  clearFailures(target: string): void {
     this.backOff.forget(target);
   }
 
@@ -160,17 +160,22 @@ export class FenceDesk {
     const attempts: FenceAttempt[] = [];
     for (const request of [...this.#requests.values()]) {
       for (let { step } = request; request.lifecycle.can('run') && step; step = request.step) {
-        if (request.notBeforeMs > nowMs || !this.#admits(step.device)) break;
+        if (request.notBeforeMs > nowMs || !this.#isBelowActionLimit(step.device)) break;
         const host = request.nextHost();
         if (host === undefined) request.unrunnable();
-        else attempts.push(this.#begin(request, step, host, nowMs));
+        else attempts.push(this.#startAttempt(request, step, host, nowMs));
       }
-      this.#settle(request, nowMs);
+      this.#finishIfDone(request, nowMs);
     }
     return attempts;
   }
 
-  #begin(request: FenceRequest, { device, action }: FenceStep, host: string, nowMs: number): FenceAttempt {
+  #startAttempt(
+    request: FenceRequest,
+    { device, action }: FenceStep,
+    host: string,
+    nowMs: number,
+  ): FenceAttempt {
     const { target, targetIncarnation } = request.order;
     const { agentAction, timeoutMs } = device.actions[action];
     const attemptId = this.#nextAttempt++;
@@ -178,7 +183,7 @@ export class FenceDesk {
     const deadlineMs = timeoutAtMs + this.#options.answerGraceMs;
     this.#running.set(attemptId, { request, device: device.id, host, deadlineMs, timeoutAtMs });
     const proves = request.completes && action !== 'on';
-    request.begun(host, nowMs);
+    request.markStarted(host, nowMs);
     const check = targetCheck(device, target);
     return {
       attemptId,
@@ -195,19 +200,19 @@ export class FenceDesk {
   }
 
   /** Handles the result of an attempt. Late results are ignored, as they say nothing about a newer request. */
-  answer(attemptId: number, ok: boolean, problem: string, nowMs: number): void {
+  handleResult(attemptId: number, ok: boolean, problem: string, nowMs: number): void {
     const running = this.#running.get(attemptId);
     if (!running) return;
     this.#running.delete(attemptId);
     const { request, host, timeoutAtMs } = running;
     // A node that was to fence itself but still responds has not been fenced.
     const alive = ok && host === request.order.target && request.order.action !== 'on';
-    request.answered(ok && !alive, alive ? `${host} still answers` : problem, nowMs >= timeoutAtMs);
-    this.#settle(request, nowMs);
+    request.recordResult(ok && !alive, alive ? `${host} still answers` : problem, nowMs >= timeoutAtMs);
+    this.#finishIfDone(request, nowMs);
   }
 
   /** Returns whether the target is fencing itself, so that it may restart before any result arrives. */
-  endsItself(target: string): boolean {
+  isSelfFencing(target: string): boolean {
     for (const { request, host } of this.#running.values())
       if (host === target && request.order.target === target) return true;
     return false;
@@ -221,7 +226,7 @@ export class FenceDesk {
   /** Fails the attempts whose results are overdue. */
   tick(nowMs: number): void {
     for (const [id, { deadlineMs }] of [...this.#running]) {
-      if (deadlineMs <= nowMs) this.answer(id, false, 'the fence agent gave no answer in time', nowMs);
+      if (deadlineMs <= nowMs) this.handleResult(id, false, 'the fence agent gave no answer in time', nowMs);
     }
   }
 
@@ -236,12 +241,12 @@ export class FenceDesk {
     for (const { deadlineMs } of this.#running.values()) soonestMs = Math.min(soonestMs, deadlineMs);
     for (const request of this.#requests.values()) {
       if (!request.lifecycle.can('run') || !request.step) continue;
-      if (this.#admits(request.step.device)) soonestMs = Math.min(soonestMs, request.notBeforeMs);
+      if (this.#isBelowActionLimit(request.step.device)) soonestMs = Math.min(soonestMs, request.notBeforeMs);
     }
     return soonestMs;
   }
 
-  #admits(device: FenceDevice): boolean {
+  #isBelowActionLimit(device: FenceDevice): boolean {
     if (device.actionLimit < 0) return true;
     let count = 0;
     for (const running of this.#running.values()) if (running.device === device.id) count++;
@@ -255,15 +260,15 @@ export class FenceDesk {
     return baseMs + Math.max(0, first.delayMaxMs - baseMs) * this.#options.random();
   }
 
-  #settle(request: FenceRequest, nowMs: number): void {
+  #finishIfDone(request: FenceRequest, nowMs: number): void {
     const { order } = request;
-    if (!request.ended || this.#requests.get(order.target) !== request) return;
+    if (!request.isFinished || this.#requests.get(order.target) !== request) return;
     const ok = request.lifecycle.state === 'proven';
     this.#requests.delete(order.target);
     if (ok) this.backOff.forget(order.target);
     else this.backOff.failed(order.target, nowMs);
     const reason = ok ? 'the device confirmed it' : request.problem;
-    const tookMs = Math.round(nowMs - request.begunAtMs);
+    const tookMs = Math.round(nowMs - request.startedAtMs);
     this.#outcomes.push({ order, ok, method: request.method, device: request.devices, reason, tookMs });
   }
 }

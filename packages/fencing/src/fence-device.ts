@@ -4,9 +4,9 @@ import {
   type Configuration,
   metaValues,
   parseDurationMs,
-  plainBlocks,
   primitivesOf,
   resourceBlocks,
+  unconditionalBlocks,
 } from '@holdfast/model';
 import { type FenceAgentTraits, traitsByName } from './fence-agent-traits.ts';
 import { readHostList, readHostMap } from './host-argument.ts';
@@ -50,7 +50,7 @@ export interface FenceDevice {
 }
 
 /** Inputs needed to build devices, in addition to their own configuration. */
-export interface DeviceSurroundings {
+export interface DeviceContext {
   /** Returns the traits of an agent. Default: `traitsByName`. */
   readonly traitsOf?: (agent: string) => FenceAgentTraits;
   /** `fencing-timeout`, used for devices without their own timeout. Milliseconds, default 60,000. */
@@ -62,7 +62,7 @@ const DEFAULT_TIMEOUT_MS = 60_000;
 /** Returns all enabled fence devices, in configuration order. */
 export function fenceDevices(
   configuration: Configuration,
-  { traitsOf = traitsByName, timeoutMs = DEFAULT_TIMEOUT_MS }: DeviceSurroundings = {},
+  { traitsOf = traitsByName, timeoutMs = DEFAULT_TIMEOUT_MS }: DeviceContext = {},
 ): FenceDevice[] {
   const devices: FenceDevice[] = [];
   const blockById = resourceBlocks(configuration);
@@ -166,9 +166,9 @@ function readAction(
   };
 }
 
-function readInteger(text: string | undefined, otherwise: number): number {
+function readInteger(text: string | undefined, fallback: number): number {
   const value = Number(text ?? Number.NaN);
-  return Number.isInteger(value) ? value : otherwise;
+  return Number.isInteger(value) ? value : fallback;
 }
 
 /** Collects the unconditional name-value pairs. Earlier owners take precedence. */
@@ -177,7 +177,7 @@ function plainPairs(
   blockById: BlockById,
 ): Map<string, string> {
   const pairs = new Map<string, string>();
-  for (const block of owners.flatMap((blocks) => plainBlocks(blocks, { blockById }))) {
+  for (const block of owners.flatMap((blocks) => unconditionalBlocks(blocks, { blockById }))) {
     for (const { name, value } of block.pairs) {
       if (name !== undefined && value !== undefined && !pairs.has(name)) pairs.set(name, value);
     }

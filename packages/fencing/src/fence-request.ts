@@ -3,7 +3,7 @@ import type { FenceLifecycle } from './fence-machine.ts';
 import { type FenceStep, levelSteps } from './fence-plan.ts';
 import type { ProofMethod } from './fence-proof.ts';
 import type { DeviceLevel } from './fence-topology.ts';
-import { HostRounds } from './host-rounds.ts';
+import { HostRotation } from './host-rounds.ts';
 
 /** An order to fence one incarnation of the target. */
 export interface FenceOrder {
@@ -29,10 +29,10 @@ export class FenceRequest {
   #level = 0;
   #steps: FenceStep[] = [];
   #at = 0;
-  #rounds = new HostRounds();
+  #rounds = new HostRotation();
   #host = '';
   /** Time at which the first step of the current level was last started. */
-  begunAtMs = 0;
+  startedAtMs = 0;
   /** A human-readable description of the last error. */
   problem = '';
   /** The earliest time at which the current step may run. */
@@ -49,7 +49,7 @@ export class FenceRequest {
   ) {
     this.order = order;
     this.lifecycle = lifecycle.send('begin');
-    this.#levels = order.action === 'on' ? levels : levels.filter(endsSomething);
+    this.#levels = order.action === 'on' ? levels : levels.filter(hasFencingEffect);
     this.#hostsOf = hostsOf;
     this.notBeforeMs = notBeforeMs;
     if (this.#levels.length === 0) {
@@ -60,13 +60,13 @@ export class FenceRequest {
     }
   }
 
-  get ended(): boolean {
+  get isFinished(): boolean {
     return !this.lifecycle.can('next');
   }
 
   /** The step that is due or running. */
   get step(): FenceStep | undefined {
-    return this.ended ? undefined : this.#steps[this.#at];
+    return this.isFinished ? undefined : this.#steps[this.#at];
   }
 
   /** Comma-separated ids of the devices in the current level, which on success fenced the target. */
@@ -92,10 +92,10 @@ export class FenceRequest {
   }
 
   /** Records that the current step has started on a node. */
-  begun(host: string, nowMs: number): void {
-    if (this.#at === 0) this.begunAtMs = nowMs;
+  markStarted(host: string, nowMs: number): void {
+    if (this.#at === 0) this.startedAtMs = nowMs;
     this.#host = host;
-    this.#rounds.begun(host);
+    this.#rounds.markStarted(host);
     this.lifecycle.send('run');
   }
 
@@ -103,9 +103,9 @@ export class FenceRequest {
    * Records the result of a run. `ok` must be true only if the agent reported success; a timeout or an unknown result
    * is a failure (rule 8). `silent` means that no result arrived in time.
    */
-  answered(ok: boolean, problem: string, silent = false): void {
+  recordResult(ok: boolean, problem: string, silent = false): void {
     if (!this.lifecycle.can('confirmed')) return;
-    if (silent) this.#rounds.gaveNoAnswer(this.#host);
+    if (silent) this.#rounds.markTimedOut(this.#host);
     if (ok) {
       this.#stepDone();
       return;
@@ -129,7 +129,7 @@ export class FenceRequest {
 
   #stepDone(): void {
     this.#at++;
-    this.#rounds = new HostRounds();
+    this.#rounds = new HostRotation();
     this.lifecycle.send(this.#steps[this.#at] === undefined ? 'confirmed' : 'next');
   }
 
@@ -146,11 +146,11 @@ export class FenceRequest {
   #enterLevel(): void {
     this.#steps = levelSteps(this.#levels[this.#level] ?? [], this.order.action);
     this.#at = 0;
-    this.#rounds = new HostRounds();
+    this.#rounds = new HostRotation();
   }
 }
 
 /** Returns whether a level really fences. A level that only checks or notifies confirms nothing. */
-function endsSomething(level: DeviceLevel): boolean {
+function hasFencingEffect(level: DeviceLevel): boolean {
   return level.some(({ traits }) => traits.effect !== 'nothing');
 }

@@ -42,11 +42,15 @@ export function levelsFor(query: TopologyQuery): DeviceLevel[] {
 function levelsOf({ target, attributes, levels }: TopologyQuery): readonly FencingLevel[] {
   const named = levels.filter((level) => level.target?.toLowerCase() === target.toLowerCase());
   if (named.length > 0) return named;
-  const first = levels.find((level) => fits(level, target, attributes));
-  return first === undefined ? [] : levels.filter((level) => isAlike(level, first));
+  const first = levels.find((level) => matchesTarget(level, target, attributes));
+  return first === undefined ? [] : levels.filter((level) => hasSameSelector(level, first));
 }
 
-function fits(level: FencingLevel, target: string, attributes: TopologyQuery['attributes']): boolean {
+function matchesTarget(
+  level: FencingLevel,
+  target: string,
+  attributes: TopologyQuery['attributes'],
+): boolean {
   if (level.target !== undefined) return false;
   if (level.targetPattern !== undefined) {
     const pattern = Pattern.parse(level.targetPattern);
@@ -56,7 +60,7 @@ function fits(level: FencingLevel, target: string, attributes: TopologyQuery['at
   return attributes.get(level.targetAttribute) === level.targetValue;
 }
 
-function isAlike(left: FencingLevel, right: FencingLevel): boolean {
+function hasSameSelector(left: FencingLevel, right: FencingLevel): boolean {
   return (
     left.target === right.target &&
     left.targetPattern === right.targetPattern &&

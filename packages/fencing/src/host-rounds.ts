@@ -2,25 +2,25 @@
  * Chooses the node that runs a fencing step, round robin. Every eligible node is tried once, best first, because often
  * only some nodes can reach a device. The rotation repeats while attempts remain, skipping nodes that timed out.
  */
-export class HostRounds {
-  readonly #silent = new Set<string>();
-  #asked = new Set<string>();
+export class HostRotation {
+  readonly #timedOut = new Set<string>();
+  #tried = new Set<string>();
   #runs = 0;
 
   /** Returns the next node from `hosts` (best first). Nodes are repeated until `attempts` runs are made. */
   next(hosts: readonly string[], attempts: number): string | undefined {
-    const answering = hosts.filter((host) => !this.#silent.has(host));
-    const fresh = answering.find((host) => !this.#asked.has(host));
-    return fresh ?? (this.#runs < attempts ? answering[0] : undefined);
+    const responsive = hosts.filter((host) => !this.#timedOut.has(host));
+    const fresh = responsive.find((host) => !this.#tried.has(host));
+    return fresh ?? (this.#runs < attempts ? responsive[0] : undefined);
   }
 
-  begun(host: string): void {
+  markStarted(host: string): void {
     this.#runs++;
-    if (this.#asked.has(host)) this.#asked = new Set();
-    this.#asked.add(host);
+    if (this.#tried.has(host)) this.#tried = new Set();
+    this.#tried.add(host);
   }
 
-  gaveNoAnswer(host: string): void {
-    this.#silent.add(host);
+  markTimedOut(host: string): void {
+    this.#timedOut.add(host);
   }
 }

@@ -1,6 +1,6 @@
 import { type Configuration, EMPTY_CONFIGURATION, type FencingLevel, type Primitive } from '@holdfast/model';
 import { describe, expect, test } from 'vitest';
-import { breaksTie, FenceDesk, type FenceOrder, fenceDevices, readHostMap } from '../src/index.ts';
+import { breaksTie, type FenceOrder, FenceScheduler, fenceDevices, readHostMap } from '../src/index.ts';
 
 function device(id: string, params: Record<string, string> = {}, type = 'fence_ipmilan'): Primitive {
   const pairs = Object.entries(params).map(([name, value]) => ({ name, value }));
@@ -17,9 +17,9 @@ function device(id: string, params: Record<string, string> = {}, type = 'fence_i
   };
 }
 
-function desk(resources: Primitive[], levels: FencingLevel[] = []): FenceDesk {
+function scheduler(resources: Primitive[], levels: FencingLevel[] = []): FenceScheduler {
   const configuration: Configuration = { ...EMPTY_CONFIGURATION, resources };
-  const made = new FenceDesk({ random: () => 0.5 });
+  const made = new FenceScheduler({ random: () => 0.5 });
   made.configure(fenceDevices(configuration), levels);
   return made;
 }
@@ -34,23 +34,23 @@ const order = (target = 'n2', action: FenceOrder['action'] = 'reboot'): FenceOrd
   reason: 'lost',
 });
 const none = new Map<string, string>();
-const shown = (desk: FenceDesk, nowMs: number) =>
-  desk
+const shown = (scheduler: FenceScheduler, nowMs: number) =>
+  scheduler
     .takeAttempts(nowMs)
     .map((each) => `${each.attemptId} ${each.device.id} ${each.agentAction} ${each.targetName}`);
 
 describe('fencing', () => {
   test('a successful device action yields a fencing confirmation', () => {
-    const made = desk([device('ipmi')]);
+    const made = scheduler([device('ipmi')]);
     expect(made.request(order(), none, 0)).toBe(true);
     expect(shown(made, 0)).toEqual(['1 ipmi reboot n2']);
-    made.answer(1, true, '', 10);
+    made.handleResult(1, true, '', 10);
     expect(made.takeOutcomes()).toMatchObject([{ ok: true, method: 'reset', device: 'ipmi' }]);
   });
 
   test('the agent is first asked whether it can fence a target that no host list or map names', () => {
     const check = (params: Record<string, string>) => {
-      const made = desk([device('a', params)]);
+      const made = scheduler([device('a', params)]);
       made.request(order(), none, 0);
       return made.takeAttempts(0)[0]?.targetCheck;
     };
@@ -74,24 +74,27 @@ describe('fencing', () => {
   });
 
   test('rule 8: a failure or timeout is no confirmation, and is retried before the next device is used', () => {
-    const made = desk([device('a', { pcmk_reboot_retries: '2', pcmk_reboot_timeout: '5s' }), device('b')]);
+    const made = scheduler([
+      device('a', { pcmk_reboot_retries: '2', pcmk_reboot_timeout: '5s' }),
+      device('b'),
+    ]);
     made.request(order(), none, 0);
     expect(shown(made, 0)).toEqual(['1 a reboot n2']);
-    made.answer(1, false, 'refused', 1);
+    made.handleResult(1, false, 'refused', 1);
     expect(shown(made, 1)).toEqual(['2 a reboot n2']);
     expect(made.nextDeadlineMs()).toBe(7001);
     made.tick(7001);
     expect(shown(made, 7001)).toEqual(['3 b reboot n2']);
-    made.answer(2, true, '', 7002);
+    made.handleResult(2, true, '', 7002);
     expect(made.takeOutcomes()).toEqual([]);
-    made.answer(3, false, 'x', 7003);
+    made.handleResult(3, false, 'x', 7003);
     expect(shown(made, 7003)).toEqual(['4 b reboot n2']);
-    made.answer(4, false, 'broken', 7004);
+    made.handleResult(4, false, 'broken', 7004);
     expect(made.takeOutcomes()).toMatchObject([{ ok: false, reason: 'broken' }]);
   });
 
   test('a target without a device fails, and is retried with backoff and then at the recheck interval', () => {
-    const made = desk([device('a', { pcmk_host_list: 'n9' })]);
+    const made = scheduler([device('a', { pcmk_host_list: 'n9' })]);
     made.backOff.maxAttempts = 2;
     made.backOff.recheckMs = 60_000;
     expect(made.request(order(), none, 0)).toBe(true);
@@ -100,20 +103,20 @@ describe('fencing', () => {
     expect(made.request(order(), none, 500)).toBe(true);
     expect(made.request(order(), none, 60_499)).toBe(false);
     expect(made.request(order(), none, 60_500)).toBe(true);
-    made.forgive('n2');
+    made.clearFailures('n2');
     expect(made.request(order(), none, 60_501)).toBe(true);
   });
 
   test("a configuration change shortens a target's backoff only if it affects that target's devices", () => {
     const broken = device('a', { password: 'old' });
-    const made = desk([broken, device('b', { pcmk_host_list: 'n9' })]);
+    const made = scheduler([broken, device('b', { pcmk_host_list: 'n9' })]);
     const configure = (...resources: Primitive[]) =>
       made.configure(fenceDevices({ ...EMPTY_CONFIGURATION, resources }), []);
     made.backOff.maxAttempts = 1;
     made.request(order(), none, 0);
     for (const id of [1, 2]) {
       shown(made, 0);
-      made.answer(id, false, 'login refused', 0);
+      made.handleResult(id, false, 'login refused', 0);
     }
     const waitMs = made.retryAtMs('n2');
     expect(waitMs).toBe(15 * 60_000);
@@ -124,7 +127,7 @@ describe('fencing', () => {
   });
 
   test("pcmk_host_map translates the target's name for the device", () => {
-    const made = desk([device('pdu', { pcmk_host_map: 'n2:7;n3:8' })]);
+    const made = scheduler([device('pdu', { pcmk_host_map: 'n2:7;n3:8' })]);
     made.request(order(), none, 0);
     expect(shown(made, 0)).toEqual(['1 pdu reboot 7']);
     expect([...readHostMap('a:1,2; b:3')]).toEqual([
@@ -135,12 +138,12 @@ describe('fencing', () => {
 
   test('a reboot with two devices in one level turns both off before turning either on', () => {
     const levels = [{ index: '1', devices: 'p1,p2', target: 'n2' }];
-    const made = desk([device('p1'), device('p2')], levels);
+    const made = scheduler([device('p1'), device('p2')], levels);
     made.request(order(), none, 0);
     const seen: string[] = [];
     for (let id = 1; id <= 4; id++) {
       seen.push(...shown(made, id));
-      made.answer(id, true, '', id);
+      made.handleResult(id, true, '', id);
     }
     expect(seen).toEqual(['1 p1 off n2', '2 p2 off n2', '3 p1 on n2', '4 p2 on n2']);
     expect(made.takeOutcomes()).toMatchObject([{ ok: true, method: 'off', device: 'p1,p2' }]);
@@ -148,11 +151,11 @@ describe('fencing', () => {
 
   test('a failed power-on after all devices have confirmed off is still proof', () => {
     const levels = [{ index: '1', devices: 'p1,p2', target: 'n2' }];
-    const made = desk([device('p1'), device('p2')], levels);
+    const made = scheduler([device('p1'), device('p2')], levels);
     made.request(order(), none, 0);
     for (const [at, ok] of [true, true, false].entries()) {
       expect(made.takeAttempts(0)).toMatchObject([{ agentAction: ok ? 'off' : 'on' }]);
-      made.answer(at + 1, ok, '', 0);
+      made.handleResult(at + 1, ok, '', 0);
     }
     expect(made.takeOutcomes()).toMatchObject([{ ok: true, method: 'off' }]);
   });
@@ -160,17 +163,17 @@ describe('fencing', () => {
   test('a level in which only some devices succeed yields no confirmation', () => {
     const levels = [{ index: '1', devices: 'p1,p2', target: 'n2' }];
     const once = { pcmk_off_retries: '1' };
-    const made = desk([device('p1', once), device('p2', once)], levels);
+    const made = scheduler([device('p1', once), device('p2', once)], levels);
     made.request(order(), none, 0);
     shown(made, 0);
-    made.answer(1, true, '', 0);
+    made.handleResult(1, true, '', 0);
     shown(made, 0);
-    made.answer(2, false, 'stuck', 0);
+    made.handleResult(2, false, 'stuck', 0);
     expect(made.takeOutcomes()).toMatchObject([{ ok: false, reason: 'stuck' }]);
   });
 
   test('rule 14: delays postpone the first attempt only', () => {
-    const made = desk([device('a', { pcmk_delay_base: '2s', pcmk_delay_max: '4s' })]);
+    const made = scheduler([device('a', { pcmk_delay_base: '2s', pcmk_delay_max: '4s' })]);
     made.request(order(), none, 0);
     expect(shown(made, 2999)).toEqual([]);
     expect(made.nextDeadlineMs()).toBe(3000);
@@ -178,23 +181,23 @@ describe('fencing', () => {
   });
 
   test('a device runs one action at a time unless pcmk_action_limit allows more', () => {
-    const made = desk([device('a')]);
+    const made = scheduler([device('a')]);
     made.request(order('n2'), none, 0);
     made.request(order('n3'), none, 0);
     expect(shown(made, 0)).toEqual(['1 a reboot n2']);
-    made.answer(1, true, '', 5);
+    made.handleResult(1, true, '', 5);
     expect(shown(made, 5)).toEqual(['2 a reboot n3']);
-    const many = desk([device('a', { pcmk_action_limit: '-1' })]);
+    const many = scheduler([device('a', { pcmk_action_limit: '-1' })]);
     many.request(order('n2'), none, 0);
     many.request(order('n3'), none, 0);
     expect(shown(many, 0)).toHaveLength(2);
   });
 
   test('rule 18: fabric fencing never breaks a tie', () => {
-    const made = desk([device('san', {}, 'fence_scsi')]);
+    const made = scheduler([device('san', {}, 'fence_scsi')]);
     made.request(order('n2', 'off'), none, 0);
     shown(made, 0);
-    made.answer(1, true, '', 0);
+    made.handleResult(1, true, '', 0);
     const [outcome] = made.takeOutcomes();
     expect(outcome?.method).toBe('fabric');
     expect(breaksTie('fabric')).toBe(false);

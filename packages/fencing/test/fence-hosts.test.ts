@@ -1,6 +1,6 @@
 import { EMPTY_CONFIGURATION, type FencingLevel, type Primitive } from '@holdfast/model';
 import { describe, expect, test } from 'vitest';
-import { FenceDesk, type FenceHost, fenceDevices, levelsFor, rankHosts } from '../src/index.ts';
+import { type FenceHost, FenceScheduler, fenceDevices, levelsFor, rankHosts } from '../src/index.ts';
 
 function device(id: string, type: string, params: Record<string, string> = {}): Primitive {
   const pairs = Object.entries(params).map(([name, value]) => ({ name, value }));
@@ -16,37 +16,37 @@ function order(target: string, action: 'off' | 'on' | 'reboot' = 'reboot') {
 }
 
 /** Returns a scheduler whose devices can be reached only from the nodes in `reach`, which may change. */
-function deskOf(
+function schedulerOf(
   devices: ReturnType<typeof devicesOf>,
   reach: readonly string[],
   levels: FencingLevel[] = [],
 ) {
-  const desk = new FenceDesk({ random: () => 0, hostsOf: () => ['n1', 'n3', 'n4', 'n2'] });
-  desk.configure(devices, levels);
+  const scheduler = new FenceScheduler({ random: () => 0, hostsOf: () => ['n1', 'n3', 'n4', 'n2'] });
+  scheduler.configure(devices, levels);
   const runs: string[] = [];
   const go = (nowMs: number) => {
     for (let rounds = 0; rounds < 20; rounds++) {
-      for (const { attemptId, host, device: each, agentAction } of desk.takeAttempts(nowMs)) {
+      for (const { attemptId, host, device: each, agentAction } of scheduler.takeAttempts(nowMs)) {
         runs.push(`${host} ${each.id} ${agentAction}`);
-        desk.answer(attemptId, reach.includes(host), 'no route to host', nowMs);
+        scheduler.handleResult(attemptId, reach.includes(host), 'no route to host', nowMs);
       }
     }
-    return desk.takeOutcomes();
+    return scheduler.takeOutcomes();
   };
-  return { desk, runs, go };
+  return { desk: scheduler, runs, go };
 }
 
 describe('choosing the node that runs a fence agent', () => {
   test('tries each node in turn until one reaches the device', () => {
-    const { desk, runs, go } = deskOf(devicesOf(device('d', 'fence_x')), ['n4']);
-    desk.request(order('n2'), none, 0);
+    const { desk: scheduler, runs, go } = schedulerOf(devicesOf(device('d', 'fence_x')), ['n4']);
+    scheduler.request(order('n2'), none, 0);
     expect(go(0)).toMatchObject([{ ok: true, method: 'reset' }]);
     expect(runs).toEqual(['n1 d reboot', 'n3 d reboot', 'n4 d reboot']);
   });
 
   test("does not accept a target's own report that it has fenced itself", () => {
-    const { desk, runs, go } = deskOf(devicesOf(device('d', 'fence_x')), ['n2']);
-    desk.request(order('n2'), none, 0);
+    const { desk: scheduler, runs, go } = schedulerOf(devicesOf(device('d', 'fence_x')), ['n2']);
+    scheduler.request(order('n2'), none, 0);
     expect(go(0)).toMatchObject([{ ok: false, reason: 'n2 still answers' }]);
     expect(runs.at(-1)).toBe('n2 d reboot');
   });
@@ -80,15 +80,15 @@ describe('fence agent capabilities', () => {
     } as const;
     const resources = [device('p', 'fence_old')];
     const plain = fenceDevices({ ...EMPTY_CONFIGURATION, resources }, { traitsOf: () => traits });
-    const power = deskOf(plain, ['n1']);
+    const power = schedulerOf(plain, ['n1']);
     power.desk.request(order('n2'), none, 0);
     expect(power.go(0)).toMatchObject([{ ok: true, method: 'off' }]);
     expect(power.runs).toEqual(['n1 p off', 'n1 p on']);
-    const fabric = deskOf(devicesOf(device('s', 'fence_scsi')), ['n1']);
+    const fabric = schedulerOf(devicesOf(device('s', 'fence_scsi')), ['n1']);
     fabric.desk.request(order('n2'), none, 0);
     expect(fabric.go(0)).toMatchObject([{ ok: true, method: 'fabric' }]);
     expect(fabric.runs).toEqual(['n1 s off']);
-    const mapped = deskOf(devicesOf(device('k', 'fence_kdump', { pcmk_reboot_action: 'dump' })), ['n1']);
+    const mapped = schedulerOf(devicesOf(device('k', 'fence_kdump', { pcmk_reboot_action: 'dump' })), ['n1']);
     mapped.desk.request(order('n2'), none, 0);
     mapped.go(0);
     expect(mapped.runs).toEqual(['n1 k dump']);
@@ -96,11 +96,11 @@ describe('fence agent capabilities', () => {
 
   test('a heuristic agent cannot confirm fencing alone, but may come first in a level', () => {
     const devices = devicesOf(device('ping', 'fence_heuristics_ping'), device('p', 'fence_x'));
-    const alone = deskOf(devices.slice(0, 1), ['n1']);
+    const alone = schedulerOf(devices.slice(0, 1), ['n1']);
     alone.desk.request(order('n2'), none, 0);
     expect(alone.go(0)).toMatchObject([{ ok: false }]);
     expect(alone.runs).toEqual([]);
-    const both = deskOf(devices, ['n1'], [{ index: '1', devices: 'ping,p', target: 'N2' }]);
+    const both = schedulerOf(devices, ['n1'], [{ index: '1', devices: 'ping,p', target: 'N2' }]);
     both.desk.request(order('n2', 'off'), none, 0);
     expect(both.go(0)).toMatchObject([{ ok: true, method: 'off' }]);
     expect(both.runs).toEqual(['n1 ping off', 'n1 p off']);

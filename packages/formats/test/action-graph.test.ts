@@ -4,7 +4,7 @@ import { describe, expect, it } from 'vitest';
 import { formatActionGraph, parseActionGraph } from '../src/index.ts';
 
 const shared = process.env['HOLDFAST_SHARED'] ?? join(import.meta.dirname, '../../../../shared');
-const folders = ['scheduler-cases', 'scheduler-generated']
+const directories = ['scheduler-cases', 'scheduler-generated']
   .map((name) => join(shared, name, 'exp'))
   .filter(existsSync);
 
@@ -12,13 +12,13 @@ const folders = ['scheduler-cases', 'scheduler-generated']
 const normalize = (text: string): string => text.replace(/\s+/g, '');
 
 describe('a transition graph', () => {
-  it.skipIf(folders.length === 0)('round-trips through parsing and printing', () => {
-    for (const folder of folders) {
-      const differing = readdirSync(folder).filter((file) => {
-        const text = readFileSync(join(folder, file), 'utf8');
+  it.skipIf(directories.length === 0)('round-trips through parsing and printing', () => {
+    for (const directory of directories) {
+      const differing = readdirSync(directory).filter((file) => {
+        const text = readFileSync(join(directory, file), 'utf8');
         return normalize(formatActionGraph(parseActionGraph(text))) !== normalize(text);
       });
-      expect(differing, folder).toEqual([]);
+      expect(differing, directory).toEqual([]);
     }
   });
 

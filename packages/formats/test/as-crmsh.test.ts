@@ -12,7 +12,7 @@ import {
 } from '../src/index.ts';
 
 /** Applies the statements and returns the resulting objects as `show` prints them, one per line. */
-function made(...lines: readonly string[]): string {
+function showAfter(...lines: readonly string[]): string {
   const draft = new ConfigurationDraft();
   draft.update(parseStatements(['node n1', 'node n2', 'primitive a Dummy', 'primitive b Dummy'].join('\n')));
   for (const line of lines) draft.put(parseStatement(line));
@@ -80,7 +80,7 @@ describe('statements have the same meaning as in crmsh', () => {
         'storage storage-mapping source-dir=s target-dir=t id=u-1',
     ],
   ])('%s', (typed, shown) => {
-    expect(made(typed)).toBe(shown);
+    expect(showAfter(typed)).toBe(shown);
   });
 
   it.each([
@@ -105,15 +105,15 @@ describe('statements have the same meaning as in crmsh', () => {
     'property no-quorum-policy',
     'rsc_defaults migration-threshold=',
   ])('rejects %s', (typed) => {
-    expect(() => made(typed)).toThrow();
+    expect(() => showAfter(typed)).toThrow();
   });
 
   it('a repeated node statement merges its values into the existing node', () => {
-    expect(made('node n3 attributes a=1 utilization c=2', 'node n3 attributes a=5 b=1')).toBe(
+    expect(showAfter('node n3 attributes a=1 utilization c=2', 'node n3 attributes a=5 b=1')).toBe(
       'node n3 attributes a=5 b=1 utilization c=2',
     );
-    const apart = 'node n3 attributes a=1 attributes b=1';
-    expect(made('node n3', apart)).toBe(apart);
+    const separateBlocks = 'node n3 attributes a=1 attributes b=1';
+    expect(showAfter('node n3', separateBlocks)).toBe(separateBlocks);
   });
 
   it('a pushed configuration replaces everything except the options that it does not mention', () => {
@@ -147,12 +147,14 @@ describe('statements have the same meaning as in crmsh', () => {
   it.each(['property a: x=1', 'op_defaults $id=n x=1'])(
     '%s cannot replace another object with the same id',
     (typed) => {
-      expect(() => made('rsc_defaults $id=n y=1', typed)).toThrow('there is already an object');
+      expect(() => showAfter('rsc_defaults $id=n y=1', typed)).toThrow('there is already an object');
     },
   );
 
   it('rejects a second monitor with the same interval', () => {
-    expect(() => made('monitor a 20', 'monitor a 20s:5')).toThrow('there is already an object monitor of a');
+    expect(() => showAfter('monitor a 20', 'monitor a 20s:5')).toThrow(
+      'there is already an object monitor of a',
+    );
   });
 
   it('accepts a constraint on a single resource and notes that it has no effect', () => {
@@ -179,7 +181,7 @@ describe('statements have the same meaning as in crmsh', () => {
   });
 
   it('a location constraint on a cloned primitive is applied to the clone', () => {
-    expect(made('clone c a', 'location l a 10: n1')).toBe('clone c a\nlocation l c 10: n1');
+    expect(showAfter('clone c a', 'location l a 10: n1')).toBe('clone c a\nlocation l c 10: n1');
   });
 
   it('ACL shorthands expand to the XPath of the object with the given id', () => {

@@ -63,14 +63,14 @@ test('accepts anything that some version of the schema allows', () => {
 });
 
 /** Returns the structural problems without their positions. */
-const told = (sections: string): string[] =>
+const problemMessages = (sections: string): string[] =>
   structure(sections).map((each) => each.replace(/ \(line \d+, column \d+\)$/, ''));
 
 test('reports invalid and duplicate ids, also on attribute blocks and nvpairs', () => {
   const pair = (id: string): string => `<nvpair id="${id}" name="x" value="y"/>`;
   const pairs = ['p', 'p', '1p', 'a:b', '\u00e4.b-c_1'].map(pair).join('');
   expect(
-    told(`<crm_config><cluster_property_set id="o">${pairs}</cluster_property_set></crm_config>`),
+    problemMessages(`<crm_config><cluster_property_set id="o">${pairs}</cluster_property_set></crm_config>`),
   ).toEqual([
     'the id p of the nvpair is used before',
     'the id "1p" of the nvpair has a character that ids cannot have there',
@@ -78,7 +78,9 @@ test('reports invalid and duplicate ids, also on attribute blocks and nvpairs', 
   ]);
   // Node ids and references are not XML IDs, so they are not checked.
   expect(
-    told('<nodes><node id="1" uname="a:b"/></nodes><tags><tag id="t"><obj_ref id="1"/></tag></tags>'),
+    problemMessages(
+      '<nodes><node id="1" uname="a:b"/></nodes><tags><tag id="t"><obj_ref id="1"/></tag></tags>',
+    ),
   ).toEqual([]);
 });
 
@@ -109,7 +111,7 @@ test('reports rules and location constraints that have no effect', () => {
     location('l2', `>${rule('r2', condition)}`),
     location('l3', `>${rule('r3', 'score="infinity">')}`),
   ];
-  expect(told(`<constraints>${locations.join('')}</constraints>`)).toEqual([
+  expect(problemMessages(`<constraints>${locations.join('')}</constraints>`)).toEqual([
     'the rsc_location has a node but no score',
     'the rule of the rsc_location has no score',
     'the score "infinity" of the rule is not a whole number, INFINITY or -INFINITY',
@@ -122,7 +124,7 @@ test('reports mutually exclusive attributes and invalid numbers in bundles', () 
     <network control-port="x"><port-mapping id="p" port="80" range="80-90"/></network>
     <storage><storage-mapping id="s" target-dir="/x"/></storage></bundle>`;
   expect(
-    told(`<resources>${bundle}</resources><constraints><rsc_order id="o" first="a" then="b" kind="Optional" score="1"/>
+    problemMessages(`<resources>${bundle}</resources><constraints><rsc_order id="o" first="a" then="b" kind="Optional" score="1"/>
       </constraints><fencing-topology><fencing-level id="f" target="n" target-pattern="n" index="1" devices="d"/>
       </fencing-topology><acls><acl_role id="r"><acl_permission id="q" kind="all" xpath="/"/></acl_role></acls>`),
   ).toEqual([
@@ -141,7 +143,7 @@ test('limits the number of reported problems', () => {
   const pairs = Array.from({ length: 2 * LIMITS.reportedProblems }, () => '<nvpair id="p" nam="x"/>').join(
     '',
   );
-  const problems = told(
+  const problems = problemMessages(
     `<crm_config><cluster_property_set id="o">${pairs}</cluster_property_set></crm_config>`,
   );
   expect(problems).toHaveLength(LIMITS.reportedProblems);

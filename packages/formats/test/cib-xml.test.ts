@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { HoldfastError } from '@holdfast/model';
 import { describe, expect, it } from 'vitest';
 import { type CibWarning, formatCib, parseCib } from '../src/index.ts';
-import { computedMs } from './computed-ms.ts';
+import { cpuMsSince } from './computed-ms.ts';
 
 const shared = process.env['HOLDFAST_SHARED'] ?? join(import.meta.dirname, '../../../../shared');
 
@@ -149,14 +149,14 @@ describe('hostile documents', () => {
     const text = `<cib><configuration/><status><node_state id="1" uname="n"><lrm id="1"><lrm_resources>${body.repeat(count)}</lrm_resources></lrm></node_state></status></cib>`;
     const start = process.cpuUsage();
     expect(parseCib(text).status.nodes[0]?.resources.length).toBe(count);
-    expect(computedMs(start)).toBeLessThan(15_000);
+    expect(cpuMsSince(start)).toBeLessThan(15_000);
   });
 });
 
-for (const folder of ['scheduler-cases', 'scheduler-generated']) {
-  const path = join(shared, folder, 'xml');
+for (const directory of ['scheduler-cases', 'scheduler-generated']) {
+  const path = join(shared, directory, 'xml');
   describe.skipIf(!existsSync(path))(
-    `every input of ${folder}${existsSync(path) ? '' : ` (${path} is not there)`}`,
+    `every input of ${directory}${existsSync(path) ? '' : ` (${path} is not there)`}`,
     () => {
       it('round-trips through printing, and the printed XML parses without warnings', () => {
         for (const file of readdirSync(path)) {

@@ -8,7 +8,7 @@ import {
   printConfiguration,
   printStatement,
 } from '../src/index.ts';
-import { computedMs } from './computed-ms.ts';
+import { cpuMsSince } from './computed-ms.ts';
 
 fc.configureGlobal({ seed: 20_261_226 });
 
@@ -285,7 +285,7 @@ describe('hostile input', () => {
     } catch (error) {
       expect(error).toBeInstanceOf(HoldfastError);
     }
-    expect(computedMs(start)).toBeLessThan(10_000);
+    expect(cpuMsSince(start)).toBeLessThan(10_000);
   });
 });
 
@@ -296,5 +296,5 @@ test('parses a configuration with tens of thousands of lines within seconds', ()
   ).join('\n');
   const start = process.cpuUsage();
   expect(parseStatements(text)).toHaveLength(20_000);
-  expect(computedMs(start)).toBeLessThan(10_000);
+  expect(cpuMsSince(start)).toBeLessThan(10_000);
 });

@@ -1,6 +1,11 @@
 import { diffConfigurations, runtimeRecords, withoutRecords } from '@holdfast/model';
 import { expect, test } from 'vitest';
-import { ConfigurationDraft, keepingRecords, printConfiguration, readConfiguration } from '../src/index.ts';
+import {
+  ConfigurationDraft,
+  preserveRuntimeRecords,
+  printConfiguration,
+  readConfiguration,
+} from '../src/index.ts';
 
 const state = (revision: number, interval: string): string => `
 node n1 attributes rack=1 pgsql-data-status=state${revision}
@@ -11,7 +16,7 @@ property holdfast-drills: drill-running=run${revision} drill-calendar-a="{\\"whe
 
 function load(present: string, file: string): ConfigurationDraft {
   const draft = new ConfigurationDraft(readConfiguration(present));
-  keepingRecords(draft, () => draft.become(readConfiguration(file)));
+  preserveRuntimeRecords(draft, () => draft.resetTo(readConfiguration(file)));
   return draft;
 }
 

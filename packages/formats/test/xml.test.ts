@@ -1,7 +1,7 @@
 import { HoldfastError } from '@holdfast/model';
 import { describe, expect, it } from 'vitest';
 import { readXml, type XmlElement } from '../src/index.ts';
-import { computedMs } from './computed-ms.ts';
+import { cpuMsSince } from './computed-ms.ts';
 
 function errorOf(text: string | Uint8Array): HoldfastError {
   try {
@@ -61,7 +61,7 @@ describe('parsing XML', () => {
     const start = process.cpuUsage();
     expect(readXml(bytes(`<a b="${long}"/>`)).attributes['b']?.length).toBe(long.length);
     expect(readXml(bytes(`<a><!-- ${long} --></a>`)).name).toBe('a');
-    expect(computedMs(start)).toBeLessThan(10_000);
+    expect(cpuMsSince(start)).toBeLessThan(10_000);
   });
 
   it('detects a difference between consecutive tags at any position', () => {

@@ -1,14 +1,14 @@
 import type { Configuration } from '@holdfast/model';
 
 /** What the import did with a setting. `dropped` means that Holdfast has no equivalent. */
-export type ImportOutcome = 'kept' | 'changed' | 'dropped';
+export type OutcomeKind = 'kept' | 'changed' | 'dropped';
 
 /** An import outcome and its explanation: what the setting became, or why it was dropped. */
-export type Fate = readonly [ImportOutcome, string];
+export type Outcome = readonly [OutcomeKind, string];
 
 /** One line of the import report. */
 export interface ImportNote {
-  readonly outcome: ImportOutcome;
+  readonly outcome: OutcomeKind;
   readonly file: string;
   /** Line number in the file, starting at 1. */
   readonly line: number;
@@ -52,10 +52,10 @@ export interface ForeignFile {
 }
 
 /** Collects the import report. Duplicate notes, as from a file that several hosts share, are reported once. */
-export class ImportList {
+export class ImportReport {
   readonly #notes = new Map<string, ImportNote>();
 
-  add(outcome: ImportOutcome, file: string, line: number, subject: string, reason: string): void {
+  add(outcome: OutcomeKind, file: string, line: number, subject: string, reason: string): void {
     const note = { outcome, file, line, subject, reason };
     this.#notes.set(JSON.stringify(note), note);
   }
@@ -71,13 +71,13 @@ export class ImportList {
 
 /** Formats the import report with one line per note and aligned columns. */
 export function formatImportNotes(notes: readonly ImportNote[]): string[] {
-  const places = notes.map(({ file, line }) => `${file}:${line}`);
-  const width = Math.min(Math.max(0, ...places.map(({ length }) => length)), WIDEST_PLACE);
+  const locations = notes.map(({ file, line }) => `${file}:${line}`);
+  const width = Math.min(Math.max(0, ...locations.map(({ length }) => length)), MAX_LOCATION_WIDTH);
   return notes.map(
     ({ outcome, subject, reason }, at) =>
-      `${outcome.padEnd('changed'.length)}  ${(places[at] ?? '').padEnd(width)}  ${subject}: ${reason}`,
+      `${outcome.padEnd('changed'.length)}  ${(locations[at] ?? '').padEnd(width)}  ${subject}: ${reason}`,
   );
 }
 
 /** Maximum width of the `FILE:LINE` column. Longer values overflow it. */
-const WIDEST_PLACE = 32;
+const MAX_LOCATION_WIDTH = 32;

@@ -5,18 +5,24 @@ import {
   type DevClusterRecord,
   type DevMember,
   layOutMembers,
+  processStartTime,
   refuseSecondCluster,
-  startOf,
   writeDevRecord,
-  writeFirstDefaults,
+  writeInitialDefaults,
   writeMemberConfiguration,
 } from '@holdfast/admin';
 import { HoldfastError } from '@holdfast/model';
 import { clientOf } from './dev-faults.ts';
 import { DevSupervisor, killMembers } from './dev-supervisor.ts';
-import { answering, formCluster, STEP_MS } from './form-cluster.ts';
+import { formCluster, STEP_MS, waitForDaemons } from './form-cluster.ts';
 import { freePort, reserveSubnet } from './free-address.ts';
-import { demandAddresses, digestOf, type KeptCluster, keepCluster, readKeptCluster } from './kept-cluster.ts';
+import {
+  digestOf,
+  readSavedCluster,
+  requireFreeAddresses,
+  type SavedCluster,
+  saveCluster,
+} from './kept-cluster.ts';
 import { loadConfiguration } from './load-configuration.ts';
 import { waitUntil } from './wait-until.ts';
 
@@ -57,9 +63,9 @@ export interface DevCluster {
 const CLUSTER_NAME = 'first-cluster';
 const PORT = 7420;
 /** Maximum number of nodes. Each uses at least 70 MiB of the host's memory. */
-export const MOST_MEMBERS = 50;
+export const MAX_MEMBERS = 50;
 /** Services that do not stop within this time are killed, which is acceptable in a development cluster. */
-const ORDERLY_STOP_MS = 4_000;
+const GRACEFUL_STOP_MS = 4_000;
 
 /**
  * Boots a cluster as in production: starts every daemon, bootstraps the first node, joins the others with one token
@@ -69,10 +75,10 @@ const ORDERLY_STOP_MS = 4_000;
 export async function startDevCluster(options: DevClusterOptions): Promise<DevCluster> {
   const directory = resolve(options.directory);
   refuseSecondCluster(directory);
-  killMembers(layOutMembers({ directory, nodes: MOST_MEMBERS, subnet: 0 }));
-  const kept = options.resume ? readKeptCluster(directory) : undefined;
-  const { record, release } = kept
-    ? { record: await takeUp(kept, options) }
+  killMembers(layOutMembers({ directory, nodes: MAX_MEMBERS, subnet: 0 }));
+  const saved = options.resume ? readSavedCluster(directory) : undefined;
+  const { record, release } = saved
+    ? { record: await prepareResume(saved, options) }
     : await layOut(directory, options);
   for (const member of record.members) prepareMember(member, options);
   writeDevRecord(directory, record);
@@ -88,25 +94,25 @@ export async function startDevCluster(options: DevClusterOptions): Promise<DevCl
   });
   const stop = async (): Promise<void> => {
     supervisor.stopRestarting();
-    if (await stopOrderly(record)) await supervisor.allEnded(ORDERLY_STOP_MS);
+    if (await stopGracefully(record)) await supervisor.waitForAllExited(GRACEFUL_STOP_MS);
     await supervisor.stopAll(1_000);
     release?.();
     rmSync(join(directory, 'cluster.json'), { force: true });
   };
   try {
     supervisor.startAll();
-    await answering(record, options.signal);
-    if (kept) await together(record, options);
+    await waitForDaemons(record, options.signal);
+    if (saved) await waitForAllOnline(record, options);
     else {
       await formCluster(record, options);
       if (options.example) await configureExample(record, options.example);
-      keepCluster({ directory, record, exampleDigest });
+      saveCluster({ directory, record, exampleDigest });
     }
   } catch (error) {
     await stop();
     throw error;
   }
-  const resumed = kept ? { isExampleOld: kept.exampleDigest !== exampleDigest } : null;
+  const resumed = saved ? { isExampleOld: saved.exampleDigest !== exampleDigest } : null;
   return { record, supervisor, resumed, stop };
 }
 
@@ -135,23 +141,26 @@ async function layOut(
 }
 
 /** Prepares to resume a stopped cluster, with every node powered on. @throws HoldfastError USAGE, NOT_CONNECTED */
-async function takeUp({ record }: KeptCluster, { nodes }: DevClusterOptions): Promise<DevClusterRecord> {
+async function prepareResume(
+  { record }: SavedCluster,
+  { nodes }: DevClusterOptions,
+): Promise<DevClusterRecord> {
   const count = record.members.length;
   if (nodes !== undefined && nodes !== count) {
     const problem = `the cluster of before has ${count} members, not ${nodes}: a new one begins with --fresh`;
     throw new HoldfastError('USAGE', { problem });
   }
-  await demandAddresses(record);
+  await requireFreeAddresses(record);
   for (const { powerFile } of record.members) rmSync(powerFile, { force: true });
   return { ...record, ...supervisor() };
 }
 
 function supervisor(): Pick<DevClusterRecord, 'supervisorPid' | 'supervisorStart'> {
-  return { supervisorPid: process.pid, supervisorStart: startOf(process.pid) };
+  return { supervisorPid: process.pid, supervisorStart: processStartTime(process.pid) };
 }
 
 /** Requests a clean shutdown, like `holdfast cluster stop --all`. Returns false if no node accepts it. */
-async function stopOrderly(record: DevClusterRecord): Promise<boolean> {
+async function stopGracefully(record: DevClusterRecord): Promise<boolean> {
   for (const member of record.members) {
     try {
       await clientOf(member).stopAll({ timeoutMs: 5_000 });
@@ -175,7 +184,7 @@ function prepareMember(member: DevMember, options: DevClusterOptions): void {
 }
 
 /** Waits until all current members are online. Any node, even the first, may have been removed. */
-async function together({ members }: DevClusterRecord, { signal }: DevClusterOptions): Promise<void> {
+async function waitForAllOnline({ members }: DevClusterRecord, { signal }: DevClusterOptions): Promise<void> {
   let turn = 0;
   await waitUntil({ timeoutMs: STEP_MS, signal, operation: 'the return of every member' }, async () => {
     const { quorate, nodes } = await clientOf(members[turn++ % members.length]!).status();
@@ -198,7 +207,7 @@ async function configureExample(record: DevClusterRecord, from: string): Promise
   const member = record.members[0];
   if (!member) return;
   // Write the same defaults as `cluster init`. Otherwise killing one node would move services on other nodes.
-  await writeFirstDefaults(clientOf(member));
+  await writeInitialDefaults(clientOf(member));
   await loadConfiguration(clientOf(member), text, join(example, 'cluster.crm'));
 }
 
@@ -210,8 +219,8 @@ function placeExample(example: string, { dataDirectory }: DevClusterRecord): str
   return copy;
 }
 
-function readExample(folder: string): string {
-  return readFileSync(join(folder, 'cluster.crm'), 'utf8');
+function readExample(directory: string): string {
+  return readFileSync(join(directory, 'cluster.crm'), 'utf8');
 }
 
 /** Substitutes the `{name}` placeholders in an example, except in the comments that document them. */

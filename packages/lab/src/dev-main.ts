@@ -1,14 +1,14 @@
 // Entry point of `npm start`, which provides only the `dev` commands.
 
-import { textFor } from '@holdfast/admin';
+import { escapeForTerminal } from '@holdfast/admin';
 import { HoldfastError } from '@holdfast/model';
-import { serveMachines } from './machines/serve-machines.ts';
+import { serveContainers } from './machines/serve-machines.ts';
 import { runDev } from './run-dev.ts';
 
 const [word, plan = ''] = process.argv.slice(2);
 if (word === 'machines') {
   // `dev --example NAME` runs this branch in new namespaces.
-  await serveMachines(JSON.parse(plan)).catch((error: Error) => {
+  await serveContainers(JSON.parse(plan)).catch((error: Error) => {
     process.stderr.write(`${error.message}\n`);
     process.exit(1);
   });
@@ -18,7 +18,7 @@ try {
   const { stdout } = process;
   process.exitCode = await runDev(
     process.argv.slice(2),
-    (line) => void stdout.write(textFor(stdout, `${line}\n`)),
+    (line) => void stdout.write(escapeForTerminal(stdout, `${line}\n`)),
   );
 } catch (error) {
   if (!(error instanceof HoldfastError)) throw error;

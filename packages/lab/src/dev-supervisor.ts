@@ -49,8 +49,8 @@ export class DevSupervisor {
     closeSync(output);
     this.#running.set(member.name, child);
     if (child.pid !== undefined) this.#options.onStart?.(member, child.pid);
-    child.once('error', () => this.#ended(member, { code: 127, signal: null }));
-    child.once('exit', (code, signal) => this.#ended(member, { code, signal }));
+    child.once('error', () => this.#onExit(member, { code: 127, signal: null }));
+    child.once('exit', (code, signal) => this.#onExit(member, { code, signal }));
   }
 
   /** Returns the PID of a node's daemon, or undefined if it is not running. */
@@ -65,15 +65,15 @@ export class DevSupervisor {
   }
 
   /** Waits for all daemons to exit on their own. Returns false on timeout. */
-  async allEnded(timeoutMs: number): Promise<boolean> {
-    const ended = [...this.#running.values()].map(
+  async waitForAllExited(timeoutMs: number): Promise<boolean> {
+    const exits = [...this.#running.values()].map(
       (child) => new Promise<void>((resolve) => child.once('exit', () => resolve())),
     );
     let timer: NodeJS.Timeout | undefined;
     const late = new Promise<boolean>((resolve) => {
       timer = setTimeout(() => resolve(false), timeoutMs);
     });
-    const inTime = await Promise.race([Promise.all(ended).then(() => true), late]);
+    const inTime = await Promise.race([Promise.all(exits).then(() => true), late]);
     clearTimeout(timer);
     return inTime;
   }
@@ -85,12 +85,12 @@ export class DevSupervisor {
       child.kill('SIGCONT');
       child.kill('SIGTERM');
     }
-    await this.allEnded(timeoutMs);
+    await this.waitForAllExited(timeoutMs);
     killMembers(this.#options.members);
     for (const child of this.#running.values()) child.unref();
   }
 
-  #ended(member: DevMember, exit: { code: number | null; signal: string | null }): void {
+  #onExit(member: DevMember, exit: { code: number | null; signal: string | null }): void {
     if (!this.#running.delete(member.name)) return;
     this.#options.onExit?.(member, exit);
     if (this.#stopping || exit.code === 0) return;

@@ -6,7 +6,7 @@ import { waitUntil } from './wait-until.ts';
 export const STEP_MS = 30_000;
 
 /** Waits until every node's daemon responds. @throws HoldfastError TIMEOUT */
-export async function answering({ members }: DevRecord, signal?: AbortSignal): Promise<void> {
+export async function waitForDaemons({ members }: DevRecord, signal?: AbortSignal): Promise<void> {
   for (const member of members) {
     const operation = `the start of ${member.name}`;
     await waitUntil({ timeoutMs: STEP_MS, signal, operation }, () => clientOf(member).daemon());

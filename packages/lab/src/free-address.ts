@@ -40,10 +40,10 @@ export async function reserveSubnet(
   directory: string,
   { nodes, links, port }: { readonly nodes: number; readonly links: number; readonly port: number },
 ): Promise<SubnetReservation> {
-  const places = Math.floor(SUBNETS / links);
+  const slots = Math.floor(SUBNETS / links);
   const first = createHash('sha256').update(directory).digest().readUInt32LE(0);
-  for (let turn = 0; turn < places; turn += 1) {
-    const subnet = 10 + ((first + turn) % places) * links;
+  for (let turn = 0; turn < slots; turn += 1) {
+    const subnet = 10 + ((first + turn) % slots) * links;
     const networks = Array.from({ length: links }, (_, link) => `127.0.${subnet + link}`);
     const held = await Promise.all(networks.map((network) => occupy(`${network}.${RESERVATION_HOST}`, port)));
     const release = (): void => {

@@ -6,7 +6,7 @@ import { HoldfastError } from '@holdfast/model';
 import { isFree } from './free-address.ts';
 
 /** A stopped development cluster that can be resumed from the stores in its directory. */
-export interface KeptCluster {
+export interface SavedCluster {
   /** The directory in which the cluster was created. Its configuration contains paths into it. */
   readonly directory: string;
   readonly record: DevClusterRecord;
@@ -17,18 +17,18 @@ export interface KeptCluster {
 const FILE = 'kept.json';
 
 /** Records that a cluster is fully set up, so that the next start resumes it. */
-export function keepCluster(kept: KeptCluster): void {
-  const path = join(kept.directory, FILE);
-  writeFileSync(`${path}.new`, JSON.stringify(kept, null, 2));
+export function saveCluster(saved: SavedCluster): void {
+  const path = join(saved.directory, FILE);
+  writeFileSync(`${path}.new`, JSON.stringify(saved, null, 2));
   renameSync(`${path}.new`, path);
 }
 
 /** Returns the saved cluster, or undefined if its setup never finished or it was copied from elsewhere. */
-export function readKeptCluster(directory: string): KeptCluster | undefined {
+export function readSavedCluster(directory: string): SavedCluster | undefined {
   const path = join(directory, FILE);
   if (!existsSync(path)) return undefined;
-  const kept = JSON.parse(readFileSync(path, 'utf8')) as KeptCluster;
-  return kept.directory === directory ? kept : undefined;
+  const saved = JSON.parse(readFileSync(path, 'utf8')) as SavedCluster;
+  return saved.directory === directory ? saved : undefined;
 }
 
 /** Returns the digest used to detect a changed example. */
@@ -37,7 +37,7 @@ export function digestOf(text: string): string {
 }
 
 /** Checks that the addresses in the nodes' logs are still free. @throws HoldfastError NOT_CONNECTED */
-export async function demandAddresses({ members, endpoint }: DevClusterRecord): Promise<void> {
+export async function requireFreeAddresses({ members, endpoint }: DevClusterRecord): Promise<void> {
   for (const address of [...members.flatMap(({ addresses }) => addresses), endpoint]) {
     const [host = '', port = ''] = address.split(':');
     if (await isFree(host, Number(port))) continue;

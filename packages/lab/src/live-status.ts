@@ -5,7 +5,7 @@ import { statusLines } from './status-line.ts';
 /** Prints the status whenever it changes, using any node that responds, until the signal aborts. */
 export async function showLiveStatus(
   members: readonly DevMember[],
-  say: (line: string) => void,
+  log: (line: string) => void,
   signal: AbortSignal,
 ): Promise<void> {
   let last = '';
@@ -19,7 +19,7 @@ export async function showLiveStatus(
         const text = lines.join('\n');
         if (text === last) continue;
         last = text;
-        say(`${new Date().toISOString().slice(11, 23)}  ${lines.join(`\n${' '.repeat(14)}`)}`);
+        log(`${new Date().toISOString().slice(11, 23)}  ${lines.join(`\n${' '.repeat(14)}`)}`);
       }
     } catch {
       // This node is unreachable, so try the next one.

@@ -1,22 +1,22 @@
 import type { DevRecord } from '@holdfast/admin';
-import { servePage } from '@holdfast/admin';
+import { spawnDashboard } from '@holdfast/admin';
 
 /** Serves the dashboard, which switches to another node if one is killed. Logs each further single-use URL. */
-export function openPage(
+export function openDashboard(
   { members }: DevRecord,
-  say: (line: string) => void,
+  log: (line: string) => void,
 ): Promise<{ readonly address: string; readonly end: () => void }> {
   return new Promise((resolve, reject) => {
     let isOpen = false;
-    const page = servePage({
+    const server = spawnDashboard({
       sockets: members.map(({ socket }) => socket),
       onAddress: (address) => {
-        if (isOpen) say(`The page was opened. For another window: ${address}`);
+        if (isOpen) log(`The page was opened. For another window: ${address}`);
         isOpen = true;
-        resolve({ address, end: () => page.kill() });
+        resolve({ address, end: () => server.kill() });
       },
     });
-    page.once('error', reject);
-    page.once('exit', () => resolve({ address: '(it could not be served)', end: () => undefined }));
+    server.once('error', reject);
+    server.once('exit', () => resolve({ address: '(it could not be served)', end: () => undefined }));
   });
 }

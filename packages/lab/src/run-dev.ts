@@ -12,15 +12,20 @@ import {
   signalProcess,
 } from '@holdfast/admin';
 import { EXIT, HoldfastError } from '@holdfast/model';
-import { type DevClusterOptions, MOST_MEMBERS, startDevCluster } from './dev-cluster.ts';
+import { type DevClusterOptions, MAX_MEMBERS, startDevCluster } from './dev-cluster.ts';
 import { cutMember, failResource, healMember, killMember, pauseMember, resumeMember } from './dev-faults.ts';
 import { killMembers } from './dev-supervisor.ts';
-import { clusterHints, designHints } from './hints.ts';
+import { clusterHints, exampleHints } from './hints.ts';
 import { showLiveStatus } from './live-status.ts';
-import { breakMachine, enterPlace, findExample, readDesign } from './machines/run-design.ts';
-import { type DesignOptions, startDesign, type TriedDesign } from './machines/start-design.ts';
-import { tryDesign } from './machines/try-design.ts';
-import { openPage } from './open-page.ts';
+import {
+  enterNamespace,
+  findExample,
+  injectContainerFault,
+  readRunnableExample,
+} from './machines/run-design.ts';
+import { type ExampleRunOptions, type RunnableExample, startExample } from './machines/start-design.ts';
+import { bootAndMeasureDowntime } from './machines/try-design.ts';
+import { openDashboard } from './open-page.ts';
 import { runTour } from './tour.ts';
 
 const USAGE = `usage: holdfast dev [start]        boot the example cluster here and show it live
@@ -36,16 +41,16 @@ start takes up the cluster that was stopped here, with its changes; --fresh begi
 options: --dir DIR  --fresh  --example NAME  --nodes N  --port PORT
 --example hot-standby and the other designs (holdfast example) boot machines with addresses of their own, as root`;
 
-type Say = (line: string) => void;
+type Log = (line: string) => void;
 
 /** The shell's conventional exit code for a program interrupted by Ctrl-C. */
 const INTERRUPTED = 130;
 
 const FIRST_CLUSTER = 'first-cluster';
 /** Overall timeout of a stop. Services and daemons have their own, shorter timeouts. */
-const LONGEST_STOP_MS = 60_000;
+const STOP_TIMEOUT_MS = 60_000;
 /** Maximum number of containers, which need more resources than plain daemons. */
-const MOST_MACHINES = 9;
+const MAX_MACHINES = 9;
 
 interface DevFlags {
   readonly dir?: string | undefined;
@@ -57,60 +62,60 @@ interface DevFlags {
 }
 
 /** Runs a `holdfast dev` command and returns its exit code. @throws HoldfastError */
-export async function runDev(args: readonly string[], say: Say): Promise<number> {
+export async function runDev(args: readonly string[], log: Log): Promise<number> {
   // The command after `enter` has its own options, which must not be parsed here.
   const enter = args.indexOf('enter');
   const { words, options } = readArguments(enter < 0 ? args : args.slice(0, enter));
   const [command = enter < 0 ? 'start' : 'enter', subject = ''] = words;
   if (options.help || command === 'help') {
-    say(USAGE);
+    log(USAGE);
     return EXIT.ok;
   }
   const here = process.cwd();
   const directory = resolve(options.dir ?? defaultDevDirectory(here));
   const isNew = command === 'start' || command === 'tour';
-  const tried = isNew ? readDesign(findExample(options.example ?? FIRST_CLUSTER)) : undefined;
-  const place = resolve(options.dir ?? devDirectory(here, tried ? 'machines' : 'dev'));
+  const runnable = isNew ? readRunnableExample(findExample(options.example ?? FIRST_CLUSTER)) : undefined;
+  const clusterDirectory = resolve(options.dir ?? devDirectory(here, runnable ? 'machines' : 'dev'));
   switch (command) {
     case 'start':
-      return start(place, options, tried, say);
+      return start(clusterDirectory, options, runnable, log);
     case 'tour':
       // The tour needs a new cluster, so it uses a separate directory and leaves a saved cluster intact.
-      return tour(`${place}-tour`, options, tried, say);
+      return tour(`${clusterDirectory}-tour`, options, runnable, log);
     case 'enter':
-      return enterPlace(readDevRecord(directory), directory, args.slice(enter + 1));
+      return enterNamespace(readDevRecord(directory), directory, args.slice(enter + 1));
     case 'status':
-      await showLiveStatus(readDevRecord(directory).members, say, abortOnInterrupt());
+      await showLiveStatus(readDevRecord(directory).members, log, abortOnInterrupt());
       return EXIT.ok;
     case 'stop':
-      return stop(directory, say);
+      return stop(directory, log);
     default:
-      return breakSomething(command, subject, directory, say);
+      return injectFault(command, subject, directory, log);
   }
 }
 
 function start(
   directory: string,
   flags: DevFlags,
-  tried: TriedDesign | undefined,
-  say: Say,
+  runnable: RunnableExample | undefined,
+  log: Log,
 ): Promise<number> {
-  if (tried) {
-    const design = designOptions(directory, flags, tried);
-    const boot = (signal: AbortSignal) => startDesign({ ...design, progress: say, signal });
-    return live(boot, (_, page) => designHints(design, directory, page), say);
+  if (runnable) {
+    const design = exampleOptions(directory, flags, runnable);
+    const boot = (signal: AbortSignal) => startExample({ ...design, progress: log, signal });
+    return runUntilInterrupted(boot, (_, dashboard) => exampleHints(design, directory, dashboard), log);
   }
   const options = { ...clusterOptions(directory, flags), resume: !flags.fresh };
-  say('Booting a cluster: each member is a real daemon with a loopback address of its own.');
-  const boot = (signal: AbortSignal) => startDevCluster({ ...options, progress: say, signal });
-  return live(boot, (cluster, page) => clusterHints(cluster, directory, page), say);
+  log('Booting a cluster: each member is a real daemon with a loopback address of its own.');
+  const boot = (signal: AbortSignal) => startDevCluster({ ...options, progress: log, signal });
+  return runUntilInterrupted(boot, (cluster, dashboard) => clusterHints(cluster, directory, dashboard), log);
 }
 
 /** Boots a cluster, shows its status until Ctrl-C, and then stops it. */
-async function live<C extends { readonly record: DevRecord; stop(): Promise<void> }>(
+async function runUntilInterrupted<C extends { readonly record: DevRecord; stop(): Promise<void> }>(
   boot: (signal: AbortSignal) => Promise<C>,
-  hintsFor: (cluster: C, page: string) => readonly string[],
-  say: Say,
+  hintsFor: (cluster: C, dashboard: string) => readonly string[],
+  log: Log,
 ): Promise<number> {
   const interrupted = abortOnInterrupt();
   let cluster: C;
@@ -118,14 +123,14 @@ async function live<C extends { readonly record: DevRecord; stop(): Promise<void
     cluster = await boot(interrupted);
   } catch (error) {
     if (!interrupted.aborted) throw error;
-    say('Stopped before it was up.');
+    log('Stopped before it was up.');
     return INTERRUPTED;
   }
-  const page = await openPage(cluster.record, say);
-  for (const line of hintsFor(cluster, page.address)) say(line);
-  await showLiveStatus(cluster.record.members, say, interrupted);
-  page.end();
-  say('Stopping.');
+  const dashboard = await openDashboard(cluster.record, log);
+  for (const line of hintsFor(cluster, dashboard.address)) log(line);
+  await showLiveStatus(cluster.record.members, log, interrupted);
+  dashboard.end();
+  log('Stopping.');
   await cluster.stop();
   return EXIT.ok;
 }
@@ -134,44 +139,47 @@ async function live<C extends { readonly record: DevRecord; stop(): Promise<void
  * Signals the cluster's supervisor process and waits for it to exit, so that the directory can be reused. If the
  * supervisor was killed, kills the orphaned daemons directly.
  */
-async function stop(directory: string, say: Say): Promise<number> {
+async function stop(directory: string, log: Log): Promise<number> {
   const record = readDevRecord(directory);
   if (!isSupervised(record)) {
     killMembers(record.members);
     rmSync(join(directory, 'cluster.json'), { force: true });
-    say('Stopped.');
+    log('Stopped.');
     return EXIT.ok;
   }
   signalProcess(record.supervisorPid, 'SIGTERM');
-  for (const deadlineMs = performance.now() + LONGEST_STOP_MS; isSupervised(record); await pause(100)) {
+  for (const deadlineMs = performance.now() + STOP_TIMEOUT_MS; isSupervised(record); await pause(100)) {
     if (performance.now() < deadlineMs) continue;
-    say(
-      `It has not ended within ${LONGEST_STOP_MS / 1000} s: process ${record.supervisorPid} still ends it.`,
+    log(
+      `It has not ended within ${STOP_TIMEOUT_MS / 1000} s: process ${record.supervisorPid} still ends it.`,
     );
     return EXIT.timeout;
   }
-  say('Stopped.');
+  log('Stopped.');
   return EXIT.ok;
 }
 
 async function tour(
   directory: string,
   flags: DevFlags,
-  tried: TriedDesign | undefined,
-  say: Say,
+  runnable: RunnableExample | undefined,
+  log: Log,
 ): Promise<number> {
   const interrupted = abortOnInterrupt();
   try {
-    if (tried) {
-      await tryDesign({ ...designOptions(directory, flags, tried), signal: interrupted }, say);
+    if (runnable) {
+      await bootAndMeasureDowntime(
+        { ...exampleOptions(directory, flags, runnable), signal: interrupted },
+        log,
+      );
       return EXIT.ok;
     }
     const options = clusterOptions(directory, flags);
-    const { violations } = await runTour({ ...options, signal: interrupted }, say);
+    const { violations } = await runTour({ ...options, signal: interrupted }, log);
     return violations.length === 0 ? EXIT.ok : EXIT.unsafe;
   } catch (error) {
     if (!interrupted.aborted) throw error;
-    say('Stopped before its end.');
+    log('Stopped before its end.');
     return INTERRUPTED;
   }
 }
@@ -185,27 +193,26 @@ const FAULTS: ReadonlyMap<string, (record: DevRecord, subject: string) => unknow
   ['fail', failResource],
 ]);
 
-async function breakSomething(
-  command: string,
-  subject: string,
-  directory: string,
-  say: Say,
-): Promise<number> {
+async function injectFault(command: string, subject: string, directory: string, log: Log): Promise<number> {
   const fault = FAULTS.get(command);
   if (!fault || subject === '') {
-    say(USAGE);
+    log(USAGE);
     return EXIT.usage;
   }
   const record = readDevRecord(directory);
   if (record.machinesPid === undefined) await fault(record, subject);
-  else await breakMachine(record, directory, command, subject);
-  say(`${command} ${subject}: done`);
+  else await injectContainerFault(record, directory, command, subject);
+  log(`${command} ${subject}: done`);
   return EXIT.ok;
 }
 
-function designOptions(directory: string, { nodes }: DevFlags, tried: TriedDesign): DesignOptions {
-  const count = nodes === undefined ? {} : { nodes: numberOf('nodes', nodes, MOST_MACHINES) };
-  return { ...tried, directory, root: installationRoot(), ...count };
+function exampleOptions(
+  directory: string,
+  { nodes }: DevFlags,
+  runnable: RunnableExample,
+): ExampleRunOptions {
+  const count = nodes === undefined ? {} : { nodes: numberOf('nodes', nodes, MAX_MACHINES) };
+  return { ...runnable, directory, root: installationRoot(), ...count };
 }
 
 function clusterOptions(directory: string, flags: DevFlags): DevClusterOptions {
@@ -214,7 +221,7 @@ function clusterOptions(directory: string, flags: DevFlags): DevClusterOptions {
     directory,
     root,
     example: findExample(flags.example ?? FIRST_CLUSTER),
-    ...(flags.nodes === undefined ? {} : { nodes: numberOf('nodes', flags.nodes, MOST_MEMBERS) }),
+    ...(flags.nodes === undefined ? {} : { nodes: numberOf('nodes', flags.nodes, MAX_MEMBERS) }),
     ...(flags.port === undefined ? {} : { httpPort: numberOf('port', flags.port, 65_000) }),
   };
 }
@@ -228,14 +235,14 @@ function numberOf(flag: string, text: string, most: number): number {
 
 /** Finds the directory that contains `packages` and `examples` by searching upwards from this file. */
 function installationRoot(): string {
-  let folder = dirname(fileURLToPath(import.meta.url));
-  while (!existsSync(join(folder, 'examples/first-cluster'))) {
-    const parent = dirname(folder);
-    if (parent === folder)
+  let directory = dirname(fileURLToPath(import.meta.url));
+  while (!existsSync(join(directory, 'examples/first-cluster'))) {
+    const parent = dirname(directory);
+    if (parent === directory)
       throw new HoldfastError('NO_SUCH_OBJECT', { kind: 'folder', id: 'examples/first-cluster' });
-    folder = parent;
+    directory = parent;
   }
-  return folder;
+  return directory;
 }
 
 /** @throws HoldfastError USAGE */

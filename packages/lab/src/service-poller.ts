@@ -39,13 +39,13 @@ export class ServicePoller {
   }
 
   /** The latest sample that got a response. */
-  get lastAnswer(): PollSample | undefined {
+  get lastResponse(): PollSample | undefined {
     return this.samples.findLast((sample) => sample.identity !== null);
   }
 
   async #run(): Promise<void> {
     while (!this.#stopped) {
-      const identity = await askIdentity(this.#options.endpoint, this.#options.timeoutMs ?? 250);
+      const identity = await fetchIdentity(this.#options.endpoint, this.#options.timeoutMs ?? 250);
       const sample: PollSample = { atMs: performance.now(), identity };
       this.samples.push(sample);
       this.#options.onSample?.(sample);
@@ -55,36 +55,36 @@ export class ServicePoller {
 }
 
 /** Returns the instances that responded again after another had taken over, which proves a split brain. */
-export function findReturnedCopies(samples: readonly PollSample[]): string[] {
+export function findOverlappingInstances(samples: readonly PollSample[]): string[] {
   const gone = new Set<string>();
   const returned = new Set<string>();
   let current: string | undefined;
   for (const { identity } of samples) {
     if (!identity) continue;
-    const copy = `${identity.node} ${identity.startId}`;
-    if (copy === current) continue;
-    if (gone.has(copy)) returned.add(copy);
+    const instance = `${identity.node} ${identity.startId}`;
+    if (instance === current) continue;
+    if (gone.has(instance)) returned.add(instance);
     if (current !== undefined) gone.add(current);
-    current = copy;
+    current = instance;
   }
   return [...returned];
 }
 
 /** Sends one HTTP request on a raw socket, so that no connection is reused and nothing is cached. */
-function askIdentity(endpoint: string, timeoutMs: number): Promise<PollSample['identity']> {
+function fetchIdentity(endpoint: string, timeoutMs: number): Promise<PollSample['identity']> {
   const at = endpoint.lastIndexOf(':');
   return new Promise((resolve) => {
-    let answer = '';
+    let response = '';
     const socket = connect({ host: endpoint.slice(0, at), port: Number(endpoint.slice(at + 1)) });
     socket.setTimeout(timeoutMs, () => socket.destroy());
     socket.on('connect', () => socket.write('GET /identity HTTP/1.0\r\nhost: holdfast\r\n\r\n'));
     socket.on('data', (data) => {
-      answer += data;
+      response += data;
     });
     socket.on('error', () => undefined);
     socket.on('close', () => {
       try {
-        resolve(JSON.parse(answer.slice(answer.indexOf('\r\n\r\n'))) as PollSample['identity']);
+        resolve(JSON.parse(response.slice(response.indexOf('\r\n\r\n'))) as PollSample['identity']);
       } catch {
         resolve(null);
       }

@@ -1,4 +1,4 @@
-import { copiesOf } from '@holdfast/admin';
+import { instancesOf } from '@holdfast/admin';
 import type { StatusReport } from '@holdfast/client';
 
 /** Formats a compact status: one line for the nodes, and one for each set of resources on the same nodes. */
@@ -12,11 +12,11 @@ export function statusLines(status: StatusReport): string[] {
     return `${node.name} ${marks.join(', ')}`;
   });
   const lines = [`${status.quorate ? 'quorate' : 'NO QUORUM'} | ${nodes.join(' | ')}`];
-  const places = new Map<string, string[]>();
+  const resourcesByNodes = new Map<string, string[]>();
   for (const resource of status.resources) {
     const byState = new Map<string, string[]>();
     // Group the instances by role, because one instance of a database is the primary.
-    for (const { node, role, failed } of copiesOf(resource)) {
+    for (const { node, role, failed } of instancesOf(resource)) {
       const state = `${role === 'Started' ? '' : ` ${role}`}${failed ? ' failed' : ''}`;
       byState.set(state, [...(byState.get(state) ?? []), node]);
     }
@@ -24,10 +24,10 @@ export function statusLines(status: StatusReport): string[] {
     for (const [state, nodes] of byState) {
       const where = nodes.join('+');
       const text = `${resource.id}${state}${resource.blocked ? ' BLOCKED' : ''}`;
-      places.set(where, [...(places.get(where) ?? []), text]);
+      resourcesByNodes.set(where, [...(resourcesByNodes.get(where) ?? []), text]);
     }
   }
-  for (const [where, resources] of [...places].sort()) {
+  for (const [where, resources] of [...resourcesByNodes].sort()) {
     lines.push(`  ${where === '-' ? 'nowhere' : `on ${where}`}: ${resources.join(', ')}`);
   }
   for (const fence of status.fencing.pending)

@@ -25,7 +25,7 @@ export class TimelineRecorder {
     this.#faultWallMs = options.faultWallMs;
   }
 
-  see(status: StatusReport): void {
+  observe(status: StatusReport): void {
     const node = status.nodes.find((candidate) => candidate.name === this.#victim);
     const resource = status.resources.find((candidate) => candidate.id === this.#resource);
     const ofVictim = (fence: { target: string; atMs: number }): boolean =>

@@ -4,7 +4,7 @@ import type { StatusReport } from '@holdfast/client';
 import { HoldfastError } from '@holdfast/model';
 import { type DevCluster, type DevClusterOptions, startDevCluster } from './dev-cluster.ts';
 import { clientOf, killMember } from './dev-faults.ts';
-import { findReturnedCopies, type PollSample, ServicePoller } from './service-poller.ts';
+import { findOverlappingInstances, type PollSample, ServicePoller } from './service-poller.ts';
 import { statusLines } from './status-line.ts';
 import { type Timeline, TimelineRecorder } from './timeline.ts';
 import { waitUntil } from './wait-until.ts';
@@ -25,20 +25,20 @@ const SERVICE = 'web';
 const STEP_TIMEOUT_MS = 60_000;
 
 /** Demonstrates a failover and measures it from a client's viewpoint. Stops the cluster afterwards. */
-export async function runTour(options: DevClusterOptions, say: (line: string) => void): Promise<TourResult> {
-  say('Booting three members as three real daemons, joined as in production.');
-  const beganMs = performance.now();
-  const cluster = await startDevCluster({ ...options, progress: (line) => say(`  ${line}`) });
+export async function runTour(options: DevClusterOptions, log: (line: string) => void): Promise<TourResult> {
+  log('Booting three members as three real daemons, joined as in production.');
+  const startMs = performance.now();
+  const cluster = await startDevCluster({ ...options, progress: (line) => log(`  ${line}`) });
   const poller = new ServicePoller({ endpoint: cluster.record.endpoint });
   try {
     poller.start();
     const before = await waitForService(cluster, poller, options.signal);
-    say(
-      `The service answers at http://${cluster.record.endpoint}/ after ${Math.round(performance.now() - beganMs)} ms:`,
+    log(
+      `The service answers at http://${cluster.record.endpoint}/ after ${Math.round(performance.now() - startMs)} ms:`,
     );
-    for (const line of statusLines(before)) say(`  ${line}`);
-    const result = await killAndWatch(cluster, poller, before, { say, signal: options.signal });
-    report(result, say);
+    for (const line of statusLines(before)) log(`  ${line}`);
+    const result = await killAndWatch(cluster, poller, before, { log, signal: options.signal });
+    report(result, log);
     return result;
   } finally {
     await poller.stop();
@@ -56,7 +56,7 @@ async function waitForService(
     const status = await anyStatus(cluster);
     const services = status.resources.filter((resource) => !resource.agent.startsWith('stonith:'));
     const settled = services.length > 0 && services.every((resource) => resource.role === 'Started');
-    return settled && poller.lastAnswer && status.transition?.state !== 'running' ? status : undefined;
+    return settled && poller.lastResponse && status.transition?.state !== 'running' ? status : undefined;
   });
 }
 
@@ -64,22 +64,22 @@ async function killAndWatch(
   cluster: DevCluster,
   poller: ServicePoller,
   before: StatusReport,
-  { say, signal }: { readonly say: (line: string) => void; readonly signal: AbortSignal | undefined },
+  { log, signal }: { readonly log: (line: string) => void; readonly signal: AbortSignal | undefined },
 ): Promise<TourResult> {
   const victim = before.resources.find((resource) => resource.id === SERVICE)?.nodes[0];
   if (!victim) throw new HoldfastError('NO_SUCH_OBJECT', { kind: 'running resource', id: SERVICE });
-  const oldCopy = poller.lastAnswer?.identity?.startId;
-  const witness = cluster.record.members.find((member) => member.name !== victim);
-  if (!witness) throw new HoldfastError('NO_SUCH_OBJECT', { kind: 'second member', id: '' });
-  say(`Killing the daemon of ${victim} with SIGKILL; what it started is left running, as after a crash.`);
+  const oldStartId = poller.lastResponse?.identity?.startId;
+  const observer = cluster.record.members.find((member) => member.name !== victim);
+  if (!observer) throw new HoldfastError('NO_SUCH_OBJECT', { kind: 'second member', id: '' });
+  log(`Killing the daemon of ${victim} with SIGKILL; what it started is left running, as after a crash.`);
   const faultMs = performance.now();
   const recorder = new TimelineRecorder({ victim, resource: SERVICE, faultMs, faultWallMs: Date.now() });
   killMember(cluster.record, victim);
   const stop = new AbortController();
-  const watching = watchInto(recorder, witness, stop.signal);
+  const watching = watchInto(recorder, observer, stop.signal);
   const found = await waitUntil(
     { operation: 'the return of the service', timeoutMs: STEP_TIMEOUT_MS, intervalMs: 10, signal },
-    () => newAnswer(poller.samples, faultMs, oldCopy),
+    () => firstNewResponse(poller.samples, faultMs, oldStartId),
   );
   await waitUntil(
     { operation: `the rejoin of ${victim}`, timeoutMs: STEP_TIMEOUT_MS, signal },
@@ -89,24 +89,24 @@ async function killAndWatch(
   await new Promise((resolve) => setTimeout(resolve, 1_000));
   stop.abort();
   await watching;
-  const old = poller.samples.filter((sample) => sample.identity?.startId === oldCopy).at(-1);
+  const old = poller.samples.filter((sample) => sample.identity?.startId === oldStartId).at(-1);
   return {
     victim,
     survivor: found.identity?.node ?? '',
     timeline: recorder.timeline,
     lastOldAnswerMs: Math.round((old?.atMs ?? faultMs) - faultMs),
     firstNewAnswerMs: Math.round(found.atMs - faultMs),
-    violations: [...findReturnedCopies(poller.samples), ...lockViolations(cluster)],
+    violations: [...findOverlappingInstances(poller.samples), ...lockViolations(cluster)],
   };
 }
 
-function newAnswer(
+function firstNewResponse(
   samples: readonly PollSample[],
   faultMs: number,
-  oldCopy: string | undefined,
+  oldStartId: string | undefined,
 ): PollSample | undefined {
   return samples.find(
-    (sample) => sample.atMs > faultMs && sample.identity !== null && sample.identity.startId !== oldCopy,
+    (sample) => sample.atMs > faultMs && sample.identity !== null && sample.identity.startId !== oldStartId,
   );
 }
 
@@ -117,7 +117,7 @@ async function watchInto(
 ): Promise<void> {
   while (!signal.aborted) {
     try {
-      recorder.see(await clientOf(member).status({ timeoutMs: 1_000, signal }));
+      recorder.observe(await clientOf(member).status({ timeoutMs: 1_000, signal }));
     } catch {
       // Ignore the error; the next poll retries.
     }
@@ -137,11 +137,11 @@ function lockViolations(cluster: DevCluster): string[] {
   return existsSync(path) ? readFileSync(path, 'utf8').trim().split('\n') : [];
 }
 
-function report(result: TourResult, say: (line: string) => void): void {
+function report(result: TourResult, log: (line: string) => void): void {
   const { timeline, victim, survivor } = result;
   const row = (atMs: number | undefined, what: string): void =>
-    say(`  ${atMs === undefined ? '      -' : String(atMs).padStart(7)} ms  ${what}`);
-  say('Timeline, from the kill:');
+    log(`  ${atMs === undefined ? '      -' : String(atMs).padStart(7)} ms  ${what}`);
+  log('Timeline, from the kill:');
   row(0, `${victim}: daemon killed with SIGKILL`);
   row(timeline.detected, `the others see that ${victim} is lost`);
   row(timeline.fencingAsked, `fencing of ${victim} begins`);
@@ -150,10 +150,10 @@ function report(result: TourResult, say: (line: string) => void): void {
   row(timeline.started, `the service is started on ${survivor}`);
   row(result.firstNewAnswerMs, `first answer of the new copy on ${survivor} to the outside client`);
   row(timeline.rejoined, `${victim} has booted and is a member again`);
-  say(
+  log(
     `Without service for ${Math.max(0, result.firstNewAnswerMs - Math.max(0, result.lastOldAnswerMs))} ms.`,
   );
   if (result.violations.length === 0)
-    say('No second copy ever ran: neither the client nor the file lock saw one.');
-  for (const violation of result.violations) say(`TWO COPIES: ${violation}`);
+    log('No second copy ever ran: neither the client nor the file lock saw one.');
+  for (const violation of result.violations) log(`TWO COPIES: ${violation}`);
 }

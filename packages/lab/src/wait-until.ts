@@ -15,15 +15,15 @@ export interface WaitOptions {
  */
 export async function waitUntil<T>(
   options: WaitOptions,
-  ask: () => Promise<T | undefined> | T | undefined,
+  poll: () => Promise<T | undefined> | T | undefined,
 ): Promise<T> {
   const deadlineMs = performance.now() + options.timeoutMs;
   let problem = 'it has not happened';
   while (performance.now() < deadlineMs) {
     options.signal?.throwIfAborted();
     try {
-      const answer = await ask();
-      if (answer !== undefined) return answer;
+      const result = await poll();
+      if (result !== undefined) return result;
     } catch (error) {
       problem = error instanceof Error ? error.message : String(error);
     }

@@ -14,10 +14,10 @@ import {
   refuseSecondCluster,
   writeDevRecord,
 } from '../../admin/src/dev-cluster/dev-layout.ts';
-import { startOf } from '../../admin/src/dev-cluster/marked-processes.ts';
+import { processStartTime } from '../../admin/src/dev-cluster/marked-processes.ts';
 import { fillTemplate } from '../src/dev-cluster.ts';
 import { runDev } from '../src/run-dev.ts';
-import { findReturnedCopies, type PollSample } from '../src/service-poller.ts';
+import { findOverlappingInstances, type PollSample } from '../src/service-poller.ts';
 import { statusLines } from '../src/status-line.ts';
 import { TimelineRecorder } from '../src/timeline.ts';
 
@@ -57,15 +57,15 @@ test('a new cluster clears its directory only if that contains nothing but a pre
 });
 
 test.each([['--help'], ['-h'], ['help'], ['tour', '-h']])('%s prints the usage', async (...words) => {
-  const said: string[] = [];
-  expect(await runDev(words, (line) => said.push(line))).toBe(EXIT.ok);
-  expect(said.join()).toContain('usage: holdfast dev');
+  const printed: string[] = [];
+  expect(await runDev(words, (line) => printed.push(line))).toBe(EXIT.ok);
+  expect(printed.join()).toContain('usage: holdfast dev');
 });
 
 test('an unknown command prints the usage, even without a cluster', async () => {
-  const said: string[] = [];
-  expect(await runDev(['strat', '--dir', '/nonexistent'], (line) => said.push(line))).toBe(EXIT.usage);
-  expect(said.join()).toContain('usage: holdfast dev');
+  const printed: string[] = [];
+  expect(await runDev(['strat', '--dir', '/nonexistent'], (line) => printed.push(line))).toBe(EXIT.usage);
+  expect(printed.join()).toContain('usage: holdfast dev');
 });
 
 test('stops a cluster whose supervisor was killed without signalling the process that reused its pid', async () => {
@@ -77,7 +77,7 @@ test('stops a cluster whose supervisor was killed without signalling the process
       members: [],
     } as unknown as DevClusterRecord;
     expect(isSupervised(record)).toBe(false);
-    const running = { ...record, supervisorStart: startOf(process.ppid) };
+    const running = { ...record, supervisorStart: processStartTime(process.ppid) };
     expect(isSupervised(running)).toBe(true);
     writeDevRecord(directory, running);
     expect(() => refuseSecondCluster(directory)).toThrow('end it (holdfast dev stop)');
@@ -98,10 +98,10 @@ test('stop returns only after the supervisor has exited', async () => {
   try {
     await once(supervisor.stdout, 'data');
     const supervisorPid = supervisor.pid!;
-    const record = { supervisorPid, supervisorStart: startOf(supervisorPid), members: [] };
+    const record = { supervisorPid, supervisorStart: processStartTime(supervisorPid), members: [] };
     writeDevRecord(directory, record as unknown as DevClusterRecord);
     expect(await runDev(['stop', '--dir', directory], () => undefined)).toBe(EXIT.ok);
-    expect(startOf(supervisorPid)).toBeUndefined();
+    expect(processStartTime(supervisorPid)).toBeUndefined();
   } finally {
     supervisor.kill('SIGKILL');
     rmSync(directory, { recursive: true, force: true });
@@ -116,17 +116,17 @@ test('placeholders in braces are substituted, except in comments and if they hav
 });
 
 describe('the external client', () => {
-  const sample = (copy: string | null): PollSample => ({
+  const sample = (instance: string | null): PollSample => ({
     atMs: 0,
-    identity: copy === null ? null : { node: copy[0]!, startId: copy },
+    identity: instance === null ? null : { node: instance[0]!, startId: instance },
   });
 
   test('accepts a handover, a gap and a restart', () => {
-    expect(findReturnedCopies(['a1', 'a1', null, 'b1', 'b2', null, 'a2'].map(sample))).toEqual([]);
+    expect(findOverlappingInstances(['a1', 'a1', null, 'b1', 'b2', null, 'a2'].map(sample))).toEqual([]);
   });
 
   test('reports an instance that responds after another one has taken over', () => {
-    expect(findReturnedCopies(['a1', 'b1', 'a1', 'b1'].map(sample))).toEqual(['a a1', 'b b1']);
+    expect(findOverlappingInstances(['a1', 'b1', 'a1', 'b1'].map(sample))).toEqual(['a a1', 'b b1']);
   });
 });
 
@@ -174,15 +174,15 @@ test('the timeline records each step once, in failover order', () => {
   const there = { role: 'Started', nodes: ['n2'] };
   const old = { history: [{ target: 'n1', atMs: 999, state: 'done' }] };
   const proof = { history: [{ target: 'n1', atMs: 1001, state: 'done' }] };
-  recorder.see(statusOf('online', here, old));
+  recorder.observe(statusOf('online', here, old));
   expect(recorder.timeline).toEqual({});
-  recorder.see(
+  recorder.observe(
     statusOf('unclean', { role: 'Stopped', nodes: [] }, { pending: [{ target: 'n1', atMs: 1001 }] }),
   );
-  recorder.see(statusOf('fenced', { role: 'Starting', nodes: ['n2'] }, proof));
+  recorder.observe(statusOf('fenced', { role: 'Starting', nodes: ['n2'] }, proof));
   expect(Object.keys(recorder.timeline)).toEqual(['detected', 'fencingAsked', 'fencingProven', 'starting']);
-  recorder.see(statusOf('fenced', there, proof));
-  recorder.see(statusOf('online', there, proof));
+  recorder.observe(statusOf('fenced', there, proof));
+  recorder.observe(statusOf('online', there, proof));
   expect(Object.keys(recorder.timeline).slice(4)).toEqual(['started', 'rejoined']);
 });
 

@@ -5,25 +5,25 @@ import { join } from 'node:path';
 import { metadataXml } from '@holdfast/agent-sdk';
 import { checkAgents, type DescribedAgent, knownAgents, readConfiguration } from '@holdfast/formats';
 import { type Configuration, namedAgents, primitivesOf, validateConfiguration } from '@holdfast/model';
-import { injectEvents, lossesIn, settle, simulate } from '@holdfast/simulate';
+import { injectEvents, nodeLossForecast, settle, simulate } from '@holdfast/simulate';
 import { beforeAll, describe, expect, test } from 'vitest';
 import { collectValues, machinesText } from '../../admin/src/example/collect-values.ts';
 import { exampleNames, loadExample } from '../../admin/src/example/example-files.ts';
 import { fillExample } from '../../admin/src/example/fill-example.ts';
 import {
-  foretell,
-  foretoldLines,
-  type ImaginedEvents,
+  forecastPlacement,
+  formatPlacementForecast,
   newCluster,
+  type SimulatedEvents,
 } from '../../admin/src/example/foretell.ts';
 import type { Example } from '../../admin/src/example/read-example.ts';
-import { readDesign } from '../src/machines/run-design.ts';
+import { readRunnableExample } from '../src/machines/run-design.ts';
 
 const ROOT = join(import.meta.dirname, '../../..');
 const OCF_ROOT = '/usr/lib/ocf';
 
 /** Events that a README documents in addition to the loss of each node. */
-const EVENTS: Readonly<Record<string, ImaginedEvents>> = {
+const EVENTS: Readonly<Record<string, SimulatedEvents>> = {
   spares: {
     'n1, n2 lost': { nodesDown: ['n1', 'n2'] },
     'n1, n2, n3 lost': { nodesDown: ['n1', 'n2', 'n3'] },
@@ -58,7 +58,7 @@ async function configurationOf(example: Example, machines: readonly string[]): P
   const device = example.name === 'read-only-clones' ? 'files.example.org:/srv' : '/dev/vg/data';
   const wanted = new Set(example.placeholders.map((each) => each.name));
   const all = Object.entries({ ...VALUES, power, device }).filter(([each]) => wanted.has(each));
-  const values = await collectValues(example, { machines, given: new Map(all), tell: () => {} });
+  const values = await collectValues(example, { machines, given: new Map(all), log: () => {} });
   return readConfiguration(fillExample(example, machines, values));
 }
 
@@ -83,18 +83,18 @@ describe.each(exampleNames())('the example %s', (name) => {
   test('behaves as its README describes after the loss of each node', () => {
     const path = join(ROOT, 'examples', name, 'README.md');
     const text = readFileSync(path, 'utf8');
-    const lines = foretoldLines(foretell(configuration, machines, EVENTS[name]));
-    const told = text.replace(
+    const lines = formatPlacementForecast(forecastPlacement(configuration, machines, EVENTS[name]));
+    const regenerated = text.replace(
       /^```\n {4,}n1(?: +n\d)*\n[^`]*^```$/m,
       () => `\`\`\`\n${lines.join('\n')}\n\`\`\``,
     );
-    if (process.env.HOLDFAST_REWRITE === '1') writeFileSync(path, told);
-    else expect(text, 'write it anew with HOLDFAST_REWRITE=1').toBe(told);
-    expect(told).toContain(lines[1]);
+    if (process.env.HOLDFAST_REWRITE === '1') writeFileSync(path, regenerated);
+    else expect(text, 'write it anew with HOLDFAST_REWRITE=1').toBe(regenerated);
+    expect(regenerated).toContain(lines[1]);
   });
 
   test('survives the loss of any one node, according to the status forecast', () => {
-    const losses = lossesIn(newCluster(configuration, machines));
+    const losses = nodeLossForecast(newCluster(configuration, machines));
     expect(machines.map((machine) => losses(machine))).toEqual(machines.map(() => []));
   });
 
@@ -102,12 +102,14 @@ describe.each(exampleNames())('the example %s', (name) => {
     const all = newCluster(configuration, machines);
     const now = Number(all.header['execution-date']);
     // In these two examples, services are meant to move back to their preferred nodes.
-    const isMeant = ['mutual-takeover', 'spares'].includes(name) ? /^(?:Start|Move)/ : /^(?:Start|Promote)/;
+    const expectedVerbs = ['mutual-takeover', 'spares'].includes(name)
+      ? /^(?:Start|Move)/
+      : /^(?:Start|Promote)/;
     const found = machines.flatMap((machine) => {
       const lost = settle(injectEvents(all, { nodesDown: [machine] }, now).information, now);
       const back = settle(injectEvents(lost.information, { nodesUp: [machine] }, now).information, now);
       return [...lost.decisions, ...back.decisions].filter(
-        ({ verb, subject }) => !isMeant.test(verb) && !subject.startsWith('power-'),
+        ({ verb, subject }) => !expectedVerbs.test(verb) && !subject.startsWith('power-'),
       );
     });
     expect(found.map(({ verb, subject, fromNode }) => `${verb} ${subject} ${fromNode}`)).toEqual([]);
@@ -116,13 +118,13 @@ describe.each(exampleNames())('the example %s', (name) => {
   test.runIf(existsSync(join(ROOT, 'examples', name, 'dev.sh')))(
     'has all the values that its development scenario needs',
     async () => {
-      const { design, trial } = readDesign(join(ROOT, 'examples', name))!;
+      const { design, trial } = readRunnableExample(join(ROOT, 'examples', name))!;
       const count = trial.machines ?? Math.min(3, design.machines.most);
       const given = new Map([...trial.values, ['power', 'none']]);
       const values = await collectValues(design, {
         machines: machines.slice(0, count),
         given,
-        tell: () => {},
+        log: () => {},
       });
       const text = fillExample(design, machines.slice(0, count), values);
       expect(
@@ -130,7 +132,7 @@ describe.each(exampleNames())('the example %s', (name) => {
           .resources.flatMap(primitivesOf)
           .map(({ id }) => id),
       ).toContain(trial.active);
-      expect(trial.question).not.toBe('');
+      expect(trial.probeCommand).not.toBe('');
     },
   );
 

@@ -1,11 +1,11 @@
 import type { StatusReport } from '@holdfast/client';
 import { expect, test } from 'vitest';
 import { canBeLost } from '../src/machines/machine-status.ts';
-import type { Trial } from '../src/machines/read-trial.ts';
+import type { DevScenario } from '../src/machines/read-trial.ts';
 
-const trial = { active: 'address' } as Trial;
+const scenario = { active: 'address' } as DevScenario;
 
-function foreseen(...stops: readonly string[]): StatusReport {
+function statusWithForecast(...stops: readonly string[]): StatusReport {
   const losses = stops.map((resource) => ({ resource }));
   return {
     forecast: [{ member: 'n1', quorum: true, proof: true, stops: losses }],
@@ -13,8 +13,8 @@ function foreseen(...stops: readonly string[]): StatusReport {
 }
 
 test('a failover test waits until the forecast has another node for the active service', () => {
-  expect(canBeLost({} as StatusReport, 'n1', trial)).toBe(false);
-  expect(canBeLost(foreseen('address', 'db'), 'n1', trial)).toBe(false);
-  expect(canBeLost(foreseen(), 'n2', trial)).toBe(false);
-  expect(canBeLost(foreseen('other'), 'n1', trial)).toBe(true);
+  expect(canBeLost({} as StatusReport, 'n1', scenario)).toBe(false);
+  expect(canBeLost(statusWithForecast('address', 'db'), 'n1', scenario)).toBe(false);
+  expect(canBeLost(statusWithForecast(), 'n2', scenario)).toBe(false);
+  expect(canBeLost(statusWithForecast('other'), 'n1', scenario)).toBe(true);
 });

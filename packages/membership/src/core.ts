@@ -30,7 +30,7 @@ export function send(core: Core, peer: Peer, link: Link, message: Message): void
 }
 
 /** Returns the timeout multiplier. A node in poor health waits longer before it declares peers lost. */
-export function patience(core: Core): number {
+export function timeoutMultiplier(core: Core): number {
   if (core.ownHealth.health === 'good') return 1;
   return core.ownHealth.health === 'lossy' ? 4 : 2;
 }

@@ -1,27 +1,28 @@
-import { type Core, contactMs, patience, send, setState } from './core.ts';
+import { type Core, contactMs, send, setState, timeoutMultiplier } from './core.ts';
 import { bestLink, directContactMs, linkContactMs, type Peer } from './peer.ts';
 
 /** Updates a peer's state from how long it has been silent, and probes it if needed. Returns its deadline. */
-export function judge(core: Core, peer: Peer): number {
+export function evaluatePeer(core: Core, peer: Peer): number {
   if (peer.state === 'left') return Number.POSITIVE_INFINITY;
   const { options, nowMs } = core;
-  const timeoutMs = options.timeoutMs * patience(core);
+  const timeoutMs = options.timeoutMs * timeoutMultiplier(core);
   const suspicionMs = timeoutMs * options.suspicionPart;
-  judgeLinks(core, peer);
+  evaluateLinks(core, peer);
   const directMs = directContactMs(peer, options.intervalMs);
   const directSilenceMs = nowMs - directMs;
   if (directSilenceMs < suspicionMs) {
     if (peer.state === 'suspected') setState(core, peer, 'alive');
-    peer.asked = 0;
-    peer.answered = 0;
+    peer.indirectRequests = 0;
+    peer.indirectReplies = 0;
     return directMs + suspicionMs;
   }
   if (peer.state === 'alive') setState(core, peer, 'suspected');
   const silenceMs = nowMs - contactMs(core, peer);
   // If most indirect probe requests went unanswered too, the fault is more likely on this node.
-  const deaf = peer.state !== 'lost' && peer.asked >= 2 && peer.answered * 2 < peer.asked;
-  if (silenceMs >= timeoutMs && deaf && core.ownHealth.health === 'good')
-    core.ownHealth.noteDeaf(nowMs, options);
+  const seemsIsolated =
+    peer.state !== 'lost' && peer.indirectRequests >= 2 && peer.indirectReplies * 2 < peer.indirectRequests;
+  if (silenceMs >= timeoutMs && seemsIsolated && core.ownHealth.health === 'good')
+    core.ownHealth.noteIsolated(nowMs, options);
   else if (silenceMs >= timeoutMs) setState(core, peer, 'lost');
   else if (directSilenceMs >= timeoutMs && peer.state !== 'lost') setState(core, peer, 'unreachable');
   return probe(core, peer, timeoutMs, suspicionMs);
@@ -41,7 +42,7 @@ function probe(core: Core, peer: Peer, timeoutMs: number, suspicionMs: number): 
   const requestDueMs = Math.max(peer.nextRequestMs, knownMs + suspicionMs);
   if (nowMs >= requestDueMs) {
     peer.nextRequestMs = nowMs + options.intervalMs;
-    askOthers(core, peer);
+    sendIndirectProbes(core, peer);
   }
   let deadlineMs = Math.min(peer.nextProbeMs, knownMs + timeoutMs);
   if (peer.state === 'suspected') {
@@ -51,7 +52,7 @@ function probe(core: Core, peer: Peer, timeoutMs: number, suspicionMs: number): 
   return Math.min(deadlineMs, Math.max(peer.nextRequestMs, knownMs + suspicionMs));
 }
 
-function askOthers(core: Core, target: Peer): void {
+function sendIndirectProbes(core: Core, target: Peer): void {
   const candidates: Peer[] = [];
   for (const peer of core.peers.values())
     if (peer !== target && peer.state === 'alive') candidates.push(peer);
@@ -66,16 +67,16 @@ function askOthers(core: Core, target: Peer): void {
     const link = bestLink(helper);
     const { incarnation } = core.options;
     if (link !== undefined) {
-      target.asked++;
+      target.indirectRequests++;
       send(core, helper, link, { type: 'probe-request', incarnation, target: target.name });
     }
   }
 }
 
-function judgeLinks(core: Core, peer: Peer): void {
+function evaluateLinks(core: Core, peer: Peer): void {
   const { intervalMs, timeoutMs } = core.options;
   for (const link of peer.links) {
-    const up = core.nowMs - linkContactMs(link, intervalMs) < timeoutMs * patience(core);
+    const up = core.nowMs - linkContactMs(link, intervalMs) < timeoutMs * timeoutMultiplier(core);
     if (up === link.up) continue;
     link.up = up;
     core.events.push({ type: up ? 'link-up' : 'link-down', peer: peer.name, link: link.name });

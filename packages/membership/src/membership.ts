@@ -1,15 +1,15 @@
 import { assert } from '@holdfast/ports';
 import { type Core, send } from './core.ts';
-import { judge } from './detection.ts';
+import { evaluatePeer } from './detection.ts';
 import type { Message, OwnHealth } from './message.ts';
 import { type MembershipOptions, resolveOptions } from './options.ts';
 import type { LinkView, Outputs, PeerState, PeerView } from './outputs.ts';
 import { OwnHealthMonitor } from './own-health.ts';
-import { forgive, heardMs, newLink, newPeer, type Peer, provenContactMs } from './peer.ts';
+import { discountPause, lastReceivedMs, newLink, newPeer, type Peer, provenContactMs } from './peer.ts';
 import { receive } from './receive.ts';
 
 /** Extra fraction of the interval that a heartbeat waits to be coalesced; larger than network jitter. */
-const waitingPart = 1 / 8;
+const coalesceSlackFraction = 1 / 8;
 
 /** A peer to monitor, and the names of the links to it. */
 export interface PeerDefinition {
@@ -79,7 +79,7 @@ export class Membership {
     this.#advance(nowMs);
     if (core.left) return;
     if (core.nowMs >= core.nextHeartbeatMs) this.#sendHeartbeats(core.options.intervalMs);
-    this.#judgeAll();
+    this.#evaluateAll();
   }
 
   /**
@@ -87,28 +87,28 @@ export class Membership {
    * interval instead of twice. The next heartbeat is scheduled slightly late so that it can be coalesced too. If a
    * heartbeat was just sent, none is sent now, and later ones are delayed until the two schedules align.
    */
-  beatAlong(nowMs: number): void {
+  coalesceHeartbeat(nowMs: number): void {
     const core = this.#core;
     this.#advance(nowMs);
     if (core.left) return;
     const { intervalMs } = core.options;
-    const apart = Math.round(intervalMs * (1 + waitingPart));
+    const gapMs = Math.round(intervalMs * (1 + coalesceSlackFraction));
     if (core.nowMs < core.lastHeartbeatMs + intervalMs / 2) {
-      core.nextHeartbeatMs = core.lastHeartbeatMs + apart;
+      core.nextHeartbeatMs = core.lastHeartbeatMs + gapMs;
       return;
     }
-    this.#sendHeartbeats(apart);
-    this.#judgeAll();
+    this.#sendHeartbeats(gapMs);
+    this.#evaluateAll();
   }
 
-  #judgeAll(): void {
+  #evaluateAll(): void {
     const core = this.#core;
     if (core.ownHealth.update(core.peers, core.nowMs, core.options)) {
       const { health, lateMs } = core.ownHealth;
       core.events.push({ type: 'own-health-changed', health, lateMs: health === 'late' ? lateMs : 0 });
     }
     let deadlineMs = core.nextHeartbeatMs;
-    for (const peer of core.peers.values()) deadlineMs = Math.min(deadlineMs, judge(core, peer));
+    for (const peer of core.peers.values()) deadlineMs = Math.min(deadlineMs, evaluatePeer(core, peer));
     core.deadlineMs = deadlineMs;
   }
 
@@ -206,7 +206,7 @@ export class Membership {
     if (core.left || lateMs <= core.options.lateLimitMs) return;
     // This node was paused or starved of CPU and could receive nothing, so that time does not count against its peers.
     for (const peer of core.peers.values())
-      forgive(peer, { lateMs, nowMs, timeoutMs: core.options.timeoutMs });
+      discountPause(peer, { lateMs, nowMs, timeoutMs: core.options.timeoutMs });
     core.ownHealth.noteLate(lateMs, nowMs, core.options);
     core.deadlineMs = nowMs;
   }
@@ -241,14 +241,18 @@ function viewOf(peer: Peer): PeerView {
     name: peer.name,
     state: peer.state,
     incarnation: peer.incarnation,
-    lastHeardMs: whenHeard(heardMs(peer)),
+    lastHeardMs: finiteOrUndefined(lastReceivedMs(peer)),
     health: peer.health,
     links: peer.links.map(
-      ({ name, up, heardMs: atMs }): LinkView => ({ link: name, up, lastHeardMs: whenHeard(atMs) }),
+      ({ name, up, receivedMs: atMs }): LinkView => ({
+        link: name,
+        up,
+        lastHeardMs: finiteOrUndefined(atMs),
+      }),
     ),
   };
 }
 
-function whenHeard(atMs: number): number | undefined {
+function finiteOrUndefined(atMs: number): number | undefined {
   return Number.isFinite(atMs) ? atMs : undefined;
 }

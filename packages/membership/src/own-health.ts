@@ -1,6 +1,6 @@
 import type { OwnHealth } from './message.ts';
 import type { ResolvedMembershipOptions } from './options.ts';
-import { directContactMs, heardMs, type Peer } from './peer.ts';
+import { directContactMs, lastReceivedMs, type Peer } from './peer.ts';
 
 /** Assesses this node's own health, so that a local fault is not blamed on its peers. */
 export class OwnHealthMonitor {
@@ -17,14 +17,15 @@ export class OwnHealthMonitor {
   }
 
   /** Records that indirect probe requests went unanswered, which suggests that this node is isolated. */
-  noteDeaf(nowMs: number, options: ResolvedMembershipOptions): void {
+  noteIsolated(nowMs: number, options: ResolvedMembershipOptions): void {
     this.#isolatedUntilMs = nowMs + 2 * options.timeoutMs;
   }
 
   /** Reassesses this node's health. Returns whether it changed. */
   update(peers: ReadonlyMap<string, Peer>, nowMs: number, options: ResolvedMembershipOptions): boolean {
-    if (this.#hearsBadly(peers.values(), nowMs, options)) this.#lossyUntilMs = nowMs + 2 * options.timeoutMs;
-    if (this.#hearsFew(peers.values(), nowMs, options)) this.#isolatedUntilMs = nowMs + 2 * options.timeoutMs;
+    if (this.#isLossy(peers.values(), nowMs, options)) this.#lossyUntilMs = nowMs + 2 * options.timeoutMs;
+    if (this.#isIsolated(peers.values(), nowMs, options))
+      this.#isolatedUntilMs = nowMs + 2 * options.timeoutMs;
     const before = this.health;
     if (nowMs < this.#lateUntilMs) this.health = 'late';
     else if (nowMs < this.#lossyUntilMs) this.health = 'lossy';
@@ -38,36 +39,36 @@ export class OwnHealthMonitor {
    * gap. Neither a silent minority (such as one crashed peer) nor many simultaneous crashes while other peers are
    * received well may lengthen the timeouts.
    */
-  #hearsBadly(peers: Iterable<Peer>, nowMs: number, options: ResolvedMembershipOptions): boolean {
-    let heard = 0;
-    let well = 0;
+  #isLossy(peers: Iterable<Peer>, nowMs: number, options: ResolvedMembershipOptions): boolean {
+    let recent = 0;
+    let healthy = 0;
     let bad = 0;
     for (const peer of peers) {
-      const silenceMs = nowMs - heardMs(peer);
+      const silenceMs = nowMs - lastReceivedMs(peer);
       if (silenceMs > 2 * options.timeoutMs) continue;
-      heard++;
+      recent++;
       const missing = Math.max(0, Math.floor(silenceMs / options.intervalMs) - 1);
-      if (missing === 0 && peer.lossPart < 0.1) well++;
-      if (1 - (1 - peer.lossPart) * 0.8 ** missing >= options.lossyPart) bad++;
+      if (missing === 0 && peer.lossRate < 0.1) healthy++;
+      if (1 - (1 - peer.lossRate) * 0.8 ** missing >= options.lossyPart) bad++;
     }
-    return heard >= 2 && bad * 2 > heard && well < 2;
+    return recent >= 2 && bad * 2 > recent && healthy < 2;
   }
 
   /**
    * Returns whether most peers are silent and fewer than two are received well, which suggests a local fault. In a
    * two-node cluster this cannot be determined and must not delay detection.
    */
-  #hearsFew(peers: Iterable<Peer>, nowMs: number, options: ResolvedMembershipOptions): boolean {
+  #isIsolated(peers: Iterable<Peer>, nowMs: number, options: ResolvedMembershipOptions): boolean {
     const suspicionMs = options.suspicionPart * options.timeoutMs;
     let watched = 0;
     let silent = 0;
-    let well = 0;
+    let healthy = 0;
     for (const peer of peers) {
       if (peer.incarnation === undefined || peer.state === 'left') continue;
       watched++;
       if (nowMs - directContactMs(peer, options.intervalMs) >= suspicionMs) silent++;
-      else if (peer.lossPart < 0.1) well++;
+      else if (peer.lossRate < 0.1) healthy++;
     }
-    return watched >= 2 && silent * 2 > watched && well < 2;
+    return watched >= 2 && silent * 2 > watched && healthy < 2;
   }
 }

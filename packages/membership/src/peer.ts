@@ -1,6 +1,6 @@
 import type { OwnHealth } from './message.ts';
 import type { PeerState } from './outputs.ts';
-import { newReturnWindow, type ReturnWindow } from './return-window.ts';
+import { type FlapDamping, newFlapDamping } from './return-window.ts';
 
 const never = Number.NEGATIVE_INFINITY;
 
@@ -9,7 +9,7 @@ export interface Link {
   readonly name: string;
   up: boolean;
   /** Time of the last message received on this link. */
-  heardMs: number;
+  receivedMs: number;
   /** Send time of this node's latest heartbeat or probe that the peer has echoed on this link. */
   echoedMs: number;
   /** The peer's latest `sentAtMs`, to be echoed; -1 if none. */
@@ -31,14 +31,14 @@ export interface Peer {
   nextProbeMs: number;
   nextRequestMs: number;
   /** Number of indirect probe requests sent since the last contact with the peer. */
-  asked: number;
-  answered: number;
+  indirectRequests: number;
+  indirectReplies: number;
   /** The latest heartbeat round received from the peer. */
   sequence: number;
-  lossPart: number;
+  lossRate: number;
   /** Nodes awaiting an indirect probe result for this peer, each with the time its request expires. */
-  readonly askers: Map<string, number>;
-  readonly returning: ReturnWindow;
+  readonly requesters: Map<string, number>;
+  readonly returning: FlapDamping;
   aliveSinceMs: number;
   /** Time since which contact over all links has had no gap as long as the failure timeout. */
   steadySinceMs: number;
@@ -56,19 +56,19 @@ export function newPeer(name: string, links: readonly string[], nowMs: number): 
     via: '',
     nextProbeMs: never,
     nextRequestMs: never,
-    asked: 0,
-    answered: 0,
+    indirectRequests: 0,
+    indirectReplies: 0,
     sequence: -1,
-    lossPart: 0,
-    askers: new Map(),
-    returning: newReturnWindow(),
+    lossRate: 0,
+    requesters: new Map(),
+    returning: newFlapDamping(),
     aliveSinceMs: nowMs,
     steadySinceMs: nowMs,
   };
 }
 
 export function newLink(name: string): Link {
-  return { name, up: false, heardMs: never, echoedMs: never, echoMs: -1 };
+  return { name, up: false, receivedMs: never, echoedMs: never, echoMs: -1 };
 }
 
 /**
@@ -76,7 +76,7 @@ export function newLink(name: string): Link {
  * heartbeat and may miss one, so two intervals are allowed for it.
  */
 export function linkContactMs(link: Link, intervalMs: number): number {
-  return Math.min(link.heardMs, link.echoedMs + 2 * intervalMs);
+  return Math.min(link.receivedMs, link.echoedMs + 2 * intervalMs);
 }
 
 /** Returns the time of the latest direct contact, or the start of monitoring if that is later. */
@@ -92,16 +92,16 @@ export function provenContactMs(peer: Peer, intervalMs: number): number {
 }
 
 /** Returns the time of the last message received from the peer on any link. */
-export function heardMs(peer: Peer): number {
-  let heard = never;
-  for (const link of peer.links) heard = Math.max(heard, link.heardMs);
-  return heard;
+export function lastReceivedMs(peer: Peer): number {
+  let latestMs = never;
+  for (const link of peer.links) latestMs = Math.max(latestMs, link.receivedMs);
+  return latestMs;
 }
 
 /** Returns the link with the most recent traffic, for messages that are sent on one link only. */
 export function bestLink(peer: Peer): Link | undefined {
   let best: Link | undefined;
-  for (const link of peer.links) if (best === undefined || link.heardMs > best.heardMs) best = link;
+  for (const link of peer.links) if (best === undefined || link.receivedMs > best.receivedMs) best = link;
   return best;
 }
 
@@ -115,18 +115,18 @@ export function linkOf(peer: Peer, name: string): Link | undefined {
 export function resetForIncarnation(peer: Peer, incarnation: number, nowMs: number): void {
   peer.incarnation = incarnation;
   peer.sequence = -1;
-  peer.lossPart = 0;
+  peer.lossRate = 0;
   peer.indirectMs = never;
   peer.watchedSinceMs = nowMs;
   for (const link of peer.links) {
-    link.heardMs = never;
+    link.receivedMs = never;
     link.echoedMs = never;
     link.echoMs = -1;
   }
 }
 
 /** Shifts a peer's contact times by the length of this node's pause, so that it does not count as silence. */
-export function forgive(
+export function discountPause(
   peer: Peer,
   { lateMs, nowMs, timeoutMs }: { lateMs: number; nowMs: number; timeoutMs: number },
 ): void {
@@ -134,7 +134,7 @@ export function forgive(
   peer.watchedSinceMs = Math.min(nowMs, peer.watchedSinceMs + lateMs);
   peer.indirectMs = Math.min(nowMs, peer.indirectMs + lateMs);
   for (const link of peer.links) {
-    link.heardMs = Math.min(nowMs, link.heardMs + lateMs);
+    link.receivedMs = Math.min(nowMs, link.receivedMs + lateMs);
     link.echoedMs = Math.min(nowMs, link.echoedMs + lateMs);
   }
 }

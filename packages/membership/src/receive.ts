@@ -1,5 +1,5 @@
 import { type Core, send, setState } from './core.ts';
-import { judge } from './detection.ts';
+import { evaluatePeer } from './detection.ts';
 import type { Goodbye, Heartbeat, Message, Probe, ProbeReply, ProbeRequest, ProbeResult } from './message.ts';
 import {
   bestLink,
@@ -62,7 +62,7 @@ function acceptIncarnation(core: Core, peer: Peer, message: Message): boolean {
 }
 
 function onHeartbeat(core: Core, peer: Peer, link: Link, message: Heartbeat): void {
-  noteHeard(core, peer, link, message.echoMs);
+  noteReceived(core, peer, link, message.echoMs);
   if (message.sentAtMs > link.echoMs) link.echoMs = message.sentAtMs;
   if (message.health !== peer.health) {
     peer.health = message.health;
@@ -70,21 +70,21 @@ function onHeartbeat(core: Core, peer: Peer, link: Link, message: Heartbeat): vo
   }
   if (message.piggyback !== undefined) core.piggybacks.push({ from: peer.name, value: message.piggyback });
   if (message.sequence > peer.sequence) {
-    noteLossPart(peer, message.sequence);
+    updateLossRate(peer, message.sequence);
     peer.sequence = message.sequence;
     noteAlive(core, peer, message.sequence);
   }
-  judge(core, peer);
-  answerAskers(core, peer);
+  evaluatePeer(core, peer);
+  replyToRequesters(core, peer);
 }
 
 /** Updates the loss rate, a moving average over about five rounds so that it reacts before a peer times out. */
-function noteLossPart(peer: Peer, sequence: number): void {
+function updateLossRate(peer: Peer, sequence: number): void {
   if (peer.sequence >= 0) {
     const missing = Math.min(10, sequence - peer.sequence - 1);
-    for (let at = 0; at < missing; at++) peer.lossPart += (1 - peer.lossPart) / 5;
+    for (let at = 0; at < missing; at++) peer.lossRate += (1 - peer.lossRate) / 5;
   }
-  peer.lossPart -= peer.lossPart / 5;
+  peer.lossRate -= peer.lossRate / 5;
 }
 
 function noteAlive(core: Core, peer: Peer, sequence: number): void {
@@ -97,64 +97,64 @@ function noteAlive(core: Core, peer: Peer, sequence: number): void {
   for (const link of peer.links) echoedMs = Math.max(echoedMs, link.echoedMs);
   // A peer that reports itself as lossy would be lost again immediately.
   if (!bothWays || peer.health === 'lossy') {
-    returning.heard = 0;
-    returning.heardBadly += intervalMs / timeoutMs;
+    returning.goodRounds = 0;
+    returning.degradedTimeouts += intervalMs / timeoutMs;
   } else if (noteReturning(returning, sequence, echoedMs, core.nowMs, returnWindowMs)) {
     setState(core, peer, 'alive');
   }
 }
 
-function noteHeard(core: Core, peer: Peer, link: Link, echoMs: number): void {
+function noteReceived(core: Core, peer: Peer, link: Link, echoMs: number): void {
   const { intervalMs, timeoutMs } = core.options;
   const beforeMs = provenContactMs(peer, intervalMs);
-  link.heardMs = core.nowMs;
+  link.receivedMs = core.nowMs;
   // An echoed time from before startup belongs to an earlier incarnation of this node.
   if (echoMs >= core.startedMs && echoMs <= core.nowMs && echoMs > link.echoedMs) link.echoedMs = echoMs;
   if (provenContactMs(peer, intervalMs) - beforeMs >= timeoutMs) peer.steadySinceMs = core.nowMs;
 }
 
 function onProbe(core: Core, peer: Peer, link: Link, message: Probe): void {
-  link.heardMs = core.nowMs;
+  link.receivedMs = core.nowMs;
   const { incarnation } = core.options;
   send(core, peer, link, { type: 'probe-reply', incarnation, echoMs: message.sentAtMs });
 }
 
 function onProbeReply(core: Core, peer: Peer, link: Link, message: ProbeReply): void {
-  noteHeard(core, peer, link, message.echoMs);
-  judge(core, peer);
-  answerAskers(core, peer);
+  noteReceived(core, peer, link, message.echoMs);
+  evaluatePeer(core, peer);
+  replyToRequesters(core, peer);
 }
 
-function onProbeRequest(core: Core, asker: Peer, message: ProbeRequest): void {
+function onProbeRequest(core: Core, requester: Peer, message: ProbeRequest): void {
   const target = core.peers.get(message.target);
-  if (target === asker) return;
+  if (target === requester) return;
   const { intervalMs, timeoutMs, incarnation } = core.options;
-  sendResult(core, asker, message.target);
+  sendResult(core, requester, message.target);
   if (target === undefined || core.nowMs - directContactMs(target, intervalMs) <= intervalMs) return;
-  target.askers.set(asker.name, core.nowMs + timeoutMs);
+  target.requesters.set(requester.name, core.nowMs + timeoutMs);
   for (const link of target.links) {
     send(core, target, link, { type: 'probe', incarnation, sentAtMs: core.nowMs });
   }
 }
 
-function answerAskers(core: Core, target: Peer): void {
-  if (target.askers.size === 0) return;
+function replyToRequesters(core: Core, target: Peer): void {
+  if (target.requesters.size === 0) return;
   const { intervalMs } = core.options;
   if (core.nowMs - directContactMs(target, intervalMs) > intervalMs) return;
-  for (const [name, untilMs] of target.askers) {
-    const asker = core.peers.get(name);
-    if (asker !== undefined && untilMs >= core.nowMs) sendResult(core, asker, target.name);
+  for (const [name, untilMs] of target.requesters) {
+    const requester = core.peers.get(name);
+    if (requester !== undefined && untilMs >= core.nowMs) sendResult(core, requester, target.name);
   }
-  target.askers.clear();
+  target.requesters.clear();
 }
 
-function sendResult(core: Core, asker: Peer, targetName: string): void {
-  const link = bestLink(asker);
+function sendResult(core: Core, requester: Peer, targetName: string): void {
+  const link = bestLink(requester);
   if (link === undefined) return;
   const target = core.peers.get(targetName);
   const contactMs =
     target?.incarnation === undefined ? core.startedMs : directContactMs(target, core.options.intervalMs);
-  send(core, asker, link, {
+  send(core, requester, link, {
     type: 'probe-result',
     incarnation: core.options.incarnation,
     target: targetName,
@@ -166,7 +166,7 @@ function sendResult(core: Core, asker: Peer, targetName: string): void {
 function onProbeResult(core: Core, helper: Peer, message: ProbeResult): void {
   const target = core.peers.get(message.target);
   if (target === undefined) return;
-  target.answered++;
+  target.indirectReplies++;
   // A result about a different incarnation says nothing about the one that is suspected.
   if (message.targetIncarnation === null || target.incarnation !== message.targetIncarnation) return;
   const atMs = core.nowMs - Math.max(0, message.ageMs);
@@ -174,10 +174,10 @@ function onProbeResult(core: Core, helper: Peer, message: ProbeResult): void {
   const knownMs = Math.max(target.indirectMs, directContactMs(target, core.options.intervalMs));
   if (atMs <= knownMs + core.options.intervalMs) return;
   target.indirectMs = atMs;
-  target.asked = 0;
-  target.answered = 0;
+  target.indirectRequests = 0;
+  target.indirectReplies = 0;
   target.via = helper.name;
-  judge(core, target);
+  evaluatePeer(core, target);
 }
 
 function onGoodbye(core: Core, peer: Peer, _message: Goodbye): void {

@@ -3,14 +3,14 @@
  * grows with each loss. A restarted peer need not wait, because the fault ended with its old incarnation. If its link
  * was bad while it was lost, it would be lost again, so it waits for one window even after a restart.
  */
-export interface ReturnWindow {
+export interface FlapDamping {
   /** Number of consecutive losses without a long stable period between them. */
   losses: number;
   startedMs: number;
   firstSequence: number;
-  heard: number;
+  goodRounds: number;
   /** How long the lost peer was running but poorly connected, which indicates a bad link. In timeouts. */
-  heardBadly: number;
+  degradedTimeouts: number;
   /** Send time of this node's latest heartbeat that the peer had echoed when a round was last counted. */
   echoedMs: number;
 }
@@ -19,15 +19,15 @@ export interface ReturnWindow {
  * Fraction of the rounds that must succeed in both directions. With 80 % one-way loss, 11 of 15 succeed in about one
  * window in 100,000; with 10 % loss in both directions, six windows in seven pass.
  */
-const requiredPart = 0.7;
+const requiredFraction = 0.7;
 
-export function newReturnWindow(): ReturnWindow {
+export function newFlapDamping(): FlapDamping {
   return {
     losses: 0,
     startedMs: Number.NEGATIVE_INFINITY,
     firstSequence: 0,
-    heard: 0,
-    heardBadly: 0,
+    goodRounds: 0,
+    degradedTimeouts: 0,
     echoedMs: Number.NEGATIVE_INFINITY,
   };
 }
@@ -37,23 +37,23 @@ export function newReturnWindow(): ReturnWindow {
  * just recovered reports itself lossy for that long, and must not be penalized if it is fenced at that moment. It is
  * below 5 because a peer that only one node cannot reach counts as lost after 5.
  */
-const badLinkHeard = 4;
+const badLinkTimeouts = 4;
 
 /** Returns whether the peer was declared lost while it was still running. */
-export function hasBadLink(window: ReturnWindow): boolean {
-  return window.losses > 0 && window.heardBadly >= badLinkHeard;
+export function hasBadLink(window: FlapDamping): boolean {
+  return window.losses > 0 && window.degradedTimeouts >= badLinkTimeouts;
 }
 
 /** Resets flap damping for a restarted peer, keeping one loss if its link was bad. */
-export function noteRestart(window: ReturnWindow): void {
+export function noteRestart(window: FlapDamping): void {
   if (hasBadLink(window)) Object.assign(window, { heard: 0, losses: 1 });
-  else Object.assign(window, newReturnWindow());
+  else Object.assign(window, newFlapDamping());
 }
 
 /** Records that the peer became lost or unreachable after being alive for `quietMs`. */
-export function noteLoss(window: ReturnWindow, quietMs: number, forgetAfterMs: number): void {
+export function noteLoss(window: FlapDamping, quietMs: number, forgetAfterMs: number): void {
   window.losses = quietMs > forgetAfterMs ? 1 : window.losses + 1;
-  window.heard = 0;
+  window.goodRounds = 0;
 }
 
 /**
@@ -61,7 +61,7 @@ export function noteLoss(window: ReturnWindow, quietMs: number, forgetAfterMs: n
  * alive again.
  */
 export function noteReturning(
-  window: ReturnWindow,
+  window: FlapDamping,
   sequence: number,
   echoedMs: number,
   nowMs: number,
@@ -70,15 +70,15 @@ export function noteReturning(
   if (window.losses === 0) return true;
   if (echoedMs <= window.echoedMs) return false;
   window.echoedMs = echoedMs;
-  if (window.heard === 0) {
+  if (window.goodRounds === 0) {
     window.startedMs = nowMs;
     window.firstSequence = sequence;
   }
-  window.heard++;
+  window.goodRounds++;
   const requiredMs = windowMs * Math.min(4, 2 ** (window.losses - 1));
   if (nowMs - window.startedMs < requiredMs) return false;
-  const well = window.heard >= requiredPart * (sequence - window.firstSequence + 1);
-  window.heard = 0;
-  if (well) window.heardBadly = 0;
-  return well;
+  const isStable = window.goodRounds >= requiredFraction * (sequence - window.firstSequence + 1);
+  window.goodRounds = 0;
+  if (isStable) window.degradedTimeouts = 0;
+  return isStable;
 }

@@ -59,7 +59,7 @@ describe('membership', () => {
     const { beatsMs, membership } = alone();
     // The heartbeats start out of phase: they are due 50 ms before each reply.
     for (let nowMs = 1; nowMs <= 4000; nowMs++) {
-      if (nowMs % 200 === 50) membership.beatAlong(nowMs);
+      if (nowMs % 200 === 50) membership.coalesceHeartbeat(nowMs);
       if (nowMs >= membership.nextDeadlineMs()) membership.tick(nowMs);
       beatsMs(nowMs);
     }
@@ -74,7 +74,7 @@ describe('membership', () => {
   it('keeps its heartbeat interval when the replies stop or are sent continuously', () => {
     const { beatsMs, membership } = alone();
     for (let nowMs = 1; nowMs <= 4000; nowMs++) {
-      if (nowMs > 1000 && nowMs <= 2000) membership.beatAlong(nowMs);
+      if (nowMs > 1000 && nowMs <= 2000) membership.coalesceHeartbeat(nowMs);
       if (nowMs >= membership.nextDeadlineMs()) membership.tick(nowMs);
       beatsMs(nowMs);
     }

@@ -3,7 +3,7 @@
  * object per line, with requests on standard input and responses on descriptor 3. An unsolicited response with id 0
  * signals readiness. The protocol is frozen because agents may be built with older SDKs.
  */
-export interface HostedQuestion {
+export interface HostedRequest {
   readonly id: number;
   readonly action: string;
   /** Environment variables specific to this action, in addition to those common to all actions. */
@@ -11,7 +11,7 @@ export interface HostedQuestion {
 }
 
 /** The response of a hosted agent: the result that a separate process would have exited with. */
-export interface HostedAnswer {
+export interface HostedResponse {
   readonly id: number;
   readonly code: number;
   /** Standard error output, including the exit reason. */
@@ -28,7 +28,7 @@ export const HOST_ACTION = 'host';
 export const PRESTART_ACTION = 'prestart';
 
 /** The action for a process that was started in advance. */
-export type PrestartedAction = Omit<HostedQuestion, 'id'>;
+export type PrestartedAction = Omit<HostedRequest, 'id'>;
 
 /**
  * The launcher of a prestarted agent receives each notify action first, with this variable set to an exit code. If it

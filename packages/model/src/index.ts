@@ -1,20 +1,20 @@
 /** @holdfast/model: the data model of a cluster. See README.md. */
 export * from './change/apply-change.ts';
 export * from './change/configuration-change.ts';
-export { ConfigurationReading } from './change/configuration-reading.ts';
+export { StreamableConfiguration } from './change/configuration-reading.ts';
 export * from './change/diff-configurations.ts';
 export * from './change/entity.ts';
 export {
   type ConfigurationList,
   configurationLists,
-  listFromTexts,
-  listTexts,
+  listFromJsonChunks,
+  listToJsonChunks,
 } from './change/list-texts.ts';
 export * from './change/overlay-map.ts';
 export { prepareChange } from './change/prepare-change.ts';
 export { parseInSlices, readConfigurationInSlices } from './change/read-in-slices.ts';
 export * from './change/revisioned-configuration.ts';
-export { finish, OPERATIONS_PER_SLICE } from './change/slices.ts';
+export { OPERATIONS_PER_SLICE, runToCompletion } from './change/slices.ts';
 export * from './configuration/attributes.ts';
 export {
   CLUSTER_OPTIONS,
@@ -30,12 +30,12 @@ export * from './configuration/configuration.ts';
 export * from './configuration/constraint.ts';
 export {
   type BlockById,
-  type PlainBlocksOptions,
-  plainBlocks,
   resourceBlocks,
+  type UnconditionalBlocksOptions,
+  unconditionalBlocks,
 } from './configuration/plain-blocks.ts';
 export { primitivesOf } from './configuration/primitives-of.ts';
-export { removedMark, removedPrimitives } from './configuration/removed-mark.ts';
+export { removalMarkerId, removedPrimitives } from './configuration/removed-mark.ts';
 export * from './configuration/resource.ts';
 export { metaValues, resourceValues } from './configuration/resource-values.ts';
 export * from './configuration/rule.ts';
@@ -67,7 +67,7 @@ export * from './replication/replication-record.ts';
 export {
   blocksCommits,
   choiceWithoutPrimary,
-  isSilent,
+  isStaleReport,
   replicaProblem,
   safeToLose,
 } from './replication/safe-to-lose.ts';
@@ -77,7 +77,7 @@ export * from './status/cluster-status.ts';
 export * from './status/operation-record.ts';
 export * from './status/ticket-lapse.ts';
 export { factsOf } from './validate/entity-facts.ts';
-export { findErrorsOfProposals } from './validate/errors-of-proposals.ts';
+export { findProposalErrors } from './validate/errors-of-proposals.ts';
 export { findSharedAddresses } from './validate/find-shared-addresses.ts';
 export type { Finding } from './validate/finding.ts';
 export { BUILT_IN_ALERTS, OPERATION_META, RESOURCE_META } from './validate/known-names.ts';

@@ -301,10 +301,10 @@ describe('validation of a whole configuration', () => {
         },
       },
     );
-    const told = validateConfiguration(state.configuration).warnings.map((each) => each.problem);
-    expect(told).toContain('a: prioritty is not a known meta attribute');
-    expect(told).toContain('o: no-such is not a known cluster option');
-    expect(told.join()).not.toContain('stonith-enabled');
+    const warnings = validateConfiguration(state.configuration).warnings.map((each) => each.problem);
+    expect(warnings).toContain('a: prioritty is not a known meta attribute');
+    expect(warnings).toContain('o: no-such is not a known cluster option');
+    expect(warnings.join()).not.toContain('stonith-enabled');
   });
 });
 

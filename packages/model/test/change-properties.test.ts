@@ -76,7 +76,7 @@ const operation: fc.Arbitrary<ChangeOperation> = fc.oneof(
 );
 
 /** Applies a change without validation. Returns undefined if an object to delete does not exist. */
-function applyBlindly(
+function applyUnchecked(
   configuration: Configuration,
   operations: readonly ChangeOperation[],
 ): Configuration | undefined {
@@ -115,7 +115,7 @@ test('a change is accepted if and only if the resulting configuration is valid, 
         let state = EMPTY_REVISIONED_CONFIGURATION;
         for (const operations of changes) {
           const before = JSON.stringify(revisionedConfigurationToJson(state));
-          const blind = applyBlindly(state.configuration, operations);
+          const blind = applyUnchecked(state.configuration, operations);
           const result = applyChange(state, { operations });
           expect(JSON.stringify(revisionedConfigurationToJson(state))).toBe(before);
           const isValid = blind !== undefined && validateConfiguration(blind).errors.length === 0;

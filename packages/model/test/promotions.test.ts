@@ -19,7 +19,7 @@ fc.configureGlobal({ seed: 20_261_223 });
 const NODES = ['n1', 'n2', 'n3'] as const;
 type Node = (typeof NODES)[number];
 
-interface Copy {
+interface Replica {
   isUp: boolean;
   /** The commits of this replica, each identified by a unique number. */
   log: readonly number[];
@@ -30,8 +30,8 @@ interface Copy {
 type Since = 'foretold' | 'noted';
 
 /** Simulates three replicas whose nodes fail and recover, even during a promotion. */
-class ImaginedCopies {
-  readonly copies = new Map<Node, Copy>(
+class SimulatedReplicas {
+  readonly replicas = new Map<Node, Replica>(
     NODES.map((node) => [node, { isUp: true, log: [], branches: [{ name: '1', from: 0n }] }]),
   );
   readonly #mode: SynchronousMode;
@@ -43,7 +43,7 @@ class ImaginedCopies {
   #demandedAt = 0;
   #commits = 0;
   /** Every commit that was acknowledged to a client. */
-  #promised: readonly number[] = [];
+  #acknowledged: readonly number[] = [];
 
   constructor(mode: SynchronousMode, since: Since) {
     this.#mode = mode;
@@ -51,12 +51,12 @@ class ImaginedCopies {
     this.#leading = { node: 'n1', phase: 'noted' };
   }
 
-  copy(node: Node): Copy {
-    return this.copies.get(node) as Copy;
+  replica(node: Node): Replica {
+    return this.replicas.get(node) as Replica;
   }
 
-  get #primary(): Copy | undefined {
-    return this.#leading && this.#leading.phase !== 'recorded' ? this.copy(this.#leading.node) : undefined;
+  get #primary(): Replica | undefined {
+    return this.#leading && this.#leading.phase !== 'recorded' ? this.replica(this.#leading.node) : undefined;
   }
 
   write(): void {
@@ -67,25 +67,25 @@ class ImaginedCopies {
   /** Rolls back the commits of a replica that the primary lacks, then copies some of those it is missing. */
   replicate(node: Node): void {
     const primary = this.#primary;
-    const copy = this.copy(node);
-    if (!primary || primary === copy || !copy.isUp) return;
-    const end = sharedEnd(primary, copy) + 2;
-    copy.log = primary.log.slice(0, end);
-    copy.branches = primary.branches.filter(({ from }) => from <= copy.log.length);
+    const replica = this.replica(node);
+    if (!primary || primary === replica || !replica.isUp) return;
+    const end = sharedEnd(primary, replica) + 2;
+    replica.log = primary.log.slice(0, end);
+    replica.branches = primary.branches.filter(({ from }) => from <= replica.log.length);
   }
 
   tellClients(): void {
     const primary = this.#primary;
     if (!primary) return;
-    const told = primary.log.slice(0, this.#confirmed(primary));
-    this.#promised = [...new Set([...this.#promised, ...told])];
+    const acknowledged = primary.log.slice(0, this.#confirmed(primary));
+    this.#acknowledged = [...new Set([...this.#acknowledged, ...acknowledged])];
   }
 
   /** Runs one step of the primary's reconciliation of its synchronous replication settings. */
   protect(): void {
     const primary = this.#primary;
     if (!primary) return;
-    const following = NODES.filter((node) => this.copy(node).isUp && this.copy(node) !== primary);
+    const following = NODES.filter((node) => this.replica(node).isUp && this.replica(node) !== primary);
     const wanted = wantedAcknowledgement({ mode: this.#mode, count: 1, following, present: this.#demand });
     const { acknowledgement } = this.record;
     const isSettled = this.#confirmed(primary) >= this.#demandedAt;
@@ -102,7 +102,7 @@ class ImaginedCopies {
   }
 
   lose(node: Node): void {
-    this.copy(node).isUp = false;
+    this.replica(node).isUp = false;
     if (this.#leading?.node === node) this.#leading = undefined;
   }
 
@@ -114,40 +114,40 @@ class ImaginedCopies {
       return;
     }
     const { node } = leading;
-    const copy = this.copy(node);
+    const replica = this.replica(node);
     if (leading.phase === 'recorded') {
       leading.phase = 'writes';
-      copy.branches = [...copy.branches, branchOf(this.record.term, copy)];
+      replica.branches = [...replica.branches, branchOf(this.record.term, replica)];
       const among = NODES.filter((each) => each !== node);
       this.#demand = this.#mode === 'strict' ? { count: 1, among } : PRIMARY_ALONE;
-      this.#demandedAt = copy.log.length;
+      this.#demandedAt = replica.log.length;
     } else if (leading.phase === 'writes') {
       leading.phase = 'noted';
-      const at = copy.branches.at(-1)?.from ?? 0n;
-      if (this.#since === 'noted') this.#write({ since: { main: { at, branches: copy.branches } } });
+      const at = replica.branches.at(-1)?.from ?? 0n;
+      if (this.#since === 'noted') this.#write({ since: { main: { at, branches: replica.branches } } });
     }
   }
 
   /** Chooses the replica to promote, given that these nodes respond and none accepts writes. */
-  choose(answering: readonly Node[]): ReturnType<typeof chooseCopy> {
+  choose(responding: readonly Node[]): ReturnType<typeof chooseCopy> {
     const { record } = this;
-    const reports = answering.map((node): CopyReport => {
-      const position = positionOf(this.copy(node));
+    const reports = responding.map((node): CopyReport => {
+      const position = positionOf(this.replica(node));
       return { node, role: 'replica', position, atMs: 0, cutAt: record.revision };
     });
     return chooseCopy({ record, reports, expected: [], acceptsLoss: false });
   }
 
   #elect(): void {
-    const choice = this.choose(NODES.filter((each) => this.copy(each).isUp));
+    const choice = this.choose(NODES.filter((each) => this.replica(each).isUp));
     if (choice.kind === 'refused') return;
     const node = choice.node as Node;
-    const copy = this.copy(node);
-    expect(this.#promised.filter((each) => !copy.log.includes(each))).toEqual([]);
-    const branches = [...copy.branches, branchOf(this.record.term + 1, copy)];
-    const since = { main: { at: BigInt(copy.log.length), branches } };
-    const foretold = this.#since === 'foretold' ? { since } : {};
-    this.record = promotedRecord(this.record, { node, atMs: 0, ...foretold });
+    const replica = this.replica(node);
+    expect(this.#acknowledged.filter((each) => !replica.log.includes(each))).toEqual([]);
+    const branches = [...replica.branches, branchOf(this.record.term + 1, replica)];
+    const since = { main: { at: BigInt(replica.log.length), branches } };
+    const predicted = this.#since === 'foretold' ? { since } : {};
+    this.record = promotedRecord(this.record, { node, atMs: 0, ...predicted });
     this.#leading = { node, phase: 'recorded' };
   }
 
@@ -155,22 +155,22 @@ class ImaginedCopies {
     this.record = { ...this.record, ...changes, revision: this.record.revision + 1 };
   }
 
-  #confirmed(primary: Copy): number {
+  #confirmed(primary: Replica): number {
     const { count, among } = this.#demand;
-    const ends = among.map((node) => sharedEnd(primary, this.copy(node as Node))).sort((a, b) => b - a);
+    const ends = among.map((node) => sharedEnd(primary, this.replica(node as Node))).sort((a, b) => b - a);
     return count === 0 ? primary.log.length : (ends[count - 1] ?? 0);
   }
 }
 
-function branchOf(term: number, { log }: Copy): HistoryBranch {
+function branchOf(term: number, { log }: Replica): HistoryBranch {
   return { name: `of term ${term}`, from: BigInt(log.length) };
 }
 
-function positionOf({ log, branches }: Copy): DataPosition {
+function positionOf({ log, branches }: Replica): DataPosition {
   return { main: { at: BigInt(log.length), branches } };
 }
 
-function sharedEnd(one: Copy, other: Copy): number {
+function sharedEnd(one: Replica, other: Replica): number {
   const fork = one.log.findIndex((each, at) => each !== other.log[at]);
   return fork < 0 ? one.log.length : fork;
 }
@@ -196,9 +196,9 @@ test.each([
   ({ mode, since }) => {
     fc.assert(
       fc.property(fc.array(event, { maxLength: 60, size: 'max' }), (events) => {
-        const world = new ImaginedCopies(mode, since);
+        const world = new SimulatedReplicas(mode, since);
         for (const each of events) {
-          if (each.kind === 'return') world.copy(each.node).isUp = true;
+          if (each.kind === 'return') world.replica(each.node).isUp = true;
           else if (each.kind === 'replicate') world.replicate(each.node);
           else if (each.kind === 'lose') world.lose(each.node);
           else world[each.kind]();

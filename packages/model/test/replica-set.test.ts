@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
 import {
   type CopyReport,
-  copyReportFromText,
-  copyReportToText,
+  replicaReportFromText,
+  replicaReportToText,
   replicaSetState,
   type SetMember,
 } from '../src/index.ts';
@@ -29,7 +29,7 @@ function reportsOf(
       replicaSet,
       ...changes[node],
     };
-    const decoded = copyReportFromText(node, copyReportToText(report));
+    const decoded = replicaReportFromText(node, replicaReportToText(report));
     expect(decoded).toEqual(report);
     return decoded ?? [];
   });

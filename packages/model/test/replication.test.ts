@@ -5,8 +5,6 @@ import {
   type CopyReport,
   chooseCopy,
   compareData,
-  copyReportFromText,
-  copyReportToText,
   covers,
   type DataPosition,
   dataBeyond,
@@ -16,6 +14,8 @@ import {
   nextAcknowledgementStep,
   PRIMARY_ALONE,
   type ReplicationRecord,
+  replicaReportFromText,
+  replicaReportToText,
   replicationRecordFromText,
   replicationRecordToText,
   wantedAcknowledgement,
@@ -33,7 +33,7 @@ function subsets<T>(list: readonly T[]): T[][] {
 }
 
 /** Lists every acknowledgement requirement on these replicas, including counts one above their number. */
-function demandsOn(nodes: readonly string[]): Acknowledgement[] {
+function requirementsOn(nodes: readonly string[]): Acknowledgement[] {
   return subsets(nodes).flatMap((among) =>
     Array.from({ length: among.length + 2 }, (_, count) => ({ count, among })),
   );
@@ -93,12 +93,12 @@ describe('the string encoding', () => {
       cutAt: 7,
       trouble: `it's "full" & <gone>; $HOME`,
     };
-    const text = copyReportToText(report);
+    const text = replicaReportToText(report);
     expect(text).toMatch(/^[\w/:@,.%= -]+$/);
-    expect(copyReportFromText('n2', text)).toEqual(report);
-    expect(copyReportFromText('n2', `${text} new=1`)).toEqual(report);
+    expect(replicaReportFromText('n2', text)).toEqual(report);
+    expect(replicaReportFromText('n2', `${text} new=1`)).toEqual(report);
     for (const other of ['', 'role=boss atMs=1', 'role=replica'])
-      expect(copyReportFromText('n2', other)).toBeUndefined();
+      expect(replicaReportFromText('n2', other)).toBeUndefined();
   });
 
   test('round-trips a replication record', () => {
@@ -123,7 +123,7 @@ describe('the string encoding', () => {
 
 describe('the acknowledgement requirement of a database', () => {
   test('is covered by a record if and only if every set of replicas that satisfies the record has every commit', () => {
-    const wrong = pairsOf(demandsOn(NODES.slice(1))).filter(([record, database]) => {
+    const wrong = pairsOf(requirementsOn(NODES.slice(1))).filter(([record, database]) => {
       const satisfying = subsets(NODES.slice(1)).filter(
         (answered) => record.among.filter((each) => !answered.includes(each)).length < record.count,
       );
@@ -148,17 +148,17 @@ describe('the acknowledgement requirement of a database', () => {
   });
 
   test('reaches any other requirement in a few steps and is covered by the record at each step', () => {
-    const demands = demandsOn(['n2', 'n3', 'n4']);
+    const demands = requirementsOn(['n2', 'n3', 'n4']);
     const covered = pairsOf(demands).filter(([record, database]) => covers(record, database));
     const wrong = covered.flatMap((from) =>
-      demands.filter((to) => !arrives(from, to)).map((to) => [from, to]),
+      demands.filter((to) => !converges(from, to)).map((to) => [from, to]),
     );
     expect(covered.length).toBeGreaterThan(100);
     expect(wrong).toEqual([]);
   });
 });
 
-function arrives(
+function converges(
   [record, database]: readonly [Acknowledgement, Acknowledgement],
   to: Acknowledgement,
 ): boolean {
@@ -173,7 +173,7 @@ function arrives(
 }
 
 /** Simulates a primary `n1` whose replicas receive at their own pace. Everything may stop at any moment. */
-class ImaginedDatabase {
+class SimulatedDatabase {
   /** The position up to which each replica has received data. */
   readonly received = new Map(NODES.slice(1).map((node) => [node, 0]));
   written = 0;
@@ -210,9 +210,9 @@ class ImaginedDatabase {
   }
 
   /** Chooses which of the responding replicas to promote after the primary is lost. */
-  choose(answering: readonly string[]): ReturnType<typeof chooseCopy> {
+  choose(responding: readonly string[]): ReturnType<typeof chooseCopy> {
     const cutAt = this.#revision;
-    const reports = answering.map(
+    const reports = responding.map(
       (node): CopyReport => ({
         node,
         role: 'replica',
@@ -249,8 +249,8 @@ test('the chosen replica has every acknowledged commit, whenever the primary is 
     fc.property(
       fc.array(event, { maxLength: 80, size: 'max' }),
       fc.subarray(NODES.slice(1)),
-      (events, answering) => {
-        const database = new ImaginedDatabase();
+      (events, responding) => {
+        const database = new SimulatedDatabase();
         let wanted: Acknowledgement = { count: 1, among: ['n2', 'n3'] };
         for (const each of events) {
           if (each.kind === 'write') database.write();
@@ -259,7 +259,7 @@ test('the chosen replica has every acknowledged commit, whenever the primary is 
           else wanted = each.wanted;
           database.change(wanted);
         }
-        const choice = database.choose(answering);
+        const choice = database.choose(responding);
         if (choice.kind !== 'chosen') return;
         chosenOnes++;
         expect(database.received.get(choice.node)).toBeGreaterThanOrEqual(database.acknowledged);

@@ -1,9 +1,9 @@
 import { describe, expect, test } from 'vitest';
 import {
+  escapeControlCharacters,
+  escapeControlCharactersDeep,
   isSecretName,
   unwritableInXml,
-  visibleData,
-  visibleText,
   withoutSecretValues,
 } from '../src/index.ts';
 
@@ -41,11 +41,11 @@ describe('secret values in a string', () => {
 
 describe('control characters', () => {
   test('are escaped so that they have no effect on a terminal', () => {
-    expect(visibleText('a\u001b[2J\u0007\u009b31m\u202eb\r\n\tc')).toBe(
+    expect(escapeControlCharacters('a\u001b[2J\u0007\u009b31m\u202eb\r\n\tc')).toBe(
       'a\\u001b[2J\\u0007\\u009b31m\\u202eb\\u000d\n\tc',
     );
-    expect(visibleData({ a: ['\u001bc', 1, null] })).toEqual({ a: ['\\u001bc', 1, null] });
-    expect(visibleText('Grüße, 日本語 👋')).toBe('Grüße, 日本語 👋');
+    expect(escapeControlCharactersDeep({ a: ['\u001bc', 1, null] })).toEqual({ a: ['\\u001bc', 1, null] });
+    expect(escapeControlCharacters('Grüße, 日本語 👋')).toBe('Grüße, 日本語 👋');
   });
 
   test('that XML cannot represent are detected', () => {

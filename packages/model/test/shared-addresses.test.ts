@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { validateConfiguration } from '../src/index.ts';
 
 /** Returns the duplicate-address warnings for a configuration in crm syntax. */
-function told(...lines: readonly string[]): string[] {
+function addressWarnings(...lines: readonly string[]): string[] {
   return validateConfiguration(readConfiguration(lines.join('\n')))
     .warnings.map(({ problem }) => problem)
     .filter((problem) => problem.includes('same address'));
@@ -27,14 +27,16 @@ test.each([
   ],
   ['together', [A, address('b', '10.0.0.5'), 'colocation x inf: a b']],
 ])('warns about two resources with the same address: %s', (_how, lines) => {
-  expect(told(...lines)).toHaveLength(1);
-  expect([BOTH, BOTH.replace('a and b', 'b and a')]).toContain(told(...lines)[0]);
+  expect(addressWarnings(...lines)).toHaveLength(1);
+  expect([BOTH, BOTH.replace('a and b', 'b and a')]).toContain(addressWarnings(...lines)[0]);
 });
 
 test('treats all notations of an IPv6 address as equal', () => {
   const other = address('b', '2001:DB8:0:0::0005/64');
-  expect(told(address('a', '2001:db8::5'), other)).toEqual([expect.stringContaining('2001:db8::5')]);
-  expect(told(address('a', 'fe80::1%eth0'), address('b', 'fe80::1%eth1'))).toEqual([]);
+  expect(addressWarnings(address('a', '2001:db8::5'), other)).toEqual([
+    expect.stringContaining('2001:db8::5'),
+  ]);
+  expect(addressWarnings(address('a', 'fe80::1%eth0'), address('b', 'fe80::1%eth1'))).toEqual([]);
 });
 
 test.each([
@@ -50,12 +52,12 @@ test.each([
   ['apart by what contains them', [A, address('b', '10.0.0.5'), 'clone c b', 'colocation x -inf: a c']],
   ['an address by a rule', [A, 'primitive b ocf:heartbeat:IPaddr2 params rule #uname eq n1 ip=10.0.0.5']],
 ])('does not warn for the case: %s', (_what, lines) => {
-  expect(told(...lines)).toEqual([]);
+  expect(addressWarnings(...lines)).toEqual([]);
 });
 
 test('two pools may share an address but not a port on it', () => {
   const pool = (id: string, more: string) => `primitive ${id} ocf:holdfast:pool params ip=10.0.0.5 ${more}`;
-  expect(told(pool('a', 'port=80'), pool('b', 'port=443'))).toEqual([]);
-  expect(told(pool('a', 'port=53'), pool('b', 'port=53 protocol=udp'))).toEqual([]);
-  expect(told(pool('a', 'port="80,443"'), pool('b', 'port="443 80"'))).toHaveLength(1);
+  expect(addressWarnings(pool('a', 'port=80'), pool('b', 'port=443'))).toEqual([]);
+  expect(addressWarnings(pool('a', 'port=53'), pool('b', 'port=53 protocol=udp'))).toEqual([]);
+  expect(addressWarnings(pool('a', 'port="80,443"'), pool('b', 'port="443 80"'))).toHaveLength(1);
 });

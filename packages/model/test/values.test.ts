@@ -8,13 +8,13 @@ import {
   durationMsOr,
   formatDuration,
   formatScore,
-  foundBy,
   isTrue,
   OCF,
   parseBoolean,
   parseDurationMs,
   parseScore,
   scoreOr,
+  stateOfExitCode,
 } from '../src/index.ts';
 import { valueProblem } from '../src/validate/value-syntax.ts';
 
@@ -105,10 +105,14 @@ describe('scores and booleans', () => {
 });
 
 it('the exit code of a monitor determines role and condition', () => {
-  expect(foundBy(OCF.failedPromoted)).toEqual({ active: true, promoted: true, condition: 'failed' });
-  expect(foundBy(OCF.degradedPromoted)).toEqual({ active: true, promoted: true, condition: 'degraded' });
-  expect(foundBy(OCF.notRunning)?.active).toBe(false);
-  expect(foundBy(OCF.error)).toBeUndefined();
+  expect(stateOfExitCode(OCF.failedPromoted)).toEqual({ active: true, promoted: true, condition: 'failed' });
+  expect(stateOfExitCode(OCF.degradedPromoted)).toEqual({
+    active: true,
+    promoted: true,
+    condition: 'degraded',
+  });
+  expect(stateOfExitCode(OCF.notRunning)?.active).toBe(false);
+  expect(stateOfExitCode(OCF.error)).toBeUndefined();
 });
 
 /** Intervals to compare with Pacemaker. Days are omitted because Pacemaker wrongly subtracts one day from them. */
@@ -165,10 +169,10 @@ const INTERVALS = [
 
 describe.skipIf(!existsSync('/usr/sbin/crm_simulate'))('Pacemaker (crm_simulate of Debian 12)', () => {
   it('parses intervals the same way', () => {
-    const folder = mkdtempSync(join(tmpdir(), 'holdfast-values-'));
+    const directory = mkdtempSync(join(tmpdir(), 'holdfast-values-'));
     try {
-      const file = join(folder, 'cib.xml');
-      const graph = join(folder, 'graph.xml');
+      const file = join(directory, 'cib.xml');
+      const graph = join(directory, 'graph.xml');
       writeFileSync(file, cibWithIntervals(INTERVALS));
       execFileSync('/usr/sbin/crm_simulate', ['-x', file, '-S', '-G', graph], { stdio: 'ignore' });
       const found = new Map<string, number>();
@@ -177,7 +181,7 @@ describe.skipIf(!existsSync('/usr/sbin/crm_simulate'))('Pacemaker (crm_simulate 
       const read = INTERVALS.map((text) => parseDurationMs(text) || 0);
       expect(read).toEqual(INTERVALS.map((_text, at) => found.get(`r${at}`) ?? 0));
     } finally {
-      rmSync(folder, { recursive: true });
+      rmSync(directory, { recursive: true });
     }
   });
 });

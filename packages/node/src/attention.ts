@@ -1,15 +1,15 @@
 /** Dirty flags that record whether the node's components need to be advanced again. */
-export class Attention {
+export class DirtyFlags {
   /** Whether something has changed since the components were last advanced. */
-  wanted = true;
+  dirty = true;
   /** Whether a deadline may have changed. A heartbeat alone does not change any. */
-  timesMoved = true;
+  deadlinesChanged = true;
   /** Whether the components already know that this node has the authority to start resources. */
   knowsAuthority = false;
 
   /** Sets the dirty flag if this lease may give the node authority. On an idle node nothing else would set it. */
   leaseExtended(): void {
-    this.timesMoved = true;
-    if (!this.knowsAuthority) this.wanted = true;
+    this.deadlinesChanged = true;
+    if (!this.knowsAuthority) this.dirty = true;
   }
 }

@@ -6,7 +6,12 @@ import { FIRST_RECORD_KEY, type FirstRecord } from './first-record.ts';
 import type { NodeInput, NodeInspection, NodeOptions, NodeOutput } from './io.ts';
 import { BOOT_KEY, type BootRecord, bootRecord } from './lives/boot-record.ts';
 import { OUTDATED_KEY } from './lives/life-check.ts';
-import { LIVES_KEY, type Life, Lineage, withLife } from './lives/lineage.ts';
+import {
+  appendIncarnation,
+  INCARNATIONS_KEY,
+  type IncarnationEntry,
+  IncarnationHistory,
+} from './lives/lineage.ts';
 import { Outbox } from './outbox.ts';
 import { AT_ONCE_CHARS } from './replicated/apply-queue.ts';
 import { type ReadSnapshot, readSnapshot } from './replicated/snapshot-data.ts';
@@ -28,7 +33,7 @@ const NOTHING_REMEMBERED: NodeInspection['remembered'] = new Map();
 export class ClusterNode {
   readonly #options: NodeOptions;
   readonly #outbox: Outbox;
-  readonly #written = new Map<number, (nowMs: number) => void>();
+  readonly #persistCallbacks = new Map<number, (nowMs: number) => void>();
   #nextToken = 1;
   #running: RunningNode | undefined;
   #incarnation = 0;
@@ -143,19 +148,22 @@ export class ClusterNode {
     const before = stored.records.get(INCARNATION_KEY);
     this.#incarnation = (typeof before === 'number' ? before : 0) + 1;
     this.#outbox.incarnation = this.#incarnation;
-    this.#outbox.life = this.#options.lifeId;
-    const lives = withLife(stored.records.get(LIVES_KEY), [this.#incarnation, this.#options.lifeId]);
+    this.#outbox.life = this.#options.incarnationId;
+    const incarnations = appendIncarnation(stored.records.get(INCARNATIONS_KEY), [
+      this.#incarnation,
+      this.#options.incarnationId,
+    ]);
     this.#boot = bootRecord(stored.records.get(BOOT_KEY), this.#options.bootId, this.#incarnation);
     // Rule 3: the new incarnation is on disk before any peer learns of it.
     const batch: readonly StoreOperation[] = [
       { op: 'put', key: INCARNATION_KEY, value: this.#incarnation },
-      { op: 'put', key: LIVES_KEY, value: lives },
+      { op: 'put', key: INCARNATIONS_KEY, value: incarnations },
       { op: 'put', key: BOOT_KEY, value: this.#boot },
     ];
     this.#persist(batch, () => {
       const snapshot = readConsensus(stored)?.snapshot?.data ?? '';
-      if (snapshot.length <= AT_ONCE_CHARS) this.#run(stored, first, lives);
-      else this.#prepare(stored, first, lives, readSnapshot(snapshot));
+      if (snapshot.length <= AT_ONCE_CHARS) this.#run(stored, first, incarnations);
+      else this.#prepare(stored, first, incarnations, readSnapshot(snapshot));
     });
   }
 
@@ -163,14 +171,14 @@ export class ClusterNode {
   #prepare(
     stored: StoredState,
     first: FirstRecord,
-    lives: readonly Life[],
+    incarnations: readonly IncarnationEntry[],
     reading: Generator<void, ReadSnapshot>,
   ): void {
     this.#preparing = () => {
       const { done, value } = reading.next();
       if (!done) return;
       this.#preparing = undefined;
-      this.#run(stored, first, lives, value);
+      this.#run(stored, first, incarnations, value);
       this.#running?.settle(this.#nowMs, this.#nowMs + this.#wallOffsetMs);
     };
   }
@@ -182,7 +190,12 @@ export class ClusterNode {
     return new HoldfastError('STORE_OUTDATED', { node: this.#options.name, problem });
   }
 
-  #run(stored: StoredState, first: FirstRecord, lives: readonly Life[], snapshot?: ReadSnapshot): void {
+  #run(
+    stored: StoredState,
+    first: FirstRecord,
+    incarnations: readonly IncarnationEntry[],
+    snapshot?: ReadSnapshot,
+  ): void {
     this.#running = new RunningNode({
       options: this.#options,
       outbox: this.#outbox,
@@ -193,7 +206,7 @@ export class ClusterNode {
       bootSince: this.#boot.since,
       nowMs: this.#nowMs,
       wallMs: this.#nowMs + this.#wallOffsetMs,
-      lineage: new Lineage(lives),
+      lineage: new IncarnationHistory(incarnations),
       persist: (batch, done) => this.#persist(batch, done),
       outdated: (problem) => {
         throw this.#outdated(problem);
@@ -209,13 +222,13 @@ export class ClusterNode {
 
   #persist(batch: readonly StoreOperation[], done: (nowMs: number) => void): void {
     const token = this.#nextToken++;
-    this.#written.set(token, done);
+    this.#persistCallbacks.set(token, done);
     this.#outbox.emit({ kind: 'persist', token, batch });
   }
 
   #persisted(token: number): void {
-    const done = this.#written.get(token);
-    this.#written.delete(token);
+    const done = this.#persistCallbacks.get(token);
+    this.#persistCallbacks.delete(token);
     done?.(this.#nowMs);
     this.#running?.settle(this.#nowMs, this.#nowMs + this.#wallOffsetMs);
   }

@@ -4,10 +4,10 @@ import type { Membership } from '@holdfast/membership';
  * How long a peer stays marked after one-way contact was last seen, in milliseconds. A path that drops only large
  * packets works briefly after each reconnect.
  */
-const KEPT_MS = 60_000;
+const RETENTION_MS = 60_000;
 
 /** Tracks peers whose messages arrive but that do not receive this node's: a network fault, not a dead node. */
-export class DeafPeers {
+export class OneWayPeers {
   readonly #self: string;
   readonly #untilMs = new Map<string, number>();
 
@@ -16,13 +16,13 @@ export class DeafPeers {
   }
 
   /** Checks for one-way connectivity to a peer with which this node has just lost contact. */
-  look(membership: Membership, name: string, nowMs: number, detectionMs: number): void {
-    const heardMs = membership.peer(name)?.lastHeardMs ?? Number.NEGATIVE_INFINITY;
-    const isHeard = nowMs - heardMs < detectionMs / 2;
+  check(membership: Membership, name: string, nowMs: number, detectionMs: number): void {
+    const receivedMs = membership.peer(name)?.lastHeardMs ?? Number.NEGATIVE_INFINITY;
+    const isReceiving = nowMs - receivedMs < detectionMs / 2;
     const contactMs = membership.contactMs(name);
     // Require earlier two-way contact: if either node has just started, it has had no time to receive anything.
-    if (isHeard && Number.isFinite(contactMs) && heardMs - contactMs >= detectionMs / 2)
-      this.#untilMs.set(name, nowMs + KEPT_MS);
+    if (isReceiving && Number.isFinite(contactMs) && receivedMs - contactMs >= detectionMs / 2)
+      this.#untilMs.set(name, nowMs + RETENTION_MS);
   }
 
   /** Describes the network fault and its likely cause. Returns undefined if none is known for this peer. */

@@ -1,6 +1,6 @@
 import { isMajority } from '@holdfast/consensus';
 import { NEVER } from '@holdfast/ports';
-import { endingTimeMs } from './member/ending-time.ts';
+import { stopOrDemoteTimeoutMs } from './member/ending-time.ts';
 import type { LocalMember } from './member/local-member.ts';
 import type { NodeContext } from './node-context.ts';
 
@@ -8,7 +8,7 @@ import type { NodeContext } from './node-context.ts';
 const STOP_ALL_MS = 60_000;
 
 /** Drives the daemon to its exit: on shutdown, on shutdown timeout, or when the log shows it as fenced. */
-export class Departure {
+export class ShutdownController {
   readonly #context: NodeContext;
   readonly #member: LocalMember;
   /** Persists a higher incarnation and restarts. Needed if an earlier node of this name had reached a higher one. */
@@ -38,7 +38,7 @@ export class Departure {
 
   #leaveWithin(timeoutMs: number): void {
     this.#deadlineMs = this.#context.nowMs + timeoutMs;
-    this.#limitMs = this.#deadlineMs + this.#member.stopsMs;
+    this.#limitMs = this.#deadlineMs + this.#member.totalStopTimeoutMs;
   }
 
   /** Acts on this node's record in the log: raises an incarnation that is too low, and exits if fenced or left. */
@@ -50,7 +50,7 @@ export class Departure {
       this.#raising = true;
       this.#raiseIncarnation(record.incarnation);
     } else if (record.incarnation === incarnation && record.status === 'fenced') {
-      this.#endFenced();
+      this.#reactToFencing();
     } else if (record.incarnation === incarnation && record.status === 'left') {
       this.released();
     }
@@ -63,40 +63,41 @@ export class Departure {
   }
 
   /** Applies `fence-reaction`: `stop` stops the services and then the daemon, `panic` resets the host. */
-  #endFenced(): void {
+  #reactToFencing(): void {
     const { outbox, replica, lifecycle } = this.#context;
     if (lifecycle.state !== 'fenced' && lifecycle.send('fenced'))
       outbox.log('error', 'fenced-alive', 'the others have fenced this member, and it still runs', {});
     const reset = replica.facts.option('fence-reaction') === 'panic';
-    if (this.#member.endFenced(reset)) this.exit(false, 'this life of the member was proven fenced');
+    if (this.#member.mayExitAfterFencing(reset))
+      this.exit(false, 'this life of the member was proven fenced');
   }
 
   advance(): void {
     const { replica, nowMs, lifecycle } = this.#context;
-    const isCalled = replica.state.stopAll && !lifecycle.isShuttingDown && this.#member.admitted;
-    if (isCalled && lifecycle.send('stopAll')) this.#leaveWithin(STOP_ALL_MS);
-    if (lifecycle.state === 'fenced') this.#endFenced();
-    if (this.#isLeftOver()) this.exit(true, 'the cluster has stopped');
+    const isStopAllPending = replica.state.stopAll && !lifecycle.isShuttingDown && this.#member.admitted;
+    if (isStopAllPending && lifecycle.send('stopAll')) this.#leaveWithin(STOP_ALL_MS);
+    if (lifecycle.state === 'fenced') this.#reactToFencing();
+    if (this.#hasClusterStopped()) this.exit(true, 'the cluster has stopped');
     if (nowMs < this.#deadlineMs) return;
     if (replica.state.stopAll && replica.consensus.leader !== undefined && !this.#waitsForOthers) {
       // The stops on other nodes need this node's vote, and a node that exited first would be fenced.
       this.#waitsForOthers = true;
-      this.#limitMs = Math.max(this.#limitMs, nowMs + this.#stopsOfClusterMs());
+      this.#limitMs = Math.max(this.#limitMs, nowMs + this.#clusterStopTimeoutsMs());
     }
-    if (nowMs < this.#limitMs && (this.#waitsForOthers || this.#member.stopsMs > 0)) {
+    if (nowMs < this.#limitMs && (this.#waitsForOthers || this.#member.totalStopTimeoutMs > 0)) {
       this.#deadlineMs = Math.min(this.#limitMs, nowMs + 1000);
       return;
     }
-    if (lifecycle.isShuttingDown && this.#member.stopsMs === 0) this.#member.releaseIdleWatchdog();
+    if (lifecycle.isShuttingDown && this.#member.totalStopTimeoutMs === 0) this.#member.releaseIdleWatchdog();
     this.exit(false, 'it could not leave cleanly in time');
   }
 
   /** Returns the sum of the stop timeouts of the resources that may be active on any node, in milliseconds. */
-  #stopsOfClusterMs(): number {
+  #clusterStopTimeoutsMs(): number {
     const { facts, state } = this.#context.replica;
     let sumMs = 0;
     for (const [id, { exclusive }] of facts.primitives)
-      if (!exclusive || state.holders.has(id)) sumMs += endingTimeMs(this.#context, id, 'stop');
+      if (!exclusive || state.holders.has(id)) sumMs += stopOrDemoteTimeoutMs(this.#context, id, 'stop');
     return sumMs;
   }
 
@@ -108,12 +109,12 @@ export class Departure {
    * Returns true if the whole cluster is stopping, nothing is active here, and the remaining voters are no majority.
    * Having no leader is not enough, because the next leader would find this node missing and fence it.
    */
-  #isLeftOver(): boolean {
+  #hasClusterStopped(): boolean {
     const { replica, lifecycle, membership } = this.#context;
     const { consensus, state } = replica;
     if (!lifecycle.isShuttingDown || !state.stopAll || consensus.leader !== undefined) return false;
     const remains = (name: string) => name === consensus.self || membership.stateOf(name) !== 'left';
-    return this.#member.stopsMs === 0 && !isMajority(consensus.members.members.voters, remains);
+    return this.#member.totalStopTimeoutMs === 0 && !isMajority(consensus.members.members.voters, remains);
   }
 
   exit(clean: boolean, reason: string): void {

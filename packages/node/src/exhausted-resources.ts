@@ -2,7 +2,7 @@ import { INFINITY_SCORE } from '@holdfast/model';
 import { FAILURE_SOURCES, type PolicyResult } from '@holdfast/policy-engine';
 
 /** The ban source for a failed stop, which is never retried automatically. */
-const UNSTOPPED = 'stop failed';
+const STOP_FAILED = 'stop failed';
 
 /**
  * Returns the resources that should run but have failed on every eligible node, each with those nodes. Nodes that are
@@ -25,9 +25,9 @@ export function exhaustedResources({ state, explanation }: PolicyResult): Record
       node,
       sources: contributions.filter(({ score }) => score <= -INFINITY_SCORE).map(({ source }) => source),
     }));
-    const left = bans.filter(({ sources }) => sources.every((source) => FAILURE_SOURCES.has(source)));
-    const isOver = left.every(({ sources }) => sources.length > 0 && !sources.includes(UNSTOPPED));
-    if (left.length > 0 && isOver) found[resource] = left.map(({ node }) => node);
+    const eligible = bans.filter(({ sources }) => sources.every((source) => FAILURE_SOURCES.has(source)));
+    const isExhausted = eligible.every(({ sources }) => sources.length > 0 && !sources.includes(STOP_FAILED));
+    if (eligible.length > 0 && isExhausted) found[resource] = eligible.map(({ node }) => node);
   }
   return found;
 }

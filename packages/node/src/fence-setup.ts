@@ -1,16 +1,16 @@
 import type { FenceLifecycle } from '@holdfast/fencing';
 import {
   type FenceAttempt,
-  type FenceDesk,
   type FenceDevice,
   type FenceOrder,
+  type FenceScheduler,
   fenceDevices,
   type TriedOrder,
 } from '@holdfast/fencing';
-import { type Configuration, optionValue, plainBlocks } from '@holdfast/model';
+import { type Configuration, optionValue, unconditionalBlocks } from '@holdfast/model';
 import type { FenceRun } from '@holdfast/ports';
 import type { FenceCommand } from '@holdfast/protocol';
-import type { FenceAgentKnowledge } from './member/fence-agent-knowledge.ts';
+import type { FenceMetadataCache } from './member/fence-agent-knowledge.ts';
 import type { Replica } from './replicated/replica.ts';
 
 /**
@@ -19,13 +19,13 @@ import type { Replica } from './replicated/replica.ts';
  */
 export class FenceSetup {
   readonly #replica: Pick<Replica, 'state' | 'facts'>;
-  readonly #agents: Pick<FenceAgentKnowledge, 'version' | 'traitsOf'>;
+  readonly #agents: Pick<FenceMetadataCache, 'version' | 'traitsOf'>;
   #devices: readonly FenceDevice[] = [];
   #readFrom: { readonly configuration: Configuration; readonly agents: number } | undefined;
 
   constructor(
     replica: Pick<Replica, 'state' | 'facts'>,
-    agents: Pick<FenceAgentKnowledge, 'version' | 'traitsOf'>,
+    agents: Pick<FenceMetadataCache, 'version' | 'traitsOf'>,
   ) {
     this.#replica = replica;
     this.#agents = agents;
@@ -56,23 +56,23 @@ export class FenceSetup {
   }
 
   /** Queues a fencing order. Returns false if one for that node is in progress or in backoff after a failure. */
-  request(queue: FenceDesk, order: FenceOrder, nowMs: number, lifecycle?: FenceLifecycle): boolean {
+  request(queue: FenceScheduler, order: FenceOrder, nowMs: number, lifecycle?: FenceLifecycle): boolean {
     this.configure(queue);
     return queue.request(order, this.#attributesOf(order.target), nowMs, lifecycle);
   }
 
   /** Returns the devices that an order would use, by fencing level. */
   levelsOf(
-    queue: FenceDesk,
+    queue: FenceScheduler,
     target: string,
     action: TriedOrder['action'],
-  ): ReturnType<FenceDesk['levelsOf']> {
+  ): ReturnType<FenceScheduler['levelsOf']> {
     this.configure(queue);
     return queue.levelsOf({ target, action, attributes: this.#attributesOf(target) });
   }
 
   /** Updates a fencing queue with the current devices and topology. */
-  configure(queue: FenceDesk): void {
+  configure(queue: FenceScheduler): void {
     queue.configure(this.devices, this.#replica.state.configuration.configuration.fencingTopology);
   }
 
@@ -83,7 +83,7 @@ export class FenceSetup {
       nodes.flatMap(({ attributes }) => attributes).find((each) => each.id === id);
     const blocks = nodes.find(({ name }) => name === target)?.attributes ?? [];
     const attributes = new Map<string, string>();
-    for (const { name, value } of plainBlocks(blocks, { blockById }).flatMap(({ pairs }) => pairs)) {
+    for (const { name, value } of unconditionalBlocks(blocks, { blockById }).flatMap(({ pairs }) => pairs)) {
       if (name !== undefined && value !== undefined && !attributes.has(name)) attributes.set(name, value);
     }
     return attributes;

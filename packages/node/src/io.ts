@@ -1,6 +1,6 @@
 import type { Pledge, WitnessObject } from '@holdfast/consensus';
 import type { ActionGraph, ClusterInformation, RevisionedConfiguration } from '@holdfast/model';
-import type { InstanceState, NodeStanding, TicketNeed } from '@holdfast/policy-engine';
+import type { InstanceState, NodeModes, TicketNeed } from '@holdfast/policy-engine';
 import type {
   AgentResult,
   AgentRun,
@@ -87,9 +87,9 @@ export type NodeInput =
       readonly kind: 'witnessObject';
       readonly nowMs: number;
       readonly wallMs: number;
-      readonly action: ObjectQuestion['action'];
+      readonly action: WitnessRequest['action'];
       readonly object: WitnessObject;
-      readonly answer: ObjectAnswer;
+      readonly answer: WitnessResponse;
     }
   /** SIGTERM: leave cleanly within the time given. */
   | { readonly kind: 'shutdown'; readonly nowMs: number; readonly timeoutMs: number };
@@ -120,7 +120,7 @@ export type NodeOutput =
       readonly lost: string | null;
     }
   | { readonly kind: 'watchdog'; readonly action: 'arm' | 'pet' | 'disarm'; readonly timeoutMs?: number }
-  | { readonly kind: 'witnessObject'; readonly question: ObjectQuestion }
+  | { readonly kind: 'witnessObject'; readonly question: WitnessRequest }
   | { readonly kind: 'answer'; readonly requestId: number; readonly response: ApiResponse }
   /** The admission list changed. */
   | { readonly kind: 'peers'; readonly peers: readonly TransportPeer[] }
@@ -136,7 +136,7 @@ export type NodeOutput =
   | { readonly kind: 'exit'; readonly clean: boolean; readonly reason: string; readonly again?: true };
 
 /** A request about a witness object (rule 19). It always gets a response within seconds. */
-export interface ObjectQuestion {
+export interface WitnessRequest {
   /**
    * - `prepare`: creates the markers, before a voter list names the object.
    * - `create`: tries to win the tie for this node.
@@ -151,7 +151,7 @@ export interface ObjectQuestion {
 }
 
 /** The result of a witness object request. Has either `owner` or `problem`, unless the object does not exist. */
-export interface ObjectAnswer {
+export interface WitnessResponse {
   /** The node that created the witness object. */
   readonly owner?: string;
   /** Human-readable reason why the object store cannot be relied on. */
@@ -196,7 +196,7 @@ export interface PolicyAnswer {
   /** State of every instance of every primitive, as the policy engine determined it. */
   readonly instances: readonly InstanceState[];
   /** State of every node, as the policy engine determined it. */
-  readonly nodes: readonly NodeStanding[];
+  readonly nodes: readonly NodeModes[];
   /** Per fence device, the nodes from which location constraints ban it. Default: none. */
   readonly fenceBans?: Readonly<Record<string, readonly string[]>>;
   /** The reason for fencing, per node to be fenced. Default: none. */
@@ -241,7 +241,7 @@ export interface NodeOptions {
   /** Changes with each boot of the host; empty if unavailable. Transient state is discarded when it changes. */
   readonly bootId: string;
   /** Unique random id of this incarnation. Distinguishes a restored store from its original (rule 16). */
-  readonly lifeId: string;
+  readonly incarnationId: string;
 }
 
 /** The result of `ClusterNode.inspect()`, for checkers, metrics and tests. Cheap, as the simulator calls it often. */

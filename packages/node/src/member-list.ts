@@ -4,7 +4,7 @@ import type { FirstRecord } from './first-record.ts';
 import type { NodeContext } from './node-context.ts';
 
 /** Detection timeouts without a leader after which a node asks its peers, in turn, for their member list. */
-const ASK_AFTER = 3;
+const REQUEST_AFTER_FACTOR = 3;
 
 /**
  * Keeps the monitored and allowed peers in sync with the member list in the log. A node whose log is behind may know
@@ -17,11 +17,11 @@ export class MemberList {
   /** The newest peer id of every name that has been on the list. */
   readonly #identities = new Map<string, string>();
   /** A newer member list received from a peer. Dropped once the local log reaches its index. */
-  #told: RosterNews | undefined;
+  #fromPeer: RosterNews | undefined;
   #version = -1;
   #others: ReadonlyMap<string, MemberContact> = new Map();
-  #askAtMs = NEVER;
-  #asks = 0;
+  #requestAtMs = NEVER;
+  #requestCount = 0;
 
   constructor(context: NodeContext, first: FirstRecord) {
     this.#context = context;
@@ -41,35 +41,37 @@ export class MemberList {
    * Returns true while a name's current identity is not in the local log yet. That node may be the leader, but the vote
    * that the log gives its name is not its own, so its support for this node does not count.
    */
-  isHearsay(name: string): boolean {
+  isUnconfirmedIdentity(name: string): boolean {
     return this.#others.get(name)?.peerId !== this.#context.replica.state.members.get(name)?.peerId;
   }
 
   get isOutdated(): boolean {
     const { state, appliedIndex } = this.#context.replica;
     return (
-      this.#version !== state.memberVersion || (this.#told !== undefined && appliedIndex >= this.#told.index)
+      this.#version !== state.memberVersion ||
+      (this.#fromPeer !== undefined && appliedIndex >= this.#fromPeer.index)
     );
   }
 
   /** Requests the member list from a peer when there has been no leader for a while. */
   advance(): void {
     const { replica, nowMs, timing, outbox } = this.#context;
-    if (replica.consensus.leader !== undefined) this.#askAtMs = NEVER;
-    else if (this.#askAtMs === NEVER) this.#askAtMs = nowMs + ASK_AFTER * timing.detectionMs;
-    if (nowMs < this.#askAtMs) return;
-    this.#askAtMs = nowMs + timing.detectionMs;
+    if (replica.consensus.leader !== undefined) this.#requestAtMs = NEVER;
+    else if (this.#requestAtMs === NEVER)
+      this.#requestAtMs = nowMs + REQUEST_AFTER_FACTOR * timing.detectionMs;
+    if (nowMs < this.#requestAtMs) return;
+    this.#requestAtMs = nowMs + timing.detectionMs;
     const names = this.otherNames();
-    const name = names[this.#asks++ % names.length];
+    const name = names[this.#requestCount++ % names.length];
     if (name !== undefined) outbox.send(name, { kind: 'rosterAsk', index: replica.appliedIndex });
   }
 
   nextDeadlineMs(): number {
-    return this.#askAtMs;
+    return this.#requestAtMs;
   }
 
   /** Sends the member list to a peer whose log is behind this node's. */
-  asked(from: string, { index }: RosterAsk): void {
+  handleRosterRequest(from: string, { index }: RosterAsk): void {
     const { replica, outbox } = this.#context;
     if (replica.appliedIndex <= index || !this.#isCaughtUp) return;
     const members = [...replica.state.members.values()].map(({ name, peerId, addresses }) => ({
@@ -80,21 +82,21 @@ export class MemberList {
     outbox.send(from, { kind: 'roster', index: replica.appliedIndex, members });
   }
 
-  answered(news: RosterNews): void {
+  handleRoster(roster: RosterNews): void {
     const { replica, options } = this.#context;
-    if (news.index <= Math.max(replica.appliedIndex, this.#told?.index ?? 0)) return;
+    if (roster.index <= Math.max(replica.appliedIndex, this.#fromPeer?.index ?? 0)) return;
     // Ignore a list in which this node's name belongs to another identity, because this node was replaced.
-    if (news.members.find(({ name }) => name === options.name)?.peerId !== options.peerId) return;
-    this.#told = news;
+    if (roster.members.find(({ name }) => name === options.name)?.peerId !== options.peerId) return;
+    this.#fromPeer = roster;
     this.#version = -1;
   }
 
   /** Applies the newest member list. Returns the names that now belong to another identity. */
-  follow(): ReadonlySet<string> {
+  sync(): ReadonlySet<string> {
     const { replica, membership, nowMs, options, outbox } = this.#context;
     const { state } = replica;
     this.#version = state.memberVersion;
-    if (this.#told && replica.appliedIndex >= this.#told.index) this.#told = undefined;
+    if (this.#fromPeer && replica.appliedIndex >= this.#fromPeer.index) this.#fromPeer = undefined;
     const others = this.#newest().filter(({ name }) => name !== options.name);
     this.#others = new Map(others.map((each) => [each.name, each]));
     const renewed = new Set<string>();
@@ -136,7 +138,7 @@ export class MemberList {
 
   /** Returns the newest known list: from a peer, from the log, or the one received when this node joined. */
   #newest(): readonly MemberContact[] {
-    if (this.#told) return this.#told.members;
+    if (this.#fromPeer) return this.#fromPeer.members;
     return this.#isCaughtUp ? [...this.#context.replica.state.members.values()] : this.#first.members;
   }
 

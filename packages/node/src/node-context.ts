@@ -1,17 +1,17 @@
 import type { Membership } from '@holdfast/membership';
-import type { Attention } from './attention.ts';
+import type { DirtyFlags } from './attention.ts';
 import type { Autonomy } from './authority/autonomy.ts';
-import type { TieStanding } from './authority/tie-standing.ts';
+import type { TieState } from './authority/tie-standing.ts';
 import type { WitnessObjects } from './authority/witness-objects.ts';
-import type { WonObjects } from './authority/won-objects.ts';
-import type { DeafPeers } from './deaf-peers.ts';
+import type { WonWitnessObjects } from './authority/won-objects.ts';
+import type { OneWayPeers } from './deaf-peers.ts';
 import type { FenceSetup } from './fence-setup.ts';
 import type { NodeOptions } from './io.ts';
 import type { Lifecycle } from './lifecycle/lifecycle-machine.ts';
-import type { FenceAgentKnowledge } from './member/fence-agent-knowledge.ts';
-import type { FenceNotes } from './member/fence-notes.ts';
+import type { FenceMetadataCache } from './member/fence-agent-knowledge.ts';
+import type { LocalFenceRuns } from './member/fence-notes.ts';
 import type { Outbox } from './outbox.ts';
-import type { HandsOff } from './replicated/hands-off.ts';
+import type { MaintenanceScope } from './replicated/hands-off.ts';
 import type { Replica } from './replicated/replica.ts';
 import type { Timing } from './timing.ts';
 
@@ -27,19 +27,19 @@ export interface NodeContext {
   /** The current incarnation of this node. */
   readonly incarnation: number;
   /** Capabilities of the fence agents in use. */
-  readonly fenceAgents: FenceAgentKnowledge;
+  readonly fenceAgents: FenceMetadataCache;
   /** Fence agent runs on this host that the log does not record yet. */
-  readonly fenceNotes: FenceNotes;
+  readonly fenceRuns: LocalFenceRuns;
   readonly fenceSetup: FenceSetup;
   readonly lifecycle: Lifecycle;
-  readonly handsOff: HandsOff;
+  readonly maintenanceScope: MaintenanceScope;
   readonly autonomy: Autonomy;
-  readonly attention: Attention;
-  readonly deafPeers: DeafPeers;
+  readonly dirtyFlags: DirtyFlags;
+  readonly oneWayPeers: OneWayPeers;
   readonly witnessObjects: WitnessObjects;
-  readonly wonObjects: WonObjects;
+  readonly wonObjects: WonWitnessObjects;
   /** This node's state while it has no quorum. */
-  readonly tie: TieStanding;
+  readonly tie: TieState;
   nowMs: number;
   /** Epoch milliseconds; used only for display and date rules. */
   wallMs: number;

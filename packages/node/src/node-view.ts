@@ -1,6 +1,6 @@
 import { findVoter } from '@holdfast/consensus';
 import type { NodeInspection } from './io.ts';
-import type { LifeCheck } from './lives/life-check.ts';
+import type { RollbackDetector } from './lives/life-check.ts';
 import type { LocalMember } from './member/local-member.ts';
 import type { NodeContext } from './node-context.ts';
 
@@ -8,13 +8,13 @@ import type { NodeContext } from './node-context.ts';
 export class NodeView implements NodeInspection {
   readonly #context: NodeContext;
   readonly #member: LocalMember;
-  readonly #lives: LifeCheck;
+  readonly #rollback: RollbackDetector;
   #votersOf: unknown;
   #voterNames: readonly string[] = [];
   #votes = false;
 
-  constructor(context: NodeContext, member: LocalMember, lives: LifeCheck) {
-    this.#lives = lives;
+  constructor(context: NodeContext, member: LocalMember, rollback: RollbackDetector) {
+    this.#rollback = rollback;
     this.#context = context;
     this.#member = member;
   }
@@ -30,7 +30,7 @@ export class NodeView implements NodeInspection {
   get role(): NodeInspection['role'] {
     const { consensus } = this.#context.replica;
     this.#readVoters();
-    if (!this.#votes || this.#lives.ended) return 'learner';
+    if (!this.#votes || this.#rollback.isOutdated) return 'learner';
     return consensus.role === 'pre-candidate' ? 'candidate' : consensus.role;
   }
 
@@ -59,7 +59,7 @@ export class NodeView implements NodeInspection {
   }
 
   get authority(): boolean {
-    return !this.#lives.ended && this.#member.startsRefused(this.#context.nowMs) === null;
+    return !this.#rollback.isOutdated && this.#member.startsRefused(this.#context.nowMs) === null;
   }
 
   get holders(): NodeInspection['holders'] {
@@ -76,7 +76,7 @@ export class NodeView implements NodeInspection {
   }
 
   get remembered(): NodeInspection['remembered'] {
-    return this.#lives.memory.durable;
+    return this.#rollback.memory.durable;
   }
 
   get voters(): readonly string[] {

@@ -16,7 +16,7 @@ const NOTHING: readonly NodeOutput[] = [];
 export class Outbox {
   #outputs: NodeOutput[] = [];
   #drafts: Draft[] = [];
-  readonly #along = new Map<string, PeerMessage>();
+  readonly #piggyback = new Map<string, PeerMessage>();
   readonly #self: string;
   readonly #cluster: string;
   /** Messages that the node sends to itself, between its leader and member roles. */
@@ -49,9 +49,9 @@ export class Outbox {
       this.loopback.push(part);
       return;
     }
-    const before = this.#along.size > 0 ? this.#along.get(to) : undefined;
+    const before = this.#piggyback.size > 0 ? this.#piggyback.get(to) : undefined;
     if (before !== undefined) {
-      this.#along.delete(to);
+      this.#piggyback.delete(to);
       this.send(to, before, link);
     }
     const drafts = this.#drafts;
@@ -73,20 +73,20 @@ export class Outbox {
    * Piggybacks a message ahead of the next one to that peer, replacing any that is still waiting. For messages that may
    * be late or lost, but must not arrive after later ones.
    */
-  sendAlong(to: string, part: PeerMessage): void {
-    this.#along.set(to, part);
+  piggyback(to: string, part: PeerMessage): void {
+    this.#piggyback.set(to, part);
   }
 
   /** Sends all waiting piggyback messages immediately. */
-  flushAlong(): void {
-    const waiting = [...this.#along];
-    this.#along.clear();
+  flushPiggyback(): void {
+    const waiting = [...this.#piggyback];
+    this.#piggyback.clear();
     for (const [to, part] of waiting) this.send(to, part);
   }
 
   /** Discards all waiting piggyback messages. */
-  dropAlong(): void {
-    this.#along.clear();
+  dropPiggyback(): void {
+    this.#piggyback.clear();
   }
 
   /** Peers with only one link. All messages to such a peer share one envelope, whether or not they name the link. */

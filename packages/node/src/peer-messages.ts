@@ -3,15 +3,15 @@ import type { Message as MembershipMessage } from '@holdfast/membership';
 import type { ApiResponse, Envelope, PeerMessage } from '@holdfast/protocol';
 import type { LeaderApi } from './api/leader-api.ts';
 import { refusal } from './api/refusal.ts';
-import type { RequestDesk } from './api/request-desk.ts';
-import type { LeaseDesk } from './authority/lease-desk.ts';
-import type { Departure } from './departure.ts';
-import type { LeaderSeat } from './leader/leader-seat.ts';
-import type { LifeCheck } from './lives/life-check.ts';
+import type { RequestForwarder } from './api/request-desk.ts';
+import type { LeaseGranter } from './authority/lease-desk.ts';
+import type { ShutdownController } from './departure.ts';
+import type { LeaderRole } from './leader/leader-seat.ts';
+import type { RollbackDetector } from './lives/life-check.ts';
 import type { LocalMember } from './member/local-member.ts';
 import type { MemberList } from './member-list.ts';
 import type { NodeContext } from './node-context.ts';
-import type { StatusBoard } from './status/status-board.ts';
+import type { StatusPublisher } from './status/status-board.ts';
 
 /** Raft replies that count towards the recipient's majority. */
 const SUPPORT: ReadonlySet<Message['type']> = new Set([
@@ -30,18 +30,18 @@ function isSupport({ type }: Message): boolean {
 /** The components that receive messages. */
 export interface Recipients {
   readonly member: LocalMember;
-  readonly leases: LeaseDesk;
-  readonly requests: RequestDesk;
+  readonly leases: LeaseGranter;
+  readonly requests: RequestForwarder;
   readonly api: LeaderApi;
-  readonly statusBoard: StatusBoard;
-  readonly lives: LifeCheck;
+  readonly statusPublisher: StatusPublisher;
+  readonly rollback: RollbackDetector;
   readonly members: MemberList;
-  readonly seat: LeaderSeat;
-  readonly departure: Departure;
+  readonly leaderRole: LeaderRole;
+  readonly shutdown: ShutdownController;
 }
 
 /** Routes the messages from peers, and from this node to itself, to the responsible component. */
-export class PeerMessages {
+export class MessageRouter {
   readonly #context: NodeContext;
   readonly #to: Recipients;
 
@@ -51,32 +51,32 @@ export class PeerMessages {
   }
 
   receive(from: string, link: number, envelope: Envelope): void {
-    const { lives } = this.#to;
-    const usable = lives.hears(from, envelope);
+    const { rollback } = this.#to;
+    const usable = rollback.screenEnvelope(from, envelope);
     if (usable === 'all') {
       for (const part of envelope.parts) {
-        if (!lives.receive(from, envelope.life, part)) this.receivePart(from, link, part);
+        if (!rollback.receive(from, envelope.life, part)) this.receivePart(from, link, part);
       }
       return;
     }
     for (const part of envelope.parts) {
       if (usable === 'none') {
-        if (part.kind === 'outdated') lives.receive(from, envelope.life, part);
-      } else if (!lives.receive(from, envelope.life, part)) {
+        if (part.kind === 'outdated') rollback.receive(from, envelope.life, part);
+      } else if (!rollback.receive(from, envelope.life, part)) {
         if (part.kind === 'membership') this.receivePart(from, link, part);
-        else lives.hold(from, () => this.receivePart(from, link, part));
+        else rollback.hold(from, () => this.receivePart(from, link, part));
       }
     }
   }
 
   /** Discards the incarnation state of a name that now belongs to a new node. */
   forget(name: string): void {
-    this.#to.lives.forget(name);
+    this.#to.rollback.forget(name);
   }
 
   /** Routes one message, which was validated when its envelope was decoded. */
   receivePart(from: string, link: number, part: PeerMessage): void {
-    const { membership, nowMs, attention } = this.#context;
+    const { membership, nowMs, dirtyFlags } = this.#context;
     switch (part.kind) {
       case 'membership':
         membership.receive(from, String(link), part.body as MembershipMessage, nowMs);
@@ -85,39 +85,40 @@ export class PeerMessages {
         this.#receiveConsensus(from, part.body as Message);
         return;
       case 'pledge':
-        this.#to.lives.notePledge(from, part.pledge);
+        this.#to.rollback.notePledge(from, part.pledge);
         return;
       case 'leaseAsk':
-        this.#to.leases.note(from, part, nowMs);
+        this.#to.leases.recordRequest(from, part, nowMs);
         return;
       case 'lease':
-        if (this.#to.member.grant(part)) attention.leaseExtended();
+        if (this.#to.member.grant(part)) dirtyFlags.leaseExtended();
         return;
       default:
-        attention.wanted = true;
+        dirtyFlags.dirty = true;
         if (!this.#receiveAsLeader(from, part)) this.#receiveAsMember(from, part);
     }
   }
 
   #receiveConsensus(from: string, message: Message): void {
     const { membership, replica, nowMs } = this.#context;
-    if (isSupport(message) && this.#to.members.isHearsay(from)) return;
-    this.#to.lives.noteConsensus(from, message);
+    if (isSupport(message) && this.#to.members.isUnconfirmedIdentity(from)) return;
+    this.#to.rollback.noteConsensus(from, message);
     replica.consensus.receive(from, message, nowMs);
-    this.#to.seat.extendLease();
+    this.#to.leaderRole.extendLease();
     // Send this node's own heartbeat together with its reply to the leader.
-    if (message.type === 'heartbeat' && replica.consensus.leader === from) membership.beatAlong(nowMs);
+    if (message.type === 'heartbeat' && replica.consensus.leader === from)
+      membership.coalesceHeartbeat(nowMs);
   }
 
   #receiveAsLeader(from: string, part: PeerMessage): boolean {
-    const { leadership } = this.#to.seat;
+    const { leadership } = this.#to.leaderRole;
     switch (part.kind) {
       case 'hello':
         leadership?.hello(from, part);
         return true;
       case 'report':
         leadership?.report(from, part);
-        this.#to.statusBoard.news();
+        this.#to.statusPublisher.markChanged();
         return true;
       case 'received':
         if (leadership?.term === part.term)
@@ -163,17 +164,17 @@ export class PeerMessages {
         this.#to.member.fence(from, part);
         return;
       case 'response':
-        this.#to.statusBoard.answered(part.appliedIndex ?? 0);
+        this.#to.statusPublisher.noteLeaderIndex(part.appliedIndex ?? 0);
         this.#to.requests.responded(part.id, part.response);
         return;
       case 'rosterAsk':
-        this.#to.members.asked(from, part);
+        this.#to.members.handleRosterRequest(from, part);
         return;
       case 'roster':
-        this.#to.members.answered(part);
+        this.#to.members.handleRoster(part);
         return;
       case 'released':
-        if (part.incarnation === this.#context.incarnation) this.#to.departure.released();
+        if (part.incarnation === this.#context.incarnation) this.#to.shutdown.released();
         return;
       default:
         return;

@@ -2,10 +2,10 @@ import { HoldfastError } from '@holdfast/model';
 import {
   awaitedTickets,
   type Decision,
+  describeBlockedStart,
   describeFailure,
   FAILURE_SOURCES,
   type PolicyResult,
-  whyHeldBack,
 } from '@holdfast/policy-engine';
 import { reasonsByNode } from '@holdfast/protocol';
 import { exhaustedResources } from './exhausted-resources.ts';
@@ -21,7 +21,7 @@ export function policyAnswer(result: PolicyResult): PolicyAnswer {
   }
   for (const each of result.explanation) {
     const { resource, nodes } = each;
-    const held = whyHeldBack(each);
+    const held = describeBlockedStart(each);
     if (held !== undefined) reasons[resource] = held;
     if (nodes.some(({ chosen }) => chosen)) continue;
     const why = nodes.map(({ node, whyNot }) => `${node}: ${whyNot ?? 'not allowed'}`).join('; ');

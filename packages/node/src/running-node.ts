@@ -12,45 +12,45 @@ import {
 } from '@holdfast/protocol';
 import { LeaderApi } from './api/leader-api.ts';
 import { LocalRequests } from './api/local-requests.ts';
-import { RequestDesk } from './api/request-desk.ts';
-import { Attention } from './attention.ts';
+import { RequestForwarder } from './api/request-desk.ts';
+import { DirtyFlags } from './attention.ts';
 import { Autonomy } from './authority/autonomy.ts';
 import { LeaderSuspicion } from './authority/leader-suspicion.ts';
-import { LeaseDesk } from './authority/lease-desk.ts';
-import { StoreWatch } from './authority/store-watch.ts';
+import { LeaseGranter } from './authority/lease-desk.ts';
+import { ObjectStoreMonitor } from './authority/store-watch.ts';
 import { TieBreak } from './authority/tie-break.ts';
 import { WitnessObjects } from './authority/witness-objects.ts';
-import { WonObjects } from './authority/won-objects.ts';
-import { DeafPeers } from './deaf-peers.ts';
-import { Departure } from './departure.ts';
+import { WonWitnessObjects } from './authority/won-objects.ts';
+import { OneWayPeers } from './deaf-peers.ts';
+import { ShutdownController } from './departure.ts';
 import { FenceSetup } from './fence-setup.ts';
 import type { FirstRecord } from './first-record.ts';
 import type { NodeInput, NodeInspection, NodeOptions } from './io.ts';
-import { LeaderSeat } from './leader/leader-seat.ts';
+import { LeaderRole } from './leader/leader-seat.ts';
 import { Founder } from './leader/members/founder.ts';
-import { Successor } from './leader/transitions/successor.ts';
-import { LifecycleFollower } from './lifecycle/lifecycle-follower.ts';
+import { PolicyEngineWarmup } from './leader/transitions/successor.ts';
+import { LifecycleDriver } from './lifecycle/lifecycle-follower.ts';
 import { Lifecycle } from './lifecycle/lifecycle-machine.ts';
-import { LifeCheck } from './lives/life-check.ts';
-import type { Lineage } from './lives/lineage.ts';
+import { RollbackDetector } from './lives/life-check.ts';
+import type { IncarnationHistory } from './lives/lineage.ts';
 import { utcOffsetOf } from './local-time.ts';
-import { FenceAgentKnowledge } from './member/fence-agent-knowledge.ts';
-import { FenceNotes } from './member/fence-notes.ts';
+import { FenceMetadataCache } from './member/fence-agent-knowledge.ts';
+import { LocalFenceRuns } from './member/fence-notes.ts';
 import { LocalMember } from './member/local-member.ts';
-import { MemberMemory } from './member/member-memory.ts';
+import { PersistedNodeState } from './member/member-memory.ts';
 import { RunIds } from './member/run-ids.ts';
 import { MemberList } from './member-list.ts';
-import { MembershipFollower } from './membership-follower.ts';
+import { MembershipDriver } from './membership-follower.ts';
 import type { NodeContext } from './node-context.ts';
 import { NodeView } from './node-view.ts';
 import type { Outbox } from './outbox.ts';
-import { PeerMessages } from './peer-messages.ts';
+import { MessageRouter } from './peer-messages.ts';
 import { seededRandom } from './random.ts';
-import { HandsOff } from './replicated/hands-off.ts';
+import { MaintenanceScope } from './replicated/hands-off.ts';
 import { Replica } from './replicated/replica.ts';
 import type { ReadSnapshot } from './replicated/snapshot-data.ts';
 import { NewestReport } from './status/newest-report.ts';
-import { STATUS_TOPIC, StatusBoard } from './status/status-board.ts';
+import { STATUS_TOPIC, StatusPublisher } from './status/status-board.ts';
 import { soonestMs, type TimedPart } from './timed-part.ts';
 import { deriveTiming } from './timing.ts';
 
@@ -67,7 +67,7 @@ export interface RunningNodeInit {
   readonly nowMs: number;
   readonly wallMs: number;
   /** The incarnations of this store, including the current one. */
-  readonly lineage: Lineage;
+  readonly lineage: IncarnationHistory;
   readonly persist: (batch: readonly StoreOperation[], done: (nowMs: number) => void) => void;
   /** Exits the process because the store is older than state that this node has acknowledged. */
   readonly outdated: (problem: string) => void;
@@ -83,15 +83,15 @@ export class RunningNode {
   readonly #context: NodeContext;
   readonly #member: LocalMember;
   readonly #view: NodeView;
-  readonly #lives: LifeCheck;
-  readonly #seat: LeaderSeat;
+  readonly #rollback: RollbackDetector;
+  readonly #leaderRole: LeaderRole;
   readonly #requests: LocalRequests;
-  readonly #desk: RequestDesk;
-  readonly #messages: PeerMessages;
+  readonly #forwarder: RequestForwarder;
+  readonly #messages: MessageRouter;
   readonly #members: MemberList;
-  readonly #membershipFollower: MembershipFollower;
-  readonly #departure: Departure;
-  readonly #statusBoard: StatusBoard;
+  readonly #membershipDriver: MembershipDriver;
+  readonly #shutdown: ShutdownController;
+  readonly #statusPublisher: StatusPublisher;
   readonly #tieBreak: TieBreak;
   /** Components that are advanced on every input. They cost almost nothing when idle. */
   readonly #watches: readonly TimedPart[];
@@ -126,9 +126,9 @@ export class RunningNode {
       persist,
     });
     const runIds = new RunIds();
-    const fenceAgents = new FenceAgentKnowledge(outbox, runIds);
-    const fenceNotes = new FenceNotes();
-    const attention = new Attention();
+    const fenceAgents = new FenceMetadataCache(outbox, runIds);
+    const fenceRuns = new LocalFenceRuns();
+    const dirtyFlags = new DirtyFlags();
     const base = { options, timing, outbox, replica, membership, random, incarnation, nowMs, wallMs };
     const tie = {
       sinceMs: undefined,
@@ -138,20 +138,20 @@ export class RunningNode {
       listensSinceMs: undefined,
       fencesAtMs: undefined,
     };
-    const deafPeers = new DeafPeers(self);
+    const oneWayPeers = new OneWayPeers(self);
     const witnessObjects = new WitnessObjects(outbox, replica);
-    const wonObjects = new WonObjects(stored.records, (batch) => persist(batch, () => undefined));
-    const shared = { fenceAgents, fenceNotes, attention, deafPeers, witnessObjects, wonObjects, tie };
+    const wonObjects = new WonWitnessObjects(stored.records, (batch) => persist(batch, () => undefined));
+    const shared = { fenceAgents, fenceRuns, dirtyFlags, oneWayPeers, witnessObjects, wonObjects, tie };
     const lifecycle = new Lifecycle();
-    const handsOff = new HandsOff(replica.state, {
+    const maintenanceScope = new MaintenanceScope(replica.state, {
       wallMs: () => context.wallMs,
       utcOffsetSeconds: () => utcOffsetOf(context),
     });
-    const autonomy = new Autonomy(replica, lifecycle, handsOff);
+    const autonomy = new Autonomy(replica, lifecycle, maintenanceScope);
     const fenceSetup = new FenceSetup(replica, fenceAgents);
-    const context: NodeContext = { ...base, ...shared, lifecycle, handsOff, autonomy, fenceSetup };
+    const context: NodeContext = { ...base, ...shared, lifecycle, maintenanceScope, autonomy, fenceSetup };
     this.#context = context;
-    const memory = new MemberMemory({
+    const memory = new PersistedNodeState({
       records: stored.records,
       bootId: options.bootId,
       incarnation,
@@ -159,21 +159,21 @@ export class RunningNode {
     });
     const member = new LocalMember(context, { runIds, memory, bootSince: init.bootSince });
     const tieBreak = new TieBreak(context, { runIds, member });
-    const leases = new LeaseDesk();
+    const leases = new LeaseGranter();
     const newest = new NewestReport();
-    const seat = new LeaderSeat(context, { member, leases, tieBreak, newest });
-    const requests = new RequestDesk(context);
-    const statusBoard = new StatusBoard(context, {
-      seat,
-      own: member.desk,
+    const leaderRole = new LeaderRole(context, { member, leases, tieBreak, newest });
+    const requests = new RequestForwarder(context);
+    const statusPublisher = new StatusPublisher(context, {
+      leaderRole,
+      own: member.operations,
       newest,
       outbox,
       publish: (payload) => outbox.emit({ kind: 'gossip', topic: STATUS_TOPIC, payload }),
     });
     const suspicion = new LeaderSuspicion(context);
     const members = new MemberList(context, first);
-    const departure = new Departure(context, { member, raiseIncarnation: init.raiseIncarnation });
-    const lives = new LifeCheck(context, {
+    const shutdown = new ShutdownController(context, { member, raiseIncarnation: init.raiseIncarnation });
+    const rollback = new RollbackDetector(context, {
       lineage: init.lineage,
       records: stored.records,
       persist: (batch, done) =>
@@ -183,37 +183,53 @@ export class RunningNode {
         }),
       members,
       leases,
-      seat,
+      leaderRole,
       outdated: init.outdated,
     });
     const api = new LeaderApi(context);
-    const recipients = { member, leases, requests, api, statusBoard, lives, members, seat, departure };
-    this.#messages = new PeerMessages(context, recipients);
-    this.#membershipFollower = new MembershipFollower(context, { leases, suspicion, seat, lives });
-    this.#view = new NodeView(context, member, lives);
+    const recipients = {
+      member,
+      leases,
+      requests,
+      api,
+      statusPublisher,
+      rollback,
+      members,
+      leaderRole,
+      shutdown,
+    };
+    this.#messages = new MessageRouter(context, recipients);
+    this.#membershipDriver = new MembershipDriver(context, { leases, suspicion, leaderRole, rollback });
+    this.#view = new NodeView(context, member, rollback);
     this.#member = member;
     this.#tieBreak = tieBreak;
-    this.#seat = seat;
-    this.#requests = new LocalRequests(context, { member, tieBreak, departure, statusBoard, desk: requests });
-    this.#desk = requests;
-    this.#statusBoard = statusBoard;
+    this.#leaderRole = leaderRole;
+    this.#requests = new LocalRequests(context, {
+      member,
+      tieBreak,
+      shutdown,
+      statusPublisher,
+      forwarder: requests,
+    });
+    this.#forwarder = requests;
+    this.#statusPublisher = statusPublisher;
     this.#members = members;
-    this.#departure = departure;
-    this.#lives = lives;
-    const follower = new LifecycleFollower(context, { member, seat });
-    this.#watches = [suspicion, lives];
+    this.#shutdown = shutdown;
+    this.#rollback = rollback;
+    const lifecycleDriver = new LifecycleDriver(context, { member, leaderRole });
+    this.#watches = [suspicion, rollback];
     this.#roles = [
       new Founder(context),
       members,
       member,
       tieBreak,
-      new StoreWatch(context, member.desk.attributes),
-      seat,
+      new ObjectStoreMonitor(context, member.operations.attributes),
+      leaderRole,
       requests,
-      statusBoard,
-      follower,
-      departure,
-      new Successor(context, member.desk),
+      statusPublisher,
+      lifecycleDriver,
+      shutdown,
+      new PolicyEngineWarmup(context, member.operations),
     ];
     lifecycle.send('booted');
     outbox.log('info', 'booted', `${self} begins life ${incarnation}`, { node: self, incarnation });
@@ -222,8 +238,8 @@ export class RunningNode {
   handle(input: NodeInput, nowMs: number, wallMs: number): void {
     this.#context.nowMs = nowMs;
     this.#context.wallMs = wallMs;
-    if (this.#lives.ended) {
-      this.#lives.bidFarewell();
+    if (this.#rollback.isOutdated) {
+      this.#rollback.announceOutdated();
       return;
     }
     // Timers run first, so that a node that was paused notices before it obeys queued commands (rule 7).
@@ -236,24 +252,24 @@ export class RunningNode {
         this.#messages.receive(input.from, input.link, input.message as Envelope);
         break;
       case 'gossip':
-        this.#statusBoard.heard(input.topic, input.payload);
+        this.#statusPublisher.receiveGossip(input.topic, input.payload);
         break;
       case 'agentResult':
         this.#member.agentResult(input.result);
         break;
       case 'processEnded':
-        this.#member.desk.processEnded(input.resource, nowMs);
+        this.#member.operations.processExited(input.resource, nowMs);
         break;
       case 'fenceResult':
         if (!this.#context.fenceAgents.result(input.result) && !this.#tieBreak.result(input.result))
           this.#member.fenceResult(input.result);
         break;
       case 'computed':
-        this.#seat.leadership?.planner.computed(input.token, input.result);
+        this.#leaderRole.leadership?.planner.computed(input.token, input.result);
         break;
       case 'foreseen':
-        this.#seat.leadership?.losses.foreseen(input.token, input.idle);
-        this.#statusBoard.news();
+        this.#leaderRole.leadership?.losses.handleResult(input.token, input.idle);
+        this.#statusPublisher.markChanged();
         break;
       case 'request':
         this.#requests.accept(input.requestId, input.request);
@@ -262,60 +278,60 @@ export class RunningNode {
         this.#member.watchdog(input.armedTimeoutMs);
         break;
       case 'witnessObject':
-        this.#context.witnessObjects.answered(input.action, input.object, input.answer, nowMs);
+        this.#context.witnessObjects.recordResponse(input.action, input.object, input.answer, nowMs);
         break;
       case 'shutdown':
-        this.#departure.begin(input.timeoutMs);
+        this.#shutdown.begin(input.timeoutMs);
         break;
       default:
         break;
     }
     // Ticks, messages and gossip arrive on an idle node too. They wake the roles only if they change something.
     if (input.kind !== 'tick' && input.kind !== 'message' && input.kind !== 'gossip')
-      this.#context.attention.wanted = true;
+      this.#context.dirtyFlags.dirty = true;
     this.settle(nowMs, wallMs);
   }
 
   /** Advances all components until none can make further progress. */
   settle(nowMs: number, wallMs: number): void {
     const context = this.#context;
-    const { replica, outbox, attention } = context;
+    const { replica, outbox, dirtyFlags } = context;
     context.nowMs = nowMs;
     context.wallMs = wallMs;
     // A node with an outdated store does nothing but announce that fact.
-    if (this.#lives.ended) return;
-    if (nowMs >= this.#dueMs) attention.wanted = true;
+    if (this.#rollback.isOutdated) return;
+    if (nowMs >= this.#dueMs) dirtyFlags.dirty = true;
     for (let round = 0; round < MAX_ROUNDS; round++) {
-      this.#membershipFollower.follow();
-      if (replica.flush(nowMs)) attention.wanted = true;
-      this.#followConsensus();
-      if (attention.wanted) {
-        attention.wanted = false;
-        attention.timesMoved = true;
-        this.#departure.watchOwnRecord();
-        this.#lives.watchOwnRecord();
+      this.#membershipDriver.flush();
+      if (replica.flush(nowMs)) dirtyFlags.dirty = true;
+      this.#handleConsensusEvents();
+      if (dirtyFlags.dirty) {
+        dirtyFlags.dirty = false;
+        dirtyFlags.deadlinesChanged = true;
+        this.#shutdown.watchOwnRecord();
+        this.#rollback.watchOwnRecord();
         for (const role of this.#roles) role.advance();
       }
       while (outbox.loopback.length > 0) {
         this.#messages.receivePart(context.options.name, 0, outbox.loopback.shift() as PeerMessage);
       }
-      if (!attention.wanted && !replica.busy && !context.membership.hasOutputs()) break;
+      if (!dirtyFlags.dirty && !replica.busy && !context.membership.hasOutputs()) break;
     }
-    if (!attention.timesMoved) return;
-    attention.timesMoved = false;
+    if (!dirtyFlags.deadlinesChanged) return;
+    dirtyFlags.deadlinesChanged = false;
     this.#dueMs = soonestMs(this.#roles);
   }
 
   nextDeadlineMs(): number {
     const { membership, replica } = this.#context;
-    if (this.#lives.ended) return this.#lives.nextDeadlineMs();
+    if (this.#rollback.isOutdated) return this.#rollback.nextDeadlineMs();
     return Math.min(
       this.#dueMs,
       soonestMs(this.#watches),
       membership.nextDeadlineMs(),
       replica.nextDeadlineMs(),
       // A leader's Raft heartbeats are sent with the membership heartbeats, which are at most one interval away.
-      this.#seat.leadership ? NEVER : replica.consensus.nextDeadlineMs(),
+      this.#leaderRole.leadership ? NEVER : replica.consensus.nextDeadlineMs(),
     );
   }
 
@@ -351,12 +367,12 @@ export class RunningNode {
   attributesOf(node: string): Readonly<Record<string, string>> {
     const { replica, options } = this.#context;
     return node === options.name
-      ? this.#member.desk.attributes.toRecord()
+      ? this.#member.operations.attributes.toRecord()
       : replica.state.attributes.of(node);
   }
 
   status(): StatusReport {
-    return this.#statusBoard.now();
+    return this.#statusPublisher.now();
   }
 
   #tickCores(): void {
@@ -364,18 +380,18 @@ export class RunningNode {
     const beats = nowMs >= membership.nextDeadlineMs();
     if (beats) {
       membership.tick(nowMs);
-      this.#seat.extendLease();
+      this.#leaderRole.extendLease();
     }
     for (const watch of this.#watches) watch.advance();
-    if (nowMs >= replica.consensus.nextDeadlineMs() && (beats || !this.#seat.leadership))
+    if (nowMs >= replica.consensus.nextDeadlineMs() && (beats || !this.#leaderRole.leadership))
       replica.consensus.tick(nowMs);
   }
 
-  #followConsensus(): void {
-    const { replica, outbox, attention } = this.#context;
+  #handleConsensusEvents(): void {
+    const { replica, outbox, dirtyFlags } = this.#context;
     const { consensus } = replica;
     if (replica.events.length > 0) {
-      attention.wanted = true;
+      dirtyFlags.dirty = true;
       for (const event of replica.events) {
         if (event.type === 'disk-hung')
           outbox.log(
@@ -389,21 +405,21 @@ export class RunningNode {
         if (event.type !== 'member-regressed') continue;
         const problem = `it had acknowledged entry ${event.acknowledged}`;
         const peerId = this.#members.peerIdOf(event.member) ?? '';
-        this.#seat.leadership?.admissions.outdated(event.member, peerId, problem);
+        this.#leaderRole.leadership?.admissions.outdated(event.member, peerId, problem);
       }
       replica.events = [];
     }
     if (consensus.leader !== this.#leader) {
       this.#leader = consensus.leader;
-      this.#desk.leaderChanged(this.#leader);
+      this.#forwarder.leaderChanged(this.#leader);
       outbox.log('info', 'leader-changed', `the leader is ${this.#leader ?? 'not known'}`, {
         leader: this.#leader ?? null,
         term: consensus.term,
       });
     }
-    this.#seat.follow();
+    this.#leaderRole.syncWithConsensus();
     if (!this.#members.isOutdated) return;
-    attention.wanted = true;
-    for (const name of this.#members.follow()) this.#messages.forget(name);
+    dirtyFlags.dirty = true;
+    for (const name of this.#members.sync()) this.#messages.forget(name);
   }
 }

@@ -44,9 +44,9 @@ describe('the audit trail', () => {
       [{ kind: 'configureStaged', id: 's', parts: 1, dryRun: false, origin: 'x', atMs: 6, by: BY }],
       prepared,
     );
-    const told = state.audits.records.at(-1)?.difference;
-    expect(told).toContain('resource a meta target-role: Started -> Stopped');
-    expect(told).toContain('resource b new');
+    const difference = state.audits.records.at(-1)?.difference;
+    expect(difference).toContain('resource a meta target-role: Started -> Stopped');
+    expect(difference).toContain('resource b new');
   });
 
   test('hides the secrets of alerts, which are stored as XML', () => {
@@ -60,10 +60,10 @@ describe('the audit trail', () => {
       element('instance_attributes', { id: 'chat-attributes' }, pairs),
     ]);
     apply(configure({ kind: 'put', entity: { kind: 'alert', value } }));
-    const told = state.audits.records.at(-1)?.difference?.join();
-    expect(told).toContain('from: shop');
-    expect(told).toContain('token: (hidden)');
-    expect(told).not.toContain('tulip');
+    const difference = state.audits.records.at(-1)?.difference?.join();
+    expect(difference).toContain('from: shop');
+    expect(difference).toContain('token: (hidden)');
+    expect(difference).not.toContain('tulip');
   });
 
   test('records an attribute only once if it is repeatedly set to the same value', () => {

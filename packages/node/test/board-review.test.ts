@@ -1,12 +1,12 @@
 import { expect, test } from 'vitest';
 import { bootCluster, primitive } from './small-cluster.ts';
-import { SmallWorld } from './small-world.ts';
+import { InMemoryWorld } from './small-world.ts';
 
 const MINUTE_MS = 60_000;
 
 /** Returns a cluster in which `web` runs and is monitored on n3, and n1 is the leader. */
-function cluster(): SmallWorld {
-  const world = new SmallWorld();
+function cluster(): InMemoryWorld {
+  const world = new InMemoryWorld();
   bootCluster(world, ['n1', 'n2', 'n3']);
   const there = { kind: 'location', id: 'there', resource: 'web', node: 'n3', score: '100' } as const;
   world.configure('n1', { resources: [primitive('web')], constraints: [{ ...there, sets: [], rules: [] }] });
@@ -16,7 +16,7 @@ function cluster(): SmallWorld {
 }
 
 /** Runs the cluster for ten seconds and returns the number of recurring monitors executed. */
-function monitors(world: SmallWorld): number {
+function monitors(world: InMemoryWorld): number {
   let count = 0;
   world.onRun = (_host, { operation, intervalMs }) => {
     if (operation === 'monitor' && intervalMs > 0) count++;
@@ -57,18 +57,18 @@ test("a leader that missed part of a node's report resyncs within minutes and ac
 
 test('a full report without changes triggers no transition', () => {
   const world = cluster();
-  let told = 0;
-  let plans = 0;
+  let fullReports = 0;
+  let transitions = 0;
   const { policy } = world;
   world.policy = (input) => {
-    plans++;
+    transitions++;
     return policy(input);
   };
   world.decode = (_to, envelope) => {
-    told += envelope.parts.filter((part) => part.kind === 'report' && part.full).length;
+    fullReports += envelope.parts.filter((part) => part.kind === 'report' && part.full).length;
     return envelope;
   };
   world.run(10 * MINUTE_MS);
-  expect(told).toBeGreaterThanOrEqual(2);
-  expect(plans).toBe(0);
+  expect(fullReports).toBeGreaterThanOrEqual(2);
+  expect(transitions).toBe(0);
 });

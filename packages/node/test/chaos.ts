@@ -1,18 +1,18 @@
 import { seededRandom } from '../src/random.ts';
 import { bootCluster, fenceDevice, primitive } from './small-cluster.ts';
-import { SmallWorld } from './small-world.ts';
+import { InMemoryWorld } from './small-world.ts';
 
 export interface ChaosResult {
   readonly problems: readonly string[];
   readonly starts: number;
   readonly steps: number;
-  readonly world: SmallWorld;
+  readonly world: InMemoryWorld;
 }
 
 /** Injects seeded random faults into a small cluster, heals it and returns any invariant violations. */
 export function chaos(seed: number, size = 3, forMs = 60_000): ChaosResult {
   const random = seededRandom(seed);
-  const world = new SmallWorld();
+  const world = new InMemoryWorld();
   const names = Array.from({ length: size }, (_, index) => `n${index + 1}`);
   const services = ['web', 'db'];
   const problems: string[] = [];
@@ -49,7 +49,7 @@ export function chaos(seed: number, size = 3, forMs = 60_000): ChaosResult {
 
 /** Injects one random fault, or clears all partitions, agent faults and pauses. */
 export function inject(
-  world: SmallWorld,
+  world: InMemoryWorld,
   random: () => number,
   pick: () => string,
   names: readonly string[],
@@ -83,7 +83,7 @@ export function inject(
 }
 
 /** Clears all faults, boots the nodes that are down and cleans up failures. */
-export function heal(world: SmallWorld, names: readonly string[]): void {
+export function heal(world: InMemoryWorld, names: readonly string[]): void {
   world.trail.push(`${world.nowMs} healed`);
   world.cuts.clear();
   world.faults.clear();
@@ -102,7 +102,7 @@ export function heal(world: SmallWorld, names: readonly string[]): void {
   });
 }
 
-function checkHashes(world: SmallWorld, names: readonly string[], problems: string[]): void {
+function checkHashes(world: InMemoryWorld, names: readonly string[], problems: string[]): void {
   const seen = new Map<number, string>();
   const leaders = new Map<number, string>();
   for (const name of names) {
@@ -118,6 +118,6 @@ function checkHashes(world: SmallWorld, names: readonly string[], problems: stri
   }
 }
 
-function countStarts(world: SmallWorld): number {
+function countStarts(world: InMemoryWorld): number {
   return world.trail.filter((line) => / start /.test(line)).length;
 }

@@ -2,12 +2,12 @@ import type { ClaimReport } from '@holdfast/protocol';
 import { seededRandom } from '../src/random.ts';
 import { heal, inject } from './chaos.ts';
 import { bootCluster, fenceDevice, primitive } from './small-cluster.ts';
-import { SmallWorld } from './small-world.ts';
+import { InMemoryWorld } from './small-world.ts';
 
 const NAMES = ['n1', 'n2', 'n3'];
 
 /** One running instance's own view: it holds the claim from the granting response until it stops. */
-interface Copy {
+interface InstanceView {
   readonly asked: Set<number>;
   hasClaim: boolean;
 }
@@ -18,20 +18,20 @@ interface Copy {
  */
 export function claimsUnderFaults(seed: number): string[] {
   const random = seededRandom(seed);
-  const world = new SmallWorld();
-  const copies = new Map<string, Copy>();
+  const world = new InMemoryWorld();
+  const instances = new Map<string, InstanceView>();
   const problems: string[] = [];
   world.random = random;
   world.rebootMs = 3000;
 
-  const owners = () => [...copies].filter(([, { hasClaim }]) => hasClaim).map(([name]) => name);
-  const look = (): boolean => {
+  const owners = () => [...instances].filter(([, { hasClaim }]) => hasClaim).map(([name]) => name);
+  const checkOwners = (): boolean => {
     for (const name of NAMES) {
-      const lives = world.hosts.get(name)?.active.has('crew') ?? false;
-      if (!lives) copies.delete(name);
-      else if (!copies.has(name)) copies.set(name, { asked: new Set(), hasClaim: false });
+      const isRunning = world.hosts.get(name)?.active.has('crew') ?? false;
+      if (!isRunning) instances.delete(name);
+      else if (!instances.has(name)) instances.set(name, { asked: new Set(), hasClaim: false });
     }
-    for (const [name, copy] of copies) {
+    for (const [name, copy] of instances) {
       for (const id of copy.asked) {
         const answer = world.answers.get(id);
         if (!answer) continue;
@@ -48,7 +48,7 @@ export function claimsUnderFaults(seed: number): string[] {
     if (operation !== 'monitor' || resource !== 'crew') return;
     const claim = { kind: 'claim', name: 'speaker', copy: 'crew', value: host, origin: 'agent' } as const;
     world.after(1, () => {
-      if (world.host(host).node) copies.get(host)?.asked.add(world.request(host, claim));
+      if (world.host(host).node) instances.get(host)?.asked.add(world.request(host, claim));
     });
   };
 
@@ -56,18 +56,18 @@ export function claimsUnderFaults(seed: number): string[] {
   const clone = { kind: 'clone', id: 'crews', child: primitive('crew'), meta: [], params: [] } as const;
   const resources = [fenceDevice(), clone, primitive('web'), primitive('db')];
   const change = world.configure('n1', { resources });
-  world.run(10_000, () => look() || (world.answers.has(change) && world.where('crew').length === 3));
+  world.run(10_000, () => checkOwners() || (world.answers.has(change) && world.where('crew').length === 3));
   const pick = () => NAMES[Math.floor(random() * NAMES.length)] ?? 'n1';
   const endMs = world.nowMs + 40_000;
   while (world.nowMs < endMs) {
     inject(world, random, pick, NAMES);
     if (random() < 0.2) world.host(pick()).active.delete('crew');
-    world.run(100 + random() * 3000, look);
+    world.run(100 + random() * 3000, checkOwners);
   }
   heal(world, NAMES);
   // Wait for the cleanups and reboots that `heal` schedules.
-  world.run(25_000, look);
+  world.run(25_000, checkOwners);
   const isWhole = () => world.where('crew').length === 3 && owners().length === 1;
-  if (!world.run(60_000, () => look() || isWhole())) problems.push(`in the end: [${owners()}]`);
+  if (!world.run(60_000, () => checkOwners() || isWhole())) problems.push(`in the end: [${owners()}]`);
   return problems;
 }

@@ -3,15 +3,15 @@ import type { ClaimReport, StatusReport } from '@holdfast/protocol';
 import { describe, expect, test } from 'vitest';
 import { claimsUnderFaults } from './claims-under-faults.ts';
 import { bootCluster, fenceDevice, primitive } from './small-cluster.ts';
-import { SmallWorld } from './small-world.ts';
+import { InMemoryWorld } from './small-world.ts';
 
 const NAMES = ['n1', 'n2', 'n3'];
 const CREW: Clone = { kind: 'clone', id: 'crews', child: primitive('crew'), meta: [], params: [] };
 const NAME = 'speaker';
 
 /** Returns a cluster with an instance of `crew` on each node and no claims. */
-function crews(): SmallWorld {
-  const world = new SmallWorld();
+function crews(): InMemoryWorld {
+  const world = new InMemoryWorld();
   bootCluster(world, NAMES);
   const change = world.configure('n1', { resources: [fenceDevice(), CREW] });
   const isUp = () => world.answers.has(change) && world.where('crew').length === 3;
@@ -21,7 +21,12 @@ function crews(): SmallWorld {
 }
 
 /** Sends a claim request as the instance's agent on `node` would, and returns the response. */
-function ask(world: SmallWorld, node: string, value?: string | null, copy = 'crew'): ClaimReport | null {
+function requestClaim(
+  world: InMemoryWorld,
+  node: string,
+  value?: string | null,
+  copy = 'crew',
+): ClaimReport | null {
   const said = value === undefined ? {} : { value };
   const id = world.request(node, { kind: 'claim', name: NAME, copy, ...said, origin: 'agent' });
   world.run(10_000, () => world.answers.has(id));
@@ -33,50 +38,50 @@ function ask(world: SmallWorld, node: string, value?: string | null, copy = 'cre
 describe('a claim', () => {
   test('is granted to one of the requesting instances, and only that one can update or release it', () => {
     const world = crews();
-    expect(ask(world, 'n2')).toBeNull();
+    expect(requestClaim(world, 'n2')).toBeNull();
     const asked = NAMES.map((node) =>
       world.request(node, { kind: 'claim', name: NAME, copy: 'crew', value: node, origin: 'agent' }),
     );
     world.run(5000, () => asked.every((id) => world.answers.has(id)));
     const answers = asked.map((id) => world.answers.get(id));
-    const winner = ask(world, 'n1')?.node ?? '';
+    const winner = requestClaim(world, 'n1')?.node ?? '';
     const report = { name: NAME, node: winner, copy: 'crew', value: winner };
     expect(answers).toEqual(NAMES.map(() => ({ ok: true, value: report })));
     const [loser = ''] = NAMES.filter((name) => name !== winner);
-    expect(ask(world, loser, null)).toEqual(report);
-    expect(ask(world, winner, 'port 80')).toEqual({ ...report, value: 'port 80' });
-    expect(ask(world, winner, null)).toBeNull();
-    expect(ask(world, loser, '')).toMatchObject({ node: loser });
+    expect(requestClaim(world, loser, null)).toEqual(report);
+    expect(requestClaim(world, winner, 'port 80')).toEqual({ ...report, value: 'port 80' });
+    expect(requestClaim(world, winner, null)).toBeNull();
+    expect(requestClaim(world, loser, '')).toMatchObject({ node: loser });
   });
 
   test('held on a lost node passes to another instance only after the node is fenced', () => {
     const world = crews();
     const [winner = '', other = ''] = withLeaderLast(world);
-    ask(world, winner, 'first');
+    requestClaim(world, winner, 'first');
     world.fenceWorks = false;
     world.kill(winner, true);
     world.run(20_000);
-    expect(ask(world, other, 'second')).toMatchObject({ node: winner });
+    expect(requestClaim(world, other, 'second')).toMatchObject({ node: winner });
     world.fenceWorks = true;
     world.request(other, { kind: 'cleanup', origin: 'test' });
     expect(world.run(60_000, () => isFenced(world, winner))).toBe(true);
-    expect(ask(world, other, 'second')).toMatchObject({ node: other, value: 'second' });
+    expect(requestClaim(world, other, 'second')).toMatchObject({ node: other, value: 'second' });
   });
 
   test('survives a daemon restart if its instance keeps running, and is released by a reboot', () => {
     const world = crews();
     const [winner = '', other = ''] = withLeaderLast(world);
-    ask(world, winner, 'first');
+    requestClaim(world, winner, 'first');
     world.kill(winner, false);
     world.boot(winner);
     world.run(10_000);
-    expect(ask(world, other, 'second')).toMatchObject({ node: winner });
+    expect(requestClaim(world, other, 'second')).toMatchObject({ node: winner });
     // The node is back before it is declared lost, so it is not fenced.
     world.kill(winner, true);
     world.boot(winner);
     world.run(10_000);
     expect(world.fenceRuns).toEqual([]);
-    expect(ask(world, other, 'second')).toMatchObject({ node: other });
+    expect(requestClaim(world, other, 'second')).toMatchObject({ node: other });
   });
 
   test('made while its instance is starting is kept, and is released when the instance stops', () => {
@@ -100,15 +105,15 @@ describe('a claim', () => {
     world.run(10_000, () => world.answers.has(asked));
     world.run(1500);
     expect(world.where('crew')).not.toContain(winner);
-    expect(ask(world, other, '')).toMatchObject({ node: winner });
+    expect(requestClaim(world, other, '')).toMatchObject({ node: winner });
     world.run(10_000);
     expect(world.where('crew')).toContain(winner);
-    expect(ask(world, other, '')).toMatchObject({ node: winner });
+    expect(requestClaim(world, other, '')).toMatchObject({ node: winner });
     world.onRun = () => undefined;
     standby(world, winner);
     expect(world.run(5000, () => !world.where('crew').includes(winner))).toBe(true);
     world.run(500);
-    expect(ask(world, other, '')).toMatchObject({ node: other });
+    expect(requestClaim(world, other, '')).toMatchObject({ node: other });
   });
 
   test('that was in flight when its instance stopped is released', () => {
@@ -117,17 +122,17 @@ describe('a claim', () => {
     standby(world, late);
     world.run(5000);
     expect(world.where('crew')).not.toContain(late);
-    ask(world, late, '');
+    requestClaim(world, late, '');
     world.run(1000);
-    expect(ask(world, other)).toBeNull();
+    expect(requestClaim(world, other)).toBeNull();
   });
 
   test('is refused until all nodes support claims', () => {
-    const world = new SmallWorld();
+    const world = new InMemoryWorld();
     world.featureLevels.set('n1', 3);
     bootCluster(world, NAMES);
     world.run(5000);
-    expect(() => ask(world, 'n1', '')).toThrow('some members have an older version');
+    expect(() => requestClaim(world, 'n1', '')).toThrow('some members have an older version');
   });
 });
 
@@ -140,19 +145,19 @@ test.each([1, 2])(
 );
 
 /** Returns the node names with the leader last, so that losing the first ones causes no election. */
-function withLeaderLast(world: SmallWorld): string[] {
+function withLeaderLast(world: InMemoryWorld): string[] {
   const leader = world.leader()?.name ?? '';
   return [...NAMES.filter((name) => name !== leader), leader];
 }
 
-function isFenced(world: SmallWorld, name: string): boolean {
+function isFenced(world: InMemoryWorld, name: string): boolean {
   const id = world.request(world.leader()?.name ?? '', { kind: 'status' });
   const answer = world.answers.get(id);
   const report = answer?.ok ? (answer.value as StatusReport) : undefined;
   return report?.nodes.find((each) => each.name === name)?.state === 'fenced';
 }
 
-function standby(world: SmallWorld, node: string): void {
+function standby(world: InMemoryWorld, node: string): void {
   const attribute = { node, name: 'standby', value: 'on', lifetime: 'forever', origin: 'test' } as const;
   world.request(node, { kind: 'attribute', ...attribute });
 }

@@ -1,7 +1,7 @@
 import { OPERATIONS_PER_SLICE } from '@holdfast/model';
 import { describe, expect, test } from 'vitest';
 import type { ReplicatedCommand } from '../src/replicated/command.ts';
-import { appliedText, commandText, writeInSlices } from '../src/replicated/command-text.ts';
+import { commandText, evictLargeText, writeInSlices } from '../src/replicated/command-text.ts';
 import { EMPTY_HASH, rollHash } from '../src/replicated/state-hash.ts';
 
 describe('the serialized commands of a log entry', () => {
@@ -16,7 +16,7 @@ describe('the serialized commands of a log entry', () => {
     const slices = [...writeInSlices(commands)].length + 1;
     expect(slices).toBe(3);
     expect(commandText(commands)).toBe(JSON.stringify(commands));
-    appliedText(commands);
+    evictLargeText(commands);
     expect(commandText(commands)).toBe(JSON.stringify(commands));
   });
 

@@ -5,13 +5,13 @@ import type { ApiRequest, ResourceReport, StatusReport } from '@holdfast/protoco
 import { expect } from 'vitest';
 import { policyAnswer } from '../src/index.ts';
 import { bootCluster } from './small-cluster.ts';
-import { SmallWorld } from './small-world.ts';
+import { InMemoryWorld } from './small-world.ts';
 
 export const NODES = ['n1', 'n2', 'n3'];
 export const FENCING = 'primitive power stonith:fence_test params port=1';
 
 /** An in-memory cluster of three nodes that is configured in crm syntax. */
-export class CrmCluster extends SmallWorld {
+export class CrmCluster extends InMemoryWorld {
   readonly draft = new ConfigurationDraft();
 
   constructor(text: string) {
@@ -23,7 +23,7 @@ export class CrmCluster extends SmallWorld {
   }
 
   /** Sends a request to the leader and waits until it is accepted. */
-  ask(request: ApiRequest): void {
+  submit(request: ApiRequest): void {
     this.run(10_000, () => this.leader() !== undefined);
     const id = this.request(this.leader()?.name ?? '', request);
     this.run(5000, () => this.answers.has(id));
@@ -35,7 +35,7 @@ export class CrmCluster extends SmallWorld {
     const before = this.draft.configuration();
     edit(this.draft);
     const change = changeToJson(diffConfigurations(before, this.draft.configuration()));
-    this.ask({ kind: 'change', change, origin: 'test' });
+    this.submit({ kind: 'change', change, origin: 'test' });
     this.run(settleMs);
   }
 

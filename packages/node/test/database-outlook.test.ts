@@ -1,16 +1,16 @@
 import { ConfigurationDraft, parseStatements } from '@holdfast/formats';
 import {
   type CopyReport,
-  copyReportToText,
   privateAttribute,
+  replicaReportToText,
   replicationRecordToText,
 } from '@holdfast/model';
 import type { ResourceReport } from '@holdfast/protocol';
 import { describe, expect, test } from 'vitest';
-import type { MemberBoard } from '../src/leader/members/member-board.ts';
+import type { ReportRegistry } from '../src/leader/members/member-board.ts';
 import type { NodeContext } from '../src/node-context.ts';
 import { ConfigurationFacts } from '../src/replicated/configuration-facts.ts';
-import { databaseOutlook } from '../src/status/database-outlook.ts';
+import { databaseHealth } from '../src/status/database-outlook.ts';
 
 const position = { 0: { at: 7n, branches: [{ name: '1', from: 0n }] } };
 const record = {
@@ -23,7 +23,7 @@ const record = {
 };
 
 /** Evaluates a primary on n1 and replicas on n2 and n3, whose healthy reports are overridden by `changes`. */
-function outlook(changes: Record<string, Partial<CopyReport>>, params = '', inMaintenance = '') {
+function health(changes: Record<string, Partial<CopyReport>>, params = '', inMaintenance = '') {
   const draft = new ConfigurationDraft();
   draft.update(
     parseStatements(
@@ -47,11 +47,11 @@ function outlook(changes: Record<string, Partial<CopyReport>>, params = '', inMa
       atMs: 1000,
       ...changes[node],
     };
-    return { attributes: { [privateAttribute('replication-of-db')]: copyReportToText(report) } };
+    return { attributes: { [privateAttribute('replication-of-db')]: replicaReportToText(report) } };
   };
-  const { warnings, losses } = databaseOutlook(
+  const { warnings, losses } = databaseHealth(
     { replica, handsOff, wallMs: 2000 } as unknown as NodeContext,
-    { current } as unknown as MemberBoard,
+    { current } as unknown as ReportRegistry,
     [{ id: 'db' } as ResourceReport],
   );
   return { warnings: warnings.map(({ text }) => text), harmful: [...losses.keys()] };
@@ -59,11 +59,11 @@ function outlook(changes: Record<string, Partial<CopyReport>>, params = '', inMa
 
 describe('rule 23: the status promises a database failover only if the agents would perform it', () => {
   test('healthy replicas make every node safe to lose', () => {
-    expect(outlook({})).toEqual({ warnings: [], harmful: [] });
+    expect(health({})).toEqual({ warnings: [], harmful: [] });
   });
 
   test('the primary is unsafe to lose if even one replica may have lost acknowledged commits', () => {
-    expect(outlook({ n2: { incomplete: true } })).toEqual({
+    expect(health({ n2: { incomplete: true } })).toEqual({
       warnings: [expect.stringContaining('Database db on n2: it has not caught up')],
       harmful: ['n1'],
     });
@@ -71,34 +71,34 @@ describe('rule 23: the status promises a database failover only if the agents wo
 
   test('a replica last known to be complete before the latest promotion does not count', () => {
     const earlier = { 0: { ...position[0], at: 4n } };
-    expect(outlook({ n2: { session: 'idle', position: earlier, cutAt: 1 } }).harmful).toEqual(['n1']);
-    expect(outlook({ n2: { session: '30,31' } }).harmful).toEqual([]);
+    expect(health({ n2: { session: 'idle', position: earlier, cutAt: 1 } }).harmful).toEqual(['n1']);
+    expect(health({ n2: { session: '30,31' } }).harmful).toEqual([]);
     // PostgreSQL keeps its WAL whichever primary it follows, and reports no session.
-    expect(outlook({ n2: { position: earlier } }).harmful).toEqual([]);
+    expect(health({ n2: { position: earlier } }).harmful).toEqual([]);
   });
 
   test('a replica on a node in maintenance does not count', () => {
-    expect(outlook({}, '', 'n2').harmful).toEqual(['n1']);
+    expect(health({}, '', 'n2').harmful).toEqual(['n1']);
   });
 
   test('a stalled replica causes a warning, and prevents failover only if no other can be promoted', () => {
-    expect(outlook({ n2: { stalled: true } })).toMatchObject({ warnings: { length: 1 }, harmful: [] });
-    expect(outlook({ n2: { stalled: true }, n3: { stalled: true } }).harmful).toEqual(['n1']);
+    expect(health({ n2: { stalled: true } })).toMatchObject({ warnings: { length: 1 }, harmful: [] });
+    expect(health({ n2: { stalled: true }, n3: { stalled: true } }).harmful).toEqual(['n1']);
   });
 
   test('with strict replication, a node is unsafe to lose if commits would block without it', () => {
     const strict = 'params synchronous=strict';
     const broken = { stalled: true } as const;
-    expect(outlook({}, strict)).toEqual({ warnings: [], harmful: [] });
-    expect(outlook({ n2: broken }, strict)).toMatchObject({ warnings: { length: 1 }, harmful: ['n1', 'n3'] });
-    expect(outlook({}, strict, 'n2').harmful).toEqual(['n1', 'n3']);
-    expect(outlook({}, `${strict} confirmations=2`)).toEqual({ warnings: [], harmful: ['n1', 'n2', 'n3'] });
-    const blocked = outlook({ n2: broken, n3: broken }, strict);
+    expect(health({}, strict)).toEqual({ warnings: [], harmful: [] });
+    expect(health({ n2: broken }, strict)).toMatchObject({ warnings: { length: 1 }, harmful: ['n1', 'n3'] });
+    expect(health({}, strict, 'n2').harmful).toEqual(['n1', 'n3']);
+    expect(health({}, `${strict} confirmations=2`)).toEqual({ warnings: [], harmful: ['n1', 'n2', 'n3'] });
+    const blocked = health({ n2: broken, n3: broken }, strict);
     expect(blocked.warnings.at(-1)).toContain('commits wait');
     expect(blocked.harmful).toEqual(['n1', 'n2', 'n3']);
   });
 
   test('with asynchronous replication, a failover does not require complete replicas', () => {
-    expect(outlook({ n2: { incomplete: true } }, 'params synchronous=off').harmful).toEqual([]);
+    expect(health({ n2: { incomplete: true } }, 'params synchronous=off').harmful).toEqual([]);
   });
 });

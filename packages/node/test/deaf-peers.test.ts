@@ -1,13 +1,13 @@
 import { expect, test } from 'vitest';
 import { bootCluster, fenceDevice, primitive } from './small-cluster.ts';
-import { SmallWorld } from './small-world.ts';
+import { InMemoryWorld } from './small-world.ts';
 
 const NAMES = ['n1', 'n2', 'n3'];
 const PROBLEM = (deaf: string, leader: string) =>
   `${deaf} is heard by ${leader} and does not hear it, so the network between them loses packets: large ones`;
 
 test('a node that receives nothing from the leader is reported in the status, then in the fencing reason', () => {
-  const world = new SmallWorld();
+  const world = new InMemoryWorld();
   bootCluster(world, NAMES);
   world.configure('n1', { resources: [fenceDevice(), primitive('web')] });
   world.run(5000, () => world.where('web').length === 1);
@@ -15,11 +15,11 @@ test('a node that receives nothing from the leader is reported in the status, th
   const leader = world.leader()!.name;
   const deaf = NAMES.find((name) => name !== leader)!;
   const status = () => world.host(leader).node!.status()!;
-  const isTold = () => status().warnings.some((text) => text.startsWith(PROBLEM(deaf, leader)));
-  expect(isTold()).toBe(false);
+  const isReported = () => status().warnings.some((text) => text.startsWith(PROBLEM(deaf, leader)));
+  expect(isReported()).toBe(false);
   world.cuts.add(`${leader}>${deaf}`);
   world.run(3000);
-  expect(isTold()).toBe(true);
+  expect(isReported()).toBe(true);
   expect(world.fenceRuns).toEqual([]);
   world.run(10_000);
   expect(status().fencing.history[0]).toMatchObject({ target: deaf });
@@ -28,18 +28,18 @@ test('a node that receives nothing from the leader is reported in the status, th
   world.cuts.clear();
   world.boot(deaf);
   world.run(65_000);
-  expect(isTold()).toBe(false);
+  expect(isReported()).toBe(false);
 });
 
 test('a daemon restart causes no warning about a one-way link', () => {
-  const world = new SmallWorld();
+  const world = new InMemoryWorld();
   bootCluster(world, NAMES);
   world.run(9000);
   for (const name of NAMES) {
     world.kill(name, false);
     world.run(300);
     world.boot(name);
-    for (let looks = 0; looks < 40; looks++) {
+    for (let polls = 0; polls < 40; polls++) {
       world.run(100);
       for (const each of NAMES)
         expect(world.host(each).node?.status()?.warnings.join() ?? '').not.toContain('MTU');
@@ -48,7 +48,7 @@ test('a daemon restart causes no warning about a one-way link', () => {
 });
 
 test('a dead node is reported as lost, not as having a one-way link', () => {
-  const world = new SmallWorld();
+  const world = new InMemoryWorld();
   bootCluster(world, NAMES);
   world.configure('n1', { resources: [fenceDevice(), primitive('web')] });
   world.run(9000);
@@ -62,7 +62,7 @@ test('a dead node is reported as lost, not as having a one-way link', () => {
 
 // Regression test: the node was reset every twelve seconds for as long as the network fault lasted.
 test('a node whose only link drops large packets is reset once, then waits for the network to recover', () => {
-  const world = new SmallWorld();
+  const world = new InMemoryWorld();
   world.rebootMs = 5000;
   bootCluster(world, NAMES);
   const resources = [fenceDevice(), ...['a', 'b', 'c'].map(primitive)];

@@ -1,10 +1,10 @@
 import { describe, expect, test } from 'vitest';
 import { bootCluster, primitive } from './small-cluster.ts';
-import { SmallWorld } from './small-world.ts';
+import { InMemoryWorld } from './small-world.ts';
 
 /** Returns two nodes with `web` on one of them. Its monitor is hourly, so it detects no failure in a test. */
-function cluster(oldest?: number): { world: SmallWorld; node: string; other: string } {
-  const world = new SmallWorld();
+function cluster(oldest?: number): { world: InMemoryWorld; node: string; other: string } {
+  const world = new InMemoryWorld();
   if (oldest !== undefined) world.featureLevels.set('n1', oldest);
   bootCluster(world, ['n1', 'n2']);
   const web = primitive('web');
@@ -17,7 +17,7 @@ function cluster(oldest?: number): { world: SmallWorld; node: string; other: str
   return { world, node, other: node === 'n1' ? 'n2' : 'n1' };
 }
 
-function fail(world: SmallWorld, through: string, node: string, origin = 'ann@n1') {
+function fail(world: InMemoryWorld, through: string, node: string, origin = 'ann@n1') {
   const id = world.request(through, { kind: 'fail', resource: 'web', node, origin });
   world.run(3000);
   return world.answers.get(id);

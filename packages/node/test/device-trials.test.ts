@@ -1,19 +1,19 @@
 import type { FenceCommand, LossForecast, StatusReport } from '@holdfast/protocol';
 import { describe, expect, test } from 'vitest';
-import { DeviceAnswers } from '../src/leader/fencing/device-answers.ts';
-import { foresee } from './foresee.ts';
+import { DeviceHealth } from '../src/leader/fencing/device-answers.ts';
+import { forecastLoss } from './foresee.ts';
 import { bootCluster, fenceDevice, primitive } from './small-cluster.ts';
-import { SmallWorld } from './small-world.ts';
+import { InMemoryWorld } from './small-world.ts';
 
 const HOUR_MS = 3_600_000;
 
 /** A cluster with one fence device that records the fence messages exchanged between its nodes. */
-class TriedWorld extends SmallWorld {
+class FenceDeviceWorld extends InMemoryWorld {
   readonly sent: (FenceCommand & { readonly to: string; readonly atMs: number })[] = [];
 
   constructor(names: readonly string[], featureLevel?: number) {
     super();
-    this.foresee = foresee;
+    this.forecaster = forecastLoss;
     this.decode = (to, envelope) => {
       for (const part of envelope.parts)
         if (part.kind === 'fence') this.sent.push({ ...part, to: to.name, atMs: this.nowMs });
@@ -24,7 +24,7 @@ class TriedWorld extends SmallWorld {
   }
 
   /** Configures the device so that only the leader monitors and reaches it. Returns the leader's name. */
-  begin(more: readonly string[] = []): string {
+  configureDevice(more: readonly string[] = []): string {
     const leader = this.leader()?.name ?? '';
     if (more.length === 0) this.fenceReach = new Set([leader]);
     this.fenceProblem = 'no route to host';
@@ -52,8 +52,8 @@ class TriedWorld extends SmallWorld {
 
 describe('a node that does not monitor a fence device', () => {
   test('health-checks the device, and is not counted as able to fence while the check fails', () => {
-    const world = new TriedWorld(['n1', 'n2']);
-    const watcher = world.begin();
+    const world = new FenceDeviceWorld(['n1', 'n2']);
+    const watcher = world.configureDevice();
     const other = watcher === 'n1' ? 'n2' : 'n1';
     expect(world.proofOf(watcher)).toBe(true);
     expect(world.run(10_000, () => world.proofOf(watcher) === false)).toBe(true);
@@ -69,46 +69,46 @@ describe('a node that does not monitor a fence device', () => {
   });
 
   test('checks the device once, then hourly, and at once after a device change or its own restart', () => {
-    const world = new TriedWorld(['n1', 'n2', 'n3']);
-    const watcher = world.begin();
+    const world = new FenceDeviceWorld(['n1', 'n2', 'n3']);
+    const watcher = world.configureDevice();
     world.fenceReach = undefined;
     world.run(30_000);
     const others = ['n1', 'n2', 'n3'].filter((name) => name !== watcher);
-    const triers = () => world.sent.splice(0).map(({ to }) => to);
-    expect([...new Set(triers())].sort()).toEqual(others);
+    const checkers = () => world.sent.splice(0).map(({ to }) => to);
+    expect([...new Set(checkers())].sort()).toEqual(others);
     world.run(HOUR_MS);
-    expect(triers().sort()).toEqual(others);
+    expect(checkers().sort()).toEqual(others);
     const [params] = fenceDevice().params;
     const changed = { ...params!, pairs: [{ id: 'p', name: 'port', value: '2' }] };
     const power = { ...fenceDevice(), params: [changed], operations: primitive('power').operations };
     world.configure(watcher, { resources: [power, primitive('web')] });
     world.run(20_000);
-    expect(triers().sort()).toEqual(others);
+    expect(checkers().sort()).toEqual(others);
     const [again = ''] = others;
     world.kill(again, false);
     world.boot(again);
     world.run(30_000);
-    expect(triers()).toEqual([again]);
+    expect(checkers()).toEqual([again]);
   });
 
   test('checks the device again immediately after a cleanup', () => {
-    const world = new TriedWorld(['n1', 'n2']);
-    const watcher = world.begin();
+    const world = new FenceDeviceWorld(['n1', 'n2']);
+    const watcher = world.configureDevice();
     expect(world.run(10_000, () => world.proofOf(watcher) === false)).toBe(true);
     // The next health check hangs, and the device is repaired in the meantime.
     world.sent.length = 0;
-    world.questionMs = 600_000;
+    world.deviceCheckMs = 600_000;
     expect(world.run(HOUR_MS / 5, () => world.sent.length > 0)).toBe(true);
-    world.questionMs = 20;
+    world.deviceCheckMs = 20;
     world.fenceReach = undefined;
     world.request(watcher, { kind: 'cleanup', resource: 'power', origin: 'ann' });
     expect(world.run(10_000, () => world.proofOf(watcher) === true)).toBe(true);
   });
 
   test('reports a hung device within seconds, and still checks the other devices', () => {
-    const world = new TriedWorld(['n1', 'n2', 'n3']);
-    const watcher = world.begin(['second', 'third']);
-    world.questionMs = 55_000;
+    const world = new FenceDeviceWorld(['n1', 'n2', 'n3']);
+    const watcher = world.configureDevice(['second', 'third']);
+    world.deviceCheckMs = 55_000;
     const hanging = () => world.status?.fencing.unreached?.map(({ device }) => device) ?? [];
     expect(world.run(17_000, () => hanging().length === 1)).toBe(true);
     expect(world.run(35_000, () => new Set(hanging()).size === 3)).toBe(true);
@@ -121,8 +121,8 @@ describe('a node that does not monitor a fence device', () => {
   });
 
   test('is used for fencing without delay, even though its health check has failed', () => {
-    const world = new TriedWorld(['n1', 'n2', 'n3']);
-    const watcher = world.begin();
+    const world = new FenceDeviceWorld(['n1', 'n2', 'n3']);
+    const watcher = world.configureDevice();
     const [target = '', other = ''] = ['n1', 'n2', 'n3'].filter((name) => name !== watcher);
     expect(world.run(20_000, () => world.status?.fencing.unreached?.length === 2)).toBe(true);
     // Only `other` can reach the device from here on, and no health check has found that out yet.
@@ -136,31 +136,31 @@ describe('a node that does not monitor a fence device', () => {
   });
 
   test('cancels its health check when fencing may need the device, which may allow only one session', () => {
-    const world = new TriedWorld(['n1', 'n2', 'n3']);
-    const watcher = world.begin();
+    const world = new FenceDeviceWorld(['n1', 'n2', 'n3']);
+    const watcher = world.configureDevice();
     world.fenceReach = undefined;
-    world.questionMs = 15_000;
+    world.deviceCheckMs = 15_000;
     world.sent.length = 0;
-    const trier = () => world.sent.find(({ asksOnly }) => asksOnly)?.to ?? '';
-    expect(world.run(30_000, () => trier() !== '')).toBe(true);
-    const target = ['n1', 'n2', 'n3'].find((name) => name !== watcher && name !== trier()) ?? '';
+    const checker = () => world.sent.find(({ asksOnly }) => asksOnly)?.to ?? '';
+    expect(world.run(30_000, () => checker() !== '')).toBe(true);
+    const target = ['n1', 'n2', 'n3'].find((name) => name !== watcher && name !== checker()) ?? '';
     world.kill(target, true);
     expect(world.run(8000, () => world.fenceRuns.length > 0)).toBe(true);
-    expect(world.fenceCancels).toEqual([trier()]);
+    expect(world.fenceCancels).toEqual([checker()]);
     expect(world.status?.fencing.unreached).toBeUndefined();
     // A lost leader cannot send the cancellation, so the node has to cancel the check itself.
     world.sent.length = 0;
     world.fenceCancels.length = 0;
     world.boot(target);
-    expect(world.run(90_000, () => trier() !== '' && trier() !== world.leader()?.name)).toBe(true);
-    const asked = trier();
+    expect(world.run(90_000, () => checker() !== '' && checker() !== world.leader()?.name)).toBe(true);
+    const asked = checker();
     world.kill(world.leader()?.name ?? '', true);
     expect(world.run(8000, () => world.fenceCancels.includes(asked))).toBe(true);
   });
 
   test('is sent no health check if a node of version 0.3.0 would mistake it for a fence command', () => {
-    const world = new TriedWorld(['n1', 'n2'], 2);
-    const watcher = world.begin();
+    const world = new FenceDeviceWorld(['n1', 'n2'], 2);
+    const watcher = world.configureDevice();
     world.run(60_000);
     expect(world.sent).toEqual([]);
     expect(world.proofOf(watcher)).toBe(true);
@@ -171,30 +171,30 @@ describe('the health of a fence device', () => {
   const silent = { member: 'n2', device: 'power', problem: 'timed out' };
 
   test('is not changed by a single failed check', () => {
-    const answers = new DeviceAnswers();
-    answers.take(silent, 'life 1', { nowMs: 0 });
+    const answers = new DeviceHealth();
+    answers.record(silent, 'life 1', { nowMs: 0 });
     expect([answers.reaches('power', 'n2'), answers.version]).toEqual([undefined, 0]);
-    answers.take({ ...silent, problem: '' }, 'life 1', { nowMs: 10 });
-    answers.take(silent, 'life 1', { nowMs: 20 });
+    answers.record({ ...silent, problem: '' }, 'life 1', { nowMs: 10 });
+    answers.record(silent, 'life 1', { nowMs: 20 });
     expect([answers.reaches('power', 'n2'), answers.version]).toEqual([true, 1]);
-    answers.take(silent, 'life 1', { nowMs: 30 });
+    answers.record(silent, 'life 1', { nowMs: 30 });
     expect([answers.reaches('power', 'n2'), answers.version]).toEqual([false, 2]);
   });
 
   test('stays good for a consistently slow device, because the timeout adapts', () => {
-    const answers = new DeviceAnswers();
-    expect(answers.patienceMs('power', 'n2')).toBe(15_000);
-    answers.take({ ...silent, problem: '' }, 'life 1', { nowMs: 0, tookMs: 29_000 });
-    expect(answers.patienceMs('power', 'n2')).toBe(58_000);
-    answers.isSilent('power', 'n2', 'life 1');
-    expect([answers.reaches('power', 'n2'), answers.patienceMs('power', 'n2')]).toEqual([false, 58_000]);
+    const answers = new DeviceHealth();
+    expect(answers.overdueAfterMs('power', 'n2')).toBe(15_000);
+    answers.record({ ...silent, problem: '' }, 'life 1', { nowMs: 0, tookMs: 29_000 });
+    expect(answers.overdueAfterMs('power', 'n2')).toBe(58_000);
+    answers.markUnresponsive('power', 'n2', 'life 1');
+    expect([answers.reaches('power', 'n2'), answers.overdueAfterMs('power', 'n2')]).toEqual([false, 58_000]);
   });
 
   test('is inherited from the previous leader until a new check, which is due immediately', () => {
-    const answers = new DeviceAnswers([silent]);
+    const answers = new DeviceHealth([silent]);
     expect(answers.reaches('power', 'n2')).toBe(false);
     expect(answers.isDue('power', 'n2', 'life 1', 0)).toBe(true);
-    answers.take({ ...silent, problem: '' }, 'life 1', { nowMs: 0 });
+    answers.record({ ...silent, problem: '' }, 'life 1', { nowMs: 0 });
     expect(answers.reaches('power', 'n2')).toBe(true);
     expect(answers.unreached()).toEqual([]);
   });

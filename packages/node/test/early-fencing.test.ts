@@ -1,7 +1,7 @@
 import type { Constraint, Primitive } from '@holdfast/model';
 import { describe, expect, test } from 'vitest';
 import { bootCluster, fenceDevice, primitive } from './small-cluster.ts';
-import { SmallWorld } from './small-world.ts';
+import { InMemoryWorld } from './small-world.ts';
 
 const NAMES = ['n1', 'n2', 'n3'];
 const SLOW_MS = 15_000;
@@ -11,7 +11,7 @@ function prefers(resource: string, node: string): Constraint {
 }
 
 function configure(
-  world: SmallWorld,
+  world: InMemoryWorld,
   resources: readonly Primitive[],
   constraints: readonly Constraint[],
 ): void {
@@ -21,8 +21,8 @@ function configure(
 }
 
 /** Returns a cluster with `web` on n3 and a slow start in progress on n2. `web` then prefers `next`. */
-function busy(next = 'n3'): SmallWorld {
-  const world = new SmallWorld();
+function busy(next = 'n3'): InMemoryWorld {
+  const world = new InMemoryWorld();
   bootCluster(world, NAMES);
   configure(world, [primitive('web')], [prefers('web', 'n3')]);
   expect(world.run(5000, () => world.where('web').join() === 'n3')).toBe(true);

@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
 import { bootCluster, fenceDevice, primitive } from './small-cluster.ts';
-import { SmallWorld } from './small-world.ts';
+import { InMemoryWorld } from './small-world.ts';
 
 test("a password in an agent's exit reason is masked in the status and the log", () => {
-  const world = new SmallWorld();
+  const world = new InMemoryWorld();
   bootCluster(world, ['n1', 'n2']);
   world.fenceReach = new Set();
   world.fenceProblem = 'login refused for tulip';

@@ -1,7 +1,7 @@
 import type { AttributeBlock, Primitive } from '@holdfast/model';
 import { describe, expect, test } from 'vitest';
 import { bootCluster, fenceDevice, primitive } from './small-cluster.ts';
-import { SmallWorld } from './small-world.ts';
+import { InMemoryWorld } from './small-world.ts';
 
 const NAMES = ['n1', 'n2', 'n3'];
 
@@ -10,8 +10,8 @@ function pairs(id: string, values: Record<string, string>): AttributeBlock {
 }
 
 /** Runs `disk`, which requires unfencing, and `ip`, which requires fencing, on the same follower. */
-function cluster(options: Record<string, string> = {}): { world: SmallWorld; target: string } {
-  const world = new SmallWorld();
+function cluster(options: Record<string, string> = {}): { world: InMemoryWorld; target: string } {
+  const world = new InMemoryWorld();
   bootCluster(world, NAMES);
   const target = NAMES.find((name) => name !== world.leader()?.name) ?? '';
   const on = (resource: string) =>

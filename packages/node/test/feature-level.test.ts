@@ -1,14 +1,14 @@
 import type { Envelope } from '@holdfast/protocol';
 import { describe, expect, test } from 'vitest';
 import { bootCluster, joinMember } from './small-cluster.ts';
-import { SmallWorld } from './small-world.ts';
+import { InMemoryWorld } from './small-world.ts';
 
 const NAMES = ['n1', 'n2', 'n3'];
 
 /** An envelope in the newer format, which the older decoder rejects. */
 type NewerEnvelope = Envelope & { readonly compact?: true };
 
-interface MixedWorld extends SmallWorld {
+interface MixedWorld extends InMemoryWorld {
   /** Number of frames that an older decoder rejected, and of frames sent in the newer format. */
   refused: number;
   newer: number;
@@ -16,7 +16,7 @@ interface MixedWorld extends SmallWorld {
 
 /** Boots hosts at feature level 1 (old) or 2 (new), each with the encoder and decoder of its version. */
 function mixed(levels: readonly number[], names = NAMES): MixedWorld {
-  const world = Object.assign(new SmallWorld(), { refused: 0, newer: 0 });
+  const world = Object.assign(new InMemoryWorld(), { refused: 0, newer: 0 });
   for (const [at, name] of names.entries()) world.featureLevels.set(name, levels[at] ?? 1);
   world.encode = (from, envelope): NewerEnvelope => {
     // Version N+1 must not produce the new format until the cluster has reached its feature level.
@@ -33,10 +33,10 @@ function mixed(levels: readonly number[], names = NAMES): MixedWorld {
   return world;
 }
 
-const levels = (world: SmallWorld) => NAMES.map((name) => world.host(name).node?.inspect().featureLevel);
+const levels = (world: InMemoryWorld) => NAMES.map((name) => world.host(name).node?.inspect().featureLevel);
 
 /** Restarts a daemon with another feature level, as an upgrade of one node does. */
-function install(world: SmallWorld, name: string, level: number): void {
+function install(world: InMemoryWorld, name: string, level: number): void {
   world.kill(name, false);
   world.run(300);
   world.featureLevels.set(name, level);

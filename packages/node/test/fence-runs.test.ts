@@ -1,12 +1,12 @@
 import type { Primitive } from '@holdfast/model';
 import { describe, expect, test } from 'vitest';
 import { bootCluster, fenceDevice, primitive } from './small-cluster.ts';
-import { SmallWorld } from './small-world.ts';
+import { InMemoryWorld } from './small-world.ts';
 
 const NAMES = ['n1', 'n2', 'n3'];
 
-function cluster(names = NAMES, options: Record<string, string> = {}): SmallWorld {
-  const world = new SmallWorld();
+function cluster(names = NAMES, options: Record<string, string> = {}): InMemoryWorld {
+  const world = new InMemoryWorld();
   bootCluster(world, names);
   const pairs = Object.entries({ 'fencing-enabled': 'true', ...options }).map(([name, value]) => ({
     name,
@@ -20,7 +20,7 @@ function cluster(names = NAMES, options: Record<string, string> = {}): SmallWorl
 }
 
 /** Returns the fence agent runs as `executor action target`, without timestamps. */
-const runs = (world: SmallWorld) => world.fenceRuns.map((line) => line.replace(/^\S+ /, ''));
+const runs = (world: InMemoryWorld) => world.fenceRuns.map((line) => line.replace(/^\S+ /, ''));
 
 describe('fencing', () => {
   test('is executed by a follower if only that node reaches the device', () => {

@@ -1,5 +1,5 @@
 import { bootstrapState, makeMembers, voter } from '@holdfast/consensus';
-import { finish } from '@holdfast/model';
+import { runToCompletion } from '@holdfast/model';
 import type { StoredEntry, StoredState } from '@holdfast/ports';
 import { describe, expect, test } from 'vitest';
 import { FIRST_RECORD_KEY, type FirstRecord, forcedRecovery } from '../src/index.ts';
@@ -83,7 +83,7 @@ describe('forced recovery (rule 10)', () => {
     expect(state.audits.records.at(-1)).toMatchObject({ who: 'ann', reason: 'fire', atMs: 1000 });
     expect(state.audits.records.at(-1)?.action).toContain('after log index 3 are lost');
     const restored = new ReplicatedState();
-    restored.restore(finish(readSnapshot(state.snapshotText())));
+    restored.restore(runToCompletion(readSnapshot(state.snapshotText())));
     expect(restored.recovery).toEqual(state.recovery);
   });
 });

@@ -1,10 +1,10 @@
 import type { ClusterInformation } from '@holdfast/model';
 import type { LostService } from '@holdfast/protocol';
-import { idleAfter } from '@holdfast/simulate';
+import { inactiveAfterLoss } from '@holdfast/simulate';
 
 /** Computes the policy thread's loss forecast synchronously. */
-export function foresee(input: ClusterInformation, lost: string | null): readonly LostService[] {
-  const steps = idleAfter(input, lost);
+export function forecastLoss(input: ClusterInformation, lost: string | null): readonly LostService[] {
+  const steps = inactiveAfterLoss(input, lost);
   for (;;) {
     const { done, value } = steps.next();
     if (done) return value;

@@ -1,7 +1,7 @@
 import type { Constraint } from '@holdfast/model';
 import { describe, expect, test } from 'vitest';
 import { bootCluster, primitive } from './small-cluster.ts';
-import { SmallWorld } from './small-world.ts';
+import { InMemoryWorld } from './small-world.ts';
 
 const OPTIONS = { id: 'o', rules: [], pairs: [{ name: 'unsafe-recovery', value: 'true' }] };
 
@@ -18,8 +18,8 @@ const LOCATION: Constraint = {
 };
 
 /** Returns a cluster in which `web` is running and has one failure in its node's history. */
-function recovered(): SmallWorld {
-  const world = new SmallWorld();
+function recovered(): InMemoryWorld {
+  const world = new InMemoryWorld();
   bootCluster(world, ['n1', 'n2', 'n3']);
   world.configure('n1', { resources: [primitive('web')], constraints: [LOCATION], options: [OPTIONS] });
   world.run(5000, () => world.where('web').length === 1);
@@ -33,7 +33,7 @@ function recovered(): SmallWorld {
 }
 
 /** Requests a cleanup and isolates the node just after it has executed the order. */
-function cutOffByCleanup(world: SmallWorld): void {
+function cutOffByCleanup(world: InMemoryWorld): void {
   world.decode = (to, envelope) => {
     const ordered = to.name === MEMBER && envelope.parts.some(({ kind }) => kind === 'records');
     if (ordered) world.after(1, () => world.isolate(MEMBER));
@@ -47,15 +47,15 @@ describe('rule 15: a resource whose history was erased by a cleanup', () => {
   test('is stopped by a node that loses quorum before the resource is probed again', () => {
     const world = recovered();
     expect(world.where('web')).toEqual([MEMBER]);
-    let most = 0;
+    let maxActive = 0;
     world.onActive = () => {
-      most = Math.max(most, world.where('web').length);
+      maxActive = Math.max(maxActive, world.where('web').length);
     };
     cutOffByCleanup(world);
     world.run(10_000);
     expect(world.cuts.size).toBeGreaterThan(0);
     expect(world.where('web')).toHaveLength(1);
     expect(world.where('web')).not.toContain(MEMBER);
-    expect(most).toBe(1);
+    expect(maxActive).toBe(1);
   });
 });

@@ -8,7 +8,7 @@ import {
 import { describe, expect, test } from 'vitest';
 import { newlyExclusive } from '../src/replicated/newly-exclusive.ts';
 import { bootCluster, primitive } from './small-cluster.ts';
-import { SmallWorld } from './small-world.ts';
+import { InMemoryWorld } from './small-world.ts';
 
 const NAMES = ['n1', 'n2', 'n3'];
 
@@ -18,7 +18,7 @@ function location(resource: string, node: string, score: string): Constraint {
 
 /** Applies a configuration with fencing disabled and `no-quorum-policy=freeze`. */
 function configure(
-  world: SmallWorld,
+  world: InMemoryWorld,
   resources: readonly Resource[],
   constraints: readonly Constraint[],
   more: Record<string, string> = {},
@@ -29,7 +29,7 @@ function configure(
 }
 
 /** Replaces the clone with its bare primitive. */
-function unclone(world: SmallWorld, constraints: readonly Constraint[]): void {
+function unclone(world: InMemoryWorld, constraints: readonly Constraint[]): void {
   const puts = [
     { kind: 'resource' as const, value: primitive('web') },
     ...constraints.map((value) => ({ kind: 'constraint' as const, value })),
@@ -57,8 +57,8 @@ function clone(child: Primitive, values: Record<string, string> = {}): Resource 
 }
 
 /** Returns a cluster that runs a clone that is allowed only on n3. */
-function cloned(options: Record<string, string> = {}): SmallWorld {
-  const world = new SmallWorld();
+function cloned(options: Record<string, string> = {}): InMemoryWorld {
+  const world = new InMemoryWorld();
   bootCluster(world, NAMES);
   const away = ['n1', 'n2'].map((name) => location('web-clone', name, '-INFINITY'));
   configure(world, [clone(primitive('web'))], away, options);
@@ -69,7 +69,7 @@ function cloned(options: Record<string, string> = {}): SmallWorld {
 
 describe('without fencing, an instance that may be running on a node without a grant', () => {
   test('is not started elsewhere after the node is lost, if it was started manually before being configured', () => {
-    const world = new SmallWorld();
+    const world = new InMemoryWorld();
     bootCluster(world, NAMES);
     world.host('n3').active.add('web');
     configure(world, [primitive('web')], []);

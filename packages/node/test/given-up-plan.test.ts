@@ -2,7 +2,7 @@ import type { Group } from '@holdfast/model';
 import type { Envelope } from '@holdfast/protocol';
 import { describe, expect, test } from 'vitest';
 import { bootCluster, primitive } from './small-cluster.ts';
-import { SmallWorld } from './small-world.ts';
+import { InMemoryWorld } from './small-world.ts';
 
 const site: Group = {
   kind: 'group',
@@ -22,7 +22,7 @@ function withoutEntries(envelope: Envelope): Envelope {
 describe('an aborted transition', () => {
   // Regression test for simulator seed 90051.
   test('S7: does not send a start whose grant commits after its dependency was reported as failed', () => {
-    const world = new SmallWorld();
+    const world = new InMemoryWorld();
     bootCluster(world, ['n1', 'n2', 'n3']);
     const needsData: boolean[] = [];
     let isHeldUp = false;

@@ -3,11 +3,11 @@ import type { ResourceReport } from '@holdfast/protocol';
 import { expect, test } from 'vitest';
 import { policyAnswer } from '../src/index.ts';
 import { bootCluster, fenceDevice, primitive } from './small-cluster.ts';
-import { SmallWorld } from './small-world.ts';
+import { InMemoryWorld } from './small-world.ts';
 
 const SERVICES = ['a', 'b', 'c', 'd', 'e', 'f'];
 
-function reasonsOf(world: SmallWorld): Record<string, string | null> {
+function reasonsOf(world: InMemoryWorld): Record<string, string | null> {
   const asked = world.request('n1', { kind: 'status' });
   world.run(500, () => world.answers.has(asked));
   const answer = world.answers.get(asked);
@@ -16,25 +16,25 @@ function reasonsOf(world: SmallWorld): Record<string, string | null> {
 }
 
 test('a healthy service is moved for load balancing only after the lost node is fenced', () => {
-  const world = new SmallWorld();
+  const world = new InMemoryWorld();
   world.policy = (input) => policyAnswer(computeTransition(input));
   bootCluster(world, ['n1', 'n2', 'n3']);
   const pairs = [{ id: 'fe', name: 'fencing-enabled', value: 'true' }];
   const resources = [...SERVICES.map(primitive), fenceDevice()];
   world.configure('n1', { resources, options: [{ id: 'o', rules: [], pairs }] });
-  const places = () => SERVICES.map((each) => world.where(each).join());
-  world.run(10_000, () => places().every((each) => each !== ''));
+  const placement = () => SERVICES.map((each) => world.where(each).join());
+  world.run(10_000, () => placement().every((each) => each !== ''));
   world.run(2000);
-  expect(places()).toEqual(['n1', 'n2', 'n3', 'n1', 'n2', 'n3']);
+  expect(placement()).toEqual(['n1', 'n2', 'n3', 'n1', 'n2', 'n3']);
   world.fenceWorks = false;
   world.kill('n3', true);
   world.run(30_000);
-  expect(places()).toEqual(['n1', 'n2', '', 'n1', 'n2', '']);
+  expect(placement()).toEqual(['n1', 'n2', '', 'n1', 'n2', '']);
   expect(world.trail.filter((line) => line.includes(' stop '))).toEqual([]);
   expect(reasonsOf(world)).toMatchObject({ a: null, d: 'its move to n2 waits for the fencing of n3' });
   world.fenceWorks = true;
-  expect(world.run(60_000, () => places().every((each) => each !== ''))).toBe(true);
+  expect(world.run(60_000, () => placement().every((each) => each !== ''))).toBe(true);
   world.run(2000);
-  expect(places()[3]).toBe('n2');
+  expect(placement()[3]).toBe('n2');
   expect(reasonsOf(world)).toMatchObject({ a: null, d: null });
 });

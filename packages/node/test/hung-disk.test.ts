@@ -1,12 +1,12 @@
 import { expect, test } from 'vitest';
 import type { NodeOutput } from '../src/index.ts';
 import { bootCluster, fenceDevice, primitive } from './small-cluster.ts';
-import { SmallWorld } from './small-world.ts';
+import { InMemoryWorld } from './small-world.ts';
 
 const NAMES = ['n1', 'n2', 'n3'];
 
 /** Blocks all of a host's disk writes until the returned function is called. */
-function hangDisk(world: SmallWorld, name: string): () => void {
+function hangDisk(world: InMemoryWorld, name: string): () => void {
   const host = world.host(name);
   const node = host.node!;
   const step = node.step.bind(node);
@@ -30,7 +30,7 @@ function hangDisk(world: SmallWorld, name: string): () => void {
 // Regression test: a leader with a hung disk stayed leader. No change was committed and nothing was recovered, while
 // the status showed every node online.
 test('a leader whose disk hangs for a minute steps down and is named in the status, and no node is fenced', () => {
-  const world = new SmallWorld();
+  const world = new InMemoryWorld();
   bootCluster(world, NAMES);
   const resources = [fenceDevice(), primitive('web')];
   world.configure('n1', { resources });
@@ -61,7 +61,7 @@ test('a leader whose disk hangs for a minute steps down and is named in the stat
 // Regression test: the leader reached a majority but committed nothing, so a dead node's services were shown as started
 // without any warning.
 test('the status warns when a majority of nodes is reachable but no majority of disks accepts writes', () => {
-  const world = new SmallWorld();
+  const world = new InMemoryWorld();
   bootCluster(world, NAMES);
   world.configure('n1', { resources: [fenceDevice(), primitive('web')] });
   world.run(9000);
@@ -84,7 +84,7 @@ test.each([
   ['unsafe-recovery', 'true'],
   ['fencing-watchdog-timeout', '5s'],
 ])('with %s, a one-minute hang of all disks stops no service and resets no node', (name, value) => {
-  const world = new SmallWorld();
+  const world = new InMemoryWorld();
   bootCluster(world, NAMES);
   const options = [{ id: 'o', rules: [], pairs: [{ id: 'p', name, value }] }];
   const resources = ['a', 'b', 'c'].map(primitive);

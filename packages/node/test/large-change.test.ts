@@ -2,7 +2,7 @@ import { changeToJson, OPERATIONS_PER_SLICE } from '@holdfast/model';
 import { type ApiRequest, type ApiResponse, encodeEnvelope } from '@holdfast/protocol';
 import { describe, expect, test } from 'vitest';
 import { bootCluster, fenceDevice, joinMember, primitive } from './small-cluster.ts';
-import { SmallWorld } from './small-world.ts';
+import { InMemoryWorld } from './small-world.ts';
 
 const NAMES = ['n1', 'n2', 'n3'];
 const MANY = 12 * OPERATIONS_PER_SLICE;
@@ -16,8 +16,8 @@ function largeChange(prefix: string): unknown {
   return changeToJson({ operations });
 }
 
-function running(): SmallWorld {
-  const world = new SmallWorld();
+function running(): InMemoryWorld {
+  const world = new InMemoryWorld();
   bootCluster(world, NAMES);
   world.configure('n1', { resources: [fenceDevice(), primitive('web')] });
   world.run(5000, () => world.where('web').length === 1);
@@ -87,12 +87,12 @@ describe('a staged change', () => {
       operations.slice(at * OPERATIONS_PER_SLICE, (at + 1) * OPERATIONS_PER_SLICE),
     );
   };
-  const answer = (world: SmallWorld, name: string, request: ApiRequest): ApiResponse | undefined => {
+  const answer = (world: InMemoryWorld, name: string, request: ApiRequest): ApiResponse | undefined => {
     const id = world.request(name, request);
     world.run(5000, () => world.answers.has(id));
     return world.answers.get(id);
   };
-  const stage = (world: SmallWorld, name: string, id: string, from = 0, to = 12): void => {
+  const stage = (world: InMemoryWorld, name: string, id: string, from = 0, to = 12): void => {
     for (const [at, operations] of parts(id).slice(from, to).entries()) {
       const request = { kind: 'stage', id, part: from + at, operations } as const;
       expect(answer(world, name, request)).toMatchObject({ ok: true, value: { parts: from + at + 1 } });
@@ -100,7 +100,7 @@ describe('a staged change', () => {
   };
   const commit = (id: string, count = 12, dryRun = false) =>
     ({ kind: 'changeStaged', id, parts: count, dryRun, origin: 'test' }) as const;
-  const configured = (world: SmallWorld): string[] =>
+  const configured = (world: InMemoryWorld): string[] =>
     NAMES.map((name) => {
       const read = answer(world, name, { kind: 'configuration' });
       return read?.ok ? JSON.stringify(read.value) : '';
@@ -109,16 +109,16 @@ describe('a staged change', () => {
   test('can be sent through any node in small envelopes, and is applied atomically', () => {
     for (const name of NAMES) {
       const world = running();
-      let mostBytes = 0;
+      let maxBytes = 0;
       world.encode = (_from, envelope) => {
-        mostBytes = Math.max(mostBytes, encodeEnvelope(envelope).length);
+        maxBytes = Math.max(maxBytes, encodeEnvelope(envelope).length);
         return envelope;
       };
       stage(world, name, 'a');
       for (const text of configured(world)) expect(text).not.toContain('"a0"');
       expect(answer(world, name, commit('a'))).toMatchObject({ ok: true, value: { revision: 2 } });
       for (const text of configured(world)) expect(text).toContain(`"a${MANY - 1}"`);
-      expect(mostBytes).toBeLessThan(64_000);
+      expect(maxBytes).toBeLessThan(64_000);
       const hashes = NAMES.map((each) => world.host(each).node?.inspect().stateHash);
       expect(new Set(hashes).size).toBe(1);
     }

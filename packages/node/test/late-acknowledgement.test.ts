@@ -2,7 +2,7 @@ import type { Constraint } from '@holdfast/model';
 import type { Envelope } from '@holdfast/protocol';
 import { describe, expect, test } from 'vitest';
 import { bootCluster, primitive } from './small-cluster.ts';
-import { SmallWorld } from './small-world.ts';
+import { InMemoryWorld } from './small-world.ts';
 
 const ON_N3: Constraint = {
   kind: 'location',
@@ -24,12 +24,12 @@ function without(envelope: Envelope, kind: string): Envelope {
 
 describe('an acknowledgement of a report', () => {
   test('addressed to an earlier incarnation does not acknowledge a current report with the same number', () => {
-    const world = new SmallWorld();
+    const world = new InMemoryWorld();
     bootCluster(world, ['n1', 'n2', 'n3']);
     const late: Envelope[] = [];
     let holdsReports = false;
     world.decode = (to, envelope) => {
-      if (to.name === 'n3' && to.life === 1) late.push(only(envelope, 'reportReceived'));
+      if (to.name === 'n3' && to.generation === 1) late.push(only(envelope, 'reportReceived'));
       return holdsReports && to.name === 'n1' ? without(envelope, 'report') : envelope;
     };
     world.configure('n1', { resources: [primitive('web')], constraints: [ON_N3] });

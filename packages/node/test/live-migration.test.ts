@@ -1,7 +1,7 @@
 import type { AttributeBlock, Constraint, Primitive } from '@holdfast/model';
 import { describe, expect, test } from 'vitest';
 import { bootCluster, fenceDevice, primitive } from './small-cluster.ts';
-import { SmallWorld } from './small-world.ts';
+import { InMemoryWorld } from './small-world.ts';
 
 const NAMES = ['n1', 'n2', 'n3'];
 
@@ -18,8 +18,8 @@ function machine(): Primitive {
 }
 
 /** Returns a cluster with a virtual machine on n3 that is ready to migrate to n2. */
-function moving(options: Record<string, string>, devices: readonly Primitive[]): SmallWorld {
-  const world = new SmallWorld();
+function moving(options: Record<string, string>, devices: readonly Primitive[]): InMemoryWorld {
+  const world = new InMemoryWorld();
   // The target's clock is ahead, so its old probe result appears newer than the migration.
   world.wallOffsets.set('n2', 3_600_000);
   const all = [block('o', options)];
@@ -32,12 +32,12 @@ function moving(options: Record<string, string>, devices: readonly Primitive[]):
   return world;
 }
 
-function move(world: SmallWorld, options: Record<string, string>, devices: readonly Primitive[]): void {
+function move(world: InMemoryWorld, options: Record<string, string>, devices: readonly Primitive[]): void {
   const all = [block('o', options)];
   world.configure('n1', { resources: [machine(), ...devices], constraints: [on('n2', '200')], options: all });
 }
 
-function watch(world: SmallWorld): { most: number } {
+function watch(world: InMemoryWorld): { most: number } {
   const seen = { most: 0 };
   world.onActive = () => {
     seen.most = Math.max(seen.most, world.where('vm').length);

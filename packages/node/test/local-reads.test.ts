@@ -1,13 +1,13 @@
-import { ConfigurationReading } from '@holdfast/model';
+import { StreamableConfiguration } from '@holdfast/model';
 import { type Envelope, encodeEnvelope, type PeerMessage } from '@holdfast/protocol';
 import { describe, expect, test } from 'vitest';
 import { bootCluster, fenceDevice, primitive } from './small-cluster.ts';
-import { SmallWorld } from './small-world.ts';
+import { InMemoryWorld } from './small-world.ts';
 
 const NAMES = ['n1', 'n2', 'n3'];
 
-function running(resources: number): SmallWorld {
-  const world = new SmallWorld();
+function running(resources: number): InMemoryWorld {
+  const world = new InMemoryWorld();
   bootCluster(world, NAMES);
   const many = Array.from({ length: resources }, (_, at) => primitive(`web-${at}`));
   world.configure('n1', { resources: [fenceDevice(), ...many] });
@@ -15,14 +15,14 @@ function running(resources: number): SmallWorld {
   return world;
 }
 
-function resourcesRead(world: SmallWorld, read: number): readonly string[] | undefined {
+function resourcesRead(world: InMemoryWorld, read: number): readonly string[] | undefined {
   const answer = world.answers.get(read);
-  return answer?.ok && answer.value instanceof ConfigurationReading
+  return answer?.ok && answer.value instanceof StreamableConfiguration
     ? answer.value.state.configuration.resources.map(({ id }) => id)
     : undefined;
 }
 
-function followers(world: SmallWorld): string[] {
+function followers(world: InMemoryWorld): string[] {
   const leader = world.leader()?.name;
   return NAMES.filter((name) => name !== leader);
 }
@@ -35,24 +35,24 @@ function without(wanted: (part: PeerMessage) => boolean) {
 describe('a read of the configuration', () => {
   test('is served by the node that received it, without sending the configuration between nodes', () => {
     const world = running(300);
-    let mostBytes = 0;
+    let maxBytes = 0;
     world.encode = (_from, envelope) => {
-      mostBytes = Math.max(mostBytes, encodeEnvelope(envelope).length);
+      maxBytes = Math.max(maxBytes, encodeEnvelope(envelope).length);
       return envelope;
     };
     const reads = NAMES.map((name) => world.request(name, { kind: 'configuration' }));
     world.run(2000, () => reads.every((read) => world.answers.has(read)));
     for (const read of reads) expect(resourcesRead(world, read)).toHaveLength(301);
-    expect(mostBytes).toBeLessThan(4000);
+    expect(maxBytes).toBeLessThan(4000);
   });
 
   test("S4: waits until a lagging node has reached the leader's read index", () => {
     const world = running(1);
     const [behind] = followers(world) as [string];
-    const isNews = (part: PeerMessage) =>
+    const isAppend = (part: PeerMessage) =>
       part.kind === 'consensus' && (part.body as { type?: unknown }).type === 'append';
     world.decode = (to, envelope) =>
-      to.name === behind ? without((part) => !isNews(part))(envelope) : envelope;
+      to.name === behind ? without((part) => !isAppend(part))(envelope) : envelope;
     const write = world.configure('n1', { resources: [primitive('late')] });
     expect(world.run(2000, () => world.answers.has(write))).toBe(true);
     const read = world.request(behind, { kind: 'configuration' });

@@ -1,23 +1,23 @@
 import type { LocationConstraint } from '@holdfast/model';
 import type { LossForecast, StatusReport } from '@holdfast/protocol';
 import { describe, expect, test } from 'vitest';
-import { foresee } from './foresee.ts';
+import { forecastLoss } from './foresee.ts';
 import { bootCluster, fenceDevice, primitive } from './small-cluster.ts';
-import { SmallWorld } from './small-world.ts';
+import { InMemoryWorld } from './small-world.ts';
 
 const NAMES = ['n1', 'n2', 'n3'];
 
-function statusOf(world: SmallWorld): StatusReport | undefined {
+function statusOf(world: InMemoryWorld): StatusReport | undefined {
   return world.leader()?.node?.status();
 }
 
-function forecastOf(world: SmallWorld): readonly LossForecast[] | undefined {
+function forecastOf(world: InMemoryWorld): readonly LossForecast[] | undefined {
   return statusOf(world)?.forecast;
 }
 
-function booted(names = NAMES): SmallWorld {
-  const world = new SmallWorld();
-  world.foresee = foresee;
+function booted(names = NAMES): InMemoryWorld {
+  const world = new InMemoryWorld();
+  world.forecaster = forecastLoss;
   bootCluster(world, names);
   return world;
 }
@@ -75,15 +75,15 @@ describe('the loss forecast', () => {
     const world = booted();
     world.configure('n1', { resources: [primitive('web')] });
     world.run(9000, () => forecastOf(world) !== undefined);
-    const tell = (name: string) => {
-      const told = { kind: 'attribute', node: 'n2', name, value: '7', lifetime: 'reboot' } as const;
-      world.request('n1', { ...told, origin: 'agent' });
+    const survivesAttribute = (name: string) => {
+      const attribute = { kind: 'attribute', node: 'n2', name, value: '7', lifetime: 'reboot' } as const;
+      world.request('n1', { ...attribute, origin: 'agent' });
       return !world.run(300, () => forecastOf(world) === undefined);
     };
-    expect(tell('lag')).toBe(true);
+    expect(survivesAttribute('lag')).toBe(true);
     expect(world.host('n1').node?.attributesOf('n2')).toMatchObject({ lag: '7' });
     // A promotion score affects placement, so it invalidates the forecast.
-    expect(tell('master-web')).toBe(false);
+    expect(survivesAttribute('master-web')).toBe(false);
   });
 });
 

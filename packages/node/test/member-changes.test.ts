@@ -4,12 +4,12 @@ import { MemberChanges } from '../src/api/member-changes.ts';
 import type { Leadership } from '../src/leader/leadership.ts';
 import type { NodeContext } from '../src/node-context.ts';
 import { bootCluster, fenceDevice, joinMember, primitive } from './small-cluster.ts';
-import { SmallWorld } from './small-world.ts';
+import { InMemoryWorld } from './small-world.ts';
 
 const NAMES = ['n1', 'n2', 'n3', 'n4'];
 
-function withWebOnN4(): SmallWorld {
-  const world = new SmallWorld();
+function withWebOnN4(): InMemoryWorld {
+  const world = new InMemoryWorld();
   bootCluster(world, NAMES);
   world.configure('n1', {
     resources: [primitive('web'), fenceDevice()],
@@ -22,13 +22,13 @@ function withWebOnN4(): SmallWorld {
   return world;
 }
 
-function remove(world: SmallWorld, node: string): ApiResponse | undefined {
+function remove(world: InMemoryWorld, node: string): ApiResponse | undefined {
   const request = world.request('n1', { kind: 'removeMember', node, origin: 'ann' });
   world.run(3000, () => world.answers.has(request));
   return world.answers.get(request);
 }
 
-function votersOf(world: SmallWorld): readonly string[] | undefined {
+function votersOf(world: InMemoryWorld): readonly string[] | undefined {
   return world.leader()?.node?.inspect().voters;
 }
 

@@ -1,12 +1,12 @@
 import { changeToJson } from '@holdfast/model';
 import { describe, expect, test } from 'vitest';
 import { bootCluster, fenceDevice, joinMember, primitive } from './small-cluster.ts';
-import { SmallWorld } from './small-world.ts';
+import { InMemoryWorld } from './small-world.ts';
 
 const NAMES = ['n1', 'n2', 'n3'];
 
-function running(names = NAMES): SmallWorld {
-  const world = new SmallWorld();
+function running(names = NAMES): InMemoryWorld {
+  const world = new InMemoryWorld();
   bootCluster(world, names);
   world.configure('n1', { resources: [fenceDevice(), primitive('web')] });
   world.run(5000, () => world.where('web').length === 1);
@@ -28,7 +28,7 @@ describe('nodes joining and leaving', () => {
   });
 
   test('a configured node that never joined is neither fenced nor waited for, and the status names it', () => {
-    const world = new SmallWorld();
+    const world = new InMemoryWorld();
     bootCluster(world, NAMES);
     const stranger = { id: '9', name: 'n9', attributes: [], utilization: [] };
     world.configure('n1', { nodes: [stranger], resources: [fenceDevice(), primitive('web')] });
@@ -97,7 +97,7 @@ describe('nodes joining and leaving', () => {
   // Regression test: the other nodes ignored the new node, waiting for an incarnation above the old node's last.
   test('rule 16: a replacement node is accepted even if the old node had a high incarnation', () => {
     const world = running();
-    for (let life = 0; life < 4; life++) {
+    for (let restart = 0; restart < 4; restart++) {
       world.kill('n3', false);
       world.boot('n3');
       world.run(10_000, () => world.host('n3').node?.inspect().authority === true);

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { bootCluster, fenceDevice, primitive } from './small-cluster.ts';
-import { SmallWorld } from './small-world.ts';
+import { InMemoryWorld } from './small-world.ts';
 
 const NAMES = ['n1', 'n2', 'n3'];
 const METADATA = `<resource-agent name="Dummy"><parameters>
@@ -10,8 +10,8 @@ const METADATA = `<resource-agent name="Dummy"><parameters>
 </parameters><actions><action name="reload-agent" timeout="20"/></actions></resource-agent>`;
 
 /** Returns a cluster with a running service whose fail count is 1. */
-function failedOnce(): { world: SmallWorld; where: string } {
-  const world = new SmallWorld();
+function failedOnce(): { world: InMemoryWorld; where: string } {
+  const world = new InMemoryWorld();
   bootCluster(world, NAMES);
   world.configure('n1', { resources: [fenceDevice(), primitive('web')] });
   world.run(5000, () => world.where('web').length === 1);
@@ -25,14 +25,14 @@ function failedOnce(): { world: SmallWorld; where: string } {
 }
 
 /** Returns a node's fail counts as the leader reports them. */
-function failCounts(world: SmallWorld, node: string): string[] {
+function failCounts(world: InMemoryWorld, node: string): string[] {
   const failures = world.leader()?.node?.status()?.failures ?? [];
   return failures
     .filter((each) => each.node === node && each.failCount > 0)
     .map(({ resource, operation, failCount }) => `${resource} ${operation} ${failCount}`);
 }
 
-function returned(world: SmallWorld, name: string): void {
+function bootAndSettle(world: InMemoryWorld, name: string): void {
   world.boot(name);
   expect(world.run(20_000, () => world.host(name).node?.inspect().authority === true)).toBe(true);
   world.run(2000);
@@ -43,7 +43,7 @@ describe('the state that a node persists across incarnations', () => {
     const { world, where } = failedOnce();
     world.kill(where, false);
     world.run(200);
-    returned(world, where);
+    bootAndSettle(world, where);
     expect(failCounts(world, where)).toEqual(['web monitor 1']);
   });
 
@@ -51,7 +51,7 @@ describe('the state that a node persists across incarnations', () => {
     const { world, where } = failedOnce();
     world.kill(where, true);
     world.run(5000);
-    returned(world, where);
+    bootAndSettle(world, where);
     expect(failCounts(world, where)).toEqual([]);
   });
 
@@ -62,7 +62,7 @@ describe('the state that a node persists across incarnations', () => {
     expect(failCounts(world, where)).toEqual([]);
     world.kill(where, false);
     world.run(200);
-    returned(world, where);
+    bootAndSettle(world, where);
     expect(failCounts(world, where)).toEqual([]);
   });
 
@@ -71,7 +71,7 @@ describe('the state that a node persists across incarnations', () => {
     const before = world.trail.length;
     world.kill(where, false);
     world.run(200);
-    returned(world, where);
+    bootAndSettle(world, where);
     expect(world.trail.slice(before).filter((line) => line.includes(' web'))).toEqual([]);
   });
 
@@ -80,7 +80,7 @@ describe('the state that a node persists across incarnations', () => {
     world.kill(where, false);
     world.host(where).active.delete('web');
     world.run(200);
-    returned(world, where);
+    bootAndSettle(world, where);
     expect(world.where('web')).toHaveLength(1);
   });
 });
@@ -91,8 +91,8 @@ describe('reload of changed parameters', () => {
     return { ...primitive('web'), params: [{ id: 'web-params', rules: [], pairs }] };
   }
 
-  function running(): SmallWorld {
-    const world = new SmallWorld();
+  function running(): InMemoryWorld {
+    const world = new InMemoryWorld();
     world.metadata = METADATA;
     bootCluster(world, NAMES);
     world.configure('n1', { resources: [fenceDevice(), withParameters('1', 'a')] });
@@ -101,7 +101,7 @@ describe('reload of changed parameters', () => {
     return world;
   }
 
-  const done = (world: SmallWorld, operation: string) =>
+  const done = (world: InMemoryWorld, operation: string) =>
     world.trail.filter((line) => line.includes(` ${operation} web`)).length;
 
   test('a change to a reloadable parameter causes exactly one reload', () => {
@@ -182,7 +182,7 @@ describe('reload of changed parameters', () => {
 });
 
 test('a promotion score reported together with a start result leads to a promotion', () => {
-  const world = new SmallWorld();
+  const world = new InMemoryWorld();
   bootCluster(world, NAMES);
   const pairs = [{ name: 'promotable', value: 'true' }];
   const meta = [{ id: 'db-clone-meta', rules: [], pairs }];

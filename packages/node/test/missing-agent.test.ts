@@ -2,7 +2,7 @@ import type { AttributeBlock, Constraint, Primitive } from '@holdfast/model';
 import { describe, expect, test } from 'vitest';
 import { bootRecord } from '../src/lives/boot-record.ts';
 import { bootCluster, fenceDevice, primitive } from './small-cluster.ts';
-import { SmallWorld } from './small-world.ts';
+import { InMemoryWorld } from './small-world.ts';
 
 const NAMES = ['n1', 'n2', 'n3'];
 const NOT_INSTALLED = 5;
@@ -17,13 +17,13 @@ function prefers(node: string): Constraint {
 }
 
 /** Makes every operation on `web` fail on this host with "not installed". */
-function uninstall(world: SmallWorld, host: string): void {
+function uninstall(world: InMemoryWorld, host: string): void {
   for (const operation of ['monitor', 'start', 'stop'])
     world.faults.set(`${host} ${operation} web`, NOT_INSTALLED);
 }
 
-function running(devices: readonly Primitive[], values: Record<string, string>): SmallWorld {
-  const world = new SmallWorld();
+function running(devices: readonly Primitive[], values: Record<string, string>): InMemoryWorld {
+  const world = new InMemoryWorld();
   bootCluster(world, NAMES);
   const resources = [primitive('web'), ...devices];
   world.configure('n1', { resources, constraints: [prefers('n3')], options: [options(values)] });
@@ -33,7 +33,7 @@ function running(devices: readonly Primitive[], values: Record<string, string>):
 }
 
 /** Removes the agent of `web` from n3, where it is running, and restarts the daemon. */
-function restartWithoutAgent(world: SmallWorld): { most: number } {
+function restartWithoutAgent(world: InMemoryWorld): { most: number } {
   const seen = { most: 0 };
   world.onActive = () => {
     seen.most = Math.max(seen.most, world.where('web').length);
@@ -85,7 +85,7 @@ describe('a missing agent', () => {
   });
 
   test.each(['isolated', 'leaving'])('has no effect on a node that never ran the resource: %s', (how) => {
-    const world = new SmallWorld();
+    const world = new InMemoryWorld();
     bootCluster(world, NAMES);
     uninstall(world, 'n2');
     const timed = options({ 'fencing-watchdog-timeout': '2s', 'fencing-enabled': 'false' });

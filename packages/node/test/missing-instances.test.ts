@@ -1,7 +1,7 @@
 import type { Clone, Constraint } from '@holdfast/model';
 import { expect, test } from 'vitest';
 import { bootCluster, primitive } from './small-cluster.ts';
-import { SmallWorld } from './small-world.ts';
+import { InMemoryWorld } from './small-world.ts';
 
 const NAMES = ['n1', 'n2', 'n3'];
 const BAN: Constraint = {
@@ -34,7 +34,7 @@ test.each([
 ])(
   'an instance that cannot be placed is reported as missing only in a unique clone (globally-unique=%s)',
   (unique, missing) => {
-    const world = new SmallWorld();
+    const world = new InMemoryWorld();
     const resource = () => world.leader()?.node?.status()?.resources[0];
     bootCluster(world, NAMES);
     const all = clone({ 'globally-unique': unique, 'clone-max': '3' });

@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
 import { bootCluster, primitive } from './small-cluster.ts';
-import { SmallWorld } from './small-world.ts';
+import { InMemoryWorld } from './small-world.ts';
 
 test('a new leader of a large cluster does not show resources as stopped before their nodes report', () => {
-  const world = new SmallWorld();
+  const world = new InMemoryWorld();
   bootCluster(world, ['n1', 'n2', 'n3']);
   const leader = world.leader()?.name ?? '';
   const resourcesAt = (name: string) => world.host(name).node?.status()?.resources ?? [];
@@ -40,7 +40,7 @@ test('a new leader of a large cluster does not show resources as stopped before 
     };
   }
   const calledStopped = new Set<string>();
-  for (let looks = 0; looks < 60; looks++) {
+  for (let polls = 0; polls < 60; polls++) {
     world.run(50);
     for (const { id, nodes } of others.flatMap(resourcesAt))
       if (onOthers.has(id) && nodes.length === 0) calledStopped.add(id);

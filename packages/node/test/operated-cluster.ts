@@ -2,7 +2,7 @@ import { ConfigurationDraft, parseStatements } from '@holdfast/formats';
 import { changeToJson, diffConfigurations } from '@holdfast/model';
 import { expect } from 'vitest';
 import { bootCluster } from './small-cluster.ts';
-import { SmallWorld } from './small-world.ts';
+import { InMemoryWorld } from './small-world.ts';
 
 export const POWER = 'primitive power stonith:fence_test params pcmk_host_check=none';
 
@@ -12,8 +12,8 @@ export function service(id: string, node: string, meta = ''): string {
 }
 
 /** Returns a settled cluster of the nodes n1 to n`size`, configured with the given crm statements. */
-export function clusterWith(size: number, ...statements: string[]): SmallWorld {
-  const world = new SmallWorld();
+export function clusterWith(size: number, ...statements: string[]): InMemoryWorld {
+  const world = new InMemoryWorld();
   bootCluster(
     world,
     Array.from({ length: size }, (_, at) => `n${at + 1}`),
@@ -24,7 +24,7 @@ export function clusterWith(size: number, ...statements: string[]): SmallWorld {
 }
 
 /** Adds or updates statements, and returns as soon as the change is acknowledged. */
-export function configure(world: SmallWorld, ...statements: string[]): void {
+export function configure(world: InMemoryWorld, ...statements: string[]): void {
   const leader = world.leader();
   const before = leader?.node?.configuration();
   if (!leader || !before) throw new Error('the cluster has no leader');
@@ -36,11 +36,11 @@ export function configure(world: SmallWorld, ...statements: string[]): void {
   expect(world.answers.get(request)).toMatchObject({ ok: true });
 }
 
-export function shutDown(world: SmallWorld, name: string, timeoutMs = 60_000): void {
+export function shutDown(world: InMemoryWorld, name: string, timeoutMs = 60_000): void {
   world.feed(world.host(name), { kind: 'shutdown', timeoutMs });
 }
 
 /** Returns the nodes that were reset or powered off by a fence device or by their watchdog. */
-export function resets(world: SmallWorld): string[] {
+export function resets(world: InMemoryWorld): string[] {
   return [...world.hosts.values()].filter(({ boots }) => boots > 1).map(({ name }) => name);
 }

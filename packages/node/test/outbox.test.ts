@@ -20,7 +20,7 @@ function sent(outbox: Outbox): unknown[] {
 describe('outbox', () => {
   test('a piggybacked message waits for the next message to the same node and precedes it', () => {
     const outbox = new Outbox('n1', 'uuid');
-    outbox.sendAlong('n2', part(1));
+    outbox.piggyback('n2', part(1));
     expect(sent(outbox)).toEqual([]);
     outbox.send('n3', part(2));
     expect(sent(outbox)).toEqual([['n3', 2]]);
@@ -33,12 +33,12 @@ describe('outbox', () => {
 
   test('a piggybacked message is replaced by a newer one, and can be dropped', () => {
     const outbox = new Outbox('n1', 'uuid');
-    outbox.sendAlong('n2', part(1));
-    outbox.sendAlong('n2', part(2));
-    outbox.sendAlong('n3', part(3));
+    outbox.piggyback('n2', part(1));
+    outbox.piggyback('n2', part(2));
+    outbox.piggyback('n3', part(3));
     outbox.send('n2', part(4));
     expect(sent(outbox)).toEqual([['n2', 2, 4]]);
-    outbox.dropAlong();
+    outbox.dropPiggyback();
     outbox.send('n3', part(5));
     expect(sent(outbox)).toEqual([['n3', 5]]);
   });

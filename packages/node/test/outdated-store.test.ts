@@ -1,28 +1,28 @@
 import type { StoredEntry } from '@holdfast/ports';
 import { describe, expect, test } from 'vitest';
 import { bootCluster, joinMember } from './small-cluster.ts';
-import { SmallWorld } from './small-world.ts';
+import { InMemoryWorld } from './small-world.ts';
 
 const NAMES = ['n1', 'n2', 'n3'];
 
-function running(names = NAMES): SmallWorld {
-  const world = new SmallWorld();
+function running(names = NAMES): InMemoryWorld {
+  const world = new InMemoryWorld();
   bootCluster(world, names);
   world.run(5000);
   return world;
 }
 
-interface Copy {
+interface StoreBackup {
   readonly records: Map<string, unknown>;
   readonly entries: readonly StoredEntry[];
 }
 
-function copyOf(world: SmallWorld, name: string): Copy {
+function backupOf(world: InMemoryWorld, name: string): StoreBackup {
   const { records, entries } = world.host(name);
   return { records: new Map(structuredClone([...records])), entries: structuredClone(entries) };
 }
 
-function restore(world: SmallWorld, name: string, { records, entries }: Copy): void {
+function restore(world: InMemoryWorld, name: string, { records, entries }: StoreBackup): void {
   const host = world.host(name);
   world.kill(name, false);
   host.records.clear();
@@ -30,7 +30,7 @@ function restore(world: SmallWorld, name: string, { records, entries }: Copy): v
   host.entries.splice(0, host.entries.length, ...entries);
 }
 
-function write(world: SmallWorld, name: string, count: number): void {
+function write(world: InMemoryWorld, name: string, count: number): void {
   for (let at = 0; at < count; at++) {
     world.request(name, {
       kind: 'attribute',
@@ -45,27 +45,27 @@ function write(world: SmallWorld, name: string, count: number): void {
 }
 
 /** Returns the name of the last follower. */
-function follower(world: SmallWorld): string {
+function follower(world: InMemoryWorld): string {
   const leader = world.leader()?.name;
   return NAMES.filter((name) => name !== leader).at(-1) ?? '';
 }
 
-function restart(world: SmallWorld, name: string): void {
+function restart(world: InMemoryWorld, name: string): void {
   world.kill(name, false);
   world.boot(name);
   world.run(10_000, () => world.host(name).node?.inspect().authority === true);
 }
 
-const isOutdated = (world: SmallWorld, name: string) => () =>
+const isOutdated = (world: InMemoryWorld, name: string) => () =>
   world.host(name).exit?.reason === 'STORE_OUTDATED';
 
 describe('rule 16: a store rolled back to before what its node has acknowledged', () => {
   test('is detected even if the node starts with an incarnation number that no peer has seen', () => {
     const world = running();
     const name = follower(world);
-    const copy = copyOf(world, name);
+    const backup = backupOf(world, name);
     write(world, world.leader()?.name ?? '', 5);
-    restore(world, name, copy);
+    restore(world, name, backup);
     world.boot(name);
     expect(world.run(2000, isOutdated(world, name))).toBe(true);
     expect(world.host(name).logs.join()).toContain('it had acknowledged entry');
@@ -74,9 +74,9 @@ describe('rule 16: a store rolled back to before what its node has acknowledged'
   test('is detected if the node reuses an incarnation number', () => {
     const world = running();
     const name = follower(world);
-    const copy = copyOf(world, name);
+    const backup = backupOf(world, name);
     restart(world, name);
-    restore(world, name, copy);
+    restore(world, name, backup);
     world.boot(name);
     expect(world.run(2000, isOutdated(world, name))).toBe(true);
     expect(world.host(name).logs.join()).toContain('another life 2');
@@ -85,11 +85,11 @@ describe('rule 16: a store rolled back to before what its node has acknowledged'
   test('is detected even after isolated restarts have raised the incarnation past the lost ones', () => {
     const world = running();
     const name = follower(world);
-    const copy = copyOf(world, name);
+    const backup = backupOf(world, name);
     restart(world, name);
-    restore(world, name, copy);
+    restore(world, name, backup);
     world.isolate(name);
-    for (let life = 0; life < 5; life++) restart(world, name);
+    for (let restarts = 0; restarts < 5; restarts++) restart(world, name);
     expect(world.host(name).exit).toBeUndefined();
     world.cuts.clear();
     expect(world.run(2000, isOutdated(world, name))).toBe(true);
@@ -98,14 +98,14 @@ describe('rule 16: a store rolled back to before what its node has acknowledged'
   test('is detected by the only remaining peer, even if that peer has restarted in the meantime', () => {
     const world = running();
     const name = follower(world);
-    const copy = copyOf(world, name);
+    const backup = backupOf(world, name);
     write(world, world.leader()?.name ?? '', 5);
     world.run(3000);
     const [witness = '', other = ''] = NAMES.filter((each) => each !== name);
     world.kill(name, false);
     restart(world, witness);
     world.kill(other, true);
-    restore(world, name, copy);
+    restore(world, name, backup);
     world.boot(name);
     expect(world.run(2000, isOutdated(world, name))).toBe(true);
   });
@@ -113,9 +113,9 @@ describe('rule 16: a store rolled back to before what its node has acknowledged'
   test('is marked as outdated, so that the daemon exits at every later start before sending anything', () => {
     const world = running();
     const name = follower(world);
-    const copy = copyOf(world, name);
+    const backup = backupOf(world, name);
     write(world, world.leader()?.name ?? '', 5);
-    restore(world, name, copy);
+    restore(world, name, backup);
     world.boot(name);
     world.run(2000, isOutdated(world, name));
     world.kill(name, true);
@@ -128,9 +128,9 @@ describe('rule 16: a store rolled back to before what its node has acknowledged'
     const world = running();
     const leader = world.leader()?.name ?? '';
     const name = follower(world);
-    const copy = copyOf(world, name);
+    const backup = backupOf(world, name);
     write(world, leader, 5);
-    restore(world, name, copy);
+    restore(world, name, backup);
     world.boot(name);
     world.run(2000, isOutdated(world, name));
     const voters = () => world.host(leader).node?.inspect().voters ?? [];
@@ -152,23 +152,23 @@ describe('rule 16: a store rolled back to before what its node has acknowledged'
     const world = running();
     const name = follower(world);
     world.run(5000);
-    const copy = copyOf(world, name);
+    const backup = backupOf(world, name);
     world.run(5000);
-    restore(world, name, copy);
+    restore(world, name, backup);
     restart(world, name);
     expect(world.host(name).node?.inspect().authority).toBe(true);
   });
 
   test('from when its node was the sole voter is detected before the node becomes leader again', () => {
-    const world = new SmallWorld();
+    const world = new InMemoryWorld();
     bootCluster(world, ['n1']);
     joinMember(world, 'n1', 'n2', ['n1', 'n2']);
-    const copy = copyOf(world, 'n1');
-    const newest = copy.entries.filter(({ kind }) => kind === 'voters').at(-1)?.payload;
+    const backup = backupOf(world, 'n1');
+    const newest = backup.entries.filter(({ kind }) => kind === 'voters').at(-1)?.payload;
     expect(newest).toMatchObject({ members: { voters: [{ name: 'n1' }], learners: ['n2'] } });
     world.run(10_000, () => world.host('n2').node?.inspect().voters.length === 2);
     write(world, 'n1', 5);
-    restore(world, 'n1', copy);
+    restore(world, 'n1', backup);
     world.boot('n1');
     let led = false;
     const noticed = world.run(3000, () => {

@@ -1,7 +1,7 @@
 import type { AttributeBlock, Constraint, Group } from '@holdfast/model';
 import { describe, expect, test } from 'vitest';
 import { bootCluster, primitive } from './small-cluster.ts';
-import { SmallWorld } from './small-world.ts';
+import { InMemoryWorld } from './small-world.ts';
 
 const MEMBERS = [primitive('data'), primitive('web')];
 const SITE: Group = { kind: 'group', id: 'site', params: [], meta: [], members: MEMBERS };
@@ -30,7 +30,7 @@ const SLOW_STOPS: AttributeBlock = {
 describe('the stops that a node initiates on quorum loss (rule 15)', () => {
   // Regression test (simulator seed 200186, wide): the leader considered the resource active until the stop finished.
   test('are seen as in progress by the leader after the node rejoins, so no dependent is started', () => {
-    const world = new SmallWorld();
+    const world = new InMemoryWorld();
     bootCluster(world, ['n1', 'n2', 'n3']);
     world.configure('n1', { resources: [SITE], constraints: [THERE], options: [STOPS] });
     world.run(5000, () => world.where('web').length === 1);
@@ -51,7 +51,7 @@ describe('the stops that a node initiates on quorum loss (rule 15)', () => {
   });
 
   test('use the current default timeout, even if the instance was started with a shorter one', () => {
-    const world = new SmallWorld();
+    const world = new InMemoryWorld();
     bootCluster(world, ['n1', 'n2', 'n3']);
     const configured = { resources: [SITE], constraints: [THERE], options: [STOPS] };
     world.configure('n1', configured);

@@ -88,7 +88,7 @@ describe('a service that is renamed while the daemon of its node is stopped', ()
       cluster.run(3000);
       expect(activations(cluster)).toEqual([]);
       cluster.kill('n3', true);
-      cluster.ask({ kind: 'confirmFenced', node: 'n3', operator: 'ann', reason: 'it has no power' });
+      cluster.submit({ kind: 'confirmFenced', node: 'n3', operator: 'ann', reason: 'it has no power' });
       cluster.load('node n3 attributes standby=true');
       if (!text.includes('promotable')) expect(activations(cluster)).toHaveLength(1);
       expect(cluster.holdings().filter((each) => each.endsWith('@n3'))).toEqual([]);
@@ -303,7 +303,7 @@ describe('a refresh of a resource without a monitor', () => {
     const cluster = new CrmCluster(text);
     cluster.takeOperations();
     cluster.slow.set('n3 monitor db', 700);
-    cluster.ask({ kind: 'cleanup', refresh: true, origin: 'test' });
+    cluster.submit({ kind: 'cleanup', refresh: true, origin: 'test' });
     cluster.run(5000);
     expect(cluster.takeOperations().filter((line) => !line.includes('power'))).toEqual([]);
   });
@@ -311,7 +311,7 @@ describe('a refresh of a resource without a monitor', () => {
   test('detects that the resource was stopped manually', () => {
     const cluster = new CrmCluster(text);
     cluster.host('n3').active.delete('db');
-    cluster.ask({ kind: 'cleanup', resource: 'db', refresh: true, origin: 'test' });
+    cluster.submit({ kind: 'cleanup', resource: 'db', refresh: true, origin: 'test' });
     cluster.run(5000);
     expect(cluster.where('db')).toEqual(['n3']);
   });
@@ -325,7 +325,7 @@ describe('a refresh of a resource without a monitor', () => {
     cluster.maintenance(true);
     cluster.host(from).active.delete('db');
     cluster.host(to).active.add('db');
-    cluster.ask({ kind: 'cleanup', resource: 'db', refresh: true, origin: 'test' });
+    cluster.submit({ kind: 'cleanup', resource: 'db', refresh: true, origin: 'test' });
     cluster.run(3000);
     expect(cluster.resource('db')?.nodes).toEqual([to]);
     cluster.takeOperations();

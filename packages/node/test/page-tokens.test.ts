@@ -1,11 +1,11 @@
 import type { ApiRequest, PageAuthority, PageToken } from '@holdfast/protocol';
 import { describe, expect, test } from 'vitest';
-import { pageTokenCommand } from '../src/api/page-token-changes.ts';
+import { dashboardTokenCommand } from '../src/api/page-token-changes.ts';
 import type { NodeContext } from '../src/node-context.ts';
 import { ReplicatedState } from '../src/replicated/replicated-state.ts';
 import { readSnapshot } from '../src/replicated/snapshot-data.ts';
 import { bootCluster } from './small-cluster.ts';
-import { SmallWorld } from './small-world.ts';
+import { InMemoryWorld } from './small-world.ts';
 
 const by = { user: 'ann', host: 'n1', command: 'holdfast dashboard token' };
 const tokenOf = (id: string, expiresAtMs = 1000): PageToken => ({
@@ -51,7 +51,7 @@ describe('dashboard tokens', () => {
     // A new token is refused rather than evicting one that may be in use.
     const request = { kind: 'addPageToken', token: tokenOf('more', 5000), origin: 'ann' } as const;
     const add = (atMs: number) =>
-      pageTokenCommand({ replica: { state } as NodeContext['replica'] }, request, { atMs });
+      dashboardTokenCommand({ replica: { state } as NodeContext['replica'] }, request, { atMs });
     state.featureLevel = 3;
     expect(add(20)).toMatchObject({ ok: false, error: { code: 'REQUEST_INVALID' } });
     expect(add(1200)).toMatchObject({ kind: 'pageToken' });
@@ -59,23 +59,23 @@ describe('dashboard tokens', () => {
   });
 
   test('are created and revoked on every node, with an audit record, once all nodes support them', () => {
-    const world = new SmallWorld();
+    const world = new InMemoryWorld();
     world.featureLevels.set('n1', 2);
     bootCluster(world, ['n1', 'n2', 'n3']);
-    const ask = (request: ApiRequest) => {
+    const submit = (request: ApiRequest) => {
       const id = world.request('n1', request);
       expect(world.run(3000, () => world.answers.has(id))).toBe(true);
       const answer = world.answers.get(id);
       return answer?.ok ? 'ok' : answer?.error.code;
     };
     const add = { kind: 'addPageToken', token: tokenOf('a', 1e15), origin: 'ann', by } as const;
-    expect(ask(add)).toBe('REQUEST_INVALID');
+    expect(submit(add)).toBe('REQUEST_INVALID');
     world.kill('n1', false);
     world.run(300);
     world.featureLevels.set('n1', 3);
     world.boot('n1');
     expect(world.run(20_000, () => world.leader()?.node?.inspect().featureLevel === 3)).toBe(true);
-    expect(ask(add)).toBe('ok');
+    expect(submit(add)).toBe('ok');
     world.run(1000);
     for (const name of ['n1', 'n2', 'n3'])
       expect(
@@ -84,8 +84,8 @@ describe('dashboard tokens', () => {
           .node?.pageTokens()
           .map(({ id }) => id),
       ).toEqual(['a']);
-    expect(ask({ kind: 'revokePageToken', id: 'b', origin: 'ann', by })).toBe('NO_SUCH_OBJECT');
-    expect(ask({ kind: 'revokePageToken', id: 'a', origin: 'ann', by })).toBe('ok');
+    expect(submit({ kind: 'revokePageToken', id: 'b', origin: 'ann', by })).toBe('NO_SUCH_OBJECT');
+    expect(submit({ kind: 'revokePageToken', id: 'a', origin: 'ann', by })).toBe('ok');
     world.run(1000);
     expect(world.host('n2').node?.pageTokens()).toEqual([]);
     expect(
@@ -113,7 +113,7 @@ describe('the dashboard CA', () => {
     ({ kind: 'pageAuthority', authority: authority(key), origin: 'dashboard', by }) as const;
 
   test('is the first one proposed, on every node, and its key is not in the audit trail', () => {
-    const world = new SmallWorld();
+    const world = new InMemoryWorld();
     bootCluster(world, ['n1', 'n2', 'n3']);
     for (const [name, key] of Object.entries({ n1: 'secret-1', n2: 'secret-2' })) {
       const id = world.request(name, request(key));
@@ -130,20 +130,20 @@ describe('the dashboard CA', () => {
   });
 
   test('can be revoked and replaced before it expires, once all nodes support that', () => {
-    const world = new SmallWorld();
+    const world = new InMemoryWorld();
     for (const name of ['n1', 'n2', 'n3']) world.featureLevels.set(name, 5);
     bootCluster(world, ['n1', 'n2', 'n3']);
-    const ask = (asked: ApiRequest) => {
+    const submit = (asked: ApiRequest) => {
       const id = world.request('n1', asked);
       expect(world.run(3000, () => world.answers.has(id))).toBe(true);
       const answer = world.answers.get(id);
       return answer?.ok ? answer.value : answer?.error.code;
     };
     const end = { kind: 'endPageAuthority', origin: 'holdfast', by } as const;
-    expect(ask(end)).toBe('NO_SUCH_OBJECT');
-    ask(request('secret-1'));
-    expect(ask(end)).toBe(null);
-    expect(ask(request('secret-2'))).toEqual(authority('secret-2'));
+    expect(submit(end)).toBe('NO_SUCH_OBJECT');
+    submit(request('secret-1'));
+    expect(submit(end)).toBe(null);
+    expect(submit(request('secret-2'))).toEqual(authority('secret-2'));
     world.run(1000);
     expect(world.host('n3').node?.pageAuthority()).toEqual(authority('secret-2'));
     expect(
@@ -156,7 +156,7 @@ describe('the dashboard CA', () => {
     state.featureLevel = 4;
     state.apply(1, [{ kind: 'pageAuthority', authority: authority('k'), by, atMs: 1 }]);
     expect(
-      pageTokenCommand({ replica: { state } as NodeContext['replica'] }, end, { atMs: 1 }),
+      dashboardTokenCommand({ replica: { state } as NodeContext['replica'] }, end, { atMs: 1 }),
     ).toMatchObject({
       error: { code: 'REQUEST_INVALID' },
     });
@@ -167,7 +167,7 @@ describe('the dashboard CA', () => {
     expect(state.snapshotText()).not.toContain('pageAuthority');
     state.featureLevel = 3;
     const propose = () =>
-      pageTokenCommand({ replica: { state } as NodeContext['replica'] }, request('k'), { atMs: 1 });
+      dashboardTokenCommand({ replica: { state } as NodeContext['replica'] }, request('k'), { atMs: 1 });
     expect(propose()).toMatchObject({ ok: false, error: { code: 'REQUEST_INVALID' } });
     state.featureLevel = 4;
     expect(propose()).toMatchObject({ kind: 'pageAuthority' });

@@ -1,8 +1,8 @@
 import { type Configuration, type Constraint, EMPTY_CONFIGURATION } from '@holdfast/model';
 import { describe, expect, test } from 'vitest';
-import { Families } from '../src/leader/transitions/independent-part.ts';
+import { ResourceFamilies } from '../src/leader/transitions/independent-part.ts';
 import { bootCluster, fenceDevice, primitive } from './small-cluster.ts';
-import { SmallWorld } from './small-world.ts';
+import { InMemoryWorld } from './small-world.ts';
 
 const NAMES = ['n1', 'n2', 'n3'];
 
@@ -11,7 +11,7 @@ function prefers(resource: string, node: string): Constraint {
 }
 
 /** Returns a function that counts how often a service has become active since this call. */
-function activations(world: SmallWorld, service: string): () => number {
+function activations(world: InMemoryWorld, service: string): () => number {
   let count = 0;
   world.onActive = (each) => {
     if (each === service) count++;
@@ -20,8 +20,8 @@ function activations(world: SmallWorld, service: string): () => number {
 }
 
 describe('during a slow start', () => {
-  function slowStart(more: readonly Constraint[] = []): SmallWorld {
-    const world = new SmallWorld();
+  function slowStart(more: readonly Constraint[] = []): InMemoryWorld {
+    const world = new InMemoryWorld();
     bootCluster(world, NAMES);
     const constraints = [prefers('web', 'n2'), prefers('slow', 'n3'), ...more];
     world.configure('n1', { resources: [primitive('web'), fenceDevice()], constraints });
@@ -81,23 +81,23 @@ describe('resource families', () => {
   });
 
   test('resources that only share a template or a tag are independent', () => {
-    const families = new Families(configuration([]));
+    const families = new ResourceFamilies(configuration([]));
     expect(new Set(['a', 'b', 'c'].map((id) => families.of(id))).size).toBe(3);
   });
 
   test('an order constraint on a template, tag or bundle joins all the resources that it covers', () => {
-    const byTemplate = new Families(configuration([order('database', 'c')]));
+    const byTemplate = new ResourceFamilies(configuration([order('database', 'c')]));
     expect(new Set(['a', 'b', 'c'].map((id) => byTemplate.of(id))).size).toBe(1);
-    const byTag = new Families(configuration([order('a', 'shown')]));
+    const byTag = new ResourceFamilies(configuration([order('a', 'shown')]));
     expect(new Set(['a', 'b', 'c'].map((id) => byTag.of(id))).size).toBe(1);
-    const byBundle = new Families(configuration([order('box', 'c')]));
+    const byBundle = new ResourceFamilies(configuration([order('box', 'c')]));
     expect(byBundle.of('box-podman-0')).toBe(byBundle.of('c'));
     expect(byBundle.of('gone')).toBeUndefined();
   });
 });
 
 test('the result of an action is requested again if it was lost', () => {
-  const world = new SmallWorld();
+  const world = new InMemoryWorld();
   bootCluster(world, NAMES);
   let lost = 0;
   world.decode = (to, envelope) => ({
@@ -117,7 +117,7 @@ test('the result of an action is requested again if it was lost', () => {
 });
 
 test('a restarted daemon with many running services is probed in one round', () => {
-  const world = new SmallWorld();
+  const world = new InMemoryWorld();
   bootCluster(world, NAMES);
   const ids = Array.from({ length: 80 }, (_, at) => `s${at}`);
   const constraints = ids.map((id) => prefers(id, 'n3'));

@@ -3,7 +3,7 @@ import { computeTransition } from '@holdfast/policy-engine';
 import { describe, expect, test } from 'vitest';
 import { policyAnswer } from '../src/index.ts';
 import { bootCluster, fenceDevice, primitive } from './small-cluster.ts';
-import { SmallWorld } from './small-world.ts';
+import { InMemoryWorld } from './small-world.ts';
 
 /** Returns a primitive whose monitor has `on-fail=ignore`. */
 function tolerant(id: string): Primitive {
@@ -18,7 +18,7 @@ function tolerant(id: string): Primitive {
 describe('a transition that cannot be completed', () => {
   // Regression test (simulator seed 747): 3,000 transitions were computed in half a minute.
   test('is recomputed with a backoff, even if it cancels a monitor each time', () => {
-    const world = new SmallWorld();
+    const world = new InMemoryWorld();
     bootCluster(world, ['n1', 'n2', 'n3']);
     const pairs = [{ id: 'fe', name: 'fencing-enabled', value: 'true' }];
     const base = {
@@ -43,19 +43,19 @@ describe('a transition that cannot be completed', () => {
     ];
     world.configure('n1', { ...base, nodes });
     world.run(3000);
-    let plans = 0;
-    let ended = 0;
+    let transitions = 0;
+    let cancellations = 0;
     world.policy = (input) => {
       const answer = policyAnswer(computeTransition(input));
-      plans++;
-      if (answer.graph.synapses.some(({ action }) => action.operation === 'cancel')) ended++;
+      transitions++;
+      if (answer.graph.synapses.some(({ action }) => action.operation === 'cancel')) cancellations++;
       return answer;
     };
     world.fenceWorks = false;
     const victim = ['n3', 'n2'].find((name) => name !== home) ?? '';
     world.kill(victim, true);
     world.run(6000);
-    expect(ended).toBeGreaterThan(1);
-    expect(plans).toBeLessThan(30);
+    expect(cancellations).toBeGreaterThan(1);
+    expect(transitions).toBeLessThan(30);
   });
 });

@@ -2,12 +2,12 @@ import { type ClusterInformation, changeToJson, diffConfigurations } from '@hold
 import type { PreviewAnswer } from '@holdfast/protocol';
 import { describe, expect, test } from 'vitest';
 import { bootCluster, fenceDevice, primitive } from './small-cluster.ts';
-import { SmallWorld } from './small-world.ts';
+import { InMemoryWorld } from './small-world.ts';
 
 const NAMES = ['n1', 'n2', 'n3'];
 
-function running(): SmallWorld {
-  const world = new SmallWorld();
+function running(): InMemoryWorld {
+  const world = new InMemoryWorld();
   bootCluster(world, NAMES);
   world.configure('n1', { resources: [fenceDevice(), primitive('web')] });
   world.run(3000, () => world.where('web').length === 1);
@@ -15,7 +15,7 @@ function running(): SmallWorld {
   return world;
 }
 
-function preview(world: SmallWorld, change?: unknown): PreviewAnswer {
+function preview(world: InMemoryWorld, change?: unknown): PreviewAnswer {
   const asked = world.request('n2', { kind: 'preview', ...(change === undefined ? {} : { change }) });
   world.run(2000, () => world.answers.has(asked));
   const answer = world.answers.get(asked);

@@ -1,7 +1,7 @@
 import type { Configuration, Primitive } from '@holdfast/model';
 import { describe, expect, test } from 'vitest';
 import { bootCluster, primitive } from './small-cluster.ts';
-import { SmallWorld } from './small-world.ts';
+import { InMemoryWorld } from './small-world.ts';
 
 const INTERVAL_MS = 30_000;
 
@@ -17,8 +17,8 @@ function service(intervalMs = INTERVAL_MS): Primitive {
 }
 
 /** Returns a one-node cluster, 5 s after the last monitor of `web`. The default interval is 30 s. */
-function cluster(intervalMs = INTERVAL_MS): SmallWorld {
-  const world = new SmallWorld();
+function cluster(intervalMs = INTERVAL_MS): InMemoryWorld {
+  const world = new InMemoryWorld();
   bootCluster(world, ['n1']);
   world.configure('n1', { resources: [service(intervalMs)] });
   expect(world.run(5000, () => world.where('web').length === 1)).toBe(true);
@@ -27,26 +27,26 @@ function cluster(intervalMs = INTERVAL_MS): SmallWorld {
 }
 
 /** Kills the service and reports the exit to the node, as the process watcher would. */
-function end(world: SmallWorld): void {
+function killService(world: InMemoryWorld): void {
   const host = world.host('n1');
   host.active.delete('web');
   world.feed(host, { kind: 'processEnded', resource: 'web' });
 }
 
 /** Returns the times at which the exit was logged, either as a failed monitor or as a process exit. */
-function tellings(world: SmallWorld): number[] {
-  const told = world.host('n1').logs.filter((line) => / (operation-failed|process-ended) /.test(line));
-  return told.map((line) => Number(line.split(' ')[0]));
+function reportTimes(world: InMemoryWorld): number[] {
+  const lines = world.host('n1').logs.filter((line) => / (operation-failed|process-ended) /.test(line));
+  return lines.map((line) => Number(line.split(' ')[0]));
 }
 
-function failures(world: SmallWorld): string[] {
+function failures(world: InMemoryWorld): string[] {
   return world.host('n1').logs.filter((line) => line.includes('operation-failed'));
 }
 
 describe("the exit of a service's process", () => {
   test('triggers an immediate monitor, whose failure is counted against the recurring monitor', () => {
     const world = cluster();
-    end(world);
+    killService(world);
     expect(world.run(200, () => world.where('web').length === 1)).toBe(true);
     expect(failures(world)).toHaveLength(1);
     const attributes = Object.keys(world.host('n1').node?.attributesOf('n1') ?? {});
@@ -66,8 +66,8 @@ describe("the exit of a service's process", () => {
 
   test('triggers an immediate monitor only a few times per interval if it keeps recurring', () => {
     const world = cluster();
-    world.onActive = () => world.after(50, () => end(world));
-    end(world);
+    world.onActive = () => world.after(50, () => killService(world));
+    killService(world);
     world.run(INTERVAL_MS);
     const inOne = failures(world).length;
     expect(inOne).toBeGreaterThanOrEqual(3);
@@ -80,7 +80,7 @@ describe("the exit of a service's process", () => {
     const world = cluster();
     world.configure('n1', { resources: [service()], ...MAINTENANCE });
     world.run(2000);
-    end(world);
+    killService(world);
     world.run(2 * INTERVAL_MS);
     expect(world.where('web')).toEqual([]);
     expect(world.host('n1').logs.filter((line) => line.includes(' process-ended '))).toHaveLength(1);
@@ -89,7 +89,7 @@ describe("the exit of a service's process", () => {
   test('is always detected within a minute, however long the monitor interval is', () => {
     const world = cluster(600_000);
     for (let death = 1; death <= 8; death++) {
-      end(world);
+      killService(world);
       expect(world.run(60_100, () => world.where('web').length === 1)).toBe(true);
       expect(failures(world)).toHaveLength(death);
       world.run(1000);
@@ -108,24 +108,24 @@ describe('a process exit is logged regardless of its timing', () => {
       if (monitorMs > 5) world.slow.set('n1 monitor web', monitorMs);
       world.configure('n1', { resources: [service()], ...MAINTENANCE });
       world.run(moment);
-      end(world);
+      killService(world);
       world.run(2000);
-      expect(tellings(world), `${moment} ms after the change`).not.toEqual([]);
+      expect(reportTimes(world), `${moment} ms after the change`).not.toEqual([]);
     }
   });
 
   test('while the service is starting and has no monitor yet', () => {
     for (const moment of MOMENTS) {
-      const world = new SmallWorld();
+      const world = new InMemoryWorld();
       bootCluster(world, ['n1']);
       let isFirst = true;
       world.onActive = () => {
-        if (isFirst) world.after(moment, () => end(world));
+        if (isFirst) world.after(moment, () => killService(world));
         isFirst = false;
       };
       world.configure('n1', { resources: [service()] });
       world.run(5000);
-      expect(tellings(world), `${moment} ms after the start`).not.toEqual([]);
+      expect(reportTimes(world), `${moment} ms after the start`).not.toEqual([]);
       expect(world.where('web')).toEqual(['n1']);
     }
   });
@@ -149,7 +149,7 @@ describe('a process exit is logged regardless of its timing', () => {
       world.boot('n1');
       world.run(5000, () => world.host('n1').node?.inspect().role === 'leader');
       world.run(moment);
-      end(world);
+      killService(world);
       expect(world.run(5000, () => world.where('web').length === 1)).toBe(true);
     }
   });
@@ -158,9 +158,9 @@ describe('a process exit is logged regardless of its timing', () => {
     const world = cluster();
     world.request('n1', { kind: 'cleanup', resource: 'web', refresh: true, origin: 'test' });
     world.run(1);
-    end(world);
+    killService(world);
     expect(world.run(5000, () => world.where('web').length === 1)).toBe(true);
-    expect(tellings(world)).not.toEqual([]);
+    expect(reportTimes(world)).not.toEqual([]);
   });
 
   test('except while the service is being stopped', () => {
@@ -172,6 +172,6 @@ describe('a process exit is logged regardless of its timing', () => {
     world.feed(world.host('n1'), { kind: 'processEnded', resource: 'web' });
     world.run(5000);
     expect(world.where('web')).toEqual([]);
-    expect(tellings(world)).toEqual([]);
+    expect(reportTimes(world)).toEqual([]);
   });
 });

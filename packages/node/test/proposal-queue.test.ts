@@ -7,7 +7,7 @@ const urgent: ReplicatedCommand = { kind: 'admit', node: 'n1', incarnation: 1, l
 const proposal = (command: ReplicatedCommand) => ({ commands: [command], decided: undefined });
 
 /** Returns a queue with a configuration change in flight at index 7. The tests start at commit index 6. */
-function withOneUnderWay(): ProposalQueue {
+function withOneInFlight(): ProposalQueue {
   const queue = new ProposalQueue();
   queue.placed(proposal(change), 7);
   return queue;
@@ -22,7 +22,7 @@ describe('the proposal queue', () => {
   });
 
   test('batches the changes that arrive while one is in flight, until that one is committed', () => {
-    const queue = withOneUnderWay();
+    const queue = withOneInFlight();
     queue.add(proposal(change));
     queue.gather(1000, 6);
     queue.add(proposal(change));
@@ -35,7 +35,7 @@ describe('the proposal queue', () => {
   });
 
   test('holds a change no longer than the maximum delay', () => {
-    const queue = withOneUnderWay();
+    const queue = withOneInFlight();
     queue.add(proposal(change));
     queue.gather(1000, 6);
     expect(queue.nextDeadlineMs()).toBe(1005);
@@ -44,7 +44,7 @@ describe('the proposal queue', () => {
   });
 
   test('waits briefly for a second change after a batch of two', () => {
-    const queue = withOneUnderWay();
+    const queue = withOneInFlight();
     queue.placed(proposal(change), 8);
     queue.gather(999, 8);
     queue.add(proposal(change));
@@ -56,7 +56,7 @@ describe('the proposal queue', () => {
   });
 
   test('waits briefly after a commit for the clients just served, if a change is already queued', () => {
-    const queue = withOneUnderWay();
+    const queue = withOneInFlight();
     queue.add(proposal(change));
     queue.gather(996, 6);
     queue.gather(999, 7);
@@ -67,7 +67,7 @@ describe('the proposal queue', () => {
   });
 
   test('proposes a change alone if the expected second one does not arrive', () => {
-    const queue = withOneUnderWay();
+    const queue = withOneInFlight();
     queue.placed(proposal(change), 8);
     queue.gather(999, 8);
     queue.add(proposal(change));
@@ -83,7 +83,7 @@ describe('the proposal queue', () => {
   });
 
   test('flushes the queued changes immediately along with an urgent command', () => {
-    const queue = withOneUnderWay();
+    const queue = withOneInFlight();
     queue.add(proposal(change));
     queue.gather(1000, 6);
     queue.add(proposal(urgent));
@@ -93,7 +93,7 @@ describe('the proposal queue', () => {
   });
 
   test('does not wait for the in-flight proposals of a previous leadership', () => {
-    const queue = withOneUnderWay();
+    const queue = withOneInFlight();
     queue.forgetPlaced();
     queue.add(proposal(change));
     queue.gather(1000, 6);

@@ -1,7 +1,7 @@
 import type { AttributeBlock, Clone, Constraint, Primitive } from '@holdfast/model';
 import { describe, expect, test } from 'vitest';
 import { bootCluster, fenceDevice, primitive } from './small-cluster.ts';
-import { SmallWorld } from './small-world.ts';
+import { InMemoryWorld } from './small-world.ts';
 
 const FENCING = [block('o', { 'fencing-enabled': 'true' })];
 
@@ -14,15 +14,18 @@ function on(node: string, resource = 'web', score = '100'): Constraint {
 }
 
 /** Returns a settled cluster of three nodes. */
-function cluster(resources: readonly (Primitive | Clone)[], constraints: readonly Constraint[]): SmallWorld {
-  const world = new SmallWorld();
+function cluster(
+  resources: readonly (Primitive | Clone)[],
+  constraints: readonly Constraint[],
+): InMemoryWorld {
+  const world = new InMemoryWorld();
   bootCluster(world, ['n1', 'n2', 'n3']);
   world.configure('n1', { resources: [...resources, fenceDevice()], constraints, options: FENCING });
   world.run(5000);
   return world;
 }
 
-function ask(world: SmallWorld, resource: string, refresh: boolean): void {
+function requestCleanup(world: InMemoryWorld, resource: string, refresh: boolean): void {
   world.request('n1', { kind: 'cleanup', resource, refresh, origin: 'test' });
 }
 
@@ -31,16 +34,16 @@ describe('a refresh', () => {
     const world = cluster([primitive('web')], [on('n3')]);
     expect(world.where('web')).toEqual(['n3']);
     world.host('n2').active.add('web');
-    ask(world, 'web', false);
+    requestCleanup(world, 'web', false);
     world.run(3000);
     expect(world.where('web')).toEqual(['n2', 'n3']);
-    ask(world, 'web', true);
+    requestCleanup(world, 'web', true);
     world.run(5000);
     expect(world.where('web')).toHaveLength(1);
   });
 
   test('waits for the probes of all nodes before starting a resource again', () => {
-    const world = new SmallWorld();
+    const world = new InMemoryWorld();
     bootCluster(world, ['n1', 'n2', 'n3']);
     for (const name of ['n1', 'n2', 'n3']) world.faults.set(`${name} start web`, 1);
     world.configure('n1', { resources: [primitive('web'), fenceDevice()], options: FENCING });
@@ -51,21 +54,21 @@ describe('a refresh', () => {
     world.host('n2').active.add('web');
     world.pause('n2');
     world.after(400, () => world.resume('n2'));
-    let most = 0;
+    let maxActive = 0;
     world.onActive = () => {
-      most = Math.max(most, world.where('web').length);
+      maxActive = Math.max(maxActive, world.where('web').length);
     };
-    ask(world, 'web', true);
+    requestCleanup(world, 'web', true);
     world.run(5000);
-    expect([most, world.where('web')]).toEqual([0, ['n2']]);
+    expect([maxActive, world.where('web')]).toEqual([0, ['n2']]);
   });
 
   test('does not restart a running resource or start one twice during a transition', () => {
     for (let afterMs = 0; afterMs <= 120; afterMs += 12) {
       const world = cluster([primitive('web')], [on('n3')]);
-      let most = 0;
+      let maxActive = 0;
       world.onActive = () => {
-        most = Math.max(most, world.where('web').length);
+        maxActive = Math.max(maxActive, world.where('web').length);
       };
       world.configure('n1', {
         resources: [primitive('web'), fenceDevice()],
@@ -73,9 +76,9 @@ describe('a refresh', () => {
         options: FENCING,
       });
       world.run(afterMs);
-      ask(world, 'web', true);
+      requestCleanup(world, 'web', true);
       world.run(5000);
-      expect([afterMs, most, world.where('web')]).toEqual([afterMs, 1, ['n2']]);
+      expect([afterMs, maxActive, world.where('web')]).toEqual([afterMs, 1, ['n2']]);
       const starts = world.trail.filter((line) => line.endsWith(' start web'));
       expect([afterMs, starts.length]).toEqual([afterMs, 2]);
       // The resource must be monitored on its new node.
@@ -97,7 +100,7 @@ describe('a refresh', () => {
       const before = world.trail.length;
       world.configure('n1', { resources: [machine, fenceDevice()], constraints, options: FENCING });
       world.run(afterMs);
-      ask(world, 'vm', true);
+      requestCleanup(world, 'vm', true);
       world.run(5000);
       const done = world.trail.slice(before).map((line) => line.split(' ').slice(1).join(' '));
       expect([afterMs, world.where('vm'), done]).toEqual([
@@ -112,24 +115,22 @@ describe('a refresh', () => {
     const meta = [block('m', { 'globally-unique': 'true', 'clone-max': '2' })];
     const clone: Clone = { kind: 'clone', id: 'all', child: primitive('web'), meta, params: [] };
     const world = cluster([clone], []);
-    const [place = ''] = world.where('web:1');
+    const [node = ''] = world.where('web:1');
     const failures = () =>
-      Object.keys(world.host(place).node?.attributesOf(place) ?? {}).filter((name) =>
-        name.startsWith('fail'),
-      );
-    world.faults.set(`${place} monitor web:1`, 1);
+      Object.keys(world.host(node).node?.attributesOf(node) ?? {}).filter((name) => name.startsWith('fail'));
+    world.faults.set(`${node} monitor web:1`, 1);
     world.run(1500);
     world.faults.clear();
     world.run(1000);
     expect(failures()).toEqual(['fail-count-web:1#monitor_1000']);
-    ask(world, 'all', false);
+    requestCleanup(world, 'all', false);
     world.run(1000);
     expect(failures()).toEqual([]);
     const probes = new Set<string>();
     world.onRun = (host, { operation, intervalMs, resource }) => {
       if (operation === 'monitor' && intervalMs === 0) probes.add(`${host} ${resource}`);
     };
-    ask(world, 'web', true);
+    requestCleanup(world, 'web', true);
     world.run(1000);
     expect(probes.size).toBe(4);
   });
@@ -142,13 +143,13 @@ test('a cleanup does not hide the promoted instance of a unique clone from a lat
   const meta = [block('c', { promotable: 'true', 'globally-unique': 'true', 'clone-max': '3' })];
   const clone: Clone = { kind: 'clone', id: 'all', child: { ...child, operations }, meta, params: [] };
   const world = cluster([clone], []);
-  const [copy = ''] = world.host('n2').active;
-  const score = { kind: 'attribute', node: 'n2', name: `master-${copy}`, value: '10' } as const;
+  const [instance = ''] = world.host('n2').active;
+  const score = { kind: 'attribute', node: 'n2', name: `master-${instance}`, value: '10' } as const;
   world.request('n1', { ...score, lifetime: 'reboot', origin: 'test' });
   world.run(3000);
-  world.faults.set(`n2 monitor ${copy}`, 9);
+  world.faults.set(`n2 monitor ${instance}`, 9);
   world.run(2500);
-  world.faults.set(`n2 monitor ${copy}`, 8);
+  world.faults.set(`n2 monitor ${instance}`, 8);
   world.run(3000);
   world.kill('n1', false);
   world.run(500);

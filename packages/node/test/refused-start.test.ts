@@ -1,7 +1,7 @@
 import type { Constraint } from '@holdfast/model';
 import { describe, expect, test } from 'vitest';
 import { bootCluster, fenceDevice, primitive } from './small-cluster.ts';
-import { SmallWorld } from './small-world.ts';
+import { InMemoryWorld } from './small-world.ts';
 
 function prefers(resource: string, node: string): Constraint {
   return { kind: 'location', id: `${resource}-on`, resource, node, score: '100', sets: [], rules: [] };
@@ -10,7 +10,7 @@ function prefers(resource: string, node: string): Constraint {
 describe('a start that an ownership record blocks for a long time', () => {
   // Regression test (simulator seed 729): no resource at all was started for four minutes.
   test('does not block other starts, even on the node where the instance may be active', () => {
-    const world = new SmallWorld();
+    const world = new InMemoryWorld();
     bootCluster(world, ['n1', 'n2', 'n3']);
     const pairs = [{ id: 'fe', name: 'fencing-enabled', value: 'true' }];
     const options = [{ id: 'o', rules: [], pairs }];

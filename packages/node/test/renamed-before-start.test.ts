@@ -10,7 +10,7 @@ import { describe, expect, test } from 'vitest';
 import { policyAnswer } from '../src/index.ts';
 import { CrmCluster, FENCING, service } from './crm-cluster.ts';
 import { bootCluster, fenceDevice, primitive } from './small-cluster.ts';
-import { SmallWorld } from './small-world.ts';
+import { InMemoryWorld } from './small-world.ts';
 
 /** Returns a virtual IP whose agent identifies it by the parameter `at` alone. */
 function address(id: string): Primitive {
@@ -28,8 +28,8 @@ const ON_N3: LocationConstraint = {
   rules: [],
 };
 
-function cluster(): SmallWorld {
-  const world = new SmallWorld();
+function cluster(): InMemoryWorld {
+  const world = new InMemoryWorld();
   world.byParameter = true;
   world.policy = (input) => policyAnswer(computeTransition(input));
   bootCluster(world, ['n1', 'n2', 'n3']);
@@ -39,7 +39,7 @@ function cluster(): SmallWorld {
 }
 
 /** Returns a cluster in which `old` is granted to n3, but the start command to n3 was lost. */
-function promised(resource: Resource = address('old')): SmallWorld {
+function grantedButNotStarted(resource: Resource = address('old')): InMemoryWorld {
   const world = cluster();
   let isOrdered = false;
   world.decode = (to, envelope) => {
@@ -56,7 +56,7 @@ function promised(resource: Resource = address('old')): SmallWorld {
   return world;
 }
 
-function rename(world: SmallWorld): void {
+function rename(world: InMemoryWorld): void {
   const operations = [
     { kind: 'delete' as const, entityKind: 'constraint' as const, id: 'on-n3' },
     { kind: 'delete' as const, entityKind: 'resource' as const, id: 'old' },
@@ -72,7 +72,7 @@ function rename(world: SmallWorld): void {
 
 describe('a service renamed while the daemon of its assigned node is down', () => {
   test('starts even though the start command never reached that node', () => {
-    const world = promised();
+    const world = grantedButNotStarted();
     world.kill('n3', false);
     rename(world);
     world.boot('n3');
@@ -81,9 +81,9 @@ describe('a service renamed while the daemon of its assigned node is down', () =
 
   test('runs only once even though that node had not persisted its start', () => {
     const world = cluster();
-    let most = 0;
+    let maxActive = 0;
     world.onActive = () => {
-      most = Math.max(most, world.where('Dummy a').length);
+      maxActive = Math.max(maxActive, world.where('Dummy a').length);
     };
     world.configure('n1', { resources: [address('old')], constraints: [ON_N3] });
     expect(world.run(5000, () => world.where('Dummy a').length === 1)).toBe(true);
@@ -91,7 +91,7 @@ describe('a service renamed while the daemon of its assigned node is down', () =
     rename(world);
     world.boot('n3');
     world.run(15_000);
-    expect([most, world.where('Dummy a').length]).toEqual([1, 1]);
+    expect([maxActive, world.where('Dummy a').length]).toEqual([1, 1]);
     const reports = world.leader()?.node?.status()?.resources ?? [];
     expect(reports.map(({ id, nodes }) => [id, nodes])).toEqual([
       ['power', ['n1']],
@@ -116,7 +116,7 @@ describe('the primitive of a unique clone, renamed while the daemon of its owner
     ['as the child of the clone', (id: string) => unique(address(id))],
     ['as a member of a cloned group', (id: string) => unique(inGroup(address(id)))],
   ])('starts %s, though the start command had never reached that node', (_, pool) => {
-    const world = promised(pool('old'));
+    const world = grantedButNotStarted(pool('old'));
     world.kill('n3', false);
     const entity = { kind: 'resource' as const, value: pool('new') };
     const change = changeToJson({ operations: [{ kind: 'put', entity }] });

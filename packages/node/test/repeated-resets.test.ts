@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { bootCluster, fenceDevice, primitive } from './small-cluster.ts';
-import { SmallWorld } from './small-world.ts';
+import { InMemoryWorld } from './small-world.ts';
 
 // Regression test: the node was reset every twelve seconds, and its services failed over and back each time.
 test.each([
@@ -9,7 +9,7 @@ test.each([
 ])(
   'in a cluster of %s nodes, one whose network fails every few seconds is not reset indefinitely',
   (_count, names) => {
-    const world = new SmallWorld();
+    const world = new InMemoryWorld();
     world.rebootMs = 5000;
     bootCluster(world, names);
     world.configure('n1', { resources: [fenceDevice(), ...['a', 'b'].map(primitive)] });

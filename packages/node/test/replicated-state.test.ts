@@ -1,4 +1,4 @@
-import { changeToJson, finish } from '@holdfast/model';
+import { changeToJson, runToCompletion } from '@holdfast/model';
 import { describe, expect, test } from 'vitest';
 import type { ReplicatedCommand } from '../src/index.ts';
 import { ReplicatedState } from '../src/replicated/replicated-state.ts';
@@ -72,7 +72,7 @@ describe('replicated state', () => {
     log.add(by('n1', 2), by('n2', 1));
     expect(owner()).toBe('n1');
     const restored = new ReplicatedState();
-    restored.restore(finish(readSnapshot(log.state.snapshotText())));
+    restored.restore(runToCompletion(readSnapshot(log.state.snapshotText())));
     expect(owner(restored)).toBe('n1');
     log.add({ ...proof('n1', 2), method: 'fabric' } as ReplicatedCommand, by('n2', 1));
     expect(owner()).toBe('n1');
@@ -100,13 +100,19 @@ describe('replicated state', () => {
 
   test('rule 11: a delayed watchdog announcement does not override a newer one', () => {
     const log = new Log();
-    const word = (round: number, timeoutMs: number | null) =>
+    const announcement = (round: number, timeoutMs: number | null) =>
       ({ kind: 'watchdog', node: 'n1', incarnation: 1, timeoutMs, round }) as const;
-    log.add(member('n1'), admit('n1', 1), word(1, 5000), word(2, null), word(1, 5000));
+    log.add(
+      member('n1'),
+      admit('n1', 1),
+      announcement(1, 5000),
+      announcement(2, null),
+      announcement(1, 5000),
+    );
     expect(log.state.members.get('n1')).toMatchObject({ watchdogMs: null, watchdogRound: 2 });
-    log.add(admit('n1', 2), word(1, 5000));
+    log.add(admit('n1', 2), announcement(1, 5000));
     expect(log.state.members.get('n1')?.watchdogMs).toBeNull();
-    log.add({ ...word(1, 5000), incarnation: 2 });
+    log.add({ ...announcement(1, 5000), incarnation: 2 });
     expect(log.state.members.get('n1')?.watchdogMs).toBe(5000);
   });
 
@@ -140,7 +146,7 @@ describe('replicated state', () => {
       delete each.outdated;
     }
     const restored = new ReplicatedState();
-    restored.restore(finish(readSnapshot(JSON.stringify(snapshot))));
+    restored.restore(runToCompletion(readSnapshot(JSON.stringify(snapshot))));
     expect(restored.members.get('n1')).toMatchObject({ status: 'admitted', life: null, outdated: false });
   });
 
@@ -246,7 +252,7 @@ describe('replicated state', () => {
     log.add({ kind: 'ticket', ...invitation });
     const text = log.state.snapshotText();
     expect(JSON.parse(text).tickets).toEqual([invitation]);
-    log.state.restore(finish(readSnapshot(text)));
+    log.state.restore(runToCompletion(readSnapshot(text)));
     expect(log.add(member('n2', 't1'))).toEqual(['ok']);
   });
 
@@ -274,7 +280,7 @@ describe('replicated state', () => {
     for (const log of [first, second]) log.add(member('n1'), admit('n1', 1), grant('web', 'n1', 1));
     expect(second.state.hash).toBe(first.state.hash);
     const restored = new ReplicatedState();
-    restored.restore(finish(readSnapshot(first.state.snapshotText())));
+    restored.restore(runToCompletion(readSnapshot(first.state.snapshotText())));
     const after = [proof('n1', 1)];
     restored.apply(2, after);
     first.add(...after);

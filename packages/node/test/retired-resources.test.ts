@@ -11,10 +11,10 @@ function address(id: string, values: Record<string, string>): Primitive {
 }
 
 /** Returns the generated orderings as "deleted new": the new resource starts after the deleted one stops. */
-function heirsAfter(before: readonly Primitive[], after: readonly Primitive[]): string[] {
+function orderingsAfter(before: readonly Primitive[], after: readonly Primitive[]): string[] {
   const [old, next] = [before, after].map((resources) => ({ ...EMPTY_CONFIGURATION, resources }));
   const retired = new RetiredResources();
-  retired.follow(old!, next!, { holdings: new Holdings(), members: new Map() });
+  retired.update(old!, next!, { holdings: new Holdings(), members: new Map() });
   const { constraints } = withRemoved(next!, new Map(retired.entries()));
   return constraints.flatMap((each) => (each.kind === 'order' ? [`${each.first} ${each.then}`] : []));
 }
@@ -22,26 +22,26 @@ function heirsAfter(before: readonly Primitive[], after: readonly Primitive[]): 
 test('a deleted service is ordered before its renamed successor, but not before unrelated services', () => {
   const [one, two] = [address('one', { ip: '10.0.0.1', nic: 'eth0' }), address('two', { nic: 'eth0' })];
   const renamed = address('new', { ip: '10.0.0.1', nic: 'eth0' });
-  expect(heirsAfter([one, two], [two])).toEqual([]);
-  expect(heirsAfter([one, two], [two, renamed])).toEqual(['one new']);
+  expect(orderingsAfter([one, two], [two])).toEqual([]);
+  expect(orderingsAfter([one, two], [two, renamed])).toEqual(['one new']);
   const other = address('two', { nic: 'eth0', cidr_netmask: '24', label: 'a' });
-  expect(heirsAfter([one, two], [other])).toEqual([]);
+  expect(orderingsAfter([one, two], [other])).toEqual([]);
   const taken = address('two', { ip: '10.0.0.1', nic: 'eth0' });
-  expect(heirsAfter([one, two], [taken])).toEqual(['one two']);
+  expect(orderingsAfter([one, two], [taken])).toEqual(['one two']);
 });
 
 test('without parameters, only a newly added resource can be a renamed service', () => {
   const [one, two, three] = ['one', 'two', 'three'].map(primitive) as [Primitive, Primitive, Primitive];
-  expect(heirsAfter([one, two], [two])).toEqual([]);
-  expect(heirsAfter([one, two], [{ ...two, description: 'changed' }])).toEqual([]);
-  expect(heirsAfter([one, two], [two, three])).toEqual(['one three']);
+  expect(orderingsAfter([one, two], [two])).toEqual([]);
+  expect(orderingsAfter([one, two], [{ ...two, description: 'changed' }])).toEqual([]);
+  expect(orderingsAfter([one, two], [two, three])).toEqual(['one three']);
 });
 
 test('a resource that was kept stopped to replace the deleted one waits for it to stop', () => {
   const pairs = [{ id: 'r', name: 'target-role', value: 'Stopped' }];
   const [one, two] = [primitive('one'), primitive('two')];
   const ready = { ...two, meta: [{ id: 'm', rules: [], pairs }] };
-  expect(heirsAfter([one, ready], [two])).toEqual(['one two']);
+  expect(orderingsAfter([one, ready], [two])).toEqual(['one two']);
   const group = {
     kind: 'group',
     id: 'g',
@@ -49,14 +49,14 @@ test('a resource that was kept stopped to replace the deleted one waits for it t
     meta: ready.meta,
     params: [],
   } as unknown as Primitive;
-  expect(heirsAfter([one, group], [two])).toEqual(['one two']);
+  expect(orderingsAfter([one, group], [two])).toEqual(['one two']);
 });
 
 // Regression test: the transition had 250,000 constraints, which made a ten-node cluster lose one leader after another.
 test('deleting half of a thousand similar services does not create a constraint for each pair', () => {
   const all = Array.from({ length: 1000 }, (_, at) => primitive(`d${at}`));
   const before = process.threadCpuUsage();
-  expect(heirsAfter(all, all.slice(500))).toEqual([]);
+  expect(orderingsAfter(all, all.slice(500))).toEqual([]);
   const { user } = process.threadCpuUsage(before);
   expect(user / 1000).toBeLessThan(100);
 });

@@ -1,7 +1,7 @@
 import { type AttributeBlock, type Constraint, changeToJson } from '@holdfast/model';
 import { describe, expect, test } from 'vitest';
 import { bootCluster, primitive } from './small-cluster.ts';
-import { SmallWorld } from './small-world.ts';
+import { InMemoryWorld } from './small-world.ts';
 
 const NAMES = ['n1', 'n2', 'n3'];
 /** Keeps `web` away from n1, which bootstrapped the cluster and is the leader. */
@@ -23,13 +23,13 @@ function timeout(value: string): AttributeBlock {
   return { id: 'cib-bootstrap-options', rules: [], pairs };
 }
 
-function setTimeout(world: SmallWorld, value: string): void {
+function setTimeout(world: InMemoryWorld, value: string): void {
   const operations = [{ kind: 'put' as const, entity: { kind: 'options' as const, value: timeout(value) } }];
   world.request('n1', { kind: 'change', change: changeToJson({ operations }), origin: 'test' });
 }
 
-function running(): SmallWorld {
-  const world = new SmallWorld();
+function running(): InMemoryWorld {
+  const world = new InMemoryWorld();
   bootCluster(world, NAMES);
   world.configure('n1', { resources: [primitive('web')], constraints: [PREFERS], options: [timeout('2s')] });
   world.run(5000, () => world.where('web').length === 1);
@@ -54,7 +54,7 @@ describe('rule 11: watchdog fencing', () => {
   });
 
   test('the status of a sole voter with a watchdog does not warn about missing fencing', () => {
-    const world = new SmallWorld();
+    const world = new InMemoryWorld();
     bootCluster(world, ['n1']);
     world.configure('n1', { resources: [primitive('web')], options: [timeout('2s')] });
     world.run(8000);
@@ -64,15 +64,15 @@ describe('rule 11: watchdog fencing', () => {
   test('an isolated node is reset by its watchdog before the majority recovers its resources', () => {
     const world = running();
     const [victim = ''] = world.where('web');
-    let most = 0;
+    let maxActive = 0;
     world.onActive = () => {
-      most = Math.max(most, world.where('web').length);
+      maxActive = Math.max(maxActive, world.where('web').length);
     };
     // The stop fails, so only the watchdog can terminate the service on the victim.
     world.faults.set(`${victim} stop web`, 1);
     world.isolate(victim);
     expect(world.run(15_000, () => world.where('web').some((name) => name !== victim))).toBe(true);
-    expect(most).toBe(1);
+    expect(maxActive).toBe(1);
     expect(world.host(victim).node).toBeNull();
   });
 
@@ -91,9 +91,9 @@ describe('rule 11: watchdog fencing', () => {
       const world = running();
       const [victim = ''] = world.where('web');
       expect(world.leader()?.name).not.toBe(victim);
-      let most = 0;
+      let maxActive = 0;
       world.onActive = () => {
-        most = Math.max(most, world.where('web').length);
+        maxActive = Math.max(maxActive, world.where('web').length);
       };
       // The victim applies the new configuration, but is isolated before the leader receives its announcement.
       for (const name of NAMES) if (name !== victim) world.cuts.add(`${victim}>${name}`);
@@ -101,7 +101,7 @@ describe('rule 11: watchdog fencing', () => {
       world.run(300);
       world.isolate(victim);
       expect(world.run(15_000, () => world.where('web').some((name) => name !== victim))).toBe(true);
-      expect(most).toBe(1);
+      expect(maxActive).toBe(1);
     },
   );
 
@@ -140,17 +140,19 @@ describe('rule 11: watchdog fencing', () => {
     for (const name of NAMES) world.slow.set(`${name} monitor web`, 60_000);
     world.run(500);
     world.boot(victim);
-    expect(world.run(5000, () => world.host(victim).watchdogLife === world.host(victim).life)).toBe(true);
+    expect(world.run(5000, () => world.host(victim).watchdogOwner === world.host(victim).generation)).toBe(
+      true,
+    );
     world.run(1000);
     expect(world.where('web')).toEqual([victim]);
     world.isolate(victim);
-    let most = 0;
+    let maxActive = 0;
     world.onActive = () => {
-      most = Math.max(most, world.where('web').length);
+      maxActive = Math.max(maxActive, world.where('web').length);
     };
     world.slow.clear();
     world.run(20_000, () => world.where('web').some((name) => name !== victim));
     expect(world.where('web')).not.toContain(victim);
-    expect(most).toBe(1);
+    expect(maxActive).toBe(1);
   });
 });

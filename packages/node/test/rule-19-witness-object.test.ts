@@ -2,10 +2,10 @@ import { describe, expect, test } from 'vitest';
 import { type StoreReply, type StoreRequest, witnessExchange } from '../src/index.ts';
 import { configure, service } from './operated-cluster.ts';
 import { bootCluster } from './small-cluster.ts';
-import { SmallWorld } from './small-world.ts';
+import { InMemoryWorld } from './small-world.ts';
 
 /** Two nodes with watchdogs and a witness object; `db` runs on n1. */
-class Pair extends SmallWorld {
+class Pair extends InMemoryWorld {
   readonly objects = new Map<string, string>();
   isAtomic = true;
   /** Nodes that cannot reach the object store. */

@@ -3,7 +3,7 @@ import { computeTransition } from '@holdfast/policy-engine';
 import { describe, expect, test } from 'vitest';
 import { policyAnswer } from '../src/index.ts';
 import { bootCluster, fenceDevice, primitive } from './small-cluster.ts';
-import { SmallWorld } from './small-world.ts';
+import { InMemoryWorld } from './small-world.ts';
 
 const NAMES = ['n1', 'n2', 'n3'];
 
@@ -26,15 +26,15 @@ function putDisguised(at: string) {
   ] as const;
 }
 
-function cluster(): SmallWorld {
-  const world = new SmallWorld();
+function cluster(): InMemoryWorld {
+  const world = new InMemoryWorld();
   world.byParameter = true;
   world.policy = (input) => policyAnswer(computeTransition(input));
   bootCluster(world, NAMES);
   return world;
 }
 
-function running(at = 'a'): { world: SmallWorld; where: string; other: string } {
+function running(at = 'a'): { world: InMemoryWorld; where: string; other: string } {
   const world = cluster();
   world.configure('n1', { resources: [fenceDevice(), address('vip', at)] });
   expect(world.run(8000, () => world.where(`Dummy ${at}`).length === 1)).toBe(true);
@@ -43,7 +43,7 @@ function running(at = 'a'): { world: SmallWorld; where: string; other: string } 
   return { world, where, other: NAMES.find((name) => name !== where) ?? '' };
 }
 
-function remove(world: SmallWorld, through: string, ...ids: string[]): void {
+function remove(world: InMemoryWorld, through: string, ...ids: string[]): void {
   const operations = ids.map((id) => ({ kind: 'delete' as const, entityKind: 'resource' as const, id }));
   const change = changeToJson({ operations });
   const request = world.request(through, { kind: 'change', change, origin: 'test' });
@@ -52,11 +52,11 @@ function remove(world: SmallWorld, through: string, ...ids: string[]): void {
 }
 
 /** Returns the services that are active on any host. */
-function everything(world: SmallWorld): string[] {
+function everything(world: InMemoryWorld): string[] {
   return [...world.hosts.values()].flatMap(({ active }) => [...active]).sort();
 }
 
-function boots(world: SmallWorld): number[] {
+function boots(world: InMemoryWorld): number[] {
   return [...world.hosts.values()].map((host) => host.boots);
 }
 
@@ -86,13 +86,13 @@ describe('an instance is stopped with the parameters that it was started with', 
   test.each([
     [
       'changed',
-      (world: SmallWorld, at: string) => void world.configure(at, { resources: [address('vip', 'b')] }),
+      (world: InMemoryWorld, at: string) => void world.configure(at, { resources: [address('vip', 'b')] }),
       ['Dummy b'],
     ],
-    ['deleted', (world: SmallWorld, at: string) => remove(world, at, 'vip'), []],
+    ['deleted', (world: InMemoryWorld, at: string) => remove(world, at, 'vip'), []],
     [
       'given another agent',
-      (world: SmallWorld, at: string) =>
+      (world: InMemoryWorld, at: string) =>
         void world.configure(at, { resources: [address('vip', 'a', { type: 'Other' })] }),
       ['Other a'],
     ],
@@ -153,10 +153,10 @@ describe('an instance is stopped with the parameters that it was started with', 
 
 describe('a resource that is deleted while it is running', () => {
   /** Returns the service events from position `from` of the trail, without times and hosts. */
-  const since = (world: SmallWorld, from: number) =>
+  const since = (world: InMemoryWorld, from: number) =>
     world.trail.slice(from).map((line) => line.split(' ').slice(2).join(' '));
 
-  function site(): SmallWorld {
+  function site(): InMemoryWorld {
     const { world } = running();
     const members = ['fs', 'db', 'ip'].map((id) => address(id, id));
     world.configure('n1', { resources: [{ kind: 'group', id: 'site', meta: [], params: [], members }] });
@@ -207,14 +207,14 @@ describe('a resource that is deleted while it is running', () => {
         { kind: 'put', entity: { kind: 'constraint', value: { ...prefers, sets: [], rules: [] } } },
       ],
     });
-    let most = 0;
+    let maxActive = 0;
     world.onActive = () => {
-      most = Math.max(most, world.where('Dummy a').length);
+      maxActive = Math.max(maxActive, world.where('Dummy a').length);
     };
     world.slow.set(`${where} stop vip`, 3000);
     world.request('n1', { kind: 'change', change, origin: 'test' });
     world.run(15_000);
-    expect([most, world.where('Dummy a')]).toEqual([1, [other]]);
+    expect([maxActive, world.where('Dummy a')]).toEqual([1, [other]]);
   });
 });
 
@@ -303,7 +303,7 @@ test("a renamed resource is restarted even if a monitor under its new name outla
 describe('a resource that never ran', () => {
   const mistyped = (): Primitive => primitive('newip');
 
-  function loaded(): SmallWorld {
+  function loaded(): InMemoryWorld {
     const { world } = running();
     world.configure('n1', { resources: [mistyped()] });
     world.run(60_000);

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { clusterWith, configure, POWER, resets, service, shutDown } from './operated-cluster.ts';
-import type { SmallWorld } from './small-world.ts';
+import type { InMemoryWorld } from './small-world.ts';
 
 const WATCHDOG = 'property fencing-watchdog-timeout=2s';
 const CLUSTER_WIDE = {
@@ -18,7 +18,7 @@ const OF_DB = {
   'is-managed=false': service('db', 'n2', 'meta is-managed=false'),
 };
 
-function cutAll(world: SmallWorld): void {
+function cutAll(world: InMemoryWorld): void {
   for (const name of world.hosts.keys()) world.isolate(name);
 }
 

@@ -1,17 +1,17 @@
 import { describe, expect, test } from 'vitest';
 import { AuthorityLease } from '../src/authority/authority-lease.ts';
-import { LeaseDesk, leaseBaseMs } from '../src/authority/lease-desk.ts';
+import { LeaseGranter, leaseBaseMs } from '../src/authority/lease-desk.ts';
 import { deriveTiming } from '../src/timing.ts';
 import { bootCluster, fenceDevice, primitive } from './small-cluster.ts';
-import { SmallWorld } from './small-world.ts';
+import { InMemoryWorld } from './small-world.ts';
 
 describe('rule 5: the authority lease', () => {
   test('starts when the node sent its request, not when the grant arrived', () => {
-    const desk = new LeaseDesk();
+    const granter = new LeaseGranter();
     // The request is sent at 100 (node's clock) and received at 5000 (leader's clock), 30 ms after the last majority
     // contact.
-    desk.note('n2', { kind: 'leaseAsk', incarnation: 1, sentAtMs: 100 }, 5000);
-    const grant = desk.grant('n2', 3, 4970);
+    granter.recordRequest('n2', { kind: 'leaseAsk', incarnation: 1, sentAtMs: 100 }, 5000);
+    const grant = granter.grant('n2', 3, 4970);
     expect(grant && leaseBaseMs(grant)).toBe(70);
     const lease = new AuthorityLease(800);
     lease.extend(70);
@@ -33,10 +33,10 @@ describe('rule 5: the authority lease', () => {
   });
 
   test('is not granted by a leader without a majority', () => {
-    const desk = new LeaseDesk();
-    desk.note('n2', { kind: 'leaseAsk', incarnation: 1, sentAtMs: 100 }, 5000);
-    expect(desk.grant('n2', 3, undefined)).toBeUndefined();
-    expect(desk.grant('n3', 3, 5000)).toBeUndefined();
+    const granter = new LeaseGranter();
+    granter.recordRequest('n2', { kind: 'leaseAsk', incarnation: 1, sentAtMs: 100 }, 5000);
+    expect(granter.grant('n2', 3, undefined)).toBeUndefined();
+    expect(granter.grant('n3', 3, 5000)).toBeUndefined();
   });
 
   test('expires before the node can be declared lost or another leader can be elected', () => {
@@ -48,7 +48,7 @@ describe('rule 5: the authority lease', () => {
   // Regression test: a grant for the previous incarnation, whose clock was far ahead, stayed valid for minutes after a
   // partition.
   test('is not extended by a grant meant for an earlier incarnation', () => {
-    const world = new SmallWorld();
+    const world = new InMemoryWorld();
     const names = ['n1', 'n2', 'n3'];
     bootCluster(world, names);
     world.kill('n3', false);
@@ -56,7 +56,7 @@ describe('rule 5: the authority lease', () => {
     expect(world.run(20_000, () => world.host('n3').node?.inspect().authority === true)).toBe(true);
     const leader = world.leader()?.name ?? '';
     const { term = 0, incarnation = 0 } = world.host(leader).node?.inspect() ?? {};
-    const life = `${leader}-life-${world.host(leader).life}`;
+    const life = `${leader}-life-${world.host(leader).generation}`;
     const late = { kind: 'lease', term, incarnation: 1, sentAtMs: 900_000, quorumOffsetMs: 0 } as const;
     const message = { cluster: 'cccccccc-0000-4000-8000-000000000001', incarnation, life, parts: [late] };
     world.feed(world.host('n3'), { kind: 'message', from: leader, link: 0, message });
@@ -66,7 +66,7 @@ describe('rule 5: the authority lease', () => {
   });
 
   test('expires on an isolated leader before the other nodes elect a new one', () => {
-    const world = new SmallWorld();
+    const world = new InMemoryWorld();
     bootCluster(world, ['n1', 'n2', 'n3']);
     world.configure('n1', { resources: [fenceDevice(), primitive('web')] });
     world.run(5000);
@@ -82,7 +82,7 @@ describe('rule 5: the authority lease', () => {
 
 describe('rule 15: a partition without quorum', () => {
   const isolated = (policy: string) => {
-    const world = new SmallWorld();
+    const world = new InMemoryWorld();
     bootCluster(world, ['n1', 'n2', 'n3']);
     const pairs = [{ id: 'nqp', name: 'no-quorum-policy', value: policy }];
     const options = [{ id: 'cib-bootstrap-options', rules: [], pairs }];

@@ -1,15 +1,15 @@
 import type { Configuration, Constraint } from '@holdfast/model';
 import { describe, expect, test } from 'vitest';
 import { bootCluster, fenceDevice, primitive } from './small-cluster.ts';
-import { SmallWorld } from './small-world.ts';
+import { InMemoryWorld } from './small-world.ts';
 
 const SLOW_PROBE_MS = 4000;
 
 /** Returns a cluster in which `web` prefers n3. A host boots 2 s after it is reset. */
 function running(
   configuration: Partial<Configuration> = { resources: [fenceDevice(), primitive('web')] },
-): SmallWorld {
-  const world = new SmallWorld();
+): InMemoryWorld {
+  const world = new InMemoryWorld();
   bootCluster(world, ['n1', 'n2', 'n3']);
   const on = { kind: 'location', id: 'on', resource: 'web', node: 'n3', score: '100' } as const;
   const constraints: Constraint[] = [{ ...on, sets: [], rules: [] }];
@@ -22,7 +22,7 @@ function running(
 }
 
 /** Runs until 100 ms after n3 is admitted again. */
-function untilBack(world: SmallWorld): void {
+function untilBack(world: InMemoryWorld): void {
   const count = () => [...world.hosts.values()].flatMap(({ logs }) => logs.filter(isAcknowledged)).length;
   const before = count();
   expect(world.run(10_000, () => count() > before)).toBe(true);
@@ -32,7 +32,7 @@ function untilBack(world: SmallWorld): void {
 const isAcknowledged = (line: string) => line.includes('n3 is acknowledged');
 
 /** Pauses n3, like a host that is too busy to send heartbeats for longer than the detection timeout. */
-function stall(world: SmallWorld, forMs: number): void {
+function stall(world: InMemoryWorld, forMs: number): void {
   world.pause('n3');
   world.run(forMs);
   world.resume('n3');

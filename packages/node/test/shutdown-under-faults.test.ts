@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest';
 import { clusterWith, configure, POWER, resets, service, shutDown } from './operated-cluster.ts';
-import type { SmallWorld } from './small-world.ts';
+import type { InMemoryWorld } from './small-world.ts';
 
-const exits = (world: SmallWorld) => [...world.hosts.values()].map(({ exit }) => exit?.clean);
+const exits = (world: InMemoryWorld) => [...world.hosts.values()].map(({ exit }) => exit?.clean);
 
 describe('in a two-node cluster, the node that is shutting down loses the tie', () => {
   test.each([

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { clusterWith, configure, resets } from './operated-cluster.ts';
-import type { SmallWorld } from './small-world.ts';
+import type { InMemoryWorld } from './small-world.ts';
 
 const NO_DEVICE = 'property fencing-enabled=false';
 
@@ -13,27 +13,27 @@ function cloneOf(cloneMax: number): string {
 }
 
 /** Isolates n3 and returns the largest number of instances that ran at the same time. */
-function mostInstancesWithoutN3(world: SmallWorld): number {
+function maxInstancesWithoutN3(world: InMemoryWorld): number {
   expect(world.where('one')).toEqual(['n3']);
-  let most = 1;
+  let maxActive = 1;
   world.onActive = () => {
-    most = Math.max(most, world.where('one').length);
+    maxActive = Math.max(maxActive, world.where('one').length);
   };
   world.isolate('n3');
   world.run(20_000);
-  return Math.max(most, world.where('one').length);
+  return Math.max(maxActive, world.where('one').length);
 }
 
 describe('S1: the instance of an anonymous clone with clone-max=1', () => {
   test('is not recovered from a lost node without a fencing confirmation', () => {
     const world = clusterWith(3, NO_DEVICE, cloneOf(1));
-    expect(mostInstancesWithoutN3(world)).toBe(1);
+    expect(maxInstancesWithoutN3(world)).toBe(1);
     expect(world.where('one')).toEqual(['n3']);
   });
 
   test('is recovered after the watchdog timeout, and has stopped by then', () => {
     const world = clusterWith(3, NO_DEVICE, 'property fencing-watchdog-timeout=2s', cloneOf(1));
-    expect(mostInstancesWithoutN3(world)).toBe(1);
+    expect(maxInstancesWithoutN3(world)).toBe(1);
     expect(world.where('one')).toHaveLength(1);
     expect(world.where('one')).not.toContain('n3');
   });
@@ -46,6 +46,6 @@ describe('S1: the instance of an anonymous clone with clone-max=1', () => {
     configure(world, cloneOf(1));
     world.run(3000);
     expect(world.leader()?.node?.status()?.warnings.join()).not.toContain('ran twice');
-    expect([mostInstancesWithoutN3(world), resets(world)]).toEqual([1, []]);
+    expect([maxInstancesWithoutN3(world), resets(world)]).toEqual([1, []]);
   });
 });

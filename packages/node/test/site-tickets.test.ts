@@ -5,7 +5,7 @@ import type { NodeContext } from '../src/node-context.ts';
 import { ReplicatedState } from '../src/replicated/replicated-state.ts';
 import { readSnapshot } from '../src/replicated/snapshot-data.ts';
 import { bootCluster, fenceDevice, primitive } from './small-cluster.ts';
-import { SmallWorld } from './small-world.ts';
+import { InMemoryWorld } from './small-world.ts';
 
 const grant = { kind: 'siteTicket', id: 'siteA', change: { granted: 'true' }, origin: 'ann' } as const;
 
@@ -36,47 +36,47 @@ test('tickets are stored in snapshots, and an older snapshot restores none', () 
 test('a ticket change is refused if it cannot be written as XML or exceeds the ticket limit', () => {
   const state = new ReplicatedState();
   state.featureLevel = 4;
-  const ask = (change: unknown, id = 'siteA') =>
+  const submit = (change: unknown, id = 'siteA') =>
     siteTicketCommand(
       { replica: { state } as NodeContext['replica'] },
       { ...grant, id, change: change as null },
       { atMs: 1 },
     );
-  expect(ask({ 'two words': 'x' })).toMatchObject({ ok: false });
-  expect(ask({ id: 'other' })).toMatchObject({ ok: false });
-  expect(ask({ owner: 5 })).toMatchObject({ ok: false });
-  expect(ask(undefined)).toMatchObject({ ok: false });
-  expect(ask({ owner: '5' })).toMatchObject({ kind: 'siteTicket' });
+  expect(submit({ 'two words': 'x' })).toMatchObject({ ok: false });
+  expect(submit({ id: 'other' })).toMatchObject({ ok: false });
+  expect(submit({ owner: 5 })).toMatchObject({ ok: false });
+  expect(submit(undefined)).toMatchObject({ ok: false });
+  expect(submit({ owner: '5' })).toMatchObject({ kind: 'siteTicket' });
   for (let at = 0; at < 500; at++)
     state.apply(at + 1, [{ kind: 'siteTicket', id: `t${at}`, change: { owner: '1' }, atMs: 1 }]);
-  expect(ask({ owner: '5' })).toMatchObject({ ok: false });
-  expect(ask({ owner: '5' }, 't7')).toMatchObject({ kind: 'siteTicket' });
+  expect(submit({ owner: '5' })).toMatchObject({ ok: false });
+  expect(submit({ owner: '5' }, 't7')).toMatchObject({ kind: 'siteTicket' });
 });
 
 test('tickets are refused until all nodes support them', () => {
-  const world = new SmallWorld();
+  const world = new InMemoryWorld();
   world.featureLevels.set('n1', 3);
   bootCluster(world, ['n1', 'n2', 'n3']);
-  const ask = (request: ApiRequest) => {
+  const submit = (request: ApiRequest) => {
     const id = world.request('n1', request);
     expect(world.run(3000, () => world.answers.has(id))).toBe(true);
     const answer = world.answers.get(id);
     return answer?.ok ? 'ok' : answer?.error.code;
   };
-  expect(ask(grant)).toBe('REQUEST_INVALID');
+  expect(submit(grant)).toBe('REQUEST_INVALID');
   world.kill('n1', false);
   world.run(300);
   world.featureLevels.set('n1', 4);
   world.boot('n1');
   expect(world.run(20_000, () => world.leader()?.node?.inspect().featureLevel === 4)).toBe(true);
-  expect(ask(grant)).toBe('ok');
+  expect(submit(grant)).toBe('ok');
   world.run(1000);
   const audits = world.host('n2').node?.audits() ?? [];
   expect(audits.find(({ action }) => action === 'ticket')?.difference).toEqual(['siteA granted=true']);
 });
 
 test('revoking a ticket fences a node only with loss-policy=fence, and only once', () => {
-  const world = new SmallWorld();
+  const world = new InMemoryWorld();
   const names = ['n1', 'n2', 'n3'];
   bootCluster(world, names);
   const bound = { kind: 'ticket', ticket: 'siteA', sets: [] } as const;

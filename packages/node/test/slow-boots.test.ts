@@ -2,10 +2,10 @@ import { computeTransition } from '@holdfast/policy-engine';
 import { expect, test } from 'vitest';
 import { policyAnswer } from '../src/index.ts';
 import { bootCluster, fenceDevice, primitive } from './small-cluster.ts';
-import { SmallWorld } from './small-world.ts';
+import { InMemoryWorld } from './small-world.ts';
 
 test('after a cluster-wide power failure, the node that boots last is not fenced', () => {
-  const world = new SmallWorld();
+  const world = new InMemoryWorld();
   const names = ['n1', 'n2', 'n3'];
   bootCluster(world, names);
   world.configure('n1', { resources: [fenceDevice(), primitive('web')] });
@@ -22,7 +22,7 @@ test('after a cluster-wide power failure, the node that boots last is not fenced
 });
 
 test('after a cluster-wide power failure, nodes with a low action limit start all their services', () => {
-  const world = new SmallWorld();
+  const world = new InMemoryWorld();
   world.policy = (input) => policyAnswer(computeTransition(input));
   const names = ['n1', 'n2', 'n3'];
   bootCluster(world, names);

@@ -1,7 +1,7 @@
 import type { Constraint, Group } from '@holdfast/model';
 import { describe, expect, test } from 'vitest';
 import { bootCluster, fenceDevice, primitive } from './small-cluster.ts';
-import { SmallWorld } from './small-world.ts';
+import { InMemoryWorld } from './small-world.ts';
 
 const SERVICES = ['web', 'other'];
 
@@ -10,8 +10,8 @@ function prefers(resource: string, node: string): Constraint {
 }
 
 /** Returns three nodes, of which n3 has just rebooted. Its probes of the `slow` resources take 30 s. */
-function returning(slow: readonly string[], places = { web: 'n1', other: 'n2' }): SmallWorld {
-  const world = new SmallWorld();
+function returning(slow: readonly string[], places = { web: 'n1', other: 'n2' }): InMemoryWorld {
+  const world = new InMemoryWorld();
   bootCluster(world, ['n1', 'n2', 'n3']);
   const constraints = Object.entries(places).map(([resource, node]) => prefers(resource, node));
   world.configure('n1', { resources: [...SERVICES.map(primitive), fenceDevice()], constraints });
@@ -74,24 +74,24 @@ test('a returning node whose report is missing does not delay recovery on other 
   const world = returning([]);
   world.kill('n3', true);
   world.run(3000);
-  let told = false;
+  let wasDropped = false;
   world.decode = (to, envelope) => {
     const parts = envelope.parts.filter((part) => {
-      const isTold = part.kind === 'report' && part.full && to.name === 'n1';
-      told ||= isTold;
-      return !isTold;
+      const isFullReport = part.kind === 'report' && part.full && to.name === 'n1';
+      wasDropped ||= isFullReport;
+      return !isFullReport;
     });
     return { ...envelope, parts };
   };
   world.boot('n3');
-  expect(world.run(10_000, () => told)).toBe(true);
+  expect(world.run(10_000, () => wasDropped)).toBe(true);
   world.host('n1').active.delete('web');
   expect(world.run(8000, () => world.where('web').length === 1)).toBe(true);
 });
 
 describe('an initial probe that times out', () => {
-  function hanging(): SmallWorld {
-    const world = new SmallWorld();
+  function hanging(): InMemoryWorld {
+    const world = new InMemoryWorld();
     bootCluster(world, ['n1', 'n2', 'n3']);
     const group = {
       kind: 'group',

@@ -1,5 +1,5 @@
 import type { Primitive } from '@holdfast/model';
-import type { SmallWorld } from './small-world.ts';
+import type { InMemoryWorld } from './small-world.ts';
 
 /** Returns a primitive that is monitored every second. */
 export function primitive(id: string): Primitive {
@@ -33,7 +33,7 @@ export function fenceDevice(): Primitive {
 }
 
 /** Bootstraps the first node, joins the others as voters and waits until all are in the voter list. */
-export function bootCluster(world: SmallWorld, names: readonly string[]): void {
+export function bootCluster(world: InMemoryWorld, names: readonly string[]): void {
   const [founder = 'n1', ...joiners] = names;
   world.addHost(founder, 'founder', [founder]);
   world.boot(founder);
@@ -44,7 +44,7 @@ export function bootCluster(world: SmallWorld, names: readonly string[]): void {
 
 /** Joins a new host to the cluster with an invitation and boots it. */
 export function joinMember(
-  world: SmallWorld,
+  world: InMemoryWorld,
   through: string,
   name: string,
   known: readonly string[],

@@ -6,21 +6,21 @@ export function overJson<T>(value: T): T {
   return JSON.parse(JSON.stringify(value)) as T;
 }
 
-/** One host of a `SmallWorld`: its disk, its services and, while it is up, its daemon. */
-export class SmallHost {
+/** One host of a `InMemoryWorld`: its disk, its services and, while it is up, its daemon. */
+export class InMemoryHost {
   readonly name: string;
   readonly records = new Map<string, unknown>();
   entries: StoredEntry[] = [];
   node: ClusterNode | null = null;
   readonly active = new Set<string>();
-  life = 0;
+  generation = 0;
   exit: { clean: boolean; reason: string } | undefined;
   /** Incremented on each loss of power. */
   boots = 1;
   watchdogMs = 0;
   watchdogRound = 0;
-  /** The `life` of the daemon that armed the watchdog; 0 while it is disarmed. */
-  watchdogLife = 0;
+  /** The `generation` of the daemon that armed the watchdog; 0 while it is disarmed. */
+  watchdogOwner = 0;
   /** Whether the daemon is paused. Its inputs are queued in the meantime. */
   paused = false;
   readonly held: (() => void)[] = [];

@@ -19,7 +19,7 @@ import {
   type PolicyAnswer,
   policyAnswer,
 } from '../src/index.ts';
-import { overJson, SmallHost } from './small-host.ts';
+import { InMemoryHost, overJson } from './small-host.ts';
 
 type WithoutTime<T> = T extends unknown ? Omit<T, 'nowMs' | 'wallMs'> : never;
 export type TimelessInput = WithoutTime<NodeInput>;
@@ -33,11 +33,11 @@ interface Event {
 }
 
 /** An in-memory cluster with a virtual clock for unit tests. The full simulator is a separate package. */
-export class SmallWorld {
+export class InMemoryWorld {
   /** Metadata that every agent prints. */
   metadata = '<resource-agent name="Dummy"><parameters/><actions/></resource-agent>';
   nowMs = 0;
-  readonly hosts = new Map<string, SmallHost>();
+  readonly hosts = new Map<string, InMemoryHost>();
   readonly cuts = new Set<string>();
   readonly answers = new Map<number, ApiResponse>();
   /** Log of service events, in the form `12345 n1 start web`. */
@@ -51,7 +51,7 @@ export class SmallWorld {
   /** The nodes that were asked to warm up the policy engine, in order. */
   readonly prepared: string[] = [];
   /** Computes the services that a node's loss would stop. If undefined, no forecast is made. */
-  foresee: ((input: ClusterInformation, lost: string | null) => readonly LostService[]) | undefined;
+  forecaster: ((input: ClusterInformation, lost: string | null) => readonly LostService[]) | undefined;
   /**
    * Whether agents identify a service by the parameter `at`, as with a virtual IP. Services are then named `TYPE AT`,
    * and an agent called without `at` exits with "not configured".
@@ -70,7 +70,7 @@ export class SmallWorld {
   /** Milliseconds from a fence command to the power cut, and from then to the agent's result. */
   fenceMs = { power: 20, answer: 0 };
   /** Duration of a fence device check or of a failed fence run, in milliseconds. */
-  questionMs = 20;
+  deviceCheckMs = 20;
   /** Log of the fence agent runs that have a target, in the form `12345 n1 reboot n2`. */
   readonly fenceRuns: string[] = [];
   /** The nodes that cancelled a fence agent run. */
@@ -85,14 +85,14 @@ export class SmallWorld {
   /** Called before each resource agent run. */
   onRun: (host: string, run: AgentRun) => void = () => undefined;
   /** Called with each node output that this class does not handle. */
-  onOutput: (host: SmallHost, output: NodeOutput) => void = () => undefined;
+  onOutput: (host: InMemoryHost, output: NodeOutput) => void = () => undefined;
   /** Called before each fence agent run. */
   onFence: (host: string, run: FenceRun) => void = () => undefined;
   /** Highest feature level that each host supports. Takes effect at the next daemon start. */
   readonly featureLevels = new Map<string, number>();
   /** Hooks that can alter a message when it is sent or received. Decoding to undefined drops it. */
-  encode: (from: SmallHost, envelope: Envelope) => Envelope = (_from, envelope) => envelope;
-  decode: (to: SmallHost, envelope: Envelope) => Envelope | undefined = (_to, envelope) => envelope;
+  encode: (from: InMemoryHost, envelope: Envelope) => Envelope = (_from, envelope) => envelope;
+  decode: (to: InMemoryHost, envelope: Envelope) => Envelope | undefined = (_to, envelope) => envelope;
   /** Milliseconds by which each host's wall clock is ahead. */
   readonly wallOffsets = new Map<string, number>();
   steps = 0;
@@ -100,7 +100,7 @@ export class SmallWorld {
   #order = 0;
   #nextRequest = 1;
 
-  host(name: string): SmallHost {
+  host(name: string): InMemoryHost {
     const host = this.hosts.get(name);
     if (!host) throw new Error(`no host ${name}`);
     return host;
@@ -112,8 +112,8 @@ export class SmallWorld {
     origin: FirstRecord['origin'],
     known: readonly string[],
     ownPeerId = `peer-${name}`,
-  ): SmallHost {
-    const host = new SmallHost(name);
+  ): InMemoryHost {
+    const host = new InMemoryHost(name);
     const members = known.map((each) => ({ name: each, peerId: `peer-${each}`, addresses: [`${each}:1`] }));
     const first: FirstRecord = {
       origin,
@@ -130,7 +130,7 @@ export class SmallWorld {
 
   boot(name: string, ownPeerId = `peer-${name}`): void {
     const host = this.host(name);
-    host.life++;
+    host.generation++;
     host.exit = undefined;
     host.node = new ClusterNode({
       name,
@@ -140,11 +140,11 @@ export class SmallWorld {
       addresses: [`${name}:1`],
       heartbeatIntervalMs: 200,
       detectionTimeoutMs: 1000,
-      randomSeed: host.life * 7919 + name.charCodeAt(name.length - 1),
+      randomSeed: host.generation * 7919 + name.charCodeAt(name.length - 1),
       maxParallelActions: 0,
       cores: 2,
       bootId: `${name}-boot-${host.boots}`,
-      lifeId: `${name}-life-${host.life}`,
+      incarnationId: `${name}-life-${host.generation}`,
       featureLevel: this.featureLevels.get(name) ?? FEATURE_LEVEL,
     });
     const stored = {
@@ -158,7 +158,7 @@ export class SmallWorld {
   kill(name: string, power: boolean): void {
     const host = this.host(name);
     host.node = null;
-    host.life++;
+    host.generation++;
     host.paused = false;
     host.held.length = 0;
     if (power) {
@@ -223,7 +223,7 @@ export class SmallWorld {
     return true;
   }
 
-  leader(): SmallHost | undefined {
+  leader(): InMemoryHost | undefined {
     return [...this.hosts.values()].find((host) => host.node?.inspect().role === 'leader');
   }
 
@@ -232,7 +232,7 @@ export class SmallWorld {
     return [...this.hosts.values()].filter((host) => host.active.has(service)).map(({ name }) => name);
   }
 
-  feed(host: SmallHost, input: TimelessInput): void {
+  feed(host: InMemoryHost, input: TimelessInput): void {
     const { node } = host;
     if (!node) return;
     if (host.paused) {
@@ -242,19 +242,21 @@ export class SmallWorld {
     this.steps++;
     const wallMs = 1_900_000_000_000 + this.nowMs + (this.wallOffsets.get(host.name) ?? 0);
     const stamped = { ...input, nowMs: this.nowMs, wallMs } as NodeInput;
-    const { life } = host;
-    for (const output of this.#step(host, stamped)) if (host.life === life) this.#carryOut(host, output);
-    if (host.life !== life) return;
+    const { generation } = host;
+    for (const output of this.#step(host, stamped))
+      if (host.generation === generation) this.#execute(host, output);
+    if (host.generation !== generation) return;
     const dueMs = node.nextDeadlineMs();
     if (Number.isFinite(dueMs)) {
       this.#at(Math.max(dueMs, this.nowMs), () => {
-        if (host.life === life && node.nextDeadlineMs() <= this.nowMs) this.feed(host, { kind: 'tick' });
+        if (host.generation === generation && node.nextDeadlineMs() <= this.nowMs)
+          this.feed(host, { kind: 'tick' });
       });
     }
   }
 
   /** Steps the node. As in the daemon, a `HoldfastError` makes the process exit. */
-  #step(host: SmallHost, input: NodeInput): readonly NodeOutput[] {
+  #step(host: InMemoryHost, input: NodeInput): readonly NodeOutput[] {
     try {
       return host.node?.step(input) ?? [];
     } catch (error) {
@@ -276,15 +278,15 @@ export class SmallWorld {
     this.#events.splice(low, 0, event);
   }
 
-  #later(host: SmallHost, delayMs: number, input: () => TimelessInput | undefined): void {
-    const { life } = host;
+  #later(host: InMemoryHost, delayMs: number, input: () => TimelessInput | undefined): void {
+    const { generation } = host;
     this.#at(this.nowMs + delayMs, () => {
-      const made = host.life === life ? input() : undefined;
+      const made = host.generation === generation ? input() : undefined;
       if (made) this.feed(host, made);
     });
   }
 
-  #carryOut(host: SmallHost, output: NodeOutput): void {
+  #execute(host: InMemoryHost, output: NodeOutput): void {
     switch (output.kind) {
       case 'persist':
         host.write(output.batch);
@@ -321,11 +323,18 @@ export class SmallWorld {
         const rcCode = this.fenceWorks && reached ? 0 : 1;
         if (target) this.fenceRuns.push(`${this.nowMs} ${host.name} ${action} ${target}`);
         const { power, answer } =
-          target && rcCode === 0 ? this.fenceMs : { power: this.questionMs, answer: 0 };
+          target && rcCode === 0 ? this.fenceMs : { power: this.deviceCheckMs, answer: 0 };
         if (rcCode === 0 && action === 'reboot' && target) this.after(power, () => this.#reset(target));
         const reason = rcCode === 0 ? undefined : this.fenceProblem;
-        const told = reason === undefined ? {} : { reason };
-        const result = { runId, rcCode, timedOut: false, execTimeMs: power + answer, output: '', ...told };
+        const reasonField = reason === undefined ? {} : { reason };
+        const result = {
+          runId,
+          rcCode,
+          timedOut: false,
+          execTimeMs: power + answer,
+          output: '',
+          ...reasonField,
+        };
         this.#later(host, power + answer, () => ({ kind: 'fenceResult', result }));
         return;
       }
@@ -346,7 +355,7 @@ export class SmallWorld {
         this.prepared.push(host.name);
         return;
       case 'foresee': {
-        const idle = this.foresee?.(output.input, output.lost);
+        const idle = this.forecaster?.(output.input, output.lost);
         if (idle) this.#later(host, 1, () => ({ kind: 'foreseen', token: output.token, idle }));
         return;
       }
@@ -363,22 +372,23 @@ export class SmallWorld {
       case 'exit':
         host.exit = { clean: output.clean, reason: output.reason };
         host.node = null;
-        host.life++;
+        host.generation++;
         return;
       default:
         this.onOutput(host, output);
     }
   }
 
-  #watchdog(host: SmallHost, action: 'arm' | 'pet' | 'disarm', timeoutMs: number): void {
+  #watchdog(host: InMemoryHost, action: 'arm' | 'pet' | 'disarm', timeoutMs: number): void {
     if (action === 'arm') {
       // As with a real device, a process cannot arm the watchdog again before disarming it.
-      if (host.watchdogLife === host.life) throw new Error(`the watchdog of ${host.name} is armed already`);
-      host.watchdogLife = host.life;
+      if (host.watchdogOwner === host.generation)
+        throw new Error(`the watchdog of ${host.name} is armed already`);
+      host.watchdogOwner = host.generation;
       host.watchdogMs = timeoutMs;
     }
     if (action === 'disarm') {
-      host.watchdogLife = 0;
+      host.watchdogOwner = 0;
       host.watchdogMs = 0;
     }
     const armedTimeoutMs = action === 'arm' ? timeoutMs : null;
@@ -394,27 +404,27 @@ export class SmallWorld {
   #reset(name: string): void {
     this.kill(name, true);
     const host = this.host(name);
-    const { life } = host;
+    const { generation } = host;
     if (this.rebootMs === undefined) return;
     this.after(this.rebootMs, () => {
-      if (host.life === life && !host.node) this.boot(name);
+      if (host.generation === generation && !host.node) this.boot(name);
     });
   }
 
   /** Simulates a slow, cancellable agent run that takes effect when it finishes. */
-  #runSlowly(host: SmallHost, run: AgentRun, untilMs: number): void {
+  #runSlowly(host: InMemoryHost, run: AgentRun, untilMs: number): void {
     this.#later(host, 10, () => {
-      const ended = this.#cancelled.delete(run.runId);
-      if (!ended && this.nowMs < untilMs) {
+      const isCancelled = this.#cancelled.delete(run.runId);
+      if (!isCancelled && this.nowMs < untilMs) {
         this.#runSlowly(host, run, untilMs);
         return undefined;
       }
-      if (!ended) this.#takeEffect(host, run);
+      if (!isCancelled) this.#takeEffect(host, run);
       const isAbsent = run.operation === 'monitor' && !host.active.has(this.#serviceOf(run));
       const result = {
         runId: run.runId,
-        rcCode: ended ? 1 : isAbsent ? 7 : 0,
-        opStatus: ended ? 1 : 0,
+        rcCode: isCancelled ? 1 : isAbsent ? 7 : 0,
+        opStatus: isCancelled ? 1 : 0,
         execTimeMs: 10,
         queueTimeMs: 0,
       };
@@ -427,7 +437,7 @@ export class SmallWorld {
     return this.byParameter ? `${type} ${attributes.at}${instance}` : resource;
   }
 
-  #takeEffect(host: SmallHost, run: AgentRun): void {
+  #takeEffect(host: InMemoryHost, run: AgentRun): void {
     const { operation, attributes } = run;
     const resource = this.#serviceOf(run);
     if (operation === 'stop' || operation === 'migrate_to') host.active.delete(resource);
@@ -439,7 +449,7 @@ export class SmallWorld {
     this.onActive(resource);
   }
 
-  #runAgent(host: SmallHost, run: AgentRun): void {
+  #runAgent(host: InMemoryHost, run: AgentRun): void {
     this.onRun(host.name, run);
     if (run.operation === 'meta-data') {
       const result = { runId: run.runId, rcCode: 0, opStatus: 0, execTimeMs: 1, queueTimeMs: 0 };
@@ -460,8 +470,8 @@ export class SmallWorld {
       const unconfigured = this.byParameter && run.attributes.at === undefined ? 6 : undefined;
       const fault = this.faults.get(`${host.name} ${run.operation} ${run.resource}`) ?? unconfigured;
       let rcCode = fault ?? 0;
-      const isTold = this.byParameter && fault !== undefined;
-      if (run.operation === 'monitor' && !host.active.has(this.#serviceOf(run)) && !isTold)
+      const keepsFault = this.byParameter && fault !== undefined;
+      if (run.operation === 'monitor' && !host.active.has(this.#serviceOf(run)) && !keepsFault)
         rcCode = fault === 5 ? 5 : 7;
       if (fault === undefined) this.#takeEffect(host, run);
       if (run.operation !== 'monitor')

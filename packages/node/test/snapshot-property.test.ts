@@ -1,5 +1,5 @@
 import { Session } from 'node:inspector';
-import { finish } from '@holdfast/model';
+import { runToCompletion } from '@holdfast/model';
 import { expect, test } from 'vitest';
 import { ConfigurationFacts } from '../src/replicated/configuration-facts.ts';
 import { ReplicatedState } from '../src/replicated/replicated-state.ts';
@@ -80,7 +80,7 @@ test('rule 22: a state restored from a snapshot equals the original in every fie
       ).length;
     };
     for (let count = 0; count < 10 * seed; count++) log.append([state]);
-    restored.restore(finish(readSnapshot(state.snapshotText())));
+    restored.restore(runToCompletion(readSnapshot(state.snapshotText())));
     compare();
     for (let count = 0; count < 40; count++) log.append([state, restored]);
     compare();

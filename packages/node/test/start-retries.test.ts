@@ -2,7 +2,7 @@ import type { AttributeBlock } from '@holdfast/model';
 import { describe, expect, test } from 'vitest';
 import { CrmCluster, FENCING, service } from './crm-cluster.ts';
 import { bootCluster, primitive } from './small-cluster.ts';
-import { SmallWorld } from './small-world.ts';
+import { InMemoryWorld } from './small-world.ts';
 
 const NAMES = ['n1', 'n2', 'n3'];
 
@@ -10,8 +10,8 @@ function defaults(values: Record<string, string>): AttributeBlock {
   return { id: 'd', rules: [], pairs: Object.entries(values).map(([name, value]) => ({ name, value })) };
 }
 
-function cluster(values: Record<string, string>): SmallWorld {
-  const world = new SmallWorld();
+function cluster(values: Record<string, string>): InMemoryWorld {
+  const world = new InMemoryWorld();
   bootCluster(world, NAMES);
   const options = [{ id: 'o', rules: [], pairs: [{ name: 'fencing-enabled', value: 'false' }] }];
   world.configure('n1', { resources: [primitive('web')], resourceDefaults: [defaults(values)], options });
@@ -21,14 +21,14 @@ function cluster(values: Record<string, string>): SmallWorld {
 }
 
 /** Kills the service and makes its start fail on every node, as if a DNS server were down. */
-function breakEverywhere(world: SmallWorld): void {
+function breakEverywhere(world: InMemoryWorld): void {
   for (const name of NAMES) {
     world.faults.set(`${name} start web`, 5);
     world.host(name).active.delete('web');
   }
 }
 
-const starts = (world: SmallWorld) =>
+const starts = (world: InMemoryWorld) =>
   world.trail.filter((line) => line.includes(' start web')).map((line) => Number(line.split(' ')[0]));
 
 describe('a resource that has failed on every node', () => {

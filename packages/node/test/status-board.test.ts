@@ -1,17 +1,17 @@
 import type { StatusReport } from '@holdfast/protocol';
 import { expect, test } from 'vitest';
 import { bootCluster, fenceDevice, primitive } from './small-cluster.ts';
-import { SmallWorld } from './small-world.ts';
+import { InMemoryWorld } from './small-world.ts';
 
 const NAMES = ['n1', 'n2', 'n3'];
 
-function statesAt(world: SmallWorld, name: string): Record<string, string> {
+function statesAt(world: InMemoryWorld, name: string): Record<string, string> {
   const nodes = world.host(name).node?.status()?.nodes ?? [];
   return Object.fromEntries(nodes.map((node) => [node.name, node.state]));
 }
 
 test('an isolated node shows unreachable peers as unknown and does not count their votes', () => {
-  const world = new SmallWorld();
+  const world = new InMemoryWorld();
   bootCluster(world, NAMES);
   world.run(2000, () => Object.values(statesAt(world, 'n3')).every((state) => state === 'online'));
   expect(statesAt(world, 'n3')).toEqual({ n1: 'online', n2: 'online', n3: 'online' });
@@ -27,7 +27,7 @@ test('an isolated node shows unreachable peers as unknown and does not count the
 });
 
 test('a node that boots while isolated shows itself as pending and its peers as unknown', () => {
-  const world = new SmallWorld();
+  const world = new InMemoryWorld();
   bootCluster(world, NAMES);
   world.run(2000);
   world.isolate('n3');
@@ -41,7 +41,7 @@ test('a node that boots while isolated shows itself as pending and its peers as 
 test.each([0, 2000])(
   'a node keeps reporting its own resources during an election, with reports lost for %i ms',
   (lossMs) => {
-    const world = new SmallWorld();
+    const world = new InMemoryWorld();
     bootCluster(world, NAMES);
     const sticky = { id: 'd', rules: [], pairs: [{ id: 's', name: 'resource-stickiness', value: '100' }] };
     const resources = [fenceDevice(), ...['a', 'b', 'c'].map(primitive)];
@@ -70,7 +70,7 @@ test.each([0, 2000])(
 
 // Regression test: a script that waited for "idle" right after a change continued before the change had taken effect.
 test('the node that accepted a change does not report a stale idle state afterwards', () => {
-  const world = new SmallWorld();
+  const world = new InMemoryWorld();
   bootCluster(world, NAMES);
   world.configure('n1', { resources: [fenceDevice(), primitive('a')] });
   world.run(8000, () => world.where('a').length === 1);
@@ -87,7 +87,7 @@ test('the node that accepted a change does not report a stale idle state afterwa
 
 // With 1,000 resources, building the status takes as long as all other work together, which would delay heartbeats.
 test('the status is never published in a step that sends heartbeats, and less often if it is slow to build', () => {
-  const world = new SmallWorld();
+  const world = new InMemoryWorld();
   bootCluster(world, NAMES);
   const resources = Array.from({ length: 100 }, (_, at) => primitive(`r${at}`));
   world.configure('n1', { resources });
@@ -134,7 +134,7 @@ test('the status is never published in a step that sends heartbeats, and less of
 // Regression test: an old deadline looked like a timer that fired minutes late, and like a status that took minutes to
 // build.
 test('a re-elected leader has no overdue deadline from its previous leadership', () => {
-  const world = new SmallWorld();
+  const world = new InMemoryWorld();
   bootCluster(world, NAMES);
   const [first = '', ...others] = NAMES;
   expect(world.leader()?.name).toBe(first);

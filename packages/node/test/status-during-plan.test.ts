@@ -1,11 +1,11 @@
 import { expect, test } from 'vitest';
 import { bootCluster, primitive } from './small-cluster.ts';
-import { SmallWorld } from './small-world.ts';
+import { InMemoryWorld } from './small-world.ts';
 
 const COUNT = 250;
 
 test("the status of a large cluster follows the nodes' reports during a long transition", () => {
-  const world = new SmallWorld();
+  const world = new InMemoryWorld();
   const names = ['n1', 'n2', 'n3'];
   bootCluster(world, names);
   const leader = world.leader()?.name ?? '';
@@ -13,7 +13,7 @@ test("the status of a large cluster follows the nodes' reports during a long tra
   const resources = ['slow', ...Array.from({ length: COUNT }, (_, at) => `r${at}`)].map(primitive);
   const pairs = [{ id: 'f', name: 'fencing-enabled', value: 'false' }];
   world.configure(leader, { resources, options: [{ id: 'o', rules: [], pairs }] });
-  const told = () =>
+  const reported = () =>
     new Map(
       world
         .host(leader)
@@ -21,17 +21,17 @@ test("the status of a large cluster follows the nodes' reports during a long tra
         ?.resources.map(({ id, nodes }) => [id, nodes.join()]),
     );
   const placeOf = (id: string) => world.where(id).join();
-  const differing = () => [...told()].filter(([id, nodes]) => id !== 'slow' && nodes !== placeOf(id));
+  const differing = () => [...reported()].filter(([id, nodes]) => id !== 'slow' && nodes !== placeOf(id));
   // Read the status repeatedly, so that each one is built incrementally from the previous one.
-  for (let looks = 0; looks < 40; looks++) {
+  for (let polls = 0; polls < 40; polls++) {
     world.run(100);
-    told();
+    reported();
   }
   world.run(2000);
   expect(placeOf('slow')).toBe('');
-  expect([told().size, differing()]).toEqual([COUNT + 1, []]);
+  expect([reported().size, differing()]).toEqual([COUNT + 1, []]);
   const victim = names.find((name) => name !== leader) ?? '';
-  const onVictim = [...told()].filter(([, nodes]) => nodes === victim).map(([id]) => id);
+  const onVictim = [...reported()].filter(([, nodes]) => nodes === victim).map(([id]) => id);
   expect(onVictim.length).toBeGreaterThan(10);
   world.kill(victim, true);
   world.run(3000);

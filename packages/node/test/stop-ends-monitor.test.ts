@@ -1,7 +1,7 @@
 import type { Primitive } from '@holdfast/model';
 import { describe, expect, test } from 'vitest';
 import { bootCluster, primitive } from './small-cluster.ts';
-import { SmallWorld } from './small-world.ts';
+import { InMemoryWorld } from './small-world.ts';
 
 function stopped(resource: Primitive): Primitive {
   return {
@@ -11,8 +11,8 @@ function stopped(resource: Primitive): Primitive {
 }
 
 /** Returns a cluster in which `web` is running and its monitor has just started to hang. */
-function hanging(): SmallWorld {
-  const world = new SmallWorld();
+function hanging(): InMemoryWorld {
+  const world = new InMemoryWorld();
   bootCluster(world, ['n1']);
   world.configure('n1', { resources: [primitive('web')] });
   expect(world.run(5000, () => world.where('web').length === 1)).toBe(true);

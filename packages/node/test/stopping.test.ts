@@ -1,7 +1,7 @@
 import type { AttributeBlock, Constraint } from '@holdfast/model';
 import { describe, expect, test } from 'vitest';
 import { bootCluster, fenceDevice, primitive } from './small-cluster.ts';
-import { SmallWorld } from './small-world.ts';
+import { InMemoryWorld } from './small-world.ts';
 
 const NAMES = ['n1', 'n2', 'n3'];
 
@@ -15,8 +15,8 @@ function attributes(values: Readonly<Record<string, string>>): AttributeBlock[] 
 }
 
 /** Returns a cluster in which `web` runs on the follower n3. */
-function withWeb(): SmallWorld {
-  const world = new SmallWorld();
+function withWeb(): InMemoryWorld {
+  const world = new InMemoryWorld();
   bootCluster(world, NAMES);
   const constraints = [prefers('web', 'n3')];
   world.configure('n1', { resources: [primitive('web'), fenceDevice()], constraints });
@@ -25,7 +25,7 @@ function withWeb(): SmallWorld {
   return world;
 }
 
-function shutDown(world: SmallWorld, name: string, timeoutMs = 60_000): void {
+function shutDown(world: InMemoryWorld, name: string, timeoutMs = 60_000): void {
   world.feed(world.host(name), { kind: 'shutdown', timeoutMs });
 }
 
@@ -123,8 +123,8 @@ describe('a daemon that is stopped', () => {
     expect(world.where('own')).toEqual([leader]);
     world.slow.set(`${leader} stop own`, 10_000);
     world.request('n1', { kind: 'stopAll', origin: 'test' });
-    const ended = () => NAMES.every((name) => world.host(name).node === null);
-    expect(world.run(20_000, ended)).toBe(true);
+    const haveExited = () => NAMES.every((name) => world.host(name).node === null);
+    expect(world.run(20_000, haveExited)).toBe(true);
     expect([...world.where('web'), ...world.where('own')]).toEqual([]);
     const unclean = NAMES.flatMap((name) => world.host(name).logs.filter((line) => line.includes('in time')));
     expect(unclean).toEqual([]);

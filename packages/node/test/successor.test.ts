@@ -1,10 +1,10 @@
 import { expect, test } from 'vitest';
 import { bootCluster, primitive } from './small-cluster.ts';
-import { SmallWorld } from './small-world.ts';
+import { InMemoryWorld } from './small-world.ts';
 
 test('only the node that is next in line for leadership warms up the policy engine', () => {
   const names = ['n1', 'n2', 'n3', 'n4', 'n5'];
-  const world = new SmallWorld();
+  const world = new InMemoryWorld();
   bootCluster(world, names);
   expect(world.prepared).toEqual([]);
   world.configure('n1', { resources: [primitive('web')] });

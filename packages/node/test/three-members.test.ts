@@ -1,11 +1,11 @@
 import { describe, expect, test } from 'vitest';
 import { bootCluster, fenceDevice, primitive } from './small-cluster.ts';
-import { SmallWorld } from './small-world.ts';
+import { InMemoryWorld } from './small-world.ts';
 
 const NAMES = ['n1', 'n2', 'n3'];
 
-function running(resources = ['web']): SmallWorld {
-  const world = new SmallWorld();
+function running(resources = ['web']): InMemoryWorld {
+  const world = new InMemoryWorld();
   bootCluster(world, NAMES);
   const change = world.configure('n2', { resources: [fenceDevice(), ...resources.map(primitive)] });
   world.run(5000, () => world.answers.has(change) && resources.every((id) => world.where(id).length === 1));
@@ -46,14 +46,14 @@ describe('a three-node cluster', () => {
     const world = running();
     world.run(5000);
     const { policy } = world;
-    let plans = 0;
+    let transitions = 0;
     world.policy = (input) => {
-      plans++;
+      transitions++;
       return policy(input);
     };
     const before = world.steps;
     world.run(31 * 60_000);
-    expect(plans).toBe(2);
+    expect(transitions).toBe(2);
     expect(world.steps - before).toBeLessThan(31 * 60 * 100);
   });
 

@@ -1,49 +1,49 @@
 import { FEATURE_LEVEL } from '@holdfast/protocol';
 import { expect, test } from 'vitest';
 import { bootCluster } from './small-cluster.ts';
-import { SmallWorld } from './small-world.ts';
+import { InMemoryWorld } from './small-world.ts';
 
 test('an invitation for three nodes admits three, and a repeated request counts once', () => {
-  const world = new SmallWorld();
+  const world = new InMemoryWorld();
   bootCluster(world, ['a', 'b', 'c']);
-  const ask = (request: Parameters<SmallWorld['request']>[1]): unknown => {
+  const submit = (request: Parameters<InMemoryWorld['request']>[1]): unknown => {
     const asked = world.request('b', request);
     world.run(12_000, () => world.answers.has(asked));
     const answer = world.answers.get(asked);
     return answer?.ok ? 'ok' : answer?.error.code;
   };
   const ticketPeerId = 'ticket';
-  const words = { voter: false, witness: false, validMs: 60_000, origin: 'test' };
-  expect(ask({ kind: 'token', ticketPeerId, machines: 3, ...words })).toBe('ok');
+  const invitation = { voter: false, witness: false, validMs: 60_000, origin: 'test' };
+  expect(submit({ kind: 'token', ticketPeerId, machines: 3, ...invitation })).toBe('ok');
   const join = (name: string): unknown =>
-    ask({ kind: 'join', ticketPeerId, peerId: `peer-${name}`, name, addresses: [`${name}:1`] });
+    submit({ kind: 'join', ticketPeerId, peerId: `peer-${name}`, name, addresses: [`${name}:1`] });
   expect(['d', 'd', 'e', 'd', 'f', 'g'].map(join)).toEqual(['ok', 'ok', 'ok', 'ok', 'ok', 'TOKEN_INVALID']);
 });
 
 test('a node that is too old for the cluster is rejected without consuming the invitation', () => {
-  const world = new SmallWorld();
+  const world = new InMemoryWorld();
   bootCluster(world, ['a', 'b', 'c']);
   const ticketPeerId = 'ticket';
-  const words = { voter: false, witness: false, validMs: 60_000, origin: 'test' };
-  const ask = (request: Parameters<SmallWorld['request']>[1]) => {
+  const invitation = { voter: false, witness: false, validMs: 60_000, origin: 'test' };
+  const submit = (request: Parameters<InMemoryWorld['request']>[1]) => {
     const asked = world.request('b', request);
     world.run(12_000, () => world.answers.has(asked));
     return world.answers.get(asked);
   };
-  ask({ kind: 'token', ticketPeerId, ...words });
+  submit({ kind: 'token', ticketPeerId, ...invitation });
   const join = { kind: 'join', ticketPeerId, peerId: 'peer-d', name: 'd', addresses: ['d:1'] } as const;
-  expect(ask({ ...join, featureLevel: 0 })).toMatchObject({
+  expect(submit({ ...join, featureLevel: 0 })).toMatchObject({
     error: { code: 'MEMBER_TOO_OLD', details: { node: 'd' } },
   });
-  expect(ask({ ...join, featureLevel: FEATURE_LEVEL })).toMatchObject({ ok: true });
+  expect(submit({ ...join, featureLevel: FEATURE_LEVEL })).toMatchObject({ ok: true });
 });
 
 test('concurrent joins cannot exceed the number of uses of an invitation', () => {
-  const world = new SmallWorld();
+  const world = new InMemoryWorld();
   bootCluster(world, ['a', 'b', 'c']);
   const ticketPeerId = 'ticket';
-  const words = { voter: false, witness: false, validMs: 60_000, origin: 'test' };
-  const invited = world.request('b', { kind: 'token', ticketPeerId, machines: 2, ...words });
+  const invitation = { voter: false, witness: false, validMs: 60_000, origin: 'test' };
+  const invited = world.request('b', { kind: 'token', ticketPeerId, machines: 2, ...invitation });
   world.run(12_000, () => world.answers.has(invited));
   const asked = ['d', 'e', 'f', 'g'].map((name) =>
     world.request('b', {

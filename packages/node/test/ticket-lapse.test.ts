@@ -1,28 +1,29 @@
 import type { ApiRequest, StatusReport } from '@holdfast/protocol';
 import { expect, test } from 'vitest';
 import { bootCluster, fenceDevice, joinMember, primitive } from './small-cluster.ts';
-import { SmallWorld } from './small-world.ts';
+import { InMemoryWorld } from './small-world.ts';
 
 const THREE = ['n1', 'n2', 'n3'];
 
-function ask(world: SmallWorld, request: ApiRequest) {
+function submit(world: InMemoryWorld, request: ApiRequest) {
   const id = world.request(world.leader()!.name, request);
   world.run(3000, () => world.answers.has(id));
   return world.answers.get(id)!;
 }
 
-const change = (world: SmallWorld, attributes: Record<string, string>) =>
-  ask(world, { kind: 'siteTicket', id: 'main', change: attributes, origin: 'test' });
-const statusOf = (world: SmallWorld) => (ask(world, { kind: 'status' }) as { value: StatusReport }).value;
-const starts = (world: SmallWorld) => world.trail.filter((line) => line.endsWith('start db')).length;
-const inSeconds = (world: SmallWorld, seconds: number) =>
+const change = (world: InMemoryWorld, attributes: Record<string, string>) =>
+  submit(world, { kind: 'siteTicket', id: 'main', change: attributes, origin: 'test' });
+const statusOf = (world: InMemoryWorld) =>
+  (submit(world, { kind: 'status' }) as { value: StatusReport }).value;
+const starts = (world: InMemoryWorld) => world.trail.filter((line) => line.endsWith('start db')).length;
+const inSeconds = (world: InMemoryWorld, seconds: number) =>
   String(1_900_000_000 + Math.ceil(world.nowMs / 1000) + seconds);
 
 /**
  * Returns a site where `db` needs a granted ticket and runs on the last node, with `vip` colocated and `app` ordered.
  */
-function site(names: readonly string[], lossPolicy = 'stop'): SmallWorld {
-  const world = new SmallWorld();
+function site(names: readonly string[], lossPolicy = 'stop'): InMemoryWorld {
+  const world = new InMemoryWorld();
   bootCluster(world, names);
   world.configure('n1', {
     resources: [fenceDevice(), primitive('db'), primitive('vip'), primitive('app')],
@@ -48,7 +49,7 @@ function site(names: readonly string[], lossPolicy = 'stop'): SmallWorld {
   return world;
 }
 
-function powerCycle(world: SmallWorld, names: readonly string[], downMs: number): void {
+function powerCycle(world: InMemoryWorld, names: readonly string[], downMs: number): void {
   for (const name of names) world.kill(name, true);
   world.run(downMs);
   for (const name of names) world.boot(name);
@@ -74,7 +75,7 @@ test.each([[['n1']], [['n1', 'n2']], [THREE]])(
 
 test('stopping the whole cluster revokes the ticket, even if the first leader afterwards is lost at once', () => {
   const world = site(THREE);
-  ask(world, { kind: 'stopAll', origin: 'test' });
+  submit(world, { kind: 'stopAll', origin: 'test' });
   expect(world.run(30_000, () => THREE.every((name) => !world.host(name).node))).toBe(true);
   for (const name of THREE) world.boot(name);
   world.run(10_000, () => world.leader() !== undefined);
@@ -169,7 +170,7 @@ test('a ticket is in use while a lost node may still be running its resource', (
 
 test('a service that was left running in maintenance does not keep the ticket through a power cut', () => {
   const world = site(['n1', 'n2']);
-  ask(world, {
+  submit(world, {
     kind: 'attribute',
     node: 'n2',
     name: 'maintenance',

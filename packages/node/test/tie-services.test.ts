@@ -1,7 +1,7 @@
 import type { AttributeBlock } from '@holdfast/model';
 import { describe, expect, test } from 'vitest';
 import { bootCluster, fenceDevice, joinMember, primitive } from './small-cluster.ts';
-import { SmallWorld } from './small-world.ts';
+import { InMemoryWorld } from './small-world.ts';
 
 function options(values: Record<string, string>): AttributeBlock[] {
   const pairs = Object.entries(values).map(([name, value]) => ({ id: `o-${name}`, name, value }));
@@ -9,8 +9,8 @@ function options(values: Record<string, string>): AttributeBlock[] {
 }
 
 /** Returns a cluster with two voters, one service and a fence device that does not work. */
-function running(values: Record<string, string>, devices = [fenceDevice()]): SmallWorld {
-  const world = new SmallWorld();
+function running(values: Record<string, string>, devices = [fenceDevice()]): InMemoryWorld {
+  const world = new InMemoryWorld();
   bootCluster(world, ['n1', 'n2']);
   world.configure('n1', { resources: [...devices, primitive('web')], options: options(values) });
   world.run(5000, () => world.where('web').length === 1);
@@ -19,7 +19,7 @@ function running(values: Record<string, string>, devices = [fenceDevice()]): Sma
   return world;
 }
 
-function other(world: SmallWorld): string {
+function other(world: InMemoryWorld): string {
   return world.where('web')[0] === 'n1' ? 'n2' : 'n1';
 }
 
@@ -62,7 +62,7 @@ describe('rule 15: in a tie, running services keep running', () => {
 
 describe('rule 15: a node that is partitioned from the majority', () => {
   function cutOff(values: Record<string, string>, devices = [fenceDevice()]): readonly string[] {
-    const world = new SmallWorld();
+    const world = new InMemoryWorld();
     bootCluster(world, ['n1', 'n2']);
     joinMember(world, 'n1', 'n3', ['n1', 'n2', 'n3']);
     world.configure('n1', { resources: [...devices, primitive('web')], options: options(values) });

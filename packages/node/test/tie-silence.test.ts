@@ -1,22 +1,22 @@
 import type { Primitive } from '@holdfast/model';
 import { expect, test } from 'vitest';
 import { bootCluster, fenceDevice, primitive } from './small-cluster.ts';
-import { SmallWorld } from './small-world.ts';
+import { InMemoryWorld } from './small-world.ts';
 
-function powerControl(delays: Readonly<Record<string, string>>): Primitive {
+function deviceWithDelays(delays: Readonly<Record<string, string>>): Primitive {
   const pairs = Object.entries({ port: '1', ...delays }).map(([name, value]) => ({ id: name, name, value }));
   return { ...fenceDevice(), params: [{ id: 'power-params', rules: [], pairs }] };
 }
 
 /** Returns a cluster with two nodes, one service and a fence device that has been tested on both. */
-function running(delays: Readonly<Record<string, string>> = {}): SmallWorld {
-  const world = new SmallWorld();
+function running(delays: Readonly<Record<string, string>> = {}): InMemoryWorld {
+  const world = new InMemoryWorld();
   world.rebootMs = 3000;
   world.fenceMs = { power: 1000, answer: 0 };
   bootCluster(world, ['n1', 'n2']);
   const stickiness = [{ id: 's', name: 'resource-stickiness', value: '100' }];
   const resourceDefaults = [{ id: 'stick', rules: [], pairs: stickiness }];
-  world.configure('n1', { resources: [powerControl(delays), primitive('web')], resourceDefaults });
+  world.configure('n1', { resources: [deviceWithDelays(delays), primitive('web')], resourceDefaults });
   world.run(5000, () => world.where('web').length === 1);
   world.run(4000);
   for (const node of ['n2', 'n1']) {
@@ -27,7 +27,7 @@ function running(delays: Readonly<Record<string, string>> = {}): SmallWorld {
 }
 
 /** Cuts the link for `silenceMs` and returns the number of resets of the active node and of the idle node. */
-function resets(world: SmallWorld, silenceMs: number): readonly [number, number] {
+function resets(world: InMemoryWorld, silenceMs: number): readonly [number, number] {
   const [runner = ''] = world.where('web');
   const [one, other] = [world.host(runner), world.host(runner === 'n1' ? 'n2' : 'n1')];
   const before = [one.boots, other.boots] as const;
@@ -82,10 +82,10 @@ test.each([[], ['a', 'b', 'c']])(
       ['n1', 'n2'],
       ['n2', 'n1'],
     ] as const) {
-      const world = new SmallWorld();
+      const world = new InMemoryWorld();
       bootCluster(world, ['n1', 'n2']);
       world.configure('n1', {
-        resources: [powerControl({ pcmk_delay_base: `${preferred}:3s` }), ...ids.map(primitive)],
+        resources: [deviceWithDelays({ pcmk_delay_base: `${preferred}:3s` }), ...ids.map(primitive)],
       });
       world.run(9000);
       expect(new Set(ids.flatMap((id) => world.where(id))).size).toBe(ids.length === 0 ? 0 : 2);

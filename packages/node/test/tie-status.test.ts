@@ -1,10 +1,10 @@
 import type { AttributeBlock, Primitive } from '@holdfast/model';
 import { describe, expect, test } from 'vitest';
 import { bootCluster, fenceDevice, joinMember, primitive } from './small-cluster.ts';
-import { SmallWorld } from './small-world.ts';
+import { InMemoryWorld } from './small-world.ts';
 
-function running(devices: readonly Primitive[] = [fenceDevice()]): SmallWorld {
-  const world = new SmallWorld();
+function running(devices: readonly Primitive[] = [fenceDevice()]): InMemoryWorld {
+  const world = new InMemoryWorld();
   bootCluster(world, ['n1', 'n2']);
   world.configure('n1', { resources: [...devices, primitive('web')] });
   world.run(5000, () => world.where('web').length === 1);
@@ -12,7 +12,7 @@ function running(devices: readonly Primitive[] = [fenceDevice()]): SmallWorld {
   return world;
 }
 
-function warningsAt(world: SmallWorld, name: string): string {
+function warningsAt(world: InMemoryWorld, name: string): string {
   return (world.host(name).node?.status()?.warnings ?? []).join('\n');
 }
 
@@ -60,8 +60,8 @@ describe('the status of one of two voters', () => {
     expect(warningsAt(world, 'n1')).toMatch(
       /n1 waits for n2, which may have gone on alone with newer data. Start n2, or repair the link/,
     );
-    const word = { kind: 'confirmFenced', node: 'n2', operator: 'ann', reason: 'off' } as const;
-    const request = world.request('n1', word);
+    const confirmation = { kind: 'confirmFenced', node: 'n2', operator: 'ann', reason: 'off' } as const;
+    const request = world.request('n1', confirmation);
     world.run(1000);
     expect(world.answers.get(request)).toMatchObject({ ok: false, error: { code: 'GO_ON_REFUSED' } });
   });
@@ -136,7 +136,7 @@ describe('unsafe-recovery with two voters', () => {
   });
 
   test('has no effect if it was set before the second voter joined, and the status reports that', () => {
-    const world = new SmallWorld();
+    const world = new InMemoryWorld();
     bootCluster(world, ['n1']);
     const taken = world.configure('n1', { options: block('true'), resources: [primitive('web')] });
     world.run(2000);

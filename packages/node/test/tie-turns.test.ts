@@ -1,15 +1,15 @@
 import type { AttributeBlock, Primitive } from '@holdfast/model';
 import { describe, expect, test } from 'vitest';
 import { bootCluster, fenceDevice, primitive } from './small-cluster.ts';
-import { SmallWorld } from './small-world.ts';
+import { InMemoryWorld } from './small-world.ts';
 
 interface Setting {
   readonly resources?: readonly Primitive[];
   readonly options?: Record<string, string>;
 }
 
-function running({ resources = [primitive('web')], options = {} }: Setting = {}): SmallWorld {
-  const world = new SmallWorld();
+function running({ resources = [primitive('web')], options = {} }: Setting = {}): InMemoryWorld {
+  const world = new InMemoryWorld();
   world.rebootMs = 3000;
   bootCluster(world, ['n1', 'n2']);
   const sticky = { id: 'stick', rules: [], pairs: [{ id: 's', name: 'resource-stickiness', value: '100' }] };
@@ -34,7 +34,7 @@ function withPriority(id: string, value: string): Primitive {
   return { ...primitive(id), meta: [{ id: `${id}-m`, rules: [], pairs }] };
 }
 
-function boots(world: SmallWorld): Record<string, number> {
+function boots(world: InMemoryWorld): Record<string, number> {
   return Object.fromEntries([...world.hosts.values()].map(({ name, boots: count }) => [name, count]));
 }
 
@@ -148,7 +148,7 @@ test('a fencing test against one of two voters reports success and resets the no
 
 describe('a network switch that restarts', () => {
   test('interrupts both the links and the fence device, and no node is fenced when it returns', () => {
-    for (const apartMs of [0, 500, 1500]) {
+    for (const linkDelayMs of [0, 500, 1500]) {
       const world = running();
       const before = boots(world);
       const from = world.trail.length;
@@ -156,7 +156,7 @@ describe('a network switch that restarts', () => {
       world.cut('n1', 'n2');
       world.run(12_000);
       world.fenceWorks = true;
-      world.run(apartMs);
+      world.run(linkDelayMs);
       world.cuts.clear();
       world.run(90_000);
       expect(boots(world)).toEqual(before);
@@ -177,8 +177,13 @@ describe("rule 9: an operator's fencing confirmation", () => {
       world.kill(runner, true);
       world.run(30_000);
       expect(world.where('web')).toEqual([]);
-      const word = { kind: 'confirmFenced', node: runner, operator: 'ann', reason: 'no light' } as const;
-      const request = world.request(survivor, word);
+      const confirmation = {
+        kind: 'confirmFenced',
+        node: runner,
+        operator: 'ann',
+        reason: 'no light',
+      } as const;
+      const request = world.request(survivor, confirmation);
       expect(world.run(5000, () => world.where('web').length === 1)).toBe(true);
       expect(world.answers.get(request)?.ok).toBe(true);
       world.boot(runner);

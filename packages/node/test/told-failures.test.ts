@@ -2,12 +2,12 @@ import type { StatusReport } from '@holdfast/protocol';
 import { describe, expect, test } from 'vitest';
 import { emptyPolicyAnswer } from '../src/index.ts';
 import { bootCluster, fenceDevice, primitive } from './small-cluster.ts';
-import { SmallWorld } from './small-world.ts';
+import { InMemoryWorld } from './small-world.ts';
 
 const NAMES = ['n1', 'n2', 'n3'];
 
-function cluster(): SmallWorld {
-  const world = new SmallWorld();
+function cluster(): InMemoryWorld {
+  const world = new InMemoryWorld();
   bootCluster(world, NAMES);
   const pairs = [{ name: 'fencing-enabled', value: 'true' }];
   world.configure('n1', {
@@ -19,7 +19,7 @@ function cluster(): SmallWorld {
   return world;
 }
 
-function status(world: SmallWorld): StatusReport {
+function status(world: InMemoryWorld): StatusReport {
   const request = world.request(world.leader()?.name ?? '', { kind: 'status' });
   const answer = world.answers.get(request);
   return (answer?.ok ? answer.value : undefined) as StatusReport;

@@ -1,11 +1,11 @@
 import type { StatusReport } from '@holdfast/protocol';
 import { describe, expect, test } from 'vitest';
 import { bootCluster, primitive } from './small-cluster.ts';
-import { SmallWorld } from './small-world.ts';
+import { InMemoryWorld } from './small-world.ts';
 
 const NAMES = ['n1', 'n2', 'n3'];
 
-function nodeOf(world: SmallWorld, name: string): StatusReport['nodes'][number] | undefined {
+function nodeOf(world: InMemoryWorld, name: string): StatusReport['nodes'][number] | undefined {
   const answer = world.answers.get(world.request(world.leader()?.name ?? '', { kind: 'status' }));
   const status = (answer?.ok ? answer.value : undefined) as StatusReport;
   return status.nodes.find((each) => each.name === name);
@@ -13,7 +13,7 @@ function nodeOf(world: SmallWorld, name: string): StatusReport['nodes'][number] 
 
 describe('the status shows a node as in standby', () => {
   test('when the standby attribute lasts only until its next reboot', () => {
-    const world = new SmallWorld();
+    const world = new InMemoryWorld();
     bootCluster(world, NAMES);
     const lifetime = 'reboot';
     world.request('n1', {
@@ -30,7 +30,7 @@ describe('the status shows a node as in standby', () => {
   });
 
   test('when a failure with on-fail=standby occurred on it', () => {
-    const world = new SmallWorld();
+    const world = new InMemoryWorld();
     bootCluster(world, NAMES);
     const web = primitive('web');
     const operations = web.operations.map((each) => ({

@@ -2,21 +2,21 @@ import type { OrderConstraint } from '@holdfast/model';
 import type { StatusReport } from '@holdfast/protocol';
 import { describe, expect, test } from 'vitest';
 import { bootCluster, primitive } from './small-cluster.ts';
-import { SmallWorld } from './small-world.ts';
+import { InMemoryWorld } from './small-world.ts';
 
 const NAMES = ['n1', 'n2', 'n3'];
 
-function statusOf(world: SmallWorld, name = world.leader()?.name ?? ''): StatusReport | undefined {
+function statusOf(world: InMemoryWorld, name = world.leader()?.name ?? ''): StatusReport | undefined {
   return world.host(name).node?.status();
 }
 
-function resourceOf(world: SmallWorld, id: string, name?: string) {
+function resourceOf(world: InMemoryWorld, id: string, name?: string) {
   return statusOf(world, name)?.resources.find((each) => each.id === id);
 }
 
 describe('the status of a degraded cluster', () => {
   test('shows since when a node has been lost, and that time does not drift', () => {
-    const world = new SmallWorld();
+    const world = new InMemoryWorld();
     bootCluster(world, NAMES);
     world.fenceWorks = false;
     world.configure('n1', { resources: [primitive('web')] });
@@ -35,7 +35,7 @@ describe('the status of a degraded cluster', () => {
   });
 
   test('shows which start another start is waiting for', () => {
-    const world = new SmallWorld();
+    const world = new InMemoryWorld();
     bootCluster(world, NAMES);
     const order: OrderConstraint = { kind: 'order', id: 'first', first: 'slow', then: 'web', sets: [] };
     for (const name of NAMES) world.slow.set(`${name} start slow`, 3000);
@@ -49,7 +49,7 @@ describe('the status of a degraded cluster', () => {
 });
 
 test('a node without a majority reports its own running resources, and all others as unknown', () => {
-  const world = new SmallWorld();
+  const world = new InMemoryWorld();
   bootCluster(world, NAMES);
   world.configure('n1', { resources: [primitive('web'), primitive('db'), primitive('ip')] });
   world.run(6000, () => ['web', 'db', 'ip'].every((id) => world.where(id).length === 1));
@@ -58,12 +58,14 @@ test('a node without a majority reports its own running resources, and all other
   world.isolate(alone);
   world.run(1500, () => statusOf(world, alone)?.leader === null);
   const running = ['web', 'db', 'ip'].filter((id) => world.host(alone).active.has(id));
-  const told = statusOf(world, alone)?.resources ?? [];
+  const reported = statusOf(world, alone)?.resources ?? [];
   expect(
-    told
+    reported
       .filter(({ nodes }) => nodes.includes(alone))
       .map(({ id }) => id)
       .sort(),
   ).toEqual(running.sort());
-  expect(told.filter(({ nodes }) => nodes.length === 0).every(({ role }) => role === 'Unknown')).toBe(true);
+  expect(reported.filter(({ nodes }) => nodes.length === 0).every(({ role }) => role === 'Unknown')).toBe(
+    true,
+  );
 });

@@ -1,10 +1,10 @@
 import { describe, expect, test } from 'vitest';
 import { FIRST_RECORD_KEY, type FirstRecord, forcedRecovery } from '../src/index.ts';
 import { bootCluster, fenceDevice, joinMember, primitive } from './small-cluster.ts';
-import { SmallWorld } from './small-world.ts';
+import { InMemoryWorld } from './small-world.ts';
 
-function running(): SmallWorld {
-  const world = new SmallWorld();
+function running(): InMemoryWorld {
+  const world = new InMemoryWorld();
   bootCluster(world, ['n1', 'n2']);
   world.configure('n1', { resources: [fenceDevice(), primitive('web')] });
   world.run(5000, () => world.where('web').length === 1);
@@ -16,11 +16,11 @@ function otherThan(name: string): string {
   return name === 'n1' ? 'n2' : 'n1';
 }
 
-function votersOf(world: SmallWorld, name: string): readonly string[] | undefined {
+function votersOf(world: InMemoryWorld, name: string): readonly string[] | undefined {
   return world.host(name).node?.inspect().voters;
 }
 
-function stop(world: SmallWorld, name: string): void {
+function stop(world: InMemoryWorld, name: string): void {
   world.feed(world.host(name), { kind: 'shutdown', timeoutMs: 30_000 });
   expect(world.run(10_000, () => world.host(name).node === null)).toBe(true);
   expect(world.host(name).exit).toMatchObject({ clean: true });
@@ -68,7 +68,7 @@ describe('rule 13: one of two voters leaves', () => {
 });
 
 test('rule 10: the status does not suggest a forced recovery that a reachable peer would prevent', () => {
-  const world = new SmallWorld();
+  const world = new InMemoryWorld();
   bootCluster(world, ['n1', 'n2', 'n3']);
   world.run(2000);
   for (const name of ['n1', 'n2', 'n3']) stop(world, name);
@@ -106,7 +106,7 @@ test('rule 10: a node that left and is the only survivor continues after the sug
 });
 
 describe('rule 13: two nodes and a witness', () => {
-  function withWitness(): SmallWorld {
+  function withWitness(): InMemoryWorld {
     const world = running();
     joinMember(world, 'n1', 'w', ['n1', 'n2', 'w'], 'peer-w', true);
     expect(world.run(10_000, () => votersOf(world, 'n1')?.length === 3)).toBe(true);

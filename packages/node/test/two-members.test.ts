@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { bootCluster, fenceDevice, primitive } from './small-cluster.ts';
-import { SmallWorld } from './small-world.ts';
+import { InMemoryWorld } from './small-world.ts';
 
 /** A short fencing timeout, because the node with less to lose waits longer than that before it fences. */
 const TIMEOUT = {
@@ -9,8 +9,8 @@ const TIMEOUT = {
   pairs: [{ id: 't', name: 'fencing-timeout', value: '2s' }],
 };
 
-function running(): SmallWorld {
-  const world = new SmallWorld();
+function running(): InMemoryWorld {
+  const world = new InMemoryWorld();
   bootCluster(world, ['n1', 'n2']);
   world.configure('n1', { resources: [fenceDevice(), primitive('web')], options: [TIMEOUT] });
   world.run(5000, () => world.where('web').length === 1);
@@ -33,25 +33,25 @@ describe('rule 9: two voters', () => {
     const world = running();
     const [victim = ''] = world.where('web');
     const survivor = world.host(victim === 'n1' ? 'n2' : 'n1');
-    const told = () => survivor.node?.status()?.warnings.join() ?? '';
+    const warnings = () => survivor.node?.status()?.warnings.join() ?? '';
     world.kill(victim, true);
-    const isTold = () =>
-      told().includes(`If ${victim} is not heard before, ${survivor.name} has it fenced at 20`);
-    expect(world.run(3000, isTold)).toBe(true);
+    const isReported = () =>
+      warnings().includes(`If ${victim} is not heard before, ${survivor.name} has it fenced at 20`);
+    expect(world.run(3000, isReported)).toBe(true);
     expect(world.run(6000, () => world.where('web').length === 1)).toBe(true);
-    expect(told()).not.toContain('has it fenced');
+    expect(warnings()).not.toContain('has it fenced');
   });
 
   test('a partition leaves exactly one survivor and never two instances', () => {
     const world = running();
-    let most = 0;
+    let maxActive = 0;
     world.onActive = () => {
-      most = Math.max(most, world.where('web').length);
+      maxActive = Math.max(maxActive, world.where('web').length);
     };
     world.cut('n1', 'n2');
     world.run(10_000);
     expect(world.where('web')).toHaveLength(1);
-    expect(most).toBeLessThan(2);
+    expect(maxActive).toBeLessThan(2);
     const alive = [...world.hosts.values()].filter(({ node }) => node !== null);
     expect(alive).toHaveLength(1);
   });

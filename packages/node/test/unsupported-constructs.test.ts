@@ -5,7 +5,7 @@ import { expect, test, vi } from 'vitest';
 import { unsupportedError } from '../src/api/unsupported-error.ts';
 import { policyAnswer } from '../src/index.ts';
 import { bootCluster, fenceDevice, primitive } from './small-cluster.ts';
-import { SmallWorld } from './small-world.ts';
+import { InMemoryWorld } from './small-world.ts';
 
 // The spy lets a test store a configuration that an earlier version accepted. Modules are reset because other test
 // files may share this process, and the modules that they loaded do not use the spy.
@@ -50,7 +50,7 @@ const CONSTRUCTS: Record<string, Partial<Configuration>> = {
   'a primitive inside a bundle': { resources: [bundle] },
 };
 
-function configure(world: SmallWorld, configuration: Partial<Configuration>) {
+function configure(world: InMemoryWorld, configuration: Partial<Configuration>) {
   const id = world.configure('n1', configuration);
   world.run(3000);
   return world.answers.get(id);
@@ -59,7 +59,7 @@ function configure(world: SmallWorld, configuration: Partial<Configuration>) {
 test.each(Object.entries(CONSTRUCTS))(
   '%s is refused, and is ignored if it is already stored',
   (_name, construct) => {
-    const world = new SmallWorld();
+    const world = new InMemoryWorld();
     bootCluster(world, ['n1', 'n2', 'n3']);
     const refused = JSON.stringify(configure(world, construct));
     expect(refused).toMatch(/CONFIG_UNSUPPORTED.*non-voting node/);
@@ -94,7 +94,7 @@ test.each(Object.entries(CONSTRUCTS))(
 );
 
 test('the leader does not fence a name that is not a member', () => {
-  const world = new SmallWorld();
+  const world = new InMemoryWorld();
   bootCluster(world, ['n1', 'n2', 'n3']);
   world.policy = (input) => {
     const stranger = { id: 'stranger', name: 'stranger' };

@@ -3,13 +3,13 @@ import { expect, test } from 'vitest';
 import {
   afterFencing,
   afterLeave,
-  boundAfter,
-  goesOnWithout,
-  type VoteOutlook,
+  criticalVotersAfter,
+  type QuorumScenario,
+  survivesLossOf,
 } from '../src/status/vote-outlook.ts';
 
 /** Returns a scenario with one voter per letter. A capital letter is a witness; `without` are unreachable. */
-function outlook(names: string, { without = '', object = false } = {}): VoteOutlook {
+function scenario(names: string, { without = '', object = false } = {}): QuorumScenario {
   const all = [...names];
   return {
     voters: all.map((name) => voter(name, 1, name !== name.toLowerCase())),
@@ -21,9 +21,9 @@ function outlook(names: string, { without = '', object = false } = {}): VoteOutl
 }
 
 test('a witness object lets either of two voters continue alone, if both are currently present', () => {
-  expect(goesOnWithout(outlook('ab'), 'a')).toBe(false);
-  expect(goesOnWithout(outlook('ab', { object: true }), 'a')).toBe(true);
-  expect(goesOnWithout(outlook('ab', { object: true, without: 'b' }), 'a')).toBe(false);
+  expect(survivesLossOf(scenario('ab'), 'a')).toBe(false);
+  expect(survivesLossOf(scenario('ab', { object: true }), 'a')).toBe(true);
+  expect(survivesLossOf(scenario('ab', { object: true, without: 'b' }), 'a')).toBe(false);
 });
 
 test.each([
@@ -39,9 +39,9 @@ test.each([
 ])(
   'of the voters %s with %o, "%s" are indispensable after one leaves and "%s" after one is fenced',
   (names, options, left, fenced) => {
-    const now = outlook(names, options);
+    const now = scenario(names, options);
     const away = names.includes('W') ? 'b' : names.at(-1)!;
-    expect(boundAfter(now, afterLeave(now, away)).join('')).toBe(left);
-    expect(boundAfter(now, afterFencing(now, away)).join('')).toBe(fenced);
+    expect(criticalVotersAfter(now, afterLeave(now, away)).join('')).toBe(left);
+    expect(criticalVotersAfter(now, afterFencing(now, away)).join('')).toBe(fenced);
   },
 );

@@ -2,7 +2,7 @@ import { type AttributeBlock, type Constraint, changeToJson } from '@holdfast/mo
 import type { Envelope } from '@holdfast/protocol';
 import { describe, expect, test } from 'vitest';
 import { bootCluster, primitive } from './small-cluster.ts';
-import { SmallWorld } from './small-world.ts';
+import { InMemoryWorld } from './small-world.ts';
 
 const NAMES = ['n1', 'n2', 'n3'];
 const STANDBY = { name: 'standby', value: 'on', lifetime: 'forever', origin: 'test' } as const;
@@ -22,8 +22,8 @@ function options(pairs: Record<string, string>): AttributeBlock[] {
   return [{ id: 'cib-bootstrap-options', rules: [], pairs: list }];
 }
 
-function running(pairs: Record<string, string>): SmallWorld {
-  const world = new SmallWorld();
+function running(pairs: Record<string, string>): InMemoryWorld {
+  const world = new InMemoryWorld();
   bootCluster(world, NAMES);
   world.configure('n1', { resources: [primitive('web')], options: options(pairs) });
   world.run(5000, () => world.where('web').length === 1);
@@ -61,7 +61,7 @@ describe('rule 17: no fencing', () => {
 
   // Regression test (simulator seed 204002, wide): the request was delayed, and the node had returned in the meantime.
   test("S10: an operator's confirmation applies only to the incarnation known when it was given", () => {
-    const world = new SmallWorld();
+    const world = new InMemoryWorld();
     bootCluster(world, NAMES);
     world.configure('n1', { resources: [primitive('web')], constraints: [ON_N3] });
     world.run(5000, () => world.where('web').length === 1);
@@ -145,15 +145,15 @@ describe('rule 17: no fencing', () => {
 });
 
 describe('unsafe-recovery that is set while a node is isolated', () => {
-  function setUnsafe(world: SmallWorld, pairs: Record<string, string>): void {
+  function setUnsafe(world: InMemoryWorld, pairs: Record<string, string>): void {
     const [value] = options(pairs);
     if (!value) return;
     const operations = [{ kind: 'put' as const, entity: { kind: 'options' as const, value } }];
     world.request('n1', { kind: 'change', change: changeToJson({ operations }), origin: 'test' });
   }
 
-  function onN3(pairs: Record<string, string>): { world: SmallWorld; seen: { most: number } } {
-    const world = new SmallWorld();
+  function onN3(pairs: Record<string, string>): { world: InMemoryWorld; seen: { most: number } } {
+    const world = new InMemoryWorld();
     bootCluster(world, NAMES);
     world.configure('n1', { resources: [primitive('web')], constraints: [ON_N3], options: options(pairs) });
     expect(world.run(5000, () => world.where('web').join() === 'n3')).toBe(true);
@@ -195,8 +195,8 @@ describe('unsafe-recovery that is set while a node is isolated', () => {
 
 describe('S2: a start command that is delayed until after its grant was released', () => {
   /** Returns a cluster in which `web` is to start on n3, with the start commands intercepted. */
-  function held(): { world: SmallWorld; orders: Envelope[] } {
-    const world = new SmallWorld();
+  function held(): { world: InMemoryWorld; orders: Envelope[] } {
+    const world = new InMemoryWorld();
     bootCluster(world, NAMES);
     const orders: Envelope[] = [];
     world.decode = (to, envelope) => {
@@ -235,7 +235,7 @@ describe('S2: a start command that is delayed until after its grant was released
 
 describe('rule 15: a start in progress when authority expires', () => {
   test('is cancelled, so that it cannot outlast the stop allowance', () => {
-    const world = new SmallWorld();
+    const world = new InMemoryWorld();
     bootCluster(world, NAMES);
     world.slow.set('n1 start web', 3000);
     world.configure('n1', { resources: [primitive('web')], options: options({ 'unsafe-recovery': 'true' }) });
@@ -269,8 +269,8 @@ describe('rule 15: a monitor in progress when authority expires', () => {
 });
 
 describe('the promoted role of a clone with one promoted instance', () => {
-  function promotable(pairs: Record<string, string>): SmallWorld {
-    const world = new SmallWorld();
+  function promotable(pairs: Record<string, string>): InMemoryWorld {
+    const world = new InMemoryWorld();
     bootCluster(world, NAMES);
     const meta = Object.entries({ promotable: 'true', interleave: 'true' }).map(([name, value]) => ({
       name,
@@ -307,7 +307,7 @@ describe('the promoted role of a clone with one promoted instance', () => {
     return world;
   }
 
-  const promotions = (world: SmallWorld) => world.trail.filter((line) => / promote db/.test(line));
+  const promotions = (world: InMemoryWorld) => world.trail.filter((line) => / promote db/.test(line));
 
   test('is granted in the log before the promotion, like the start of a primitive', () => {
     const world = promotable({});
@@ -346,8 +346,8 @@ describe('the promoted role of a clone with one promoted instance', () => {
     world.isolate('n2');
     world.run(5000);
     expect(world.host('n2').node).not.toBeNull();
-    const ended = world.trail.slice(before).filter((line) => / n2 (demote|stop) db/.test(line));
-    return ended.map((line) => line.split(' ')[2] ?? '');
+    const operations = world.trail.slice(before).filter((line) => / n2 (demote|stop) db/.test(line));
+    return operations.map((line) => line.split(' ')[2] ?? '');
   }
 
   test('is demoted on an isolated node with no-quorum-policy=demote, and the instance keeps running', () => {
@@ -368,7 +368,7 @@ describe('the promoted role of a clone with one promoted instance', () => {
     const before = world.trail.length;
     world.isolate('n2');
     world.run(5000);
-    const ended = world.trail.slice(before).filter((line) => / n2 (demote|stop) db/.test(line));
-    expect(ended.map((line) => line.split(' ')[2])).toEqual(['demote', 'stop']);
+    const operations = world.trail.slice(before).filter((line) => / n2 (demote|stop) db/.test(line));
+    expect(operations.map((line) => line.split(' ')[2])).toEqual(['demote', 'stop']);
   });
 });

@@ -30,7 +30,7 @@ export class EventSource {
   }
 
   /** Receives every log record and passes the typed events on to the listeners. */
-  take(record: LogRecord): void {
+  onRecord(record: LogRecord): void {
     if (this.#listeners.size === 0) return;
     const event: ClusterEvent = { ...record, atMs: this.#options.wallMs() };
     if (!isTypedEvent(event)) return;

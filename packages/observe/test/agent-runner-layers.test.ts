@@ -1,7 +1,7 @@
 import type { AgentRunner } from '@holdfast/ports';
 import { expect, test } from 'vitest';
-import { MonitorMemory } from '../src/drills/monitor-memory.ts';
-import { WarningDesk, type WarningDeskOptions } from '../src/early-warning/warning-desk.ts';
+import { OutOfBandRunner } from '../src/drills/monitor-memory.ts';
+import { EarlyWarningMonitor, type EarlyWarningOptions } from '../src/early-warning/warning-desk.ts';
 import { AgentMeter } from '../src/metrics/agent-meter.ts';
 
 /** A runner that reports a process exit as soon as it is started. */
@@ -13,14 +13,14 @@ const runner: AgentRunner = {
 };
 
 test.each([
-  ['the numbers', () => new AgentMeter().ofAgents(runner)],
-  ['early warnings', () => new WarningDesk({} as WarningDeskOptions).ofAgents(runner)],
-  ['drills', () => new MonitorMemory(runner)],
+  ['the numbers', () => new AgentMeter().wrapAgentRunner(runner)],
+  ['early warnings', () => new EarlyWarningMonitor({} as EarlyWarningOptions).wrapAgentRunner(runner)],
+  ['drills', () => new OutOfBandRunner(runner)],
 ])('the agent runner decorator for %s forwards process exits', async (_, layered) => {
-  const ended: string[] = [];
+  const exited: string[] = [];
   await layered().start(
     () => undefined,
-    (resource) => ended.push(resource),
+    (resource) => exited.push(resource),
   );
-  expect(ended).toEqual(['db']);
+  expect(exited).toEqual(['db']);
 });

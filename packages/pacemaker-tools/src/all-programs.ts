@@ -1,4 +1,4 @@
-import { answerInForm, isXmlAsked, takeOutputFile } from './answer-form.ts';
+import { isXmlRequested, runWithOutputOptions, takeOutputFile } from './answer-form.ts';
 import { attrdUpdater } from './attributes/attrd-updater.ts';
 import { crmAttribute } from './attributes/crm-attribute.ts';
 import { crmFailcount } from './attributes/crm-failcount.ts';
@@ -10,12 +10,12 @@ import { crmShadow, RULES as SHADOW_OPTIONS } from './cib/crm-shadow.ts';
 import { crmVerify, RULES as VERIFY_OPTIONS } from './cib/crm-verify.ts';
 import type { Cluster } from './cluster.ts';
 import {
-  type CommandAnswer,
   type CommandCall,
   CommandFailure,
   EXIT,
   PACEMAKER_VERSION,
-  say,
+  succeed,
+  type ToolResult,
 } from './command-call.ts';
 import { corosyncCfgtool } from './corosync/corosync-cfgtool.ts';
 import { corosyncQuorumtool } from './corosync/corosync-quorumtool.ts';
@@ -55,8 +55,8 @@ type Program = {
   /** The options of the program, and the process that they select. @default any process */
   readonly answeredBy?: readonly [options: readonly OptionRule[], choose: Choice];
 } & (
-  | { readonly run: (call: CommandCall, cluster: Cluster) => Promise<CommandAnswer> }
-  | { readonly standalone: (call: CommandCall, cluster?: Cluster) => Promise<CommandAnswer> }
+  | { readonly run: (call: CommandCall, cluster: Cluster) => Promise<ToolResult> }
+  | { readonly standalone: (call: CommandCall, cluster?: Cluster) => Promise<ToolResult> }
 );
 
 const VERSION = `Pacemaker ${PACEMAKER_VERSION}\n`;
@@ -90,7 +90,7 @@ const TABLE: ReadonlyMap<string, Program> = new Map<string, Program>([
   ],
   ['iso8601', { standalone: iso8601, answeredBy: [ISO8601_OPTIONS, timeAnswerer] }],
   // Agents look for `pacemakerd` to find out whether a cluster knows their node's name.
-  ['pacemakerd', { standalone: async () => say(VERSION) }],
+  ['pacemakerd', { standalone: async () => succeed(VERSION) }],
 ]);
 
 function cliWith(...options: readonly string[]): Choice {
@@ -110,7 +110,7 @@ function resourceAnswerer(given: GivenOptions, call: CommandCall): Answerer {
   if (AGENT_QUESTIONS.crm_resource.some((name) => given.has(name))) return 'cli';
   const command = resourceCommand(given);
   const id = given.get('resource');
-  const isOwn = command === 'restart' || (command === 'why' && !isXmlAsked(call));
+  const isOwn = command === 'restart' || (command === 'why' && !isXmlRequested(call));
   if (isOwn && id !== undefined && !id.startsWith('-')) return { id: `resource:${command}`, argv: [id] };
   return RUN_OPTIONS.some((name) => name === command) ? 'daemon' : 'any';
 }
@@ -154,16 +154,17 @@ export function routeOf(call: CommandCall): Route {
  * Runs one invocation of a tool. Errors are returned as a result, never thrown.
  * @param cluster may be undefined only for a standalone invocation
  */
-export async function runProgram(call: CommandCall, cluster: Cluster | undefined): Promise<CommandAnswer> {
-  if (call.args.some((word) => word === '-$' || word === '--version')) return say(VERSION);
+export async function runProgram(call: CommandCall, cluster: Cluster | undefined): Promise<ToolResult> {
+  if (call.args.some((arg) => arg === '-$' || arg === '--version')) return succeed(VERSION);
   const { answeredBy } = routeOf(call);
   // Only a process of the caller may write a file in the caller's name.
   const needsCaller = answeredBy === 'cli' || takeOutputFile(call).file !== '-';
-  if (typeof answeredBy === 'object' || (needsCaller && !call.readInput)) return { ...say(''), apart: true };
-  return answerInForm(call, (plain) => answer(plain, cluster));
+  if (typeof answeredBy === 'object' || (needsCaller && !call.readInput))
+    return { ...succeed(''), apart: true };
+  return runWithOutputOptions(call, (plain) => dispatch(plain, cluster));
 }
 
-async function answer(call: CommandCall, cluster: Cluster | undefined): Promise<CommandAnswer> {
+async function dispatch(call: CommandCall, cluster: Cluster | undefined): Promise<ToolResult> {
   const program = TABLE.get(call.program);
   if (!program) throw new CommandFailure(EXIT.error, 'there is no such command here');
   if ('standalone' in program) return program.standalone(call, cluster);

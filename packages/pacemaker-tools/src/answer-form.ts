@@ -1,8 +1,8 @@
-import { type CommandAnswer, type CommandCall, CommandFailure, EXIT, failedAnswer } from './command-call.ts';
+import { type CommandCall, CommandFailure, EXIT, errorResult, type ToolResult } from './command-call.ts';
 import { resultXml } from './result-xml.ts';
 
 /** Tools whose `--output-as` and `--output-to` options are handled here. */
-const FORMED: readonly string[] = [
+const WITH_OUTPUT_OPTIONS: readonly string[] = [
   'attrd_updater',
   'crm_attribute',
   'crm_error',
@@ -18,18 +18,18 @@ const FORMED: readonly string[] = [
  * Runs a tool and applies the common output options: `--output-as` selects text or XML, and `--output-to` a file.
  * Errors are returned as a result, never thrown.
  */
-export async function answerInForm(
+export async function runWithOutputOptions(
   call: CommandCall,
-  answer: (call: CommandCall) => Promise<CommandAnswer>,
-): Promise<CommandAnswer> {
-  const told = (error: unknown): CommandAnswer => failedAnswer(call.program, error);
-  if (!FORMED.includes(call.program)) return answer(call).catch(told);
+  answer: (call: CommandCall) => Promise<ToolResult>,
+): Promise<ToolResult> {
+  const toFailure = (error: unknown): ToolResult => errorResult(call.program, error);
+  if (!WITH_OUTPUT_OPTIONS.includes(call.program)) return answer(call).catch(toFailure);
   const { args, file } = takeOutputFile(call);
-  const form = without(args, '--output-as').value ?? 'text';
-  const unknown = `Error creating output format ${form}: Unknown output format`;
-  if (form !== 'text' && form !== 'xml') return told(new CommandFailure(EXIT.error, unknown));
-  const plain = await answer({ ...call, args }).catch(told);
-  const written = form === 'xml' ? inDocument(call, plain) : plain;
+  const format = extractOption(args, '--output-as').value ?? 'text';
+  const unknown = `Error creating output format ${format}: Unknown output format`;
+  if (format !== 'text' && format !== 'xml') return toFailure(new CommandFailure(EXIT.error, unknown));
+  const plain = await answer({ ...call, args }).catch(toFailure);
+  const written = format === 'xml' ? wrapInXml(call, plain) : plain;
   return file === '-' ? written : { ...written, report: { file, everySeconds: 0, pidFile: '' } };
 }
 
@@ -38,18 +38,18 @@ export function takeOutputFile({ program, args }: CommandCall): {
   readonly args: readonly string[];
   readonly file: string;
 } {
-  if (!FORMED.includes(program)) return { args, file: '-' };
-  const { args: rest, value: file = '-' } = without(args, '--output-to');
+  if (!WITH_OUTPUT_OPTIONS.includes(program)) return { args, file: '-' };
+  const { args: rest, value: file = '-' } = extractOption(args, '--output-to');
   return { args: rest, file };
 }
 
 /** Whether the invocation requests XML output. */
-export function isXmlAsked({ args }: CommandCall): boolean {
-  return without(args, '--output-as').value === 'xml';
+export function isXmlRequested({ args }: CommandCall): boolean {
+  return extractOption(args, '--output-as').value === 'xml';
 }
 
 /** Wraps a plain result in a `pacemaker-result` document that holds only the exit status and errors. */
-function inDocument(call: CommandCall, answer: CommandAnswer): CommandAnswer {
+function wrapInXml(call: CommandCall, answer: ToolResult): ToolResult {
   const { code, stdout, stderr } = answer;
   if (stdout.includes('<pacemaker-result')) return answer;
   const errors = stderr === '' ? [] : [stderr.trimEnd()];
@@ -57,15 +57,15 @@ function inDocument(call: CommandCall, answer: CommandAnswer): CommandAnswer {
 }
 
 /** Removes all occurrences of an option from the arguments and returns the value of the last one. */
-function without(
+function extractOption(
   args: readonly string[],
   name: string,
 ): { readonly args: readonly string[]; readonly value?: string } {
   const at = args.findLastIndex((each) => each === name || each.startsWith(`${name}=`));
   if (at < 0) return { args };
-  const word = args[at] ?? '';
-  const isApart = word === name;
-  const value = isApart ? args[at + 1] : word.slice(name.length + 1);
-  const left = without(args.toSpliced(at, isApart ? 2 : 1), name).args;
+  const arg = args[at] ?? '';
+  const hasSeparateValue = arg === name;
+  const value = hasSeparateValue ? args[at + 1] : arg.slice(name.length + 1);
+  const left = extractOption(args.toSpliced(at, hasSeparateValue ? 2 : 1), name).args;
   return value === undefined ? { args: left } : { args: left, value };
 }

@@ -9,7 +9,7 @@ import type {
   StatusReport,
 } from '@holdfast/protocol';
 import { CommandFailure, EXIT } from './command-call.ts';
-import type { FenceQuestion } from './fencing/fence-questions.ts';
+import type { FenceQuery } from './fencing/fence-questions.ts';
 import { timeText } from './time-text.ts';
 
 /** A node of the cluster. */
@@ -70,13 +70,13 @@ export interface Cluster {
   /** Returns the last configuration change, if known. */
   lastChange?(): LastChange | undefined;
   /** Returns the root attributes of the CIB if it comes from a file. Undefined for a live cluster. */
-  written?(): Readonly<Record<string, string>> | undefined;
+  fileHeader?(): Readonly<Record<string, string>> | undefined;
   /** Returns each node's addresses and the state of the local links to it. Absent without a daemon. */
   reach?(): Promise<readonly MemberReach[]>;
   /** Runs a resource agent on the local node. Available only inside the daemon. */
   runAgent?(run: Omit<AgentRun, 'runId'>): Promise<AgentResult>;
   /** Runs a read-only fence agent action on the local node. Available only inside the daemon. */
-  askFenceAgent?(question: FenceQuestion): Promise<FenceResult>;
+  queryFenceAgent?(query: FenceQuery): Promise<FenceResult>;
   request(request: CommandRequest): Promise<ApiResponse>;
 }
 
@@ -102,13 +102,13 @@ export function nodeNumber(cluster: Cluster, name: string): string {
 
 /** Refuses a call that needs an agent where no daemon answers it. @throws CommandFailure */
 export function refuseAgentRun(cluster: Cluster): never {
-  if (cluster.written?.())
+  if (cluster.fileHeader?.())
     throw new CommandFailure(EXIT.usage, 'only a machine of a cluster runs agents, and not a file');
   throw new CommandFailure(EXIT.usage, 'the daemon of this machine answers this to root alone');
 }
 
 /** Sends a request to the cluster and returns the result. @throws CommandFailure with the cluster's error */
-export async function ask(cluster: Cluster, request: CommandRequest): Promise<unknown> {
+export async function sendRequest(cluster: Cluster, request: CommandRequest): Promise<unknown> {
   const response = await cluster.request(request);
   if (response.ok) return response.value;
   throw failure(response.error);
@@ -118,8 +118,8 @@ export async function ask(cluster: Cluster, request: CommandRequest): Promise<un
  * Waits until this node has applied all committed changes. Agents read back what they have written, and keep rewriting
  * it until they see it.
  */
-export async function hearOfIt(cluster: Cluster): Promise<void> {
-  await ask(cluster, { kind: 'configuration' });
+export async function readBarrier(cluster: Cluster): Promise<void> {
+  await sendRequest(cluster, { kind: 'configuration' });
 }
 
 /** Converts an API error to a command failure with the matching Pacemaker exit code. */

@@ -14,11 +14,11 @@ export interface CommandCall {
    */
   readonly readInput?: (path: string) => string;
   /** The caller's shadow CIB files. Absent in the daemon. */
-  readonly copies?: ConfigurationCopies;
+  readonly copies?: ShadowCibStore;
 }
 
 /** Storage for shadow CIBs, by name. Each method throws a descriptive Error on failure. */
-export interface ConfigurationCopies {
+export interface ShadowCibStore {
   path(name: string): string;
   read(name: string): string;
   /** @param isReplaced whether to overwrite an existing shadow CIB instead of failing */
@@ -27,18 +27,18 @@ export interface ConfigurationCopies {
 }
 
 /** The exit code and output of a tool. Each output is empty or ends with a newline. */
-export interface CommandAnswer {
+export interface ToolResult {
   readonly code: number;
   readonly stdout: string;
   readonly stderr: string;
   /** Instructs the caller to write the output to a file, repeating the call to obtain the content. */
-  readonly report?: Report;
+  readonly report?: OutputFile;
   /** Set by the daemon if the call must be repeated in the CLI process, for example to read files. */
   readonly apart?: true;
 }
 
 /** A file to which the caller writes a tool's output. */
-export interface Report {
+export interface OutputFile {
   readonly file: string;
   /** Interval at which a background process rewrites the file. 0 writes it once. */
   readonly everySeconds: number;
@@ -95,17 +95,17 @@ export function inputOf({ readInput }: CommandCall, path: string): string {
 }
 
 /** Aborts a tool to print its usage. */
-export class HelpAsked extends Error {}
+export class HelpRequested extends Error {}
 
 /** Converts an error thrown by a tool to its result. */
-export function failedAnswer(program: string, error: unknown): CommandAnswer {
-  if (error instanceof HelpAsked)
-    return say(`Usage:\n  ${program} [OPTION]...\n\nOptions:\n${error.message}`);
+export function errorResult(program: string, error: unknown): ToolResult {
+  if (error instanceof HelpRequested)
+    return succeed(`Usage:\n  ${program} [OPTION]...\n\nOptions:\n${error.message}`);
   const { code, stdout } = error instanceof CommandFailure ? error : { code: EXIT.error, stdout: '' };
   return { code, stdout, stderr: `${program}: ${(error as Error).message}\n` };
 }
 
 /** Returns a successful result with the given standard output. */
-export function say(stdout: string): CommandAnswer {
+export function succeed(stdout: string): ToolResult {
   return { code: EXIT.ok, stdout, stderr: '' };
 }

@@ -1,6 +1,6 @@
 import { ConfigurationDraft, commitEdit, type EditTarget } from '@holdfast/formats';
 import { type Configuration, changeToJson, HoldfastError } from '@holdfast/model';
-import { type Cluster, failure, hearOfIt } from './cluster.ts';
+import { type Cluster, failure, readBarrier } from './cluster.ts';
 
 /** Commits an edit through `commitEdit`, and waits until this member has applied it. @throws CommandFailure */
 export async function commit(
@@ -11,7 +11,7 @@ export async function commit(
   const target: EditTarget = {
     shouldRetry,
     async read(attempt) {
-      if (attempt > 1) await hearOfIt(cluster);
+      if (attempt > 1) await readBarrier(cluster);
       return cluster.configuration();
     },
     async commit(change) {
@@ -20,7 +20,7 @@ export async function commit(
         change: changeToJson(change),
         origin: 'agent',
       });
-      if (response.ok) return hearOfIt(cluster);
+      if (response.ok) return readBarrier(cluster);
       const { code, details } = response.error;
       throw code === 'CONFIG_CONFLICT' ? new HoldfastError(code, details) : failure(response.error);
     },

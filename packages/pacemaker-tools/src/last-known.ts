@@ -6,11 +6,14 @@ import { type Cluster, failure, nodeNumber } from './cluster.ts';
  * Returns the leader's view of the cluster or, without a leader, this node's last known state, because operators need
  * the status most when quorum is lost. @throws CommandFailure if the leader rejects the request
  */
-export async function informationNow(cluster: Cluster, status: StatusReport): Promise<ClusterInformation> {
-  const answer = await cluster.request({ kind: 'preview' });
-  if (answer.ok) return (answer.value as PreviewAnswer).now;
-  const { code } = answer.error;
-  if (code !== 'NO_LEADER' && code !== 'TIMEOUT') throw failure(answer.error);
+export async function currentInformation(
+  cluster: Cluster,
+  status: StatusReport,
+): Promise<ClusterInformation> {
+  const response = await cluster.request({ kind: 'preview' });
+  if (response.ok) return (response.value as PreviewAnswer).now;
+  const { code } = response.error;
+  if (code !== 'NO_LEADER' && code !== 'TIMEOUT') throw failure(response.error);
   // The last report of a leader may list nodes that this member can no longer reach.
   const reachable = new Set(cluster.nodes().flatMap(({ name, online }) => (online ? [name] : [])));
   return lastKnown(
@@ -30,14 +33,14 @@ export function lastKnown(
   const members = status.nodes.filter(({ witness }) => !witness);
   const nodes = members.map((node): NodeState => {
     const { name, state } = node;
-    const isThere = isOnline(node);
+    const isUp = isOnline(node);
     const pairs = Object.entries(cluster.attributesOf(name)).map(([key, value]) => ({ name: key, value }));
     return {
       id: nodeNumber(cluster, name),
       name,
-      inCcm: String(isThere),
-      crmd: isThere ? 'online' : 'offline',
-      join: isThere ? (state === 'pending' ? 'pending' : 'member') : 'down',
+      inCcm: String(isUp),
+      crmd: isUp ? 'online' : 'offline',
+      join: isUp ? (state === 'pending' ? 'pending' : 'member') : 'down',
       // A node that is lost but not fenced, or whose state is unknown, may still be running its resources.
       expected: state === 'offline' || state === 'fenced' ? 'down' : 'member',
       transientAttributes: pairs.length === 0 ? [] : [{ rules: [], pairs }],
@@ -65,13 +68,13 @@ function historiesOn(node: string, { resources, failures }: StatusReport): Resou
     const active = copies.filter((each) => each.node === node && each.role !== 'Stopped');
     const failed = failures.filter((each) => each.node === node && each.resource === resource);
     const found = active.length > 0 ? active : failed.slice(0, 1).map(() => undefined);
-    return found.map((copy) => {
-      const id = copy?.id ?? resource;
-      const steps = copy ? ['start', ...(copy.role === 'Promoted' ? ['promote'] : [])] : ['stop'];
+    return found.map((instance) => {
+      const id = instance?.id ?? resource;
+      const steps = instance ? ['start', ...(instance.role === 'Promoted' ? ['promote'] : [])] : ['stop'];
       const last = failed.at(-1);
       const operations = steps.map((operation, at) => record(id, operation, { callId: at + 2, rcCode: 0 }));
       // If the instance has recovered, the failure is ordered before its start.
-      const callId = copy?.failed ? steps.length + 2 : 1;
+      const callId = instance?.failed ? steps.length + 2 : 1;
       if (last)
         operations.push({
           ...record(id, last.operation, { callId, rcCode: last.rcCode }),

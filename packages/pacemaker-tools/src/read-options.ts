@@ -1,4 +1,4 @@
-import { CommandFailure, EXIT, HelpAsked } from './command-call.ts';
+import { CommandFailure, EXIT, HelpRequested } from './command-call.ts';
 
 /** Whether an option takes a value. `maybe` takes the next argument unless that is itself an option. */
 export type OptionValue = 'none' | 'text' | 'maybe';
@@ -31,7 +31,7 @@ export function readOptions(
     const rule = rules.find(({ names }) => names.includes(name));
     // Every Pacemaker tool accepts this layout option, so it is ignored.
     if (!rule && name === 'text-fancy') return;
-    if (!rule && /^(help(-.*)?|h|\?)$/.test(name)) throw new HelpAsked(rules.map(ruleText).join(''));
+    if (!rule && /^(help(-.*)?|h|\?)$/.test(name)) throw new HelpRequested(rules.map(ruleText).join(''));
     if (!rule) throw new CommandFailure(EXIT.usage, `Unknown option ${shown}`);
     const [key = name] = rule.names;
     // Deleting first moves a repeated option to the end of the map, so that the last command wins.
@@ -47,17 +47,17 @@ export function readOptions(
     }
     each?.(key, given.get(key) ?? '');
   };
-  for (let word = left.shift(); word !== undefined; word = left.shift()) {
-    if (word === '--') {
+  for (let arg = left.shift(); arg !== undefined; arg = left.shift()) {
+    if (arg === '--') {
       words.push(...left);
       break;
     }
-    if (word.startsWith('--')) {
-      const at = word.indexOf('=');
-      const shown = at < 0 ? word : word.slice(0, at);
-      take(shown.slice(2), shown, at < 0 ? undefined : word.slice(at + 1));
-    } else if (word.startsWith('-') && word.length > 1) {
-      for (let letters = word.slice(1); letters !== ''; ) {
+    if (arg.startsWith('--')) {
+      const at = arg.indexOf('=');
+      const shown = at < 0 ? arg : arg.slice(0, at);
+      take(shown.slice(2), shown, at < 0 ? undefined : arg.slice(at + 1));
+    } else if (arg.startsWith('-') && arg.length > 1) {
+      for (let letters = arg.slice(1); letters !== ''; ) {
         const name = letters[0] as string;
         letters = letters.slice(1);
         const takesRest = rules.some(({ names, value }) => value !== 'none' && names.includes(name));
@@ -65,7 +65,7 @@ export function readOptions(
         take(name, `-${name}`, attached);
         if (attached !== undefined) break;
       }
-    } else words.push(word);
+    } else words.push(arg);
   }
   return given;
 }

@@ -16,8 +16,8 @@ export function resultXml(
 ): string {
   const message = errorTexts('exit').find((each) => each.code === code)?.text;
   const list = errors.map((text) => ({ name: 'error', attributes: {}, children: [], text }));
-  const told = list.length === 0 ? [] : [{ name: 'errors', attributes: {}, children: list }];
-  const status = { name: 'status', attributes: { code: String(code), message }, children: told };
+  const errorElements = list.length === 0 ? [] : [{ name: 'errors', attributes: {}, children: list }];
+  const status = { name: 'status', attributes: { code: String(code), message }, children: errorElements };
   const attributes = { 'api-version': API_VERSION, request: [program, ...args].join(' ') };
   return formatXml({ name: 'pacemaker-result', attributes, children: [...children, status] });
 }

@@ -3,15 +3,15 @@ import { ConfigurationFacts } from '@holdfast/node';
 import type { Cluster } from './cluster.ts';
 
 /** The cluster stack, DC and quorum state recorded in a CIB file. */
-export interface WrittenCluster {
+export interface CibFileSummary {
   readonly stack: string;
   readonly dc?: { readonly name: string; readonly id: string; readonly version: string };
   readonly quorate: boolean;
 }
 
 /** Reads the summary from a CIB file's root attributes and options. Undefined for a live cluster. */
-export function writtenCluster(cluster: Cluster): WrittenCluster | undefined {
-  const header = cluster.written?.();
+export function cibFileSummary(cluster: Cluster): CibFileSummary | undefined {
+  const header = cluster.fileHeader?.();
   if (!header) return undefined;
   const { configuration } = cluster.configuration();
   const facts = new ConfigurationFacts(configuration);

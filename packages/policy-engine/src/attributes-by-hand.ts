@@ -9,18 +9,18 @@ import { resourceParameters } from './steps/digests.ts';
  * transition, whatever the cluster would schedule. Uses the instance that is active on the node, else the first.
  * Returns undefined if there is no such primitive.
  */
-export function attributesByHand(
+export function manualActionAttributes(
   state: ClusterState,
   run: { readonly resource: string; readonly node: string; readonly task: string },
 ): Record<string, string> | undefined {
-  const copies = state.allResources.filter(
+  const instances = state.allResources.filter(
     ({ isPrimitive, configured }) => isPrimitive && configured.id === run.resource,
   );
   const node = state.nodes.find(({ name }) => name === run.node);
-  const copy = copies.find(({ runningOn }) => runningOn.some((each) => each === node)) ?? copies[0];
-  if (!copy) return undefined;
-  const key = operationKey(copy.id, run.task, 0);
-  const action = createAction(state, { resource: copy, key, task: run.task, node, optional: true });
-  completeAction(state, action, copy);
+  const instance = instances.find(({ runningOn }) => runningOn.some((each) => each === node)) ?? instances[0];
+  if (!instance) return undefined;
+  const key = operationKey(instance.id, run.task, 0);
+  const action = createAction(state, { resource: instance, key, task: run.task, node, optional: true });
+  completeAction(state, action, instance);
   return actionAttributes(action, (resource, on) => resourceParameters(state, resource, on));
 }

@@ -9,15 +9,15 @@ import { assignResources } from './assign/assign.ts';
 import { summarise } from './explain/decisions.ts';
 import { explain } from './explain/explain.ts';
 import { instanceStates } from './explain/instance-state.ts';
-import { nodeStandings } from './explain/node-standing.ts';
+import { readNodeModes } from './explain/node-standing.ts';
 import { placementLines, scoreLines } from './explain/scores.ts';
 import { buildGraph } from './graph/build-graph.ts';
-import { copiesAtEase, holdMoves } from './graph/held-moves.ts';
+import { deferMovesUntilFenced, healthyInstances } from './graph/held-moves.ts';
 import { loopedMigrations } from './graph/looped-migrations.ts';
 import { createInternalConstraints } from './internal-constraints/internal-constraints.ts';
 import { applyNodeCriteria } from './node-criteria/apply-node-criteria.ts';
 import { applyHealth } from './node-criteria/health.ts';
-import { delayReturns } from './node-criteria/move-back.ts';
+import { delayFailbacks } from './node-criteria/move-back.ts';
 import { applyOrderings } from './orderings/apply-orderings.ts';
 import type { ComputeOptions, PolicyResult, ResourceExplanation } from './result.ts';
 import type { ClusterState } from './state/cluster-state.ts';
@@ -50,13 +50,13 @@ function computeOnce(
   // Read the state after the constraints, because a missing ticket may freeze resources. Later stages only decide the
   // next state.
   const instances = instanceStates(state);
-  const nodes = nodeStandings(state);
-  delayReturns(state);
+  const nodes = readNodeModes(state);
+  delayFailbacks(state);
   applyNodeCriteria(state);
   createInternalConstraints(state);
   handleConfigurationChanges(state);
   // Pacemaker stops a healthy resource for a move even while its start still waits for fencing.
-  const atEase = state.pacemakerCompatible ? undefined : copiesAtEase(state);
+  const healthy = state.pacemakerCompatible ? undefined : healthyInstances(state);
   assignResources(state);
   scheduleActions(state);
   scheduleFencingAndShutdowns(state);
@@ -66,7 +66,7 @@ function computeOnce(
   updateMaintenanceModes(state);
   completeActions(state);
   const built = buildGraph(state, (resource, node) => resourceParameters(state, resource, node));
-  const graph = atEase ? holdMoves(built, atEase) : built;
+  const graph = healthy ? deferMovesUntilFenced(built, healthy) : built;
   return new ComputedTransition({ input, options, state, graph, decisions, instances, nodes });
 }
 

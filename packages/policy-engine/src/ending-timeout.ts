@@ -5,7 +5,7 @@ import { unpackCluster } from './unpack/cluster.ts';
 const DEFAULT_TIMEOUT_MS = 20_000;
 
 /** Identifies a stop or demote that is executed outside a transition. */
-export interface EndingQuestion {
+export interface StopTimeoutQuery {
   /** Configured id of a primitive, without an instance number. */
   readonly resource: string;
   readonly task: 'stop' | 'demote';
@@ -19,8 +19,8 @@ export interface EndingQuestion {
  * Returns the timeout in milliseconds that a transition would give a stop or demote. It comes from the operation, the
  * template or the operation defaults, and is 20 s if none is configured.
  */
-export function endingTimeoutMs(configuration: Configuration, question: EndingQuestion): number {
-  const { resource, task, nowSeconds, utcOffsetSeconds = 0 } = question;
+export function endingTimeoutMs(configuration: Configuration, query: StopTimeoutQuery): number {
+  const { resource, task, nowSeconds, utcOffsetSeconds = 0 } = query;
   // Only this primitive is unpacked, because its operations do not depend on its parents or on other resources.
   const primitive = configuration.resources.flatMap(primitivesOf).find(({ id }) => id === resource);
   if (primitive === undefined) return DEFAULT_TIMEOUT_MS;

@@ -1,14 +1,14 @@
 /** @holdfast/policy-engine: computes resource placement and the action graph from configuration and status. */
 
-export { attributesByHand } from './attributes-by-hand.ts';
+export { manualActionAttributes } from './attributes-by-hand.ts';
 export { computeTransition } from './compute-transition.ts';
 export { endingTimeoutMs } from './ending-timeout.ts';
 export { awaitedTickets } from './explain/awaited-tickets.ts';
 export { formatExplanation } from './explain/explanation-text.ts';
 export { describeFailure, FAILURE_SOURCES } from './explain/failure-text.ts';
-export { heldBackBy, whyHeldBack } from './explain/held-back.ts';
+export { describeBlockedStart, startBlockedBy } from './explain/held-back.ts';
 export { type InstanceState, isPromotable, shownRole, type TicketNeed } from './explain/instance-state.ts';
-export type { NodeStanding } from './explain/node-standing.ts';
+export type { NodeModes } from './explain/node-standing.ts';
 export { summarizeResource } from './explain/resource-summary.ts';
 export { describeSource } from './explain/source-text.ts';
 export { FencingWaits } from './graph/fencing-waits.ts';

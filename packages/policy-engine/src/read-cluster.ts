@@ -1,6 +1,6 @@
 import type { ClusterInformation } from '@holdfast/model';
 import { type InstanceState, instanceStates } from './explain/instance-state.ts';
-import { type NodeStanding, nodeStandings } from './explain/node-standing.ts';
+import { type NodeModes, readNodeModes } from './explain/node-standing.ts';
 import type { ComputeOptions } from './result.ts';
 import { unpackCluster } from './unpack/cluster.ts';
 import { unpackConstraints } from './unpack/constraints/constraints.ts';
@@ -8,7 +8,7 @@ import { unpackConstraints } from './unpack/constraints/constraints.ts';
 /** The current state of resources and nodes, before any scheduling. */
 export interface ClusterReading {
   readonly instances: readonly InstanceState[];
-  readonly nodes: readonly NodeStanding[];
+  readonly nodes: readonly NodeModes[];
 }
 
 /**
@@ -18,8 +18,8 @@ export interface ClusterReading {
 export function readCluster(input: ClusterInformation, options: ComputeOptions = {}): ClusterReading {
   // Only ticket constraints affect the current state. The others only affect future placement.
   const constraints = input.configuration.constraints.filter(({ kind }) => kind === 'ticket');
-  const asked = { ...input, configuration: { ...input.configuration, constraints } };
-  const state = unpackCluster(asked, { definitions: input.configuration, ...options });
+  const reducedInput = { ...input, configuration: { ...input.configuration, constraints } };
+  const state = unpackCluster(reducedInput, { definitions: input.configuration, ...options });
   unpackConstraints(state);
-  return { instances: instanceStates(state), nodes: nodeStandings(state) };
+  return { instances: instanceStates(state), nodes: readNodeModes(state) };
 }

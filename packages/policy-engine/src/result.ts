@@ -1,6 +1,6 @@
 import type { ActionGraph, Configuration } from '@holdfast/model';
 import type { InstanceState } from './explain/instance-state.ts';
-import type { NodeStanding } from './explain/node-standing.ts';
+import type { NodeModes } from './explain/node-standing.ts';
 import type { ClusterState, ScoreLine, UtilizationLine } from './state/cluster-state.ts';
 import type { ScoreChange } from './state/score-journal.ts';
 
@@ -98,7 +98,7 @@ export interface PolicyResult {
   /** The state of every primitive instance before scheduling. */
   readonly instances: readonly InstanceState[];
   /** The standby and maintenance modes of every node before scheduling. */
-  readonly nodes: readonly NodeStanding[];
+  readonly nodes: readonly NodeModes[];
   /** The working state after scheduling. See `role.ts` for its conventions. */
   readonly state: ClusterState;
   readonly explanation: readonly ResourceExplanation[];

@@ -2,7 +2,7 @@ import type { Constraint, Resource } from '@holdfast/model';
 import { describe, expect, test } from 'vitest';
 import { computeTransition } from '../src/index.ts';
 import { order } from './constraints.ts';
-import { attributes, cluster, idle, operation, primitive, started, up } from './small-cluster.ts';
+import { allStopped, attributes, cluster, operation, primitive, started, up } from './small-cluster.ts';
 
 /** Returns the actions, including pseudo-actions, as `KEY NODE <- KEYS OF INPUTS`. */
 function graph(input: ReturnType<typeof cluster>): string[] {
@@ -27,7 +27,7 @@ describe('probes', () => {
   });
 
   test('does not probe a resource on a node where its state is known', () => {
-    const nodes = [{ name: 'n1', histories: idle('a') }];
+    const nodes = [{ name: 'n1', histories: allStopped('a') }];
     expect(graph(cluster({ nodes, resources: [primitive('a')] }))).toEqual(['a_start_0 n1']);
   });
 });
@@ -58,7 +58,7 @@ describe('orderings', () => {
     ];
     const constraints = [order('a', 'b')];
     const start = cluster({
-      nodes: [{ name: 'n1', histories: idle('a', 'b') }],
+      nodes: [{ name: 'n1', histories: allStopped('a', 'b') }],
       resources: resources('Started'),
       constraints,
     });
@@ -80,7 +80,7 @@ describe('orderings', () => {
     const starts = (more: Record<string, string>) => {
       const sets = [set('one', ['a'], {}), set('two', ['b', 'c'], more)];
       const constraints = [{ kind: 'order', id: 'o', sets } as Constraint];
-      const nodes = [{ name: 'n1', histories: idle('a', 'b', 'c') }];
+      const nodes = [{ name: 'n1', histories: allStopped('a', 'b', 'c') }];
       return graph(cluster({ nodes, resources: ['a', 'b', 'c'].map((id) => primitive(id)), constraints })).at(
         -1,
       );
@@ -90,7 +90,7 @@ describe('orderings', () => {
   });
 
   test('stops a resource ordered after an unrunnable start, and reports the reason', () => {
-    const nodes = [{ name: 'n1', histories: { ...idle('a'), ...up('b') } }];
+    const nodes = [{ name: 'n1', histories: { ...allStopped('a'), ...up('b') } }];
     const resources = [primitive('a', { 'target-role': 'Stopped' }), primitive('b')];
     const { decisions } = computeTransition(cluster({ nodes, resources, constraints: [order('a', 'b')] }));
     expect(decisions).toMatchObject([{ verb: 'Stop', subject: 'b', reason: 'unrunnable a start' }]);
@@ -101,7 +101,7 @@ describe('fencing and quorum', () => {
   const lost = (fencing: boolean) =>
     cluster({
       nodes: [
-        { name: 'n1', histories: idle('a', 'f') },
+        { name: 'n1', histories: allStopped('a', 'f') },
         { name: 'n2', online: false, histories: up('a') },
       ],
       resources: [primitive('f', {}, { class: 'stonith', type: 'fence_test' }), primitive('a')],
@@ -118,7 +118,7 @@ describe('fencing and quorum', () => {
   });
 
   test('without quorum, starts nothing and stops active resources unless no-quorum-policy=freeze', () => {
-    const nodes = [{ name: 'n1', histories: { ...up('a'), ...idle('b') } }];
+    const nodes = [{ name: 'n1', histories: { ...up('a'), ...allStopped('b') } }];
     const input = cluster({ nodes, resources: [primitive('a'), primitive('b')], quorum: false });
     expect(graph(input)).toEqual(['a_stop_0 n1']);
     const frozen = { ...input, configuration: { ...input.configuration } };
@@ -149,7 +149,7 @@ test('live-migrates a clone instance that has to leave its node', () => {
   } as const;
   const nodes = [
     { name: 'n1', attributes: { standby: 'on' }, histories: up('a') },
-    { name: 'n2', histories: idle('a') },
+    { name: 'n2', histories: allStopped('a') },
   ];
   const keys = graph(cluster({ nodes, resources: [clone] })).map((line) => line.split(' <-')[0]);
   expect(keys).toContain('a_migrate_to_0 n1');

@@ -2,7 +2,7 @@ import type { Bundle, ClusterInformation, Constraint, NodeState } from '@holdfas
 import { describe, expect, test } from 'vitest';
 import { location } from './constraints.ts';
 import { bundle } from './containers.ts';
-import { inputsOf, plannedActions } from './planned.ts';
+import { inputsOf, scheduledActions } from './planned.ts';
 import { attributes, cluster, operation, primitive, type SmallNode, started } from './small-cluster.ts';
 
 const web = (meta: Record<string, string>, more: Record<string, string> = {}): Bundle =>
@@ -53,7 +53,7 @@ function up(
 }
 
 function keysOf(input: ClusterInformation): string[] {
-  return plannedActions(input).map(({ operationKey }) => operationKey);
+  return scheduledActions(input).map(({ operationKey }) => operationKey);
 }
 
 describe('bundle pseudo-actions', () => {
@@ -83,7 +83,7 @@ describe('bundle pseudo-actions', () => {
       resource,
       'n1',
     );
-    const stop = plannedActions(input).find(({ operationKey }) => operationKey === 'web-podman-0_stop_0');
+    const stop = scheduledActions(input).find(({ operationKey }) => operationKey === 'web-podman-0_stop_0');
     expect(stop?.attributes['CRM_meta_notify_stop_resource']).toBe('web-podman-0');
     expect(stop?.attributes['CRM_meta_notify_stop_uname']).toBe('n1');
   });

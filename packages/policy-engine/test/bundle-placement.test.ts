@@ -12,7 +12,7 @@ function web(child: Primitive, container: Record<string, string>): Bundle {
   return { ...bundle('web', child, container), network: { attributes, portMappings: [] } };
 }
 
-function places(input: ReturnType<typeof cluster>, ids: readonly string[], options = PACEMAKER) {
+function assignedNodes(input: ReturnType<typeof cluster>, ids: readonly string[], options = PACEMAKER) {
   const { allResources } = computeTransition(input, options).state;
   return ids.map((each) => allResources.find(({ id }) => id === each)?.assignedTo?.name);
 }
@@ -33,10 +33,10 @@ test("keeps the containers on the bundle's preferred node, although an anti-colo
       location('web', 'n1', '50'),
     ],
   });
-  expect(places(input, containers)).toEqual(['n1', 'n1', undefined]);
+  expect(assignedNodes(input, containers)).toEqual(['n1', 'n1', undefined]);
 });
 
-test('counts the utilization of a container once with RUNNING_CLUSTER, and twice in Pacemaker mode', () => {
+test('counts the utilization of a container once by default, and twice in Pacemaker mode', () => {
   const needing = (id: string, cpu: string) => primitive(id, {}, { utilization: attributes({ cpu }) });
   const input = cluster({
     nodes: [
@@ -47,8 +47,8 @@ test('counts the utilization of a container once with RUNNING_CLUSTER, and twice
     constraints: [colocation('a', 'web', 'INFINITY')],
     options: { 'placement-strategy': 'utilization' },
   });
-  expect(places(input, ['web-podman-0', 'a'], HOLDFAST)).toEqual(['n1', 'n1']);
-  expect(places(input, ['web-podman-0', 'a'])).toEqual(['n2', 'n2']);
+  expect(assignedNodes(input, ['web-podman-0', 'a'], HOLDFAST)).toEqual(['n1', 'n1']);
+  expect(assignedNodes(input, ['web-podman-0', 'a'])).toEqual(['n2', 'n2']);
 });
 
 test('does not penalize a guest node for a container with container-attribute-target=host', () => {
@@ -65,12 +65,12 @@ test('does not penalize a guest node for a container with container-attribute-ta
   expect(place({ 'container-attribute-target': 'host' })).toEqual([0]);
 });
 
-test('node health scores let unrelated resources into a replica, except with RUNNING_CLUSTER', () => {
+test('node health scores let unrelated resources into a replica only in Pacemaker mode', () => {
   const input = cluster({
     nodes: [{ name: 'n1' }],
     resources: [bundle('web', primitive('app'), { replicas: '1' }), primitive('a')],
     options: { 'node-health-strategy': 'progressive', 'node-health-base': '5' },
   });
-  expect(places(input, ['a', 'app:0'])).toEqual(['web-0', 'web-0']);
-  expect(places(input, ['a', 'app:0'], HOLDFAST)).toEqual(['n1', 'web-0']);
+  expect(assignedNodes(input, ['a', 'app:0'])).toEqual(['web-0', 'web-0']);
+  expect(assignedNodes(input, ['a', 'app:0'], HOLDFAST)).toEqual(['n1', 'web-0']);
 });

@@ -97,7 +97,7 @@ describe('colocation of promoted roles', () => {
       expect(promotedAt(input)).toEqual([`db-app:${at} db-${at}`, 'web-app:0 web-0']);
     });
 
-    test(`applies to a bundle colocated with a clone only with RUNNING_CLUSTER (${score})`, () => {
+    test(`applies to a bundle colocated with a clone except in Pacemaker mode (${score})`, () => {
       const scores = { 'db-app': own, s: EARLIER };
       const constraints = [promotedWith('db', 'c', score)];
       const input = up([promotable('db')], scores, { constraints, resources: [promotable('db'), s] });

@@ -223,7 +223,7 @@ describe('cycles', () => {
     expect(decisions.filter(({ verb }) => verb === 'Stop')).toEqual([]);
   });
 
-  test('puts two containers on one host in a colocation cycle, except with RUNNING_CLUSTER', () => {
+  test('puts two containers on one host in a colocation cycle only in Pacemaker mode', () => {
     const constraints = [together('p', 'web', '100'), together('web', 'p', '-100')];
     const { child: _none, ...web } = webs(2);
     const input = cluster({ nodes: [{ name: 'n1' }], resources: [web, primitive('p')], constraints });

@@ -17,7 +17,10 @@ const node = (name: string, cpu: string, up: readonly string[] = [], down: reado
   ]),
 });
 
-function places(input: ReturnType<typeof cluster>, options = PACEMAKER): Record<string, string | undefined> {
+function assignments(
+  input: ReturnType<typeof cluster>,
+  options = PACEMAKER,
+): Record<string, string | undefined> {
   const { state } = computeTransition(input, options);
   return Object.fromEntries(state.allResources.map((each) => [each.id, each.assignedTo?.name]));
 }
@@ -48,7 +51,7 @@ describe('node capacity', () => {
       const input = cluster({ nodes, resources: [primitive('a')], constraints, options: balanced });
       const [first, ...others] = input.configuration.nodes;
       const scored = [{ ...first!, ...(score && { score }) }, ...others];
-      expect(places({ ...input, configuration: { ...input.configuration, nodes: scored } })).toEqual({
+      expect(assignments({ ...input, configuration: { ...input.configuration, nodes: scored } })).toEqual({
         a: chosen,
       });
     },
@@ -59,29 +62,32 @@ describe('node capacity', () => {
     const avoided = { kind: 'location', id: 'l', resource: 'a', node: 'n2', score: '-100' } as const;
     const constraints = [colocation('b', 'a'), { ...avoided, sets: [], rules: [] }];
     // Both resources would fit only on n2, which `a` avoids, so only the utilization of `a` counts.
-    expect(places(cluster({ nodes, resources, constraints, options }))).toEqual({ a: 'n1', b: undefined });
+    expect(assignments(cluster({ nodes, resources, constraints, options }))).toEqual({
+      a: 'n1',
+      b: undefined,
+    });
   });
 
   test('does not prefer a node with more free capacity to the current node', () => {
     const nodes = [node('n1', '9', [], ['a']), node('n2', '4', ['a'])];
     const sticky = [needing('a', '2', { 'resource-stickiness': '1' })];
-    expect(places(cluster({ nodes, resources: sticky, options }))).toEqual({ a: 'n2' });
+    expect(assignments(cluster({ nodes, resources: sticky, options }))).toEqual({ a: 'n2' });
     const loose = [needing('a', '2')];
-    expect(places(cluster({ nodes, resources: loose, options }))).toEqual({ a: 'n2' });
+    expect(assignments(cluster({ nodes, resources: loose, options }))).toEqual({ a: 'n2' });
   });
 
   test('bans nodes that lack the capacity for all mandatorily colocated resources', () => {
     const nodes = [node('n1', '4'), node('n2', '5')];
     const constraints = [colocation('b', 'a')];
-    expect(places(cluster({ nodes, resources, constraints, options }))).toEqual({ a: 'n2', b: 'n2' });
+    expect(assignments(cluster({ nodes, resources, constraints, options }))).toEqual({ a: 'n2', b: 'n2' });
   });
 
-  test('moves a group to make room for a non-critical member, except with RUNNING_CLUSTER', () => {
+  test('moves a group to make room for a non-critical member only in Pacemaker mode', () => {
     const members = [needing('a', '2'), needing('b', '3', { critical: 'false' })];
     const pair: Group = { kind: 'group', id: 'pair', meta: [], params: [], members };
     const input = cluster({ nodes: [node('n1', '4', ['a']), node('n2', '9')], resources: [pair], options });
-    expect(places(input)).toMatchObject({ a: 'n2', b: 'n2' });
-    expect(places(input, HOLDFAST)).toMatchObject({ a: 'n1', b: undefined });
+    expect(assignments(input)).toMatchObject({ a: 'n2', b: 'n2' });
+    expect(assignments(input, HOLDFAST)).toMatchObject({ a: 'n1', b: undefined });
   });
 
   test('counts only one instance of a clone towards the utilization of colocated resources', () => {
@@ -96,10 +102,10 @@ describe('node capacity', () => {
     const nodes = [node('n1', '5', ['a']), node('n2', '5'), node('n3', '6')];
     const constraints = [colocation('b', 'pair')];
     const input = cluster({ nodes, resources: [pair, needing('b', '3')], constraints, options });
-    expect(places(input)).toMatchObject({ 'a:0': 'n1', 'a:1': 'n2' });
+    expect(assignments(input)).toMatchObject({ 'a:0': 'n1', 'a:1': 'n2' });
   });
 
-  test('mutually anti-colocated resources do not alternate on the last node with RUNNING_CLUSTER', () => {
+  test('mutually anti-colocated resources do not alternate on the last node by default', () => {
     const constraints = [colocation('a', 'b', '-INFINITY'), colocation('b', 'a', '-INFINITY')];
     const place = (active: string, idle: string, more = PACEMAKER) => {
       const input = cluster({ nodes: [node('n1', '9', [active], [idle])], resources, constraints, options });
@@ -115,7 +121,7 @@ describe('node capacity', () => {
     (role) => {
       const nodes = [node('n1', '4'), node('n2', '5')];
       const constraints = [{ ...colocation('b', 'a'), role }];
-      expect(places(cluster({ nodes, resources, constraints, options })).a).toBe('n1');
+      expect(assignments(cluster({ nodes, resources, constraints, options })).a).toBe('n1');
     },
   );
 
@@ -132,18 +138,18 @@ describe('node capacity', () => {
   test('prefers the node with the most free capacity if no node fits all colocated resources', () => {
     const nodes = [node('n1', '2'), node('n2', '3')];
     const constraints = [colocation('b', 'a')];
-    expect(places(cluster({ nodes, resources, constraints, options })).a).toBe('n2');
+    expect(assignments(cluster({ nodes, resources, constraints, options })).a).toBe('n2');
   });
 
   test('leaves a resource assigned to a guest node that cannot start yet, regardless of its capacity', () => {
     const vm = primitive('vm', { 'remote-node': 'g' });
     const nodes = [{ ...node('n1', '9'), online: false }];
     const input = cluster({ nodes, resources: [vm, needing('a', '2')], options });
-    expect(places(input)).toEqual({ vm: undefined, g: undefined, a: 'g' });
+    expect(assignments(input)).toEqual({ vm: undefined, g: undefined, a: 'g' });
     // The resource also stays assigned when the cluster node is online but too small for it and the VM.
     const small = node('n1', '1', ['c']);
     const resources = [needing('vm', '2', { 'remote-node': 'g' }), primitive('c'), needing('a', '3')];
-    expect(places(cluster({ nodes: [small], resources, options }))).toMatchObject({ c: 'n1', a: 'g' });
+    expect(assignments(cluster({ nodes: [small], resources, options }))).toMatchObject({ c: 'n1', a: 'g' });
   });
 
   test('resources that swap nodes by live migration do not deadlock', () => {
@@ -174,7 +180,7 @@ describe('non-transitive capacity comparisons', () => {
     const capacities = { node1: { cpu: '4' }, node2: { cpu: '2', memory: '4' }, node3: { cpu: '8' } };
     const nodes = Object.entries(capacities).map(([name, utilization]) => ({ name, utilization }));
     const options = { 'placement-strategy': 'balanced' };
-    expect(places(cluster({ nodes, resources: [primitive('a')], options }))).toEqual({ a: 'node3' });
+    expect(assignments(cluster({ nodes, resources: [primitive('a')], options }))).toEqual({ a: 'node3' });
   });
 });
 
@@ -208,7 +214,7 @@ test('an explicit ordering of anti-colocated resources also applies across nodes
 describe('placement strategies', () => {
   const resources = ['a', 'b', 'c'].map((id) => needing(id, '2'));
   const placed = (strategy: string) =>
-    places(
+    assignments(
       cluster({
         nodes: [node('n1', '4'), node('n2', '8')],
         resources,
@@ -219,7 +225,7 @@ describe('placement strategies', () => {
   test('default balances by resource count and ignores capacity', () => {
     expect(placed('default')).toEqual({ a: 'n1', b: 'n2', c: 'n1' });
     const small = cluster({ nodes: [node('n1', '1')], resources: [needing('a', '2')] });
-    expect(places(small)).toEqual({ a: 'n1' });
+    expect(assignments(small)).toEqual({ a: 'n1' });
   });
 
   test('utilization balances by resource count among the nodes with enough capacity', () => {
@@ -229,7 +235,7 @@ describe('placement strategies', () => {
       resources: [needing('a', '2'), needing('b', '2')],
       options: { 'placement-strategy': 'utilization' },
     });
-    expect(places(small)).toEqual({ a: 'n2', b: undefined });
+    expect(assignments(small)).toEqual({ a: 'n2', b: undefined });
   });
 
   test('balanced chooses the node with the most free capacity', () => {
@@ -242,7 +248,7 @@ describe('placement strategies', () => {
     const nodes = [node('n1', '4', ['a']), node('n2', '2')];
     const balanced = { 'placement-strategy': 'balanced' };
     const input = cluster({ nodes, resources: [taking, primitive('b')], options: balanced });
-    expect(places(input)).toEqual({ a: 'n1', b: 'n2' });
+    expect(assignments(input)).toEqual({ a: 'n1', b: 'n2' });
   });
 
   test('assigns first the resource that scores higher on the best node, taking node scores into account', () => {
@@ -318,7 +324,7 @@ test('a bundle with only an active connection does not take capacity from a runn
     resources: [web, needing('a', '2')],
     options: { 'placement-strategy': 'utilization' },
   });
-  expect(places(input)).toMatchObject({ a: 'n1', 'web-podman-0': undefined });
+  expect(assignments(input)).toMatchObject({ a: 'n1', 'web-podman-0': undefined });
 });
 
 test('sums the utilization of all dependents of a bundle that is already assigned', () => {
@@ -336,7 +342,7 @@ test('sums the utilization of all dependents of a bundle that is already assigne
     constraints: [colocation('a', 'web'), colocation('b', 'web')],
     options: { 'placement-strategy': 'minimal' },
   });
-  expect(places(input)).toMatchObject({ a: 'n2', b: undefined });
+  expect(assignments(input)).toMatchObject({ a: 'n2', b: undefined });
 });
 
 test('sums utilization along a colocation chain whose middle resource is already assigned', () => {
@@ -350,7 +356,7 @@ test('sums utilization along a colocation chain whose middle resource is already
     ],
     options: { 'placement-strategy': 'balanced' },
   });
-  expect(places(input)).toMatchObject({ a: 'n1', b: 'n2', c: undefined });
+  expect(assignments(input)).toMatchObject({ a: 'n1', b: 'n2', c: undefined });
 });
 
 test('sums the utilization of the dependents of an assigned primary, also with node-attribute', () => {
@@ -366,7 +372,7 @@ test('sums the utilization of the dependents of an assigned primary, also with n
     options: { 'placement-strategy': 'utilization' },
   });
   // By resource count alone, `a` would be assigned to n2.
-  expect(places(input)).toEqual({ y: 'n1', a: 'n1', b: 'n2' });
+  expect(assignments(input)).toEqual({ y: 'n1', a: 'n1', b: 'n2' });
 });
 
 describe('the utilization of a colocated group', () => {
@@ -378,7 +384,7 @@ describe('the utilization of a colocated group', () => {
     members: [primitive('m1'), second],
   });
   const placeOfA = (group: Group, more: readonly Primitive[], constraints: readonly Constraint[]) =>
-    places(
+    assignments(
       cluster({
         nodes: [node('n1', '1'), node('n2', '4')],
         resources: [primitive('a'), group, ...more],

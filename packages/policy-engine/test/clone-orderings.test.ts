@@ -76,7 +76,7 @@ describe('a clone ordered after another clone', () => {
 });
 
 test('an instance that is active on two nodes is not interleaved with an instance on either', () => {
-  const marks = (...places: string[]): string[] => {
+  const pseudoActions = (...places: string[]): string[] => {
     const nodes = ['n1', 'n2'].map((name) => ({
       name,
       histories: {
@@ -99,8 +99,8 @@ test('an instance that is active on two nodes is not interleaved with an instanc
     });
     return Object.keys(waits(input)).filter((each) => each.startsWith('b-clone'));
   };
-  expect(marks('n1')).toEqual(['b-clone_running_0', 'b-clone_start_0']);
-  expect(marks('n1', 'n2')).toEqual([]);
+  expect(pseudoActions('n1')).toEqual(['b-clone_running_0', 'b-clone_start_0']);
+  expect(pseudoActions('n1', 'n2')).toEqual([]);
 });
 
 test('require-all=false: the pseudo-action counts a start that a colocation blocks only later', () => {
@@ -119,7 +119,7 @@ test('require-all=false: the pseudo-action counts a start that a colocation bloc
     { id: 'any', members: ['a-clone', 'g'], attributes: unordered },
     { id: 'then', members: ['c-clone'], attributes: unordered },
   ];
-  const marked = (...more: Constraint[]): boolean => {
+  const hasPseudoAction = (...more: Constraint[]): boolean => {
     const input = cluster({
       nodes: [{ name: 'n1', histories: { a: stopped('a'), b: stopped('b'), c: started('c') } }],
       resources: [
@@ -136,8 +136,8 @@ test('require-all=false: the pseudo-action counts a start that a colocation bloc
     });
     return 'one-or-more:any' in waits(input);
   };
-  expect(marked()).toBe(false);
-  expect(marked(order('a-clone', 'g'))).toBe(true);
+  expect(hasPseudoAction()).toBe(false);
+  expect(hasPseudoAction(order('a-clone', 'g'))).toBe(true);
 });
 
 test('require-all=false: the pseudo-action does not count unmanaged resources blocked by a colocation', () => {
@@ -174,10 +174,10 @@ test('keeps the start pseudo-actions of unassigned group instances interleaved w
     constraints: [order('a-clone', 'b-clone')],
   });
   const { synapses } = computeTransition(input).graph;
-  const marks = synapses
+  const pseudoActions = synapses
     .map(({ action }) => action.operationKey)
     .filter((key) => /^b-group:\d_start/.test(key));
-  expect(marks.sort()).toEqual(['b-group:0_start_0', 'b-group:1_start_0']);
+  expect(pseudoActions.sort()).toEqual(['b-group:0_start_0', 'b-group:1_start_0']);
 });
 
 describe('clone-min', () => {
@@ -195,9 +195,9 @@ describe('clone-min', () => {
   });
 
   test('makes the dependent wait for a pseudo-action that has every instance start as an input', () => {
-    const mark = 'clone-one-or-more:a-clone-c';
-    expect(waits(after('2'))['c_start_0 n1'] ?? waits(after('2'))['c_start_0 n2']).toEqual([mark]);
-    expect(waits(after('2'))[mark]).toEqual(['a_start_0 n1', 'a_start_0 n2', 'a_start_0 n3']);
+    const pseudoAction = 'clone-one-or-more:a-clone-c';
+    expect(waits(after('2'))['c_start_0 n1'] ?? waits(after('2'))['c_start_0 n2']).toEqual([pseudoAction]);
+    expect(waits(after('2'))[pseudoAction]).toEqual(['a_start_0 n1', 'a_start_0 n2', 'a_start_0 n3']);
   });
 
   // The stop of the surplus instance requires its start. That start has no node, so it must not affect the dependent.

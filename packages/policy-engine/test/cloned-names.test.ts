@@ -4,7 +4,7 @@ import { computeTransition } from '../src/index.ts';
 import { HOLDFAST, PACEMAKER } from './planned.ts';
 import { cluster, primitive, stopped, up } from './small-cluster.ts';
 
-const AWAY: Constraint = {
+const BAN_FROM_N1: Constraint = {
   kind: 'location',
   id: 'away',
   resource: 'web',
@@ -25,7 +25,7 @@ function starts(
       { name: 'n2', histories },
     ],
     resources: [{ kind: 'clone', id: 'webs', meta: [], params: [], child: primitive('web') }],
-    constraints: [AWAY],
+    constraints: [BAN_FROM_N1],
   });
   return computeTransition(input, options).decisions.map(({ toNode }) => toNode);
 }
@@ -39,25 +39,25 @@ describe('a constraint that names a cloned primitive', () => {
     expect(starts({})).toEqual(['n1', 'n2']);
   });
 
-  test('applies to the clone even without a history with RUNNING_CLUSTER', () => {
+  test('applies to the clone even without a history by default', () => {
     expect(starts({}, HOLDFAST)).toEqual(['n2']);
   });
 
-  test('in a set, anti-colocates the clone with itself and cancels its negative score, except with RUNNING_CLUSTER', () => {
-    const apart: Constraint = {
+  test('in a set, anti-colocates the clone with itself and cancels its negative score only in Pacemaker mode', () => {
+    const antiColocation: Constraint = {
       kind: 'colocation',
       id: 'apart',
       score: '-INFINITY',
       sets: [{ id: 's', members: ['web'], attributes: {} }],
     };
-    const disliked: Constraint = { ...AWAY, resource: 'webs', score: '-30' };
+    const disliked: Constraint = { ...BAN_FROM_N1, resource: 'webs', score: '-30' };
     const input = cluster({
       nodes: [
         { name: 'n1', histories: up('web') },
         { name: 'n2', online: false },
       ],
       resources: [{ kind: 'clone', id: 'webs', meta: [], params: [], child: primitive('web') }],
-      constraints: [apart, disliked],
+      constraints: [antiColocation, disliked],
     });
     const score = (options = PACEMAKER) =>
       computeTransition(input, options).state.allResources.find(({ id }) => id === 'webs')?.allowed.scores[0];

@@ -202,7 +202,7 @@ test('does not promote a group instance that has an unmanaged member on another 
   expect(decisions.map(({ verb, subject }) => `${verb} ${subject}`)).toEqual(['Start s:0']);
 });
 
-test('a bundle considers all its dependents with RUNNING_CLUSTER, and only the first in Pacemaker mode', () => {
+test('a bundle considers all its dependents by default, and only the first in Pacemaker mode', () => {
   const web = bundle('web', primitive('app'), { replicas: '1' });
   const together = (resource: string): Constraint => ({
     kind: 'colocation',

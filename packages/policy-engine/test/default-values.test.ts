@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { evaluateBlocks } from '../src/index.ts';
 
-const said = (...values: readonly string[]): string | undefined =>
+const targetRole = (...values: readonly string[]): string | undefined =>
   evaluateBlocks(
     values.map((value) => ({ rules: [], pairs: [{ name: 'target-role', value }] })),
     { nowSeconds: 0, utcOffsetSeconds: 0 },
@@ -9,6 +9,6 @@ const said = (...values: readonly string[]): string | undefined =>
 
 test('#default clears the value from higher-precedence attribute sets, so that later sets apply', () => {
   // Among attribute sets without a score, the last has the highest precedence.
-  expect(said('#default', 'Stopped')).toBeUndefined();
-  expect(said('Stopped', '#default')).toBe('Stopped');
+  expect(targetRole('#default', 'Stopped')).toBeUndefined();
+  expect(targetRole('Stopped', '#default')).toBe('Stopped');
 });

@@ -17,7 +17,7 @@ test('evaluates the rules for a stop timeout in local time, as a transition does
     resources: [primitive('web')],
     operationDefaults: [{ id: 'd', rules, pairs }],
   };
-  const question = { resource: 'web', task: 'stop', nowSeconds: Date.UTC(2030, 0, 2, 2) / 1000 } as const;
-  expect(endingTimeoutMs(configuration, question)).toBe(20_000);
-  expect(endingTimeoutMs(configuration, { ...question, utcOffsetSeconds: -5 * 3600 })).toBe(300_000);
+  const query = { resource: 'web', task: 'stop', nowSeconds: Date.UTC(2030, 0, 2, 2) / 1000 } as const;
+  expect(endingTimeoutMs(configuration, query)).toBe(20_000);
+  expect(endingTimeoutMs(configuration, { ...query, utcOffsetSeconds: -5 * 3600 })).toBe(300_000);
 });

@@ -42,7 +42,7 @@ describe('an expired result', () => {
   });
 });
 
-test('on-fail=block outlasts failure-timeout; for unique instances, only with RUNNING_CLUSTER', () => {
+test('on-fail=block outlasts failure-timeout; for unique instances, except in Pacemaker mode', () => {
   const stops = (unique: string, options = PACEMAKER): string[] => {
     const name = unique === 'true' ? 'a:0' : 'a';
     const failed = {
@@ -76,7 +76,7 @@ test('on-fail=block outlasts failure-timeout; for unique instances, only with RU
   expect(stops('true', HOLDFAST)).toEqual([]);
 });
 
-test('an earlier failure expires despite a later blocking failure, except with RUNNING_CLUSTER', () => {
+test('an earlier failure expires despite a later blocking failure only in Pacemaker mode', () => {
   const stop = { ...operation('a', 'stop', 1, 1, 0), id: 'a_last_failure_0' };
   const monitor = {
     ...operation('a', 'monitor', 2, 7, 0),
@@ -106,7 +106,7 @@ test('an earlier failure expires despite a later blocking failure, except with R
   expect(cleared(HOLDFAST)).toBe(false);
 });
 
-test('reschedules a monitor with an expired failure on the node being left, except with RUNNING_CLUSTER', () => {
+test('reschedules a monitor with an expired failure on the node being left only in Pacemaker mode', () => {
   const monitor = { ...operation('a', 'monitor', 3, 1, 0), intervalMs: 10_000, id: 'a_last_failure_0' };
   const failed = {
     ...monitor,

@@ -3,7 +3,7 @@ import { describe, expect, test } from 'vitest';
 import { describeBans } from '../src/explain/source-text.ts';
 import { computeTransition, formatExplanation, type ResourceExplanation } from '../src/index.ts';
 import { colocation, location } from './constraints.ts';
-import { cluster, idle, primitive, started } from './small-cluster.ts';
+import { allStopped, cluster, primitive, started } from './small-cluster.ts';
 
 function explained(input: ReturnType<typeof cluster>, resource: string): ResourceExplanation {
   const found = computeTransition(input).explanation.find((each) => each.resource === resource);
@@ -26,7 +26,7 @@ describe('score contributions', () => {
     const input = cluster({
       nodes: [
         { name: 'n1', histories: { a: started('a') } },
-        { name: 'n2', histories: idle('a') },
+        { name: 'n2', histories: allStopped('a') },
       ],
       resources: [primitive('a', { 'resource-stickiness': '50' })],
       constraints: [

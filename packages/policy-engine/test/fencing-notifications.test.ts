@@ -27,8 +27,8 @@ test('notifies restarting members of a cloned group of the stop implied by fenci
       options: { 'fencing-enabled': 'true' },
     }),
   );
-  const told = graph.synapses.flatMap(({ action }) =>
+  const notifications = graph.synapses.flatMap(({ action }) =>
     action.operation === 'notify' && action.onNode === 'n2' ? (action.operationKey ?? []) : [],
   );
-  expect(told).toContain('web_post_notify_stop_0');
+  expect(notifications).toContain('web_post_notify_stop_0');
 });

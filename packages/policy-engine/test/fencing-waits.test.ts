@@ -47,7 +47,10 @@ function actionOf(id: number, name: (typeof OPERATIONS)[number]): GraphAction {
 }
 
 /** Returns the IDs of the actions that complete if those in `failing` fail. */
-function doneOf(synapses: readonly Synapse[], failing: readonly number[] = []): ReadonlySet<number> {
+function completedActions(
+  synapses: readonly Synapse[],
+  failing: readonly number[] = [],
+): ReadonlySet<number> {
   const done = new Set<number>();
   for (let before = -1; before !== done.size; ) {
     before = done.size;
@@ -58,21 +61,21 @@ function doneOf(synapses: readonly Synapse[], failing: readonly number[] = []): 
 }
 
 /** Generates a graph and a variant in which a random set of deferrable stops and demotes waits for fencing. */
-const heldGraphs = fc
+const deferredGraphs = fc
   .tuple(graphs, fc.array(fc.boolean(), { minLength: 30, maxLength: 30 }))
-  .map(([graph, asked]) => {
+  .map(([graph, selected]) => {
     const waits = new FencingWaits(graph);
-    const ends = graph.filter(
+    const stops = graph.filter(
       ({ action: { id, operation } }) => /stop|demote/.test(operation) && !waits.has(id),
     );
-    const idle = waits.canWait(new Set(ends.map(({ action }) => action.id).filter((id) => asked[id])));
+    const idle = waits.canWait(new Set(stops.map(({ action }) => action.id).filter((id) => selected[id])));
     return { graph, idle, fencings: waits.fencings, held: waits.hold(idle) };
   });
 
 test('deferring actions until after fencing never deadlocks the graph', () => {
   fc.assert(
-    fc.property(heldGraphs, ({ graph, held }) => {
-      expect(doneOf(held).size).toBe(graph.length);
+    fc.property(deferredGraphs, ({ graph, held }) => {
+      expect(completedActions(held).size).toBe(graph.length);
     }),
     { numRuns: 2000 },
   );
@@ -80,12 +83,12 @@ test('deferring actions until after fencing never deadlocks the graph', () => {
 
 test('if fencing fails, deferred actions do not run and all other runnable actions do', () => {
   fc.assert(
-    fc.property(heldGraphs, fc.nat(), ({ graph, idle, fencings, held }, which) => {
+    fc.property(deferredGraphs, fc.nat(), ({ graph, idle, fencings, held }, which) => {
       fc.pre(fencings.length > 0);
       const failing = [fencings[which % fencings.length] as number];
-      const done = doneOf(held, failing);
+      const done = completedActions(held, failing);
       expect([...idle].filter((id) => done.has(id))).toEqual([]);
-      const missing = [...doneOf(graph, failing)].filter((id) => !done.has(id) && !idle.has(id));
+      const missing = [...completedActions(graph, failing)].filter((id) => !done.has(id) && !idle.has(id));
       const operations = missing.map((id) => graph[id]?.action.operation);
       expect(operations.filter((each) => each !== 'notify' && each !== 'mark')).toEqual([]);
     }),

@@ -334,7 +334,7 @@ test.each([
   },
 );
 
-test('treats never-seen remote nodes as distinct in colocations only with RUNNING_CLUSTER', () => {
+test('treats never-seen remote nodes as distinct in colocations except in Pacemaker mode', () => {
   const connections = ['r1', 'r2'].map((id) => primitive(id, {}, { provider: 'pacemaker', type: 'remote' }));
   const prefers = (resource: string, node: string, score: string): Constraint => ({
     kind: 'location',

@@ -11,7 +11,7 @@ function decided(
   others: SmallNode[] = [],
   preference = '100',
 ): string[] {
-  const handedOver = {
+  const migrateTo = {
     ...operation('a', 'migrate_to', 2),
     migrateSource: 'n2',
     migrateTarget: 'n1',
@@ -20,7 +20,7 @@ function decided(
   const input = cluster({
     nodes: [
       { name: 'n1', histories: { a: stopped('a') } },
-      { name: 'n2', histories: { a: [handedOver] } },
+      { name: 'n2', histories: { a: [migrateTo] } },
       ...others,
     ],
     resources: [primitive('a', { 'allow-migrate': 'true', 'multiple-active': multipleActive })],
@@ -38,7 +38,7 @@ describe('a partial live migration', () => {
     expect(decided('stop_only')).toEqual(['a_stop_0 n1', 'a_stop_0 n2']);
   });
 
-  test('is completed with RUNNING_CLUSTER, regardless of multiple-active', () => {
+  test('is completed by default, regardless of multiple-active', () => {
     const asUsual = decided('stop_start', HOLDFAST);
     expect(asUsual).not.toEqual([]);
     expect(decided('block', HOLDFAST)).toEqual(asUsual);
@@ -69,11 +69,11 @@ describe('a partial live migration', () => {
 });
 
 test('on a tie, a resource also active on a third node starts on the source of its partial migration', () => {
-  const handedOver = { ...operation('a', 'migrate_to', 2), migrateSource: 'n2', migrateTarget: 'n3' };
+  const migrateTo = { ...operation('a', 'migrate_to', 2), migrateSource: 'n2', migrateTarget: 'n3' };
   const input = cluster({
     nodes: [
       { name: 'n1', histories: { a: started('a') } },
-      { name: 'n2', histories: { a: [handedOver] } },
+      { name: 'n2', histories: { a: [migrateTo] } },
       { name: 'n3', histories: { a: stopped('a') } },
     ],
     resources: [primitive('a')],
@@ -86,11 +86,14 @@ test('on a tie, a resource also active on a third node starts on the source of i
 test('a pending start on the migration target counts as newer than the migration, whatever its timestamp', () => {
   const startsAt = (lastRcChange: number): (string | undefined)[] => {
     const pending = { ...operation('a', 'start', -1, 193), opStatus: -1, lastRcChange, onNode: 'n1' };
-    const ends = { migrateSource: 'n2', migrateTarget: 'n1' };
+    const endpoints = { migrateSource: 'n2', migrateTarget: 'n1' };
     const input = cluster({
       nodes: [
         { name: 'n1', histories: { a: [...stopped('a'), pending] } },
-        { name: 'n2', histories: { a: [{ ...operation('a', 'migrate_to', 2), ...ends, onNode: 'n2' }] } },
+        {
+          name: 'n2',
+          histories: { a: [{ ...operation('a', 'migrate_to', 2), ...endpoints, onNode: 'n2' }] },
+        },
       ],
       resources: [primitive('a')],
     });

@@ -17,7 +17,7 @@ import {
 const NAMES = ['a', 'b', 'c', 'd', 'e'];
 const { provider: _none, ...FENCE } = primitive('fence', {}, { class: 'stonith', type: 'fence_test' });
 
-interface Scene {
+interface Scenario {
   /** @default the primitives `a` to `e` */
   readonly resources?: readonly Resource[];
   readonly constraints?: readonly Constraint[];
@@ -30,17 +30,17 @@ interface Scene {
  * Returns the stops on online nodes with their inputs. The lost node m1 ran `a` and `b`, and m3 is empty, so the
  * transition moves some resources from m2 to m3.
  */
-function stops(scene: Scene, options = HOLDFAST, task = 'stop'): Record<string, string[]> {
+function stops(scenario: Scenario, options = HOLDFAST, task = 'stop'): Record<string, string[]> {
   const probed = Object.fromEntries(NAMES.map((id) => [id, stopped(id)]));
-  const onM2 = { c: started('c'), d: started('d'), e: started('e'), ...scene.onM2 };
+  const onM2 = { c: started('c'), d: started('d'), e: started('e'), ...scenario.onM2 };
   const input = cluster({
     nodes: [
       { name: 'm1', online: false, histories: { ...probed, a: started('a'), b: started('b') } },
-      { name: 'm2', ...scene.m2, histories: { ...probed, ...onM2 } },
+      { name: 'm2', ...scenario.m2, histories: { ...probed, ...onM2 } },
       { name: 'm3', histories: probed },
     ],
-    resources: [FENCE, ...(scene.resources ?? NAMES.map((id) => primitive(id)))],
-    constraints: scene.constraints ?? [],
+    resources: [FENCE, ...(scenario.resources ?? NAMES.map((id) => primitive(id)))],
+    constraints: scenario.constraints ?? [],
     options: { 'fencing-enabled': 'true' },
   });
   const { synapses } = computeTransition(input, options).graph;
@@ -54,8 +54,8 @@ function stops(scene: Scene, options = HOLDFAST, task = 'stop'): Record<string, 
 }
 
 /** Returns, for each resource that stops on m2, whether its stop waits for the fencing of m1. */
-function goOn(scene: Scene): Record<string, boolean> {
-  const waits = Object.entries(stops(scene)).map(([id, inputs]) => [
+function deferredStops(scenario: Scenario): Record<string, boolean> {
+  const waits = Object.entries(stops(scenario)).map(([id, inputs]) => [
     id,
     inputs.includes('stonith-m1-reboot'),
   ]);
@@ -72,13 +72,13 @@ describe('while a lost node is not yet fenced', () => {
     expect(stops({}, PACEMAKER)).toEqual({ c: [], e: [] });
   });
 
-  test.each<[string, Scene]>([
+  test.each<[string, Scenario]>([
     ['a failure', { onM2: { c: failed('c') } }],
     ['a ban', { constraints: [location('c', 'm2', '-INFINITY')] }],
     ['its removal', { resources: ['a', 'b', 'd', 'e'].map((id) => primitive(id)) }],
     ['a changed definition', { onM2: { c: changed('c') } }],
-  ])('%s stops only the affected resource immediately', (_cause, scene) => {
-    const { c, ...others } = goOn(scene);
+  ])('%s stops only the affected resource immediately', (_cause, scenario) => {
+    const { c, ...others } = deferredStops(scenario);
     expect(c).toBe(false);
     expect(Object.values(others)).toEqual([true]);
   });
@@ -86,41 +86,44 @@ describe('while a lost node is not yet fenced', () => {
   test.each(['standby', 'shutdown'])('resources on a node in %s stop immediately', (name) => {
     const values: Record<string, string> = { standby: 'on', shutdown: '1999' };
     const m2 = { attributes: { [name]: values[name] ?? '' } };
-    expect(goOn({ m2 })).toEqual({ c: false, d: false, e: false });
+    expect(deferredStops({ m2 })).toEqual({ c: false, d: false, e: false });
   });
 
   test('a group keeps running or stops as a whole', () => {
     const resources = [primitive('a'), primitive('b'), group('g', 'c', 'd'), primitive('e')];
-    expect(goOn({ resources })).toEqual({ c: true, d: true });
-    expect(goOn({ resources, onM2: { d: failed('d') } })).toEqual({ c: false, d: false });
+    expect(deferredStops({ resources })).toEqual({ c: true, d: true });
+    expect(deferredStops({ resources, onM2: { d: failed('d') } })).toEqual({ c: false, d: false });
   });
 
   test('the dependent of a deferred resource keeps running unless another of its prerequisites stops', () => {
-    expect(goOn({ constraints: [order('c', 'd')] })).toEqual({ c: true, d: true, e: true });
+    expect(deferredStops({ constraints: [order('c', 'd')] })).toEqual({ c: true, d: true, e: true });
     const constraints = [order('c', 'd'), order('e', 'd'), location('e', 'm2', '-INFINITY')];
-    expect(goOn({ constraints })).toEqual({ c: true, d: false, e: false });
+    expect(deferredStops({ constraints })).toEqual({ c: true, d: false, e: false });
   });
 
   test('the dependent of a lost resource stops immediately', () => {
-    expect(goOn({ constraints: [order('a', 'c')] })).toMatchObject({ c: false });
+    expect(deferredStops({ constraints: [order('a', 'c')] })).toMatchObject({ c: false });
   });
 
   test('instances that restart for a deferred resource keep running and are not notified yet', () => {
     const meta = attributes({ notify: 'true' });
     const clone: Resource = { kind: 'clone', id: 'd-clone', meta, params: [], child: primitive('d') };
     const resources = [primitive('a'), primitive('b'), primitive('c'), clone, primitive('e')];
-    const scene = { resources, constraints: [order('c', 'd-clone')] };
-    expect(goOn(scene)).toEqual({ c: true, d: true });
-    expect(stops(scene, HOLDFAST, 'pre_notify_stop').d).toContain('stonith-m1-reboot');
-    expect(stops(scene, PACEMAKER, 'pre_notify_stop').d).not.toContain('stonith-m1-reboot');
+    const scenario = { resources, constraints: [order('c', 'd-clone')] };
+    expect(deferredStops(scenario)).toEqual({ c: true, d: true });
+    expect(stops(scenario, HOLDFAST, 'pre_notify_stop').d).toContain('stonith-m1-reboot');
+    expect(stops(scenario, PACEMAKER, 'pre_notify_stop').d).not.toContain('stonith-m1-reboot');
   });
 
   test('colocated resources are deferred together, but a stop for an anti-colocation is not deferred', () => {
-    expect(goOn({ constraints: [colocation('d', 'c')] })).toEqual({ c: true, d: true });
-    expect(goOn({ constraints: [colocation('d', 'c'), location('d', 'm2', '-INFINITY')] })).toEqual({
+    expect(deferredStops({ constraints: [colocation('d', 'c')] })).toEqual({ c: true, d: true });
+    expect(deferredStops({ constraints: [colocation('d', 'c'), location('d', 'm2', '-INFINITY')] })).toEqual({
       c: false,
       d: false,
     });
-    expect(goOn({ constraints: [colocation('c', 'd', '-INFINITY')] })).toEqual({ d: false, e: true });
+    expect(deferredStops({ constraints: [colocation('c', 'd', '-INFINITY')] })).toEqual({
+      d: false,
+      e: true,
+    });
   });
 });

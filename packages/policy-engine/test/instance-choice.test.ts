@@ -147,7 +147,7 @@ describe('clone instances', () => {
     expect(place('-30')).toEqual(['Move web:0 n2', 'Start web:1 n1']);
   });
 
-  test('with RUNNING_CLUSTER, no instance starts on a node where another failed to stop', () => {
+  test('by default, no instance starts on a node where another failed to stop', () => {
     const failed = [...started('web'), operation('web', 'stop', 3, 1, 0)];
     const nodes = [
       { name: 'n1', histories: { web: failed } },
@@ -158,7 +158,7 @@ describe('clone instances', () => {
     expect(decisions(input)).toEqual(['Start web:1 n1']);
   });
 
-  test('with RUNNING_CLUSTER, instances of anti-colocated interleaved clones do not keep moving', () => {
+  test('by default, instances of anti-colocated interleaved clones do not keep moving', () => {
     const nodes = ['n1', 'n2', 'n3'].map((name, at) => ({
       name,
       histories: {
@@ -166,7 +166,7 @@ describe('clone instances', () => {
         ...(at > 1 ? { web: started('web') } : {}),
       },
     }));
-    const apart: Constraint = {
+    const antiColocation: Constraint = {
       kind: 'colocation',
       id: 'apart',
       resource: 'web-clone',
@@ -176,13 +176,13 @@ describe('clone instances', () => {
     };
     const store = cloneOf(primitive('store'), { 'clone-max': '2' });
     const resources = [store, cloneOf(primitive('web'), { interleave: 'true' })];
-    const input = cluster({ nodes, resources, constraints: [apart] });
+    const input = cluster({ nodes, resources, constraints: [antiColocation] });
     expect(decisions(input, HOLDFAST)).toEqual([]);
     // Pacemaker starts an instance on a node that runs an instance of `store`.
     expect(decisions(input)).toEqual(['Start web:1 n2']);
   });
 
-  test('with RUNNING_CLUSTER, instances on nodes with negative node scores do not swap nodes', () => {
+  test('by default, instances on nodes with negative node scores do not swap nodes', () => {
     const histories = { web: started('web') };
     const constraints = ['500', '600'].map(
       (score, at): Constraint => ({
@@ -246,7 +246,7 @@ describe('clone instances', () => {
       sets: [],
       rules: [],
     });
-    const apart: Constraint = {
+    const antiColocation: Constraint = {
       kind: 'colocation',
       id: 'apart',
       resource: 'web-clone',
@@ -255,7 +255,7 @@ describe('clone instances', () => {
       sets: [],
     };
     const place = (score: string) => {
-      const constraints = [apart, prefers('web-clone', '50'), prefers('a', score)];
+      const constraints = [antiColocation, prefers('web-clone', '50'), prefers('a', score)];
       const resources = [primitive('a'), cloneOf(primitive('web'), { 'clone-max': '1' })];
       // Without a fence device no instance moves, so only the sort order of the instances decides.
       const options = { 'fencing-enabled': 'true' };
@@ -307,7 +307,7 @@ test('an anti-colocation of a cloned group does not separate later members from 
   const members = [primitive('a', { 'is-managed': 'false' }), primitive('b')];
   const pair: Group = { kind: 'group', id: 'pair', meta: [], params: [], members };
   const histories = { a: started('a'), b: started('b'), c: started('c') };
-  const apart: Constraint = {
+  const antiColocation: Constraint = {
     kind: 'colocation',
     id: 'apart',
     resource: 'pair-clone',
@@ -317,10 +317,10 @@ test('an anti-colocation of a cloned group does not separate later members from 
   };
   const nodes = [{ name: 'n1' }, { name: 'n2', histories }];
   const resources = [cloneOf(pair), primitive('c')];
-  expect(decisions(cluster({ nodes, resources, constraints: [apart] }))).toEqual([]);
+  expect(decisions(cluster({ nodes, resources, constraints: [antiColocation] }))).toEqual([]);
 });
 
-test('with RUNNING_CLUSTER, a member of a mixed-agent cloned group keeps its name and is not stopped', () => {
+test('by default, a member of a mixed-agent cloned group keeps its name and is not stopped', () => {
   const members = [primitive('a'), primitive('b', {}, { class: 'lsb' })];
   const pair: Group = { kind: 'group', id: 'pair', meta: [], params: [], members };
   const place = (meta: Record<string, string>, options = PACEMAKER) => {
@@ -400,7 +400,7 @@ test('keeps an instance on a node with a negative score if its stickiness makes 
   expect(stops('30')).toEqual(['Stop a:0 n1']);
 });
 
-test('demotes a partly promoted group without quorum, and with RUNNING_CLUSTER stops no member', () => {
+test('demotes a partly promoted group without quorum, and by default stops no member', () => {
   const members = [primitive('a'), primitive('b')];
   const pair: Group = { kind: 'group', id: 'pair', meta: [], params: [], members };
   const promoted = [...started('a'), operation('a', 'promote', 3)];
@@ -432,11 +432,11 @@ test('a clone prefers nodes that its anti-colocated dependent avoids, unless it 
 
 test('keeps an instance above clone-max on its node if only its stickiness is negative', () => {
   const sticky = primitive('a', { 'resource-stickiness': '-10' });
-  const apart = colocation('b', 'a-clone', '-INFINITY');
+  const antiColocation = colocation('b', 'a-clone', '-INFINITY');
   const input = cluster({
     nodes: ['n1', 'n2'].map((name) => ({ name, histories: { a: started('a') } })),
     resources: [primitive('b'), cloneOf(sticky, { 'clone-max': '1' })],
-    constraints: [apart, location('b', 'n2', '-100')],
+    constraints: [antiColocation, location('b', 'n2', '-100')],
     // With fencing enabled and no fence device, all resources are unmanaged.
     options: { 'fencing-enabled': 'true' },
   });

@@ -4,7 +4,7 @@ import { type ComputeOptions, computeTransition } from '../src/index.ts';
 import { HOLDFAST, PACEMAKER } from './planned.ts';
 import { attributes, cluster, operation, primitive, started, stopped } from './small-cluster.ts';
 
-const AS_STOPPED: OperationDefinition = {
+const STOPPED_ROLE_MONITOR: OperationDefinition = {
   id: 'm',
   name: 'monitor',
   attributes: { interval: '10', role: 'Stopped' },
@@ -17,20 +17,22 @@ const MONITORED: OperationRecord = {
   intervalMs: 10_000,
 };
 
-function planned(input: ReturnType<typeof cluster>, options?: ComputeOptions): string[] {
+function actionKeys(input: ReturnType<typeof cluster>, options?: ComputeOptions): string[] {
   const { synapses } = computeTransition(input, options).graph;
   return synapses.map(({ action }) => `${action.operationKey} ${action.onNode ?? ''}`.trim());
 }
 
 test('does not reschedule a monitor that is already active on the source of a live migration', () => {
   const moves = (allowMigrate: string): string[] =>
-    planned(
+    actionKeys(
       cluster({
         nodes: [
           { name: 'n1', attributes: { standby: 'true' }, histories: { a: [...started('a'), MONITORED] } },
           { name: 'n2', histories: { a: stopped('a') } },
         ],
-        resources: [primitive('a', { 'allow-migrate': allowMigrate }, { operations: [AS_STOPPED] })],
+        resources: [
+          primitive('a', { 'allow-migrate': allowMigrate }, { operations: [STOPPED_ROLE_MONITOR] }),
+        ],
       }),
     );
   expect(moves('false')).toContain('a_monitor_10000 n1');
@@ -38,7 +40,7 @@ test('does not reschedule a monitor that is already active on the source of a li
   expect(moves('true')).not.toContain('a_monitor_10000 n1');
 });
 
-test('live-migrates a promoted instance, except with RUNNING_CLUSTER', () => {
+test('live-migrates a promoted instance only in Pacemaker mode', () => {
   const clone: Clone = {
     kind: 'clone',
     id: 'c',
@@ -54,10 +56,10 @@ test('live-migrates a promoted instance, except with RUNNING_CLUSTER', () => {
     ],
     resources: [clone],
   });
-  expect(planned(input, PACEMAKER)).toContain('a_migrate_to_0 n1');
-  expect(planned(input, PACEMAKER)).toContain('a_promote_0 n2');
-  expect(planned(input, HOLDFAST)).not.toContain('a_migrate_to_0 n1');
-  expect(planned(input, HOLDFAST)).toContain('a_demote_0 n1');
+  expect(actionKeys(input, PACEMAKER)).toContain('a_migrate_to_0 n1');
+  expect(actionKeys(input, PACEMAKER)).toContain('a_promote_0 n2');
+  expect(actionKeys(input, HOLDFAST)).not.toContain('a_migrate_to_0 n1');
+  expect(actionKeys(input, HOLDFAST)).toContain('a_demote_0 n1');
 });
 
 test('schedules no Stopped-role monitor on the target of an unmanaged migration from a lost node', () => {
@@ -69,14 +71,14 @@ test('schedules no Stopped-role monitor on the target of an unmanaged migration 
   };
   const input = cluster({
     nodes: [{ name: 'n1' }, { name: 'n2', online: false, histories: { a: [pending] } }],
-    resources: [primitive('a', {}, { operations: [AS_STOPPED] })],
+    resources: [primitive('a', {}, { operations: [STOPPED_ROLE_MONITOR] })],
     // With fencing enabled and no fence device, all resources are unmanaged.
     options: { 'fencing-enabled': 'true' },
   });
-  expect(planned(input)).toEqual(['a_monitor_0 n1']);
+  expect(actionKeys(input)).toEqual(['a_monitor_0 n1']);
 });
 
-test('with RUNNING_CLUSTER, neither migrates to nor starts on a guest whose connection cannot start', () => {
+test('by default, neither migrates to nor starts on a guest whose connection cannot start', () => {
   const prefers: Constraint = {
     kind: 'location',
     id: 'l',
@@ -87,7 +89,7 @@ test('with RUNNING_CLUSTER, neither migrates to nor starts on a guest whose conn
     rules: [],
   };
   const moves = (allowMigrate: string, connected: OperationRecord[]): string[] =>
-    planned(
+    actionKeys(
       cluster({
         nodes: [{ name: 'n1', histories: { vm: started('vm'), g: connected, a: started('a') } }],
         resources: [
@@ -104,7 +106,7 @@ test('with RUNNING_CLUSTER, neither migrates to nor starts on a guest whose conn
     expect(moves(allowMigrate, stopped('g'))).toEqual(['a_stop_0 n1']);
 });
 
-test('does not live-migrate bundle containers with RUNNING_CLUSTER', () => {
+test('does not live-migrate bundle containers by default', () => {
   const bundle: Bundle = {
     kind: 'bundle',
     id: 'b',
@@ -125,20 +127,20 @@ test('does not live-migrate bundle containers with RUNNING_CLUSTER', () => {
     resources: node.resources.map((each) => ({ ...each, provider: 'heartbeat', type: 'podman' })),
   }));
   const input = { ...rest, status: { ...status, nodes } };
-  expect(planned(input, PACEMAKER)).toContain('b-podman-0_migrate_to_0 n1');
-  expect(planned(input, HOLDFAST)).not.toContain('b-podman-0_migrate_to_0 n1');
-  expect(planned(input, HOLDFAST)).toContain('b-podman-0_start_0 n2');
+  expect(actionKeys(input, PACEMAKER)).toContain('b-podman-0_migrate_to_0 n1');
+  expect(actionKeys(input, HOLDFAST)).not.toContain('b-podman-0_migrate_to_0 n1');
+  expect(actionKeys(input, HOLDFAST)).toContain('b-podman-0_start_0 n2');
 });
 
 test('schedules a Stopped-role monitor on the source after an unmanaged resource has migrated', () => {
-  const ends = { migrateSource: 'n1', migrateTarget: 'n2' };
+  const endpoints = { migrateSource: 'n1', migrateTarget: 'n2' };
   const input = cluster({
     nodes: [
-      { name: 'n1', histories: { a: [{ ...operation('a', 'migrate_to', 4), ...ends }] } },
-      { name: 'n2', histories: { a: [{ ...operation('a', 'migrate_from', 5), ...ends }] } },
+      { name: 'n1', histories: { a: [{ ...operation('a', 'migrate_to', 4), ...endpoints }] } },
+      { name: 'n2', histories: { a: [{ ...operation('a', 'migrate_from', 5), ...endpoints }] } },
     ],
-    resources: [primitive('a', {}, { operations: [AS_STOPPED] })],
+    resources: [primitive('a', {}, { operations: [STOPPED_ROLE_MONITOR] })],
     options: { 'fencing-enabled': 'true' },
   });
-  expect(planned(input)).toEqual(['a_monitor_10000 n1']);
+  expect(actionKeys(input)).toEqual(['a_monitor_10000 n1']);
 });

@@ -44,11 +44,11 @@ test('replaces a live migration that would wait for itself with a stop and a sta
     'Restart address',
     'Move app',
   ]);
-  expect(walkable(graph.synapses)).toBe(graph.synapses.length);
+  expect(countExecutable(graph.synapses)).toBe(graph.synapses.length);
 });
 
 /** Returns the number of actions that the leader can reach when it executes the graph. */
-function walkable(synapses: ReturnType<typeof computeTransition>['graph']['synapses']): number {
+function countExecutable(synapses: ReturnType<typeof computeTransition>['graph']['synapses']): number {
   const done = new Set<number>();
   for (let before = -1; before !== done.size; ) {
     before = done.size;

@@ -10,7 +10,7 @@ const REMOTE = { class: 'ocf', provider: 'pacemaker', type: 'remote' };
  * Returns the inputs of each action when `a` live-migrates between a cluster node and the remote node `far`, whose
  * connection restarts because its parameters changed.
  */
-function plan(from: 'n1' | 'far', host: Primitive, options?: ComputeOptions): Map<string, string[]> {
+function actionInputs(from: 'n1' | 'far', host: Primitive, options?: ComputeOptions): Map<string, string[]> {
   const connection = [...stopped('far'), { ...operation('far', 'start', 2), opDigest: 'another' }];
   const { status, ...rest } = cluster({
     nodes: [
@@ -53,18 +53,18 @@ function plan(from: 'n1' | 'far', host: Primitive, options?: ComputeOptions): Ma
   );
 }
 
-test('a live migration to a remote node waits for its reconnection only with RUNNING_CLUSTER', () => {
-  const reference = plan('n1', primitive('far', {}, REMOTE), PACEMAKER);
-  expect([...reference.keys()]).not.toContain('a_migrate_to_0');
-  expect(reference.get('far_stop_0')).toContain('a_migrate_from_0');
-  const ours = plan('n1', primitive('far', {}, REMOTE), HOLDFAST);
+test('a live migration to a remote node waits for its reconnection except in Pacemaker mode', () => {
+  const pacemaker = actionInputs('n1', primitive('far', {}, REMOTE), PACEMAKER);
+  expect([...pacemaker.keys()]).not.toContain('a_migrate_to_0');
+  expect(pacemaker.get('far_stop_0')).toContain('a_migrate_from_0');
+  const ours = actionInputs('n1', primitive('far', {}, REMOTE), HOLDFAST);
   expect(ours.get('a_migrate_to_0')).toContain('far_start_0');
   expect(ours.get('a_migrate_from_0')).toContain('a_migrate_to_0');
 });
 
 test('live-migrates a resource off a guest node before the connection stops', () => {
   for (const options of [PACEMAKER, HOLDFAST]) {
-    const actions = plan('far', primitive('vm', { 'remote-node': 'far' }), options);
+    const actions = actionInputs('far', primitive('vm', { 'remote-node': 'far' }), options);
     expect(actions.get('far_stop_0')).toEqual(expect.arrayContaining(['a_migrate_to_0', 'a_stop_0']));
     expect(actions.get('a_stop_0')).toContain('a_migrate_from_0');
   }

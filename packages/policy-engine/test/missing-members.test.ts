@@ -118,9 +118,9 @@ test('a cloned resource does not create a guest node', () => {
 });
 
 test('completes a live migration to a node that is no longer configured', () => {
-  const ends = { migrateSource: 'n1', migrateTarget: 'n2' };
-  const to = { ...operation('v', 'migrate_to', 3), ...ends };
-  const from = { ...operation('v', 'migrate_from', 4), ...ends };
+  const endpoints = { migrateSource: 'n1', migrateTarget: 'n2' };
+  const to = { ...operation('v', 'migrate_to', 3), ...endpoints };
+  const from = { ...operation('v', 'migrate_from', 4), ...endpoints };
   const input = cluster({
     nodes: [
       { name: 'n1', histories: { v: [...started('v'), to] } },

@@ -1,7 +1,7 @@
 import type { Group } from '@holdfast/model';
 import { expect, test } from 'vitest';
 import { clone } from './containers.ts';
-import { PACEMAKER, plannedActions } from './planned.ts';
+import { PACEMAKER, scheduledActions } from './planned.ts';
 import { cluster, primitive, started, stopped } from './small-cluster.ts';
 
 test('a unique member of a mixed-agent clone keeps its ID on a node where another instance was probed', () => {
@@ -15,6 +15,8 @@ test('a unique member of a mixed-agent clone keeps its ID on a node where anothe
     ],
     resources: [clone('c', pair, { 'globally-unique': 'true', 'clone-max': '2' })],
   });
-  const second = plannedActions(input, PACEMAKER).find(({ operationKey }) => operationKey === 'a:1_start_0');
+  const second = scheduledActions(input, PACEMAKER).find(
+    ({ operationKey }) => operationKey === 'a:1_start_0',
+  );
   expect(second?.resource).toMatchObject({ id: 'a:1' });
 });

@@ -8,7 +8,7 @@ import { attributes, cluster, operation, primitive, started, stopped } from './s
 const NOW = 1_798_034_400;
 
 /** Builds a cluster in which n1 rejoined `agoSeconds` ago and all resources run on n2. */
-function back(
+function rejoined(
   agoSeconds: number,
   init: { resources: readonly Resource[]; constraints: readonly Constraint[]; running?: readonly string[] },
 ): ClusterInformation {
@@ -31,7 +31,7 @@ function back(
   };
 }
 
-const plan = (input: ClusterInformation) => {
+const outcome = (input: ClusterInformation) => {
   const { decisions, explanation, graph } = computeTransition(input, { explain: true });
   const whyNot = explanation.flatMap(({ nodes }) => nodes.flatMap((each) => each.whyNot ?? []));
   const moves = decisions.map(({ verb, subject, toNode }) => `${verb} ${subject} ${toNode}`);
@@ -42,51 +42,53 @@ const WEB = primitive('web', { 'move-back-after': '10min' });
 const constraints = [location('web', 'n1', '100')];
 
 test('fails back once the preferred node has been healthy for move-back-after, and reports when', () => {
-  const early = plan(back(240, { resources: [WEB], constraints }));
+  const early = outcome(rejoined(240, { resources: [WEB], constraints }));
   expect(early.moves).toEqual([]);
   expect(early.whyNot).toEqual(['moves back to n1 at 14:06 (move-back-after=10min)']);
   expect(early.recheckBy).toBe(NOW + 360);
-  expect(plan(back(600, { resources: [WEB], constraints })).moves).toEqual(['Move web n1']);
-  expect(plan(back(240, { resources: [primitive('web')], constraints })).moves).toEqual(['Move web n1']);
+  expect(outcome(rejoined(600, { resources: [WEB], constraints })).moves).toEqual(['Move web n1']);
+  expect(outcome(rejoined(240, { resources: [primitive('web')], constraints })).moves).toEqual([
+    'Move web n1',
+  ]);
 });
 
 test("reports the failback time in the cluster's time zone, with the date if it is not today", () => {
-  const input = back(0, { resources: [primitive('web', { 'move-back-after': '1d' })], constraints });
-  expect(plan({ ...input, utcOffsetSeconds: 3600 }).whyNot[0]).toContain('at 2026-12-24 15:00 ');
+  const input = rejoined(0, { resources: [primitive('web', { 'move-back-after': '1d' })], constraints });
+  expect(outcome({ ...input, utcOffsetSeconds: 3600 }).whyNot[0]).toContain('at 2026-12-24 15:00 ');
 });
 
 test('does not delay a failover, a manual move or a ban', () => {
-  const input = back(10, { resources: [WEB], constraints });
+  const input = rejoined(10, { resources: [WEB], constraints });
   const isOff = { inCcm: 'false', crmd: 'offline', join: 'down', expected: 'down' };
   const nodes = input.status.nodes.map((node) => (node.name === 'n2' ? { ...node, ...isOff } : node));
-  expect(plan({ ...input, status: { ...input.status, nodes } }).moves).toEqual(['Start web n1']);
+  expect(outcome({ ...input, status: { ...input.status, nodes } }).moves).toEqual(['Start web n1']);
   const byHand = { ...location('web', 'n1', 'INFINITY'), id: 'cli-prefer-web' };
-  expect(plan(back(10, { resources: [WEB], constraints: [byHand] })).moves).toEqual(['Move web n1']);
+  expect(outcome(rejoined(10, { resources: [WEB], constraints: [byHand] })).moves).toEqual(['Move web n1']);
   const banned = location('web', 'n2', '-INFINITY');
-  expect(plan(back(10, { resources: [WEB], constraints: [banned] })).moves).toEqual(['Move web n1']);
+  expect(outcome(rejoined(10, { resources: [WEB], constraints: [banned] })).moves).toEqual(['Move web n1']);
 });
 
 test('also delays a move for an INFINITY preference or for load balancing', () => {
   expect(
-    plan(back(10, { resources: [WEB], constraints: [location('web', 'n1', 'INFINITY')] })).moves,
+    outcome(rejoined(10, { resources: [WEB], constraints: [location('web', 'n1', 'INFINITY')] })).moves,
   ).toEqual([]);
   const others = ['a', 'b'].map((id) => primitive(id, { 'move-back-after': '10min' }));
   const running = ['a', 'b'];
-  expect(plan(back(10, { resources: others, constraints: [], running })).moves).toEqual([]);
-  expect(plan(back(600, { resources: others, constraints: [], running })).moves).toHaveLength(1);
+  expect(outcome(rejoined(10, { resources: others, constraints: [], running })).moves).toEqual([]);
+  expect(outcome(rejoined(600, { resources: others, constraints: [], running })).moves).toHaveLength(1);
 });
 
 test('does not keep a resource on a node that an opt-in cluster no longer allows', () => {
-  const input = back(10, { resources: [WEB], constraints: [location('web', 'n1', '0')] });
+  const input = rejoined(10, { resources: [WEB], constraints: [location('web', 'n1', '0')] });
   const options = attributes({ 'symmetric-cluster': 'false', 'stonith-enabled': 'false' });
   const configuration = { ...input.configuration, options };
-  expect(plan({ ...input, configuration }).moves).toEqual(['Move web n1']);
+  expect(outcome({ ...input, configuration }).moves).toEqual(['Move web n1']);
 });
 
 test('ignores a join time that lies years in the future', () => {
-  expect(plan(back(-100_000_000, { resources: [WEB], constraints })).moves).toEqual(['Move web n1']);
+  expect(outcome(rejoined(-100_000_000, { resources: [WEB], constraints })).moves).toEqual(['Move web n1']);
   // A small skew is tolerated, because the clock of the next leader may be slightly behind.
-  expect(plan(back(-5, { resources: [WEB], constraints })).moves).toEqual([]);
+  expect(outcome(rejoined(-5, { resources: [WEB], constraints })).moves).toEqual([]);
 });
 
 test('delays the failback of groups and clones like that of their members', () => {
@@ -98,16 +100,16 @@ test('delays the failback of groups and clones like that of their members', () =
     members: [primitive('ip'), primitive('web')],
   };
   const input = { resources: [group], constraints: [location('site', 'n1', '100')], running: ['ip', 'web'] };
-  expect(plan(back(10, input)).moves).toEqual([]);
+  expect(outcome(rejoined(10, input)).moves).toEqual([]);
   // The reason is reported for each member.
   const later = 'moves back to n1 at 14:10 (move-back-after=10min)';
-  expect(plan(back(10, input)).whyNot).toEqual([later, later]);
-  expect(plan(back(600, input)).moves).toEqual(['Move ip n1', 'Move web n1']);
+  expect(outcome(rejoined(10, input)).whyNot).toEqual([later, later]);
+  expect(outcome(rejoined(600, input)).moves).toEqual(['Move ip n1', 'Move web n1']);
   // Without a location preference, the group moves to n1 for load balancing.
   const beside = { resources: [primitive('other', { 'resource-stickiness': '1' }), group], constraints: [] };
   const running = ['ip', 'web', 'other'];
-  expect(plan(back(10, { ...beside, running })).moves).toEqual([]);
-  expect(plan(back(600, { ...beside, running })).moves).toEqual(['Move ip n1', 'Move web n1']);
+  expect(outcome(rejoined(10, { ...beside, running })).moves).toEqual([]);
+  expect(outcome(rejoined(600, { ...beside, running })).moves).toEqual(['Move ip n1', 'Move web n1']);
   const clone: Resource = {
     kind: 'clone',
     id: 'webs',
@@ -116,8 +118,8 @@ test('delays the failback of groups and clones like that of their members', () =
     child: WEB,
   };
   const cloned = { resources: [clone], constraints: [location('webs', 'n1', '100')] };
-  expect(plan(back(10, cloned)).moves).toEqual([]);
-  expect(plan(back(600, cloned)).moves).toEqual(['Move web:0 n1']);
+  expect(outcome(rejoined(10, cloned)).moves).toEqual([]);
+  expect(outcome(rejoined(600, cloned)).moves).toEqual(['Move web:0 n1']);
 });
 
 test('also delays the failback of the promoted role', () => {
@@ -129,7 +131,7 @@ test('also delays the failback of the promoted role', () => {
     child: primitive('db'),
   };
   const constraint = location('dbs', 'n1', '100', { role: 'Promoted' });
-  const base = back(10, { resources: [clone], constraints: [constraint], running: ['db'] });
+  const base = rejoined(10, { resources: [clone], constraints: [constraint], running: ['db'] });
   const withPromoted = (input: ClusterInformation): ClusterInformation => ({
     ...input,
     status: {
@@ -144,9 +146,11 @@ test('also delays the failback of the promoted role', () => {
       })),
     },
   });
-  expect(plan(withPromoted(base)).moves).toEqual([]);
-  const late = withPromoted(back(600, { resources: [clone], constraints: [constraint], running: ['db'] }));
-  expect(plan(late).moves).toEqual(expect.arrayContaining([expect.stringMatching(/^Promote /)]));
+  expect(outcome(withPromoted(base)).moves).toEqual([]);
+  const late = withPromoted(
+    rejoined(600, { resources: [clone], constraints: [constraint], running: ['db'] }),
+  );
+  expect(outcome(late).moves).toEqual(expect.arrayContaining([expect.stringMatching(/^Promote /)]));
 });
 
 test('counts the delay from the start of a colocated health check on the node', () => {
@@ -159,7 +163,7 @@ test('counts the delay from the start of a colocated health check on the node', 
     withResource: 'checks',
     score: 'INFINITY',
   };
-  const input = back(6000, { resources: [check, WEB], constraints: [...constraints, beside] });
+  const input = rejoined(6000, { resources: [check, WEB], constraints: [...constraints, beside] });
   const withCheck = (agoSeconds: number): ClusterInformation => ({
     ...input,
     status: {
@@ -171,6 +175,6 @@ test('counts the delay from the start of a colocated health check on the node', 
       }),
     },
   });
-  expect(plan(withCheck(60)).moves).toEqual([]);
-  expect(plan(withCheck(600)).moves).toEqual(['Move web n1']);
+  expect(outcome(withCheck(60)).moves).toEqual([]);
+  expect(outcome(withCheck(600)).moves).toEqual(['Move web n1']);
 });

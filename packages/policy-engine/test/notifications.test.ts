@@ -2,7 +2,7 @@ import type { Clone, ClusterInformation } from '@holdfast/model';
 import { describe, expect, test } from 'vitest';
 import { computeTransition } from '../src/index.ts';
 import { clone } from './containers.ts';
-import { HOLDFAST, PACEMAKER, plannedActions } from './planned.ts';
+import { HOLDFAST, PACEMAKER, scheduledActions } from './planned.ts';
 import { attributes, cluster, primitive, started, stopped, up } from './small-cluster.ts';
 
 /** Builds a cluster with a notifying clone that by default runs on n1 and can start on n2. */
@@ -24,11 +24,11 @@ function input(notify = 'true', up = ['n1'], standby: readonly string[] = []): C
 
 /** Returns the notify actions of the instances as `TYPE OPERATION NODE`. */
 const notified = (given: ClusterInformation): string[] =>
-  plannedActions(given)
+  scheduledActions(given)
     .filter(({ operation, kind }) => operation === 'notify' && kind === 'resource')
     .map(
-      ({ attributes: told, onNode }) =>
-        `${told['CRM_meta_notify_type']} ${told['CRM_meta_notify_operation']} ${onNode}`,
+      ({ attributes: variables, onNode }) =>
+        `${variables['CRM_meta_notify_type']} ${variables['CRM_meta_notify_operation']} ${onNode}`,
     )
     .sort();
 
@@ -87,13 +87,13 @@ describe('notifications', () => {
   });
 
   test('list the active and starting instances and their nodes', () => {
-    const before = plannedActions(input()).find(
-      ({ kind, attributes: told }) => kind === 'resource' && told['CRM_meta_notify_type'] === 'pre',
+    const before = scheduledActions(input()).find(
+      ({ kind, attributes: variables }) => kind === 'resource' && variables['CRM_meta_notify_type'] === 'pre',
     );
-    const told = Object.entries(before?.attributes ?? {})
+    const variables = Object.entries(before?.attributes ?? {})
       .filter(([name, value]) => name.startsWith('CRM_meta_notify_') && value.trim() !== '')
       .map(([name, value]) => [name.slice('CRM_meta_notify_'.length), value.trim()]);
-    expect(Object.fromEntries(told)).toMatchObject({
+    expect(Object.fromEntries(variables)).toMatchObject({
       type: 'pre',
       operation: 'start',
       active_resource: 'a:0',
@@ -104,7 +104,7 @@ describe('notifications', () => {
   });
 });
 
-test('sends a pre-notify for the unrunnable start of a cloned group, except with RUNNING_CLUSTER', () => {
+test('sends a pre-notify for the unrunnable start of a cloned group only in Pacemaker mode', () => {
   const group = { kind: 'group' as const, id: 'g', meta: [], params: [], members: [primitive('a')] };
   const c: Clone = { kind: 'clone', id: 'c', meta: attributes({ notify: 'true' }), params: [], child: group };
   const resources = [c, primitive('b', { 'target-role': 'Stopped' })];

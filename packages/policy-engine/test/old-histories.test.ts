@@ -48,7 +48,7 @@ describe('a parameter set on an operation', () => {
     expect([isRepeated('admin'), isRepeated('guest')]).toEqual([false, true]);
   });
 
-  test("overrides the resource's value with RUNNING_CLUSTER, so the operation is not rescheduled forever", () => {
+  test("overrides the resource's value by default, so the operation is not rescheduled forever", () => {
     expect([isRepeated('admin', HOLDFAST), isRepeated('guest', HOLDFAST)]).toEqual([true, false]);
   });
 });

@@ -49,7 +49,7 @@ test('then-action defaults to start in an ordering with a tag', () => {
 });
 
 test('a demote waits for the probe of a resource that the promotion is ordered after', () => {
-  const copies: Clone = {
+  const dbClone: Clone = {
     kind: 'clone',
     id: 'c',
     meta: attributes({ promotable: 'true', 'clone-max': '1' }),
@@ -60,7 +60,7 @@ test('a demote waits for the probe of a resource that the promotion is ordered a
   const histories = { db: [...changed, operation('db', 'promote', 4)], store: started('store') };
   const input = cluster({
     nodes: [{ name: 'n1', attributes: { 'master-db': '10' }, histories }, { name: 'n2' }],
-    resources: [primitive('store'), copies],
+    resources: [primitive('store'), dbClone],
     constraints: [order('store', 'c', { thenAction: 'promote' })],
   });
   expect(inputsOf(input, 'db_demote_0')).toContain('store_monitor_0');

@@ -6,7 +6,7 @@ import { attributes, cluster, primitive } from './small-cluster.ts';
 
 const meta = (values: Record<string, string>) => attributes({ interleave: 'true', ...values });
 
-test('a group instance without an interleaved primary loses its first member, or all with RUNNING_CLUSTER', () => {
+test('a group instance without an interleaved primary loses its first member, or all by default', () => {
   const group: Group = {
     kind: 'group',
     id: 'pair',

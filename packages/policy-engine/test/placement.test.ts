@@ -4,7 +4,7 @@ import { computeTransition } from '../src/index.ts';
 import { colocation, location } from './constraints.ts';
 import { attributes, cluster, operation, primitive, started, stopped } from './small-cluster.ts';
 
-function places(input: ReturnType<typeof cluster>): Record<string, string | undefined> {
+function assignments(input: ReturnType<typeof cluster>): Record<string, string | undefined> {
   const { state } = computeTransition(input);
   return Object.fromEntries(
     state.allResources.filter((r) => r.isPrimitive).map((r) => [r.id, r.assignedTo?.name]),
@@ -18,7 +18,7 @@ test('resource-discovery=exclusive with a rule that matches no node leaves the r
   const rules = [{ kind: 'rule' as const, id: 'r', score: '10', expressions }];
   const exclusive: Constraint = { kind: 'location', id: 'l', resource: 'a', sets: [], rules };
   const at = (resourceDiscovery: string) =>
-    places(
+    assignments(
       cluster({
         nodes: two,
         resources: [primitive('a')],
@@ -32,11 +32,13 @@ test('resource-discovery=exclusive with a rule that matches no node leaves the r
 describe('node choice', () => {
   test('prefers the higher score, then the node with fewer resources, then the lower name', () => {
     const resources = [primitive('a'), primitive('b'), primitive('c')];
-    expect(places(cluster({ nodes: two, resources, constraints: [location('c', 'n2', '10')] }))).toEqual({
-      a: 'n1',
-      b: 'n2',
-      c: 'n2',
-    });
+    expect(assignments(cluster({ nodes: two, resources, constraints: [location('c', 'n2', '10')] }))).toEqual(
+      {
+        a: 'n1',
+        b: 'n2',
+        c: 'n2',
+      },
+    );
   });
 
   test('the current node wins a tie only with a score above 0', () => {
@@ -44,7 +46,9 @@ describe('node choice', () => {
       { name: 'n1', histories: { a: stopped('a') } },
       { name: 'n2', histories: { a: started('a') } },
     ];
-    expect(places(cluster({ nodes, resources: [primitive('a', { 'resource-stickiness': '1' })] }))).toEqual({
+    expect(
+      assignments(cluster({ nodes, resources: [primitive('a', { 'resource-stickiness': '1' })] })),
+    ).toEqual({
       a: 'n2',
     });
   });
@@ -55,7 +59,7 @@ describe('node choice', () => {
     const connection = primitive('guest', inside, { provider: 'pacemaker', type: 'remote' });
     const resources = [primitive('host'), connection, primitive('other', inside)];
     const constraints = [location('host', 'n1', '5')];
-    expect(places(cluster({ nodes: two, resources, constraints, options }))).toEqual({
+    expect(assignments(cluster({ nodes: two, resources, constraints, options }))).toEqual({
       host: 'n1',
       guest: 'n1',
       other: undefined,
@@ -66,7 +70,7 @@ describe('node choice', () => {
     const options = { 'symmetric-cluster': 'false' };
     const resources = [primitive('a'), primitive('b')];
     const constraints = [location('a', 'n2', '0')];
-    expect(places(cluster({ nodes: two, resources, constraints, options }))).toEqual({
+    expect(assignments(cluster({ nodes: two, resources, constraints, options }))).toEqual({
       a: 'n2',
       b: undefined,
     });
@@ -78,14 +82,14 @@ describe('node choice', () => {
       { name: 'n2', attributes: { 'fail-count-a#start_0': '2', 'last-failure-a#start_0': '1999' } },
     ];
     const resources = [primitive('a', { 'migration-threshold': '2' }), primitive('b')];
-    expect(places(cluster({ nodes, resources }))).toEqual({ a: undefined, b: 'n2' });
+    expect(assignments(cluster({ nodes, resources }))).toEqual({ a: undefined, b: 'n2' });
   });
 });
 
 describe('location constraints with a role', () => {
   const placed = (role: string, more: Partial<LocationConstraint> = {}) => {
     const constraint = { ...location('a', 'n1', '-INFINITY'), role, ...more } as Constraint;
-    return places(cluster({ nodes: two, resources: [primitive('a')], constraints: [constraint] })).a;
+    return assignments(cluster({ nodes: two, resources: [primitive('a')], constraints: [constraint] })).a;
   };
 
   test('Started and Unpromoted apply to every instance, Promoted only to promoted instances', () => {
@@ -114,7 +118,7 @@ test('a rule uses its own role; the role of the constraint applies only to its n
     const constraints: Constraint[] = [
       { kind: 'location', id: 'l', resource: 'a', role: 'Promoted', sets: [], rules: [], ...constraint },
     ];
-    return places(cluster({ nodes: two, resources: [primitive('a')], constraints }));
+    return assignments(cluster({ nodes: two, resources: [primitive('a')], constraints }));
   };
   expect(placed({ rules: [rule()] })).toEqual({ a: 'n2' });
   expect(placed({ rules: [rule('Promoted')] })).toEqual({ a: 'n1' });
@@ -143,13 +147,17 @@ describe('colocation', () => {
       colocation('a', 'b', 'INFINITY'),
       colocation('c', 'b', '-INFINITY'),
     ];
-    expect(places(cluster({ nodes: two, resources, constraints }))).toEqual({ a: 'n2', b: 'n2', c: 'n1' });
+    expect(assignments(cluster({ nodes: two, resources, constraints }))).toEqual({
+      a: 'n2',
+      b: 'n2',
+      c: 'n1',
+    });
   });
 
   test('the preferences of a dependent influence its primary, scaled by the colocation score', () => {
     const resources = [primitive('a'), primitive('b')];
     const constraints = [location('a', 'n2', '100'), colocation('a', 'b', 'INFINITY')];
-    expect(places(cluster({ nodes: two, resources, constraints }))).toEqual({ a: 'n2', b: 'n2' });
+    expect(assignments(cluster({ nodes: two, resources, constraints }))).toEqual({ a: 'n2', b: 'n2' });
   });
 
   test('members of a group stay together, and their stickiness adds up', () => {
@@ -167,16 +175,16 @@ describe('colocation', () => {
       { name: 'n2', histories: {} },
     ];
     const stays = cluster({ nodes, resources: [group], constraints: [location('g', 'n2', '100')] });
-    expect(places(stays)).toEqual({ a: 'n1', b: 'n1', c: 'n1' });
+    expect(assignments(stays)).toEqual({ a: 'n1', b: 'n1', c: 'n1' });
     const moves = cluster({ nodes, resources: [group], constraints: [location('g', 'n2', '121')] });
-    expect(places(moves)).toEqual({ a: 'n2', b: 'n2', c: 'n2' });
+    expect(assignments(moves)).toEqual({ a: 'n2', b: 'n2', c: 'n2' });
   });
 });
 
 describe('clones', () => {
   test('an anonymous clone has one instance on each node', () => {
     const clone = { kind: 'clone' as const, id: 'c', meta: [], params: [], child: primitive('a') };
-    expect(places(cluster({ nodes: two, resources: [clone] }))).toEqual({ 'a:0': 'n1', 'a:1': 'n2' });
+    expect(assignments(cluster({ nodes: two, resources: [clone] }))).toEqual({ 'a:0': 'n1', 'a:1': 'n2' });
   });
 
   test('promotes the instance with the highest promotion score, and none without a score', () => {
@@ -210,7 +218,7 @@ test('the explanation names the constraint that bans a node', () => {
 
 test('breaks a tie between nodes by comparing their names lexically', () => {
   const nodes = [{ name: 'n2' }, { name: 'n10' }];
-  expect(places(cluster({ nodes, resources: [primitive('a')] }))).toEqual({ a: 'n10' });
+  expect(assignments(cluster({ nodes, resources: [primitive('a')] }))).toEqual({ a: 'n10' });
 });
 
 test('the dependent of a cloned group avoids an instance that has a blocked member', () => {
@@ -253,7 +261,7 @@ test('the dependent of a cloned group avoids an instance that has a blocked memb
     ],
     constraints: [colocation('d', 'c', 'INFINITY')],
   });
-  expect(places(input)['d']).toBe('n2');
+  expect(assignments(input)['d']).toBe('n2');
 });
 
 test("a group's colocation applies to the members after an unmanaged member, wherever that member runs", () => {
@@ -262,7 +270,7 @@ test("a group's colocation applies to the members after an unmanaged member, whe
     const members = [primitive('a', meta), primitive('b')];
     const group = { kind: 'group' as const, id: 'g', meta: [], params: [], members };
     const constraints = [location('x', 'n1', '-INFINITY'), colocation('g', 'x', 'INFINITY')];
-    return places(cluster({ nodes, resources: [group, primitive('x')], constraints }));
+    return assignments(cluster({ nodes, resources: [group, primitive('x')], constraints }));
   };
   expect(place({})).toEqual({ a: 'n2', b: 'n2', x: 'n2' });
   expect(place({ 'is-managed': 'false' })).toEqual({ a: 'n1', b: undefined, x: 'n2' });

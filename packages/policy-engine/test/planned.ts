@@ -9,7 +9,7 @@ export function decided(input: ClusterInformation, options?: ComputeOptions): st
   return computeTransition(input, options).decisions.map(({ verb, subject }) => `${verb} ${subject}`);
 }
 
-export function plannedActions(input: ClusterInformation, options?: ComputeOptions): GraphAction[] {
+export function scheduledActions(input: ClusterInformation, options?: ComputeOptions): GraphAction[] {
   return computeTransition(input, options).graph.synapses.map(({ action }) => action);
 }
 

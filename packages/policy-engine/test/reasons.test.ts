@@ -117,7 +117,7 @@ test('reports the colocation as the reason when no instance of the primary clone
   ]);
 });
 
-test('reports a stop as blocked if the stop on another node is, except with RUNNING_CLUSTER', () => {
+test('in Pacemaker mode only, reports a stop as blocked if the stop on another node is blocked', () => {
   const unclear = { ...operation('a', 'monitor', 1, 4, 7), opStatus: 0 };
   const nodes = [
     { name: 'n1', histories: { a: started('a') } },

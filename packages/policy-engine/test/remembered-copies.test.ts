@@ -1,7 +1,7 @@
 import type { ClusterInformation, GraphAction, ResourceHistory } from '@holdfast/model';
 import { describe, expect, test } from 'vitest';
 import { parameterDigest } from '../src/index.ts';
-import { HOLDFAST, PACEMAKER, plannedActions } from './planned.ts';
+import { HOLDFAST, PACEMAKER, scheduledActions } from './planned.ts';
 import { attributes, cluster, operation, primitive, started, stopped } from './small-cluster.ts';
 
 function operations(all: Record<string, Record<string, string>>) {
@@ -15,11 +15,11 @@ function operations(all: Record<string, Record<string, string>>) {
 }
 
 function actions(input: ClusterInformation, options = HOLDFAST): GraphAction[] {
-  return plannedActions(input, options);
+  return scheduledActions(input, options);
 }
 
 /** Returns the input with extra node-reported fields added to every resource history. */
-function saying(input: ClusterInformation, more: Partial<ResourceHistory>): ClusterInformation {
+function withHistoryFields(input: ClusterInformation, more: Partial<ResourceHistory>): ClusterInformation {
   const nodes = input.status.nodes.map((node) => ({
     ...node,
     resources: node.resources.map((history) => ({ ...history, ...more })),
@@ -55,7 +55,7 @@ describe('the options that a node stores for an instance', () => {
   test('apply to the stop of an orphaned resource', () => {
     const removed = cluster({ nodes: [{ name: 'n1', histories: { web: started('web') } }], resources: [] });
     const copy = { options: { stop: { timeout: '90000', 'on-fail': 'block' } } };
-    const stop = actions(saying(removed, { copy })).find((each) => each.operation === 'stop');
+    const stop = actions(withHistoryFields(removed, { copy })).find((each) => each.operation === 'stop');
     expect(stop?.attributes).toMatchObject({ CRM_meta_timeout: '90000', CRM_meta_on_fail: 'block' });
   });
 });
@@ -64,30 +64,32 @@ describe('a resource that failed without ever running', () => {
   const failed = [operation('web', 'monitor', 1, 5, 7)];
   const web = (port: string) => primitive('web', {}, { params: attributes({ port }) });
   const triedWith = parameterDigest(new Map([['port', '80']]));
-  const plan = (port: string, neverRan: boolean) => {
+  const operationsAfterProbe = (port: string, neverRan: boolean) => {
     const input = cluster({ nodes: [{ name: 'n1', histories: { web: failed } }], resources: [web(port)] });
-    return actions(saying(input, neverRan ? { neverRan, triedWith } : { triedWith })).map(
+    return actions(withHistoryFields(input, neverRan ? { neverRan, triedWith } : { triedWith })).map(
       (each) => each.operation,
     );
   };
 
   test('stays stopped until its parameters change, and is then probed', () => {
-    expect(plan('80', true)).toEqual([]);
-    expect(plan('81', true)).toContain('monitor');
+    expect(operationsAfterProbe('80', true)).toEqual([]);
+    expect(operationsAfterProbe('81', true)).toContain('monitor');
   });
 
   test('starts as soon as its parameters are corrected, regardless of its fail count', () => {
     const counts = { 'fail-count-web#start_0': 'INFINITY' };
     const node = { name: 'n1', histories: { web: [operation('web', 'start', 1, 5)] }, attributes: counts };
-    const planned = (port: string) =>
-      actions(saying(cluster({ nodes: [node], resources: [web(port)] }), { neverRan: true, triedWith })).map(
-        (each) => each.operation,
-      );
-    expect(planned('80')).not.toContain('start');
-    expect(planned('81')).toEqual(expect.arrayContaining(['monitor', 'clear_failcount', 'start']));
+    const operationsAfterStart = (port: string) =>
+      actions(
+        withHistoryFields(cluster({ nodes: [node], resources: [web(port)] }), { neverRan: true, triedWith }),
+      ).map((each) => each.operation);
+    expect(operationsAfterStart('80')).not.toContain('start');
+    expect(operationsAfterStart('81')).toEqual(
+      expect.arrayContaining(['monitor', 'clear_failcount', 'start']),
+    );
   });
 
   test('is not probed again on a node where it may be active', () => {
-    expect(plan('81', false)).not.toContain('monitor');
+    expect(operationsAfterProbe('81', false)).not.toContain('monitor');
   });
 });

@@ -22,7 +22,7 @@ const replica = (name: string): NodeState => ({
 });
 
 /** Returns the active nodes of each orphan of the bundled resource after scaling from three replicas to one. */
-function leftOvers(guests: readonly string[], onMember: readonly ResourceHistory[] = []): string[][] {
+function orphanNodes(guests: readonly string[], onMember: readonly ResourceHistory[] = []): string[][] {
   const web = bundle('web', primitive('app'), { replicas: '1' });
   const { status, ...rest } = cluster({ nodes: [{ name: 'n1' }], resources: [web] });
   const running = [0, 1, 2].flatMap((number) => [
@@ -39,9 +39,9 @@ function leftOvers(guests: readonly string[], onMember: readonly ResourceHistory
 }
 
 test('creates a separate orphan for each removed replica once a remaining replica has been unpacked', () => {
-  expect(leftOvers(['web-0', 'web-1', 'web-2'])).toEqual([['web-1'], ['web-2']]);
-  expect(leftOvers(['web-1', 'web-0', 'web-2'])).toEqual([['web-1', 'web-0', 'web-2']]);
-  expect(leftOvers(['web-0', 'web-1'], [APP])).toEqual([['n1', 'web-0', 'web-1']]);
+  expect(orphanNodes(['web-0', 'web-1', 'web-2'])).toEqual([['web-1'], ['web-2']]);
+  expect(orphanNodes(['web-1', 'web-0', 'web-2'])).toEqual([['web-1', 'web-0', 'web-2']]);
+  expect(orphanNodes(['web-0', 'web-1'], [APP])).toEqual([['n1', 'web-0', 'web-1']]);
 });
 
 test('does not probe inside an orphaned container, whichever node lists its connection first', () => {

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { type InstanceState, summarizeResource } from '../src/index.ts';
 
-function copy(node: string, pending: string | null): InstanceState {
+function instance(node: string, pending: string | null): InstanceState {
   const flags = {
     failed: false,
     degraded: false,
@@ -20,6 +20,6 @@ test.each([
   [['stop', null], 'Started'],
   [['start', 'start'], 'Starting'],
 ])('summarizes instances with pending operations %j as %s', (operations, role) => {
-  const copies = operations.map((operation, at) => copy(`n${at + 1}`, operation));
-  expect(summarizeResource('web', ['webs'], copies).role).toBe(role);
+  const instances = operations.map((operation, at) => instance(`n${at + 1}`, operation));
+  expect(summarizeResource('web', ['webs'], instances).role).toBe(role);
 });

@@ -2,7 +2,7 @@ import type { Clone, ClusterInformation } from '@holdfast/model';
 import { describe, expect, test } from 'vitest';
 import { type ComputeOptions, computeTransition } from '../src/index.ts';
 import { HOLDFAST, PACEMAKER } from './planned.ts';
-import { cluster, idle, operation, primitive, started, stopped, up } from './small-cluster.ts';
+import { allStopped, cluster, operation, primitive, started, stopped, up } from './small-cluster.ts';
 
 const placed = (input: ClusterInformation): string | undefined =>
   computeTransition(input).state.allResources.find(({ id }) => id === 'a')?.assignedTo?.name;
@@ -73,7 +73,7 @@ test('a stop on a node that is shutting down carries the time of the shutdown re
   expect(stop({})?.shutdownLock).toBeUndefined();
 });
 
-test('with RUNNING_CLUSTER and no fencing, requires=fencing on a lost node does not stop the healthy instance', () => {
+test('by default and without fencing, requires=fencing on a lost node does not stop the healthy instance', () => {
   const nodes = [
     { name: 'n1', online: false, histories: { a: started('a') } },
     { name: 'n2', histories: { a: started('a') } },
@@ -91,7 +91,7 @@ test('clone-max still equals the node count for a lost instance when an unknown 
   const input = cluster({
     nodes: [
       { name: 'n1', online: false, histories: up('a') },
-      { name: 'n2', histories: { ...idle('a'), afar: started('afar') } },
+      { name: 'n2', histories: { ...allStopped('a'), afar: started('afar') } },
     ],
     resources: [clone],
     options: { 'shutdown-lock': 'true' },

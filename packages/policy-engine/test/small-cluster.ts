@@ -62,7 +62,7 @@ export function started(id: string): OperationRecord[] {
 }
 
 /** Returns the histories of resources that were probed and found stopped. */
-export function idle(...ids: readonly string[]): Record<string, OperationRecord[]> {
+export function allStopped(...ids: readonly string[]): Record<string, OperationRecord[]> {
   return Object.fromEntries(ids.map((id) => [id, stopped(id)]));
 }
 

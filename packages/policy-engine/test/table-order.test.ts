@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { inTableOrder } from '../src/assign/table-order.ts';
+import { inHashTableOrder } from '../src/assign/table-order.ts';
 import type { NodeInstance } from '../src/state/node-instance.ts';
 
 // The expected order is the one in which `crm_simulate` 3.0.0 prefers nodes with these IDs and equal capacity,
@@ -14,6 +14,6 @@ test.each([
   ['x yy 101 77', '101 x yy 77'],
 ])('iterates over nodes %s in the order %s', (ids, order) => {
   const nodes = ids.split(' ').map((id) => ({ id }) as NodeInstance);
-  const found = inTableOrder(nodes).map(({ id }) => id);
+  const found = inHashTableOrder(nodes).map(({ id }) => id);
   expect(found.join(' ')).toBe(order);
 });

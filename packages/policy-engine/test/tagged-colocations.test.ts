@@ -4,7 +4,7 @@ import { computeTransition } from '../src/index.ts';
 import { HOLDFAST, PACEMAKER } from './planned.ts';
 import { attributes, cluster, primitive } from './small-cluster.ts';
 
-test('honors node-attribute in a colocation with a tag only with RUNNING_CLUSTER', () => {
+test('honors node-attribute in a colocation with a tag except in Pacemaker mode', () => {
   const prefers = (resource: string, node: string): Constraint => ({
     kind: 'location',
     id: `${resource}-${node}`,

@@ -7,7 +7,7 @@ import { attributes, cluster, operation, primitive, started, stopped } from './s
 type Nodes = Parameters<typeof cluster>[0]['nodes'];
 
 /** Digest of an empty parameter set. */
-const NOTHING = 'f2317cad3d54cec5d7d7aa7d0bf35cf8';
+const EMPTY_DIGEST = 'f2317cad3d54cec5d7d7aa7d0bf35cf8';
 
 function unfencingDigests(featureSet: string): string[] {
   const device = primitive('fence', { provides: 'unfencing' }, {
@@ -30,11 +30,11 @@ describe('digests of a fence device that provides unfencing', () => {
   test('the secure digest omits secrets', () => {
     const [all, secure] = unfencingDigests('3.19.0');
     expect(secure).not.toBe(all);
-    expect(secure).not.toContain(NOTHING);
+    expect(secure).not.toContain(EMPTY_DIGEST);
   });
 
   test('before feature set 3.16, the secure digest also omits cluster parameters', () => {
-    expect(unfencingDigests('3.15.9')[1]).toBe(`fence:fence_scsi:${NOTHING},`);
+    expect(unfencingDigests('3.15.9')[1]).toBe(`fence:fence_scsi:${EMPTY_DIGEST},`);
   });
 });
 
@@ -104,7 +104,7 @@ describe('a fence device whose parameters changed', () => {
     return decisions.filter(({ verb }) => verb === 'Fence (on)').map(({ subject }) => subject);
   };
 
-  test('on a node that cannot be unfenced causes all other nodes to be unfenced, except with RUNNING_CLUSTER', () => {
+  test('on a node that cannot be unfenced causes all other nodes to be unfenced only in Pacemaker mode', () => {
     const leaving = { ...unfenced, maintenance: 'true', shutdown: '1' };
     const nodes = [
       { name: 'n1', attributes: leaving, histories: { fence: started('fence') } },
@@ -114,7 +114,7 @@ describe('a fence device whose parameters changed', () => {
     expect(fenced(nodes, HOLDFAST)).toEqual([]);
   });
 
-  test('causes unfencing, which is listed among the decisions only with RUNNING_CLUSTER', () => {
+  test('causes unfencing, which is listed among the decisions except in Pacemaker mode', () => {
     const digests = { '#digests-all': 'fence:fence_scsi:old,', '#digests-secure': 'fence:fence_scsi:old,' };
     const nodes = [
       { name: 'n1', attributes: { ...unfenced, ...digests }, histories: { fence: stopped('fence') } },

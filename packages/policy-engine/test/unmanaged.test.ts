@@ -44,7 +44,7 @@ describe('the dependent of a failed resource', () => {
   });
 });
 
-test('reschedules the monitor of an unmanaged, multiply active resource, except with RUNNING_CLUSTER', () => {
+test('reschedules the monitor of an unmanaged, multiply active resource only in Pacemaker mode', () => {
   const monitor = { name: 'monitor', attributes: { interval: '10s', timeout: '20s' }, params: [], meta: [] };
   const meta = { 'is-managed': 'false', 'multiple-active': 'stop_unexpected' };
   const result = {

@@ -29,17 +29,17 @@ function decided(input: ClusterInformation, options: ComputeOptions): string[] {
   );
 }
 
-const UNSURE = [operation('data', 'monitor', 1, 1, 7)];
+const FAILED_PROBE = [operation('data', 'monitor', 1, 1, 7)];
 const STOPPED = [operation('address', 'monitor', 1, 7, 7)];
 
 describe('the dependent of a failed unmanaged resource', () => {
   // Found by simulator seeds 71216 (without fencing) and 90025 (in maintenance).
-  test('does not start with RUNNING_CLUSTER, because a failed probe does not prove the resource active', () => {
-    expect(decisions(UNSURE, STOPPED)).toEqual(['Start address (blocked)']);
+  test('does not start by default, because a failed probe does not prove the resource active', () => {
+    expect(decisions(FAILED_PROBE, STOPPED)).toEqual(['Start address (blocked)']);
   });
 
   test('starts in Pacemaker mode', () => {
-    expect(decisions(UNSURE, STOPPED, PACEMAKER)).toEqual(['Start address']);
+    expect(decisions(FAILED_PROBE, STOPPED, PACEMAKER)).toEqual(['Start address']);
   });
 
   test('starts if the resource is healthy', () => {
@@ -49,8 +49,8 @@ describe('the dependent of a failed unmanaged resource', () => {
   // Found by simulator seed 101167: a recovery includes a start, so it must also be blocked.
   test('is stopped instead of recovered if it has also failed', () => {
     const failed = [...started('address'), operation('address', 'monitor', 3, 1, 0)];
-    expect(decisions(UNSURE, failed)).toEqual(['Stop address']);
-    expect(decisions(UNSURE, failed, PACEMAKER)).toEqual(['Recover address']);
+    expect(decisions(FAILED_PROBE, failed)).toEqual(['Stop address']);
+    expect(decisions(FAILED_PROBE, failed, PACEMAKER)).toEqual(['Recover address']);
     expect(decisions(started('data'), failed)).toEqual(['Recover address']);
   });
 
@@ -99,7 +99,7 @@ describe('the dependent of a group with a blocked member', () => {
   }
 
   // Found by simulator seed 103824.
-  test('does not start with RUNNING_CLUSTER, because its prerequisite is not in the graph', () => {
+  test('does not start by default, because its prerequisite is not in the graph', () => {
     expect(inMaintenance(stopped('app'), HOLDFAST)).toEqual(['Start data (blocked)', 'Start app (blocked)']);
   });
 

@@ -30,10 +30,10 @@ export interface AuditRecord {
 }
 
 /** A request to the node core, with its author. */
-export type ApiRequest = ApiQuestion & { readonly by?: Author };
+export type ApiRequest = ApiRequestBody & { readonly by?: Author };
 
 /** The kinds of API request. A `change` is a ConfigurationChange of @holdfast/model as JSON. */
-type ApiQuestion =
+type ApiRequestBody =
   | PageTokenChange
   | SiteTicketChange
   | ClaimRequest

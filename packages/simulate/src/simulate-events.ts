@@ -1,14 +1,14 @@
 import { type ClusterInformation, HoldfastError } from '@holdfast/model';
 import { type InjectedEvents, injectEvents } from './events/inject-events.ts';
 import { parseOperationSpec } from './events/operation-spec.ts';
-import type { PlannedFailure } from './playback/execute-action.ts';
+import type { InjectedFailure } from './playback/execute-action.ts';
 import { formatReport, type ReportOptions } from './report/simulation-report.ts';
 import { formatReportXml } from './report/simulation-xml.ts';
 import { simulate } from './simulate.ts';
 import type { SimulateOptions, Simulation } from './simulation.ts';
 
 /** The events to simulate on a cluster, and the options for the report. */
-export interface SimulationQuestion extends Omit<ReportOptions, 'modifications'> {
+export interface SimulateEventsOptions extends Omit<ReportOptions, 'modifications'> {
   /** The simulated time, as a string. @default the input's `execution-date`, else the wall clock */
   readonly now?: string | undefined;
   readonly events: InjectedEvents;
@@ -35,23 +35,23 @@ export interface SimulationOutcome {
  */
 export function simulateEvents(
   input: ClusterInformation,
-  question: SimulationQuestion,
+  request: SimulateEventsOptions,
   nowSeconds: number,
 ): SimulationOutcome {
   const options: SimulateOptions = {
-    ...(question.now === undefined ? {} : { now: question.now }),
+    ...(request.now === undefined ? {} : { now: request.now }),
     fallbackSeconds: nowSeconds,
-    failures: question.failures.map(readFailure),
-    pacemakerCompatible: question.pacemakerCompatible ?? false,
+    failures: request.failures.map(readFailure),
+    pacemakerCompatible: request.pacemakerCompatible ?? false,
   };
   const before = simulate(input, options);
-  const injected = injectEvents(input, question.events, before.nowSeconds);
+  const injected = injectEvents(input, request.events, before.nowSeconds);
   const { modifications } = injected;
   const changed = modifications.length > 0;
   const after = changed ? simulate(injected.information, options) : before;
   // The report begins with the cluster as it was before the events.
   const simulation = changed ? { ...after, current: before.current } : before;
-  const report: ReportOptions = { ...question, modifications };
+  const report: ReportOptions = { ...request, modifications };
   return {
     simulation,
     errors: injected.errors,
@@ -60,7 +60,7 @@ export function simulateEvents(
   };
 }
 
-function readFailure(text: string): PlannedFailure {
+function readFailure(text: string): InjectedFailure {
   const spec = parseOperationSpec(text);
   if (!spec)
     throw new HoldfastError('USAGE', { problem: `"${text}" is no operation (RSC_TASK_INTERVALMS@NODE=RC)` });

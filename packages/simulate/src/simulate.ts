@@ -3,7 +3,7 @@ import type { ClusterInformation } from '@holdfast/model';
 import { unpackCluster } from '@holdfast/policy-engine';
 import { effectiveTime } from './effective-time.ts';
 import { formatDot, formatScores } from './output/index.ts';
-import { computeLasting } from './plan/lasting-moves.ts';
+import { computeStableTransition } from './plan/lasting-moves.ts';
 import { playGraph } from './playback/play-graph.ts';
 import { formatReport } from './report/simulation-report.ts';
 import type { SimulateOptions, Simulation } from './simulation.ts';
@@ -13,7 +13,7 @@ export function simulate(input: ClusterInformation, options: SimulateOptions = {
   const nowSeconds = effectiveTime(input, options);
   const asked = { nowSeconds, pacemakerCompatible: options.pacemakerCompatible ?? false };
   const current = unpackCluster(input, asked);
-  const result = computeLasting(input, asked);
+  const result = computeStableTransition(input, asked);
   const playback = playGraph(result.graph, input, { nowSeconds, failures: options.failures ?? [] });
   const revised = unpackCluster(playback.information, asked);
   return { input, nowSeconds, current, result, playback, revised };

@@ -1,6 +1,6 @@
 import type { ClusterInformation } from '@holdfast/model';
 import type { ClusterState, PolicyResult } from '@holdfast/policy-engine';
-import type { PlannedFailure } from './playback/execute-action.ts';
+import type { InjectedFailure } from './playback/execute-action.ts';
 import type { PlaybackResult } from './playback/play-graph.ts';
 
 /** The simulated time, and the operations that fail during the simulation. */
@@ -10,7 +10,7 @@ export interface SimulateOptions {
   /** Epoch seconds if neither `now` nor the input gives a time. @default 0 */
   readonly fallbackSeconds?: number;
   /** Operations that fail during playback. */
-  readonly failures?: readonly PlannedFailure[];
+  readonly failures?: readonly InjectedFailure[];
   /** Decide as Pacemaker does, not as a Holdfast cluster does. @default false */
   readonly pacemakerCompatible?: boolean;
 }

@@ -1,13 +1,13 @@
 import { readConfiguration } from '@holdfast/formats';
 import { expect, test } from 'vitest';
-import { injectEvents, lossesIn } from '../src/index.ts';
+import { injectEvents, nodeLossForecast } from '../src/index.ts';
 import { settle } from '../src/plan/settle.ts';
 
 const NOW = 1_800_000_000;
 const NODES = ['n1', 'n2', 'n3'];
 
 /** Returns the node loss forecast for a settled cluster with a fence device and the given statements. */
-function lossesWith(statements: readonly string[], nodes = NODES): ReturnType<typeof lossesIn> {
+function lossesWith(statements: readonly string[], nodes = NODES): ReturnType<typeof nodeLossForecast> {
   const fixed = [
     ...nodes.map((node) => `node ${node}`),
     'primitive f stonith:fence_x op monitor interval=60s',
@@ -17,7 +17,7 @@ function lossesWith(statements: readonly string[], nodes = NODES): ReturnType<ty
     configuration: readConfiguration([...fixed, ...statements].join('\n')),
     status: { nodes: [], tickets: [] },
   };
-  return lossesIn(settle(injectEvents(input, { nodesUp: nodes }, NOW).information, NOW).information);
+  return nodeLossForecast(settle(injectEvents(input, { nodesUp: nodes }, NOW).information, NOW).information);
 }
 
 const service = (id: string) => `primitive ${id} ocf:pacemaker:Dummy op monitor interval=10s`;
@@ -49,8 +49,8 @@ test('reports both of two mutually colocated resources', () => {
 });
 
 test('names clone-min as the reason when too few instances would remain', () => {
-  const copies = ['clone backs back meta clone-min=2', 'location no3 backs -inf: n3'];
-  const losses = lossesWith([service('back'), ...copies, service('front'), 'order o backs front']);
+  const cloneStatements = ['clone backs back meta clone-min=2', 'location no3 backs -inf: n3'];
+  const losses = lossesWith([service('back'), ...cloneStatements, service('front'), 'order o backs front']);
   expect(losses('n1')).toEqual([
     { resource: 'front', reason: 'fewer copies run than it needs (clone-min, o)' },
   ]);

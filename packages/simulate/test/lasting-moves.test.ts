@@ -2,7 +2,7 @@ import { readConfiguration } from '@holdfast/formats';
 import type { ClusterInformation } from '@holdfast/model';
 import { computeTransition, type PolicyResult } from '@holdfast/policy-engine';
 import { expect, test } from 'vitest';
-import { computeLasting, type InjectedEvents, injectEvents, playGraph } from '../src/index.ts';
+import { computeStableTransition, type InjectedEvents, injectEvents, playGraph } from '../src/index.ts';
 
 const NOW = 1_800_000_000;
 
@@ -19,7 +19,7 @@ function changes(
   };
   let { information } = injectEvents(input, events, NOW);
   const all: string[] = [];
-  for (let plan = 0; plan < 10; plan++) {
+  for (let round = 0; round < 10; round++) {
     const played = playGraph(compute(information).graph, information, { nowSeconds: NOW, failures: [] });
     information = played.information;
     const ended = played.executed.flatMap(({ task, resource, node }) =>
@@ -34,7 +34,7 @@ const service = (id: string, stickiness: string) =>
   `primitive ${id} ocf:pacemaker:Dummy meta resource-stickiness=${stickiness} utilization cpu=4`;
 
 /** Two resources with an optional colocation, and no node with the capacity for both. */
-const SHORT = [
+const LOW_CAPACITY = [
   'node n1 utilization cpu=5',
   'node n2 utilization cpu=4',
   service('a', 'INFINITY'),
@@ -47,28 +47,28 @@ const plain = (input: ClusterInformation) => computeTransition(input);
 
 // In generated cluster 91017096, the two resources swapped nodes in every transition.
 test('resources do not swap nodes forever when capacity is short', () => {
-  expect(changes(SHORT, plain)).toHaveLength(10);
+  expect(changes(LOW_CAPACITY, plain)).toHaveLength(10);
   const warnings = new Set<string>();
-  const lasting = (input: ClusterInformation) => {
-    const result = computeLasting(input);
+  const stable = (input: ClusterInformation) => {
+    const result = computeStableTransition(input);
     for (const each of result.warnings) warnings.add(each);
     return result;
   };
-  expect(changes(SHORT, lasting)).toHaveLength(1);
+  expect(changes(LOW_CAPACITY, stable)).toHaveLength(1);
   expect([...warnings].join()).toMatch(
     /^Left where they are, .* contradict each other: holdfast resource why [ab]$/,
   );
 });
 
 test('performs a move that the next transition would not undo', () => {
-  const text = [...SHORT.slice(0, 3), 'property stonith-enabled=false'];
-  const [start = ''] = changes(text, (input) => computeLasting(input));
+  const text = [...LOW_CAPACITY.slice(0, 3), 'property stonith-enabled=false'];
+  const [start = ''] = changes(text, (input) => computeStableTransition(input));
   const [, , from = ''] = start.split(' ');
   const other = from === 'n1' ? 'n2' : 'n1';
-  let plan = 0;
+  let round = 0;
   const banned = readConfiguration([...text, `location away a -inf: ${from}`].join('\n'));
   const compute = (input: ClusterInformation) =>
-    computeLasting(plan++ === 0 ? input : { ...input, configuration: banned });
+    computeStableTransition(round++ === 0 ? input : { ...input, configuration: banned });
   expect(changes(text, compute)).toEqual([start, `stop a ${from}, start a ${other}`]);
 });
 
@@ -78,5 +78,5 @@ test('does not restart a clone instance repeatedly under a different instance nu
   const text = [...members, 'group g a b c', 'clone gs g meta clone-max=2', 'property stonith-enabled=false'];
   const events = { nodesUp: ['n1', 'n2', 'n3'], operations: ['c_stop_0@n2=1'] };
   expect(changes(text, plain, events).length).toBeGreaterThan(5);
-  expect(changes(text, (input) => computeLasting(input), events).length).toBeLessThan(4);
+  expect(changes(text, (input) => computeStableTransition(input), events).length).toBeLessThan(4);
 });

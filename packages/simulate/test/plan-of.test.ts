@@ -1,7 +1,7 @@
 import { readConfiguration } from '@holdfast/formats';
-import { type ClusterInformation, removedMark } from '@holdfast/model';
+import { type ClusterInformation, removalMarkerId } from '@holdfast/model';
 import { expect, test } from 'vitest';
-import { injectEvents, lossesIn, planLines, planOf, simulate } from '../src/index.ts';
+import { computePreview, injectEvents, nodeLossForecast, previewLines, simulate } from '../src/index.ts';
 
 const NOW = 1_800_000_000;
 const NODES = ['n1', 'n2', 'n3'];
@@ -22,30 +22,30 @@ function running(...statements: readonly string[]): ClusterInformation {
 }
 
 /** Returns the preview lines for replacing the configuration `before` with `after`. */
-function planned(before: readonly string[], after: readonly string[]): string[] {
+function previewChange(before: readonly string[], after: readonly string[]): string[] {
   const now = running(...before);
   const { configuration } = running(...after);
-  return planLines(planOf(now, { ...now, configuration }));
+  return previewLines(computePreview(now, { ...now, configuration }));
 }
 
 const WEB = 'primitive web ocf:pacemaker:Dummy op monitor interval=10s';
 const AT = (node: string): string => `location at web 100: ${node}`;
 
 test('previews the move and the deletion of a resource', () => {
-  expect(planned([WEB, AT('n1')], [WEB, AT('n2')])).toEqual(['web stops on n1 and starts on n2']);
-  expect(planned([WEB, AT('n1')], [])).toEqual([
+  expect(previewChange([WEB, AT('n1')], [WEB, AT('n2')])).toEqual(['web stops on n1 and starts on n2']);
+  expect(previewChange([WEB, AT('n1')], [])).toEqual([
     'web stops on n1 and is started nowhere else: it is removed',
   ]);
-  expect(planned([WEB, AT('n1')], [WEB, AT('n1')])).toEqual([]);
+  expect(previewChange([WEB, AT('n1')], [WEB, AT('n1')])).toEqual([]);
 });
 
 test('previews a deleted resource that stays in the configuration until it has stopped', () => {
   const now = running(WEB, AT('n1'));
   const [web, ...others] = now.configuration.resources.toSorted((one) => (one.id === 'web' ? -1 : 1));
   const pairs = [{ id: 'role', name: 'target-role', value: 'Stopped' }];
-  const marked = { ...web!, meta: [{ id: removedMark('web'), rules: [], pairs }] };
+  const marked = { ...web!, meta: [{ id: removalMarkerId('web'), rules: [], pairs }] };
   const after = { ...now, configuration: { ...now.configuration, resources: [marked, ...others] } };
-  expect(planLines(planOf(now, after))).toEqual([
+  expect(previewLines(computePreview(now, after))).toEqual([
     'web stops on n1 and is started nowhere else: it is removed',
   ]);
 });
@@ -54,7 +54,7 @@ test('the stop of a fence device is not disruptive while some node may still use
   const device = ['primitive power stonith:fence_x op monitor interval=60s', 'location no2 power -inf: n2'];
   const now = running(...device, 'location no3 power -inf: n3');
   const stopOf = (configuration: ClusterInformation['configuration']) =>
-    planOf(now, { ...now, configuration }).steps.find(({ subject }) => subject === 'power');
+    computePreview(now, { ...now, configuration }).steps.find(({ subject }) => subject === 'power');
   const attributes = [{ id: 'a', rules: [], pairs: [{ id: 'p', name: 'standby', value: 'on' }] }];
   const nodes = now.configuration.nodes.map((each) => (each.id === 'n1' ? { ...each, attributes } : each));
   expect(stopOf({ ...now.configuration, nodes })).toMatchObject({ kind: 'stop', hurts: false });
@@ -66,7 +66,7 @@ test('the stop of a fence device is not disruptive while some node may still use
 test('changed parameters restart a resource and its dependents', () => {
   const db = 'primitive db ocf:pacemaker:Dummy params fake=1 op monitor interval=10s';
   const rest = [WEB, 'order o db web', 'colocation c inf: web db', AT('n1')];
-  const lines = planned([db, ...rest], [db.replace('fake=1', 'fake=2'), ...rest]);
+  const lines = previewChange([db, ...rest], [db.replace('fake=1', 'fake=2'), ...rest]);
   expect(lines).toEqual([
     expect.stringMatching(/^db restarts on n1: .*definition/),
     expect.stringMatching(/^web restarts on n1/),
@@ -79,17 +79,17 @@ test('gives the reason for each node when a resource can no longer run anywhere'
     'location nor web -inf: n2',
     'property x: symmetric-cluster=true',
   ];
-  expect(planned([WEB, AT('n1')], [WEB, ...bans, 'location not web -inf: n3'])).toEqual([
+  expect(previewChange([WEB, AT('n1')], [WEB, ...bans, 'location not web -inf: n3'])).toEqual([
     'web stops on n1 and is started nowhere else: n1: banned by never; n2: banned by nor; n3: banned by not',
   ]);
-  expect(planned([WEB, AT('n1')], [`${WEB} meta target-role=Stopped`, AT('n1')])).toEqual([
+  expect(previewChange([WEB, AT('n1')], [`${WEB} meta target-role=Stopped`, AT('n1')])).toEqual([
     'web stops on n1 and is started nowhere else: is to be stopped (target-role)',
   ]);
 });
 
 test('reports that a new resource starts, or why it cannot run anywhere', () => {
-  expect(planned([], [WEB, AT('n3')])).toEqual(['web starts on n3']);
-  expect(planned([], [WEB, 'location l web rule -inf: defined #uname'])).toEqual([
+  expect(previewChange([], [WEB, AT('n3')])).toEqual(['web starts on n3']);
+  expect(previewChange([], [WEB, 'location l web rule -inf: defined #uname'])).toEqual([
     'web runs nowhere: banned by l',
   ]);
 });
@@ -98,10 +98,10 @@ test('reports the instances of a clone together, and reports promotions', () => 
   const db = 'primitive db ocf:pacemaker:Stateful op monitor interval=10s';
   const clone = (max: number): string => `clone dbs db meta promotable=true clone-max=${max}`;
   const place = (node: string): string => `location p dbs rule $role=Promoted 50: #uname eq ${node}`;
-  expect(planned([db, clone(3), place('n1')], [db, clone(3), place('n2')])).toEqual([
+  expect(previewChange([db, clone(3), place('n1')], [db, clone(3), place('n2')])).toEqual([
     'db is promoted on n2 instead of n1',
   ]);
-  expect(planned([db, clone(3), place('n1')], [db, clone(2), place('n1')])).toEqual([
+  expect(previewChange([db, clone(3), place('n1')], [db, clone(2), place('n1')])).toEqual([
     expect.stringMatching(/^db stops on n\d and is started nowhere else/),
   ]);
 });
@@ -114,15 +114,15 @@ test('reports only the effects of the change itself', () => {
       '\n',
     ),
   );
-  const plan = planOf(information, { ...information, configuration: more });
-  expect(planLines(plan)).toEqual([expect.stringMatching(/^db starts on n[23]$/)]);
+  const preview = computePreview(information, { ...information, configuration: more });
+  expect(previewLines(preview)).toEqual([expect.stringMatching(/^db starts on n[23]$/)]);
 });
 
 test('explains a blocked dependent by its prerequisite instead of by node', () => {
   const DB = 'primitive db ocf:pacemaker:Dummy op monitor interval=10s';
   const bans = ['location b2 db -inf: n2', 'location b3 db -inf: n3'];
   const now = running(WEB, DB, ...bans, 'order o Mandatory: db web');
-  expect(lossesIn(now)('n1')).toEqual([
+  expect(nodeLossForecast(now)('n1')).toEqual([
     { resource: 'db', reason: expect.stringContaining('banned by b2') },
     { resource: 'web', reason: 'it needs db, which does not run' },
   ]);
@@ -130,17 +130,17 @@ test('explains a blocked dependent by its prerequisite instead of by node', () =
 
 test('reports downtime for a resource that stops immediately but starts only after a lost node is fenced', () => {
   const { information: lost } = injectEvents(running(WEB, AT('n1')), { nodesFail: ['n3'] }, NOW);
-  const plan = (...statements: readonly string[]) =>
-    planOf(lost, { ...lost, configuration: running(...statements).configuration });
-  const told = (...statements: readonly string[]) =>
-    plan(...statements).steps.map((step) => [...planLines({ steps: [step] }), step.hurts]);
+  const preview = (...statements: readonly string[]) =>
+    computePreview(lost, { ...lost, configuration: running(...statements).configuration });
+  const reported = (...statements: readonly string[]) =>
+    preview(...statements).steps.map((step) => [...previewLines({ steps: [step] }), step.hurts]);
   const why = 'only once n3 is proven to be off';
-  expect(told(WEB, AT('n1'), 'location no web -inf: n1')).toEqual([
+  expect(reported(WEB, AT('n1'), 'location no web -inf: n1')).toEqual([
     [`web stops on n1 and starts on n2: ${why}`, true],
   ]);
-  expect(told(WEB.replace('Dummy', 'Dummy params fake=2'), AT('n1'))).toEqual([
+  expect(reported(WEB.replace('Dummy', 'Dummy params fake=2'), AT('n1'))).toEqual([
     [`web restarts on n1: ${why}`, true],
   ]);
   // The resource keeps running until n3 is fenced.
-  expect(told(WEB, AT('n2'))).toEqual([['web stops on n1 and starts on n2', false]]);
+  expect(reported(WEB, AT('n2'))).toEqual([['web stops on n1 and starts on n2', false]]);
 });

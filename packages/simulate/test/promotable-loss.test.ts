@@ -1,7 +1,7 @@
 import { readConfiguration } from '@holdfast/formats';
 import type { ClusterInformation } from '@holdfast/model';
 import { expect, test } from 'vitest';
-import { injectEvents, lossesIn, planLines, planOf, simulate } from '../src/index.ts';
+import { computePreview, injectEvents, nodeLossForecast, previewLines, simulate } from '../src/index.ts';
 
 const NOW = 1_800_000_000;
 const NODES = ['n1', 'n2', 'n3'];
@@ -41,7 +41,7 @@ function running(
 function standbyOf(node: string, now: ClusterInformation): string[] {
   const attributes = [{ id: 'a', rules: [], pairs: [{ id: 'p', name: 'standby', value: 'on' }] }];
   const nodes = now.configuration.nodes.map((each) => (each.name === node ? { ...each, attributes } : each));
-  return planLines(planOf(now, { ...now, configuration: { ...now.configuration, nodes } }));
+  return previewLines(computePreview(now, { ...now, configuration: { ...now.configuration, nodes } }));
 }
 
 const REFUSED = 'its agent lets no other copy be promoted now';
@@ -51,28 +51,28 @@ test.each([
   ['are not allowed to be promoted', { n1: 1000, n2: -1, n3: -5 }],
 ])('forecasts the loss of the promoted role when the other instances %s', (_, scores) => {
   const now = running(scores);
-  const losses = lossesIn(now);
+  const losses = nodeLossForecast(now);
   expect(losses('n1')).toEqual([
     { resource: 'db', unpromoted: true, reason: REFUSED },
     expect.objectContaining({ resource: 'address' }),
   ]);
   expect([losses('n2'), losses('n3')]).toEqual([[], []]);
-  const plan = standbyOf('n1', now);
-  expect(plan).toContain('db stops on n1 and is started nowhere else: the node is in standby');
-  expect(plan).toContain(`db is no longer promoted on n1, nor elsewhere: ${REFUSED}`);
+  const preview = standbyOf('n1', now);
+  expect(preview).toContain('db stops on n1 and is started nowhere else: the node is in standby');
+  expect(preview).toContain(`db is no longer promoted on n1, nor elsewhere: ${REFUSED}`);
 });
 
 test('forecasts no loss if one other instance can be promoted', () => {
   const now = running({ n1: 1000, n3: 100 });
-  expect(NODES.map(lossesIn(now))).toEqual([[], [], []]);
-  const plan = standbyOf('n1', now);
-  expect(plan).toContain('db is promoted on n3 instead of n1');
-  expect(plan.join()).not.toContain('no longer');
+  expect(NODES.map(nodeLossForecast(now))).toEqual([[], [], []]);
+  const preview = standbyOf('n1', now);
+  expect(preview).toContain('db is promoted on n3 instead of n1');
+  expect(preview.join()).not.toContain('no longer');
 });
 
 test('names the constraint that prevents the promotion of another instance', () => {
   const ban = ['location home dbs rule $role=Promoted -inf: #uname eq n2'];
-  expect(lossesIn(running({ n1: 1000, n2: 100, n3: -1 }, ban))('n1')[0]?.reason).toBe(
+  expect(nodeLossForecast(running({ n1: 1000, n2: 100, n3: -1 }, ban))('n1')[0]?.reason).toBe(
     'n2: promotion banned by home; n3: its agent does not let it be promoted',
   );
 });
@@ -81,6 +81,8 @@ test('does not cite promotion scores when target-role=Unpromoted causes the demo
   const now = running({ n1: 1000, n2: 100 });
   const meta = [{ id: 'm', rules: [], pairs: [{ id: 'r', name: 'target-role', value: 'Unpromoted' }] }];
   const resources = now.configuration.resources.map((each) => (each.id === 'dbs' ? { ...each, meta } : each));
-  const plan = planLines(planOf(now, { ...now, configuration: { ...now.configuration, resources } }));
-  expect(plan).toContain('db is no longer promoted on n1, nor elsewhere');
+  const preview = previewLines(
+    computePreview(now, { ...now, configuration: { ...now.configuration, resources } }),
+  );
+  expect(preview).toContain('db is no longer promoted on n1, nor elsewhere');
 });

@@ -3,7 +3,7 @@ import type { PolicyAnswer } from '@holdfast/node';
 import type { Finding } from './checkers/finding.ts';
 import { checkSettled } from './checkers/l1-settles.ts';
 import { AgentChurn } from './faults/agent-churn.ts';
-import { AimedTrouble } from './faults/aimed-trouble.ts';
+import { TargetedFaults } from './faults/aimed-trouble.ts';
 import { ChangeChurn } from './faults/change-churn.ts';
 import { ExtraChurn } from './faults/extra-churn.ts';
 import { drawFaultSet, type FaultKind, type FaultSet } from './faults/fault-set.ts';
@@ -15,7 +15,7 @@ import { type ClusterDesign, drawClusterDesign, type FixedDesign } from './workl
 import { type ClusterShape, survives } from './workload/cluster-shape.ts';
 import { drawExtras, NO_EXTRAS, withExtras } from './workload/extras.ts';
 import { FinalReads } from './workload/final-reads.ts';
-import { Operator } from './workload/operator.ts';
+import { CounterClient } from './workload/operator.ts';
 import { StatusReader } from './workload/status-reader.ts';
 import { SeededRandom } from './world/random.ts';
 import { HEALTHY_AGENTS } from './world/services.ts';
@@ -95,13 +95,13 @@ export function runSeed(options: SeedOptions): SeedResult {
   const nemesis = new Nemesis({ world: target, random: random.fork(), faults });
   const operators = ['a', 'b'].map(
     (name) =>
-      new Operator({
+      new CounterClient({
         name,
         access: {
           hostNames: design.hostNames,
           after: (delayMs, action) => world.queue.after(delayMs, action),
           nowMs: () => world.queue.nowMs,
-          request: (host, request, onAnswer) => world.request(host, request, onAnswer),
+          request: (host, request, onResponse) => world.request(host, request, onResponse),
         },
         random: random.fork(),
         writes: world.checkers.writes,
@@ -113,32 +113,32 @@ export function runSeed(options: SeedOptions): SeedResult {
   const halt = () => world.checkers.findings.length > 0;
   // Targeted faults kill and pause daemons, which unsafe recovery is not designed to survive.
   const aimed = options.aimed && design.shape !== 'unsafe';
-  const trouble = aimed ? new AimedTrouble(world, target, options.seed) : undefined;
-  trouble?.prepare();
+  const targeted = aimed ? new TargetedFaults(world, target, options.seed) : undefined;
+  targeted?.prepare();
   const bootstrap = new Bootstrap(world);
   bootstrap.start();
   world.queue.runUntil(SETUP_MS, () => halt() || bootstrap.done);
   if (!bootstrap.done && !halt())
     world.checkers.report('L1-settles', 'the cluster did not come up in a minute');
   nemesis.start();
-  const isWatched = extras.slow === 0 && stopsSurely(design, faults);
-  if (isWatched) world.watchLosingSides();
+  const checksLosingSide = extras.slow === 0 && stopsOnQuorumLoss(design, faults);
+  if (checksLosingSide) world.watchLosingSides();
   // With unsafe recovery, nodes must stop resources when their lease expires, even if only the leader failed.
   if (design.shape !== 'unsafe') world.watchMajorities();
   for (const operator of operators) operator.start();
   statusReader.start();
   if (wide) new ExtraChurn(world, target.admin, wide.random).start(endMs - QUIET_MS);
   // A stop fails without its agent, which neither the S8 check nor unsafe recovery can tolerate.
-  if (options.byHand && !isWatched && design.shape !== 'unsafe')
+  if (options.byHand && !checksLosingSide && design.shape !== 'unsafe')
     new AgentChurn(world, target, options.seed).start(endMs - QUIET_MS);
   const changes = options.changing ? new ChangeChurn(world, options.seed) : undefined;
   changes?.start(endMs - QUIET_MS);
-  trouble?.start(endMs - QUIET_MS);
+  targeted?.start(endMs - QUIET_MS);
   const hung = options.hanging ? new HungClients(world, options.seed) : undefined;
   hung?.start(endMs - QUIET_MS);
   world.queue.runUntil(endMs - QUIET_MS, halt);
   nemesis.stop();
-  if (!halt()) calmDown(world, target, options.seed % 2 === 0);
+  if (!halt()) startQuietPhase(world, target, options.seed % 2 === 0);
   world.queue.runUntil(endMs - 20_000, halt);
   hung?.finish();
   for (const operator of operators) operator.stop();
@@ -170,7 +170,7 @@ export function runSeed(options: SeedOptions): SeedResult {
 }
 
 /** Returns true if losing quorum must stop all resources: the policy is `stop` and agents are reliable. */
-function stopsSurely({ options }: ClusterDesign, { kinds }: FaultSet): boolean {
+function stopsOnQuorumLoss({ options }: ClusterDesign, { kinds }: FaultSet): boolean {
   const policy = options.pairs.find(({ name }) => name === 'no-quorum-policy')?.value;
   const unsure = ['agentFailure', 'agentHang', 'agentGarbage', 'agentLie', 'maintenance'] as const;
   return policy === 'stop' && !unsure.some((kind) => kinds.has(kind));
@@ -183,11 +183,11 @@ function restartWhereHidden(world: World, target: WorldFaultTarget): void {
 }
 
 /** @param reprobes whether the operator also re-probes everything, which could mask a missed update */
-function calmDown(world: World, target: WorldFaultTarget, looksAnew: boolean): void {
+function startQuietPhase(world: World, target: WorldFaultTarget, reprobes: boolean): void {
   world.note('the quiet phase begins');
-  target.calm = true;
+  target.isQuietPhase = true;
   world.network.heal();
-  if (world.objects) world.objects.isWell = true;
+  if (world.objects) world.objects.isHealthy = true;
   for (const host of world.hosts.values()) {
     host.resume();
     host.diskDelayMs = 1;
@@ -206,14 +206,14 @@ function calmDown(world: World, target: WorldFaultTarget, looksAnew: boolean): v
   for (const afterMs of [15_000, 35_000, 55_000]) {
     world.queue.after(afterMs, () => {
       target.endStandby();
-      target.admin.calm();
+      target.admin.undoAll();
     });
   }
   // Services that survived a falsely successful stop are found only by the probes after a daemon restart.
   world.queue.after(40_000, () => restartWhereHidden(world, target));
   for (const afterMs of [25_000, 65_000]) {
     // Re-probing a settled cluster must not change anything.
-    const refresh = looksAnew && afterMs === 65_000;
+    const refresh = reprobes && afterMs === 65_000;
     world.queue.after(afterMs, () => {
       for (const name of world.design.hostNames) {
         world.request(name, { kind: 'cleanup', refresh, origin: 'operator' }, () => {});

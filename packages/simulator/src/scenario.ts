@@ -4,7 +4,7 @@ import { Bootstrap } from './workload/bootstrap.ts';
 import { type ClusterDesign, drawClusterDesign, type FixedDesign } from './workload/cluster-design.ts';
 import { type Extras, NO_EXTRAS, withExtras } from './workload/extras.ts';
 import type { FenceFaults } from './world/fence-device.ts';
-import type { Foresee } from './world/forecast.ts';
+import type { ForecastLoss } from './world/forecast.ts';
 import { SeededRandom } from './world/random.ts';
 import { World } from './world/world.ts';
 
@@ -19,7 +19,7 @@ export interface ScenarioOptions {
   /** Modifies the randomly drawn design. Default: no change. */
   readonly reshape?: (drawn: ClusterDesign) => ClusterDesign;
   /** Computes which services could not run if a node were lost. Default: no forecasts. */
-  readonly foresee?: Foresee;
+  readonly foresee?: ForecastLoss;
   /** Hosts that cannot reach the fence device from the start. Default: none. */
   readonly outOfReach?: FenceFaults['outOfReach'];
   /** Number of trace lines to keep. Default 0. */
@@ -58,9 +58,9 @@ export class Scenario {
   }
 
   /** Advances virtual time by `forMs`, stopping early on a finding or when the condition becomes true. */
-  run(forMs: number, enough: () => boolean = () => false): void {
+  run(forMs: number, isDone: () => boolean = () => false): void {
     const { queue, checkers } = this.world;
-    queue.runUntil(queue.nowMs + forMs, () => checkers.findings.length > 0 || enough());
+    queue.runUntil(queue.nowMs + forMs, () => checkers.findings.length > 0 || isDone());
   }
 
   /** Sets the message loss probability of all links, for each direction. */

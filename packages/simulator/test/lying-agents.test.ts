@@ -1,6 +1,6 @@
 import type { MemberReport } from '@holdfast/protocol';
 import { describe, expect, it } from 'vitest';
-import { Beliefs } from '../src/checkers/beliefs.ts';
+import { LeaderKnowledge } from '../src/checkers/beliefs.ts';
 import { ExclusiveChecker } from '../src/checkers/s1-exclusive.ts';
 import { OrderChecker } from '../src/checkers/s7-order.ts';
 
@@ -11,7 +11,7 @@ interface Stage {
 /** Returns an order checker for which `web` depends on `data`, `data` is not active and n3 is the leader. */
 function order({ fencing = true }: Stage = {}) {
   const findings: string[] = [];
-  const beliefs = new Beliefs({ leaveAlone: !fencing });
+  const beliefs = new LeaderKnowledge({ leaveAlone: !fencing });
   const checker = new OrderChecker({
     dependencies: new Map([['web', ['data']]]),
     isActive: () => false,
@@ -20,12 +20,12 @@ function order({ fencing = true }: Stage = {}) {
   });
   for (const node of ['n1', 'n2', 'n3']) beliefs.committed({ kind: 'admit', node, incarnation: 1 });
   let sequence = 0;
-  const answers = (atMs: number, saysActive: boolean) =>
-    beliefs.answered('n1', 'data', { saysActive, incarnation: 1, atMs });
+  const agentReturns = (atMs: number, saysActive: boolean) =>
+    beliefs.recordResult('n1', 'data', { saysActive, incarnation: 1, atMs });
   const reported = (atMs: number) => {
     const report = { kind: 'report', term: 1, incarnation: 1, sequence: ++sequence } as MemberReport;
     beliefs.reportSent('n1', report, atMs);
-    return () => beliefs.reportHeard('n3', 'n1', report);
+    return () => beliefs.reportReceived('n3', 'n1', report);
   };
   /**
    * `starts` orders a start of `web` on n2, calls `meanwhile`, executes the start and returns the number of violations.
@@ -38,7 +38,7 @@ function order({ fencing = true }: Stage = {}) {
     checker.startCommanded('n2', 'web', name);
     return findings.splice(0).length;
   };
-  return { beliefs, checker, findings, answers, reported, starts };
+  return { beliefs, checker, findings, answers: agentReturns, reported, starts };
 }
 
 describe('the S7 checker, which allows for what the leader can know', () => {
@@ -47,17 +47,17 @@ describe('the S7 checker, which allows for what the leader can know', () => {
   });
 
   it('reports nothing as long as the last report shows the dependency as active (seeds 40471, 50209)', () => {
-    const { answers, reported, starts } = order();
-    answers(100, true);
+    const { answers: agentReturns, reported, starts } = order();
+    agentReturns(100, true);
     reported(101)();
     expect(starts()).toBe(0);
   });
 
   it('reports a violation once the leader has received a report that the dependency stopped', () => {
-    const { answers, reported, starts } = order();
-    answers(100, true);
+    const { answers: agentReturns, reported, starts } = order();
+    agentReturns(100, true);
     reported(101)();
-    answers(200, false);
+    agentReturns(200, false);
     const arrives = reported(201);
     // The report is still in flight.
     expect(starts()).toBe(0);
@@ -66,26 +66,26 @@ describe('the S7 checker, which allows for what the leader can know', () => {
   });
 
   it('does not count an agent result as known from a report that was first sent before it', () => {
-    const { answers, reported, starts } = order();
+    const { answers: agentReturns, reported, starts } = order();
     const arrives = reported(99);
-    answers(100, true);
+    agentReturns(100, true);
     arrives();
     expect(starts()).toBe(1);
   });
 
   it("assumes that a leader knows its own agents' results immediately", () => {
-    const { beliefs, checker, findings, answers } = order();
-    answers(100, true);
+    const { beliefs, checker, findings, answers: agentReturns } = order();
+    agentReturns(100, true);
     checker.startCommanded('n1', 'web', undefined);
     expect(findings).toEqual([]);
-    beliefs.answered('n1', 'data', { saysActive: false, incarnation: 1, atMs: 200 });
+    beliefs.recordResult('n1', 'data', { saysActive: false, incarnation: 1, atMs: 200 });
     checker.startCommanded('n1', 'web', undefined);
     expect(findings).toHaveLength(1);
   });
 
   it('reports violations again once the reporting incarnation has been replaced', () => {
-    const { beliefs, answers, reported, starts } = order();
-    answers(100, true);
+    const { beliefs, answers: agentReturns, reported, starts } = order();
+    agentReturns(100, true);
     reported(101)();
     beliefs.committed({ kind: 'admit', node: 'n1', incarnation: 2 });
     expect(starts()).toBe(1);
@@ -93,8 +93,8 @@ describe('the S7 checker, which allows for what the leader can know', () => {
 
   it("disregards a lost node's reports with fencing, but keeps them without fencing", () => {
     for (const fencing of [true, false]) {
-      const { beliefs, answers, reported, starts } = order({ fencing });
-      answers(100, true);
+      const { beliefs, answers: agentReturns, reported, starts } = order({ fencing });
+      agentReturns(100, true);
       reported(101)();
       beliefs.committed({ kind: 'lost', node: 'n1', incarnation: 1, unsafe: false, atMs: 0 });
       expect(starts()).toBe(fencing ? 1 : 0);

@@ -7,9 +7,9 @@ import type { ReadResult } from './read-store.ts';
 import { HEAD_KEY } from './record-codec.ts';
 import { encodeHead, type StoreHead } from './store-head.ts';
 import type { StoreLock } from './store-lock.ts';
-import { type LevelOperation, StorePlan } from './store-plan.ts';
+import { BatchEncoder, type LevelOperation } from './store-plan.ts';
 
-interface Waiting {
+interface PendingWrite {
   readonly operations: readonly LevelOperation[];
   /** The head record as of this write and all earlier ones. */
   readonly head: StoreHead;
@@ -34,14 +34,14 @@ export interface LevelStoreParts {
 /** A `Store` on LevelDB. Writes that arrive during a sync share the next one, in order (group commit). */
 export class LevelStore implements Store {
   readonly #parts: LevelStoreParts;
-  readonly #plan: StorePlan;
+  readonly #encoder: BatchEncoder;
   #state: StoredState | undefined;
   #sequence: number;
-  #waiting: Waiting[] = [];
+  #waiting: PendingWrite[] = [];
   #queuedBytes = 0;
   #writing: Promise<void> | undefined;
   /** Set while a large batch is being encoded; settles once it and all writes behind it are queued. */
-  #planning: Promise<void> | undefined;
+  #encoding: Promise<void> | undefined;
   #failure: HoldfastError | undefined;
   #closed = false;
 
@@ -49,7 +49,7 @@ export class LevelStore implements Store {
     this.#parts = parts;
     this.#state = parts.read.state;
     this.#sequence = parts.read.start.head.sequence;
-    this.#plan = new StorePlan(parts.read.start);
+    this.#encoder = new BatchEncoder(parts.read.start);
   }
 
   async load(): Promise<StoredState> {
@@ -64,14 +64,14 @@ export class LevelStore implements Store {
     assert(!this.#closed, 'a closed store takes no writes');
     this.#state = undefined;
     if (this.#failure) return Promise.reject(this.#failure);
-    if (!this.#planning && !isLarge(batch)) return this.#enqueue(this.#planned(batch));
-    const planned = (this.#planning ?? Promise.resolve()).then(() => this.#planInSlices(batch));
-    const settled: Promise<void> = planned.then(
-      () => this.#planEnded(settled),
-      () => this.#planEnded(settled),
+    if (!this.#encoding && !isLarge(batch)) return this.#enqueue(this.#encode(batch));
+    const encoded = (this.#encoding ?? Promise.resolve()).then(() => this.#encodeInSlices(batch));
+    const settled: Promise<void> = encoded.then(
+      () => this.#encodingFinished(settled),
+      () => this.#encodingFinished(settled),
     );
-    this.#planning = settled;
-    return planned.then(({ written }) => written);
+    this.#encoding = settled;
+    return encoded.then(({ written }) => written);
   }
 
   #enqueue(operations: readonly LevelOperation[]): Promise<void> {
@@ -81,7 +81,7 @@ export class LevelStore implements Store {
     }
     this.#queuedBytes += bytes;
     this.#sequence += 1;
-    const head = this.#plan.head(this.#sequence);
+    const head = this.#encoder.head(this.#sequence);
     return new Promise((resolve, reject) => {
       this.#waiting.push({ operations, head, bytes, resolve, reject });
       this.#writing ??= this.#drain();
@@ -91,7 +91,7 @@ export class LevelStore implements Store {
   async close(): Promise<void> {
     if (this.#closed) return;
     this.#closed = true;
-    await this.#planning;
+    await this.#encoding;
     await this.#writing;
     await this.#parts.level.close();
     await this.#parts.mark.close();
@@ -102,12 +102,12 @@ export class LevelStore implements Store {
    * Encodes a large batch in slices so that it does not block the event loop. Later writes wait, which preserves their
    * order. Resolves once the batch is queued for writing.
    */
-  async #planInSlices(batch: readonly StoreOperation[]): Promise<{ readonly written: Promise<void> }> {
+  async #encodeInSlices(batch: readonly StoreOperation[]): Promise<{ readonly written: Promise<void> }> {
     const operations: LevelOperation[] = [];
     let size = 0;
     for (const operation of batch) {
       if (this.#failure) throw this.#failure;
-      for (const each of this.#planned([operation])) {
+      for (const each of this.#encode([operation])) {
         operations.push(each);
         size = addSize(size, each);
       }
@@ -119,16 +119,16 @@ export class LevelStore implements Store {
     return { written: this.#enqueue(operations) };
   }
 
-  #planEnded(planning: Promise<void>): void {
-    if (this.#planning === planning) this.#planning = undefined;
+  #encodingFinished(encoding: Promise<void>): void {
+    if (this.#encoding === encoding) this.#encoding = undefined;
   }
 
   /** Encodes a batch. A rejected batch may be partly applied to the encoder, so it fails the store. */
-  #planned(batch: readonly StoreOperation[]): LevelOperation[] {
+  #encode(batch: readonly StoreOperation[]): LevelOperation[] {
     try {
-      return this.#plan.plan(batch);
+      return this.#encoder.encode(batch);
     } catch (error) {
-      this.#fail(problemOf(error));
+      this.#fail(rootCauseMessage(error));
       throw error;
     }
   }
@@ -142,7 +142,7 @@ export class LevelStore implements Store {
         await this.#writeGroup(group);
         for (const one of group) one.resolve();
       } catch (error) {
-        const failure = this.#fail(problemOf(error));
+        const failure = this.#fail(rootCauseMessage(error));
         for (const one of group) one.reject(failure);
       }
     }
@@ -150,7 +150,7 @@ export class LevelStore implements Store {
     this.#writing = undefined;
   }
 
-  #takeGroup(): Waiting[] {
+  #takeGroup(): PendingWrite[] {
     let bytes = 0;
     let count = 0;
     for (const one of this.#waiting) {
@@ -162,7 +162,7 @@ export class LevelStore implements Store {
     return this.#waiting.splice(0, count);
   }
 
-  async #writeGroup(group: readonly Waiting[]): Promise<void> {
+  async #writeGroup(group: readonly PendingWrite[]): Promise<void> {
     const head = group.at(-1)!.head;
     const operations: LevelOperation[] = group.flatMap((one) => [...one.operations]);
     operations.push({ type: 'put', key: HEAD_KEY, value: encodeHead(head) });
@@ -207,7 +207,7 @@ function addSize(sum: number, operation: LevelOperation): number {
 }
 
 /** Returns the message of the innermost cause, which is the file system's own error. */
-export function problemOf(error: unknown): string {
+export function rootCauseMessage(error: unknown): string {
   let innermost = error;
   while (innermost instanceof Error && innermost.cause instanceof Error) innermost = innermost.cause;
   return innermost instanceof Error ? innermost.message : String(innermost);

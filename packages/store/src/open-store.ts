@@ -6,7 +6,7 @@ import { Level } from 'level';
 import { AcknowledgedMark } from './acknowledged-mark.ts';
 import { checkTables } from './check-tables.ts';
 import { makeDurableDirectory } from './durable-directory.ts';
-import { LevelStore, problemOf } from './level-store.ts';
+import { LevelStore, rootCauseMessage } from './level-store.ts';
 import { type ReadResult, readStore } from './read-store.ts';
 import { StoreLock } from './store-lock.ts';
 import { STORE_DEFAULTS, type StoreOptions } from './store-options.ts';
@@ -19,12 +19,12 @@ import { STORE_DEFAULTS, type StoreOptions } from './store-options.ts';
  * @throws HoldfastError STORE_WRITE_FAILED if the disk is full or access is denied
  */
 export async function openStore(options: StoreOptions): Promise<Store> {
-  const lock = await StoreLock.acquire(options.path).catch((error) => refuse(options.path, error));
+  const lock = await StoreLock.acquire(options.path).catch((error) => throwOpenError(options.path, error));
   try {
     return await openLocked(options, lock);
   } catch (error) {
     await lock.release();
-    return refuse(options.path, error);
+    return throwOpenError(options.path, error);
   }
 }
 
@@ -72,9 +72,9 @@ async function hasData(directory: string): Promise<boolean> {
   return (await readdir(directory)).includes('CURRENT');
 }
 
-function refuse(path: string, error: unknown): never {
+function throwOpenError(path: string, error: unknown): never {
   if (error instanceof HoldfastError) throw error;
-  const problem = problemOf(error);
+  const problem = rootCauseMessage(error);
   if (/unable to lock|lock .*already held|Resource temporarily unavailable/i.test(problem)) {
     throw new HoldfastError('STORE_LOCKED', { path });
   }

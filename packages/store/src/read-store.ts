@@ -3,12 +3,12 @@ import type { Level } from 'level';
 import { decodeEntry, nextChain, splitChain } from './log-chain.ts';
 import { parseKey, recordFingerprint, StoreDamage, unseal } from './record-codec.ts';
 import { decodeHead, EMPTY_HEAD, type StoreHead } from './store-head.ts';
-import type { PlanStart } from './store-plan.ts';
+import type { EncoderState } from './store-plan.ts';
 
 /** The result of reading and verifying the whole store. */
 export interface ReadResult {
   readonly state: StoredState;
-  readonly start: PlanStart;
+  readonly start: EncoderState;
 }
 
 interface Collected {

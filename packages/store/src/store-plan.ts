@@ -9,8 +9,8 @@ export type LevelOperation =
   | { readonly type: 'put'; readonly key: string; readonly value: string }
   | { readonly type: 'del'; readonly key: string };
 
-/** The state of a loaded store from which a `StorePlan` starts. */
-export interface PlanStart {
+/** The state of a loaded store from which a `BatchEncoder` starts. */
+export interface EncoderState {
   readonly head: StoreHead;
   /** Hash chain values of the stored entries, in order. */
   readonly chains: readonly string[];
@@ -22,14 +22,14 @@ export interface PlanStart {
  * Converts batches to LevelDB operations and tracks the resulting head record. It runs ahead of the disk, which is safe
  * because the first failed write fails the store permanently.
  */
-export class StorePlan {
+export class BatchEncoder {
   readonly #fingerprints: Map<string, bigint>;
   #chains: string[];
   #baseIndex: number;
   #baseChain: string;
   #digest: bigint;
 
-  constructor(start: PlanStart) {
+  constructor(start: EncoderState) {
     this.#fingerprints = new Map(start.fingerprints);
     this.#chains = [...start.chains];
     this.#baseIndex = start.head.baseIndex;
@@ -38,9 +38,9 @@ export class StorePlan {
   }
 
   /** Encodes one batch. @throws AssertionFailure if it would leave a gap in the log */
-  plan(batch: readonly StoreOperation[]): LevelOperation[] {
+  encode(batch: readonly StoreOperation[]): LevelOperation[] {
     const result: LevelOperation[] = [];
-    for (const operation of batch) this.#planOne(operation, result);
+    for (const operation of batch) this.#encodeOne(operation, result);
     return result;
   }
 
@@ -62,7 +62,7 @@ export class StorePlan {
     return this.#baseIndex + this.#chains.length;
   }
 
-  #planOne(operation: StoreOperation, result: LevelOperation[]): void {
+  #encodeOne(operation: StoreOperation, result: LevelOperation[]): void {
     switch (operation.op) {
       case 'put':
         this.#put(operation.key, operation.value, result);

@@ -8,8 +8,8 @@ import { openStore } from '../src/index.ts';
 import { runWriter, until } from './run-writer.ts';
 import { copyStore, scratchDirectory } from './scratch-store.ts';
 
-function run(command: string, ...words: string[]): boolean {
-  return spawnSync(command, words, { stdio: 'ignore' }).status === 0;
+function run(command: string, ...args: string[]): boolean {
+  return spawnSync(command, args, { stdio: 'ignore' }).status === 0;
 }
 
 const root = scratchDirectory();
@@ -72,13 +72,13 @@ describe('a failing disk', () => {
 
   test.each(['deleted', 'moved away', 'replaced by a copy'])(
     'whose directory is %s while in use fails further writes, which the next start would not find',
-    async (fate) => {
-      const path = join(root, fate);
+    async (scenario) => {
+      const path = join(root, scenario);
       const store = await openStore({ path });
       await store.write([{ op: 'put', key: 'a', value: 1 }]);
-      if (fate === 'deleted') rmSync(path, { recursive: true });
+      if (scenario === 'deleted') rmSync(path, { recursive: true });
       else renameSync(path, `${path}-before`);
-      if (fate === 'replaced by a copy') copyStore(`${path}-before`, path);
+      if (scenario === 'replaced by a copy') copyStore(`${path}-before`, path);
       await expect(store.write([{ op: 'put', key: 'a', value: 2 }])).rejects.toThrow(/removed or replaced/);
       await store.close();
     },

@@ -12,21 +12,21 @@ import {
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
-import { formatLine, Journal, type JournalOptions, readLines, readLongText } from '../src/index.ts';
+import { formatLine, Journal, type JournalOptions, readLines, readLinesInChunks } from '../src/index.ts';
 
-let folder: string;
+let directory: string;
 const problems: string[] = [];
 
 beforeEach(() => {
-  folder = join(mkdtempSync(join(tmpdir(), 'holdfast-journal-')), 'history');
+  directory = join(mkdtempSync(join(tmpdir(), 'holdfast-journal-')), 'history');
   problems.length = 0;
 });
 
-afterEach(() => rmSync(join(folder, '..'), { recursive: true, force: true }));
+afterEach(() => rmSync(join(directory, '..'), { recursive: true, force: true }));
 
 function open(options: Partial<JournalOptions> = {}): Journal {
   const onProblem = (problem: string) => void problems.push(problem);
-  return new Journal({ folder, name: 'events', totalBytes: 1_000_000, onProblem, ...options });
+  return new Journal({ folder: directory, name: 'events', totalBytes: 1_000_000, onProblem, ...options });
 }
 
 function write(journal: Journal, from: number, to: number): void {
@@ -55,16 +55,16 @@ describe('a journal', () => {
     const later = open();
     write(later, 4, 5);
     expect(await numbers(later)).toEqual(upTo(5));
-    const [file = ''] = readdirSync(folder);
-    expect(statSync(join(folder, file)).mode & 0o777).toBe(0o600);
-    expect(statSync(folder).mode & 0o777).toBe(0o700);
+    const [file = ''] = readdirSync(directory);
+    expect(statSync(join(directory, file)).mode & 0o777).toBe(0o600);
+    expect(statSync(directory).mode & 0o777).toBe(0o700);
   });
 
   test("finds lines slightly newer than their file's mtime, but skips files that are much older", async () => {
     const journal = open();
     write(journal, 1_000_000, 1_000_001);
     await journal.flush();
-    const path = join(folder, readdirSync(folder)[0] ?? '');
+    const path = join(directory, readdirSync(directory)[0] ?? '');
     utimesSync(path, 999.996, 999.996);
     expect(await numbers(journal, 1_000_000)).toEqual([1_000_000, 1_000_001]);
     utimesSync(path, 900, 900);
@@ -80,21 +80,21 @@ describe('a journal', () => {
     const kept = await numbers(journal);
     expect(kept).toEqual(upTo(2000, kept[0]));
     expect(kept.length).toBeGreaterThan(50);
-    const bytes = readdirSync(folder).reduce((sum, file) => sum + statSync(join(folder, file)).size, 0);
+    const bytes = readdirSync(directory).reduce((sum, file) => sum + statSync(join(directory, file)).size, 0);
     expect(bytes).toBeLessThan(4000 + 2 * 2000);
-    expect(readdirSync(folder).filter((file) => file.endsWith('.gz')).length).toBeGreaterThan(1);
+    expect(readdirSync(directory).filter((file) => file.endsWith('.gz')).length).toBeGreaterThan(1);
   });
 
   test('loses only the lines that are corrupted', async () => {
     const journal = open();
     write(journal, 1, 5);
     await journal.flush();
-    const [file = ''] = readdirSync(folder);
-    const path = join(folder, file);
+    const [file = ''] = readdirSync(directory);
+    const path = join(directory, file);
     const text = readFileSync(path, 'utf8');
     writeFileSync(path, text.replace('"n":2', '"n":7'));
     truncateSync(path, text.length - 10);
-    appendFileSync(join(folder, 'events-00000000.log.gz'), 'no gzip');
+    appendFileSync(join(directory, 'events-00000000.log.gz'), 'no gzip');
     const later = open();
     write(later, 6, 6);
     expect(await numbers(later)).toEqual([1, 3, 4, 6]);
@@ -105,11 +105,11 @@ describe('a journal', () => {
     const journal = open({ segmentBytes: 100 });
     write(journal, 1, 5);
     await journal.flush();
-    writeFileSync(join(folder, 'events-00000001.log.gz.tmp'), 'half');
+    writeFileSync(join(directory, 'events-00000001.log.gz.tmp'), 'half');
     const later = open({ segmentBytes: 100 });
     write(later, 6, 6);
     expect(await numbers(later)).toEqual(upTo(6));
-    expect(readdirSync(folder).filter((file) => file.endsWith('.tmp'))).toEqual([]);
+    expect(readdirSync(directory).filter((file) => file.endsWith('.tmp'))).toEqual([]);
   });
 
   test('parses a long file in chunks and yields to the event loop in between', async () => {
@@ -118,27 +118,27 @@ describe('a journal', () => {
       .join('');
     let turns = 0;
     const timer = setInterval(() => turns++, 0);
-    expect(await readLongText(text)).toEqual(readLines(text));
+    expect(await readLinesInChunks(text)).toEqual(readLines(text));
     clearInterval(timer);
     expect(turns).toBeGreaterThan(3);
-    expect(await readLongText('')).toEqual([]);
+    expect(await readLinesInChunks('')).toEqual([]);
   });
 
   test('recreates a removed directory, and drops lines with a single report if it cannot be written', async () => {
     const journal = open();
     write(journal, 1, 2);
     await journal.flush();
-    rmSync(folder, { recursive: true });
+    rmSync(directory, { recursive: true });
     write(journal, 3, 3);
     expect(await numbers(journal)).toEqual([3]);
-    rmSync(folder, { recursive: true });
-    writeFileSync(folder, 'a file');
+    rmSync(directory, { recursive: true });
+    writeFileSync(directory, 'a file');
     write(journal, 4, 4);
     await journal.flush();
     write(journal, 5, 5);
     await journal.flush();
     expect(problems).toHaveLength(1);
-    rmSync(folder);
+    rmSync(directory);
     write(journal, 6, 6);
     expect(await numbers(journal)).toEqual([6]);
   });

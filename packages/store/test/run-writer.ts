@@ -36,9 +36,9 @@ export function runWriter(
 
 /** Waits until the condition holds. */
 export async function until(condition: () => boolean, timeoutMs = 60_000): Promise<void> {
-  const end = Date.now() + timeoutMs;
+  const deadline = Date.now() + timeoutMs;
   while (!condition()) {
-    if (Date.now() > end) throw new Error('waited too long');
+    if (Date.now() > deadline) throw new Error('waited too long');
     await new Promise((resolve) => setTimeout(resolve, 2));
   }
 }

@@ -1,8 +1,8 @@
 import { type ActionGraph, type GraphAction, INFINITY_SCORE, type Synapse } from '@holdfast/model';
 import { assert } from '@holdfast/ports';
-import { type InFlightCounts, placeOf, Throttle, type ThrottleLimits } from './throttle.ts';
+import { executingNode, type InFlightCounts, Throttle, type ThrottleLimits } from './throttle.ts';
 import { TransitionLifecycle, type TransitionPhase } from './transition-lifecycle.ts';
-import { isProbe, WaitingLine } from './waiting-line.ts';
+import { isProbe, RankedQueue } from './waiting-line.ts';
 
 /** The execution state of an action in the transition graph. */
 export type ActionState = 'waiting' | 'inFlight' | 'done' | 'failed';
@@ -53,11 +53,11 @@ export class GraphWalker {
    * Ready actions that only a node's action limit holds back, by node. With a thousand probes on each of many nodes,
    * rescanning them all after every result would take all of the leader's CPU time.
    */
-  readonly #parked = new Map<string, WaitingLine<Entry>>();
+  readonly #parked = new Map<string, RankedQueue<Entry>>();
   readonly #inFlight = new Set<Entry>();
   #abortPriority = Number.NEGATIVE_INFINITY;
   /** Selects the actions that may still start after the transition was aborted. */
-  #goesOn: ((action: GraphAction) => boolean) | undefined;
+  #isAbortExempt: ((action: GraphAction) => boolean) | undefined;
   #finished = 0;
   #failures = 0;
   /** Resource id -> node -> number of stop actions in flight. */
@@ -131,7 +131,7 @@ export class GraphWalker {
   }
 
   /** Maps each waiting action to an in-flight action that blocks it, directly or transitively. */
-  waits(): Map<GraphAction, GraphAction> {
+  blockedActions(): Map<GraphAction, GraphAction> {
     const found = new Map<GraphAction, GraphAction>();
     for (const { synapse } of this.#inFlight) {
       const open = [...(this.#successors.get(synapse.action.id) ?? [])];
@@ -147,27 +147,27 @@ export class GraphWalker {
 
   /** Returns the actions that can start now and marks them in flight. Each needs a call to `complete`. */
   next(nowMs: number): GraphAction[] {
-    const begun: GraphAction[] = [];
-    this.#beginParked(nowMs, begun);
+    const started: GraphAction[] = [];
+    this.#startParked(nowMs, started);
     let progress = true;
     while (progress && !this.ended) {
       progress = false;
       const candidates = this.#ready;
       this.#ready = [];
       for (const entry of candidates) {
-        if (!this.#mayBegin(entry)) {
-          this.#keep(entry);
+        if (!this.#mayStart(entry)) {
+          this.#defer(entry);
         } else if (entry.synapse.action.kind === 'pseudo') {
           this.#finish(entry);
           progress = true;
         } else {
-          this.#begin(entry, nowMs);
-          begun.push(entry.synapse.action);
+          this.#start(entry, nowMs);
+          started.push(entry.synapse.action);
         }
       }
     }
-    this.#settle();
-    return begun;
+    this.#updatePhase();
+    return started;
   }
 
   /** Records the result of an in-flight action. Returns false for a late or duplicate result. */
@@ -183,18 +183,18 @@ export class GraphWalker {
       this.#failures++;
       this.#release(entry);
     }
-    this.#settle();
+    this.#updatePhase();
     return true;
   }
 
   /** Requeues a dispatched action that did not start, so that `next` can return it again. */
-  putBack(id: number): void {
+  requeue(id: number): void {
     const entry = this.#entries.get(id);
     if (entry?.state !== 'inFlight') return;
     this.#leaveFlight(entry);
     entry.state = 'waiting';
     this.#ready.push(entry);
-    this.#settle();
+    this.#updatePhase();
   }
 
   /**
@@ -202,21 +202,21 @@ export class GraphWalker {
    * default these are the post-notifications, which are the only way many agents learn of a promotion.
    */
   abort(priority = INFINITY_SCORE): void {
-    this.#goesOn = undefined;
+    this.#isAbortExempt = undefined;
     this.#abortPriority = Math.max(this.#abortPriority, priority);
     this.#lifecycle.send('abort');
     this.#unpark();
-    this.#settle();
+    this.#updatePhase();
   }
 
-  /** Aborts the transition but still starts the actions that `goesOn` selects, unless `abort` follows. */
-  wind(goesOn: (action: GraphAction) => boolean): void {
+  /** Aborts the transition but still starts the actions that `isExempt` selects, unless `abort` follows. */
+  abortExcept(isExempt: (action: GraphAction) => boolean): void {
     if (this.phase !== 'running') return;
-    this.#goesOn = goesOn;
+    this.#isAbortExempt = isExempt;
     this.#abortPriority = INFINITY_SCORE;
     this.#lifecycle.send('abort');
     this.#unpark();
-    this.#settle();
+    this.#updatePhase();
   }
 
   /** Fails the in-flight actions that have timed out, and returns them. */
@@ -252,40 +252,40 @@ export class GraphWalker {
     return isProbe(action) && this.#successors.has(action.id) ? 0 : 1;
   }
 
-  #beginParked(nowMs: number, begun: GraphAction[]): void {
+  #startParked(nowMs: number, started: GraphAction[]): void {
     const ready = this.#ready;
     this.#ready = [];
     for (const entry of ready) {
       const { action } = entry.synapse;
       // A node's action limit applies only to resource actions; fencing never waits and pseudo actions run on no node.
-      const line = action.kind === 'resource' ? this.#parked.get(placeOf(action)) : undefined;
+      const line = action.kind === 'resource' ? this.#parked.get(executingNode(action)) : undefined;
       (line ?? this.#ready).push(entry);
     }
-    for (const [place, queue] of this.#parked) {
-      while (queue.length > 0 && !this.#throttle.isFull(place)) {
+    for (const [node, queue] of this.#parked) {
+      while (queue.length > 0 && !this.#throttle.isFull(node)) {
         const entry = queue.shift();
         if (entry === undefined) break;
-        if (this.#mayBegin(entry)) {
-          this.#begin(entry, nowMs);
-          begun.push(entry.synapse.action);
+        if (this.#mayStart(entry)) {
+          this.#start(entry, nowMs);
+          started.push(entry.synapse.action);
         } else this.#ready.push(entry);
       }
-      if (queue.length === 0) this.#parked.delete(place);
+      if (queue.length === 0) this.#parked.delete(node);
     }
   }
 
   /** Queues an action that cannot start yet, or drops it if the abort means that it never will. */
-  #keep(entry: Entry): void {
+  #defer(entry: Entry): void {
     const { synapse } = entry;
-    if (this.phase === 'draining' && !this.#beginsAfterNews(synapse)) return;
-    const place = placeOf(synapse.action);
-    if (synapse.action.kind !== 'resource' || !this.#throttle.isFull(place)) {
+    if (this.phase === 'draining' && !this.#survivesAbort(synapse)) return;
+    const node = executingNode(synapse.action);
+    if (synapse.action.kind !== 'resource' || !this.#throttle.isFull(node)) {
       this.#ready.push(entry);
       return;
     }
-    const queue = this.#parked.get(place) ?? new WaitingLine<Entry>();
+    const queue = this.#parked.get(node) ?? new RankedQueue<Entry>();
     queue.push(entry);
-    this.#parked.set(place, queue);
+    this.#parked.set(node, queue);
   }
 
   /** Moves all parked actions back to the ready list, because an abort changes which of them may start. */
@@ -294,18 +294,18 @@ export class GraphWalker {
     this.#parked.clear();
   }
 
-  #mayBegin(entry: Entry): boolean {
+  #mayStart(entry: Entry): boolean {
     return this.#isDue(entry) && this.#throttle.admits(entry.synapse.action);
   }
 
   /** Returns whether a ready action may start, disregarding the throttle limits. */
   #isDue({ synapse }: Entry): boolean {
-    if (this.phase === 'draining' && !this.#beginsAfterNews(synapse)) return false;
+    if (this.phase === 'draining' && !this.#survivesAbort(synapse)) return false;
     return !this.#startsBeforeStop(synapse.action);
   }
 
-  #beginsAfterNews({ priority = 0, action }: Synapse): boolean {
-    return priority >= this.#abortPriority || this.#goesOn?.(action) === true;
+  #survivesAbort({ priority = 0, action }: Synapse): boolean {
+    return priority >= this.#abortPriority || this.#isAbortExempt?.(action) === true;
   }
 
   /** Returns whether a start would overtake a stop of its instance on another node, which S7 forbids. */
@@ -313,11 +313,11 @@ export class GraphWalker {
     if (action.operation !== 'start' || !action.resource) return false;
     const nodes = this.#stopping.get(instanceOf(action));
     if (!nodes) return false;
-    for (const [node, count] of nodes) if (count > 0 && node !== placeOf(action)) return true;
+    for (const [node, count] of nodes) if (count > 0 && node !== executingNode(action)) return true;
     return false;
   }
 
-  #begin(entry: Entry, nowMs: number): void {
+  #start(entry: Entry, nowMs: number): void {
     const { action } = entry.synapse;
     const timeoutMs = Number(action.attributes.CRM_meta_timeout ?? this.#options.defaultTimeoutMs);
     entry.state = 'inFlight';
@@ -341,7 +341,7 @@ export class GraphWalker {
     if (action.operation !== 'stop' || !action.resource) return;
     const key = instanceOf(action);
     const nodes = this.#stopping.get(key) ?? new Map<string, number>();
-    nodes.set(placeOf(action), (nodes.get(placeOf(action)) ?? 0) + by);
+    nodes.set(executingNode(action), (nodes.get(executingNode(action)) ?? 0) + by);
     this.#stopping.set(key, nodes);
   }
 
@@ -354,14 +354,14 @@ export class GraphWalker {
   /** Decrements the count of missing inputs on each successor of a finished action. */
   #release({ synapse, afterFailure }: Entry): void {
     for (const successor of this.#successors.get(synapse.action.id) ?? []) {
-      if (afterFailure && !tellsOfEnd(successor.synapse)) continue;
+      if (afterFailure && !isPostNotification(successor.synapse)) continue;
       successor.afterFailure ||= afterFailure;
       successor.missing--;
       if (successor.missing === 0 && successor.state === 'waiting') this.#ready.push(successor);
     }
   }
 
-  #settle(): void {
+  #updatePhase(): void {
     if (this.#inFlight.size > 0 || this.ended) return;
     if (this.#finished === this.#entries.size) {
       this.#lifecycle.send('finished');
@@ -372,7 +372,7 @@ export class GraphWalker {
 }
 
 /** Returns whether a synapse is a post-notification or a pseudo action that leads to one. */
-function tellsOfEnd({ priority = 0, action }: Synapse): boolean {
+function isPostNotification({ priority = 0, action }: Synapse): boolean {
   return priority >= INFINITY_SCORE && (action.kind === 'pseudo' || action.operation === 'notify');
 }
 

@@ -30,7 +30,7 @@ export class InFlightCounts {
 
   count(action: GraphAction, by: 1 | -1): void {
     if (action.kind !== 'resource') return;
-    const node = placeOf(action);
+    const node = executingNode(action);
     this.#all += by;
     this.#perNode.set(node, this.on(node) + by);
     if (isMigration(action)) this.#perNodeMigrations.set(node, this.migrationsOn(node) + by);
@@ -52,7 +52,7 @@ export class Throttle {
     if (action.kind !== 'resource') return true;
     const { batchLimit, migrationLimit } = this.#limits;
     if (batchLimit > 0 && this.#counts.total >= batchLimit) return false;
-    const node = placeOf(action);
+    const node = executingNode(action);
     if (this.isFull(node)) return false;
     return !(isMigration(action) && migrationLimit > 0 && this.#counts.migrationsOn(node) >= migrationLimit);
   }
@@ -73,7 +73,7 @@ export class Throttle {
 }
 
 /** Returns the node that executes the action. */
-export function placeOf(action: GraphAction): string {
+export function executingNode(action: GraphAction): string {
   return action.routerNode ?? action.onNode ?? '';
 }
 

@@ -6,7 +6,7 @@ export function isProbe({ operation, attributes }: GraphAction): boolean {
 }
 
 /** A priority queue of throttled actions: lowest rank first, and FIFO within a rank. */
-export class WaitingLine<T extends { readonly rank: number }> {
+export class RankedQueue<T extends { readonly rank: number }> {
   readonly #ranks: T[][] = [];
 
   get length(): number {

@@ -232,9 +232,9 @@ describe('graph walker', () => {
   });
 
   test('completing an action examines only the next queued actions, not the whole queue', () => {
-    let looks = 0;
+    let limitChecks = 0;
     const nodeActionLimit = () => {
-      looks += 1;
+      limitChecks += 1;
       return 2;
     };
     const count = 2000;
@@ -246,7 +246,7 @@ describe('graph walker', () => {
       inFlight.push(...ids(walk.next(0)));
     }
     expect(walk.phase).toBe('complete');
-    expect(looks).toBeLessThan(count * 20);
+    expect(limitChecks).toBeLessThan(count * 20);
   });
 
   test('live migrations have a separate limit', () => {
@@ -264,7 +264,7 @@ describe('graph walker', () => {
   test('a requeued action is dispatched again', () => {
     const walk = walker('1 start/a@n1');
     walk.next(0);
-    walk.putBack(1);
+    walk.requeue(1);
     expect(walk.ended).toBe(false);
     expect(ids(walk.next(0))).toEqual([1]);
   });

@@ -7,7 +7,7 @@ import { sendRequest } from './request-streams.ts';
 import { TRANSPORT_LIMITS, TRANSPORT_TIMING } from './transport-options.ts';
 
 /** One request to be sent to several peers over temporary connections. */
-export interface ApartQuestion {
+export interface OutOfBandRequest {
   readonly identity: Identity;
   readonly peers: readonly TransportPeer[];
   /** Name of the request protocol. */
@@ -20,8 +20,8 @@ export interface ApartQuestion {
  * Sends a request to peers over temporary connections, which do not disturb links that another process holds under the
  * same identity. Returns the responses that arrive in time; peers that fail to respond are omitted.
  */
-export async function askApart(question: ApartQuestion): Promise<readonly Uint8Array[]> {
-  const { identity, peers, timeoutMs } = question;
+export async function requestOutOfBand(request: OutOfBandRequest): Promise<readonly Uint8Array[]> {
+  const { identity, peers, timeoutMs } = request;
   const gossip = new MemberGossip({
     topics: [],
     limits: TRANSPORT_LIMITS,
@@ -34,14 +34,16 @@ export async function askApart(question: ApartQuestion): Promise<readonly Uint8A
   const abort = new AbortController();
   const timer = setTimeout(() => abort.abort(new Error('no answer in time')), timeoutMs);
   try {
-    const answers = await Promise.allSettled(
+    const results = await Promise.allSettled(
       peers.map(({ peerId, addresses }) =>
         Promise.any(
-          addresses.map((address) => ask(dialer, question, toMultiaddr(address, peerId), abort.signal)),
+          addresses.map((address) =>
+            dialAndRequest(dialer, request, toMultiaddr(address, peerId), abort.signal),
+          ),
         ),
       ),
     );
-    return answers.flatMap((answer) => (answer.status === 'fulfilled' ? [answer.value] : []));
+    return results.flatMap((result) => (result.status === 'fulfilled' ? [result.value] : []));
   } finally {
     clearTimeout(timer);
     abort.abort(new Error('done'));
@@ -49,9 +51,9 @@ export async function askApart(question: ApartQuestion): Promise<readonly Uint8A
   }
 }
 
-async function ask(
+async function dialAndRequest(
   dialer: Dialer,
-  { protocol, bytes }: ApartQuestion,
+  { protocol, bytes }: OutOfBandRequest,
   address: ReturnType<typeof toMultiaddr>,
   signal: AbortSignal,
 ): Promise<Uint8Array> {

@@ -40,8 +40,8 @@ export function identityFromText(text: string): Identity {
  */
 export async function createIdentity(path: string): Promise<Identity> {
   const identity = await generateIdentity();
-  const draft = `${path}.${process.pid}`;
-  const file = await open(draft, 'w', 0o600);
+  const temporaryPath = `${path}.${process.pid}`;
+  const file = await open(temporaryPath, 'w', 0o600);
   try {
     await file.writeFile(`${identityToText(identity)}\n`);
     await file.sync();
@@ -49,9 +49,9 @@ export async function createIdentity(path: string): Promise<Identity> {
     await file.close();
   }
   try {
-    await link(draft, path);
+    await link(temporaryPath, path);
   } finally {
-    await rm(draft, { force: true });
+    await rm(temporaryPath, { force: true });
   }
   await syncDirectory(dirname(path));
   return identity;
@@ -63,10 +63,10 @@ export async function loadIdentity(path: string): Promise<Identity> {
   await chmod(path, 0o600);
   const identity = identityFromText(text);
   // The file also holds the public key, so a valid PeerId does not show that the private key is intact.
-  const whole = await generateKeyPairFromSeed('Ed25519', identity.privateKey.raw.subarray(0, SEED_BYTES));
-  const isWhole =
-    whole.publicKey.equals(identity.privateKey.publicKey) && identityToText(identity) === text.trim();
-  if (!isWhole) throw new Error('the key is damaged');
+  const derived = await generateKeyPairFromSeed('Ed25519', identity.privateKey.raw.subarray(0, SEED_BYTES));
+  const isIntact =
+    derived.publicKey.equals(identity.privateKey.publicKey) && identityToText(identity) === text.trim();
+  if (!isIntact) throw new Error('the key is damaged');
   return identity;
 }
 

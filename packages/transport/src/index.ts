@@ -1,5 +1,5 @@
 /** @holdfast/transport: authenticated links between nodes, over libp2p. See README.md. */
-export { type ApartQuestion, askApart } from './ask-apart.ts';
+export { type OutOfBandRequest, requestOutOfBand } from './ask-apart.ts';
 export * from './identity.ts';
 export { Libp2pTransport } from './libp2p-transport.ts';
 export { RequestFailed, type TransportRequest } from './request-client.ts';

@@ -7,14 +7,14 @@ import { LINK_PROTOCOL, REQUEST_PROTOCOL } from './link-names.ts';
 import { LinkTable, linkState } from './link-table.ts';
 import { LogThrottle } from './log-throttle.ts';
 import { MemberGossip } from './member-gossip.ts';
-import { OwnListeners } from './own-listeners.ts';
+import { LinkListeners } from './own-listeners.ts';
 import { sourceAddress, toMultiaddr } from './peer-address.ts';
 import { PeerDirectory } from './peer-directory.ts';
 import type { DialAttempt, PeerLink } from './peer-link.ts';
 import { RequestClient, type TransportRequest } from './request-client.ts';
 import { serveRequest } from './request-streams.ts';
 import { abortConnection } from './stream-tuning.ts';
-import { takesConnection } from './takes-connection.ts';
+import { probeTcp } from './takes-connection.ts';
 import {
   TRANSPORT_LIMITS,
   TRANSPORT_TIMING,
@@ -37,7 +37,7 @@ export class Libp2pTransport implements Transport {
   readonly #requests: RequestClient;
   #handlers: TransportHandlers | undefined;
   #node: Libp2pNode | undefined;
-  #listeners: OwnListeners | undefined;
+  #listeners: LinkListeners | undefined;
   #checks: NodeJS.Timeout | undefined;
 
   constructor(options: TransportOptions) {
@@ -62,7 +62,7 @@ export class Libp2pTransport implements Transport {
       dials: (peer) => this.#directory.dials(peer),
       dial: (peer, link, attempt) => this.#dial(peer, link, attempt),
       isReached: (peer, link) =>
-        takesConnection({
+        probeTcp({
           address: peer.addresses[link]!,
           localAddress: sourceAddress(this.#options.listen[link]),
           withinMs: this.#timing.wayMs,
@@ -92,7 +92,7 @@ export class Libp2pTransport implements Transport {
       upgradeTimeoutMs: this.#timing.helloTimeoutMs,
     });
     this.#node = node;
-    this.#listeners = new OwnListeners(node.dialer, (address, { message }) => {
+    this.#listeners = new LinkListeners(node.dialer, (address, { message }) => {
       this.#log('error', 'listen-failed', `cannot listen on ${address}: ${message}`, { address });
     });
     await node.libp2p.start();
@@ -146,7 +146,7 @@ export class Libp2pTransport implements Transport {
     this.#requests.stop();
     clearInterval(this.#checks);
     this.#listeners?.stop();
-    this.#table.end();
+    this.#table.closeAll();
     await this.#node?.libp2p.stop();
   }
 
@@ -181,8 +181,8 @@ export class Libp2pTransport implements Transport {
         }
         handshakes.release(socket);
         // A reachable peer that dials out of turn only wants to send a request; `accept` does not make that a link.
-        if (!this.#directory.dials(peer) || this.#table.isHeard(peer.name)) return false;
-        this.#table.knocked(peer.name);
+        if (!this.#directory.dials(peer) || this.#table.isReachable(peer.name)) return false;
+        this.#table.handleKnock(peer.name);
         return true;
       },
       denyOutboundEncryptedConnection: (peerId: PeerId) => !this.#directory.byId(peerId.toString()),
@@ -219,11 +219,11 @@ export class Libp2pTransport implements Transport {
     else this.#log('warn', 'link-down', `link ${link.link} to ${peer} is down`, fields);
     if (connected) this.#requests.linkUp();
     if (role !== 'member') return;
-    this.#carryGossip(peer);
+    this.#attachGossip(peer);
     this.#handlers?.onLinkChange(linkState(link));
   }
 
-  #carryGossip(name: string): void {
+  #attachGossip(name: string): void {
     const connection = this.#table.best(name)?.current?.connection;
     if (connection) this.#gossip.attach(connection);
   }
@@ -231,7 +231,7 @@ export class Libp2pTransport implements Transport {
   #check(): void {
     this.#table.check();
     for (const peer of this.#directory.all()) {
-      if (peer.role === 'member') this.#carryGossip(peer.name);
+      if (peer.role === 'member') this.#attachGossip(peer.name);
     }
     this.#closeIdle();
   }

@@ -24,8 +24,8 @@ export class LinkConnection {
   readonly #limits: TransportLimits;
   readonly #events: LinkConnectionEvents;
   /** Frames from this turn of the event loop that have not been passed to the stream yet. */
-  #gathered: Uint8Array[] = [];
-  #gatheredBytes = 0;
+  #buffered: Uint8Array[] = [];
+  #bufferedBytes = 0;
   #helloSeen = false;
   #closed = false;
   #closedBy: Error | undefined;
@@ -37,8 +37,8 @@ export class LinkConnection {
   /** Time of the oldest send since data was last received; undefined if there is none. */
   #unansweredMs: number | undefined;
   /** Time at which the last ping was sent. */
-  #askedMs = Number.NEGATIVE_INFINITY;
-  #isAsking = false;
+  #pingSentMs = Number.NEGATIVE_INFINITY;
+  #isPingPending = false;
 
   constructor(connection: Connection, stream: Stream, limits: TransportLimits, events: LinkConnectionEvents) {
     this.connection = connection;
@@ -77,7 +77,7 @@ export class LinkConnection {
   }
 
   get queuedBytes(): number {
-    return this.#closed ? 0 : this.#stream.writeBufferLength + this.#gatheredBytes;
+    return this.#closed ? 0 : this.#stream.writeBufferLength + this.#bufferedBytes;
   }
 
   /** Returns the time since data was last received. */
@@ -96,13 +96,13 @@ export class LinkConnection {
   }
 
   /** Pings the peer to confirm that earlier data has arrived, at most once per `everyMs`. */
-  ask(nowMs: number, everyMs: number): void {
-    if (this.#isAsking || this.#closed || nowMs - this.#askedMs < everyMs) return;
-    this.#askedMs = nowMs;
-    this.#isAsking = true;
+  ping(nowMs: number, everyMs: number): void {
+    if (this.#isPingPending || this.#closed || nowMs - this.#pingSentMs < everyMs) return;
+    this.#pingSentMs = nowMs;
+    this.#isPingPending = true;
     this.#ping().then(
       () => {
-        this.#isAsking = false;
+        this.#isPingPending = false;
       },
       // The connection has closed.
       () => undefined,
@@ -112,10 +112,10 @@ export class LinkConnection {
   /**
    * Returns whether a ping has gone unanswered for `forMs`, which indicates a path that drops all traffic in one
    * direction, or all large packets. Time in which the send queue was still draining does not count.
-   * @param heardAtMs when the peer last sent anything on any link, since a busy peer replies late on all of them
+   * @param receivedAtMs when the peer last sent anything on any link, since a busy peer replies late on all of them
    */
-  isUnheard(heardAtMs: number, forMs: number): boolean {
-    return this.#isAsking && heardAtMs - Math.max(this.#askedMs, this.#drainedMs) > forMs;
+  isPingOverdue(receivedAtMs: number, forMs: number): boolean {
+    return this.#isPingPending && receivedAtMs - Math.max(this.#pingSentMs, this.#drainedMs) > forMs;
   }
 
   /** Aborts the connection without waiting for the peer. */
@@ -129,9 +129,9 @@ export class LinkConnection {
   #write(payload: Uint8Array): boolean {
     try {
       const frame = encodeFrame(payload, this.#limits.maxFrameBytes);
-      if (this.#gatheredBytes === 0) queueMicrotask(() => this.#flush());
-      this.#gathered.push(frame);
-      this.#gatheredBytes += frame.length;
+      if (this.#bufferedBytes === 0) queueMicrotask(() => this.#flush());
+      this.#buffered.push(frame);
+      this.#bufferedBytes += frame.length;
       return true;
     } catch (error) {
       this.close(error as Error);
@@ -141,9 +141,9 @@ export class LinkConnection {
 
   /** Writes the buffered frames at once, as each write costs an encryption and a system call. */
   #flush(): void {
-    const frames = this.#gathered;
-    this.#gathered = [];
-    this.#gatheredBytes = 0;
+    const frames = this.#buffered;
+    this.#buffered = [];
+    this.#bufferedBytes = 0;
     if (this.#closed) return;
     try {
       const [first] = frames;

@@ -6,7 +6,7 @@ import { PeerLink, type PeerLinkOwner } from './peer-link.ts';
 import { abortConnection } from './stream-tuning.ts';
 
 /** How recently a peer must have sent data to count as reachable; longer than the heartbeat interval. */
-const HEARD_MS = 1000;
+const REACHABLE_WITHIN_MS = 1000;
 
 /** The links to all peers. */
 export class LinkTable {
@@ -26,7 +26,7 @@ export class LinkTable {
     for (const peer of this.#directory.all()) {
       const old = this.#links.get(peer.name);
       if (old?.[0] && isSamePeer(old[0].peer, peer)) {
-        for (const link of old) link.follow(peer);
+        for (const link of old) link.updatePeer(peer);
         next.set(peer.name, old);
         this.#links.delete(peer.name);
         continue;
@@ -39,7 +39,7 @@ export class LinkTable {
     }
     const gone = this.#links;
     this.#links = next;
-    for (const link of [...gone.values()].flat()) link.end(new Error('the peer left or changed'));
+    for (const link of [...gone.values()].flat()) link.close(new Error('the peer left or changed'));
     for (const link of added) link.dialNow();
   }
 
@@ -64,7 +64,7 @@ export class LinkTable {
       return;
     }
     if (this.#owner.dials(peer)) {
-      this.knocked(peer.name);
+      this.handleKnock(peer.name);
       abortConnection(connection, new Error('the other side makes the connections'));
       return;
     }
@@ -77,7 +77,7 @@ export class LinkTable {
       onFrame: (_ready, payload) => {
         if (link) this.#owner.onFrame(link, payload);
       },
-      onClosed: (closed, reason) => link?.lost(closed, reason),
+      onClosed: (closed, reason) => link?.handleClosed(closed, reason),
     });
   }
 
@@ -90,19 +90,19 @@ export class LinkTable {
     if (connected.length < 2) return connected[0];
     const { stuckMs } = this.#owner.timing;
     const nowMs = performance.now();
-    const passing = this.#passing(connected, nowMs);
-    const trusted = (links: PeerLink[]) => links.filter((link) => !link.isDoubted(nowMs));
-    const choices = [trusted(passing), passing, trusted(connected), connected];
+    const delivering = this.#delivering(connected, nowMs);
+    const trusted = (links: PeerLink[]) => links.filter((link) => !link.isPenalized(nowMs));
+    const choices = [trusted(delivering), delivering, trusted(connected), connected];
     const candidates = choices.find(({ length }) => length > 0)!;
-    const heardMs = Math.min(...candidates.map((link) => link.current!.silentMs(nowMs)));
-    const chosen = candidates.find((link) => link.current!.silentMs(nowMs) <= heardMs + stuckMs);
+    const shortestSilenceMs = Math.min(...candidates.map((link) => link.current!.silentMs(nowMs)));
+    const chosen = candidates.find((link) => link.current!.silentMs(nowMs) <= shortestSilenceMs + stuckMs);
     // Receiving data does not prove that the outbound direction works, so verify it with a ping.
-    chosen?.current?.ask(nowMs, stuckMs);
+    chosen?.current?.ping(nowMs, stuckMs);
     return chosen;
   }
 
   /** Redials quiet links after a peer that this side dials tried to connect: it has started or lost a link. */
-  knocked(name: string): void {
+  handleKnock(name: string): void {
     const nowMs = performance.now();
     const doubtfulMs = this.#owner.timing.stallMs / 2;
     for (const link of this.of(name)) {
@@ -111,32 +111,33 @@ export class LinkTable {
   }
 
   /** Returns whether data was recently received from the peer on any link. */
-  isHeard(name: string): boolean {
+  isReachable(name: string): boolean {
     const nowMs = performance.now();
     return this.of(name).some(
-      (link) => (link.current?.silentMs(nowMs) ?? Number.POSITIVE_INFINITY) < HEARD_MS,
+      (link) => (link.current?.silentMs(nowMs) ?? Number.POSITIVE_INFINITY) < REACHABLE_WITHIN_MS,
     );
   }
 
   check(): void {
     const nowMs = performance.now();
     for (const links of this.#links.values()) {
-      const passing = this.#passing(links, nowMs);
-      const heardAtMs = newestMs(links, nowMs);
+      const delivering = this.#delivering(links, nowMs);
+      const receivedAtMs = lastReceivedMs(links, nowMs);
       for (const link of links) {
-        const isUnheard = link.current?.isUnheard(heardAtMs, this.#owner.timing.stallMs);
-        if (isUnheard && passing.length > 0) link.giveUp(nowMs);
+        const isPingOverdue = link.current?.isPingOverdue(receivedAtMs, this.#owner.timing.stallMs);
+        if (isPingOverdue && delivering.length > 0) link.closeAndPenalize(nowMs);
         else link.check(nowMs);
       }
     }
   }
 
   /** Returns the links that appear to be delivering outbound data. */
-  #passing(links: readonly PeerLink[], nowMs: number): PeerLink[] {
+  #delivering(links: readonly PeerLink[], nowMs: number): PeerLink[] {
     const { stuckMs } = this.#owner.timing;
-    const heardAtMs = newestMs(links, nowMs);
+    const receivedAtMs = lastReceivedMs(links, nowMs);
     return links.filter(
-      ({ current }) => current && !current.isStuck(nowMs, stuckMs) && !current.isUnheard(heardAtMs, stuckMs),
+      ({ current }) =>
+        current && !current.isStuck(nowMs, stuckMs) && !current.isPingOverdue(receivedAtMs, stuckMs),
     );
   }
 
@@ -146,14 +147,14 @@ export class LinkTable {
       .map(linkState);
   }
 
-  end(): void {
-    for (const link of this.all()) link.end();
+  closeAll(): void {
+    for (const link of this.all()) link.close();
     this.#links = new Map();
   }
 }
 
 /** Returns the last time at which data was received on any of the links. */
-function newestMs(links: readonly PeerLink[], nowMs: number): number {
+function lastReceivedMs(links: readonly PeerLink[], nowMs: number): number {
   return Math.max(
     ...links.map(({ current }) => nowMs - (current?.silentMs(nowMs) ?? Number.POSITIVE_INFINITY)),
   );

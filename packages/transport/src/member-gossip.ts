@@ -33,7 +33,7 @@ export class MemberGossip {
       allowedTopics: [...this.#options.topics],
       fallbackToFloodsub: false,
       floodPublish: true,
-      fastMsgIdFn: copyId,
+      fastMsgIdFn: fastMessageId,
       maxInboundDataLength: this.#options.limits.maxGossipBytes + 64 * 1024,
       maxOutboundBufferSize: 4 * this.#options.limits.maxGossipBytes,
       // Peer scoring is disabled: cluster nodes are trusted, and scoring could only cut off an overloaded one.
@@ -112,6 +112,6 @@ export class MemberGossip {
 }
 
 /** Identifies a message by author and sequence number, so that duplicates skip signature verification. */
-function copyId({ from, seqno }: { readonly from?: Uint8Array; readonly seqno?: Uint8Array }): string {
+function fastMessageId({ from, seqno }: { readonly from?: Uint8Array; readonly seqno?: Uint8Array }): string {
   return Buffer.concat([from ?? NOTHING, seqno ?? NOTHING]).toString('latin1');
 }

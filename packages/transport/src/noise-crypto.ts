@@ -24,14 +24,14 @@ export const noiseCrypto: ICryptoInterface = {
       return defaultCrypto.chaCha20Poly1305Encrypt(plaintext, nonce, ad, k);
     const cipher = createCipheriv(CIPHER, keyObject(k), nonce, WITH_TAG);
     if (ad.length > 0) cipher.setAAD(ad, { plaintextLength: plaintext.byteLength });
-    const text = cipher.update(inOnePiece(plaintext));
+    const text = cipher.update(toContiguous(plaintext));
     cipher.final();
     return Buffer.concat([text, cipher.getAuthTag()], text.length + TAG_BYTES);
   },
   chaCha20Poly1305Decrypt: (ciphertext, nonce, ad, k, dst) => {
     if (ciphertext.byteLength < OPENSSL_FROM_BYTES)
       return defaultCrypto.chaCha20Poly1305Decrypt(ciphertext, nonce, ad, k, dst);
-    const bytes = inOnePiece(ciphertext);
+    const bytes = toContiguous(ciphertext);
     const length = bytes.length - TAG_BYTES;
     const decipher = createDecipheriv(CIPHER, keyObject(k), nonce, WITH_TAG);
     if (ad.length > 0) decipher.setAAD(ad, { plaintextLength: length });
@@ -52,6 +52,6 @@ function keyObject(bytes: Uint8Array): KeyObject {
   return key;
 }
 
-function inOnePiece(bytes: Bytes): Uint8Array {
+function toContiguous(bytes: Bytes): Uint8Array {
   return bytes instanceof Uint8Array ? bytes : bytes.subarray();
 }

@@ -4,7 +4,7 @@ import { toMultiaddr } from './peer-address.ts';
 const RETRY_MS = 2000;
 
 /** This node's listening sockets, one per link. */
-export class OwnListeners {
+export class LinkListeners {
   readonly #dialer: Dialer;
   readonly #onFailed: (address: string, problem: Error) => void;
   readonly #retries = new Set<NodeJS.Timeout>();
@@ -69,6 +69,6 @@ export class OwnListeners {
 
 /** Recovers the system error code, which libp2p preserves only in the message. */
 function systemError(error: Error): NodeJS.ErrnoException {
-  const said = /listen (E[A-Z]+): .*/.exec(error.message);
-  return said ? Object.assign(new Error(said[0]), { code: said[1] }) : error;
+  const match = /listen (E[A-Z]+): .*/.exec(error.message);
+  return match ? Object.assign(new Error(match[0]), { code: match[1] }) : error;
 }

@@ -7,10 +7,10 @@ import { abortConnection } from './stream-tuning.ts';
 import type { TransportLimits, TransportTiming } from './transport-options.ts';
 
 /** Initial and maximum time for which a failed link is avoided; it doubles on repeats. Milliseconds. */
-const DOUBT_MIN_MS = 10_000;
-const DOUBT_MAX_MS = 600_000;
+const PENALTY_MIN_MS = 10_000;
+const PENALTY_MAX_MS = 600_000;
 /** Number of consecutive failed TCP probes that indicate a broken path rather than a busy host. */
-const CUT_MISSES = 2;
+const OUTAGE_PROBE_FAILURES = 2;
 
 export interface DialAttempt {
   readonly signal: AbortSignal;
@@ -45,15 +45,15 @@ export class PeerLink {
   #current: LinkConnection | undefined;
   #timer: NodeJS.Timeout | undefined;
   #dialling: AbortController | undefined;
-  #ended = false;
-  #isWatchingWay = false;
+  #closed = false;
+  #isProbingPath = false;
   /** Whether the peer's host has accepted the TCP connection of the dial in progress. */
-  #isAnswered = false;
+  #isDialAccepted = false;
   /** Whether the path recovered during the current dial, which must then be retried. */
-  #isWayOpen = false;
+  #hasPathRecovered = false;
   /** The time until which this link is avoided after a failure. */
-  #doubtedUntilMs = Number.NEGATIVE_INFINITY;
-  #doubtMs = 0;
+  #penalizedUntilMs = Number.NEGATIVE_INFINITY;
+  #penaltyMs = 0;
 
   constructor(peer: TransportPeer, link: number, owner: PeerLinkOwner) {
     this.#peer = peer;
@@ -73,7 +73,7 @@ export class PeerLink {
    * Updates the peer's addresses. A working connection is kept, because the peer may not be listening on the new
    * address yet and would be declared lost while healthy.
    */
-  follow(peer: TransportPeer): void {
+  updatePeer(peer: TransportPeer): void {
     const hasMoved = this.#peer.addresses[this.link] !== peer.addresses[this.link];
     this.#peer = peer;
     if (hasMoved && !this.#current) this.dialNow();
@@ -100,7 +100,7 @@ export class PeerLink {
   send(payload: Uint8Array): boolean {
     const connection = this.#current;
     if (!connection) return false;
-    if (this.#isSilent()) void this.#watchWay(() => this.#current === connection && this.#isSilent());
+    if (this.#isSilent()) void this.#probePath(() => this.#current === connection && this.#isSilent());
     return connection.send(payload);
   }
 
@@ -111,31 +111,31 @@ export class PeerLink {
   }
 
   /** Returns whether the link failed recently. It may fail again even though small messages get through. */
-  isDoubted(nowMs: number): boolean {
-    return nowMs < this.#doubtedUntilMs;
+  isPenalized(nowMs: number): boolean {
+    return nowMs < this.#penalizedUntilMs;
   }
 
   /** Closes a connection that delivers nothing and avoids the link for a while. Requires another working link. */
-  giveUp(nowMs: number): void {
-    const isHeard = (this.#current?.silentMs(nowMs) ?? 0) < this.#owner.timing.stallMs;
-    const isAgain = nowMs < this.#doubtedUntilMs + this.#doubtMs;
-    this.#doubtMs = isAgain ? Math.min(this.#doubtMs * 2, DOUBT_MAX_MS) : DOUBT_MIN_MS;
-    this.#doubtedUntilMs = nowMs + this.#doubtMs;
-    const text = isHeard
+  closeAndPenalize(nowMs: number): void {
+    const isReceiving = (this.#current?.silentMs(nowMs) ?? 0) < this.#owner.timing.stallMs;
+    const isAgain = nowMs < this.#penalizedUntilMs + this.#penaltyMs;
+    this.#penaltyMs = isAgain ? Math.min(this.#penaltyMs * 2, PENALTY_MAX_MS) : PENALTY_MIN_MS;
+    this.#penalizedUntilMs = nowMs + this.#penaltyMs;
+    const text = isReceiving
       ? 'the other side is heard and does not hear: is the MTU too large?'
       : 'nothing arrives';
     this.#current?.close(new Error(text));
   }
 
-  end(reason?: Error): void {
-    this.#ended = true;
+  close(reason?: Error): void {
+    this.#closed = true;
     clearTimeout(this.#timer);
     this.#dialling?.abort();
     this.#current?.close(reason);
   }
 
   /** Handles the closing of an inbound or outbound connection of this link. */
-  lost(connection: LinkConnection, reason: Error | undefined): void {
+  handleClosed(connection: LinkConnection, reason: Error | undefined): void {
     if (this.#current !== connection) return;
     this.#current = undefined;
     this.#owner.onChange(this, reason);
@@ -144,7 +144,7 @@ export class PeerLink {
 
   #use(connection: LinkConnection): void {
     const old = this.#current;
-    if (this.#ended) {
+    if (this.#closed) {
       connection.close();
       return;
     }
@@ -157,25 +157,25 @@ export class PeerLink {
   }
 
   async #dial(): Promise<void> {
-    if (this.#ended || this.peer.role !== 'member' || this.peer.addresses[this.link] === undefined) return;
+    if (this.#closed || this.peer.role !== 'member' || this.peer.addresses[this.link] === undefined) return;
     this.#timer = undefined;
     const abort = new AbortController();
     this.#dialling = abort;
     const { dialTimeoutMs, helloTimeoutMs, wayMs } = this.#owner.timing;
     let timer = setTimeout(() => abort.abort(), dialTimeoutMs);
-    this.#isAnswered = false;
+    this.#isDialAccepted = false;
     const unanswered = setTimeout(
-      () => void this.#watchWay(() => this.#dialling === abort && !this.#isAnswered),
+      () => void this.#probePath(() => this.#dialling === abort && !this.#isDialAccepted),
       wayMs,
     );
     const onAnswer = () => {
-      this.#isAnswered = true;
+      this.#isDialAccepted = true;
       clearTimeout(timer);
       timer = setTimeout(() => abort.abort(), helloTimeoutMs);
     };
     try {
       const connection = await this.#owner.dial(this.peer, this.link, { signal: abort.signal, onAnswer });
-      await this.#shakeHands(connection, abort.signal);
+      await this.#handshake(connection, abort.signal);
     } catch {
       // A failed dial only increases the backoff; the link was already reported when it went down.
     } finally {
@@ -183,8 +183,8 @@ export class PeerLink {
       clearTimeout(unanswered);
       this.#dialling = undefined;
       const isStalled = this.#current?.isStalled(performance.now(), this.#owner.timing.stallMs) ?? true;
-      if (isStalled || this.#isWayOpen) this.#retry();
-      this.#isWayOpen = false;
+      if (isStalled || this.#hasPathRecovered) this.#retry();
+      this.#hasPathRecovered = false;
     }
   }
 
@@ -196,28 +196,28 @@ export class PeerLink {
    * Probes a silent path and redials as soon as it recovers, instead of waiting for TCP retransmission, whose delay
    * grows with the length of the outage. A host that accepts every probe is merely busy and is not redialled.
    */
-  async #watchWay(isShut: () => boolean): Promise<void> {
-    if (this.#isWatchingWay || !this.#owner.dials(this.peer)) return;
-    this.#isWatchingWay = true;
+  async #probePath(isDown: () => boolean): Promise<void> {
+    if (this.#isProbingPath || !this.#owner.dials(this.peer)) return;
+    this.#isProbingPath = true;
     let misses = 0;
     let isOpen = false;
-    while (isShut() && !this.#ended && !isOpen) {
+    while (isDown() && !this.#closed && !isOpen) {
       isOpen = await this.#owner.isReached(this.peer, this.link);
       if (!isOpen) misses++;
     }
-    this.#isWatchingWay = false;
-    if (!isOpen || misses < CUT_MISSES || !isShut() || this.#ended) return;
+    this.#isProbingPath = false;
+    if (!isOpen || misses < OUTAGE_PROBE_FAILURES || !isDown() || this.#closed) return;
     if (!this.#dialling) this.dialNow();
-    else if (!this.#isAnswered) {
+    else if (!this.#isDialAccepted) {
       // The current dial started during the outage and is also waiting for TCP, so abort it and dial again.
       this.#backOff.reset();
-      this.#isWayOpen = true;
+      this.#hasPathRecovered = true;
       this.#dialling.abort();
     }
   }
 
   /** Opens the link stream and waits for the peer's hello. */
-  async #shakeHands(connection: Connection, signal: AbortSignal): Promise<void> {
+  async #handshake(connection: Connection, signal: AbortSignal): Promise<void> {
     try {
       const stream = await connection.newStream(LINK_PROTOCOL, { signal });
       await new Promise<void>((resolve, reject) => {
@@ -228,7 +228,7 @@ export class PeerLink {
           },
           onFrame: (_ready, payload) => this.#owner.onFrame(this, payload),
           onClosed: (closed, reason) => {
-            this.lost(closed, reason);
+            this.handleClosed(closed, reason);
             reject(reason ?? new Error('closed before the hello'));
           },
         };
@@ -242,7 +242,7 @@ export class PeerLink {
   }
 
   #retry(): void {
-    if (this.#ended || this.#timer || this.#dialling) return;
+    if (this.#closed || this.#timer || this.#dialling) return;
     this.#timer = setTimeout(() => void this.#dial(), this.#backOff.takeMs());
   }
 }

@@ -2,7 +2,7 @@ import { connect } from 'node:net';
 import { parseHostPort } from './peer-address.ts';
 
 /** The target and timeout of a TCP probe. */
-export interface AskedMachine {
+export interface TcpProbe {
   /** `host:port` */
   readonly address: string;
   /** The source address. @default chosen by the operating system */
@@ -11,17 +11,17 @@ export interface AskedMachine {
 }
 
 /** Resolves to true once the host accepts a TCP connection, or to false after `withinMs`, never sooner. */
-export function takesConnection({ address, localAddress, withinMs }: AskedMachine): Promise<boolean> {
+export function probeTcp({ address, localAddress, withinMs }: TcpProbe): Promise<boolean> {
   return new Promise((resolve) => {
     const socket = connect({ ...parseHostPort(address), ...(localAddress ? { localAddress } : {}) });
-    const end = (isTaken: boolean) => {
+    const finish = (isAccepted: boolean) => {
       clearTimeout(timer);
       socket.destroy();
-      resolve(isTaken);
+      resolve(isAccepted);
     };
     // After CPU starvation, timers fire before pending I/O events, so let a completed connect be handled first.
-    const timer = setTimeout(() => setImmediate(() => end(false)), withinMs);
-    socket.once('connect', () => end(true));
+    const timer = setTimeout(() => setImmediate(() => finish(false)), withinMs);
+    socket.once('connect', () => finish(true));
     // Errors also wait for the timeout, which paces a caller that retries while the host is unreachable.
     socket.on('error', () => undefined);
   });

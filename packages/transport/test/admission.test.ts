@@ -12,7 +12,7 @@ import {
 
 afterEach(stopMembers);
 
-const ask = { protocol: '/join/1', bytes: Buffer.from('q'), timeoutMs: 30_000 };
+const joinRequest = { protocol: '/join/1', bytes: Buffer.from('q'), timeoutMs: 30_000 };
 
 describe('admission', () => {
   test('refuses an unknown peer, logs the refusal and lets it open no stream', async () => {
@@ -28,7 +28,9 @@ describe('admission', () => {
     await pause(800);
     expect(stranger.transport.links().some((link) => link.connected)).toBe(false);
     expect(member.log.length).toBeLessThan(30);
-    await expect(stranger.transport.request({ ...ask, to: 'member', timeoutMs: 300 })).rejects.toMatchObject({
+    await expect(
+      stranger.transport.request({ ...joinRequest, to: 'member', timeoutMs: 300 }),
+    ).rejects.toMatchObject({
       reason: 'not-connected',
     });
   });
@@ -48,14 +50,14 @@ describe('admission', () => {
     const joiner = await startMember('joiner', { listen: [] });
     member.transport.setPeers([{ ...joiner.peer, name: 'invited', addresses: [], role: 'joiner' }]);
     joiner.transport.setPeers([member.peer]);
-    const answer = await joiner.transport.request({ ...ask, to: 'member' });
+    const answer = await joiner.transport.request({ ...joinRequest, to: 'member' });
     expect(Buffer.from(answer).toString()).toBe('invited /join/1 q');
 
     await expect(
-      joiner.transport.request({ ...ask, to: 'member', protocol: '/other/1' }),
+      joiner.transport.request({ ...joinRequest, to: 'member', protocol: '/other/1' }),
     ).rejects.toMatchObject({ reason: 'closed' });
     await expect(
-      joiner.transport.request({ ...ask, to: 'member', bytes: Buffer.alloc(100_000) }),
+      joiner.transport.request({ ...joinRequest, to: 'member', bytes: Buffer.alloc(100_000) }),
     ).rejects.toMatchObject({ reason: 'closed' });
     joiner.transport.send('member', Buffer.from('message'));
     for (let round = 0; round < 10; round += 1) {
@@ -69,7 +71,7 @@ describe('admission', () => {
     expect(member.transport.links()).toEqual([]);
     expect(member.transport.send('invited', Buffer.from('x'))).toBe(false);
     // The joining node can still use the join protocol after those refusals.
-    await joiner.transport.request({ ...ask, to: 'member' });
+    await joiner.transport.request({ ...joinRequest, to: 'member' });
   });
 
   test('turns a joining node into a member when the peer list changes its role', async () => {

@@ -13,8 +13,8 @@ afterEach(async () => {
 
 async function startSilent(identity: Identity, member: TestMember): Promise<string[]> {
   const script = fileURLToPath(new URL('silent-member.ts', import.meta.url));
-  const words = [identityToText(identity), 'a', member.transport.peerId, ...member.peer.addresses];
-  child = spawn(process.execPath, ['--conditions=source', script, ...words], {
+  const args = [identityToText(identity), 'a', member.transport.peerId, ...member.peer.addresses];
+  child = spawn(process.execPath, ['--conditions=source', script, ...args], {
     stdio: ['ignore', 'pipe', 'inherit'],
     env: { ...process.env, NODE_OPTIONS: '' },
   });
@@ -63,9 +63,11 @@ describe('a peer that never reads', () => {
 
     child!.kill('SIGCONT');
     await until(() => a.transport.links().every((one) => one.queuedBytes === 0));
-    const ask = { to: 'b', protocol: '/count/1', bytes: new Uint8Array(), timeoutMs: 5000 };
+    const countRequest = { to: 'b', protocol: '/count/1', bytes: new Uint8Array(), timeoutMs: 5000 };
     await until(() => a.transport.send('b', Buffer.from('last'), 0));
     // Poll, because the request may overtake frames that the peer has not read yet.
-    await expect.poll(async () => Number(Buffer.from(await a.transport.request(ask)))).toBe(taken + 3);
+    await expect
+      .poll(async () => Number(Buffer.from(await a.transport.request(countRequest))))
+      .toBe(taken + 3);
   });
 });

@@ -81,11 +81,11 @@ export class CuttableProxy {
   }
 
   #pass(socket: Socket): void {
-    this.#keep(socket);
+    this.#track(socket);
     if (this.#mode === 'refuse') socket.destroy();
     if (this.#mode !== 'pass') return;
-    const onward = this.#keep(connect(this.#target));
-    const way = (largestBytes: () => number) =>
+    const onward = this.#track(connect(this.#target));
+    const relay = (largestBytes: () => number) =>
       new Transform({
         transform: (chunk: Buffer, _encoding, done) => {
           if (chunk.length > largestBytes()) return;
@@ -93,14 +93,14 @@ export class CuttableProxy {
           else setTimeout(() => done(null, chunk), this.delayMs);
         },
       });
-    const there = way(() => this.#largestBytes);
-    const back = way(() => Number.POSITIVE_INFINITY);
+    const there = relay(() => this.#largestBytes);
+    const back = relay(() => Number.POSITIVE_INFINITY);
     socket.pipe(there).pipe(onward).pipe(back).pipe(socket);
     socket.on('close', () => onward.destroy());
     onward.on('close', () => socket.destroy());
   }
 
-  #keep(socket: Socket): Socket {
+  #track(socket: Socket): Socket {
     this.#sockets.add(socket);
     socket.setNoDelay(true);
     socket.on('error', () => socket.destroy());

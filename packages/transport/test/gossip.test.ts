@@ -38,21 +38,21 @@ describe('gossip', () => {
     a.transport.setPeers([{ ...b.peer, addresses: [proxy.address, b.peer.addresses[1]!] }]);
     b.transport.setPeers([a.peer]);
     await until(() => isConnected(a) && isConnected(b));
-    const bothHear = async (text: string) => {
+    const bothReceive = async (text: string) => {
       await until(() => {
         a.transport.publish('compliance', Buffer.from(`${text} ${performance.now()}`));
         b.transport.publish('compliance', Buffer.from(`${text} ${performance.now()}`));
         return [a, b].every((member) => member.gossip.some((one) => one.includes(text)));
       });
     };
-    await bothHear('first');
+    await bothReceive('first');
     proxy.cut();
     await until(() => !a.transport.links()[0]!.connected && !b.transport.links()[0]!.connected);
-    await bothHear('second');
+    await bothReceive('second');
     expect(a.transport.links().map((link) => link.connected)).toEqual([false, true]);
     proxy.restore();
     await until(() => isConnected(a) && isConnected(b));
-    await bothHear('third');
+    await bothReceive('third');
     await proxy.stop();
   });
 

@@ -49,7 +49,7 @@ function heapMiB(): number {
 }
 
 /** Resolves when the connection is closed. */
-function ended(socket: Socket): Promise<void> {
+function closed(socket: Socket): Promise<void> {
   socket.on('error', () => undefined);
   return new Promise((resolve) => socket.once('close', () => resolve()));
 }
@@ -64,7 +64,7 @@ describe('garbage from unauthenticated clients', () => {
     const closings: Promise<void>[] = [];
     for (let round = 0; round < 40; round += 1) {
       const socket = connect(port, '127.0.0.1');
-      closings.push(ended(socket));
+      closings.push(closed(socket));
       if (round % 4 === 0) socket.write(randomBytes(100_000));
       if (round % 4 === 1) socket.write('GET / HTTP/1.1\r\n\r\n');
       // Send a valid multistream header, then a length prefix that never terminates.
@@ -74,7 +74,7 @@ describe('garbage from unauthenticated clients', () => {
     }
     let peakMiB = 0;
     const flood = connect(port, '127.0.0.1');
-    closings.push(ended(flood));
+    closings.push(closed(flood));
     for (let round = 0; round < 500 && !flood.destroyed; round += 1) {
       if (!flood.write(Buffer.alloc(64 * 1024))) await pause(1);
       peakMiB = Math.max(peakMiB, process.memoryUsage().arrayBuffers / 1024 / 1024);

@@ -1,6 +1,6 @@
 import { createServer, type Socket } from 'node:net';
 import { afterEach, describe, expect, test, vi } from 'vitest';
-import { takesConnection } from '../src/takes-connection.ts';
+import { probeTcp } from '../src/takes-connection.ts';
 import { CuttableProxy } from './cuttable-proxy.ts';
 import {
   connectMembers,
@@ -17,7 +17,7 @@ vi.mock('../src/takes-connection.ts', { spy: true });
 afterEach(stopMembers);
 
 function missedProbes(): number {
-  return vi.mocked(takesConnection).mock.settledResults.filter(({ value }) => value === false).length;
+  return vi.mocked(probeTcp).mock.settledResults.filter(({ value }) => value === false).length;
 }
 
 describe('links', () => {
@@ -120,9 +120,9 @@ describe('links', () => {
       // The message would never arrive if it had been sent on the stalled link.
       await until(() => b.received.some((one) => Buffer.from(one.bytes).toString() === 'chosen'));
       await pause(800);
-      const heardBefore = b.received.filter((one) => one.link === 0).length;
+      const receivedBefore = b.received.filter((one) => one.link === 0).length;
       proxy.passNewConnections();
-      await until(() => b.received.filter((one) => one.link === 0).length > heardBefore + 5);
+      await until(() => b.received.filter((one) => one.link === 0).length > receivedBefore + 5);
     } finally {
       clearInterval(beats);
       await proxy.stop();

@@ -46,10 +46,10 @@ describe('memory', () => {
       b.log.length = 0;
     });
     expect(perReconnect).toBeLessThan(30);
-    const ask = { to: 'b', protocol: '/x/1', bytes: Buffer.from('q'), timeoutMs: 5000 };
+    const requestOptions = { to: 'b', protocol: '/x/1', bytes: Buffer.from('q'), timeoutMs: 5000 };
     const lasting = new AbortController();
     const perRequest = await growthPerRoundKiB(400, 0, () =>
-      a.transport.request({ ...ask, signal: lasting.signal }),
+      a.transport.request({ ...requestOptions, signal: lasting.signal }),
     );
     expect(perRequest).toBeLessThan(3);
   });

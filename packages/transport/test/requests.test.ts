@@ -9,12 +9,12 @@ describe('requests', () => {
     const b = await startMember('b', { handlers: { onRequest: async (_from, _protocol, bytes) => bytes } });
     await connectMembers(a, b);
     const large = Buffer.alloc(8 * 1024 * 1024, 'x');
-    const ask = (bytes: Buffer) =>
+    const echo = (bytes: Buffer) =>
       a.transport.request({ to: 'b', protocol: '/x/1', bytes, timeoutMs: 60_000 });
-    const [first, second] = await Promise.all([ask(large), ask(Buffer.from('small'))]);
+    const [first, second] = await Promise.all([echo(large), echo(Buffer.from('small'))]);
     expect(Buffer.compare(first!, large)).toBe(0);
     expect(Buffer.from(second!).toString()).toBe('small');
-    const three = Array.from({ length: 30 }, (_unused, number) => ask(Buffer.from(`${number}`)));
+    const three = Array.from({ length: 30 }, (_unused, number) => echo(Buffer.from(`${number}`)));
     expect((await Promise.all(three)).map((bytes) => Number(Buffer.from(bytes)))).toEqual(
       three.map((_one, at) => at),
     );
@@ -38,14 +38,14 @@ describe('requests', () => {
   });
 
   test('report why they failed, and abort the handler when the caller stops waiting', async () => {
-    let handlerEnded = 0;
+    let handlerAborts = 0;
     const a = await startMember('a', { limits: { maxFrameBytes: 1000 } });
     const b = await startMember('b', {
       handlers: {
         onRequest: (_from, _protocol, _bytes, signal) =>
           new Promise((_resolve, reject) => {
             signal.addEventListener('abort', () => {
-              handlerEnded += 1;
+              handlerAborts += 1;
               reject(signal.reason);
             });
           }),
@@ -57,8 +57,8 @@ describe('requests', () => {
     await expect(a.transport.request({ ...given, timeoutMs: 1000 })).rejects.toMatchObject({
       reason: 'timeout',
     });
-    await until(() => handlerEnded > 0);
-    expect(handlerEnded).toBe(1);
+    await until(() => handlerAborts > 0);
+    expect(handlerAborts).toBe(1);
     const tooLarge = { ...given, bytes: Buffer.alloc(1001), timeoutMs: 150 };
     await expect(a.transport.request(tooLarge)).rejects.toMatchObject({ reason: 'too-large' });
     const abort = new AbortController();

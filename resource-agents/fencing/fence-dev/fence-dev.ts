@@ -63,12 +63,12 @@ export const fenceDev = defineFenceAgent({
 
   async off(context, node) {
     const { switchboard } = context.parameters;
-    if (switchboard) return void (await order(switchboard, 'off', node));
+    if (switchboard) return void (await sendPowerCommand(switchboard, 'off', node));
     requireNode(context, node);
     if (process.env[MARK] === fill(context.parameters.marker, node)) {
       throw new AgentError(`${node} cannot prove its own death`);
     }
-    writeFileSync(join(nodeFolder(context, node), 'power'), 'off\n');
+    writeFileSync(join(nodeDirectory(context, node), 'power'), 'off\n');
     const endMs = performance.now() + TIMEOUT_MS;
     for (let empty = 0; empty < EMPTY_SCANS; ) {
       const living = processesOf(context, node);
@@ -79,19 +79,19 @@ export const fenceDev = defineFenceAgent({
         throw new AgentError(`of ${node} there still live: ${[...living].join(' ')}`);
       await new Promise((resolve) => setTimeout(resolve, POLL_MS));
     }
-    forgetState(join(context.parameters.directory, fill(context.parameters.agent_state, node)));
+    clearAgentState(join(context.parameters.directory, fill(context.parameters.agent_state, node)));
   },
 
   async on(context, node) {
     const { switchboard } = context.parameters;
-    if (switchboard) return void (await order(switchboard, 'on', node));
+    if (switchboard) return void (await sendPowerCommand(switchboard, 'on', node));
     requireNode(context, node);
-    writeFileSync(join(nodeFolder(context, node), 'power'), 'on\n');
+    writeFileSync(join(nodeDirectory(context, node), 'power'), 'on\n');
   },
 
   async status(context, node) {
     const { switchboard } = context.parameters;
-    if (switchboard) return (await order(switchboard, 'status', node)) === 'off' ? 'off' : 'on';
+    if (switchboard) return (await sendPowerCommand(switchboard, 'status', node)) === 'off' ? 'off' : 'on';
     requireNode(context, node);
     return processesOf(context, node).size === 0 ? 'off' : 'on';
   },
@@ -113,18 +113,18 @@ export const fenceDev = defineFenceAgent({
 });
 
 /** Sends a power command to the `switchboard` socket. @throws AgentError unless it succeeds */
-function order(path: string, action: 'on' | 'off' | 'status', node: string): Promise<string> {
+function sendPowerCommand(path: string, action: 'on' | 'off' | 'status', node: string): Promise<string> {
   return new Promise((resolve, reject) => {
-    let answer = '';
+    let response = '';
     const socket = connect(path, () => socket.write(`${action} ${node}\n`));
     socket.setTimeout(TIMEOUT_MS, () => socket.destroy(new Error('it does not answer')));
     socket.on('data', (data) => {
-      answer += data;
+      response += data;
     });
     socket.once('error', (error) => reject(new AgentError(`${path}: ${error.message}`)));
     socket.once('end', () => {
-      if (['ok', 'on', 'off'].includes(answer)) resolve(answer);
-      else reject(new AgentError(`${path}: ${answer}`));
+      if (['ok', 'on', 'off'].includes(response)) resolve(response);
+      else reject(new AgentError(`${path}: ${response}`));
     });
   });
 }
@@ -133,22 +133,22 @@ function fill(pattern: string, node: string): string {
   return pattern.replaceAll('%n', node);
 }
 
-function nodeFolder(context: Context, node: string): string {
+function nodeDirectory(context: Context, node: string): string {
   return join(context.parameters.directory, node);
 }
 
 /** Clears the agents' state, except logs, just as a power loss clears /run. */
-function forgetState(folder: string): void {
-  const names = existsSync(folder) ? readdirSync(folder) : [];
+function clearAgentState(directory: string): void {
+  const names = existsSync(directory) ? readdirSync(directory) : [];
   for (const name of names) {
-    if (!name.endsWith('.log')) rmSync(join(folder, name), { recursive: true, force: true });
+    if (!name.endsWith('.log')) rmSync(join(directory, name), { recursive: true, force: true });
   }
 }
 
 /** Rejects unknown nodes, so that a misspelled name is not reported as powered off. */
 function requireNode(context: Context, node: string): void {
   if (!/^[A-Za-z0-9][A-Za-z0-9._-]*$/.test(node)) throw new AgentError(`"${node}" is not the name of a node`);
-  if (!existsSync(nodeFolder(context, node))) {
+  if (!existsSync(nodeDirectory(context, node))) {
     throw new AgentError(`there is no node ${node} in ${context.parameters.directory}`);
   }
 }
@@ -188,11 +188,11 @@ function daemonPid(path: string, marked: ReadonlySet<number>): number | undefine
 }
 
 /** Returns the live pids from the agents' pid files, which include the start time to detect pid reuse. */
-function recordedPids(folder: string): number[] {
-  const names = existsSync(folder) ? readdirSync(folder) : [];
+function recordedPids(directory: string): number[] {
+  const names = existsSync(directory) ? readdirSync(directory) : [];
   const files = names.filter((name) => name.endsWith('.pid'));
   return files.flatMap((name) => {
-    const [pid = '', ...startedAt] = readText(join(folder, name)).trim().split('\n');
+    const [pid = '', ...startedAt] = readText(join(directory, name)).trim().split('\n');
     const found = startedAt.length > 0 && Number(pid) > 1 ? findProcess(Number(pid)) : undefined;
     return found !== undefined && found.startedAt === startedAt.join('\n') ? [found.pid] : [];
   });

@@ -9,19 +9,19 @@ import { get } from 'node:http';
 const TIMEOUT_MS = 5000;
 const [url = '', rate = ''] = process.argv.slice(2);
 
-function ask(): void {
+function sendRequest(): void {
   const startMs = Date.now();
-  let isSaid = false;
-  const say = (result: string) => {
-    if (!isSaid) process.stdout.write(`${startMs} ${Date.now() - startMs} ${result}\n`);
-    isSaid = true;
+  let isReported = false;
+  const report = (result: string) => {
+    if (!isReported) process.stdout.write(`${startMs} ${Date.now() - startMs} ${result}\n`);
+    isReported = true;
   };
   const request = get(url, { agent: false, signal: AbortSignal.timeout(TIMEOUT_MS) }, (response) => {
     response.resume();
-    response.once('end', () => say(response.statusCode === 200 ? 'ok' : `status-${response.statusCode}`));
-    response.once('error', (error: NodeJS.ErrnoException) => say(error.code ?? error.name));
+    response.once('end', () => report(response.statusCode === 200 ? 'ok' : `status-${response.statusCode}`));
+    response.once('error', (error: NodeJS.ErrnoException) => report(error.code ?? error.name));
   });
-  request.once('error', (error: NodeJS.ErrnoException) => say(error.code ?? error.name));
+  request.once('error', (error: NodeJS.ErrnoException) => report(error.code ?? error.name));
 }
 
-setInterval(ask, 1000 / Number(rate));
+setInterval(sendRequest, 1000 / Number(rate));

@@ -2,15 +2,15 @@ import { fileURLToPath } from 'node:url';
 import type { Machine } from '../../cluster/namespaces/machine.ts';
 import { pause, until } from '../../cluster/namespaces/run-command.ts';
 import { CLIENT_ADDRESS } from '../../cluster/namespaces/switch.ts';
-import type { Front } from './fronts.ts';
-import { endProgram, GATEWAY, type Machines, runAgent, SERVICE, startServer } from './machines.ts';
+import type { LoadBalancer } from './fronts.ts';
+import { GATEWAY, type Machines, runAgent, SERVICE, startServer, stopProgram } from './machines.ts';
 
 /** Time that a cluster takes to detect a loss, fence the node and compute a transition (`crash` in README.md). */
 const DECISION_MS = 1000;
 /** Long enough for the slowest load balancer to detect an event and settle. */
 const AFTER_MS = 6000;
 
-interface Answer {
+interface RequestResult {
   readonly startMs: number;
   readonly tookMs: number;
   readonly isOk: boolean;
@@ -19,7 +19,7 @@ interface Answer {
 /** Counts the failed requests in each event, for all load balancers at once. @returns the lines of a table */
 export async function measureEvents(options: {
   readonly machines: Machines;
-  readonly fronts: readonly Front[];
+  readonly fronts: readonly LoadBalancer[];
   /** Requests per second through each load balancer. */
   readonly rate: number;
 }): Promise<string[]> {
@@ -30,25 +30,28 @@ export async function measureEvents(options: {
   // Without masquerading, responses must return through the host that has the virtual IP.
   for (const each of servers) await each.exec('ip', 'route', 'add', `${CLIENT_ADDRESS}/32`, 'via', GATEWAY);
   for (const director of directors) for (const { start } of fronts) await start(director);
-  await hold(one, 'start');
-  const { answers, end } = askThrough(options);
+  await runVirtualIps(one, 'start');
+  const { answers, end } = startClients(options);
   const serveBy = async (list: readonly Machine[]) => {
     for (const each of directors) for (const front of fronts) await front.serveBy(each, list);
   };
   const events: readonly [string, () => Promise<unknown>][] = [
     ['nothing happens', () => pause(0)],
-    ['a server is killed', () => endProgram(first, 'web', 'KILL')],
+    ['a server is killed', () => stopProgram(first, 'web', 'KILL')],
     ['it comes back', () => startServer(first)],
-    ['a server is drained, then stopped', () => serveBy(others).then(() => endProgram(first, 'web'))],
+    ['a server is drained, then stopped', () => serveBy(others).then(() => stopProgram(first, 'web'))],
     ['it is started, then added', () => startServer(first).then(() => serveBy(servers))],
-    ['the address moves as planned', () => hold(one, 'stop').then(() => hold(two, 'start'))],
+    [
+      'the address moves as planned',
+      () => runVirtualIps(one, 'stop').then(() => runVirtualIps(two, 'start')),
+    ],
     [
       'the machine that balances loses its power',
       async () => {
         await machines.network.disconnect(two);
         await two.powerOff();
         await pause(DECISION_MS);
-        await hold(one, 'start');
+        await runVirtualIps(one, 'start');
       },
     ],
   ];
@@ -72,18 +75,18 @@ export async function measureEvents(options: {
 }
 
 /** Starts or stops the service and gateway virtual IPs on a host. */
-async function hold(director: Machine, action: 'start' | 'stop'): Promise<void> {
+async function runVirtualIps(director: Machine, action: 'start' | 'stop'): Promise<void> {
   for (const ip of [SERVICE, GATEWAY])
     await runAgent(director, ['vip', action], `vip-${ip}`, { ip, nic: 'eth2' });
 }
 
 /** Starts one continuously requesting client for each load balancer. */
-function askThrough({ machines, fronts, rate }: Parameters<typeof measureEvents>[0]): {
-  readonly answers: readonly (readonly Answer[])[];
+function startClients({ machines, fronts, rate }: Parameters<typeof measureEvents>[0]): {
+  readonly answers: readonly (readonly RequestResult[])[];
   readonly end: () => void;
 } {
   const script = fileURLToPath(new URL('./asking-client.ts', import.meta.url));
-  const answers = fronts.map((): Answer[] => []);
+  const answers = fronts.map((): RequestResult[] => []);
   const clients = fronts.map(({ port }, at) => {
     const args = ['--no-warnings', script, `http://${SERVICE}:${port}/`, String(rate)];
     return machines.network.followClient(process.execPath, args, (line) => {
@@ -94,7 +97,7 @@ function askThrough({ machines, fronts, rate }: Parameters<typeof measureEvents>
   return { answers, end: () => clients.forEach((each) => void each.kill('SIGTERM')) };
 }
 
-function resultOf(answers: readonly Answer[]): string {
+function resultOf(answers: readonly RequestResult[]): string {
   const failed = answers.filter(({ isOk }) => !isOk).length;
   const longestMs = Math.max(0, ...answers.map(({ tookMs }) => tookMs));
   return `${failed} of ${answers.length}, ${(longestMs / 1000).toFixed(1)} s`;

@@ -1,10 +1,10 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Machine } from '../../cluster/namespaces/machine.ts';
-import { endProgram, runAgent, SERVICE, serverPlace, startProgram } from './machines.ts';
+import { runAgent, SERVICE, serverAddress, startProgram, stopProgram } from './machines.ts';
 
 /** A load balancer under test, with its own port on the service address. */
-export interface Front {
+export interface LoadBalancer {
   readonly name: string;
   readonly port: number;
   readonly start: (director: Machine) => Promise<void>;
@@ -13,17 +13,25 @@ export interface Front {
   readonly serveBy: (director: Machine, servers: readonly Machine[]) => Promise<void>;
 }
 
-interface FrontOptions {
+interface LoadBalancerOptions {
   readonly name: string;
   readonly port: number;
   readonly servers: readonly Machine[];
 }
 
 /** Returns a load balancer that uses `ocf:holdfast:pool`. `more` holds additional agent parameters. */
-export function poolFront(options: FrontOptions, more: Readonly<Record<string, string>> = {}): Front {
+export function poolBalancer(
+  options: LoadBalancerOptions,
+  more: Readonly<Record<string, string>> = {},
+): LoadBalancer {
   const { name, port, servers } = options;
   const run = (director: Machine, action: string, list = servers) => {
-    const parameters = { ip: SERVICE, port: String(port), servers: list.map(serverPlace).join(' '), ...more };
+    const parameters = {
+      ip: SERVICE,
+      port: String(port),
+      servers: list.map(serverAddress).join(' '),
+      ...more,
+    };
     return runAgent(director, ['pool', action], `pool-${port}`, parameters);
   };
   return {
@@ -36,9 +44,9 @@ export function poolFront(options: FrontOptions, more: Readonly<Record<string, s
 }
 
 /** Returns HAProxy in TCP mode, with health checks and retries. */
-export function haproxyFront({ name, port, servers }: FrontOptions): Front {
+export function haproxyBalancer({ name, port, servers }: LoadBalancerOptions): LoadBalancer {
   const lines = servers.map(
-    (each) => `  server ${each.name} ${serverPlace(each)} check inter 1s fall 2 rise 2`,
+    (each) => `  server ${each.name} ${serverAddress(each)} check inter 1s fall 2 rise 2`,
   );
   const text = `global
   stats socket /run/haproxy.sock level admin
@@ -53,7 +61,7 @@ listen web
   bind :${port}
 ${lines.join('\n')}
 `;
-  const tell = `import socket, sys
+  const sendCommand = `import socket, sys
 s = socket.socket(socket.AF_UNIX); s.connect('/run/haproxy.sock'); s.sendall((sys.argv[1] + '\\n').encode())
 while s.recv(999): pass`;
   return {
@@ -64,17 +72,17 @@ while s.recv(999): pass`;
       writeFileSync(file, text);
       await startProgram(director, 'haproxy', `haproxy -db -f ${file}`);
     },
-    stop: (director) => endProgram(director, 'haproxy'),
+    stop: (director) => stopProgram(director, 'haproxy'),
     serveBy: async (director, list) => {
       const state = (server: Machine) => (list.includes(server) ? 'ready' : 'drain');
       const commands = servers.map((each) => `set server web/${each.name} state ${state(each)}`);
-      await director.script('exec python3 -c "$@"', 'sh', tell, commands.join(';'));
+      await director.script('exec python3 -c "$@"', 'sh', sendCommand, commands.join(';'));
     },
   };
 }
 
 /** Returns nginx as an HTTP reverse proxy. */
-export function nginxFront({ name, port, servers }: FrontOptions): Front {
+export function nginxBalancer({ name, port, servers }: LoadBalancerOptions): LoadBalancer {
   const write = (director: Machine, list: readonly Machine[]) => {
     const file = join(director.options.directory, 'nginx.conf');
     writeFileSync(
@@ -83,7 +91,7 @@ export function nginxFront({ name, port, servers }: FrontOptions): Front {
 events { worker_connections 8000; }
 http {
   access_log off;
-  upstream web { ${list.map((each) => `server ${serverPlace(each)};`).join(' ')} }
+  upstream web { ${list.map((each) => `server ${serverAddress(each)};`).join(' ')} }
   server { listen ${port} backlog=4096; location / { proxy_pass http://web; } }
 }
 `,
@@ -94,7 +102,7 @@ http {
     name,
     port,
     start: (director) => startProgram(director, 'nginx', `nginx -c ${write(director, servers)}`),
-    stop: (director) => endProgram(director, 'nginx'),
+    stop: (director) => stopProgram(director, 'nginx'),
     serveBy: async (director, list) => {
       write(director, list);
       await director.script('kill -HUP "$(cat /run/nginx)"');

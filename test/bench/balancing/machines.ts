@@ -57,17 +57,17 @@ events { worker_connections 8000; } http { access_log off; ${page} }`,
   await startProgram(machine, 'web', `nginx -c ${file}`);
 }
 
-export function serverPlace(server: Machine): string {
+export function serverAddress(server: Machine): string {
   return `${server.options.addresses[0]}:${SERVER_PORT}`;
 }
 
-/** Starts a background program and records its PID under `name` for `endProgram`. */
+/** Starts a background program and records its PID under `name` for `stopProgram`. */
 export async function startProgram(machine: Machine, name: string, command: string): Promise<void> {
   const start = `setsid --fork sh -c 'echo $$ > /run/${name}; exec ${command}' < /dev/null > /dev/null 2>&1`;
   await machine.script(`${start}; until [ -s /run/${name} ]; do sleep 0.02; done; sleep 0.5`);
 }
 
-export async function endProgram(
+export async function stopProgram(
   machine: Machine,
   name: string,
   signal: 'TERM' | 'KILL' = 'TERM',

@@ -8,7 +8,7 @@
  */
 import { parseArgs } from 'node:util';
 import { measureEvents } from './events.ts';
-import { haproxyFront, nginxFront, poolFront } from './fronts.ts';
+import { haproxyBalancer, nginxBalancer, poolBalancer } from './fronts.ts';
 import { Machines } from './machines.ts';
 import { measureRates } from './rates.ts';
 
@@ -24,16 +24,16 @@ try {
   await machines.open();
   const { servers } = machines;
   const fronts = [
-    poolFront({ name: 'pool', port: 80, servers }),
-    poolFront({ name: 'pool, `backend=haproxy`', port: 81, servers }, { backend: 'haproxy' }),
-    haproxyFront({ name: 'HAProxy', port: 82, servers }),
-    nginxFront({ name: 'nginx', port: 83, servers }),
+    poolBalancer({ name: 'pool', port: 80, servers }),
+    poolBalancer({ name: 'pool, `backend=haproxy`', port: 81, servers }, { backend: 'haproxy' }),
+    haproxyBalancer({ name: 'HAProxy', port: 82, servers }),
+    nginxBalancer({ name: 'nginx', port: 83, servers }),
   ];
   const [rounds, seconds] = [Number(values.rounds), Number(values.seconds)];
   const rates = await measureRates({ machines, fronts, rounds, seconds });
   console.log(`\n${rates.join('\n')}\n`);
   const through = { method: 'flow-hash', masquerade: 'false' };
-  const all = [...fronts, poolFront({ name: 'pool, `flow-hash`', port: 84, servers }, through)];
+  const all = [...fronts, poolBalancer({ name: 'pool, `flow-hash`', port: 84, servers }, through)];
   const events = await measureEvents({ machines, fronts: all, rate: Number(values.rate) });
   console.log(`\n${events.join('\n')}`);
 } finally {

@@ -3,7 +3,7 @@ import type { Machine } from '../../cluster/namespaces/machine.ts';
 import type { Machines } from './machines.ts';
 
 /** Gives each network interface its own kernel thread for received packets (`napi/eth2-8193`). */
-const OWN_THREADS = `
+const ENABLE_THREADED_NAPI = `
 mount -t sysfs sysfs /sys
 python3 - <<'END'
 import ctypes, fcntl, os, socket, struct
@@ -21,7 +21,7 @@ END`;
  * Measures the CPU time of one simulated host: its processes and its kernel packet processing. Without threaded NAPI
  * the kernel would charge that processing to the sender, on whichever simulated host it runs.
  */
-export class ProcessorTime {
+export class CpuTime {
   readonly #machine: Machine;
   readonly #threads: readonly string[];
 
@@ -31,15 +31,15 @@ export class ProcessorTime {
   }
 
   /** Starts measuring a connected host. The other hosts get NAPI threads too, or it would do their work. */
-  static async of(machine: Machine, { network, directors, servers }: Machines): Promise<ProcessorTime> {
+  static async of(machine: Machine, { network, directors, servers }: Machines): Promise<CpuTime> {
     const before = new Set(receivers());
-    await machine.exec('unshare', '-m', 'sh', '-c', OWN_THREADS);
+    await machine.exec('unshare', '-m', 'sh', '-c', ENABLE_THREADED_NAPI);
     const threads = receivers().filter((pid) => !before.has(pid));
     if (threads.length === 0) throw new Error('this kernel has no threads for what a veth receives');
     for (const each of [...directors, ...servers])
-      if (each !== machine) await each.exec('unshare', '-m', 'sh', '-c', OWN_THREADS);
-    await network.run('unshare', '-m', 'sh', '-c', OWN_THREADS);
-    return new ProcessorTime(machine, threads);
+      if (each !== machine) await each.exec('unshare', '-m', 'sh', '-c', ENABLE_THREADED_NAPI);
+    await network.run('unshare', '-m', 'sh', '-c', ENABLE_THREADED_NAPI);
+    return new CpuTime(machine, threads);
   }
 
   /** Returns the CPU time of the host's current processes and NAPI threads. Microseconds. */
@@ -56,25 +56,25 @@ function processes(): string[] {
 
 function receivers(): string[] {
   return processes().filter((pid) =>
-    ifThere(() => readFileSync(`/proc/${pid}/comm`, 'utf8'))?.startsWith('napi/'),
+    tryRead(() => readFileSync(`/proc/${pid}/comm`, 'utf8'))?.startsWith('napi/'),
   );
 }
 
 function namespaceOf(pid: string): string | undefined {
-  return ifThere(() => readlinkSync(`/proc/${pid}/ns/pid`));
+  return tryRead(() => readlinkSync(`/proc/${pid}/ns/pid`));
 }
 
 /** Returns the CPU microseconds of all threads of a process. `schedstat` starts with nanoseconds on a CPU. */
 function usedBy(pid: string): number {
-  const folder = `/proc/${pid}/task`;
-  const times = (ifThere(() => readdirSync(folder)) ?? []).map((thread) =>
-    Number.parseInt(ifThere(() => readFileSync(`${folder}/${thread}/schedstat`, 'utf8')) ?? '0', 10),
+  const directory = `/proc/${pid}/task`;
+  const times = (tryRead(() => readdirSync(directory)) ?? []).map((thread) =>
+    Number.parseInt(tryRead(() => readFileSync(`${directory}/${thread}/schedstat`, 'utf8')) ?? '0', 10),
   );
   return times.reduce((sum, each) => sum + each, 0) / 1000;
 }
 
 /** Returns undefined if `read` throws, because a process may exit while /proc is being read. */
-function ifThere<T>(read: () => T): T | undefined {
+function tryRead<T>(read: () => T): T | undefined {
   try {
     return read();
   } catch {

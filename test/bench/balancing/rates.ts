@@ -1,7 +1,7 @@
 import { pause } from '../../cluster/namespaces/run-command.ts';
-import type { Front } from './fronts.ts';
+import type { LoadBalancer } from './fronts.ts';
 import { type Machines, SERVICE } from './machines.ts';
-import { ProcessorTime } from './processor-time.ts';
+import { CpuTime } from './processor-time.ts';
 
 /** Enough concurrent clients for packets to queue, as they do at a busy load balancer. */
 const CLIENTS = 256;
@@ -19,7 +19,7 @@ interface Sample {
 
 interface RateOptions {
   readonly machines: Machines;
-  readonly fronts: readonly Front[];
+  readonly fronts: readonly LoadBalancer[];
   readonly rounds: number;
   readonly seconds: number;
 }
@@ -31,7 +31,7 @@ interface RateOptions {
 export async function measureRates(options: RateOptions): Promise<string[]> {
   const { machines, fronts, rounds } = options;
   const director = machines.directors[0]!;
-  const time = await ProcessorTime.of(director, machines);
+  const time = await CpuTime.of(director, machines);
   // All load balancers connect from one address, so a port in TIME_WAIT would delay the next by a second.
   for (const each of machines.servers) await each.exec('sysctl', '-qw', 'net.ipv4.tcp_max_tw_buckets=0');
   await director.exec('ip', 'address', 'add', `${SERVICE}/24`, 'dev', 'eth2');
@@ -49,11 +49,7 @@ export async function measureRates(options: RateOptions): Promise<string[]> {
   return tableOf(samples);
 }
 
-async function measureOnce(
-  url: string,
-  { machines, seconds }: RateOptions,
-  time: ProcessorTime,
-): Promise<Sample> {
+async function measureOnce(url: string, { machines, seconds }: RateOptions, time: CpuTime): Promise<Sample> {
   await pause(SETTLE_MS);
   // Measure the idle cost, because a pool checks its servers regardless of the number of clients.
   const restFrom = time.used();

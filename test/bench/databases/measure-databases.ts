@@ -8,18 +8,18 @@
  */
 import { loadavg } from 'node:os';
 import { parseArgs } from 'node:util';
-import { DatabaseRoom } from '../../cluster/databases/database-room.ts';
+import { DatabaseCluster } from '../../cluster/databases/database-room.ts';
 import { mariadb } from '../../cluster/databases/mariadb.ts';
 import { postgres } from '../../cluster/databases/postgres.ts';
 import type { ReplicatedDatabase } from '../../cluster/databases/replicated-database.ts';
-import { PacemakerDatabaseRoom } from './pacemaker-room.ts';
+import { PacemakerDatabaseCluster } from './pacemaker-room.ts';
 
 /** Both clusters declare a node lost after one second without heartbeats, which is Holdfast's default. */
 const DETECTION_MS = 1000;
 const DATABASES = { postgres, mariadb };
 const SIDES = {
-  holdfast: (database: ReplicatedDatabase) => new DatabaseRoom(database),
-  pacemaker: (database: ReplicatedDatabase) => new PacemakerDatabaseRoom(database, DETECTION_MS),
+  holdfast: (database: ReplicatedDatabase) => new DatabaseCluster(database),
+  pacemaker: (database: ReplicatedDatabase) => new PacemakerDatabaseCluster(database, DETECTION_MS),
 };
 const VICTIMS = ['server', 'machine'] as const;
 
@@ -48,14 +48,14 @@ function seconds(all: readonly number[]): string {
 /** One cluster manager with a database, and its results: the outages by kind of failure and the lost writes. */
 class MeasuredSide {
   readonly #name: string;
-  readonly #databases: DatabaseRoom;
+  readonly #databases: DatabaseCluster;
   readonly #awayMs = { server: [] as number[], machine: [] as number[] };
   readonly #loads: number[] = [];
   #lost = 0;
   /** True after the first error, which leaves the hosts in an unknown state. */
   #hasFailed = false;
 
-  constructor(name: string, databases: DatabaseRoom) {
+  constructor(name: string, databases: DatabaseCluster) {
     this.#name = name;
     this.#databases = databases;
   }
@@ -73,7 +73,7 @@ class MeasuredSide {
       const databases = this.#databases;
       const { room } = databases;
       let where = '';
-      const view = await databases.under((promoted) => {
+      const view = await databases.underWriteLoad((promoted) => {
         where = promoted;
         return victim === 'server' ? databases.killServer(promoted) : room.powerOff(room.machine(promoted));
       });

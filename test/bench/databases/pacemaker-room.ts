@@ -1,10 +1,10 @@
 import { mkdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { StatusReport } from '../../../packages/client/src/index.ts';
-import { DatabaseRoom } from '../../cluster/databases/database-room.ts';
+import { DatabaseCluster } from '../../cluster/databases/database-room.ts';
 import type { ReplicatedDatabase } from '../../cluster/databases/replicated-database.ts';
 import { Machine } from '../../cluster/namespaces/machine.ts';
-import { MachineRoom } from '../../cluster/namespaces/machine-room.ts';
+import { NamespaceCluster } from '../../cluster/namespaces/machine-room.ts';
 import { cibOf, corosyncConf } from '../../cluster/namespaces/pacemaker-machines.ts';
 import { until } from '../../cluster/namespaces/run-command.ts';
 import { addressOf } from '../../cluster/namespaces/switch.ts';
@@ -84,7 +84,7 @@ class PacemakerMachine extends Machine {
 }
 
 /** The test cluster with Pacemaker on its hosts and the same network, fence device, disks and clients. */
-class PacemakerRoom extends MachineRoom {
+class PacemakerCluster extends NamespaceCluster {
   readonly #tokenMs: number;
 
   constructor(tokenMs: number) {
@@ -117,7 +117,7 @@ class PacemakerRoom extends MachineRoom {
       machine.startDaemon();
     }
     await until('three members', 120_000, async () => {
-      const text = await this.#ask('crm_mon', '-1', '--output-as=xml');
+      const text = await this.#execOnAnyNode('crm_mon', '-1', '--output-as=xml');
       return text.match(/<node name="\S+" id="\d+" online="true"/g)?.length === count;
     });
   }
@@ -125,16 +125,16 @@ class PacemakerRoom extends MachineRoom {
   override async configure(text: string): Promise<void> {
     const file = join(this.directory, 'change.crm');
     writeFileSync(file, text);
-    await this.#ask('crm', '-F', 'configure', 'load', 'update', file);
+    await this.#execOnAnyNode('crm', '-F', 'configure', 'load', 'update', file);
   }
 
   /** Returns the part of the status that the database fixtures read. */
   override async status(): Promise<StatusReport> {
     const [text, idle] = await Promise.all([
-      this.#ask('crm_mon', '-1', '--output-as=xml', '--inactive'),
+      this.#execOnAnyNode('crm_mon', '-1', '--output-as=xml', '--inactive'),
       this.#isIdle(),
     ]);
-    const copies = [
+    const instances = [
       ...text.matchAll(/<resource id="([^":]+)[^>]* role="(\w+)"[^>]*?(?:\/>|>(.*?)<\/resource>)/gs),
     ]
       .map(([, id = '', role = '', inner = '']) => ({
@@ -143,8 +143,8 @@ class PacemakerRoom extends MachineRoom {
         node: /<node name="([^"]+)"/.exec(inner)?.[1],
       }))
       .filter((each) => each.node !== undefined);
-    const resources = [...new Set(copies.map(({ id }) => id))].map((id) => {
-      const own = copies.filter((each) => each.id === id);
+    const resources = [...new Set(instances.map(({ id }) => id))].map((id) => {
+      const own = instances.filter((each) => each.id === id);
       return { id, nodes: own.map(({ node }) => node), copies: own };
     });
     return { resources, transition: { state: idle ? 'idle' : 'running' } } as unknown as StatusReport;
@@ -155,12 +155,12 @@ class PacemakerRoom extends MachineRoom {
   }
 
   async #isIdle(): Promise<boolean> {
-    const [, controller = ''] = /: (\S+)\s*$/.exec(await this.#ask('crmadmin', '-D')) ?? [];
-    return (await this.#ask('crmadmin', '-S', controller)).includes('S_IDLE');
+    const [, controller = ''] = /: (\S+)\s*$/.exec(await this.#execOnAnyNode('crmadmin', '-D')) ?? [];
+    return (await this.#execOnAnyNode('crmadmin', '-S', controller)).includes('S_IDLE');
   }
 
   /** Runs a command on the first host on which it succeeds. */
-  async #ask(command: string, ...args: string[]): Promise<string> {
+  async #execOnAnyNode(command: string, ...args: string[]): Promise<string> {
     let last: unknown;
     for (const machine of this.machines.filter(({ poweredOn }) => poweredOn))
       try {
@@ -173,13 +173,13 @@ class PacemakerRoom extends MachineRoom {
 }
 
 /** A replicated database on three nodes under Pacemaker. */
-export class PacemakerDatabaseRoom extends DatabaseRoom {
-  declare readonly room: PacemakerRoom;
+export class PacemakerDatabaseCluster extends DatabaseCluster {
+  declare readonly room: PacemakerCluster;
 
   constructor(database: ReplicatedDatabase, tokenMs: number) {
     super(database);
     // The base class's cluster is never opened, so remove its directory.
     rmSync(this.room.directory, { recursive: true });
-    this.room = new PacemakerRoom(tokenMs);
+    this.room = new PacemakerCluster(tokenMs);
   }
 }

@@ -6,7 +6,7 @@
  */
 import { readFileSync } from 'node:fs';
 import { parseArgs } from 'node:util';
-import { MEASURED, type MeasuredKind, median, Trend } from '@holdfast/observe';
+import { type MeasuredKind, median, THRESHOLDS, Trend } from '@holdfast/observe';
 import { SeededRandom } from '@holdfast/simulator';
 
 const { values } = parseArgs({
@@ -50,13 +50,13 @@ function* minutes(kind: MeasuredKind, random: SeededRandom): Generator<number> {
 
 /** Counts the warnings raised on a healthy host whose usual value is the fraction `usual` of the limit. */
 function falseAlarms(kind: MeasuredKind, usual: number, seed: number, days: number): number {
-  const trend = new Trend(MEASURED[kind]);
+  const trend = new Trend(THRESHOLDS[kind]);
   const source = minutes(kind, new SeededRandom(seed));
   let alarms = 0;
   let isWarned = false;
   for (let minute = 0; minute < days * 24 * 60; minute++) {
     const found =
-      trend.take(measured(kind, usual, source.next().value ?? 1), minute * MINUTE_MS) !== undefined;
+      trend.add(measured(kind, usual, source.next().value ?? 1), minute * MINUTE_MS) !== undefined;
     if (found && !isWarned) alarms++;
     isWarned = found;
   }
@@ -64,20 +64,20 @@ function falseAlarms(kind: MeasuredKind, usual: number, seed: number, days: numb
 }
 
 /** Returns the minutes from the first warning until the limit is reached, or undefined if none came in time. */
-function lead(
+function leadTimeMinutes(
   kind: MeasuredKind,
   usual: number,
   seed: number,
   lastsMinutes: number,
   shape: 'line' | 'curve',
 ) {
-  const trend = new Trend(MEASURED[kind]);
+  const trend = new Trend(THRESHOLDS[kind]);
   const source = minutes(kind, new SeededRandom(seed));
   const healthy = 120;
   for (let minute = 0; minute < healthy + lastsMinutes; minute++) {
     const progress = Math.max(0, minute - healthy) / lastsMinutes;
     const grown = shape === 'line' ? usual + (1 - usual) * progress : usual ** (1 - progress);
-    const outlook = trend.take(measured(kind, grown, source.next().value ?? 1), minute * MINUTE_MS);
+    const outlook = trend.add(measured(kind, grown, source.next().value ?? 1), minute * MINUTE_MS);
     if (outlook) return minute < healthy ? undefined : healthy + lastsMinutes - minute;
   }
   return undefined;
@@ -91,12 +91,12 @@ console.log(`${recorded.length} recorded values; ${runs} machines of ${days} day
 console.log('\nfalse alarms a week, by the usual part of the limit');
 for (const kind of ['agent', 'write', 'memory', 'disk'] as const) {
   const usuals = kind === 'memory' || kind === 'disk' ? [0.5, 0.75, 0.9] : [0.01, 0.05, 0.1, 0.25, 0.4];
-  const told = usuals.map((usual) => {
+  const cells = usuals.map((usual) => {
     const alarms = seeds.map((seed) => falseAlarms(kind, usual, seed, days));
     const weekly = (alarms.reduce((sum, each) => sum + each, 0) / runs / days) * 7;
     return `${Math.round(usual * 100)} %: ${weekly.toFixed(2)}`;
   });
-  console.log(`  ${kind.padEnd(7)} ${told.join('   ')}`);
+  console.log(`  ${kind.padEnd(7)} ${cells.join('   ')}`);
 }
 console.log('\nminutes from the first warning to the limit: median, worst, and how many were warned of');
 for (const [kind, usual] of [
@@ -107,7 +107,7 @@ for (const [kind, usual] of [
 ] as const)
   for (const hours of [1, 6, 24, 7 * 24])
     for (const shape of ['line', 'curve'] as const) {
-      const found = seeds.map((seed) => lead(kind, usual, seed, hours * 60, shape));
+      const found = seeds.map((seed) => leadTimeMinutes(kind, usual, seed, hours * 60, shape));
       const warned = found.filter((each) => each !== undefined);
       const worst = warned.length > 0 ? Math.min(...warned) : 0;
       const name = `${kind} full in ${hours} h, ${shape}`;

@@ -22,9 +22,9 @@ const { values: flags } = parseArgs({
 
 /** Generates an idle cluster. It consists of plain objects, as the reports of real nodes do. */
 function steadyCluster(): ClusterInformation {
-  const folder = mkdtempSync(join(tmpdir(), 'holdfast-forecast-'));
+  const directory = mkdtempSync(join(tmpdir(), 'holdfast-forecast-'));
   try {
-    const file = join(folder, 'cluster.xml');
+    const file = join(directory, 'cluster.xml');
     const size = ['--nodes', flags.members, '--primitives', flags.resources];
     const made = spawnSync('python3', [GENERATOR, ...size, '--state', 'steady', '-o', file], {
       encoding: 'utf8',
@@ -32,12 +32,12 @@ function steadyCluster(): ClusterInformation {
     if (made.status !== 0) throw new Error(`the generator failed: ${made.stderr}`);
     return JSON.parse(JSON.stringify(parseCib(readFileSync(file))));
   } finally {
-    rmSync(folder, { recursive: true, force: true });
+    rmSync(directory, { recursive: true, force: true });
   }
 }
 
 /** Returns the state that the leader simulates for a node that is lost and fenced. */
-const ended = ({ id, name }: NodeState): NodeState => ({
+const asFenced = ({ id, name }: NodeState): NodeState => ({
   id,
   name,
   inCcm: 'false',
@@ -61,17 +61,17 @@ const thread = new PolicyThread({
   memoryMb: 512,
   logger: { log: ({ message }) => console.log(message) },
   onDone: () => answered(),
-  onForeseen: () => answered(),
-  onKept: () => undefined,
+  onForecast: () => answered(),
+  onInputPacked: () => undefined,
 });
 
 /** Returns the total time until the response, and how long sending the request blocked the event loop. */
-async function time(ask: () => void): Promise<{ readonly wholeMs: number; readonly mainMs: number }> {
+async function time(sendRequest: () => void): Promise<{ readonly wholeMs: number; readonly mainMs: number }> {
   const answer = new Promise<void>((resolve) => {
     answered = resolve;
   });
   const beganMs = performance.now();
-  ask();
+  sendRequest();
   const mainMs = performance.now() - beganMs;
   await answer;
   return { wholeMs: performance.now() - beganMs, mainMs };
@@ -80,8 +80,10 @@ async function time(ask: () => void): Promise<{ readonly wholeMs: number; readon
 const cluster = steadyCluster();
 const { nodes } = cluster.status;
 try {
-  const plan = await time(() => thread.compute(1, cluster));
-  console.log(`first plan: ${plan.wholeMs.toFixed(0)} ms, main loop ${plan.mainMs.toFixed(1)} ms`);
+  const transition = await time(() => thread.compute(1, cluster));
+  console.log(
+    `first plan: ${transition.wholeMs.toFixed(0)} ms, main loop ${transition.mainMs.toFixed(1)} ms`,
+  );
   const used = process.cpuUsage();
   const pieces: number[] = [];
   let wholeMs = 0;
@@ -89,7 +91,7 @@ try {
   for (const [at, member] of members.entries()) {
     const status = {
       ...cluster.status,
-      nodes: nodes.map((node) => (node === member ? ended(node) : node)),
+      nodes: nodes.map((node) => (node === member ? asFenced(node) : node)),
     };
     const question = await time(() => thread.foresee(at + 2, { ...cluster, status }, member.name));
     pieces.push(question.mainMs);

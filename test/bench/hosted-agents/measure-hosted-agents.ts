@@ -23,14 +23,14 @@ const { values: flags } = parseArgs({
   },
 });
 const monitors = Number(flags.monitors);
-const folder = mkdtempSync(join(tmpdir(), 'holdfast-hosted-'));
+const directory = mkdtempSync(join(tmpdir(), 'holdfast-hosted-'));
 const waiting = new Map<number, (rcCode: number) => void>();
 let nextRunId = 1;
 
 /** Runs one monitor. Every service's PID file names this process, since only the monitors matter. */
 function monitor({ agentRunner }: HostExecutor, resource: string, hosted: boolean): Promise<number> {
   const runId = nextRunId++;
-  const pidfile = join(folder, 'service.pid');
+  const pidfile = join(directory, 'service.pid');
   agentRunner.run({
     runId,
     class: 'ocf',
@@ -93,7 +93,7 @@ async function measure(executor: HostExecutor, hosted: boolean): Promise<number>
 const executor = createHostExecutor({
   logger: { log: () => {} },
   ocfFolders: [join(ROOT, 'resource-agents/dist/ocf')],
-  runFolder: join(folder, 'run'),
+  runFolder: join(directory, 'run'),
   spawnerPath: join(ROOT, 'packages/daemon/dist/bundle/spawner.mjs'),
 });
 try {
@@ -101,7 +101,7 @@ try {
     .replace(/^.*\) /, '')
     .split(' ')[19];
   const boot = readFileSync('/proc/sys/kernel/random/boot_id', 'utf8');
-  writeFileSync(join(folder, 'service.pid'), `${process.pid}\n${start} ${boot}`);
+  writeFileSync(join(directory, 'service.pid'), `${process.pid}\n${start} ${boot}`);
   await executor.agentRunner.start(
     ({ runId, rcCode }) => waiting.get(runId)?.(rcCode),
     () => undefined,
@@ -118,5 +118,5 @@ try {
   console.log(`hosted ones take ${((100 * sums.hosted) / sums.forked).toFixed(1)} % of the others' time`);
 } finally {
   await executor.agentRunner.stop();
-  rmSync(folder, { recursive: true, force: true });
+  rmSync(directory, { recursive: true, force: true });
 }

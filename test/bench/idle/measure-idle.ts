@@ -43,9 +43,9 @@ function threadsOf(pid: number): { readonly ranMs: number; readonly wakes: numbe
   let ranMs = 0;
   let wakes = 0;
   for (const thread of readdirSync(`/proc/${pid}/task`)) {
-    const folder = `/proc/${pid}/task/${thread}`;
-    ranMs += readNumber(`${folder}/schedstat`, /^(\d+)/) / 1e6;
-    wakes += readNumber(`${folder}/status`, /^voluntary_ctxt_switches:\s+(\d+)/m);
+    const directory = `/proc/${pid}/task/${thread}`;
+    ranMs += readNumber(`${directory}/schedstat`, /^(\d+)/) / 1e6;
+    wakes += readNumber(`${directory}/status`, /^voluntary_ctxt_switches:\s+(\d+)/m);
   }
   return { ranMs, wakes };
 }

@@ -10,21 +10,21 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { startLoopbackCluster } from '../../cluster/loopback-cluster.ts';
-import { loadProcessors, loseLeaders, writeExample } from '../../cluster/lost-leaders.ts';
+import { killLeaders, startCpuLoad, writeExample } from '../../cluster/lost-leaders.ts';
 
 const { values } = parseArgs({ options: { rounds: { type: 'string', default: '100' } } });
 const example = mkdtempSync(join(tmpdir(), 'holdfast-leaders-'));
 writeExample(example, ['n1', 'n2', 'n3', 'n4', 'n5']);
 const cluster = await startLoopbackCluster({ example, nodes: 5, httpPort: 18_490, restartDelayMs: 3000 });
-const relieve = loadProcessors();
+const stopLoad = startCpuLoad();
 try {
-  const { decidedMs, actedMs, interrupted } = await loseLeaders(cluster, Number(values.rounds), console.log);
+  const { decidedMs, actedMs, interrupted } = await killLeaders(cluster, Number(values.rounds), console.log);
   console.log(`decided: ${distribution(decidedMs)}`);
   console.log(`acted: ${distribution(actedMs)}`);
   console.log(`interrupted services: ${interrupted.join(', ') || 'none'}`);
   if (interrupted.length > 0) process.exitCode = 1;
 } finally {
-  relieve();
+  stopLoad();
   await cluster.stop();
   rmSync(example, { recursive: true, force: true });
 }

@@ -7,15 +7,15 @@
  *     [--database postgres|own-postgres|mariadb|own-mariadb] [--kills 20]
  */
 import { parseArgs } from 'node:util';
-import { DatabaseRoom } from '../../cluster/databases/database-room.ts';
+import { DatabaseCluster } from '../../cluster/databases/database-room.ts';
 import { mariadb } from '../../cluster/databases/mariadb.ts';
-import { ownMariadb } from '../../cluster/databases/own-mariadb.ts';
-import { ownPostgres } from '../../cluster/databases/own-postgres.ts';
+import { holdfastMariadb } from '../../cluster/databases/own-mariadb.ts';
+import { holdfastPostgres } from '../../cluster/databases/own-postgres.ts';
 import { postgres } from '../../cluster/databases/postgres.ts';
 import { WriteObserver } from '../../cluster/databases/write-observer.ts';
 
 /** The `own-` entries use Holdfast's agents, and the others use Debian's unmodified ones. */
-const DATABASES = { postgres, 'own-postgres': ownPostgres, mariadb, 'own-mariadb': ownMariadb };
+const DATABASES = { postgres, 'own-postgres': holdfastPostgres, mariadb, 'own-mariadb': holdfastMariadb };
 const { values } = parseArgs({
   options: {
     database: { type: 'string', default: 'postgres' },
@@ -25,10 +25,10 @@ const { values } = parseArgs({
 const database = DATABASES[values.database as keyof typeof DATABASES];
 if (!database) throw new Error(`--database is ${Object.keys(DATABASES).join(' or ')}`);
 
-const databases = new DatabaseRoom(database);
+const databases = new DatabaseCluster(database);
 const { room } = databases;
 const awayMs = { server: [] as number[], machine: [] as number[] };
-let promised = 0;
+let acknowledged = 0;
 let lost = 0;
 let observer: WriteObserver | undefined;
 try {
@@ -37,11 +37,11 @@ try {
   for (let kill = 1; kill <= Number(values.kills); kill++) {
     const victim = kill % 2 === 1 ? 'server' : 'machine';
     let where = '';
-    const view = await databases.under((promoted) => {
+    const view = await databases.underWriteLoad((promoted) => {
       where = promoted;
       return victim === 'server' ? databases.killServer(promoted) : room.powerOff(room.machine(promoted));
     });
-    promised += view.promised;
+    acknowledged += view.promised;
     lost += view.lost.length;
     awayMs[victim].push(view.awayMs);
     console.log(
@@ -60,7 +60,7 @@ try {
     );
   }
   console.log(
-    `${promised} writes acknowledged, ${lost} lost; two writable servers: ${overlaps.join(', ') || 'never'}`,
+    `${acknowledged} writes acknowledged, ${lost} lost; two writable servers: ${overlaps.join(', ') || 'never'}`,
   );
   if (lost > 0 || overlaps.length > 0) process.exitCode = 1;
 } catch (error) {

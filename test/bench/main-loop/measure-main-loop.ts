@@ -38,19 +38,19 @@ function measureSlices<T>(label: string, begin: () => Generator<void, T>): T {
   for (let round = 0; round < ROUNDS; round++) {
     const work = begin();
     let allMs = 0;
-    let mostMs = 0;
+    let maxMs = 0;
     slices = 0;
     for (let done: boolean | undefined = false; !done; slices++) {
       const before = process.cpuUsage();
       const step = work.next();
       const { user, system } = process.cpuUsage(before);
       allMs += (user + system) / 1000;
-      mostMs = Math.max(mostMs, (user + system) / 1000);
+      maxMs = Math.max(maxMs, (user + system) / 1000);
       done = step.done;
       if (step.done) result = step.value;
     }
     leastMs = Math.min(leastMs, allMs);
-    longestMs = Math.min(longestMs, mostMs);
+    longestMs = Math.min(longestMs, maxMs);
   }
   console.log(
     `  ${label.padEnd(52)} ${leastMs.toFixed(1).padStart(7)} ms in ${slices} slices, longest ${longestMs.toFixed(1)} ms`,

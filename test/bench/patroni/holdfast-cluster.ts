@@ -1,13 +1,13 @@
-import { DatabaseRoom } from '../../cluster/databases/database-room.ts';
-import { ownPostgres } from '../../cluster/databases/own-postgres.ts';
+import { DatabaseCluster } from '../../cluster/databases/database-room.ts';
+import { holdfastPostgres } from '../../cluster/databases/own-postgres.ts';
 import type { Machine } from '../../cluster/namespaces/machine.ts';
-import { roomConfiguration } from '../../cluster/namespaces/machine-room.ts';
+import { baseConfiguration } from '../../cluster/namespaces/machine-room.ts';
 import type { ManagedCluster } from './managed-cluster.ts';
 
 /** PostgreSQL under Holdfast, configured as in docs/databases.md, with fencing and without a virtual IP. */
 export class HoldfastCluster implements ManagedCluster {
   readonly name = 'Holdfast';
-  readonly #databases = new DatabaseRoom(ownPostgres);
+  readonly #databases = new DatabaseCluster(holdfastPostgres);
   readonly #room = this.#databases.room;
   readonly network = this.#room.network;
   readonly nodes = this.#room.machines;
@@ -24,9 +24,9 @@ export class HoldfastCluster implements ManagedCluster {
   async open(): Promise<void> {
     const detectionTimeoutMs = this.#detectionTimeoutMs;
     await this.#room.open(3, { detectionTimeoutMs, heartbeatIntervalMs: Math.floor(detectionTimeoutMs / 5) });
-    await ownPostgres.prepare(this.#room);
+    await holdfastPostgres.prepare(this.#room);
     // Patroni moves no virtual IP, and the client needs none because it finds the primary by itself.
-    const statements = `${roomConfiguration(this.#room)}${ownPostgres.configuration}`.split('\n');
+    const statements = `${baseConfiguration(this.#room)}${holdfastPostgres.configuration}`.split('\n');
     await this.#room.configure(statements.filter((each) => !/\bvip\b/.test(each)).join('\n'));
     this.#room.observer?.stop();
   }

@@ -14,16 +14,16 @@ interface Block {
 }
 
 const BLOCK_MS = 1000;
-const [, script = '', file = '', blocks = '12', ...folders] = process.argv;
+const [, script = '', file = '', blocks = '12', ...directories] = process.argv;
 
 function cpuMs(): number {
   const { user, system } = process.cpuUsage();
   return (user + system) / 1000;
 }
 
-async function answerTurns(folder: string): Promise<void> {
-  const { parseCib } = await import(`${folder}/packages/formats/src/index.ts`);
-  const { computeTransition } = await import(`${folder}/packages/policy-engine/src/index.ts`);
+async function runWorker(directory: string): Promise<void> {
+  const { parseCib } = await import(`${directory}/packages/formats/src/index.ts`);
+  const { computeTransition } = await import(`${directory}/packages/policy-engine/src/index.ts`);
   process.on('message', () => {
     const start = cpuMs();
     let rounds = 0;
@@ -40,17 +40,20 @@ async function answerTurns(folder: string): Promise<void> {
   process.send?.('ready');
 }
 
-async function start(folder: string): Promise<ChildProcess> {
+async function start(directory: string): Promise<ChildProcess> {
   const execArgv = ['--max-old-space-size=512', '--no-warnings', '--conditions=source'];
-  const child = fork(script, [file, blocks, folder], { execArgv, env: { ...process.env, TURNS: 'taken' } });
+  const child = fork(script, [file, blocks, directory], {
+    execArgv,
+    env: { ...process.env, TURNS: 'taken' },
+  });
   child.once('exit', (code) => {
-    if (code !== 0) throw new Error(`the process of ${folder} ended`);
+    if (code !== 0) throw new Error(`the process of ${directory} ended`);
   });
   await once(child, 'message');
   return child;
 }
 
-async function takeTurn(child: ChildProcess): Promise<Block> {
+async function runBlock(child: ChildProcess): Promise<Block> {
   child.send('go');
   const [block] = await once(child, 'message');
   return block;
@@ -61,23 +64,23 @@ function median(values: readonly number[]): number {
 }
 
 async function compare(): Promise<void> {
-  const children = await Promise.all(folders.map(start));
-  const taken: Block[][] = folders.map(() => []);
+  const children = await Promise.all(directories.map(start));
+  const taken: Block[][] = directories.map(() => []);
   for (let block = 0; block < Number(blocks); block++)
-    for (const [index, child] of children.entries()) taken[index]?.push(await takeTurn(child));
+    for (const [index, child] of children.entries()) taken[index]?.push(await runBlock(child));
   for (const child of children) child.disconnect();
   const warm = taken.map((list) => list.slice(Math.floor(list.length / 3)));
-  for (const [index, folder] of folders.entries()) {
+  for (const [index, directory] of directories.entries()) {
     const list = warm[index] ?? [];
     const ratios = list.map(({ all }, turn) => all / (warm[0]?.[turn]?.all ?? Number.NaN));
     const all = list.map((block) => block.all);
     const reading = median(list.map((block) => block.reading));
     const times = `best ${Math.min(...all).toFixed(0)} ms, median ${median(all).toFixed(0)} ms`;
     console.log(
-      `${folder}: ${times}, reading ${reading.toFixed(0)} ms, ${median(ratios).toFixed(2)} of the first`,
+      `${directory}: ${times}, reading ${reading.toFixed(0)} ms, ${median(ratios).toFixed(2)} of the first`,
     );
   }
 }
 
-if (process.env['TURNS'] === 'taken') await answerTurns(folders[0] ?? '');
+if (process.env['TURNS'] === 'taken') await runWorker(directories[0] ?? '');
 else await compare();

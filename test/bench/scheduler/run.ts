@@ -6,12 +6,12 @@
 import { existsSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
-import { REFERENCE_SIMULATOR } from '../../conformance/scheduler/fuzz/reference-simulator.ts';
+import { CRM_SIMULATE } from '../../conformance/scheduler/fuzz/reference-simulator.ts';
 import { generate, missing, SIZES, type Size, STATES, type State } from './clusters.ts';
 import { type Measured, measureCommand, measureRepeated, measureWarm } from './measure.ts';
 
-const words = process.argv.slice(2);
-const option = (name: string): string | undefined => words[words.indexOf(name) + 1 || words.length];
+const cliArgs = process.argv.slice(2);
+const option = (name: string): string | undefined => cliArgs[cliArgs.indexOf(name) + 1 || cliArgs.length];
 const limitSeconds = Number(option('--limit') ?? 120);
 const only = option('--only');
 const last = option('--up-to') ?? only;
@@ -29,14 +29,14 @@ function nameOf({ nodes, resources }: Size): string {
   return `${nodes}x${resources}`;
 }
 
-function measure(size: Size, state: State, folder: string): Row {
-  const file = join(folder, 'cluster.xml');
+function measure(size: Size, state: State, directory: string): Row {
+  const file = join(directory, 'cluster.xml');
   generate(size, state, file);
   const args = ['-R', '-Q', '-x', file];
   return {
     size,
     state,
-    reference: measureRepeated([REFERENCE_SIMULATOR, ...args], limitSeconds),
+    reference: measureRepeated([CRM_SIMULATE, ...args], limitSeconds),
     warm: measureWarm(file, size),
     cold: existsSync(COMMAND) ? measureCommand([COMMAND, ...args], 120) : undefined,
   };
@@ -78,7 +78,7 @@ function main(): void {
     console.log(`skipped: ${reason}`);
     return;
   }
-  const folder = mkdtempSync(join(tmpdir(), 'scheduler-bench-'));
+  const directory = mkdtempSync(join(tmpdir(), 'scheduler-bench-'));
   const rows: Row[] = [];
   console.log(
     '| cluster | state | reference, s | warm, s | ratio | cold, s | reference, MB | warm, MB | target |',
@@ -88,18 +88,18 @@ function main(): void {
     for (const size of SIZES) {
       if (only !== undefined && nameOf(size) !== only) continue;
       for (const state of STATES) {
-        const row = measure(size, state, folder);
+        const row = measure(size, state, directory);
         rows.push(row);
         console.log(show(row));
       }
       if (nameOf(size) === last) break;
     }
   } finally {
-    rmSync(folder, { recursive: true, force: true });
+    rmSync(directory, { recursive: true, force: true });
   }
   if (rows.length === 0) throw new Error(`there is no size ${only}: ${SIZES.map(nameOf).join(', ')}`);
   for (const state of STATES) console.log(`growth exponent, ${state}: ${growth(rows, state)} (at most 1.3)`);
-  if (words.includes('--check') && rows.some((row) => verdict(row).startsWith('missed')))
+  if (cliArgs.includes('--check') && rows.some((row) => verdict(row).startsWith('missed')))
     process.exitCode = 1;
 }
 

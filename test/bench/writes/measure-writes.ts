@@ -54,7 +54,7 @@ function writeOnce(socketPath: string, agent: Agent, text: string): Promise<void
 }
 
 /** Returns the user plus system CPU seconds of a process so far. */
-function processorSeconds(pid: number): number {
+function cpuSeconds(pid: number): number {
   const fields = readFileSync(`/proc/${pid}/stat`, 'utf8')
     .replace(/^.*\) /, '')
     .split(' ');
@@ -62,7 +62,7 @@ function processorSeconds(pid: number): number {
 }
 
 async function measure(leader: DevMember, pids: readonly number[], clients: number, writes: number) {
-  const before = pids.map(processorSeconds);
+  const before = pids.map(cpuSeconds);
   const beganMs = performance.now();
   const latenciesMs: number[] = [];
   await Promise.all(
@@ -77,7 +77,7 @@ async function measure(leader: DevMember, pids: readonly number[], clients: numb
     }),
   );
   const seconds = (performance.now() - beganMs) / 1000;
-  const spent = pids.map((pid, at) => processorSeconds(pid) - before[at]!);
+  const spent = pids.map((pid, at) => cpuSeconds(pid) - before[at]!);
   latenciesMs.sort((a, b) => a - b);
   const per = (value: number) => ((value / latenciesMs.length) * 1000).toFixed(2);
   console.log(

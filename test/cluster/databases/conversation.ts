@@ -1,11 +1,11 @@
 import type { ChildProcess } from 'node:child_process';
 
 /** Time without a response after which the client program is restarted. Milliseconds. */
-const SILENCE_MS = 1500;
+const RESPONSE_TIMEOUT_MS = 1500;
 /** Delay between the exit of a client program and the start of the next. Milliseconds. */
 const RETRY_MS = 100;
 
-export interface ConversationOptions {
+export interface ReconnectingClientOptions {
   /** Starts a client program that reads statements and prints their results. */
   readonly start: () => ChildProcess;
   readonly statement: () => string;
@@ -15,7 +15,7 @@ export interface ConversationOptions {
    * Handles a response. `client` is the sequence number of the client program. Returns false if the response is
    * invalid, which restarts the program.
    */
-  readonly hear: (answer: string, client: number) => boolean;
+  readonly onResponse: (answer: string, client: number) => boolean;
   /** Delay between a response and the next statement. Milliseconds. */
   readonly pauseMs: number;
   /** Timeout for the first response of a client program. Milliseconds. @default `timeoutMs` */
@@ -25,15 +25,15 @@ export interface ConversationOptions {
 }
 
 /** A database client that sends one statement after another until stopped, and reconnects on failure. */
-export class Conversation {
-  readonly #options: ConversationOptions;
+export class ReconnectingClient {
+  readonly #options: ReconnectingClientOptions;
   #child: ChildProcess | undefined;
   #clients = 0;
   #stopped = false;
 
-  constructor(options: ConversationOptions) {
+  constructor(options: ReconnectingClientOptions) {
     this.#options = options;
-    this.#begin();
+    this.#connect();
   }
 
   stop(): void {
@@ -41,11 +41,11 @@ export class Conversation {
     this.#child?.kill('SIGKILL');
   }
 
-  #begin(): void {
+  #connect(): void {
     if (this.#stopped) return;
-    const again = () => setTimeout(() => this.#begin(), RETRY_MS);
+    const again = () => setTimeout(() => this.#connect(), RETRY_MS);
     try {
-      const { start, timeoutMs = SILENCE_MS, startMs = timeoutMs } = this.#options;
+      const { start, timeoutMs = RESPONSE_TIMEOUT_MS, startMs = timeoutMs } = this.#options;
       const child = start();
       this.#child = child;
       this.#clients++;
@@ -66,9 +66,9 @@ export class Conversation {
   }
 
   #listen(child: ChildProcess, onAnswer: () => void): void {
-    const { statement, answerLines, hear, pauseMs } = this.#options;
+    const { statement, answerLines, onResponse, pauseMs } = this.#options;
     const client = this.#clients;
-    const ask = () => child.stdin?.write(`${statement()}\n`);
+    const sendStatement = () => child.stdin?.write(`${statement()}\n`);
     let text = '';
     child.stdout?.on('data', (data) => {
       text += data;
@@ -76,9 +76,9 @@ export class Conversation {
       if (lines.length <= answerLines) return;
       text = '';
       onAnswer();
-      if (hear(lines.slice(0, answerLines).join(' '), client)) setTimeout(ask, pauseMs);
+      if (onResponse(lines.slice(0, answerLines).join(' '), client)) setTimeout(sendStatement, pauseMs);
       else child.kill('SIGKILL');
     });
-    ask();
+    sendStatement();
   }
 }

@@ -1,6 +1,6 @@
-import { MachineRoom, roomConfiguration, VIRTUAL_ADDRESS } from '../namespaces/machine-room.ts';
+import { baseConfiguration, NamespaceCluster, VIRTUAL_IP } from '../namespaces/machine-room.ts';
 import { pause, until } from '../namespaces/run-command.ts';
-import { Conversation } from './conversation.ts';
+import { ReconnectingClient } from './conversation.ts';
 import type { ReplicatedDatabase } from './replicated-database.ts';
 
 /** Number of concurrent writing clients. */
@@ -15,14 +15,14 @@ const DEFAULT_RECOVERY_MS = 120_000;
 const ONE_PROMOTED = ['Promoted', 'Unpromoted', 'Unpromoted'];
 
 /** A commit that the database has acknowledged. */
-export interface PromisedWrite {
+export interface AcknowledgedWrite {
   readonly value: number;
   /** Epoch milliseconds. */
   readonly atMs: number;
 }
 
 /** The effect of an event on clients that write continuously. */
-export interface WritersView {
+export interface WriteLoadResult {
   /** Values that were acknowledged but are missing afterwards. */
   readonly lost: readonly number[];
   /** Number of acknowledged writes. */
@@ -32,8 +32,8 @@ export interface WritersView {
 }
 
 /** Three nodes with a replicated database and a virtual IP that follows the promoted instance. */
-export class DatabaseRoom {
-  readonly room = new MachineRoom();
+export class DatabaseCluster {
+  readonly room = new NamespaceCluster();
   readonly database: ReplicatedDatabase;
   #lastValue = 0;
 
@@ -45,7 +45,7 @@ export class DatabaseRoom {
   async open(settings: Readonly<Record<string, unknown>> = {}): Promise<void> {
     await this.room.open(3, settings);
     await this.database.prepare(this.room);
-    await this.room.configure(`${roomConfiguration(this.room)}${this.database.configuration}`);
+    await this.room.configure(`${baseConfiguration(this.room)}${this.database.configuration}`);
   }
 
   close(): Promise<void> {
@@ -55,10 +55,10 @@ export class DatabaseRoom {
   /** Returns the role of the database instance on each node. */
   async roles(): Promise<ReadonlyMap<string, string>> {
     const { resources } = await this.room.status();
-    const copies = resources
+    const instances = resources
       .filter(({ id }) => id === this.database.resource)
       .flatMap((each) => each.copies ?? []);
-    return new Map(copies.map(({ node, role }) => [node, role]));
+    return new Map(instances.map(({ node, role }) => [node, role]));
   }
 
   /** Timeout for starting or stopping the database instances. Milliseconds. */
@@ -67,13 +67,13 @@ export class DatabaseRoom {
   }
 
   /** The roles of the instances in a healthy cluster. */
-  get wanted(): readonly string[] {
+  get expectedRoles(): readonly string[] {
     return this.database.copies ?? ONE_PROMOTED;
   }
 
   /** Returns the primary's node or, if all instances have the same role, the node with the virtual IP. */
   async promoted(): Promise<string | undefined> {
-    const [first, ...others] = this.wanted;
+    const [first, ...others] = this.expectedRoles;
     const candidates = [...(await this.roles())].filter(([, role]) => role === first).map(([node]) => node);
     if (!others.includes(first ?? '')) return candidates[0];
     const holder = await this.room.holderOf('vip');
@@ -84,24 +84,26 @@ export class DatabaseRoom {
   async ready(): Promise<string> {
     return until('a promoted copy and one that may follow it', this.recoveryMs, async () => {
       const promoted = await this.promoted();
-      return promoted !== undefined && (await this.database.hasHeir(this.room, promoted)) && promoted;
+      return (
+        promoted !== undefined && (await this.database.hasPromotableReplica(this.room, promoted)) && promoted
+      );
     });
   }
 
   /** Runs a statement on the primary from the client network, through the virtual IP. */
-  ask(statement: string): Promise<string> {
-    const client = this.database.client(VIRTUAL_ADDRESS);
+  queryPrimary(statement: string): Promise<string> {
+    const client = this.database.client(VIRTUAL_IP);
     return this.room.network.run('sh', '-c', 'printf "%s\\n" "$0" | "$@"', statement, ...client);
   }
 
   /** Runs `event` on the primary while clients write, and waits until writes succeed again. */
-  async under(event: (promoted: string) => Promise<unknown>): Promise<WritersView> {
+  async underWriteLoad(event: (promoted: string) => Promise<unknown>): Promise<WriteLoadResult> {
     const promoted = await this.ready();
     await until('an empty table', this.recoveryMs, async () => {
-      await this.ask(this.database.empty);
+      await this.queryPrimary(this.database.empty);
       return true;
     });
-    const writes: PromisedWrite[] = [];
+    const writes: AcknowledgedWrite[] = [];
     const writers = Array.from({ length: WRITERS }, () => this.startWriter(writes));
     try {
       await until('writes', 60_000, () => writes.length > ENOUGH_WRITES);
@@ -111,7 +113,7 @@ export class DatabaseRoom {
       const after = writes.length;
       await until('writes afterwards', this.recoveryMs, () => writes.length > after + ENOUGH_WRITES);
       const made = writes.slice();
-      const kept = new Set((await this.ask(this.database.readAll)).trim().split(/\s+/).map(Number));
+      const kept = new Set((await this.queryPrimary(this.database.readAll)).trim().split(/\s+/).map(Number));
       const pauses = made.slice(before).map(({ atMs }, at, all) => atMs - (all[at - 1]?.atMs ?? atMs));
       return {
         lost: made.map(({ value }) => value).filter((value) => !kept.has(value)),
@@ -140,24 +142,24 @@ export class DatabaseRoom {
     await this.database.repair?.(this.room, name);
     await until('all copies', this.recoveryMs, async () => {
       const roles = [...(await this.roles()).values()].filter((role) => role !== 'Stopped');
-      return roles.sort().join() === this.wanted.toSorted().join();
+      return roles.sort().join() === this.expectedRoles.toSorted().join();
     });
   }
 
   /** Starts a client that writes to the virtual IP and appends each acknowledged commit to `writes`. */
-  startWriter(writes: PromisedWrite[], pauseMs = WRITE_PAUSE_MS, timeoutMs?: number): Conversation {
+  startWriter(writes: AcknowledgedWrite[], pauseMs = WRITE_PAUSE_MS, timeoutMs?: number): ReconnectingClient {
     const { client, clientStartMs, write } = this.database;
     let value = 0;
-    return new Conversation({
-      start: () => this.room.network.converse(...client(VIRTUAL_ADDRESS)),
+    return new ReconnectingClient({
+      start: () => this.room.network.spawnInteractive(...client(VIRTUAL_IP)),
       statement: () => {
         this.#lastValue++;
         value = this.#lastValue;
         return write.statement(value);
       },
       answerLines: write.answerLines,
-      hear: (answer) => {
-        if (!write.isPromise(answer)) return false;
+      onResponse: (answer) => {
+        if (!write.isAcknowledged(answer)) return false;
         writes.push({ value, atMs: Date.now() });
         return true;
       },

@@ -52,7 +52,7 @@ wsrep_sst_method = rsync\nwsrep_node_name = ${name}\nwsrep_node_address = ${addr
     }
   },
   readAll: 'set session wsrep_sync_wait = 1; select value from written;',
-  hasHeir: async (room, promoted) => {
+  hasPromotableReplica: async (room, promoted) => {
     const statement = "show status like 'wsrep_cluster_size'";
     const answer = await room.machine(promoted).exec('mariadb', '-sN', `-S${SOCKET}`, '-e', statement);
     return /^wsrep_cluster_size\t3$/m.test(answer);

@@ -1,9 +1,9 @@
 import { existsSync } from 'node:fs';
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
-import type { MachineRoom } from '../namespaces/machine-room.ts';
-import { noNamespaces } from '../namespaces/no-namespaces.ts';
+import type { NamespaceCluster } from '../namespaces/machine-room.ts';
+import { namespacesSkipReason } from '../namespaces/no-namespaces.ts';
 import { until } from '../namespaces/run-command.ts';
-import { DatabaseRoom } from './database-room.ts';
+import { DatabaseCluster } from './database-room.ts';
 import type { ReplicatedDatabase } from './replicated-database.ts';
 import { WriteObserver } from './write-observer.ts';
 
@@ -26,11 +26,11 @@ export interface DatabaseCase {
   /** The events tested in every run. HOLDFAST_EVENTS=all tests all. @default all except `daemons` */
   readonly events?: readonly DatabaseEvent[];
   /** Makes the failover harder, for example by delaying a replica, just before the server is killed. */
-  readonly handicap?: (room: MachineRoom, promoted: string) => Promise<void>;
+  readonly handicap?: (room: NamespaceCluster, promoted: string) => Promise<void>;
 }
 
 /** Defines tests that take a database through failures and a switchover while clients write. */
-export function keepsPromises(
+export function testDurability(
   name: string,
   { database, needs, events = USUAL, handicap }: DatabaseCase,
 ): void {
@@ -38,17 +38,17 @@ export function keepsPromises(
   const isLeftOut = (event: DatabaseEvent) =>
     process.env.HOLDFAST_EVENTS !== 'all' && !events.includes(event);
   const reason =
-    noNamespaces() ??
+    namespacesSkipReason() ??
     (missing === undefined ? undefined : `${missing} is not installed`) ??
     (EVENTS.every(isLeftOut) ? 'it takes minutes (npm run test:soak)' : undefined);
   if (reason) console.warn(`${name}: skipped, ${reason}`);
 
   describe.skipIf(reason)(`${name} under continuous writes`, () => {
-    let databases: DatabaseRoom;
+    let databases: DatabaseCluster;
     let observer: WriteObserver | undefined;
 
     beforeAll(async () => {
-      databases = new DatabaseRoom(database);
+      databases = new DatabaseCluster(database);
       await databases.open();
       if (database.writable) observer = new WriteObserver(databases.room.machines, database);
     }, 180_000);
@@ -74,18 +74,18 @@ export function keepsPromises(
         const { room } = databases;
         let first = '';
         let pid = '';
-        const { lost } = await databases.under(async (promoted) => {
+        const { lost } = await databases.underWriteLoad(async (promoted) => {
           first = promoted;
           pid = await databases.serverPid(promoted);
           await Promise.all(room.machines.map((machine) => machine.signalDaemon('KILL')));
-          await until('a write', 20_000, () => databases.ask(database.write.statement(0)));
+          await until('a write', 20_000, () => databases.queryPrimary(database.write.statement(0)));
           for (const machine of room.machines) machine.startDaemon();
-          for (const machine of room.machines) await machine.answering(60_000);
+          for (const machine of room.machines) await machine.awaitDaemon(60_000);
           expect(await databases.ready()).toBe(promoted);
         });
         expect(lost).toEqual([]);
         expect(await databases.serverPid(first)).toBe(pid);
-        expect(room.power.orders).toEqual([]);
+        expect(room.power.executed).toEqual([]);
         expectNoSecondWriter();
       },
       LONGEST_MS,
@@ -95,7 +95,7 @@ export function keepsPromises(
       "keeps every acknowledged write when the primary's server is killed",
       async () => {
         let first = '';
-        const { lost } = await databases.under(async (promoted) => {
+        const { lost } = await databases.underWriteLoad(async (promoted) => {
           first = promoted;
           await handicap?.(databases.room, promoted);
           await databases.killServer(promoted);
@@ -113,14 +113,14 @@ export function keepsPromises(
       async () => {
         const { room } = databases;
         let first = '';
-        const { lost } = await databases.under(async (promoted) => {
+        const { lost } = await databases.underWriteLoad(async (promoted) => {
           first = promoted;
           await room.powerOff(room.machine(promoted));
           database.afterPowerLoss?.(room.machine(promoted));
         });
         expect(lost).toEqual([]);
         await databases.repair(first);
-        expect((await databases.roles()).get(first)).toBe(databases.wanted.at(-1));
+        expect((await databases.roles()).get(first)).toBe(databases.expectedRoles.at(-1));
         expectNoSecondWriter();
       },
       LONGEST_MS,
@@ -131,7 +131,7 @@ export function keepsPromises(
       async () => {
         const { room } = databases;
         let first = '';
-        const { lost } = await databases.under(async (promoted) => {
+        const { lost } = await databases.underWriteLoad(async (promoted) => {
           first = promoted;
           await room.machine(promoted).holdfast(`node standby ${promoted}`);
           await until('another promoted copy', 90_000, async () => {

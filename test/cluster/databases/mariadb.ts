@@ -1,8 +1,8 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { MachineRoom } from '../namespaces/machine-room.ts';
+import type { NamespaceCluster } from '../namespaces/machine-room.ts';
 import { pause, run } from '../namespaces/run-command.ts';
-import { replaceCopy } from './replace-copy.ts';
+import { rebuildReplica } from './replace-copy.ts';
 import type { ReplicatedDatabase } from './replicated-database.ts';
 
 export const SOCKET = '/run/mysqld/mysqld.sock';
@@ -47,7 +47,7 @@ for second in $(seq 60); do mariadb -S ${SOCKET} -e 'select 1' > /dev/null 2>&1 
 mariadb -S ${SOCKET} -e "$0" && mariadb-admin -S ${SOCKET} shutdown && wait`;
 
 /** Stops one replica from receiving the newest writes, as a slow network would. The other still gets them. */
-export async function holdBack({ machines }: MachineRoom, promoted: string): Promise<void> {
+export async function stallReplica({ machines }: NamespaceCluster, promoted: string): Promise<void> {
   const [replica] = machines.filter(({ name }) => name !== promoted);
   await replica?.exec('mariadb', `-S${SOCKET}`, '-e', 'stop slave io_thread');
   await pause(HELD_BACK_MS);
@@ -82,12 +82,12 @@ order primary-first inf: dbs:promote vip:start
   write: {
     statement: (value) => `insert into written values (${value}); select ${value};`,
     answerLines: 1,
-    isPromise: (answer) => /^\d+$/.test(answer),
+    isAcknowledged: (answer) => /^\d+$/.test(answer),
   },
   readAll: 'select value from written;',
   writable: 'select round(unix_timestamp(sysdate(6)) * 1000), 1 - @@global.read_only;',
   serverPid: 'cat /run/mysqld/mysqld.pid',
-  hasHeir: async (room, promoted) => {
+  hasPromotableReplica: async (room, promoted) => {
     const statement = "show status like 'rpl_semi_sync_master_clients'";
     const answer = await room.machine(promoted).exec('mariadb', '-sN', `-S${SOCKET}`, '-e', statement);
     return Number(answer.trim().split(/\s+/)[1]) === room.machines.length - 1;
@@ -99,6 +99,6 @@ order primary-first inf: dbs:promote vip:start
     // A replica with unacknowledged transactions cannot follow the primary. Reset it to the initial data; the primary's
     // binary log has all later changes.
     const script = '! pidof mariadbd && rm -rf /srv/mysql && cp -a /srv/first /srv/mysql';
-    await replaceCopy(room, name, { resource: 'db', script });
+    await rebuildReplica(room, name, { resource: 'db', script });
   },
 };

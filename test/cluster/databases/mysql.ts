@@ -1,7 +1,7 @@
 import { appendFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { MachineRoom } from '../namespaces/machine-room.ts';
-import { forgetFailures } from './forget-failures.ts';
+import type { NamespaceCluster } from '../namespaces/machine-room.ts';
+import { cleanupResource } from './forget-failures.ts';
 import { mariadb, SOCKET } from './mariadb.ts';
 import type { ReplicatedDatabase } from './replicated-database.ts';
 
@@ -19,14 +19,14 @@ rpl_semi_sync_master_wait_no_slave = OFF
 `;
 
 /** Blocks the replica from applying changes for some seconds, as a long query would. It still receives them. */
-const HOLD_UP = `
+const BLOCK_APPLY = `
 mariadb -S${SOCKET} -e 'lock table app.written read; select sleep(6)' > /dev/null 2>&1 &
 sleep 0.5`;
 
 /** Makes the replica lag behind the changes that it has acknowledged. */
-export async function holdUp({ machines }: MachineRoom, promoted: string): Promise<void> {
+export async function delayApply({ machines }: NamespaceCluster, promoted: string): Promise<void> {
   const replica = machines.slice(0, 2).find(({ name }) => name !== promoted);
-  await replica?.script(HOLD_UP);
+  await replica?.script(BLOCK_APPLY);
 }
 
 /** MariaDB on two nodes with the unmodified `mysql` agent, which replicates by binary log position. */
@@ -47,8 +47,8 @@ order primary-first inf: dbs:promote vip:start
     await mariadb.prepare(room);
     for (const { disk } of room.machines) appendFileSync(join(disk, 'my.cnf'), SEMI_SYNCHRONOUS);
   },
-  repair: (room, name) => forgetFailures(room.machine(name), 'db'),
-  hasHeir: async (room, promoted) => {
+  repair: (room, name) => cleanupResource(room.machine(name), 'db'),
+  hasPromotableReplica: async (room, promoted) => {
     const statement = "show status where variable_name like 'rpl_semi_sync_master_%'";
     const answer = await room.machine(promoted).exec('mariadb', '-sN', `-S${SOCKET}`, '-e', statement);
     return (

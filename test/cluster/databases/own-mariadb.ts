@@ -1,6 +1,6 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { MachineRoom } from '../namespaces/machine-room.ts';
+import type { NamespaceCluster } from '../namespaces/machine-room.ts';
 import { mariadb } from './mariadb.ts';
 import type { ReplicatedDatabase } from './replicated-database.ts';
 
@@ -18,10 +18,10 @@ create database if not exists app; create table if not exists app.written (value
 const { repair: _, ...common } = mariadb;
 
 /** The clusters in which the clients' table and user have been created. */
-const prepared = new WeakSet<MachineRoom>();
+const prepared = new WeakSet<NamespaceCluster>();
 
 /** MariaDB with `ocf:holdfast:mariadb`, which builds the replicas itself. */
-export const ownMariadb: ReplicatedDatabase = {
+export const holdfastMariadb: ReplicatedDatabase = {
   ...common,
   configuration: `
 primitive db ocf:holdfast:mariadb params datadir=/srv/mysql replication_password=replicates address=10.77.0. \
@@ -34,7 +34,7 @@ order primary-first inf: dbs:promote vip:start
   prepare: async ({ machines }) => {
     for (const { disk } of machines) writeFileSync(join(disk, 'my.cnf'), SETTINGS);
   },
-  hasHeir: async (room, promoted) => {
+  hasPromotableReplica: async (room, promoted) => {
     const machine = room.machine(promoted);
     const ask = (statement: string) =>
       machine.exec('mariadb', '-sN', '-S/run/mysqld/mysqld.sock', '-e', statement);

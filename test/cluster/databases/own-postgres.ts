@@ -8,7 +8,7 @@ const { repair: _byHand, ...shared } = postgres;
 const BINDIR = process.env.HOLDFAST_POSTGRES ? `bindir=${PROGRAMS}` : '';
 
 /** PostgreSQL with `ocf:holdfast:postgres`. One node has data, and the agent builds the standbys itself. */
-export const ownPostgres: ReplicatedDatabase = {
+export const holdfastPostgres: ReplicatedDatabase = {
   ...shared,
   configuration: `
 primitive pg ocf:holdfast:postgres params pgdata=/srv/pg/data ${BINDIR} \
@@ -18,7 +18,7 @@ clone pgs pg meta promotable=true notify=true
 colocation address-with-primary inf: vip pgs:Promoted
 order primary-first inf: pgs:promote vip:start
 `,
-  hasHeir: async (room, promoted) => {
+  hasPromotableReplica: async (room, promoted) => {
     // A standby has every commit once the replication record shows that commits wait for it.
     const command = join(room.machine(promoted).options.directory, 'state/commands/crm_attribute');
     const asks = `${command} -t crm_config -s replication-of-pg -n replication-of-pg -G -q 2> /dev/null || true`;

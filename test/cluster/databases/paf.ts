@@ -1,9 +1,9 @@
 import { chmodSync, existsSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { VIRTUAL_ADDRESS } from '../namespaces/machine-room.ts';
+import { VIRTUAL_IP } from '../namespaces/machine-room.ts';
 import { until } from '../namespaces/run-command.ts';
 import { PROGRAMS, postgres } from './postgres.ts';
-import { replaceCopy } from './replace-copy.ts';
+import { rebuildReplica } from './replace-copy.ts';
 import type { ReplicatedDatabase } from './replicated-database.ts';
 
 /** Per-node settings. They are kept outside the data directory, which is copied between nodes. */
@@ -11,7 +11,7 @@ const OWN_SETTINGS = '/srv/own.conf';
 /** Prevents a standby from replicating from itself once the virtual IP has moved to its node. */
 const NOT_ITSELF = `sed -i '1i host replication all samehost reject' /srv/pg/data/pg_hba.conf`;
 
-const CLIENT = postgres.client(VIRTUAL_ADDRESS);
+const CLIENT = postgres.client(VIRTUAL_IP);
 /** Time allowed for an intact instance to recover by itself on a busy host. Milliseconds. */
 const RETURN_MS = 90_000;
 
@@ -31,7 +31,7 @@ order demoted-first inf: pgs:demote vip:stop symmetrical=false
     // The agent writes its queries to files in the state directory, which the server's user must read.
     chmodSync(room.directory, 0o755);
     for (const { disk, name } of room.machines) {
-      const follows = `host=${VIRTUAL_ADDRESS} user=postgres connect_timeout=2 application_name=${name}`;
+      const follows = `host=${VIRTUAL_IP} user=postgres connect_timeout=2 application_name=${name}`;
       writeFileSync(join(disk, 'own.conf'), `primary_conninfo = '${follows}'\n`);
     }
     const synchronous = `synchronous_standby_names = 'ANY 1 (m1, m2, m3)'\ninclude '${OWN_SETTINGS}'\n`;
@@ -39,7 +39,7 @@ order demoted-first inf: pgs:demote vip:stop symmetrical=false
     for (const machine of room.machines)
       await machine.script(`${NOT_ITSELF} && printf '%s' "$0" >> /srv/pg/data/postgresql.conf`, synchronous);
   },
-  hasHeir: async ({ machines }, promoted) => {
+  hasPromotableReplica: async ({ machines }, promoted) => {
     const heirs = machines.filter(({ name }) => name !== promoted);
     // Scores survive a restart of the primary, until its next monitor withdraws those of disconnected standbys.
     const connected = "select count(*) from pg_stat_replication where backend_start < now() - interval '4 s'";
@@ -65,8 +65,8 @@ order demoted-first inf: pgs:demote vip:stop symmetrical=false
     const hasData = existsSync(join(machine.disk, 'pg/data/PG_VERSION'));
     if (hasData && (await until('the copy', RETURN_MS, isBack).catch(() => false))) return;
     // A lost primary may have unacknowledged commits, and PAF leaves the rebuild to the administrator.
-    const copy = `${PROGRAMS}/pg_basebackup -h ${VIRTUAL_ADDRESS} -U postgres -D /srv/pg/data -c fast`;
+    const copy = `${PROGRAMS}/pg_basebackup -h ${VIRTUAL_IP} -U postgres -D /srv/pg/data -c fast`;
     const script = `rm -rf /srv/pg/data && su postgres -c '${copy}'`;
-    await replaceCopy(room, name, { resource: 'pg', script });
+    await rebuildReplica(room, name, { resource: 'pg', script });
   },
 };

@@ -1,7 +1,7 @@
 import { join } from 'node:path';
-import { VIRTUAL_ADDRESS } from '../namespaces/machine-room.ts';
+import { VIRTUAL_IP } from '../namespaces/machine-room.ts';
 import { run } from '../namespaces/run-command.ts';
-import { replaceCopy } from './replace-copy.ts';
+import { rebuildReplica } from './replace-copy.ts';
 import type { ReplicatedDatabase } from './replicated-database.ts';
 
 /** The program directory of the PostgreSQL version under test. */
@@ -31,7 +31,7 @@ export const postgres: ReplicatedDatabase = {
   configuration: `
 primitive pg ocf:heartbeat:pgsql params pgctl=${PROGRAMS}/pg_ctl psql=${PROGRAMS}/psql pgdata=/srv/pg/data \
   socketdir=/srv/pg/socket tmpdir=/srv/pg/tmp logfile=/srv/pg/log rep_mode=sync node_list="m1 m2 m3" \
-  master_ip=${VIRTUAL_ADDRESS} repuser=postgres restore_command="cp /srv/pg/archive/%f %p" \
+  master_ip=${VIRTUAL_IP} repuser=postgres restore_command="cp /srv/pg/archive/%f %p" \
   primary_conninfo_opt="connect_timeout=2 keepalives_idle=5 keepalives_interval=2 keepalives_count=2" \
   op start timeout=60s op stop timeout=60s op promote timeout=60s op demote timeout=60s op notify timeout=60s \
   op monitor interval=3s timeout=60s op monitor interval=2s role=Promoted timeout=60s
@@ -53,12 +53,12 @@ order demoted-first 0: pgs:demote vip:stop symmetrical=false
     // The client prints the value once the server has acknowledged the commit.
     statement: (value) => `insert into written values (${value}) returning value;`,
     answerLines: 1,
-    isPromise: (answer) => /^\d+$/.test(answer),
+    isAcknowledged: (answer) => /^\d+$/.test(answer),
   },
   readAll: 'select value from written;',
   writable: `select round(extract(epoch from clock_timestamp()) * 1000), 1 - pg_is_in_recovery()::integer;`,
   serverPid: 'head -n 1 /srv/pg/data/postmaster.pid',
-  hasHeir: async ({ machines }, promoted) => {
+  hasPromotableReplica: async ({ machines }, promoted) => {
     // The agent makes a standby promotable one monitor after it has become synchronous.
     const others = machines.filter(({ name, poweredOn }) => name !== promoted && poweredOn);
     const scores = others.map((machine) => {
@@ -70,15 +70,15 @@ order demoted-first 0: pgs:demote vip:stop symmetrical=false
     return (await Promise.all(scores)).some((score) => Number(score) === 100);
   },
   repair: async (room, name) => {
-    const copy = `${PROGRAMS}/pg_basebackup -h ${VIRTUAL_ADDRESS} -U postgres -D /srv/pg/data -c fast`;
+    const copy = `${PROGRAMS}/pg_basebackup -h ${VIRTUAL_IP} -U postgres -D /srv/pg/data -c fast`;
     const script = `rm -rf /srv/pg/data /srv/pg/tmp/PGSQL.lock && su postgres -c '${copy}'`;
-    await replaceCopy(room, name, { resource: 'pg', script });
+    await rebuildReplica(room, name, { resource: 'pg', script });
     // The agent bans a standby that had received more WAL than the one it promoted.
     const machine = room.machine(name);
     for (const [, banned = ''] of (await machine.holdfast('configure show')).matchAll(
       /cli-ban-pg-on-(\w+)/g,
     )) {
-      await replaceCopy(room, banned, { resource: 'pg', script });
+      await rebuildReplica(room, banned, { resource: 'pg', script });
       await machine.holdfast(`resource clear pg ${banned}`);
     }
   },

@@ -1,5 +1,5 @@
 import { fileURLToPath } from 'node:url';
-import type { MachineRoom } from '../namespaces/machine-room.ts';
+import type { NamespaceCluster } from '../namespaces/machine-room.ts';
 import type { ReplicatedDatabase } from './replicated-database.ts';
 
 const CLIENT = fileURLToPath(new URL('./queue_client.py', import.meta.url));
@@ -13,10 +13,10 @@ chmod 400 /srv/rabbitmq/.erlang.cookie`;
 const MAKE_QUEUE = `
 rabbitmqctl -q add_user writer writer && rabbitmqctl -q set_permissions writer '.*' '.*' '.*' &&
 echo empty | /usr/bin/python3 ${CLIENT} localhost`;
-const COPIES = `rabbitmqctl -q --silent list_queues name synchronised_slave_pids | grep -o '<[^>]*>' | wc -l`;
+const COUNT_MIRRORS = `rabbitmqctl -q --silent list_queues name synchronised_slave_pids | grep -o '<[^>]*>' | wc -l`;
 
 /** The clusters in which the clients' queue and user have been created. */
-const prepared = new WeakSet<MachineRoom>();
+const prepared = new WeakSet<NamespaceCluster>();
 
 /** RabbitMQ with Debian's unmodified `rabbitmq-cluster` agent, a mirrored queue and a virtual IP. */
 export const rabbitmq: ReplicatedDatabase = {
@@ -49,16 +49,16 @@ order server-first inf: rabbits vip
   write: {
     statement: (value) => `put ${value}`,
     answerLines: 1,
-    isPromise: (answer) => /^\d+$/.test(answer),
+    isAcknowledged: (answer) => /^\d+$/.test(answer),
   },
   readAll: 'read',
   serverPid: 'cat /run/rabbitmq/rmq.pid',
-  hasHeir: async (room, promoted) => {
+  hasPromotableReplica: async (room, promoted) => {
     const machine = room.machine(promoted);
     if (!prepared.has(room)) {
       await machine.script(MAKE_QUEUE);
       prepared.add(room);
     }
-    return Number(await machine.script(COPIES)) === 2;
+    return Number(await machine.script(COUNT_MIRRORS)) === 2;
   },
 };

@@ -38,11 +38,11 @@ order primary-first inf: caches:promote vip:start
   write: {
     statement: (value) => `sadd written ${value}\nwait 2 1000`,
     answerLines: 2,
-    isPromise: (answer) => answer === '1 2',
+    isAcknowledged: (answer) => answer === '1 2',
   },
   readAll: 'smembers written',
   serverPid: 'cat /run/redis/redis-server.pid',
-  hasHeir: async (room, promoted) => {
+  hasPromotableReplica: async (room, promoted) => {
     const answer = await room.machine(promoted).exec('redis-cli', 'wait', '2', '1000');
     return Number(answer) === 2;
   },

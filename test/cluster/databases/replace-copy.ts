@@ -1,23 +1,24 @@
-import type { MachineRoom } from '../namespaces/machine-room.ts';
+import type { NamespaceCluster } from '../namespaces/machine-room.ts';
 import { until } from '../namespaces/run-command.ts';
-import { forgetFailures } from './forget-failures.ts';
+import { cleanupResource } from './forget-failures.ts';
 
 /** Puts a node in standby, runs a shell script on its data and brings the node back online. */
-export async function replaceCopy(
-  room: MachineRoom,
+export async function rebuildReplica(
+  room: NamespaceCluster,
   name: string,
   { resource, script }: { readonly resource: string; readonly script: string },
 ): Promise<void> {
   const machine = room.machine(name);
   // A command may time out on a busy host. These commands are idempotent, so they are retried.
-  const tell = (command: string) => until(command, 90_000, () => machine.holdfast(`${command} ${name}`));
-  await tell('node standby');
+  const runWithRetry = (command: string) =>
+    until(command, 90_000, () => machine.holdfast(`${command} ${name}`));
+  await runWithRetry('node standby');
   await until('the end of the copy', 60_000, async () => {
     const { transition, resources } = await room.status();
     const isIdle = !transition || transition.state === 'idle';
     return isIdle && !resources.some(({ id, nodes }) => id === resource && nodes.includes(name));
   });
   await machine.script(script);
-  await forgetFailures(machine, resource);
-  await tell('node online');
+  await cleanupResource(machine, resource);
+  await runWithRetry('node online');
 }

@@ -1,5 +1,5 @@
 import type { Machine } from '../namespaces/machine.ts';
-import type { MachineRoom } from '../namespaces/machine-room.ts';
+import type { NamespaceCluster } from '../namespaces/machine-room.ts';
 
 /** A replicated database under test: how it is set up, written to, read and broken. */
 export interface ReplicatedDatabase {
@@ -15,7 +15,7 @@ export interface ReplicatedDatabase {
   /** The resource and its constraints in crm syntax. The virtual IP `vip` is already defined. */
   readonly configuration: string;
   /** Creates the initial data on the disks of the nodes. */
-  readonly prepare: (room: MachineRoom) => Promise<void>;
+  readonly prepare: (room: NamespaceCluster) => Promise<void>;
   /** Returns the command line of a client that connects to `address`, or else to the local server. */
   readonly client: (address?: string) => readonly [string, ...string[]];
   /** Timeout for a client's first response. Milliseconds. @default the timeout for other responses */
@@ -26,7 +26,7 @@ export interface ReplicatedDatabase {
     readonly statement: (value: number) => string;
     readonly answerLines: number;
     /** Returns true if the response acknowledges the write as durable. */
-    readonly isPromise: (answer: string) => boolean;
+    readonly isAcknowledged: (answer: string) => boolean;
   };
   /** A statement that prints each written value on its own line. */
   readonly readAll: string;
@@ -35,9 +35,9 @@ export interface ReplicatedDatabase {
   /** A shell command that prints the PID of the server's main process. */
   readonly serverPid: string;
   /** Returns true if a replica has all acknowledged writes and may be promoted. */
-  readonly hasHeir: (room: MachineRoom, promoted: string) => Promise<boolean>;
+  readonly hasPromotableReplica: (room: NamespaceCluster, promoted: string) => Promise<boolean>;
   /** Prepares the disk of a primary that has lost power, before its node boots. */
   readonly afterPowerLoss?: (machine: Machine) => void;
   /** Performs the manual steps that the agent's documentation requires on a node that lost its primary. */
-  readonly repair?: (room: MachineRoom, name: string) => Promise<void>;
+  readonly repair?: (room: NamespaceCluster, name: string) => Promise<void>;
 }

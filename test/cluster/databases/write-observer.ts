@@ -1,13 +1,13 @@
 import type { Machine } from '../namespaces/machine.ts';
-import { Conversation } from './conversation.ts';
+import { ReconnectingClient } from './conversation.ts';
 import type { ReplicatedDatabase } from './replicated-database.ts';
 
-const ASKING_MS = 50;
+const POLL_INTERVAL_MS = 50;
 /** If two samples of a server are further apart than this, its state between them is unknown. Milliseconds. */
-const SURE_MS = 1000;
+const MAX_SAMPLE_GAP_MS = 1000;
 
 /** An interval during which one server was writable. */
-interface WritableTime {
+interface WritableInterval {
   readonly machine: string;
   readonly client: number;
   readonly fromMs: number;
@@ -16,10 +16,10 @@ interface WritableTime {
 
 /** Polls the database server of each node locally and records when it is writable. */
 export class WriteObserver {
-  readonly #times: WritableTime[] = [];
+  readonly #times: WritableInterval[] = [];
   /** The current interval of each node that was writable in its last sample. */
-  readonly #open = new Map<string, WritableTime>();
-  readonly #conversations: readonly Conversation[];
+  readonly #open = new Map<string, WritableInterval>();
+  readonly #clients: readonly ReconnectingClient[];
   /** Number of samples. If it is 0, nothing was observed. */
   answers = 0;
 
@@ -27,20 +27,20 @@ export class WriteObserver {
     const { writable } = database;
     if (writable === undefined)
       throw new Error(`nobody can tell where clients may write to ${database.resource}`);
-    this.#conversations = machines.map(
+    this.#clients = machines.map(
       (machine) =>
-        new Conversation({
-          start: () => machine.converse(...database.client()),
+        new ReconnectingClient({
+          start: () => machine.spawnInteractive(...database.client()),
           statement: () => writable,
           answerLines: 1,
-          hear: (answer, client) => this.#hear(machine.name, client, answer),
-          pauseMs: ASKING_MS,
+          onResponse: (answer, client) => this.#recordSample(machine.name, client, answer),
+          pauseMs: POLL_INTERVAL_MS,
         }),
     );
   }
 
   stop(): void {
-    for (const each of this.#conversations) each.stop();
+    for (const each of this.#clients) each.stop();
   }
 
   /** Returns true if the server on `node` was seen writable since `sinceMs` (epoch milliseconds). */
@@ -59,13 +59,13 @@ export class WriteObserver {
     );
   }
 
-  #hear(machine: string, client: number, answer: string): boolean {
+  #recordSample(machine: string, client: number, answer: string): boolean {
     const [atMs = Number.NaN, writable] = answer.trim().split(/\s+/).map(Number);
     if (Number.isNaN(atMs)) return false;
     this.answers++;
     const last = this.#open.get(machine);
     if (writable !== 1) this.#open.delete(machine);
-    else if (last?.client === client && atMs - last.toMs < SURE_MS) last.toMs = atMs;
+    else if (last?.client === client && atMs - last.toMs < MAX_SAMPLE_GAP_MS) last.toMs = atMs;
     else {
       const time = { machine, client, fromMs: atMs, toMs: atMs };
       this.#open.set(machine, time);

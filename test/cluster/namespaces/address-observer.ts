@@ -2,7 +2,7 @@ import type { ChildProcess } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import { CLIENT_ADDRESS, type Switch } from './switch.ts';
 
-export interface AddressAnswer {
+export interface ArpReply {
   /** Epoch milliseconds. */
   readonly atMs: number;
   /** The MAC address of the host that replied. */
@@ -14,14 +14,14 @@ const STALL_MS = 250;
 
 /** Observes from the client network, by ARP and ping, which hosts reply for an IP address. */
 export class AddressObserver {
-  readonly arp: AddressAnswer[] = [];
+  readonly arp: ArpReply[] = [];
   /** The times of the ping replies. Epoch milliseconds. */
   readonly pings: number[] = [];
   readonly #child: ChildProcess;
   /** The intervals in which the probe did not run. Epoch milliseconds. */
   readonly #stalls: { readonly fromMs: number; readonly toMs: number }[] = [];
   /** Time of the newest line that has been read from the probe. */
-  #heardMs: number | undefined;
+  #lastLineMs: number | undefined;
 
   constructor(network: Switch, address: string) {
     const probe = fileURLToPath(new URL('./address_probe.py', import.meta.url));
@@ -30,9 +30,9 @@ export class AddressObserver {
       ['-S', probe, 'public', CLIENT_ADDRESS, address],
       (line) => {
         const [atMs, kind, mac] = line.split(' ');
-        const [fromMs, toMs] = [this.#heardMs ?? Number(atMs), Number(atMs)];
+        const [fromMs, toMs] = [this.#lastLineMs ?? Number(atMs), Number(atMs)];
         if (toMs - fromMs > STALL_MS) this.#stalls.push({ fromMs, toMs });
-        this.#heardMs = toMs;
+        this.#lastLineMs = toMs;
         if (kind === 'ping') this.pings.push(Number(atMs));
         else if (mac) this.arp.push({ atMs: Number(atMs), mac });
       },
@@ -76,25 +76,25 @@ export class AddressObserver {
   /** Returns the longest time without a ping reply from `sinceMs` until now. */
   longestSilenceMs(sinceMs: number): number {
     const times = [sinceMs, ...this.pings.filter((atMs) => atMs >= sinceMs), this.#nowMs()];
-    return Math.max(...times.slice(1).map((atMs, index) => this.#askingMs(times[index] ?? atMs, atMs)));
+    return Math.max(...times.slice(1).map((atMs, index) => this.#probedMs(times[index] ?? atMs, atMs)));
   }
 
   /** Returns the time since the last ping reply, or infinity before the first. */
   presentSilenceMs(): number {
     const lastMs = this.pings.at(-1);
-    return lastMs === undefined ? Number.POSITIVE_INFINITY : this.#askingMs(lastMs, this.#nowMs());
+    return lastMs === undefined ? Number.POSITIVE_INFINITY : this.#probedMs(lastMs, this.#nowMs());
   }
 
   /** Returns the time of the last line read, as newer replies may be in the pipe, or now if the probe has exited. */
   #nowMs(): number {
-    return (this.running ? this.#heardMs : undefined) ?? Date.now();
+    return (this.running ? this.#lastLineMs : undefined) ?? Date.now();
   }
 
   /** Returns the length of an interval minus the probe's stalls, during which no reply could be expected. */
-  #askingMs(beginMs: number, endMs: number): number {
-    let askingMs = Math.max(0, endMs - beginMs);
+  #probedMs(beginMs: number, endMs: number): number {
+    let probedMs = Math.max(0, endMs - beginMs);
     for (const { fromMs, toMs } of this.#stalls)
-      askingMs -= Math.max(0, Math.min(toMs, endMs) - Math.max(fromMs, beginMs));
-    return askingMs;
+      probedMs -= Math.max(0, Math.min(toMs, endMs) - Math.max(fromMs, beginMs));
+    return probedMs;
   }
 }

@@ -6,22 +6,22 @@ import { isUnheard, type StatusReport } from '../../../packages/client/src/index
 import { loadConfiguration } from '../../../packages/lab/src/load-configuration.ts';
 import { AddressObserver } from './address-observer.ts';
 import { Machine } from './machine.ts';
-import { PowerControl } from './power-control.ts';
+import { PowerSwitch } from './power-control.ts';
 import { pause, until } from './run-command.ts';
 import { addressOf, Switch } from './switch.ts';
 
 const ROOT = fileURLToPath(new URL('../../..', import.meta.url));
 /** The virtual IP, which two hosts must never hold at the same time. */
-export const VIRTUAL_ADDRESS = addressOf('public', 100);
+export const VIRTUAL_IP = addressOf('public', 100);
 /** Time that a fenced host takes to boot. */
 const BOOT_MS = 2_000;
 
 /** A cluster of real daemons in network namespaces, with a switch, a fence device and a client. Needs root. */
-export class MachineRoom {
+export class NamespaceCluster {
   readonly directory = mkdtempSync(join(tmpdir(), 'holdfast-room-'));
   readonly network = new Switch();
   readonly machines: Machine[] = [];
-  readonly power = new PowerControl((action, name) => this.#cyclePower(action, name));
+  readonly power = new PowerSwitch((action, name) => this.#cyclePower(action, name));
   observer: AddressObserver | undefined;
   /** A hook that runs on each host after power-on, before its daemon starts. */
   equip: (machine: Machine) => Promise<void> = async () => undefined;
@@ -60,10 +60,10 @@ export class MachineRoom {
       this.machines.push(machine);
     }
     await Promise.all(this.machines.map((machine) => this.boot(machine)));
-    for (const machine of this.machines) await machine.answering();
+    for (const machine of this.machines) await machine.awaitDaemon();
     await form();
     await this.settled();
-    this.observer = new AddressObserver(this.network, VIRTUAL_ADDRESS);
+    this.observer = new AddressObserver(this.network, VIRTUAL_IP);
   }
 
   async close(): Promise<void> {
@@ -191,12 +191,12 @@ export class MachineRoom {
 }
 
 /** Returns the configuration that most tests share: a fence device and the virtual IP. */
-export function roomConfiguration(room: MachineRoom): string {
+export function baseConfiguration(room: NamespaceCluster): string {
   const names = room.machines.map((machine) => machine.name).join(' ');
   return `
 primitive fence stonith:fence_rack params socket="${join(room.directory, 'power.sock')}" \
   pcmk_host_list="${names}" pcmk_host_check=static-list op monitor interval=60s timeout=20s
-primitive vip ocf:heartbeat:IPaddr2 params ip=${VIRTUAL_ADDRESS} cidr_netmask=24 nic=eth2 \
+primitive vip ocf:heartbeat:IPaddr2 params ip=${VIRTUAL_IP} cidr_netmask=24 nic=eth2 \
   op monitor interval=2s timeout=20s op start interval=0 timeout=20s op stop interval=0 timeout=20s
 `;
 }

@@ -2,7 +2,7 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { closeSync, existsSync, mkdirSync, openSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { ControlClient } from '../../../packages/client/src/index.ts';
-import { converse, pause, run, until } from './run-command.ts';
+import { pause, run, spawnInteractive, until } from './run-command.ts';
 
 export interface MachineOptions {
   readonly name: string;
@@ -123,22 +123,22 @@ export class Machine {
   }
 
   /** Starts a program on the host with pipes to its stdin and stdout. */
-  converse(command: string, ...args: string[]): ChildProcess {
-    return converse('nsenter', [...this.#enter(), command, ...args]);
+  spawnInteractive(command: string, ...args: string[]): ChildProcess {
+    return spawnInteractive('nsenter', [...this.#enter(), command, ...args]);
   }
 
   /** Runs a `holdfast` command on the host without a terminal, and returns its output. */
   holdfast(command: string, timeoutMs?: number): Promise<string> {
-    return run('nsenter', [...this.#enter(), 'sh', '-c', this.#typed(command)], timeoutMs);
+    return run('nsenter', [...this.#enter(), 'sh', '-c', this.#commandLine(command)], timeoutMs);
   }
 
   /** Runs a `holdfast` command on a terminal, where it may prompt. `answer` is typed at the prompt. */
-  holdfastByHand(command: string, answer = ''): Promise<string> {
+  holdfastOnTerminal(command: string, answer = ''): Promise<string> {
     const typed = 'printf "%s\\n" "$1" | script --quiet --return --command "$2" /dev/null';
-    return this.exec('sh', '-c', typed, 'sh', answer, this.#typed(command));
+    return this.exec('sh', '-c', typed, 'sh', answer, this.#commandLine(command));
   }
 
-  #typed(command: string): string {
+  #commandLine(command: string): string {
     const program = join(this.options.root, 'packages/cli/dist/bundle/holdfast');
     return `HOLDFAST_SOCKET=${this.socket} ${program} ${command}`;
   }
@@ -178,7 +178,7 @@ export class Machine {
   }
 
   /** Waits until the daemon responds. */
-  async answering(timeoutMs = 60_000): Promise<void> {
+  async awaitDaemon(timeoutMs = 60_000): Promise<void> {
     await until(`the daemon of ${this.name}`, timeoutMs, async () => {
       await this.client.daemon({ timeoutMs: 1000 });
       return true;

@@ -1,4 +1,4 @@
-import type { InstalledMachine } from './installed-machine.ts';
+import type { SystemdContainer } from './installed-machine.ts';
 import { until } from './run-command.ts';
 import { addressOf } from './switch.ts';
 
@@ -62,7 +62,7 @@ ${constraints}
 }
 
 /** Masks the SysRq files. Pacemaker uses them to self-fence, and they would reset the real host. */
-const COVERED = `[Service]
+const MASK_SYSRQ = `[Service]
 ExecStartPre=sh -c "! test -e /proc/sysrq-trigger || mount --bind /dev/null /proc/sysrq-trigger"
 ExecStartPre=sh -c "! test -e /proc/sys/kernel/sysrq || mount --bind /dev/null /proc/sys/kernel/sysrq"
 `;
@@ -71,20 +71,20 @@ ExecStartPre=sh -c "! test -e /proc/sys/kernel/sysrq || mount --bind /dev/null /
  * Starts Corosync and Pacemaker on booted hosts, with the files in their shared directory. Pacemaker starts only once
  * Corosync sees all nodes, because it would fence a late one.
  */
-export async function startPacemaker(machines: readonly InstalledMachine[]): Promise<void> {
+export async function startPacemaker(machines: readonly SystemdContainer[]): Promise<void> {
   await Promise.all(machines.map(startCorosync));
-  const hasAll = async (machine: InstalledMachine) =>
+  const hasAll = async (machine: SystemdContainer) =>
     (await machine.type('corosync-quorumtool -s; true')).includes(`Total votes:      ${machines.length}`);
   for (const each of machines) await until('every machine in Corosync', 60_000, () => hasAll(each));
   const start = 'systemctl enable --now pacemaker || { journalctl -u pacemaker -n 30 -o cat; false; }';
   await Promise.all(machines.map((machine) => machine.type(start)));
 }
 
-async function startCorosync(machine: InstalledMachine): Promise<void> {
+async function startCorosync(machine: SystemdContainer): Promise<void> {
   await machine.type(`
 set -e
 mkdir -p /etc/systemd/system/pacemaker.service.d
-printf '%s' '${COVERED}' > /etc/systemd/system/pacemaker.service.d/covered.conf
+printf '%s' '${MASK_SYSRQ}' > /etc/systemd/system/pacemaker.service.d/covered.conf
 install -m 644 /mnt/shared/corosync.conf /etc/corosync/corosync.conf
 rm -rf /var/lib/pacemaker/cib/*
 install -o hacluster -g haclient -m 600 /mnt/shared/cib.xml /var/lib/pacemaker/cib/cib.xml

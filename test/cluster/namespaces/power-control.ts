@@ -3,7 +3,7 @@ import { createServer, type Server } from 'node:net';
 import { pause } from './run-command.ts';
 
 /** An action that the fence device has executed. */
-export interface PowerOrder {
+export interface PowerAction {
   readonly action: string;
   readonly machine: string;
   /** The completion time. Epoch milliseconds. */
@@ -11,8 +11,8 @@ export interface PowerOrder {
 }
 
 /** The fence device of the test cluster, which the `fence_rack` agent connects to. */
-export class PowerControl {
-  readonly orders: PowerOrder[] = [];
+export class PowerSwitch {
+  readonly executed: PowerAction[] = [];
   /** Delay between a request and its effect. Milliseconds. */
   delayMs = 0;
   /** If true, the device has failed: it executes nothing, and every request fails. */
@@ -23,12 +23,12 @@ export class PowerControl {
   pending = 0;
   readonly #server: Server;
 
-  constructor(carryOut: (action: 'off' | 'on' | 'reboot', machine: string) => Promise<void>) {
+  constructor(execute: (action: 'off' | 'on' | 'reboot', machine: string) => Promise<void>) {
     this.#server = createServer((socket) => {
       socket.on('error', () => undefined);
       socket.once('data', (data) => {
         const [action = '', machine = ''] = data.toString().trim().split(' ');
-        this.#obey(action, machine, carryOut).then(
+        this.#handleRequest(action, machine, execute).then(
           (answer) => socket.end(answer),
           (error) => socket.end(`failed: ${error}`),
         );
@@ -45,10 +45,10 @@ export class PowerControl {
     this.#server.close();
   }
 
-  async #obey(
+  async #handleRequest(
     action: string,
     machine: string,
-    carryOut: (action: 'off' | 'on' | 'reboot', machine: string) => Promise<void>,
+    execute: (action: 'off' | 'on' | 'reboot', machine: string) => Promise<void>,
   ): Promise<string> {
     if (this.dead) return 'no answer';
     if (action === 'monitor' || action === 'list' || action === 'status') return 'ok';
@@ -57,8 +57,8 @@ export class PowerControl {
     try {
       await pause(this.delayMs);
       if (this.dead) return 'no answer';
-      await carryOut(action, machine);
-      this.orders.push({ action, machine, atMs: Date.now() });
+      await execute(action, machine);
+      this.executed.push({ action, machine, atMs: Date.now() });
       return 'ok';
     } finally {
       this.pending -= 1;

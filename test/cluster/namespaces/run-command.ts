@@ -28,7 +28,7 @@ export function follow(
 }
 
 /** Starts a program with pipes to its stdin and stdout. */
-export function converse(command: string, args: readonly string[]): ChildProcess {
+export function spawnInteractive(command: string, args: readonly string[]): ChildProcess {
   const child = spawn(command, args, { stdio: ['pipe', 'pipe', 'ignore'] });
   child.stdin.on('error', () => undefined);
   child.on('error', () => undefined);
@@ -36,33 +36,35 @@ export function converse(command: string, args: readonly string[]): ChildProcess
 }
 
 /** The minimum and maximum polling interval. Milliseconds. */
-const ASKING_MS = { least: 50, most: 300 };
+const POLL_INTERVAL_MS = { least: 50, most: 300 };
 
 export function pause(durationMs: number): Promise<void> {
   return new Promise((resolve) => setTimeout(resolve, durationMs));
 }
 
 /**
- * Polls `ask` until it returns a value other than undefined or false. A slow check is polled less often, to leave CPU
+ * Polls `check` until it returns a value other than undefined or false. A slow check is polled less often, to leave CPU
  * time for the work that is awaited.
  * @throws Error on timeout, with `what` and the last error
  */
 export async function until<T>(
   what: string,
   timeoutMs: number,
-  ask: () => Promise<T | undefined | false> | T | undefined | false,
+  check: () => Promise<T | undefined | false> | T | undefined | false,
 ): Promise<T> {
   const deadlineMs = performance.now() + timeoutMs;
   let problem = 'it has not happened';
   while (performance.now() < deadlineMs) {
-    const askedMs = performance.now();
+    const checkedMs = performance.now();
     try {
-      const answer = await ask();
+      const answer = await check();
       if (answer !== undefined && answer !== false) return answer;
     } catch (error) {
       problem = error instanceof Error ? error.message : String(error);
     }
-    await pause(Math.min(ASKING_MS.most, Math.max(ASKING_MS.least, performance.now() - askedMs)));
+    await pause(
+      Math.min(POLL_INTERVAL_MS.most, Math.max(POLL_INTERVAL_MS.least, performance.now() - checkedMs)),
+    );
   }
   throw new Error(`${what}: not within ${timeoutMs} ms: ${problem}`);
 }

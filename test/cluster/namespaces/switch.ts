@@ -1,7 +1,7 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { existsSync, rmSync } from 'node:fs';
-import { Switch as Networks } from '../../../packages/lab/src/machines/switch.ts';
-import { converse, follow, until } from './run-command.ts';
+import { VirtualSwitch as Networks } from '../../../packages/lab/src/machines/switch.ts';
+import { follow, spawnInteractive, until } from './run-command.ts';
 
 export {
   addressOf,
@@ -20,7 +20,7 @@ export class Switch extends Networks {
       stdio: 'ignore',
     });
     await until('the switch', 30_000, () => existsSync(readyFile));
-    await this.lay();
+    await this.createBridges();
   }
 
   stop(): void {
@@ -28,9 +28,9 @@ export class Switch extends Networks {
   }
 
   /** Starts a program in the client's namespace with pipes to its stdin and stdout. */
-  converse(command: string, ...args: string[]): ChildProcess {
+  spawnInteractive(command: string, ...args: string[]): ChildProcess {
     const [program = '', ...words] = [...this.enter(), command, ...args];
-    return converse(program, words);
+    return spawnInteractive(program, words);
   }
 
   /** Starts a program in the client's namespace and calls `onLine` for each line of its output. */

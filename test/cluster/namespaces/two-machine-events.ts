@@ -1,10 +1,10 @@
 import type { Machine } from './machine.ts';
-import type { MachineRoom } from './machine-room.ts';
+import type { NamespaceCluster } from './machine-room.ts';
 import { pause, until } from './run-command.ts';
 
 /** The cluster and the roles of its nodes just before an event. */
-export interface Scene {
-  readonly room: MachineRoom;
+export interface EventContext {
+  readonly room: NamespaceCluster;
   /** The node that runs the service. */
   readonly runner: Machine;
   readonly idle: Machine;
@@ -12,26 +12,26 @@ export interface Scene {
 
 /** An event in a two-node cluster, and its repair. */
 interface TwoMachineEvent {
-  readonly happen: (scene: Scene) => Promise<void>;
+  readonly happen: (scene: EventContext) => Promise<void>;
   /** Repairs whatever the fence device and the daemons do not repair by themselves. */
-  readonly repair?: (scene: Scene) => Promise<void>;
+  readonly repair?: (scene: EventContext) => Promise<void>;
   /** Returns the nodes that may be fenced because of the event. If absent, none may be. */
-  readonly mayReset?: (scene: Scene) => readonly Machine[];
+  readonly mayReset?: (scene: EventContext) => readonly Machine[];
 }
 
 /** Time that a switch takes to restart. Milliseconds. */
 const SWITCH_MS = 12_000;
 
-async function cut({ room, idle }: Scene): Promise<void> {
+async function cut({ room, idle }: EventContext): Promise<void> {
   await room.network.cut(idle, ['link0', 'link1']);
 }
 
-async function heal({ room, idle }: Scene): Promise<void> {
+async function heal({ room, idle }: EventContext): Promise<void> {
   await room.network.heal(idle, ['link0', 'link1']);
 }
 
 /** Waits until both nodes report all nodes online and no fencing pending. */
-async function reunited({ runner, idle }: Scene): Promise<void> {
+async function reunited({ runner, idle }: EventContext): Promise<void> {
   for (const { name, client } of [runner, idle]) {
     await until(`all members at ${name}`, 60_000, async () => {
       const { quorate, nodes, fencing } = await client.status({ timeoutMs: 1000 });
@@ -47,7 +47,7 @@ async function stopAndStart(machine: Machine): Promise<void> {
   machine.startDaemon();
 }
 
-function powerControlDead(dead: boolean): (scene: Scene) => void {
+function setFenceDeviceDead(dead: boolean): (scene: EventContext) => void {
   return ({ room }) => {
     room.power.dead = dead;
   };
@@ -67,22 +67,22 @@ export const TWO_MACHINE_EVENTS: Readonly<Record<string, TwoMachineEvent>> = {
   },
   'the idle machine dies, and its power control with it': {
     happen: async (scene) => {
-      powerControlDead(true)(scene);
+      setFenceDeviceDead(true)(scene);
       await scene.room.powerOff(scene.idle);
     },
     repair: async (scene) => {
-      powerControlDead(false)(scene);
+      setFenceDeviceDead(false)(scene);
       await scene.room.boot(scene.idle);
     },
     mayReset: ({ idle }) => [idle],
   },
   'the machine with the service dies, and its power control with it': {
     happen: async (scene) => {
-      powerControlDead(true)(scene);
+      setFenceDeviceDead(true)(scene);
       await scene.room.powerOff(scene.runner);
     },
     repair: async (scene) => {
-      powerControlDead(false)(scene);
+      setFenceDeviceDead(false)(scene);
       await scene.room.boot(scene.runner);
     },
     mayReset: ({ runner }) => [runner],
@@ -90,22 +90,22 @@ export const TWO_MACHINE_EVENTS: Readonly<Record<string, TwoMachineEvent>> = {
   'the link is cut': { happen: cut, repair: heal, mayReset: ({ idle }) => [idle] },
   'the link is cut, and power control is dead': {
     happen: async (scene) => {
-      powerControlDead(true)(scene);
+      setFenceDeviceDead(true)(scene);
       await cut(scene);
     },
     repair: async (scene) => {
       await heal(scene);
       // If the fence device recovers before the link does, fencing a node is correct.
       await Promise.all([pause(3000), reunited(scene)]);
-      powerControlDead(false)(scene);
+      setFenceDeviceDead(false)(scene);
     },
   },
   'a switch restarts that carries link and power control': {
     happen: async (scene) => {
-      powerControlDead(true)(scene);
+      setFenceDeviceDead(true)(scene);
       await cut(scene);
       await pause(SWITCH_MS);
-      powerControlDead(false)(scene);
+      setFenceDeviceDead(false)(scene);
       await heal(scene);
     },
   },

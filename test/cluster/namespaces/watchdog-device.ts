@@ -6,14 +6,14 @@ import type { Machine } from './machine.ts';
 
 /** Time without a keepalive after which the host loses power. Milliseconds. */
 const TIMEOUT_MS = 5000;
-const LOOK_MS = 100;
+const POLL_INTERVAL_MS = 100;
 /** Consecutive polls that must find the timer expired, because this process may itself have been stalled. */
-const LOOKS = 5;
+const EXPIRED_POLLS = 5;
 /** The character that disarms the watchdog when it is written just before the device is closed. */
 const MAGIC_CLOSE = 'V';
 
 /** Creates the sysfs entries that describe the watchdog device. */
-const TOLD = `
+const CREATE_SYSFS_ENTRIES = `
 mount -t tmpfs tmpfs /sys/class/watchdog && mkdir /sys/class/watchdog/watchdog0 && cd /sys/class/watchdog/watchdog0 &&
 echo 'Pipe Watchdog' > identity && echo ${TIMEOUT_MS / 1000} > timeout && echo 0 > nowayout`;
 
@@ -24,15 +24,15 @@ export class WatchdogDevice {
   static readonly timeoutMs = TIMEOUT_MS;
   readonly machine: Machine;
   /** True once the watchdog has reset the host. */
-  hasActed = false;
+  hasFired = false;
   isArmed = false;
   readonly #pipe: Socket;
   readonly #timer: NodeJS.Timeout;
   #fedMs = 0;
-  #looks = 0;
+  #expiredPolls = 0;
 
   /** @param onDisarm called when the daemon disarms the watchdog */
-  constructor(machine: Machine, end: () => Promise<void>, letGo: () => void = () => undefined) {
+  constructor(machine: Machine, onExpiry: () => Promise<void>, onDisarm: () => void = () => undefined) {
     this.machine = machine;
     const path = join(machine.disk, 'watchdog');
     if (!existsSync(path)) execFileSync('mkfifo', [path]);
@@ -42,22 +42,22 @@ export class WatchdogDevice {
     this.#pipe.on('data', (bytes: Buffer) => {
       this.#fedMs = performance.now();
       const closes = bytes.toString('latin1').endsWith(MAGIC_CLOSE);
-      if (closes && this.isArmed) letGo();
+      if (closes && this.isArmed) onDisarm();
       this.isArmed = !closes;
     });
     this.#timer = setInterval(() => {
       const isDue = this.isArmed && performance.now() - this.#fedMs > TIMEOUT_MS;
-      this.#looks = isDue ? this.#looks + 1 : 0;
-      if (this.#looks < LOOKS) return;
+      this.#expiredPolls = isDue ? this.#expiredPolls + 1 : 0;
+      if (this.#expiredPolls < EXPIRED_POLLS) return;
       this.isArmed = false;
-      this.hasActed = true;
-      void end();
-    }, LOOK_MS);
+      this.hasFired = true;
+      void onExpiry();
+    }, POLL_INTERVAL_MS);
   }
 
   /** Makes the device visible in sysfs. Must be called once after each boot of the host. */
   async install(): Promise<void> {
-    await this.machine.script(TOLD);
+    await this.machine.script(CREATE_SYSFS_ENTRIES);
   }
 
   stop(): void {

@@ -1,12 +1,12 @@
 import type { Machine } from '../namespaces/machine.ts';
 import { pause, until } from '../namespaces/run-command.ts';
-import { DETECTION_MS, type OperatedRoom } from './operated-room.ts';
+import { DETECTION_MS, type LockCheckedCluster } from './operated-room.ts';
 
 const LINKS = ['link0', 'link1'] as const;
 
 /** The context of one episode. */
-export interface Scene {
-  readonly room: OperatedRoom;
+export interface EpisodeContext {
+  readonly room: LockCheckedCluster;
   /** The node that the operator works on. */
   readonly subject: Machine;
   /** The node that the fault strikes; it may be the subject. */
@@ -19,10 +19,10 @@ export interface Scene {
 /** An operator's procedure. The fault strikes during `work`. */
 export interface Procedure {
   /** A command that must succeed before the fault. */
-  readonly enter?: (scene: Scene) => string;
-  readonly work: (scene: Scene) => Promise<unknown>;
+  readonly enter?: (scene: EpisodeContext) => string;
+  readonly work: (scene: EpisodeContext) => Promise<unknown>;
   /** Commands that finish the procedure once every node is back. */
-  readonly leave?: (scene: Scene) => readonly string[];
+  readonly leave?: (scene: EpisodeContext) => readonly string[];
   /**
    * `always`: no node may be reset and no resource stopped, whatever the fault. `alone`: no resource may stop unless a
    * fault strikes.
@@ -30,13 +30,13 @@ export interface Procedure {
   readonly handsOff?: 'always' | 'alone';
 }
 
-async function stopDaemon({ room, subject }: Scene): Promise<void> {
+async function stopDaemon({ room, subject }: EpisodeContext): Promise<void> {
   await subject.signalDaemon('TERM').catch(() => undefined);
-  await until('the daemon to exit', 120_000, async () => !(await room.daemonLives(subject)));
+  await until('the daemon to exit', 120_000, async () => !(await room.isDaemonAlive(subject)));
 }
 
 /** Renames `db` or `pg` to the same name with the suffix 2, or back. */
-async function rename({ type, random }: Scene): Promise<void> {
+async function rename({ type, random }: EpisodeContext): Promise<void> {
   const id = random() < 0.5 ? 'db' : 'pg';
   if ((await type(`configure rename ${id} ${id}2 --force`)) === undefined)
     await type(`configure rename ${id}2 ${id} --force`);
@@ -102,18 +102,18 @@ export const PROCEDURES: Readonly<Record<string, Procedure>> = {
   'stop --all': { work: ({ type }) => type('cluster stop --all') },
 };
 
-async function cut({ room, random }: Scene, machines: readonly Machine[]): Promise<void> {
+async function cut({ room, random }: EpisodeContext, machines: readonly Machine[]): Promise<void> {
   for (const machine of machines) if (machine.poweredOn) await room.network.cut(machine, LINKS);
   await pause(DETECTION_MS * (0.5 + 4 * random()));
 }
 
-async function powerOff({ room, random }: Scene, machines: readonly Machine[]): Promise<void> {
+async function powerOff({ room, random }: EpisodeContext, machines: readonly Machine[]): Promise<void> {
   await Promise.all(machines.map((machine) => room.powerOff(machine)));
   await pause(DETECTION_MS * 4 * random());
 }
 
 /** The faults by name. All except the pause last until the repair at the end of the episode. */
-export const FAULTS: Readonly<Record<string, (scene: Scene) => Promise<unknown>>> = {
+export const FAULTS: Readonly<Record<string, (scene: EpisodeContext) => Promise<unknown>>> = {
   none: async () => undefined,
   'cut one': (scene) => cut(scene, [scene.victim]),
   'cut all': (scene) => cut(scene, scene.room.machines),

@@ -6,13 +6,13 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { StatusReport } from '../../../packages/client/src/index.ts';
 import type { Machine } from '../namespaces/machine.ts';
-import { MachineRoom } from '../namespaces/machine-room.ts';
+import { NamespaceCluster } from '../namespaces/machine-room.ts';
 import { until } from '../namespaces/run-command.ts';
 import { CLIENT_ADDRESS, NETWORKS } from '../namespaces/switch.ts';
 import { WatchdogDevice } from '../namespaces/watchdog-device.ts';
 
 /** The shape of a cluster. With `witness`, watchdogs and a witness object replace the fence device. */
-export interface RoomSetup {
+export interface ClusterSetup {
   readonly nodes: number;
   readonly witness: boolean;
 }
@@ -20,20 +20,20 @@ export interface RoomSetup {
 /** The detection timeout, long enough for a busy host that runs several of these clusters. Milliseconds. */
 export const DETECTION_MS = 3000;
 /** The locks of the services: each is held by exactly one process while the cluster is healthy. */
-const PLACES = ['db', 'web', 'one', 'primary', 'site'];
+const LOCKS = ['db', 'web', 'one', 'primary', 'site'];
 const STORE_PORT = 9000;
 
 const here = (path: string) => fileURLToPath(new URL(`../namespaces/${path}`, import.meta.url));
 
 /** A cluster whose services hold kernel locks, so that a second instance is detected from outside. */
-export class OperatedRoom extends MachineRoom {
+export class LockCheckedCluster extends NamespaceCluster {
   /** The nodes that were reset by their watchdog. */
   readonly #selfFenced: string[] = [];
   readonly #watchdogs = new Map<Machine, WatchdogDevice>();
   readonly #shared = join(this.directory, 'shared');
   #store: ChildProcess | undefined;
 
-  async start({ nodes, witness }: RoomSetup): Promise<void> {
+  async start({ nodes, witness }: ClusterSetup): Promise<void> {
     mkdirSync(this.#shared);
     this.equip = (machine) => this.#equip(machine, witness);
     await this.open(nodes, {
@@ -45,7 +45,7 @@ export class OperatedRoom extends MachineRoom {
     await this.configure(this.#configuration(witness));
     if (witness) {
       const words = [here('object-server.mjs'), CLIENT_ADDRESS, String(STORE_PORT)];
-      this.#store = this.network.converse(process.execPath, ...words);
+      this.#store = this.network.spawnInteractive(process.execPath, ...words);
       await once(this.#store.stdout!, 'data');
       await this.machines[0]?.holdfast(`cluster witness http://${CLIENT_ADDRESS}:${STORE_PORT}/shop/ha`);
     }
@@ -59,7 +59,7 @@ export class OperatedRoom extends MachineRoom {
 
   /** Returns the nodes that have been reset so far by the fence device or by a watchdog. */
   resets(): { readonly fenced: string[]; readonly selfFenced: string[] } {
-    return { fenced: this.power.orders.map(({ machine }) => machine), selfFenced: [...this.#selfFenced] };
+    return { fenced: this.power.executed.map(({ machine }) => machine), selfFenced: [...this.#selfFenced] };
   }
 
   /** Reads `violations` (duplicate instances) or `journal` (starts, stops, promotions and demotions). */
@@ -69,8 +69,8 @@ export class OperatedRoom extends MachineRoom {
   }
 
   /** Returns the services whose lock no process holds. */
-  idlePlaces(): string[] {
-    return PLACES.filter(
+  unheldLocks(): string[] {
+    return LOCKS.filter(
       (place) => spawnSync('flock', ['-n', join(this.#shared, `${place}.lock`), 'true']).status === 0,
     );
   }
@@ -98,12 +98,12 @@ export class OperatedRoom extends MachineRoom {
   async #repair(machine: Machine): Promise<void> {
     await this.boot(machine);
     await this.network.heal(machine, NETWORKS);
-    if (await this.daemonLives(machine)) return;
+    if (await this.isDaemonAlive(machine)) return;
     machine.startDaemon();
-    await machine.answering(30_000);
+    await machine.awaitDaemon(30_000);
   }
 
-  async daemonLives(machine: Machine): Promise<boolean> {
+  async isDaemonAlive(machine: Machine): Promise<boolean> {
     if (!machine.poweredOn) return false;
     const found = await machine.exec('pgrep', '-f', 'holdfastd.*--config').catch(() => '');
     return found !== '';

@@ -1,8 +1,8 @@
 import { fileURLToPath } from 'node:url';
 import { beforeAll, describe, expect, test } from 'vitest';
-import { SmallWorld } from '../../../packages/node/test/small-world.ts';
+import { InMemoryWorld } from '../../../packages/node/test/small-world.ts';
 import { runProgram } from '../../../packages/pacemaker-tools/src/all-programs.ts';
-import { errorText, readRecording, wordsOf } from './recorded-calls.ts';
+import { errorText, readRecording, splitCommand } from './recorded-calls.ts';
 import { bootRecordedCluster } from './recorded-cluster.ts';
 import { viewOf } from './small-cluster-view.ts';
 
@@ -21,7 +21,7 @@ const RECORDINGS = [
 ];
 
 describe("the commands that agents call match Pacemaker's recorded output", () => {
-  const world = new SmallWorld();
+  const world = new InMemoryWorld();
 
   beforeAll(() => bootRecordedCluster(world));
 
@@ -30,7 +30,7 @@ describe("the commands that agents call match Pacemaker's recorded output", () =
     const path = fileURLToPath(new URL(`./${name}.txt`, import.meta.url));
     for (const { command, code, stdout, stderr, afterPause } of readRecording(path)) {
       if (afterPause) world.run(1000);
-      const { environment, words } = wordsOf(command);
+      const { environment, words } = splitCommand(command);
       const [program = '', ...args] = words;
       const answer = await runProgram(
         { program, args, environment: { TZ: process.env.TZ, ...environment } },

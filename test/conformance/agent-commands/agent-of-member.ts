@@ -1,14 +1,14 @@
 import { AgentContext, type CommandResult } from '@holdfast/agent-sdk';
-import type { SmallWorld } from '../../../packages/node/test/small-world.ts';
+import type { InMemoryWorld } from '../../../packages/node/test/small-world.ts';
 import { runProgram } from '../../../packages/pacemaker-tools/src/all-programs.ts';
 import { viewOf } from './small-cluster-view.ts';
 
 /** An agent context whose cluster commands are served by one simulated node. */
-export class AgentOfMember extends AgentContext {
-  readonly #world: SmallWorld;
+export class NodeAgentContext extends AgentContext {
+  readonly #world: InMemoryWorld;
   readonly #node: string;
 
-  constructor(world: SmallWorld, node: string) {
+  constructor(world: InMemoryWorld, node: string) {
     const environment = { OCF_RESOURCE_INSTANCE: 'db:1' };
     super({ parameters: {}, operation: 'monitor', environment, log: () => undefined });
     this.#world = world;

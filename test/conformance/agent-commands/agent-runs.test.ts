@@ -6,10 +6,10 @@ import { afterAll, beforeAll, expect, test } from 'vitest';
 import { TestExecutor } from '../../../packages/executor/test/agents/run-agents.ts';
 import { ConfigurationDraft, readStatements } from '../../../packages/formats/src/index.ts';
 import { bootCluster } from '../../../packages/node/test/small-cluster.ts';
-import { SmallWorld } from '../../../packages/node/test/small-world.ts';
+import { InMemoryWorld } from '../../../packages/node/test/small-world.ts';
 import { runProgram } from '../../../packages/pacemaker-tools/src/all-programs.ts';
 import type { Cluster } from '../../../packages/pacemaker-tools/src/cluster.ts';
-import { readRecording, wordsOf } from './recorded-calls.ts';
+import { readRecording, splitCommand } from './recorded-calls.ts';
 import { viewOf } from './small-cluster-view.ts';
 
 const CONFIGURATION = `
@@ -44,15 +44,19 @@ esac`,
 [ -n "$OCF_RESKEY_ip" ] || { echo "ocf-exit-reason:IP address (the ip parameter) is mandatory" >&2; exit 6; }`,
 };
 
-const folder = mkdtempSync(join(tmpdir(), 'holdfast-runs-'));
-const host = new TestExecutor({ ocfFolders: [folder], runFolder: join(folder, 'run'), systemctl: null });
-const world = new SmallWorld();
+const directory = mkdtempSync(join(tmpdir(), 'holdfast-runs-'));
+const host = new TestExecutor({
+  ocfFolders: [directory],
+  runFolder: join(directory, 'run'),
+  systemctl: null,
+});
+const world = new InMemoryWorld();
 let cluster: Cluster;
 
 beforeAll(async () => {
   for (const [name, script] of Object.entries(AGENTS)) {
-    mkdirSync(dirname(join(folder, name)), { recursive: true });
-    writeFileSync(join(folder, name), `#!/bin/sh${script}\n`, { mode: 0o755 });
+    mkdirSync(dirname(join(directory, name)), { recursive: true });
+    writeFileSync(join(directory, name), `#!/bin/sh${script}\n`, { mode: 0o755 });
   }
   await host.start();
   bootCluster(world, ['n1', 'n2']);
@@ -70,11 +74,11 @@ beforeAll(async () => {
 
 afterAll(async () => {
   await host.stop();
-  rmSync(folder, { recursive: true, force: true });
+  rmSync(directory, { recursive: true, force: true });
 });
 
 function call(line: string) {
-  const [program = '', ...args] = wordsOf(line).words;
+  const [program = '', ...args] = splitCommand(line).words;
   return runProgram({ program, args, environment: {} }, cluster);
 }
 
@@ -88,10 +92,10 @@ test('running an agent manually gives the same output as with Pacemaker', async 
 test.each([
   ['--force-start -r on', 'start on', 'already active'],
   ['--force-start -r db-clone', 'start db-clone', 'already active'],
-])('%s is refused while an instance is running', async (args, deed, why) => {
+])('%s is refused while an instance is running', async (args, action, why) => {
   const refused = await call(`crm_resource ${args}`);
   expect(refused).toMatchObject({ code: 107, stdout: '' });
-  expect(refused.stderr).toContain(`It is not safe to ${deed} here: the cluster claims it is ${why}`);
+  expect(refused.stderr).toContain(`It is not safe to ${action} here: the cluster claims it is ${why}`);
   expect(await call(`crm_resource ${args} --force`)).toMatchObject({ code: 0 });
   expect(await call(`crm_resource ${args.replace('start', 'stop')}`)).toMatchObject({ code: 0 });
 });
@@ -110,9 +114,9 @@ test('kills an agent that exceeds its timeout', async () => {
 });
 
 test('refuses --force-start without quorum, because the state of other nodes is unknown', async () => {
-  const lonely = { ...cluster, status: async () => ({ ...(await cluster.status()), quorate: false }) };
+  const inquorate = { ...cluster, status: async () => ({ ...(await cluster.status()), quorate: false }) };
   const args = ['--force-start', '-r', 'off'];
-  const refused = await runProgram({ program: 'crm_resource', args, environment: {} }, lonely);
+  const refused = await runProgram({ program: 'crm_resource', args, environment: {} }, inquorate);
   expect(refused).toMatchObject({ code: 107 });
   expect(refused.stderr).toContain('without quorum');
 });

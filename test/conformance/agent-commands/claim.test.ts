@@ -1,12 +1,12 @@
 import { Claim } from '@holdfast/agent-sdk';
 import { beforeAll, expect, test } from 'vitest';
-import { SmallWorld } from '../../../packages/node/test/small-world.ts';
+import { InMemoryWorld } from '../../../packages/node/test/small-world.ts';
 import { runProgram } from '../../../packages/pacemaker-tools/src/all-programs.ts';
-import { AgentOfMember } from './agent-of-member.ts';
+import { NodeAgentContext } from './agent-of-member.ts';
 import { bootRecordedCluster } from './recorded-cluster.ts';
 import { viewOf } from './small-cluster-view.ts';
 
-const world = new SmallWorld();
+const world = new InMemoryWorld();
 beforeAll(() => bootRecordedCluster(world));
 
 const call = (node: string, ...args: string[]) => {
@@ -16,8 +16,8 @@ const call = (node: string, ...args: string[]) => {
 
 test('only one of two competing instances gets a claim, and the claim reports its owner', async () => {
   const [first, second] = [
-    new Claim(new AgentOfMember(world, 'n1')),
-    new Claim(new AgentOfMember(world, 'n2')),
+    new Claim(new NodeAgentContext(world, 'n1')),
+    new Claim(new NodeAgentContext(world, 'n2')),
   ];
   expect(await first.owner()).toBeUndefined();
   expect((await Promise.all([first.take('10.0.0.1:80'), second.take()])).toSorted()).toEqual([false, true]);

@@ -1,11 +1,11 @@
 import { beforeAll, expect, test } from 'vitest';
-import { SmallWorld } from '../../../packages/node/test/small-world.ts';
+import { InMemoryWorld } from '../../../packages/node/test/small-world.ts';
 import { runProgram } from '../../../packages/pacemaker-tools/src/all-programs.ts';
 import type { Cluster } from '../../../packages/pacemaker-tools/src/cluster.ts';
 import { bootRecordedCluster } from './recorded-cluster.ts';
 import { viewOf } from './small-cluster-view.ts';
 
-const world = new SmallWorld();
+const world = new InMemoryWorld();
 beforeAll(() => bootRecordedCluster(world));
 
 const run = ([program = '', ...args]: readonly string[], cluster = viewOf(world, 'n1')) =>

@@ -1,13 +1,13 @@
 import { fileURLToPath } from 'node:url';
 import { beforeAll, expect, test } from 'vitest';
-import { SmallWorld } from '../../../packages/node/test/small-world.ts';
+import { InMemoryWorld } from '../../../packages/node/test/small-world.ts';
 import { runProgram } from '../../../packages/pacemaker-tools/src/all-programs.ts';
 import type { Cluster } from '../../../packages/pacemaker-tools/src/cluster.ts';
 import { readRecording } from './recorded-calls.ts';
 import { bootRecordedCluster } from './recorded-cluster.ts';
 import { viewOf } from './small-cluster-view.ts';
 
-const world = new SmallWorld();
+const world = new InMemoryWorld();
 beforeAll(() => bootRecordedCluster(world));
 
 /** Returns a three-node cluster with two links per node. The second link to n2 is down. */
@@ -54,16 +54,16 @@ Membership information
 `;
 
 test('corosync-quorumtool reports quorum in its output and in the exit code that monitoring scripts read', async () => {
-  const told = async () => {
+  const output = async () => {
     const { code, stdout } = await call('corosync-quorumtool -s');
     const [text = ''] = stdout.split('    Nodeid');
     const plain = text.replace(/(?<=Date: +)\w{3} \w{3} [ \d]\d [\d:]{8} \d{4}/, '*');
     return { code, text: plain.replace(/(?<=Ring ID: +)[\da-f]+\.[\da-f]+/, '*') };
   };
-  expect(await told()).toEqual({ code: 0, text: status(3, true) });
+  expect(await output()).toEqual({ code: 0, text: status(3, true) });
   for (const name of ['n2', 'n3']) world.kill(name, true);
   world.run(5000);
-  expect(await told()).toEqual({ code: 2, text: status(1, false) });
+  expect(await output()).toEqual({ code: 2, text: status(1, false) });
 });
 
 test.each([
@@ -73,8 +73,8 @@ test.each([
   ['corosync-cfgtool -k 2', 'holdfast node fence NODE'],
   ['corosync-cfgtool -H --force', 'systemctl stop holdfastd'],
   ['corosync-cfgtool -a 9', 'Could not get node address for nodeid 9'],
-])('%s is refused', async (line, told) => {
+])('%s is refused', async (line, output) => {
   const answer = await call(line);
   expect(answer).toMatchObject({ code: 1, stdout: '' });
-  expect(answer.stderr).toContain(told);
+  expect(answer.stderr).toContain(output);
 });

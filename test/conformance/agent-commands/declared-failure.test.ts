@@ -1,12 +1,12 @@
 import { beforeEach, expect, test } from 'vitest';
-import { SmallWorld } from '../../../packages/node/test/small-world.ts';
+import { InMemoryWorld } from '../../../packages/node/test/small-world.ts';
 import { runProgram } from '../../../packages/pacemaker-tools/src/all-programs.ts';
 import { bootRecordedCluster } from './recorded-cluster.ts';
 import { viewOf } from './small-cluster-view.ts';
 
-let world: SmallWorld;
+let world: InMemoryWorld;
 beforeEach(() => {
-  world = new SmallWorld();
+  world = new InMemoryWorld();
   bootRecordedCluster(world);
 });
 
@@ -45,8 +45,8 @@ test.each([
   ['--fail --resource db-clone --node n1', 70, 'We can only process primitive resources, not db-clone'],
   ['--fail --resource d1 --node n9', 105, "Node 'n9' not found"],
   ['--fail --resource d1 --node n2', 1, 'there is no running copy on n2 of d1'],
-])('%s is refused', async (args, code, told) => {
+])('%s is refused', async (args, code, message) => {
   const answer = await call('n1', `crm_resource ${args}`);
   expect(answer).toMatchObject({ code, stdout: '' });
-  expect(answer.stderr).toContain(told);
+  expect(answer.stderr).toContain(message);
 });

@@ -1,12 +1,12 @@
 import { readFileSync } from 'node:fs';
 import { beforeAll, expect, test } from 'vitest';
-import { SmallWorld } from '../../../packages/node/test/small-world.ts';
+import { InMemoryWorld } from '../../../packages/node/test/small-world.ts';
 import { PROGRAMS, runProgram } from '../../../packages/pacemaker-tools/src/all-programs.ts';
 import type { ApiRequest, FenceReport } from '../../../packages/protocol/src/index.ts';
 import { bootRecordedCluster } from './recorded-cluster.ts';
 import { viewOf } from './small-cluster-view.ts';
 
-const world = new SmallWorld();
+const world = new InMemoryWorld();
 beforeAll(() => bootRecordedCluster(world));
 
 /** Command lines that operators use daily, each with a fragment of its expected output. */
@@ -88,16 +88,16 @@ test('every tool that the Debian package installs is implemented', () => {
 
 /** These calls cover both the forms that agents use and those that operators type in an emergency. */
 test('stonith_admin fences by node ID and skips a node that was fenced within --tolerance', async () => {
-  const small = new SmallWorld();
+  const small = new InMemoryWorld();
   bootRecordedCluster(small);
-  const asked: ApiRequest[] = [];
+  const requests: ApiRequest[] = [];
   const view = viewOf(small, 'n1');
   const fencing = { configured: true, unsafe: false, pending: [], history: [fenced('n3', Date.now())] };
   const cluster = {
     ...view,
     status: async () => ({ ...(await view.status()), fencing }),
     request: async (request: ApiRequest) => {
-      asked.push(request);
+      requests.push(request);
       return { ok: true, value: null } as const;
     },
   };
@@ -106,7 +106,7 @@ test('stonith_admin fences by node ID and skips a node that was fenced within --
   expect(await call('--reboot=2 -n')).toMatchObject({ code: 0 });
   expect(await call('--fence n3 --tolerance 5s --tag drbd')).toMatchObject({ code: 0 });
   expect(await call('--confirm n2')).toMatchObject({ code: 0 });
-  expect(asked).toMatchObject([
+  expect(requests).toMatchObject([
     { kind: 'fence', node: 'n2', action: 'reboot' },
     { kind: 'confirmFenced', node: 'n2' },
   ]);
@@ -128,7 +128,7 @@ test('every command prints its usage for --help', async () => {
 });
 
 test('crm_resource --wait returns when the cluster is idle', async () => {
-  const quiet = new SmallWorld();
+  const quiet = new InMemoryWorld();
   bootRecordedCluster(quiet);
   const call = { program: 'crm_resource', args: ['--wait', '--timeout', '20s'], environment: {} };
   expect(await runProgram(call, viewOf(quiet, 'n1'))).toEqual({ code: 0, stdout: '', stderr: '' });

@@ -8,8 +8,8 @@ import { ConfigurationDraft, readStatements } from '../../../packages/formats/sr
 import { EMPTY_REVISIONED_CONFIGURATION } from '../../../packages/model/src/index.ts';
 import { runProgram } from '../../../packages/pacemaker-tools/src/all-programs.ts';
 import type { Cluster } from '../../../packages/pacemaker-tools/src/cluster.ts';
-import { FenceQuestions } from '../../../packages/pacemaker-tools/src/fencing/fence-questions.ts';
-import { errorText, readRecording, wordsOf } from './recorded-calls.ts';
+import { FenceQueryRunner } from '../../../packages/pacemaker-tools/src/fencing/fence-questions.ts';
+import { errorText, readRecording, splitCommand } from './recorded-calls.ts';
 
 const CONFIGURATION = `
   primitive pdu stonith:fence_dummy params ip=x
@@ -26,14 +26,14 @@ monitor|validate-all) [ -z "$bad" ] || { echo "Unable to connect" >&2; exit 1; }
 esac
 `;
 
-const folder = mkdtempSync(join(tmpdir(), 'holdfast-devices-'));
-const host = new TestExecutor({ fenceFolders: [folder], systemctl: null });
-const fences = new FenceQuestions(host.executor.fenceRunner);
+const directory = mkdtempSync(join(tmpdir(), 'holdfast-devices-'));
+const host = new TestExecutor({ fenceFolders: [directory], systemctl: null });
+const fences = new FenceQueryRunner(host.executor.fenceRunner);
 const seenByNode: unknown[] = [];
 let cluster: Cluster;
 
 beforeAll(async () => {
-  writeFileSync(join(folder, 'fence_dummy'), AGENT, { mode: 0o755 });
+  writeFileSync(join(directory, 'fence_dummy'), AGENT, { mode: 0o755 });
   await host.start();
   await fences.start((result) => seenByNode.push(result));
   const draft = new ConfigurationDraft();
@@ -42,18 +42,18 @@ beforeAll(async () => {
   cluster = {
     self: 'n1',
     configuration: () => configuration,
-    askFenceAgent: (question) => fences.ask(question),
+    queryFenceAgent: (question) => fences.query(question),
   } as Partial<Cluster> as Cluster;
 });
 
 afterAll(async () => {
   await fences.stop();
   await host.stop();
-  rmSync(folder, { recursive: true, force: true });
+  rmSync(directory, { recursive: true, force: true });
 });
 
 function call(line: string) {
-  const [program = '', ...args] = wordsOf(line).words;
+  const [program = '', ...args] = splitCommand(line).words;
   return runProgram({ program, args, environment: {} }, cluster);
 }
 
@@ -67,8 +67,9 @@ function sorted(text: string): string[] {
 test.each(readRecording(RECORDING))('$command', async ({ command, code, stdout, stderr }) => {
   const answer = await call(command);
   const known = answer.stdout.replace(/^ *(broken|<item name="device">broken<\/item>)\n/m, '');
-  const told = known === answer.stdout ? known : known.replace('3 fence', '2 fence').replace('"3"', '"2"');
-  expect(sorted(told)).toEqual(sorted(stdout));
+  const normalized =
+    known === answer.stdout ? known : known.replace('3 fence', '2 fence').replace('"3"', '"2"');
+  expect(sorted(normalized)).toEqual(sorted(stdout));
   expect(answer.code).toBe(code);
   if (stderr !== '') expect(errorText(answer.stderr)).toBe(errorText(stderr));
 });

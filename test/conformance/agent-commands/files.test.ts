@@ -4,15 +4,15 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
-import { answerHere } from '../../../packages/cli/src/tool/answer-here.ts';
-import { readRecording, wordsOf } from './recorded-calls.ts';
+import { runPacemakerCommand } from '../../../packages/cli/src/tool/answer-here.ts';
+import { readRecording, splitCommand } from './recorded-calls.ts';
 
 const here = (name: string) => fileURLToPath(new URL(name, import.meta.url));
-let folder = '';
+let directory = '';
 beforeEach(() => {
-  folder = mkdtempSync(join(tmpdir(), 'holdfast-files-'));
+  directory = mkdtempSync(join(tmpdir(), 'holdfast-files-'));
 });
-afterEach(() => rmSync(folder, { recursive: true }));
+afterEach(() => rmSync(directory, { recursive: true }));
 
 /** These recordings were made with Pacemaker running against a CIB file instead of a cluster. */
 test.each([
@@ -22,11 +22,11 @@ test.each([
   ['resource-forms', 'failed-monitor.xml'],
   ['resource-documents', 'failed-monitor.xml'],
 ])("%s: commands on a CIB file match Pacemaker's recorded output", async (name, cib) => {
-  const file = join(folder, cib);
+  const file = join(directory, cib);
   copyFileSync(here(cib), file);
   for (const { command, code, stdout, stderr } of readRecording(here(`${name}.txt`))) {
-    const [program = '', ...args] = wordsOf(command).words;
-    const answer = await answerHere(program, args, { file });
+    const [program = '', ...args] = splitCommand(command).words;
+    const answer = await runPacemakerCommand(program, args, { file });
     // Timestamps are masked because they are in the local time zone.
     const shown = answer.stdout.replace(/\w{3} \w{3} [ \d]{2} [\d:]{8} \d{4}/g, '*');
     const isSilent = (text: string) => text === '';
@@ -40,18 +40,18 @@ test.each([
 });
 
 test('reads the CIB from a named pipe, which can be read only once', async () => {
-  const file = join(folder, 'pipe');
+  const file = join(directory, 'pipe');
   execFileSync('mkfifo', [file]);
   const writer = spawn('sh', ['-c', 'cat "$0" >"$1"', here('services.xml'), file]);
-  const { stdout } = await answerHere('crm_mon', ['-1', '--output-as=xml'], { file });
+  const { stdout } = await runPacemakerCommand('crm_mon', ['-1', '--output-as=xml'], { file });
   writer.kill();
   expect(stdout).toContain('<resource id=');
 });
 
 test('cibadmin refuses to modify the status section', async () => {
-  const file = join(folder, 'cib.xml');
+  const file = join(directory, 'cib.xml');
   copyFileSync(here('services.xml'), file);
-  const edit = (...args: string[]) => answerHere('cibadmin', args, { file });
+  const edit = (...args: string[]) => runPacemakerCommand('cibadmin', args, { file });
   const state = '<node_state id="1" uname="n1"/>';
   for (const args of [
     ['-M', '-c', '-o', 'status', '-X', state],
@@ -65,7 +65,9 @@ test('crm_rule reads rules from an XML argument', async () => {
   const rule = '<rule id="r" score="5"><date_expression id="e" operation="lt" end="2040-01-01"/></rule>';
   const constraints = `<constraints><rsc_location id="l" rsc="d">${rule}</rsc_location></constraints>`;
   const ask = (xml: string) =>
-    answerHere('crm_rule', ['-c', '-r', 'r', '-d', '2030-01-01', '-X', xml], { file: here('rules.xml') });
+    runPacemakerCommand('crm_rule', ['-c', '-r', 'r', '-d', '2030-01-01', '-X', xml], {
+      file: here('rules.xml'),
+    });
   expect(await ask(`<cib><configuration>${constraints}</configuration></cib>`)).toEqual({
     code: 0,
     stdout: 'Rule r is still in effect\n',
@@ -75,14 +77,14 @@ test('crm_rule reads rules from an XML argument', async () => {
 });
 
 test('crm_shadow creates a shadow CIB, which CIB_shadow selects, and commits it', async () => {
-  const file = join(folder, 'cib.xml');
+  const file = join(directory, 'cib.xml');
   copyFileSync(here('services.xml'), file);
-  vi.stubEnv('CIB_shadow_dir', folder);
+  vi.stubEnv('CIB_shadow_dir', directory);
   vi.stubEnv('CIB_file', file);
-  const call = (line: string, copy = '') => {
-    vi.stubEnv('CIB_shadow', copy);
+  const call = (line: string, shadow = '') => {
+    vi.stubEnv('CIB_shadow', shadow);
     const [program = '', ...args] = line.split(' ');
-    return answerHere(program, args);
+    return runPacemakerCommand(program, args);
   };
   try {
     expect((await call('crm_shadow --create test --batch')).stdout).toContain(
@@ -103,13 +105,13 @@ test('crm_shadow creates a shadow CIB, which CIB_shadow selects, and commits it'
 });
 
 test('crm_resource lists the installed agents and shows their metadata', async () => {
-  const agents = join(folder, 'resource.d/acme');
+  const agents = join(directory, 'resource.d/acme');
   mkdirSync(agents, { recursive: true });
   const metadata = '<resource-agent name="counter"/>';
   writeFileSync(join(agents, 'counter'), `#!/bin/sh\necho '${metadata}'\n`, { mode: 0o755 });
-  vi.stubEnv('OCF_ROOT', folder);
+  vi.stubEnv('OCF_ROOT', directory);
   vi.stubEnv('CIB_file', here('services.xml'));
-  const call = (line: string) => answerHere('crm_resource', line.split(' '));
+  const call = (line: string) => runPacemakerCommand('crm_resource', line.split(' '));
   try {
     expect(await call('--list-ocf-providers')).toEqual({ code: 0, stdout: 'acme\n', stderr: '' });
     expect(await call('--list-agents ocf:acme')).toMatchObject({ stdout: 'counter\n' });

@@ -2,7 +2,7 @@ import { spawnSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { HoldfastError } from '@holdfast/model';
 import { beforeAll, describe, expect, test } from 'vitest';
-import { SmallWorld } from '../../../packages/node/test/small-world.ts';
+import { InMemoryWorld } from '../../../packages/node/test/small-world.ts';
 import { runProgram } from '../../../packages/pacemaker-tools/src/all-programs.ts';
 import type { Cluster } from '../../../packages/pacemaker-tools/src/cluster.ts';
 import { bootRecordedCluster } from './recorded-cluster.ts';
@@ -16,7 +16,7 @@ const OPTIONS =
   'stop-all-resources="false" stonith-timeout-ms="60000" priority-fencing-delay-ms="0"/>';
 
 describe('crm_mon', () => {
-  const world = new SmallWorld();
+  const world = new InMemoryWorld();
   beforeAll(() => bootRecordedCluster(world));
 
   const monitor = (...args: string[]) => call('crm_mon', ...args);
@@ -102,11 +102,11 @@ Full List of Resources:
 Inactive Resources:
   * off\t(ocf:pacemaker:Dummy):\t Stopped (disabled)
 `);
-    const page = await monitor('-1nr', '--output-as=html');
-    expect(page).toMatch(
+    const html = await monitor('-1nr', '--output-as=html');
+    expect(html).toMatch(
       /<h3>n3:<\/h3>[\s\S]*<h3>Resources<\/h3>\n<ul><li><span class="rsc-ok">db\t.* Promoted<\/span>/,
     );
-    expect(page.match(/<h2>[^<]*/g)).toEqual([
+    expect(html.match(/<h2>[^<]*/g)).toEqual([
       '<h2>Cluster Summary',
       '<h2>Node List',
       '<h2>Inactive Resources',

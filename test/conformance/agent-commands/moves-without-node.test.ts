@@ -1,14 +1,14 @@
 import { beforeEach, describe, expect, test } from 'vitest';
-import { SmallWorld } from '../../../packages/node/test/small-world.ts';
+import { InMemoryWorld } from '../../../packages/node/test/small-world.ts';
 import { runProgram } from '../../../packages/pacemaker-tools/src/all-programs.ts';
 import { bootRecordedCluster } from './recorded-cluster.ts';
 import { viewOf } from './small-cluster-view.ts';
 
 describe('crm_resource without a node', () => {
-  let world: SmallWorld;
+  let world: InMemoryWorld;
 
   beforeEach(() => {
-    world = new SmallWorld();
+    world = new InMemoryWorld();
     bootRecordedCluster(world);
   });
 

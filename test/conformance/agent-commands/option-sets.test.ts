@@ -1,7 +1,7 @@
 import { beforeEach, describe, expect, test } from 'vitest';
 import { ConfigurationDraft, readStatements } from '../../../packages/formats/src/index.ts';
 import { bootCluster } from '../../../packages/node/test/small-cluster.ts';
-import { SmallWorld } from '../../../packages/node/test/small-world.ts';
+import { InMemoryWorld } from '../../../packages/node/test/small-world.ts';
 import { runProgram } from '../../../packages/pacemaker-tools/src/all-programs.ts';
 import { viewOf } from './small-cluster-view.ts';
 
@@ -12,10 +12,10 @@ const CONFIGURATION = `
   rsc_defaults rsc_defaults-options: rule #uname eq n1 resource-stickiness=7`;
 
 describe('crm_attribute on sets of defaults', () => {
-  let world: SmallWorld;
+  let world: InMemoryWorld;
 
   beforeEach(() => {
-    world = new SmallWorld();
+    world = new InMemoryWorld();
     bootCluster(world, ['n1']);
     const draft = new ConfigurationDraft();
     draft.update(readStatements(CONFIGURATION, { source: 'test' }), 'create');

@@ -1,8 +1,8 @@
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import { SmallWorld } from '../../../packages/node/test/small-world.ts';
+import { InMemoryWorld } from '../../../packages/node/test/small-world.ts';
 import { runProgram } from '../../../packages/pacemaker-tools/src/all-programs.ts';
-import { errorText, readRecording, wordsOf } from './recorded-calls.ts';
+import { errorText, readRecording, splitCommand } from './recorded-calls.ts';
 import { bootRecordedCluster } from './recorded-cluster.ts';
 import { viewOf } from './small-cluster-view.ts';
 
@@ -13,10 +13,10 @@ function diff(...args: string[]) {
   return runProgram({ program: 'crm_diff', args, environment: {}, readInput }, undefined);
 }
 
-test.each(readRecording(here('patches.txt').pathname))('$command', async ({ command, ...told }) => {
-  const { code, stdout, stderr } = await diff(...wordsOf(command).words.slice(1));
-  expect({ code, stdout }).toEqual({ code: told.code, stdout: told.stdout });
-  expect(errorText(stderr)).toBe(errorText(told.stderr));
+test.each(readRecording(here('patches.txt').pathname))('$command', async ({ command, ...expected }) => {
+  const { code, stdout, stderr } = await diff(...splitCommand(command).words.slice(1));
+  expect({ code, stdout }).toEqual({ code: expected.code, stdout: expected.stdout });
+  expect(errorText(stderr)).toBe(errorText(expected.stderr));
 });
 
 test.each([
@@ -24,10 +24,10 @@ test.each([
   [['-o', 'before-change.xml', '-n', 'missing.xml'], 65, 'Could not parse the second XML fragment'],
   [['-o', 'before-change.xml', '-p', 'after-change.xml'], 65, 'it is none of format 2'],
   [['-O', '<cib><status/></cib>', '-p', 'change.xml'], 1, 'Application of update diff failed'],
-])('crm_diff %j is refused', async (args, code, told) => {
+])('crm_diff %j is refused', async (args, code, expected) => {
   const answer = await diff(...args);
   expect(answer).toMatchObject({ code, stdout: '' });
-  expect(answer.stderr).toContain(told);
+  expect(answer.stderr).toContain(expected);
 });
 
 test('crm_diff reads the unnamed document from standard input', async () => {
@@ -47,7 +47,7 @@ test('crm_diff reads the unnamed document from standard input', async () => {
 });
 
 test('cibadmin --patch applies a configuration patch and refuses a status patch', async () => {
-  const world = new SmallWorld();
+  const world = new InMemoryWorld();
   bootRecordedCluster(world);
   const cibadmin = (...args: string[]) =>
     runProgram({ program: 'cibadmin', args, environment: {} }, viewOf(world, 'n1'));

@@ -36,7 +36,7 @@ export function errorText(text: string): string {
 }
 
 /** Splits a recorded command into its leading environment variables and its arguments. */
-export function wordsOf(command: string): { environment: Record<string, string>; words: string[] } {
+export function splitCommand(command: string): { environment: Record<string, string>; words: string[] } {
   const parts = [...command.matchAll(/(?:'[^']*'|"[^"]*"|[^\s'"])+/g)].map(([word]) =>
     word.replace(/'([^']*)'|"([^"]*)"/g, '$1$2'),
   );

@@ -1,6 +1,6 @@
 import { ConfigurationDraft, readStatements } from '../../../packages/formats/src/index.ts';
 import { bootCluster } from '../../../packages/node/test/small-cluster.ts';
-import type { SmallWorld } from '../../../packages/node/test/small-world.ts';
+import type { InMemoryWorld } from '../../../packages/node/test/small-world.ts';
 
 /** The nodes have the IDs that Corosync gave them in the recordings. */
 const CONFIGURATION = `
@@ -15,7 +15,7 @@ const CONFIGURATION = `
   location d1-on-n1 d1 50: n1`;
 
 /** Boots three nodes with the resources of the recordings and waits until `db` is promoted on n3. */
-export function bootRecordedCluster(world: SmallWorld): void {
+export function bootRecordedCluster(world: InMemoryWorld): void {
   bootCluster(world, ['n1', 'n2', 'n3']);
   const draft = new ConfigurationDraft();
   draft.update(readStatements(CONFIGURATION, { source: 'test' }), 'create');

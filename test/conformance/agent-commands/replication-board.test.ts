@@ -1,17 +1,17 @@
 import { ReplicationBoard } from '@holdfast/agent-sdk';
 import { isReplicationRecord, promotedRecord } from '@holdfast/model';
 import { beforeAll, expect, test } from 'vitest';
-import { SmallWorld } from '../../../packages/node/test/small-world.ts';
+import { InMemoryWorld } from '../../../packages/node/test/small-world.ts';
 import { runProgram } from '../../../packages/pacemaker-tools/src/all-programs.ts';
-import { AgentOfMember } from './agent-of-member.ts';
+import { NodeAgentContext } from './agent-of-member.ts';
 import { bootRecordedCluster } from './recorded-cluster.ts';
 import { viewOf } from './small-cluster-view.ts';
 
-const world = new SmallWorld();
+const world = new InMemoryWorld();
 beforeAll(() => bootRecordedCluster(world));
 
-const first = new ReplicationBoard(new AgentOfMember(world, 'n1'));
-const second = new ReplicationBoard(new AgentOfMember(world, 'n2'));
+const first = new ReplicationBoard(new NodeAgentContext(world, 'n1'));
+const second = new ReplicationBoard(new NodeAgentContext(world, 'n2'));
 
 test('writes a record only if the stored record is still the one that was read', async () => {
   expect(await first.readRecord()).toBeUndefined();

@@ -1,16 +1,16 @@
 import { EMPTY_REVISIONED_CONFIGURATION } from '../../../packages/model/src/index.ts';
-import type { SmallWorld } from '../../../packages/node/test/small-world.ts';
+import type { InMemoryWorld } from '../../../packages/node/test/small-world.ts';
 import type { Cluster } from '../../../packages/pacemaker-tools/src/cluster.ts';
 import type { ApiRequest, ApiResponse, StatusReport } from '../../../packages/protocol/src/index.ts';
 
 /** Returns the view of a simulated cluster that the daemon on node `self` gives to the commands. */
-export function viewOf(world: SmallWorld, self: string): Cluster {
+export function viewOf(world: InMemoryWorld, self: string): Cluster {
   const node = () => world.host(self).node;
-  const request = async (asked: ApiRequest): Promise<ApiResponse> => {
-    const id = world.request(self, asked);
+  const request = async (apiRequest: ApiRequest): Promise<ApiResponse> => {
+    const id = world.request(self, apiRequest);
     world.run(5000, () => world.answers.has(id));
     const answer = world.answers.get(id);
-    if (!answer) throw new Error(`no answer to ${asked.kind}`);
+    if (!answer) throw new Error(`no answer to ${apiRequest.kind}`);
     return answer;
   };
   return {

@@ -4,18 +4,18 @@ import { ControlClient } from '../../../packages/client/src/index.ts';
 import { API_REQUESTS } from '../../../packages/daemon/src/control/api-requests.ts';
 import { RequestFields } from '../../../packages/daemon/src/control/request-fields.ts';
 import {
-  ConfigurationReading,
   HoldfastError,
   revisionedConfigurationToJson,
+  StreamableConfiguration,
 } from '../../../packages/model/src/index.ts';
-import { SmallWorld } from '../../../packages/node/test/small-world.ts';
+import { InMemoryWorld } from '../../../packages/node/test/small-world.ts';
 import { runProgram } from '../../../packages/pacemaker-tools/src/all-programs.ts';
 import { bootRecordedCluster } from './recorded-cluster.ts';
 import { viewOf } from './small-cluster-view.ts';
 
-let world: SmallWorld;
+let world: InMemoryWorld;
 beforeEach(() => {
-  world = new SmallWorld();
+  world = new InMemoryWorld();
   bootRecordedCluster(world);
 });
 
@@ -30,7 +30,7 @@ async function tool(line: string) {
     const { value } = response;
     return JSON.parse(
       JSON.stringify(
-        value instanceof ConfigurationReading ? revisionedConfigurationToJson(value.state) : value,
+        value instanceof StreamableConfiguration ? revisionedConfigurationToJson(value.state) : value,
       ),
     );
   };

@@ -3,12 +3,12 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { beforeAll, describe, expect, test } from 'vitest';
-import { answerHere } from '../../../packages/cli/src/tool/answer-here.ts';
+import { runPacemakerCommand } from '../../../packages/cli/src/tool/answer-here.ts';
 import { ConfigurationDraft, formatCib, readStatements } from '../../../packages/formats/src/index.ts';
 import { bootCluster } from '../../../packages/node/test/small-cluster.ts';
-import { SmallWorld } from '../../../packages/node/test/small-world.ts';
+import { InMemoryWorld } from '../../../packages/node/test/small-world.ts';
 import { runProgram } from '../../../packages/pacemaker-tools/src/all-programs.ts';
-import { errorText, readRecording, wordsOf } from './recorded-calls.ts';
+import { errorText, readRecording, splitCommand } from './recorded-calls.ts';
 import { viewOf } from './small-cluster-view.ts';
 
 const CONFIGURATION = `
@@ -18,7 +18,7 @@ const CONFIGURATION = `
   rsc_ticket t-d1 ticketA: d1 loss-policy=stop
   rsc_ticket t-d2 ticketB: d2 loss-policy=fence`;
 
-const world = new SmallWorld();
+const world = new InMemoryWorld();
 
 beforeAll(() => {
   bootCluster(world, ['n1', 'n2']);
@@ -29,16 +29,16 @@ beforeAll(() => {
 });
 
 function call(member: string, command: string) {
-  return told(command, (program, args) =>
+  return runNormalized(command, (program, args) =>
     runProgram({ program, args, environment: {} }, viewOf(world, member)),
   );
 }
 
-async function told(
+async function runNormalized(
   command: string,
   answer: (program: string, args: readonly string[]) => ReturnType<typeof runProgram>,
 ) {
-  const [program = '', ...args] = wordsOf(command).words;
+  const [program = '', ...args] = splitCommand(command).words;
   const { code, stdout, stderr } = await answer(program, args);
   const text = stdout
     .replace(/'\w{3} \w{3} [ \d]{2} [\d:]{8} \d{4}'/g, "'*'")
@@ -59,20 +59,22 @@ describe('crm_ticket grants, shows and removes tickets as Pacemaker does', () =>
   });
 
   test('in a CIB file', async () => {
-    const folder = mkdtempSync(join(tmpdir(), 'holdfast-tickets-'));
-    const file = join(folder, 'cib.xml');
+    const directory = mkdtempSync(join(tmpdir(), 'holdfast-tickets-'));
+    const file = join(directory, 'cib.xml');
     const { configuration } = viewOf(world, 'n1').configuration();
     writeFileSync(file, formatCib({ header: {}, configuration, status: { nodes: [], tickets: [] } }));
     try {
       for (const { command, code, stdout, stderr } of recorded)
-        expect(await told(command, (program, args) => answerHere(program, args, { file }))).toEqual({
+        expect(
+          await runNormalized(command, (program, args) => runPacemakerCommand(program, args, { file })),
+        ).toEqual({
           command,
           code,
           stdout,
           stderr: errorText(stderr),
         });
     } finally {
-      rmSync(folder, { recursive: true });
+      rmSync(directory, { recursive: true });
     }
   });
 });

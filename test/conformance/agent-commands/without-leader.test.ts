@@ -1,11 +1,11 @@
 import { expect, test } from 'vitest';
-import { SmallWorld } from '../../../packages/node/test/small-world.ts';
+import { InMemoryWorld } from '../../../packages/node/test/small-world.ts';
 import { runProgram } from '../../../packages/pacemaker-tools/src/all-programs.ts';
 import { bootRecordedCluster } from './recorded-cluster.ts';
 import { viewOf } from './small-cluster-view.ts';
 
 test('crm_mon shows the local state of a node when there is no leader', async () => {
-  const world = new SmallWorld();
+  const world = new InMemoryWorld();
   bootRecordedCluster(world);
   const cluster = viewOf(world, 'n1');
   world.kill('n2', true);

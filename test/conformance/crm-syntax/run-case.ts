@@ -83,7 +83,7 @@ function runCheck(element: Element, check: Check): Outcome {
 function runObject(test: CrmCase): Outcome {
   const cli = String(test.cli);
   const options = { ignoreInnerIds: true };
-  const element = hidden(readElement(test.xml ?? ''));
+  const element = maskPasswords(readElement(test.xml ?? ''));
   const made = statementElement(parseStatement(cli).statement);
   const unwrapped = made.name.endsWith('_defaults') ? (made.children[0] as Element) : made;
   const forward = differ(
@@ -94,12 +94,12 @@ function runObject(test: CrmCase): Outcome {
 }
 
 /** Masks passwords as crmsh did in the recordings. */
-function hidden(element: Element): Element {
+function maskPasswords(element: Element): Element {
   const secret = element.name === 'nvpair' && /^passw/.test(element.attributes.name ?? '');
   return {
     ...element,
     attributes: secret ? { ...element.attributes, value: '******' } : element.attributes,
-    children: element.children.map(hidden),
+    children: element.children.map(maskPasswords),
   };
 }
 
@@ -176,16 +176,16 @@ function runCib(test: CrmCase): Outcome {
   const wanted = parseStatements(theirs);
   const draft = new ConfigurationDraft();
   draft.replaceSelection([], wanted);
-  const again = compareMeanings(printConfiguration(draft.configuration()), wanted);
+  const again = compareCanonical(printConfiguration(draft.configuration()), wanted);
   const file = join(SHARED, 'scheduler-cases/xml', basename(test.xml_file ?? '-'));
   if (again !== undefined || !existsSync(file)) return again;
   const { configuration } = parseCib(readFileSync(file, 'utf8'));
-  return compareMeanings(printConfiguration(configuration, { hide: ['passw*'] }), wanted);
+  return compareCanonical(printConfiguration(configuration, { hide: ['passw*'] }), wanted);
 }
 
-function compareMeanings(ours: string, wanted: readonly ParsedStatement[]): Outcome {
-  const back = meanings(parseStatements(ours));
-  const want = meanings(wanted);
+function compareCanonical(ours: string, wanted: readonly ParsedStatement[]): Outcome {
+  const back = canonicalForms(parseStatements(ours));
+  const want = canonicalForms(wanted);
   const missing = want.filter((each) => !back.includes(each));
   const extra = back.filter((each) => !want.includes(each));
   if (missing.length + extra.length === 0) return undefined;
@@ -193,7 +193,7 @@ function compareMeanings(ours: string, wanted: readonly ParsedStatement[]): Outc
   return `missing ${show(missing[0])}\n      extra ${show(extra[0])} (${missing.length}/${extra.length})`;
 }
 
-function meanings(statements: readonly ParsedStatement[]): string[] {
+function canonicalForms(statements: readonly ParsedStatement[]): string[] {
   return statements.flatMap(({ statement }) =>
     statement.kind === 'xml'
       ? showObjects(configurationOf(statement.entities))

@@ -29,8 +29,8 @@ export async function runEffect(test: CrmCase): Promise<string | undefined> {
   const { configuration, refused } = await playSession([...preferences, line], {
     configuration: draft.configuration(),
   });
-  if (refused.length > 0) return hasTrace(recorded, line) ? refused.join('; ') : undefined;
-  const wrong = added === undefined ? undefined : judgeAdded(configuration, added, line);
+  if (refused.length > 0) return hadEffect(recorded, line) ? refused.join('; ') : undefined;
+  const wrong = added === undefined ? undefined : checkAdded(configuration, added, line);
   if (wrong !== undefined) return wrong;
   // The end of a lifetime depends on when the command runs, so it is not compared.
   const isTimed = / P(T|\d)/.test(line);
@@ -45,7 +45,7 @@ export async function runEffect(test: CrmCase): Promise<string | undefined> {
 }
 
 /** Returns false if the recording shows that the command had no effect in crmsh, so that Holdfast may refuse it. */
-function hasTrace(recorded: Configuration, line: string): boolean {
+function hadEffect(recorded: Configuration, line: string): boolean {
   const [, verb = '', id = ''] = /^(?:-F )?resource (\w+) (\S+)/.exec(line) ?? [];
   const draft = new ConfigurationDraft(recorded);
   if (verb === 'promote' || verb === 'demote') {
@@ -83,9 +83,9 @@ function prepare(draft: ConfigurationDraft, line: string): string | undefined {
 const addedResource = (id: string): string => `primitive ${id} ocf:pacemaker:Dummy`;
 
 /** Checks a resource that the recording omits. Its expected definition is derived from the command. */
-function judgeAdded(configuration: Configuration, id: string, line: string): string | undefined {
-  const said = /^(-F )?resource maintenance /.test(line) ? ' meta maintenance=true' : '';
-  const wanted = canonicalStatement(parseStatement(addedResource(id) + said).statement);
+function checkAdded(configuration: Configuration, id: string, line: string): string | undefined {
+  const meta = /^(-F )?resource maintenance /.test(line) ? ' meta maintenance=true' : '';
+  const wanted = canonicalStatement(parseStatement(addedResource(id) + meta).statement);
   const actual = canonicalStatement(new ConfigurationDraft(configuration).get(id));
   return actual === wanted ? undefined : `got ${actual}\n      want ${wanted}`;
 }

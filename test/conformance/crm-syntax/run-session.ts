@@ -15,7 +15,7 @@ import {
 } from '@holdfast/formats';
 import { type Configuration, EMPTY_CONFIGURATION, HoldfastError } from '@holdfast/model';
 import { Errors } from '@oclif/core';
-import { connectHere } from '../../../packages/cli/src/command/connect-here.ts';
+import { createClient } from '../../../packages/cli/src/command/connect-here.ts';
 import { openSession } from '../../../packages/cli/src/shell/open-session.ts';
 import { runById } from '../../../packages/cli/test/run-by-id.ts';
 
@@ -62,14 +62,14 @@ export async function playSession(
   lines: readonly string[],
   { configuration = EMPTY_CONFIGURATION, fill = false }: PlayOptions = {},
 ): Promise<PlayedSession> {
-  const folder = mkdtempSync(join(tmpdir(), 'holdfast-session-'));
-  const file = join(folder, 'cib.xml');
+  const directory = mkdtempSync(join(tmpdir(), 'holdfast-session-'));
+  const file = join(directory, 'cib.xml');
   const header = { 'validate-with': 'pacemaker-4.0', epoch: '1', num_updates: '0', admin_epoch: '0' };
   writeFileSync(file, formatCib({ header, configuration, status: { nodes: [], tickets: [] } }));
   let printed: string[] = [];
   const refused: string[] = [];
   try {
-    const session = await openSession(connectHere({ file }), {
+    const session = await openSession(createClient({ file }), {
       asks: false,
       run: (id, argv, copy) => runTyped(id, [...argv, '--file', copy ?? file]),
       confirm: async () => true,
@@ -88,7 +88,7 @@ export async function playSession(
     }
     return { configuration: parseCib(readFileSync(file, 'utf8')).configuration, shown, refused };
   } finally {
-    rmSync(folder, { recursive: true, force: true });
+    rmSync(directory, { recursive: true, force: true });
   }
 }
 

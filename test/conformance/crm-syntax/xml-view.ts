@@ -88,7 +88,7 @@ export function canonical(element: Element, options: CompareOptions = {}, top = 
     ([name]) => name !== 'id' || top || !options.ignoreInnerIds || isReference(element),
   );
   const attributes = kept
-    .filter(([name, value]) => !isAssumed(element, name, value))
+    .filter(([name, value]) => !isDefault(element, name, value))
     .map(([name, value]) => ` ${name}=${JSON.stringify(value)}`)
     .sort();
   const children = element.children
@@ -118,7 +118,7 @@ function isReference(element: Element): boolean {
 }
 
 /** Returns whether an attribute has its default value. */
-function isAssumed(element: Element, name: string, value: string): boolean {
+function isDefault(element: Element, name: string, value: string): boolean {
   if (element.name === 'expression' && name === 'type') {
     const { operation, value: compared = '' } = element.attributes;
     return value === 'string' && (operation === 'eq' || operation === 'ne' || !/^\d+$/.test(compared));

@@ -23,10 +23,10 @@ const reason =
 if (reason) console.warn(`agents of Debian: skipped, ${reason}`);
 
 function installedVersions(): string | undefined {
-  const asked = spawnSync('dpkg-query', ['-W', '-f', '${Package} ${Version}\n', ...PACKAGES], {
+  const query = spawnSync('dpkg-query', ['-W', '-f', '${Package} ${Version}\n', ...PACKAGES], {
     encoding: 'utf8',
   });
-  return asked.status === 0 ? LIST.format(asked.stdout.trim().split('\n')) : undefined;
+  return query.status === 0 ? LIST.format(query.stdout.trim().split('\n')) : undefined;
 }
 
 describe.skipIf(reason)("Debian's resource agents", () => {

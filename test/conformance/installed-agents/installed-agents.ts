@@ -4,7 +4,7 @@ import { basename, join } from 'node:path';
 import { type AgentMetadata, parseAgentMetadata } from '../../../packages/formats/src/index.ts';
 
 const OCF_ROOT = '/usr/lib/ocf';
-const FOLDER = join(OCF_ROOT, 'resource.d');
+const DIRECTORY = join(OCF_ROOT, 'resource.d');
 /** Shell libraries that agents source. An agent needs every program that its libraries check for. */
 const LIBRARIES = [
   'mysql-common.sh',
@@ -41,7 +41,7 @@ export interface InstalledAgent {
 /** Returns the agents of the `heartbeat` and `pacemaker` providers, sorted by name. */
 export function installedAgents(): InstalledAgent[] {
   return ['heartbeat', 'pacemaker'].flatMap((provider) =>
-    readdirSync(join(FOLDER, provider))
+    readdirSync(join(DIRECTORY, provider))
       .filter((type) => !type.startsWith('.'))
       .sort((a, b) => a.localeCompare(b, 'en'))
       .map((type) => readAgent(provider, type)),
@@ -49,7 +49,7 @@ export function installedAgents(): InstalledAgent[] {
 }
 
 function readAgent(provider: string, type: string): InstalledAgent {
-  const path = join(FOLDER, provider, type);
+  const path = join(DIRECTORY, provider, type);
   const source = withoutComments(readFileSync(path, 'latin1'));
   const libraries = LIBRARIES.filter((name) => source.includes(name));
   const texts = [

@@ -3,10 +3,10 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { resource, statusOf, textOf } from '../../../packages/observe/test/metrics/measured-cluster.ts';
+import { metricsText, resource, statusOf } from '../../../packages/observe/test/metrics/measured-cluster.ts';
 import { ROOT } from '../../structure/source-files.ts';
 
-const FOLDER = join(ROOT, 'examples/monitoring');
+const DIRECTORY = join(ROOT, 'examples/monitoring');
 const HAS_PROMTOOL = spawnSync('promtool', ['--version']).error === undefined;
 
 interface Dashboard {
@@ -16,21 +16,21 @@ interface Dashboard {
   }[];
 }
 
-const dashboard = JSON.parse(readFileSync(join(FOLDER, 'dashboard.json'), 'utf8')) as Dashboard;
+const dashboard = JSON.parse(readFileSync(join(DIRECTORY, 'dashboard.json'), 'utf8')) as Dashboard;
 /** The panel queries with their variables substituted, as Grafana sends them. */
 const expressions = dashboard.panels.flatMap(({ targets }) =>
   targets.map(({ expr }) => expr.replaceAll('$cluster', 'shop').replaceAll('$__range', '6h')),
 );
 
 function promtool(...args: readonly string[]) {
-  const { status, stdout, stderr } = spawnSync('promtool', [...args], { cwd: FOLDER, encoding: 'utf8' });
+  const { status, stdout, stderr } = spawnSync('promtool', [...args], { cwd: DIRECTORY, encoding: 'utf8' });
   return { status, said: stdout + stderr };
 }
 
 test('the example rules and dashboard use only metrics that exist', async () => {
   const forecast = [{ member: 'n1', quorum: true, proof: true, stops: [] }];
   const status = statusOf({ resources: [resource('web', [{}])], forecast });
-  const known = new Set((await textOf({ status })).match(/(?<=^# TYPE )\S+/gm));
+  const known = new Set((await metricsText({ status })).match(/(?<=^# TYPE )\S+/gm));
   // These metrics appear only after their first event, and are covered by the tests of their collectors.
   const later = [
     'agent_duration_seconds',
@@ -40,7 +40,7 @@ test('the example rules and dashboard use only metrics that exist', async () => 
   ];
   for (const name of [...later, 'failover_duration_seconds', 'resource_down_seconds_total'])
     known.add(`holdfast_${name}`);
-  const rules = readFileSync(join(FOLDER, 'holdfast.rules.yml'), 'utf8');
+  const rules = readFileSync(join(DIRECTORY, 'holdfast.rules.yml'), 'utf8');
   const used = [...expressions, rules].join('\n').match(/\b(?:ha_cluster|holdfast)_\w+/g) ?? [];
   const names = new Set(used.map((name) => name.replace(/_(bucket|sum|count)$/, '')));
   expect(names.size).toBeGreaterThan(12);
@@ -53,9 +53,9 @@ test.runIf(HAS_PROMTOOL)('promtool accepts the rules, their tests and the scrape
 });
 
 test.runIf(HAS_PROMTOOL)('promtool accepts every expression of the dashboard', () => {
-  const folder = mkdtempSync(join(tmpdir(), 'holdfast-rules-'));
+  const directory = mkdtempSync(join(tmpdir(), 'holdfast-rules-'));
   const rules = expressions.map((expr, index) => ({ record: `panel:${index}`, expr }));
-  writeFileSync(join(folder, 'panels.yml'), JSON.stringify({ groups: [{ name: 'panels', rules }] }));
-  expect(promtool('check', 'rules', join(folder, 'panels.yml'))).toMatchObject({ status: 0 });
-  rmSync(folder, { recursive: true, force: true });
+  writeFileSync(join(directory, 'panels.yml'), JSON.stringify({ groups: [{ name: 'panels', rules }] }));
+  expect(promtool('check', 'rules', join(directory, 'panels.yml'))).toMatchObject({ status: 0 });
+  rmSync(directory, { recursive: true, force: true });
 });

@@ -4,7 +4,7 @@ import { ConfigurationDraft, canonicalStatement, parseCib } from '@holdfast/form
 import { type Configuration, EMPTY_CONFIGURATION } from '@holdfast/model';
 import { describe, expect, test } from 'vitest';
 import { SHARED } from '../crm-syntax/cases.ts';
-import { type PcsCase, runPcsCase, typePcs } from './run-pcs-case.ts';
+import { applyPcs, type PcsCase, runPcsCase } from './run-pcs-case.ts';
 
 const RESULTS = join(import.meta.dirname, 'results.json');
 const REWRITE = process.env.HOLDFAST_REWRITE === '1';
@@ -27,8 +27,8 @@ async function outcomeOf(kind: string, each: PcsCase): Promise<string | undefine
   try {
     if (kind === 'exact_section') return await runPcsCase(each);
     let now = EMPTY_CONFIGURATION;
-    for (const line of each.pre.filter((line) => !SHOWS.test(line))) now = await typePcs(line, now);
-    await typePcs(each.cli, now);
+    for (const line of each.pre.filter((line) => !SHOWS.test(line))) now = await applyPcs(line, now);
+    await applyPcs(each.cli, now);
     return 'accepted';
   } catch (error) {
     return kind === 'reject' ? undefined : String((error as Error).message);
@@ -67,7 +67,7 @@ describe.skipIf(!existsSync(pathOf('reject')))('pcs against its recorded behavio
     const [session] = readFileSync(pathOf('session'), 'utf8').split('\n');
     const { cli, xml } = JSON.parse(session ?? '') as { cli: string[]; xml: string };
     let now = EMPTY_CONFIGURATION;
-    for (const line of cli) now = await typePcs(line.replace(/^pcs (-- )?/, ''), now);
+    for (const line of cli) now = await applyPcs(line.replace(/^pcs (-- )?/, ''), now);
     expect(alertsOf(now)).toEqual(alertsOf(parseCib(xml).configuration));
     expect(alertsOf(now)).toHaveLength(3);
   });

@@ -17,7 +17,7 @@ import {
 } from '@holdfast/model';
 import { agentFindings } from '../../../packages/admin/src/configuration/agent-findings.ts';
 import { runById } from '../../../packages/cli/test/run-by-id.ts';
-import { namedAgent } from '../../../packages/crmsh-pcs/src/pcs/named-agent.ts';
+import { resolveAgent } from '../../../packages/crmsh-pcs/src/pcs/named-agent.ts';
 import { translatePcs } from '../../../packages/crmsh-pcs/src/pcs/translate-pcs.ts';
 import { splitWords } from '../typed-words/split-words.ts';
 import { MOCK_AGENTS } from './mock-agents.ts';
@@ -49,12 +49,12 @@ const SECTIONS: Readonly<Record<string, readonly Statement['kind'][]>> = {
 export async function runPcsCase({ cli, pre, xml }: PcsCase): Promise<string | undefined> {
   const after = parseCib(`<cib><configuration>${xml ?? ''}</configuration></cib>`).configuration;
   let now = pre.some((line) => / create /.test(line)) ? EMPTY_CONFIGURATION : withoutCreated(after, cli);
-  for (const line of pre) now = await typePcs(line, withMissing(now, line).configuration);
+  for (const line of pre) now = await applyPcs(line, withMissing(now, line).configuration);
   const { configuration, added } = withMissing(now, cli);
-  const result = await typePcs(cli, configuration);
+  const result = await applyPcs(cli, configuration);
   const kinds = SECTIONS[/^<(\w+)/.exec(xml ?? '')?.[1] ?? ''] ?? [];
-  const theirs = meanings(after, kinds, []);
-  const ours = meanings(result, kinds, added);
+  const theirs = canonicalForms(after, kinds, []);
+  const ours = canonicalForms(result, kinds, added);
   const extra = ours.filter((each) => !theirs.includes(each));
   // Missing constraints are not reported, because the recording does not show which ones existed before.
   const lost = cli.startsWith('constraint ') ? [] : theirs.filter((each) => !ours.includes(each));
@@ -79,7 +79,7 @@ function withoutCreated(after: Configuration, line: string): Configuration {
 }
 
 /** Runs a pcs command and returns the new configuration. @throws HoldfastError if the command is refused */
-export async function typePcs(line: string, before: Configuration): Promise<Configuration> {
+export async function applyPcs(line: string, before: Configuration): Promise<Configuration> {
   const words = splitWords(line);
   const meaning = translatePcs(words);
   if ('program' in meaning || ('id' in meaning && meaning.view)) return runOnFile('pcs', words, before);
@@ -87,10 +87,10 @@ export async function typePcs(line: string, before: Configuration): Promise<Conf
   // Node names cannot be checked if the recorded section contains no nodes.
   const nodes = before.nodes.map(({ name }) => name);
   const named = meaning.nodes === 'all' ? nodes : (meaning.nodes ?? []);
-  const stranger =
+  const unknownNode =
     nodes.length > 0 || line.startsWith('node ') ? named.find((each) => !nodes.includes(each)) : undefined;
-  if (stranger !== undefined) throw new HoldfastError('NO_SUCH_OBJECT', { kind: 'node', id: stranger });
-  const agent = await namedAgent(MOCK_AGENTS, meaning.agent);
+  if (unknownNode !== undefined) throw new HoldfastError('NO_SUCH_OBJECT', { kind: 'node', id: unknownNode });
+  const agent = await resolveAgent(MOCK_AGENTS, meaning.agent);
   const draft = new ConfigurationDraft(before);
   meaning.edit(draft, agent, named);
   const after = draft.configuration();
@@ -98,14 +98,14 @@ export async function typePcs(line: string, before: Configuration): Promise<Conf
   const [error] = validateConfiguration(after).errors.filter(({ problem }) => !known.has(problem));
   if (error) throw new HoldfastError('CONFIG_INVALID', { problem: error.problem });
   const findings = await agentFindings(MOCK_AGENTS, after, before);
-  const [objection] = words.includes('--force') ? [] : findings.errors;
-  if (objection) throw new HoldfastError('AGENT_REFUSES', { problem: objection, count: 1 });
+  const [agentError] = words.includes('--force') ? [] : findings.errors;
+  if (agentError) throw new HoldfastError('AGENT_REFUSES', { problem: agentError, count: 1 });
   return after;
 }
 
 async function runOnFile(id: string, argv: readonly string[], before: Configuration): Promise<Configuration> {
-  const folder = mkdtempSync(join(tmpdir(), 'holdfast-pcs-'));
-  const file = join(folder, 'cib.xml');
+  const directory = mkdtempSync(join(tmpdir(), 'holdfast-pcs-'));
+  const file = join(directory, 'cib.xml');
   const header = { 'validate-with': 'pacemaker-4.0', epoch: '1', num_updates: '0', admin_epoch: '0' };
   writeFileSync(file, formatCib({ header, configuration: before, status: { nodes: [], tickets: [] } }));
   try {
@@ -113,7 +113,7 @@ async function runOnFile(id: string, argv: readonly string[], before: Configurat
     if (code !== 0) throw new HoldfastError('USAGE', { problem: err.trim() || `exit code ${code}` });
     return parseCib(readFileSync(file, 'utf8')).configuration;
   } finally {
-    rmSync(folder, { recursive: true, force: true });
+    rmSync(directory, { recursive: true, force: true });
   }
 }
 
@@ -142,7 +142,7 @@ function withMissing(
   return { configuration: draft.configuration(), added: missing };
 }
 
-function meanings(
+function canonicalForms(
   configuration: Configuration,
   kinds: readonly Statement['kind'][],
   without: readonly string[],

@@ -3,18 +3,18 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { runBatch } from '../../../packages/cli/src/simulate/run-batch.ts';
-import { CASE_FOLDERS, caseFolderPath, listCases } from './case-files.ts';
+import { CASE_DIRECTORIES, caseDirectoryPath, listCases } from './case-files.ts';
 import { runCase } from './results.ts';
 
 /** Only every Nth case is compared. Set `HOLDFAST_BATCH_STEP=1` to compare all of them. */
 const STEP = Number(process.env['HOLDFAST_BATCH_STEP'] ?? 6);
 
-for (const folder of CASE_FOLDERS) {
-  const cases = listCases(folder);
-  describe.skipIf(cases === undefined)(`a batch simulation of ${folder}`, () => {
+for (const directory of CASE_DIRECTORIES) {
+  const cases = listCases(directory);
+  describe.skipIf(cases === undefined)(`a batch simulation of ${directory}`, () => {
     it('writes the same bytes as a simulation of each case', { timeout: 300_000 }, () => {
       const out = mkdtempSync(join(tmpdir(), 'holdfast-batch-'));
-      const result = runBatch({ folder: join(caseFolderPath(folder), 'xml'), out, nowSeconds: 0 });
+      const result = runBatch({ folder: join(caseDirectoryPath(directory), 'xml'), out, nowSeconds: 0 });
       expect(result.failed).toEqual([]);
       expect(readdirSync(out)).toHaveLength(4 * (cases ?? []).length);
       const read = (name: string, kind: string): string => readFileSync(join(out, `${name}.${kind}`), 'utf8');

@@ -2,14 +2,14 @@ import { existsSync, readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 
 /** The names of the case directories inside the shared directory. */
-export const CASE_FOLDERS = ['scheduler-cases', 'scheduler-new', 'scheduler-generated'] as const;
+export const CASE_DIRECTORIES = ['scheduler-cases', 'scheduler-new', 'scheduler-generated'] as const;
 
-export type CaseFolder = (typeof CASE_FOLDERS)[number];
+export type CaseDirectory = (typeof CASE_DIRECTORIES)[number];
 
 const shared = resolve(process.env['HOLDFAST_SHARED'] ?? join(import.meta.dirname, '../../../../shared'));
 
 export interface SchedulerCase {
-  readonly folder: CaseFolder;
+  readonly directory: CaseDirectory;
   readonly name: string;
   /** The arguments for `crm_simulate`: none, or `-t TIME`. */
   readonly args: readonly string[];
@@ -23,26 +23,26 @@ export interface CaseOutput {
 }
 
 /** Returns the expected path of a case directory. `HOLDFAST_SHARED` overrides its parent. */
-export function caseFolderPath(folder: CaseFolder): string {
-  return join(shared, folder);
+export function caseDirectoryPath(directory: CaseDirectory): string {
+  return join(shared, directory);
 }
 
 /** Returns the cases of a directory in `cases.json` order, or undefined if the directory is missing. */
-export function listCases(folder: CaseFolder): SchedulerCase[] | undefined {
-  const list = join(caseFolderPath(folder), 'cases.json');
+export function listCases(directory: CaseDirectory): SchedulerCase[] | undefined {
+  const list = join(caseDirectoryPath(directory), 'cases.json');
   if (!existsSync(list)) return undefined;
   const cases = JSON.parse(readFileSync(list, 'utf8')) as { name: string; args: string[] }[];
-  return cases.map(({ name, args }) => ({ folder, name, args }));
+  return cases.map(({ name, args }) => ({ directory, name, args }));
 }
 
 export function readInput(test: SchedulerCase): Uint8Array {
-  return readFileSync(join(caseFolderPath(test.folder), 'xml', `${test.name}.xml`));
+  return readFileSync(join(caseDirectoryPath(test.directory), 'xml', `${test.name}.xml`));
 }
 
 /** Reads the recorded output, without the `crm_feature_set` attribute that some directories include. */
 export function readExpected(test: SchedulerCase): CaseOutput {
   const read = (kind: string): string =>
-    readFileSync(join(caseFolderPath(test.folder), kind, `${test.name}.${kind}`), 'utf8');
+    readFileSync(join(caseDirectoryPath(test.directory), kind, `${test.name}.${kind}`), 'utf8');
   const graph = read('exp').replace(/ crm_feature_set="[^"]*"/g, '');
   return { summary: read('summary'), graph, scores: read('scores') };
 }

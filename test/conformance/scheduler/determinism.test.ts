@@ -33,7 +33,7 @@ function texts(information: ClusterInformation): string {
 }
 
 /** Returns the digests of all outputs, computed in a child process with the given environment. */
-function elsewhere(env: Record<string, string>, ...flags: string[]): string {
+function digestsInChild(env: Record<string, string>, ...flags: string[]): string {
   const script = join(import.meta.dirname, 'print-digests.ts');
   const args = ['--no-warnings', '--conditions=source', ...flags, script, String(SEEDS)];
   return execFileSync(process.execPath, args, { env: { ...process.env, ...env }, encoding: 'utf8' });
@@ -70,9 +70,9 @@ describe('determinism', () => {
 
   it('the output is the same in every locale, time zone and process', { timeout: 120_000 }, () => {
     const [usual, far, other] = ENVIRONMENTS;
-    const here = elsewhere(usual);
+    const here = digestsInChild(usual);
     expect(here.split('\n').length).toBeGreaterThan(SEEDS);
-    expect(elsewhere(far)).toBe(here);
-    expect(elsewhere(other, '--random-seed=7', '--hash-seed=99')).toBe(here);
+    expect(digestsInChild(far)).toBe(here);
+    expect(digestsInChild(other, '--random-seed=7', '--hash-seed=99')).toBe(here);
   });
 });

@@ -3,7 +3,7 @@ import { addScores } from '@holdfast/model';
 import { computeTransition } from '@holdfast/policy-engine';
 import { effectiveTime } from '@holdfast/simulate';
 import { describe, expect, it } from 'vitest';
-import { CASE_FOLDERS, listCases, readInput, type SchedulerCase } from './case-files.ts';
+import { CASE_DIRECTORIES, listCases, readInput, type SchedulerCase } from './case-files.ts';
 
 /** Only every Nth case is checked. */
 const STEP = Number(process.env['HOLDFAST_EXPLANATION_STEP'] ?? 5);
@@ -37,9 +37,9 @@ function wrongScores(test: SchedulerCase, pacemakerCompatible: boolean): string[
   );
 }
 
-for (const folder of CASE_FOLDERS) {
-  const cases = listCases(folder);
-  describe.skipIf(cases === undefined)(`explanations of ${folder}`, () => {
+for (const directory of CASE_DIRECTORIES) {
+  const cases = listCases(directory);
+  describe.skipIf(cases === undefined)(`explanations of ${directory}`, () => {
     it.for([false, true])(
       'name contributions that add up to the allocation scores (pacemakerCompatible: %s)',
       { timeout: 200_000 },

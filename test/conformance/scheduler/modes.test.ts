@@ -1,9 +1,9 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parseCib } from '@holdfast/formats';
-import { computeLasting, effectiveTime, formatDecisions } from '@holdfast/simulate';
+import { computeStableTransition, effectiveTime, formatDecisions } from '@holdfast/simulate';
 import { expect, it } from 'vitest';
-import { CASE_FOLDERS, listCases, readInput, type SchedulerCase } from './case-files.ts';
+import { CASE_DIRECTORIES, listCases, readInput, type SchedulerCase } from './case-files.ts';
 import { timeOf } from './results.ts';
 
 /** By folder and case, the deliberate difference from Pacemaker that changes the decisions. */
@@ -15,18 +15,20 @@ function isDecidedDifferently(test: SchedulerCase): boolean {
   const input = parseCib(readInput(test));
   const nowSeconds = effectiveTime(input, timeOf(test));
   const summary = (pacemakerCompatible: boolean): string =>
-    formatDecisions(computeLasting(input, { nowSeconds, scores: false, pacemakerCompatible }).decisions);
+    formatDecisions(
+      computeStableTransition(input, { nowSeconds, scores: false, pacemakerCompatible }).decisions,
+    );
   return summary(false) !== summary(true);
 }
 
-for (const folder of CASE_FOLDERS) {
-  const cases = listCases(folder);
+for (const directory of CASE_DIRECTORIES) {
+  const cases = listCases(directory);
   it.skipIf(cases === undefined)(
-    `Holdfast and Pacemaker decide differently in exactly the listed cases of ${folder}`,
+    `Holdfast and Pacemaker decide differently in exactly the listed cases of ${directory}`,
     { timeout: 300_000 },
     () => {
       const differing = (cases ?? []).filter(isDecidedDifferently).map(({ name }) => name);
-      expect(differing.sort()).toEqual(Object.keys(DIFFERENCES[folder] ?? {}).sort());
+      expect(differing.sort()).toEqual(Object.keys(DIFFERENCES[directory] ?? {}).sort());
     },
   );
 }

@@ -3,16 +3,16 @@ import { join } from 'node:path';
 import { parseActionGraph, parseCib } from '@holdfast/formats';
 import { playGraph } from '@holdfast/simulate';
 import { describe, expect, it } from 'vitest';
-import { CASE_FOLDERS, caseFolderPath, listCases } from './case-files.ts';
+import { CASE_DIRECTORIES, caseDirectoryPath, listCases } from './case-files.ts';
 import { readSections } from './summary-sections.ts';
 
 /** Matches the line about the execution date, which Pacemaker also prints in the execution section. */
 const isTimeLine = (line: string): boolean => /^(Using|Setting)/.test(line);
 
-for (const folder of CASE_FOLDERS) {
-  const path = caseFolderPath(folder);
-  describe.skipIf(listCases(folder) === undefined)(
-    `executing Pacemaker's recorded graphs of ${folder}`,
+for (const directory of CASE_DIRECTORIES) {
+  const path = caseDirectoryPath(directory);
+  describe.skipIf(listCases(directory) === undefined)(
+    `executing Pacemaker's recorded graphs of ${directory}`,
     () => {
       it('runs the same actions in the same order as Pacemaker', () => {
         const differing = readdirSync(join(path, 'exp')).filter((file) => {

@@ -1,12 +1,12 @@
 import { parseCib } from '@holdfast/formats';
 import { type Simulation, simulate } from '@holdfast/simulate';
 import { describe, expect, it } from 'vitest';
-import { CASE_FOLDERS, listCases, readExpected, readInput, type SchedulerCase } from './case-files.ts';
+import { CASE_DIRECTORIES, listCases, readExpected, readInput, type SchedulerCase } from './case-files.ts';
 import { documentOf } from './fuzz/compare-clusters.ts';
 import { withoutDropped } from './fuzz/dropped-settings.ts';
 import { generateCluster } from './fuzz/generate-cluster.ts';
-import { missingReference, ReferenceSimulator } from './fuzz/reference-simulator.ts';
-import { ALWAYS, UNLESS_REFERENCE } from './properties.ts';
+import { missingPacemaker, PacemakerSimulator } from './fuzz/reference-simulator.ts';
+import { ALWAYS, UNLESS_PACEMAKER } from './properties.ts';
 import { ownViolations } from './reference-violations.ts';
 
 const SEEDS = Number(process.env['HOLDFAST_PROPERTY_COUNT'] ?? 300);
@@ -27,7 +27,7 @@ function simulateCase(test: SchedulerCase, pacemakerCompatible: boolean): Simula
 /** Returns the property violations, except those that Pacemaker's graph (given as XML) also has. */
 function violations(simulation: Simulation, subject: string, graph: () => string | undefined): string[] {
   const always = ALWAYS.flatMap(({ name, check }) => check(simulation).map((found) => `${name}: ${found}`));
-  const own = UNLESS_REFERENCE.flatMap((property) => {
+  const own = UNLESS_PACEMAKER.flatMap((property) => {
     if (property.check(simulation).length === 0) return [];
     const text = graph();
     if (text === undefined) return [];
@@ -36,9 +36,9 @@ function violations(simulation: Simulation, subject: string, graph: () => string
   return [...always, ...own].map((each) => `${subject}: ${each}`);
 }
 
-for (const folder of CASE_FOLDERS) {
-  const cases = listCases(folder);
-  describe.skipIf(cases === undefined)(`properties of the transitions of ${folder}`, () => {
+for (const directory of CASE_DIRECTORIES) {
+  const cases = listCases(directory);
+  describe.skipIf(cases === undefined)(`properties of the transitions of ${directory}`, () => {
     it.for([false, true])(
       'hold for every input, or the reference violates them with the same actions (pacemakerCompatible: %s)',
       { timeout: 300_000 },
@@ -47,7 +47,7 @@ for (const folder of CASE_FOLDERS) {
           violations(simulateCase(test, pacemakerCompatible), test.name, () => readExpected(test).graph),
         );
         expect(violated).toEqual(
-          folder === 'scheduler-generated' && !pacemakerCompatible ? [ORDER_LOOP] : [],
+          directory === 'scheduler-generated' && !pacemakerCompatible ? [ORDER_LOOP] : [],
         );
       },
     );
@@ -60,14 +60,14 @@ describe('properties of the transitions of generated clusters', () => {
     { timeout: 300_000 },
     (pacemakerCompatible) => {
       // Without Pacemaker, violations that it might share cannot be attributed and are not reported.
-      const reference = missingReference() ? undefined : new ReferenceSimulator();
+      const pacemaker = missingPacemaker() ? undefined : new PacemakerSimulator();
       const violated: string[] = [];
       for (let seed = 1; seed <= SEEDS; seed++) {
         const cluster = withoutDropped(generateCluster(seed));
-        const graph = (): string | undefined => reference?.run(documentOf(cluster))?.graph;
+        const graph = (): string | undefined => pacemaker?.run(documentOf(cluster))?.graph;
         violated.push(...violations(simulate(cluster, { pacemakerCompatible }), `seed ${seed}`, graph));
       }
-      reference?.dispose();
+      pacemaker?.dispose();
       expect(violated).toEqual([]);
     },
   );

@@ -1,6 +1,6 @@
 import type { Synapse } from '@holdfast/model';
 import { type NodeInstance, type ResourceInstance, Role } from '@holdfast/policy-engine';
-import { computeLasting, playGraph, type Simulation } from '@holdfast/simulate';
+import { computeStableTransition, playGraph, type Simulation } from '@holdfast/simulate';
 
 /** An invariant that every simulated transition must satisfy, for any cluster. */
 export interface Property {
@@ -57,7 +57,7 @@ function allBefore(synapse: Synapse, byId: ReadonlyMap<number, Synapse>): Set<nu
 }
 
 /** Returns whether the scheduler controls a resource: managed, not blocked and not in maintenance. */
-function isFree(resource: ResourceInstance | undefined): boolean {
+function isControlled(resource: ResourceInstance | undefined): boolean {
   return resource?.managed === true && !resource.blocked && !resource.maintenance;
 }
 
@@ -70,14 +70,14 @@ function primitives(simulation: Simulation): { before: ResourceInstance; after: 
 }
 
 /** Returns the online, clean nodes on which a resource is active. */
-function places(resource: ResourceInstance): NodeInstance[] {
+function activeNodes(resource: ResourceInstance): NodeInstance[] {
   return resource.runningOn.filter((node) => node.online && !node.unclean);
 }
 
-function neverTwice(simulation: Simulation): string[] {
+function neverMultiplyActive(simulation: Simulation): string[] {
   return primitives(simulation).flatMap(({ before, after }) => {
-    const nodes = places(after);
-    if (nodes.length < 2 || before.runningOn.length > 1 || !isFree(before)) return [];
+    const nodes = activeNodes(after);
+    if (nodes.length < 2 || before.runningOn.length > 1 || !isControlled(before)) return [];
     return [`${after.id} on ${nodes.map(({ name }) => name).join(' and ')}`];
   });
 }
@@ -89,24 +89,29 @@ function mandatoryColocations(simulation: Simulation): string[] {
     const { dependent, primary, score, dependentRole, primaryRole, nodeAttribute } = colocation;
     if (Math.abs(score) < INFINITY_SCORE || nodeAttribute !== undefined) return [];
     if (dependentRole !== Role.unknown || primaryRole !== Role.unknown) return [];
-    if (!dependent.isPrimitive || !primary.isPrimitive || !isFree(dependent) || !isFree(primary)) return [];
-    const [own] = places(after.get(dependent.id) ?? dependent);
-    const [other] = places(after.get(primary.id) ?? primary);
+    if (!dependent.isPrimitive || !primary.isPrimitive || !isControlled(dependent) || !isControlled(primary))
+      return [];
+    const [own] = activeNodes(after.get(dependent.id) ?? dependent);
+    const [other] = activeNodes(after.get(primary.id) ?? primary);
     if (own === undefined || other === undefined) return [];
     const met = score > 0 ? own.name === other.name : own.name !== other.name;
     return met ? [] : [`${colocation.id}: ${dependent.id} on ${own.name}, ${primary.id} on ${other.name}`];
   });
 }
 
-const MOST_RUNS = 6;
+const MAX_RUNS = 6;
 
 /** Runs further transitions until one is empty or repeats the last, and returns the actions of each. */
 export function leftovers({ playback, nowSeconds, current }: Simulation): string[][] {
   const runs: string[][] = [];
   const { pacemakerCompatible } = current;
   let { information, outcome } = playback;
-  while (outcome === 'complete' && runs.length < MOST_RUNS) {
-    const { graph } = computeLasting(information, { nowSeconds, scores: false, pacemakerCompatible });
+  while (outcome === 'complete' && runs.length < MAX_RUNS) {
+    const { graph } = computeStableTransition(information, {
+      nowSeconds,
+      scores: false,
+      pacemakerCompatible,
+    });
     const left = graph.synapses.filter(({ action }) => action.kind !== 'pseudo').map(key);
     const same = left.join() === runs.at(-1)?.join();
     runs.push(left);
@@ -120,22 +125,22 @@ export function leftovers({ playback, nowSeconds, current }: Simulation): string
  * The actions that a second transition may still contain, with the reason. They result from the limits of a simulated
  * status, and Pacemaker has them too.
  */
-const EXCUSES: readonly (readonly [reason: string, operations: RegExp])[] = [
+const ALLOWED_LEFTOVERS: readonly (readonly [reason: string, operations: RegExp])[] = [
   ['a shutdown or a fenced node stays up in the simulated status', /^(do_shutdown|stonith)-/],
   ['recurring operations follow one run after the change of role or place', /_(monitor_[1-9]\d*|cancel_.*)$/],
 ];
 
-/** Checks that the next transition is empty, apart from the actions in `EXCUSES`. */
+/** Checks that the next transition is empty, apart from the actions in `ALLOWED_LEFTOVERS`. */
 function secondRunIsEmpty(simulation: Simulation): string[] {
   const [left = []] = leftovers(simulation);
-  return left.filter((each) => !EXCUSES.some(([, operations]) => operations.test(each)));
+  return left.filter((each) => !ALLOWED_LEFTOVERS.some(([, operations]) => operations.test(each)));
 }
 
 /** Checks that repeated transitions soon become empty or stop changing. */
 function settles(simulation: Simulation): string[] {
   const runs = leftovers(simulation);
   const last = runs.at(-1) ?? [];
-  const settled = runs.length < MOST_RUNS || last.length === 0 || last.join() === runs.at(-2)?.join();
+  const settled = runs.length < MAX_RUNS || last.length === 0 || last.join() === runs.at(-2)?.join();
   return settled ? [] : last;
 }
 
@@ -146,8 +151,8 @@ export const ALWAYS: readonly Property[] = [
 ];
 
 /** The properties that hold unless Pacemaker also violates them; see `reference-violations.ts`. */
-export const UNLESS_REFERENCE: readonly Property[] = [
-  { name: 'a resource is never active twice', check: neverTwice },
+export const UNLESS_PACEMAKER: readonly Property[] = [
+  { name: 'a resource is never active twice', check: neverMultiplyActive },
   { name: 'mandatory colocations hold in the revised status', check: mandatoryColocations },
   { name: 'a second run on the revised status is empty', check: secondRunIsEmpty },
   { name: 'repeated runs settle', check: settles },

@@ -15,7 +15,7 @@ import type { Property } from './properties.ts';
  *   waited for fencing or for another stop happen only in the next one;
  * - transitions that do not settle: the causes of a non-empty second transition, repeated indefinitely.
  */
-export function violationsOfReference(property: Property, ours: Simulation, graph: ActionGraph): string[] {
+export function pacemakerViolations(property: Property, ours: Simulation, graph: ActionGraph): string[] {
   const { nowSeconds, input } = ours;
   const playback = playGraph(graph, input, { nowSeconds, failures: [] });
   const revised = unpackCluster(playback.information, {
@@ -29,6 +29,6 @@ export function violationsOfReference(property: Property, ours: Simulation, grap
 export function ownViolations(property: Property, ours: Simulation, graphText: string): string[] {
   const found = property.check(ours);
   if (found.length === 0) return [];
-  const theirs = new Set(violationsOfReference(property, ours, parseActionGraph(graphText)));
+  const theirs = new Set(pacemakerViolations(property, ours, parseActionGraph(graphText)));
   return found.filter((each) => !theirs.has(each));
 }

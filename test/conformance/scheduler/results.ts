@@ -1,6 +1,6 @@
 import { type SimulateOptions, simulateDocument } from '@holdfast/simulate';
 import {
-  type CaseFolder,
+  type CaseDirectory,
   type CaseOutput,
   listCases,
   readExpected,
@@ -33,7 +33,7 @@ export function runCase(test: SchedulerCase, pacemakerCompatible = true): CaseOu
   return simulateDocument(readInput(test), { ...timeOf(test), pacemakerCompatible });
 }
 
-export function judgeCase(test: SchedulerCase, withFeatures = true): CaseResult {
+export function checkCase(test: SchedulerCase, withFeatures = true): CaseResult {
   const features = withFeatures ? featuresOf(readInput(test)) : [];
   try {
     const actual = runCase(test);
@@ -46,6 +46,6 @@ export function judgeCase(test: SchedulerCase, withFeatures = true): CaseResult 
 }
 
 /** Checks all cases of a directory. Returns undefined if the directory is missing. */
-export function judgeFolder(folder: CaseFolder, withFeatures = true): CaseResult[] | undefined {
-  return listCases(folder)?.map((test) => judgeCase(test, withFeatures));
+export function checkDirectory(directory: CaseDirectory, withFeatures = true): CaseResult[] | undefined {
+  return listCases(directory)?.map((test) => checkCase(test, withFeatures));
 }

@@ -9,48 +9,54 @@
  */
 
 import { readBaseline, regressions, writeBaseline } from './baseline.ts';
-import { CASE_FOLDERS, type CaseFolder, listCases, readExpected, type SchedulerCase } from './case-files.ts';
+import {
+  CASE_DIRECTORIES,
+  type CaseDirectory,
+  listCases,
+  readExpected,
+  type SchedulerCase,
+} from './case-files.ts';
 import { ALL_LEVELS, differenceOf, type Level } from './levels.ts';
-import { judgeFolderOnce } from './result-cache.ts';
+import { checkDirectoryCached } from './result-cache.ts';
 import { type CaseResult, runCase } from './results.ts';
 import { formatTable } from './table.ts';
 
-const words = process.argv.slice(2);
+const args = process.argv.slice(2);
 
 function option(name: string): string | undefined {
-  const at = words.indexOf(name);
-  return at < 0 ? undefined : words[at + 1];
+  const at = args.indexOf(name);
+  return at < 0 ? undefined : args[at + 1];
 }
 
-function judged(): Map<CaseFolder, CaseResult[]> {
+function collectResults(): Map<CaseDirectory, CaseResult[]> {
   const wanted = option('--folder');
-  const results = new Map<CaseFolder, CaseResult[]>();
-  for (const folder of CASE_FOLDERS) {
-    if (wanted !== undefined && !folder.includes(wanted)) continue;
-    const list = judgeFolderOnce(folder);
-    if (list === undefined) console.error(`${folder}: not there; set HOLDFAST_SHARED`);
-    else results.set(folder, list);
+  const results = new Map<CaseDirectory, CaseResult[]>();
+  for (const directory of CASE_DIRECTORIES) {
+    if (wanted !== undefined && !directory.includes(wanted)) continue;
+    const list = checkDirectoryCached(directory);
+    if (list === undefined) console.error(`${directory}: not there; set HOLDFAST_SHARED`);
+    else results.set(directory, list);
   }
   return results;
 }
 
 function findCase(name: string | undefined): SchedulerCase {
-  for (const folder of CASE_FOLDERS) {
-    const found = listCases(folder)?.find((test) => test.name === name);
+  for (const directory of CASE_DIRECTORIES) {
+    const found = listCases(directory)?.find((test) => test.name === name);
     if (found) return found;
   }
   throw new Error(`there is no case ${name}`);
 }
 
 function table(): void {
-  const results = judged();
-  for (const [folder, list] of results) {
-    console.log(formatTable(folder, list));
+  const results = collectResults();
+  for (const [directory, list] of results) {
+    console.log(formatTable(directory, list));
     printErrors(list);
   }
-  if (!words.includes('--rewrite')) return;
+  if (!args.includes('--rewrite')) return;
   const lost = [...results.values()].flatMap((list) => regressions(readBaseline(), list));
-  if (lost.length > 0 && !words.includes('--even-if-worse')) {
+  if (lost.length > 0 && !args.includes('--even-if-worse')) {
     console.log(`not written, because these got worse:\n${lost.join('\n')}`);
     process.exitCode = 1;
   } else {
@@ -69,12 +75,12 @@ function printErrors(list: readonly CaseResult[]): void {
 
 function failing(level: Level): void {
   const feature = option('--feature');
-  for (const [folder, list] of judged()) {
+  for (const [directory, list] of collectResults()) {
     const failed = list.filter(
       ({ passed, features }) =>
         !passed.includes(level) && (feature === undefined || features.includes(feature)),
     );
-    console.log(`${folder}: ${failed.length} of ${list.length} fail level ${level}`);
+    console.log(`${directory}: ${failed.length} of ${list.length} fail level ${level}`);
     console.log(failed.map(({ test, error }) => (error ? `${test.name}!` : test.name)).join(' '));
     if (feature !== undefined) continue;
     for (const name of [...new Set(failed.flatMap(({ features }) => features))].sort()) {
@@ -112,12 +118,12 @@ function show(test: SchedulerCase): void {
 
 /** Prints the changes relative to `passed.json`, by level. */
 function compare(): void {
-  for (const [folder, list] of judged()) {
+  for (const [directory, list] of collectResults()) {
     for (const line of regressions(readBaseline(), list)) console.log(`worse: ${line}`);
-    const before = readBaseline()[folder] ?? {};
+    const before = readBaseline()[directory] ?? {};
     for (const { test, passed } of list) {
       const gained = passed.filter((level) => !before[test.name]?.includes(String(level)));
-      if (gained.length > 0 && words[0] === 'changes')
+      if (gained.length > 0 && args[0] === 'changes')
         console.log(`better: ${test.name}: ${gained.join(', ')}`);
     }
   }
@@ -129,15 +135,15 @@ function levelOf(text: string | undefined): Level {
   return level;
 }
 
-switch (words[0]) {
+switch (args[0]) {
   case 'diff':
-    diff(findCase(words[1]), levelOf(words[2] ?? '1'));
+    diff(findCase(args[1]), levelOf(args[2] ?? '1'));
     break;
   case 'show':
-    show(findCase(words[1]));
+    show(findCase(args[1]));
     break;
   case 'failing':
-    failing(levelOf(words[1]));
+    failing(levelOf(args[1]));
     break;
   case 'worse':
   case 'changes':

@@ -3,7 +3,7 @@ import { type ClusterInformation, OCF, primitivesOf } from '@holdfast/model';
 const DEGRADED: ReadonlySet<number> = new Set([OCF.degraded, OCF.degradedPromoted]);
 
 /** Returns the resources with a degraded result from a non-monitor operation, plus the rest of their clone or group. */
-export function degradedOtherwise({ configuration, status }: ClusterInformation): ReadonlySet<string> {
+export function degradedOutsideMonitor({ configuration, status }: ClusterInformation): ReadonlySet<string> {
   const found = status.nodes
     .flatMap(({ resources }) => resources)
     .filter(({ operations }) =>

@@ -3,16 +3,16 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { readXml, type XmlElement } from '@holdfast/formats';
-import { REFERENCE_SIMULATOR } from '../scheduler/fuzz/reference-simulator.ts';
+import { CRM_SIMULATE } from '../scheduler/fuzz/reference-simulator.ts';
 
 /**
  * The path of Pacemaker's `crm_mon`, next to its `crm_simulate`. Under npm, Holdfast's command of the same name comes
  * first in `PATH`.
  */
-export const REFERENCE_MONITOR = join(dirname(REFERENCE_SIMULATOR), 'crm_mon');
+export const CRM_MON = join(dirname(CRM_SIMULATE), 'crm_mon');
 
 /** One active instance as Pacemaker's `crm_mon` shows it. */
-export interface MonitoredCopy {
+export interface CrmMonInstance {
   /** The resource ID without the instance number, which is arbitrary. */
   readonly resource: string;
   readonly node: string;
@@ -24,22 +24,22 @@ export interface MonitoredCopy {
 }
 
 /** Returns the instances that `crm_mon` shows as active for a CIB, or undefined if it prints none. */
-export function monitoredCopies(document: string): MonitoredCopy[] | undefined {
-  const folder = mkdtempSync(join(tmpdir(), 'holdfast-monitor-'));
+export function crmMonInstances(document: string): CrmMonInstance[] | undefined {
+  const directory = mkdtempSync(join(tmpdir(), 'holdfast-monitor-'));
   try {
-    const file = join(folder, 'cib.xml');
+    const file = join(directory, 'cib.xml');
     writeFileSync(file, document);
     const env = { ...process.env, CIB_file: file, LC_ALL: 'C', TZ: 'UTC' };
-    const run = spawnSync(REFERENCE_MONITOR, ['-1', '--output-as=xml'], { env, encoding: 'utf8' });
+    const run = spawnSync(CRM_MON, ['-1', '--output-as=xml'], { env, encoding: 'utf8' });
     // For a CIB that it rejects, `crm_mon` prints an empty result and exits with 0.
     if (run.status !== 0 || !run.stdout.includes('<resources')) return undefined;
-    return elements(readXml(run.stdout), 'resource').flatMap(copiesOf);
+    return elements(readXml(run.stdout), 'resource').flatMap(instancesOf);
   } finally {
-    rmSync(folder, { recursive: true });
+    rmSync(directory, { recursive: true });
   }
 }
 
-function copiesOf(element: XmlElement): MonitoredCopy[] {
+function instancesOf(element: XmlElement): CrmMonInstance[] {
   const { attributes } = element;
   const is = (name: string): boolean => attributes[name] === 'true';
   return elements(element, 'node').map((node) => ({

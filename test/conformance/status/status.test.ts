@@ -8,10 +8,10 @@ import { paint } from '../../../packages/admin/src/status/paint.ts';
 import { byResource, partOf } from '../../../packages/node/src/status/resource-reading.ts';
 import { documentOf } from '../scheduler/fuzz/compare-clusters.ts';
 import { generateCluster } from '../scheduler/fuzz/generate-cluster.ts';
-import { inOlderWords } from '../scheduler/fuzz/older-words.ts';
-import { missingReference } from '../scheduler/fuzz/reference-simulator.ts';
-import { degradedOtherwise } from './degraded.ts';
-import { type MonitoredCopy, monitoredCopies, REFERENCE_MONITOR } from './monitor.ts';
+import { withLegacyNames } from '../scheduler/fuzz/older-words.ts';
+import { missingPacemaker } from '../scheduler/fuzz/reference-simulator.ts';
+import { degradedOutsideMonitor } from './degraded.ts';
+import { CRM_MON, type CrmMonInstance, crmMonInstances } from './monitor.ts';
 import { smallCib } from './small-cib.ts';
 import { reportsFor, reportsOfDocument } from './told.ts';
 
@@ -24,7 +24,7 @@ describe('the status report of generated clusters', () => {
       const cluster = generateCluster(seed);
       const { state, instances } = computeTransition(cluster);
       const reports = reportsFor(cluster, byResource(instances));
-      const told = reports.flatMap(({ copies = [], id }) => copies.map(({ node }) => `${id} ${node}`));
+      const reported = reports.flatMap(({ copies = [], id }) => copies.map(({ node }) => `${id} ${node}`));
       const acted = state.allResources
         .filter((each) => each.isPrimitive && (each.role !== Role.stopped || each.pendingTask))
         .flatMap(({ configured, runningOn, pendingNode }) =>
@@ -34,7 +34,7 @@ describe('the status report of generated clusters', () => {
         );
       const shown = new Set(reports.map(({ id }) => id));
       const expected = acted.filter((each) => shown.has(each.split(' ')[0] ?? ''));
-      expect([...new Set(told)].sort(), `seed ${seed}`).toEqual([...new Set(expected)].sort());
+      expect([...new Set(reported)].sort(), `seed ${seed}`).toEqual([...new Set(expected)].sort());
     }
   });
 
@@ -58,8 +58,8 @@ function readPart(cluster: ClusterInformation, top: string) {
   return [...byResource(readCluster(partOf(cluster, ids), { definitions: cluster.configuration }).instances)];
 }
 
-describe.skipIf(!existsSync(REFERENCE_MONITOR))("compared with Pacemaker's crm_mon on the same CIB", () => {
-  it.skipIf(missingReference() !== undefined)(
+describe.skipIf(!existsSync(CRM_MON))("compared with Pacemaker's crm_mon on the same CIB", () => {
+  it.skipIf(missingPacemaker() !== undefined)(
     'the status of a generated cluster has no missing or different facts',
     () => {
       const nowSeconds = Math.floor(Date.now() / 1000);
@@ -71,27 +71,27 @@ describe.skipIf(!existsSync(REFERENCE_MONITOR))("compared with Pacemaker's crm_m
         const present = new Set(
           cluster.status.nodes.filter(({ crmd }) => crmd === 'online').map(({ name }) => name),
         );
-        const isPresent = ({ node }: MonitoredCopy) => present.has(node);
-        const expected = monitoredCopies(documentOf(inOlderWords(cluster)))?.filter(isPresent);
+        const isPresent = ({ node }: CrmMonInstance) => present.has(node);
+        const expected = crmMonInstances(documentOf(withLegacyNames(cluster)))?.filter(isPresent);
         if (expected === undefined) continue;
         answered++;
-        const told = reportsOfDocument(document, nowSeconds).flatMap(asMonitored).filter(isPresent);
+        const reported = reportsOfDocument(document, nowSeconds).flatMap(asCrmMonInstances).filter(isPresent);
         // `crm_mon` shows a pending operation on every node of the resource, Holdfast only on the node that runs it.
-        const isSettled = ({ role }: MonitoredCopy) => !role.endsWith('ing');
+        const isSettled = ({ role }: CrmMonInstance) => !role.endsWith('ing');
         const busy = new Set(
-          [...told, ...expected].filter((each) => !isSettled(each)).map((each) => each.resource),
+          [...reported, ...expected].filter((each) => !isSettled(each)).map((each) => each.resource),
         );
         // Pacemaker 2.1.5 treats a degraded result of any operation but a monitor as a failure.
-        const older = degradedOtherwise(cluster);
-        const settled = (copies: readonly MonitoredCopy[]) =>
+        const older = degradedOutsideMonitor(cluster);
+        const settled = (copies: readonly CrmMonInstance[]) =>
           copies
             .filter(({ resource }) => !busy.has(resource) && !older.has(resource))
-            .map((copy) => JSON.stringify(copy))
+            .map((instance) => JSON.stringify(instance))
             .sort();
-        expect(settled(told), `seed ${seed}`).toEqual(settled(expected));
-        const places = (copies: readonly MonitoredCopy[]) =>
+        expect(settled(reported), `seed ${seed}`).toEqual(settled(expected));
+        const places = (copies: readonly CrmMonInstance[]) =>
           copies.map(({ resource, node }) => `${resource} ${node}`);
-        expect(places(told), `seed ${seed}`).toEqual(expect.arrayContaining(places(expected)));
+        expect(places(reported), `seed ${seed}`).toEqual(expect.arrayContaining(places(expected)));
       }
       expect(answered).toBeGreaterThan(40);
     },
@@ -103,7 +103,9 @@ describe.skipIf(!existsSync(REFERENCE_MONITOR))("compared with Pacemaker's crm_m
   ])('shows the state of each resource: %s', (_what, shown, option) => {
     const document = smallCib({ option });
     const reports = reportsOfDocument(document, 1000);
-    expect(reports.flatMap(asMonitored)).toEqual(expect.arrayContaining(monitoredCopies(document) ?? []));
+    expect(reports.flatMap(asCrmMonInstances)).toEqual(
+      expect.arrayContaining(crmMonInstances(document) ?? []),
+    );
     for (const line of formatResources(reports, PLAIN).filter((each) => each.includes('(ocf')))
       if (!line.includes('db')) expect(`${line}\n`).toContain(shown);
   });
@@ -118,21 +120,25 @@ describe.skipIf(!existsSync(REFERENCE_MONITOR))("compared with Pacemaker's crm_m
   ])('shows the result of a monitor that returns %i', (monitored, shown) => {
     const document = smallCib({ monitored });
     const reports = reportsOfDocument(document, 1000);
-    expect(reports.flatMap(asMonitored)).toEqual(expect.arrayContaining(monitoredCopies(document) ?? []));
+    expect(reports.flatMap(asCrmMonInstances)).toEqual(
+      expect.arrayContaining(crmMonInstances(document) ?? []),
+    );
     expect(formatResources(reports, PLAIN).join('\n')).toContain(`Stateful):\t ${shown}`);
   });
 
   it('shows an unmanaged group and the promoted instance of a clone', () => {
     const document = smallCib({ groupMeta: 'is-managed' });
     const reports = reportsOfDocument(document, 1000);
-    expect(reports.flatMap(asMonitored)).toEqual(expect.arrayContaining(monitoredCopies(document) ?? []));
+    expect(reports.flatMap(asCrmMonInstances)).toEqual(
+      expect.arrayContaining(crmMonInstances(document) ?? []),
+    );
     const lines = formatResources(reports, PLAIN).join('\n');
     expect(lines).toContain('ip\t(ocf:pacemaker:Dummy):\t Started n1 (unmanaged)');
     expect(lines).toContain('db\t(ocf:pacemaker:Stateful):\t Promoted n1, Unpromoted n2');
   });
 });
 
-function asMonitored({ id, copies = [] }: ResourceReport): MonitoredCopy[] {
+function asCrmMonInstances({ id, copies = [] }: ResourceReport): CrmMonInstance[] {
   return copies.map(({ node, role, failed, unmanaged, blocked = false, removed = false }) => ({
     resource: id.replace(/:\d+$/, ''),
     node,

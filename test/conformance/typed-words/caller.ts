@@ -3,14 +3,14 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'nod
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { splitWords } from './split-words.ts';
-import { environment, isAside, prepareHome, type ShellProgram, withoutColours } from './typed-shell.ts';
-import type { Answer, LineTaker } from './typist.ts';
+import { environment, isNoise, prepareHome, type ShellProgram, withoutColours } from './typed-shell.ts';
+import type { LineResult, LineRunner } from './typist.ts';
 
 const TIMEOUT_MS = 60_000;
 /** Matches an error that Pacemaker's tools print without a nonzero exit code. */
 const NOT_FOUND = /^Attribute '.*' not found for/;
 
-/** Options for `Caller`. */
+/** Options for `ProcessRunner`. */
 interface CallOptions {
   /** Whether to compare the exit code and ignore stderr. */
   readonly isExact?: boolean;
@@ -19,19 +19,19 @@ interface CallOptions {
 }
 
 /** Starts a program once for each line, passing the line as its arguments. */
-export class Caller implements LineTaker {
+export class ProcessRunner implements LineRunner {
   readonly #program: ShellProgram;
   readonly #isExact: boolean;
   readonly #isShell: boolean;
-  readonly #folder = mkdtempSync(join(tmpdir(), 'holdfast-called-'));
-  readonly #file = join(this.#folder, 'cib.xml');
+  readonly #directory = mkdtempSync(join(tmpdir(), 'holdfast-called-'));
+  readonly #file = join(this.#directory, 'cib.xml');
 
   constructor(program: ShellProgram, { isExact = false, isShell = false }: CallOptions = {}) {
     this.#program = program;
     this.#isExact = isExact;
     this.#isShell = isShell;
-    mkdirSync(join(this.#folder, 'home'));
-    prepareHome(join(this.#folder, 'home'));
+    mkdirSync(join(this.#directory, 'home'));
+    prepareHome(join(this.#directory, 'home'));
   }
 
   async reset(_: unknown, cib: string): Promise<void> {
@@ -43,12 +43,12 @@ export class Caller implements LineTaker {
     return false;
   }
 
-  async type(line: string): Promise<Answer> {
+  async type(line: string): Promise<LineResult> {
     const { command, args } = this.#program;
-    const home = join(this.#folder, 'home');
+    const home = join(this.#directory, 'home');
     const child = spawn(command, [...args, ...(this.#isShell ? [line] : splitWords(line))], {
       env: environment({ file: this.#file, home }),
-      cwd: this.#isShell ? home : this.#folder,
+      cwd: this.#isShell ? home : this.#directory,
       stdio: ['ignore', 'pipe', 'pipe'],
       timeout: TIMEOUT_MS,
       killSignal: 'SIGKILL',
@@ -69,13 +69,13 @@ export class Caller implements LineTaker {
     const lines = printed.split('\n').map(withoutColours);
     return {
       ...(this.#isExact ? { code } : {}),
-      printed: lines.filter((each) => each.trim() !== '' && !isAside(each)),
+      printed: lines.filter((each) => each.trim() !== '' && !isNoise(each)),
       isRefused: code !== 0 || lines.some((each) => NOT_FOUND.test(each)),
       xml: readFileSync(this.#file, 'utf8'),
     };
   }
 
   async close(): Promise<void> {
-    rmSync(this.#folder, { recursive: true, force: true });
+    rmSync(this.#directory, { recursive: true, force: true });
   }
 }

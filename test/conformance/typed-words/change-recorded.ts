@@ -5,14 +5,14 @@ import type { RandomChoices } from '../scheduler/fuzz/random.ts';
 import type { TypedLine } from './generate-lines.ts';
 
 /** Matches lines that open an editor, pager or wizard, leave or reset the level, or control the recording. */
-const ASIDE =
+const SKIPPED =
   /^(configure|erase|up|cd|quit|exit|bye|options|script|edit|save|load|commit|_\w+.*|#.*|list|reset|pager.*)\b/;
-const QUESTION = /^show\b/;
+const QUERY = /^show\b/;
 
 let sessions: readonly (readonly string[])[] | undefined;
 
 /** Returns a random mutation of a recorded session or of one from `designs.txt`, at the `configure` level. */
-export function changeRecorded(random: RandomChoices): TypedLine[] {
+export function mutateSession(random: RandomChoices): TypedLine[] {
   sessions ??= [...designs(), ...(haveCases() ? loadRecorded() : [])];
   const lines = random.pick(sessions).filter(() => !random.chance(0.05));
   // One object is renamed on every line, so that references to it stay valid.
@@ -21,9 +21,9 @@ export function changeRecorded(random: RandomChoices): TypedLine[] {
   const [from] = ids.length > 0 ? [random.pick(ids)] : [];
   return lines.map((line) => {
     const named = from === undefined ? line : line.replace(new RegExp(`\\b${from}\\b`, 'g'), renamed);
-    const typed = random.chance(0.4) ? changed(random, named) : named;
+    const typed = random.chance(0.4) ? mutateLine(random, named) : named;
     const kind = typed.split(/\s/)[0] ?? '';
-    return QUESTION.test(typed) ? { kind, line: typed, isQuestion: true } : { kind, line: typed };
+    return QUERY.test(typed) ? { kind, line: typed, isQuestion: true } : { kind, line: typed };
   });
 }
 
@@ -40,12 +40,12 @@ function designs(): (readonly string[])[] {
 function linesOf({ cli }: { readonly cli: string | readonly string[] }): string[] {
   return [cli]
     .flat()
-    .filter((line) => !ASIDE.test(line) && !/sort-elements|\beditor\b/.test(line))
+    .filter((line) => !SKIPPED.test(line) && !/sort-elements|\beditor\b/.test(line))
     .map((line) => line.replaceAll('fencing-enabled', 'stonith-enabled').trim());
 }
 
 /** Changes the number, value, score, agent, quoting or case of one token, or drops the token. */
-function changed(random: RandomChoices, line: string): string {
+function mutateLine(random: RandomChoices, line: string): string {
   const words = line.split(' ');
   const at = random.integer(1, Math.max(1, words.length - 1));
   const word = words[at] ?? '';

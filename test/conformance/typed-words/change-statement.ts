@@ -10,7 +10,7 @@ const VALUES = ['5', 'true', '30s', '"a b"', 'x:y', '/srv/x'];
 let recorded: readonly string[] | undefined;
 
 /** Returns random statements, mostly recorded ones with a changed name, value, number or letter case. */
-export function changedStatements(random: RandomChoices, count: number): string[] {
+export function mutatedStatements(random: RandomChoices, count: number): string[] {
   recorded ??= haveCases()
     ? RECORDED.flatMap((kind) => loadCases(kind).map(({ cli }) => String(cli))).filter(
         (line) => !line.startsWith('#'),
@@ -19,12 +19,12 @@ export function changedStatements(random: RandomChoices, count: number): string[
   const known = recorded;
   return Array.from({ length: count }, () =>
     known.length > 0 && random.chance(0.75)
-      ? changed(random, random.pick(known))
+      ? mutateLine(random, random.pick(known))
       : generateStatement(random, random.pick(STATEMENT_KINDS), 'x1'),
   );
 }
 
-function changed(random: RandomChoices, line: string): string {
+function mutateLine(random: RandomChoices, line: string): string {
   const words = line.split(' ');
   const at = random.integer(1, Math.max(1, words.length - 1));
   const word = words[at] ?? '';

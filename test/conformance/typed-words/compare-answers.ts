@@ -1,13 +1,13 @@
 import { canonical, type Element, readElement } from '../crm-syntax/xml-view.ts';
-import type { Answer } from './typist.ts';
+import type { LineResult } from './typist.ts';
 
 /**
  * Returns the kind and the details of the difference between two results, or undefined if they match. For a query, only
  * the output is compared.
  */
 export function differenceOf(
-  ours: Answer,
-  theirs: Answer,
+  ours: LineResult,
+  theirs: LineResult,
   isQuestion = false,
 ): readonly [kind: string, ...lines: string[]] | undefined {
   if (ours.code !== theirs.code) {
@@ -24,27 +24,27 @@ export function differenceOf(
   if (isRefusedHere) return undefined;
   if (isQuestion) {
     // Newer crmsh versions print a zero interval with its unit.
-    const [told, wanted] = [ours, theirs].map(({ printed }) =>
+    const [actual, wanted] = [ours, theirs].map(({ printed }) =>
       printed
         .join('\n')
         .replace(NOW, '')
         .replace(/ interval=0s?(?=\s|$)/g, ' interval=0s'),
     );
-    const isXml = [told, wanted].every((each) => each?.includes('<cib'));
-    const different = isXml ? differentObjects({ xml: told ?? '' }, { xml: wanted ?? '' }) : [];
+    const isXml = [actual, wanted].every((each) => each?.includes('<cib'));
+    const different = isXml ? differentObjects({ xml: actual ?? '' }, { xml: wanted ?? '' }) : [];
     if (isXml) return different.length === 0 ? undefined : ['other XML', ...different];
-    return told === wanted ? undefined : ['other text', `here:  ${told}`, `there: ${wanted}`];
+    return actual === wanted ? undefined : ['other text', `here:  ${actual}`, `there: ${wanted}`];
   }
   const different = differentObjects(ours, theirs);
   if (different.length > 0) return ['other result', ...different];
-  const isSame = ours.code === undefined || inOrder(ours.printed) === inOrder(theirs.printed);
+  const isSame = ours.code === undefined || normalizeOutput(ours.printed) === normalizeOutput(theirs.printed);
   return isSame ? undefined : ['other text', ...onlyIn(ours, theirs), 'there:', ...onlyIn(theirs, ours)];
 }
 
 /** Returns the lines that the other result lacks, or all lines if only their number differs. */
-function onlyIn({ printed }: Answer, other: Answer): readonly string[] {
-  const known = inOrder(other.printed).split('\n');
-  const lines = printed.filter((line) => !known.includes(inOrder([line])));
+function onlyIn({ printed }: LineResult, other: LineResult): readonly string[] {
+  const known = normalizeOutput(other.printed).split('\n');
+  const lines = printed.filter((line) => !known.includes(normalizeOutput([line])));
   return lines.length === 0 && printed.length > other.printed.length ? printed : lines;
 }
 
@@ -52,7 +52,7 @@ function onlyIn({ printed }: Answer, other: Answer): readonly string[] {
 const NOW = /(?<=Last updated: |Last updated: <\/span><span>|<last_update time="|<last_updated>)[^<"]+/;
 
 /** Normalizes output for comparison: removes invocation details, and sorts XML attributes and lines. */
-function inOrder(printed: readonly string[]): string {
+function normalizeOutput(printed: readonly string[]): string {
   const lines = printed.map((line) =>
     line
       .replace(NOW, '')
@@ -69,7 +69,7 @@ function inOrder(printed: readonly string[]): string {
 }
 
 /** Returns the objects that only one of the two configurations contains. */
-export function differentObjects(ours: Pick<Answer, 'xml'>, theirs: Pick<Answer, 'xml'>): string[] {
+export function differentObjects(ours: Pick<LineResult, 'xml'>, theirs: Pick<LineResult, 'xml'>): string[] {
   const [here, there] = [objectsOf(ours.xml), objectsOf(theirs.xml)];
   const more = here.filter((each) => !there.includes(each));
   const less = there.filter((each) => !here.includes(each));
@@ -98,23 +98,23 @@ function objectsOf(xml: string): string[] {
 }
 
 function text(element: Element): string {
-  return canonical(inPresentWords(element), { ignoreInnerIds: true });
+  return canonical(withCurrentNames(element), { ignoreInnerIds: true });
 }
 
-const PRESENT: Readonly<Record<string, string>> = { Master: 'Promoted', Slave: 'Unpromoted' };
+const CURRENT_ROLE_NAMES: Readonly<Record<string, string>> = { Master: 'Promoted', Slave: 'Unpromoted' };
 
-function inPresentWords({ name, attributes, children }: Element): Element {
+function withCurrentNames({ name, attributes, children }: Element): Element {
   const entries = Object.entries(attributes).map(([key, value]) => {
     // Newer crmsh versions write a zero interval with its unit.
     const isNone = name === 'op' && key === 'interval' && value === '0';
-    return [key, isNone ? '0s' : (PRESENT[value] ?? fromNow(value))] as const;
+    return [key, isNone ? '0s' : (CURRENT_ROLE_NAMES[value] ?? fromNow(value))] as const;
   });
   // Newer crmsh versions write the default `trace_dir` explicitly, which does not change the meaning.
   const isUsual = ({ attributes: { name: key, value } }: Element): boolean =>
     key === 'trace_dir' && value === '/var/lib/heartbeat/trace_ra';
   const inside = children
     .filter((each) => !isUsual(each))
-    .map(inPresentWords)
+    .map(withCurrentNames)
     .filter((each) => !isEmptySet(each));
   const present = { attributes: Object.fromEntries(entries), children: inside };
   // The order of permissions and operations is not significant.

@@ -1,29 +1,29 @@
 import { BASE_CIB, EMPTY_CIB, PCS_CIB } from './base-cib.ts';
-import { Caller } from './caller.ts';
+import { ProcessRunner } from './caller.ts';
 import { differenceOf, differentObjects } from './compare-answers.ts';
 import {
   FAMILIES,
   type Family,
   type FamilyOfLines,
   generateLines,
-  type Through,
+  type InvocationMode,
   type TypedLine,
 } from './generate-lines.ts';
-import { isOnPurpose } from './on-purpose.ts';
-import { OwnTools } from './own-tools.ts';
+import { isIntentional } from './on-purpose.ts';
+import { InProcessTools } from './own-tools.ts';
 import { TOOL_CIB } from './tool-cib.ts';
 import {
+  CRMSH,
+  CRMSH_PROMPT,
+  INSTALLED_PCS,
+  OUR_CRM,
   OUR_PCS,
   OUR_PROMPT,
   OUR_TOOLS,
-  OURS,
-  REFERENCE,
-  REFERENCE_PCS,
-  REFERENCE_PROMPT,
-  REFERENCE_TOOLS,
-  REFERENCE_TOOLS_ON_NODE,
+  PACEMAKER_TOOLS,
+  PACEMAKER_TOOLS_ON_NODE,
 } from './typed-shell.ts';
-import { type Answer, type LineTaker, Typist } from './typist.ts';
+import { type LineResult, type LineRunner, ShellRunner } from './typist.ts';
 
 /** An input line with the result of its comparison. */
 export interface ComparedLine extends TypedLine {
@@ -34,24 +34,27 @@ export interface ComparedLine extends TypedLine {
 }
 
 /** The runners for Holdfast and for the original tool, by invocation mode. */
-const PAIRS: Readonly<Record<Through, () => readonly [ours: LineTaker, theirs: LineTaker]>> = {
-  shell: () => [new Typist(OURS), new Typist(REFERENCE)],
-  crm: () => [new Caller(OURS), new Caller(REFERENCE)],
-  prompt: () => [new Caller(OUR_PROMPT, { isShell: true }), new Caller(REFERENCE_PROMPT, { isShell: true })],
-  tool: () => [new Caller(OUR_TOOLS), new Caller(REFERENCE_TOOLS)],
-  option: () => [new OwnTools(), new Caller(REFERENCE_TOOLS_ON_NODE, { isExact: true })],
-  pcs: () => [new Caller(OUR_PCS), new Caller(REFERENCE_PCS)],
+const PAIRS: Readonly<Record<InvocationMode, () => readonly [ours: LineRunner, theirs: LineRunner]>> = {
+  shell: () => [new ShellRunner(OUR_CRM), new ShellRunner(CRMSH)],
+  crm: () => [new ProcessRunner(OUR_CRM), new ProcessRunner(CRMSH)],
+  prompt: () => [
+    new ProcessRunner(OUR_PROMPT, { isShell: true }),
+    new ProcessRunner(CRMSH_PROMPT, { isShell: true }),
+  ],
+  tool: () => [new ProcessRunner(OUR_TOOLS), new ProcessRunner(PACEMAKER_TOOLS)],
+  option: () => [new InProcessTools(), new ProcessRunner(PACEMAKER_TOOLS_ON_NODE, { isExact: true })],
+  pcs: () => [new ProcessRunner(OUR_PCS), new ProcessRunner(INSTALLED_PCS)],
 };
 
 /** The invocation modes that need a CIB with more objects than `BASE_CIB`. */
-const CIBS: Partial<Record<Through, string>> = { pcs: PCS_CIB, option: TOOL_CIB };
+const CIBS: Partial<Record<InvocationMode, string>> = { pcs: PCS_CIB, option: TOOL_CIB };
 
 /** Runs the same lines through the original tool and through Holdfast, and compares the results. */
 export class Comparison {
-  readonly #ours: LineTaker;
-  readonly #theirs: LineTaker;
+  readonly #ours: LineRunner;
+  readonly #theirs: LineRunner;
 
-  constructor(through: Through = 'shell') {
+  constructor(through: InvocationMode = 'shell') {
     [this.#ours, this.#theirs] = PAIRS[through]();
   }
 
@@ -74,14 +77,14 @@ export class Comparison {
         difference = differenceOf(...answers, typed.isQuestion);
         if (!typed.isQuestion && (await this.#isRefusedLater(difference))) difference = undefined;
         // The original tool partly applies some of the commands that it refuses.
-        const goesOn = whole ? differentObjects(...answers).length === 0 : !answers[0].isRefused;
-        isFresh = difference === undefined && inRow > 1 && goesOn;
+        const keepsState = whole ? differentObjects(...answers).length === 0 : !answers[0].isRefused;
+        isFresh = difference === undefined && inRow > 1 && keepsState;
       } catch (error) {
         // The original tool crashes on some lines, which are skipped.
         if (String(error).includes('Traceback')) continue;
         difference = ['no answer', String(error)];
       }
-      yield { ...typed, difference, isOnPurpose: isOnPurpose(typed.line, difference ?? []) };
+      yield { ...typed, difference, isOnPurpose: isIntentional(typed.line, difference ?? []) };
       if (!isFresh && whole) return;
     }
   }
@@ -93,7 +96,7 @@ export class Comparison {
   }
 
   /** Waits for both sides even if one fails, because late output would be mistaken for the next result. */
-  async #answers(line: string): Promise<[Answer, Answer]> {
+  async #answers(line: string): Promise<[LineResult, LineResult]> {
     const [ours, theirs] = await Promise.allSettled([this.#ours.type(line), this.#theirs.type(line)]);
     if (theirs.status === 'rejected') throw theirs.reason;
     if (ours.status === 'rejected') throw ours.reason;

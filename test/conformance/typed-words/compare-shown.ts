@@ -12,13 +12,13 @@ export interface ShownObject {
 }
 
 /** Compares the statements that crmsh and Holdfast print for every CIB in a directory. */
-export function differentShown(folder: string): {
+export function differentShown(directory: string): {
   readonly objects: number;
   readonly different: ShownObject[];
 } {
-  const files = readdirSync(folder)
+  const files = readdirSync(directory)
     .filter((each) => each.endsWith('.xml'))
-    .map((each) => join(folder, each));
+    .map((each) => join(directory, each));
   const { status, stdout, stderr } = spawnSync('/usr/bin/python3', [PRINTER], {
     input: JSON.stringify(files),
     encoding: 'utf8',

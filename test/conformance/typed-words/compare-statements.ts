@@ -24,7 +24,7 @@ export function differentStatements(lines: readonly string[]): Difference[] {
   const answers = JSON.parse(stdout) as readonly (string | null)[];
   return lines.flatMap((line, at) => {
     const answer = answers[at];
-    const [ours, theirs] = [read(line), answer ? inOurWords(canonical(readElement(answer))) : undefined];
+    const [ours, theirs] = [read(line), answer ? normalize(canonical(readElement(answer))) : undefined];
     // crmsh takes the fencing targets from the cluster's nodes, and there is no cluster in this test.
     const isWithoutNodes = theirs === '<fencing-topology></>' && ours !== undefined;
     return ours === theirs || isWithoutNodes ? [] : [{ line, ours, theirs }];
@@ -33,7 +33,7 @@ export function differentStatements(lines: readonly string[]): Difference[] {
 
 function read(line: string): string | undefined {
   try {
-    return inOurWords(canonical(statementElement(parseStatement(line).statement)));
+    return normalize(canonical(statementElement(parseStatement(line).statement)));
   } catch (error) {
     if (error instanceof HoldfastError) return undefined;
     throw error;
@@ -44,7 +44,7 @@ function read(line: string): string | undefined {
  * Normalizes known differences: newer crmsh versions write interval units and use `acl_target` for users, and Holdfast
  * assigns recipient IDs later.
  */
-function inOurWords(text: string): string {
+function normalize(text: string): string {
   return text
     .replace(/ interval="0"/g, ' interval="0s"')
     .replace(/ id="[^"]*-recipient-\d+"/g, '')

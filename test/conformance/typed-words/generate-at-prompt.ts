@@ -61,7 +61,7 @@ const WRITERS: Readonly<Record<string, Writer>> = {
     ]),
 };
 
-const QUESTIONS: Readonly<Record<string, Writer>> = {
+const QUERIES: Readonly<Record<string, Writer>> = {
   resources: (random) =>
     random.pick([
       'crm resource status',
@@ -94,9 +94,9 @@ const QUESTIONS: Readonly<Record<string, Writer>> = {
 };
 
 /** Generates a system shell command line that calls `crm`. */
-export function generateAtPrompt(random: RandomChoices): TypedLine {
+export function generateShellLine(random: RandomChoices): TypedLine {
   const isQuestion = random.chance(0.4);
-  const writers = isQuestion ? QUESTIONS : WRITERS;
+  const writers = isQuestion ? QUERIES : WRITERS;
   const kind = random.pick(Object.keys(writers));
   const line = writers[kind]?.(random) ?? '';
   return isQuestion ? { kind, line, isQuestion } : { kind, line };

@@ -1,6 +1,6 @@
 import type { RandomChoices } from '../scheduler/fuzz/random.ts';
 import { KNOWN } from './base-cib.ts';
-import { generateEdit, generateQuestion } from './generate-edit.ts';
+import { generateEdit, generateQuery } from './generate-edit.ts';
 import type { TypedLine } from './generate-lines.ts';
 import { generateStatement, STATEMENT_KINDS } from './generate-statement.ts';
 
@@ -136,7 +136,7 @@ const SINGLE: readonly ((random: RandomChoices) => TypedLine)[] = [
     return { kind, line: `configure ${generateStatement(random, kind, 'new')}` };
   },
   generateEdit,
-  generateQuestion,
+  generateQuery,
   (random) => generateCommand(random, 'resource'),
   (random) => generateCommand(random, 'node'),
 ];

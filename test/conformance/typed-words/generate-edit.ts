@@ -59,7 +59,7 @@ const PROPERTIES = [
   'batch-limit',
 ];
 /** Object selectors for the `show` command. */
-const CHOICES = [
+const SELECTORS = [
   '',
   '',
   'changed',
@@ -95,8 +95,8 @@ const CHOICES = [
   ],
   ...['type:location related:a', 'a or b', '*', 'l*', 'obscure:stat* b', 'obscure:state'],
 ];
-const QUESTIONS: Readonly<Record<string, Writer>> = {
-  show: (random) => `show ${random.pick(['', '', '', 'xml '])}${random.pick(CHOICES)}`.trim(),
+const QUERIES: Readonly<Record<string, Writer>> = {
+  show: (random) => `show ${random.pick(['', '', '', 'xml '])}${random.pick(SELECTORS)}`.trim(),
   'get-property': (random) => `${random.pick(['get-property', 'get_property'])} ${random.pick(PROPERTIES)}`,
 };
 
@@ -107,7 +107,7 @@ export function generateEdit(random: RandomChoices): TypedLine {
 }
 
 /** Generates a read-only `configure` command. */
-export function generateQuestion(random: RandomChoices): TypedLine {
-  const kind = random.pick(['show', 'show', 'show', ...Object.keys(QUESTIONS)]);
-  return { kind, line: QUESTIONS[kind]?.(random) ?? '', isQuestion: true };
+export function generateQuery(random: RandomChoices): TypedLine {
+  const kind = random.pick(['show', 'show', 'show', ...Object.keys(QUERIES)]);
+  return { kind, line: QUERIES[kind]?.(random) ?? '', isQuestion: true };
 }

@@ -1,13 +1,13 @@
 import { RandomChoices } from '../scheduler/fuzz/random.ts';
-import { changeRecorded } from './change-recorded.ts';
-import { generateAtPrompt } from './generate-at-prompt.ts';
+import { mutateSession } from './change-recorded.ts';
+import { generateShellLine } from './generate-at-prompt.ts';
 import { generateCommand, generateSingle } from './generate-command.ts';
-import { generateEdit, generateQuestion } from './generate-edit.ts';
+import { generateEdit, generateQuery } from './generate-edit.ts';
 import { formOfPcs, generatePcs, viewOfPcs } from './generate-pcs.ts';
 import { generateInSession } from './generate-session.ts';
 import { generateStatement, STATEMENT_KINDS } from './generate-statement.ts';
 import { formOfTool, generateTool } from './generate-tool.ts';
-import type { TypedAt } from './typed-shell.ts';
+import type { ShellLevel } from './typed-shell.ts';
 
 /** A generated input line. */
 export interface TypedLine {
@@ -19,17 +19,17 @@ export interface TypedLine {
 }
 
 /** The invocation mode: either one interactive shell for all lines, or one process per line. */
-export type Through = 'shell' | 'crm' | 'prompt' | 'pcs' | 'tool' | 'option';
+export type InvocationMode = 'shell' | 'crm' | 'prompt' | 'pcs' | 'tool' | 'option';
 
 /** A kind of generated session. */
 export interface FamilyOfLines {
   /** The crmsh level at which the lines are entered. */
-  readonly at: TypedAt;
+  readonly at: ShellLevel;
   /** The number of lines in a session. Each line sees the changes of the earlier ones. */
   readonly inRow: number;
   /** @default shell */
-  readonly through?: Through;
-  readonly next: (random: RandomChoices, place: number, seed: number) => TypedLine;
+  readonly through?: InvocationMode;
+  readonly next: (random: RandomChoices, index: number, seed: number) => TypedLine;
   /** Whether all lines are queries, including those read with `--lines`. */
   readonly isQuestion?: true;
   /**
@@ -43,39 +43,39 @@ export const FAMILIES = {
   statement: {
     at: 'configure',
     inRow: 12,
-    next: (random, place) => {
+    next: (random, index) => {
       // crmsh accepts only one `fencing_topology` statement.
-      const kinds = STATEMENT_KINDS.filter((each) => each !== 'fencing_topology' || place === 0);
+      const kinds = STATEMENT_KINDS.filter((each) => each !== 'fencing_topology' || index === 0);
       const kind = random.pick(kinds);
-      return { kind, line: generateStatement(random, kind, `x${place}`) };
+      return { kind, line: generateStatement(random, kind, `x${index}`) };
     },
   },
   edit: { at: 'configure', inRow: 6, next: generateEdit },
   show: {
     at: 'configure',
     inRow: 8,
-    next: (random, place) =>
-      place % 4 === 0
-        ? { kind: 'before', line: generateStatement(random, random.pick(STATEMENT_KINDS), `x${place}`) }
-        : generateQuestion(random),
+    next: (random, index) =>
+      index % 4 === 0
+        ? { kind: 'before', line: generateStatement(random, random.pick(STATEMENT_KINDS), `x${index}`) }
+        : generateQuery(random),
   },
   session: { at: 'configure', inRow: 10, next: generateInSession },
   resource: { at: 'root', inRow: 4, next: (random) => generateCommand(random, 'resource') },
   node: { at: 'root', inRow: 4, next: (random) => generateCommand(random, 'node') },
-  recorded: { at: 'configure', inRow: 2, next: generateEdit, whole: changeRecorded },
+  recorded: { at: 'configure', inRow: 2, next: generateEdit, whole: mutateSession },
   configure: { at: 'root', inRow: 2, next: (random) => generateCommand(random, 'configure') },
   single: { at: 'root', inRow: 1, through: 'crm', next: generateSingle },
-  prompt: { at: 'root', inRow: 1, through: 'prompt', next: generateAtPrompt },
+  prompt: { at: 'root', inRow: 1, through: 'prompt', next: generateShellLine },
   tool: { at: 'root', inRow: 4, through: 'tool', next: generateTool },
-  option: { at: 'root', inRow: 1, through: 'option', next: (_random, _place, seed) => formOfTool(seed) },
+  option: { at: 'root', inRow: 1, through: 'option', next: (_random, _index, seed) => formOfTool(seed) },
   pcs: { at: 'root', inRow: 3, through: 'pcs', next: generatePcs },
-  form: { at: 'root', inRow: 1, through: 'pcs', next: (_random, _place, seed) => formOfPcs(seed) },
+  form: { at: 'root', inRow: 1, through: 'pcs', next: (_random, _index, seed) => formOfPcs(seed) },
   view: {
     at: 'root',
     inRow: 1,
     through: 'pcs',
     isQuestion: true,
-    next: (_random, _place, seed) => viewOfPcs(seed),
+    next: (_random, _index, seed) => viewOfPcs(seed),
   },
 } as const satisfies Record<string, FamilyOfLines>;
 
@@ -87,5 +87,5 @@ export function generateLines(seed: number, family: Family): TypedLine[] {
   const random = new RandomChoices(Math.imul(seed, 0x9e3779b1));
   const { inRow, next, whole }: FamilyOfLines = FAMILIES[family];
   if (whole) return [...whole(random)];
-  return Array.from({ length: inRow }, (_, place) => next(random, place, seed));
+  return Array.from({ length: inRow }, (_, index) => next(random, index, seed));
 }

@@ -1,5 +1,5 @@
 import type { RandomChoices } from '../scheduler/fuzz/random.ts';
-import { generateEdit, generateQuestion } from './generate-edit.ts';
+import { generateEdit, generateQuery } from './generate-edit.ts';
 import type { TypedLine } from './generate-lines.ts';
 import { generateStatement, STATEMENT_KINDS } from './generate-statement.ts';
 
@@ -43,14 +43,14 @@ const WHOLE = [
 ];
 
 /** Generates one line of a `configure` session: a statement, edit, query, file command or commit. */
-export function generateInSession(random: RandomChoices, place: number): TypedLine {
+export function generateInSession(random: RandomChoices, index: number): TypedLine {
   const choice = random.integer(1, 20);
   if (choice <= 9) {
     const kind = random.pick(STATEMENT_KINDS);
-    return { kind: 'statement', line: generateStatement(random, kind, `s${place}`) };
+    return { kind: 'statement', line: generateStatement(random, kind, `s${index}`) };
   }
   if (choice <= 13) return { ...generateEdit(random), kind: 'edit' };
-  if (choice <= 17) return { ...generateQuestion(random), kind: 'question' };
+  if (choice <= 17) return { ...generateQuery(random), kind: 'question' };
   const line = random.pick(WHOLE);
   return { kind: line.startsWith('load') || line.startsWith('save') ? 'file' : 'whole', line };
 }

@@ -31,7 +31,7 @@ const CHANGES: Readonly<Record<string, Writer>> = {
 };
 
 /** Generators for read-only Pacemaker tool commands. */
-const QUESTIONS: Readonly<Record<string, Writer>> = {
+const QUERIES: Readonly<Record<string, Writer>> = {
   'crm_resource -l': (random) => `crm_resource -l${form(random)}`,
   'crm_resource -L': (random) => `crm_resource -L${form(random)}`,
   'crm_resource -W': (random) => `crm_resource -W -r ${resource(random)}${form(random)}`,
@@ -59,7 +59,7 @@ export function formOfTool(seed: number): TypedLine {
 /** Generates a Pacemaker tool command of the kind that scripts use to query or change the configuration. */
 export function generateTool(random: RandomChoices): TypedLine {
   const isQuestion = random.chance(0.4);
-  const writers = isQuestion ? QUESTIONS : CHANGES;
+  const writers = isQuestion ? QUERIES : CHANGES;
   const kind = random.pick(Object.keys(writers));
   return { kind, line: writers[kind]?.(random) ?? '', ...(isQuestion ? { isQuestion } : {}) };
 }

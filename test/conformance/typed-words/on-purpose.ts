@@ -2,13 +2,13 @@
  * An intentional difference from crmsh, pcs or Pacemaker's tools. The tables at the end of the crm-syntax and
  * pcs-commands READMEs give the reasons.
  */
-interface Wanted {
+interface IntentionalDifference {
   readonly line: RegExp;
   /** A pattern for the description of the difference. */
   readonly difference: RegExp;
 }
 
-const WANTED: readonly Wanted[] = [
+const INTENTIONAL_DIFFERENCES: readonly IntentionalDifference[] = [
   // Holdfast updates the tags that refer to a renamed resource.
   { line: /^(configure )?rename [ac] /, difference: /obj_ref id="new/ },
   { line: /^rename /, difference: /there: <primitive [^>]*template=/ },
@@ -133,7 +133,7 @@ const WANTED: readonly Wanted[] = [
 ];
 
 /** Returns whether a difference between the original tool and Holdfast is intentional. */
-export function isOnPurpose(line: string, difference: readonly string[]): boolean {
+export function isIntentional(line: string, difference: readonly string[]): boolean {
   const text = difference.join('\n');
-  return WANTED.some((each) => each.line.test(line) && each.difference.test(text));
+  return INTENTIONAL_DIFFERENCES.some((each) => each.line.test(line) && each.difference.test(text));
 }

@@ -2,19 +2,19 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { PROGRAMS } from '@holdfast/pacemaker-tools';
-import { answerHere } from '../../../packages/cli/src/tool/answer-here.ts';
-import { Caller } from './caller.ts';
+import { runPacemakerCommand } from '../../../packages/cli/src/tool/answer-here.ts';
+import { ProcessRunner } from './caller.ts';
 import { splitWords } from './split-words.ts';
-import { isAside, OUR_TOOLS, withoutColours } from './typed-shell.ts';
-import type { Answer, LineTaker } from './typist.ts';
+import { isNoise, OUR_TOOLS, withoutColours } from './typed-shell.ts';
+import type { LineResult, LineRunner } from './typist.ts';
 
 /** Runs Holdfast's versions of Pacemaker's tools in this process, to avoid starting hundreds of Node processes. */
-export class OwnTools implements LineTaker {
-  readonly #folder = mkdtempSync(join(tmpdir(), 'holdfast-own-tools-'));
-  readonly #file = join(this.#folder, 'cib.xml');
+export class InProcessTools implements LineRunner {
+  readonly #directory = mkdtempSync(join(tmpdir(), 'holdfast-own-tools-'));
+  readonly #file = join(this.#directory, 'cib.xml');
 
   /** The fallback for tools that must run as a separate process. */
-  readonly #others = new Caller(OUR_TOOLS, { isExact: true });
+  readonly #others = new ProcessRunner(OUR_TOOLS, { isExact: true });
 
   async reset(at: unknown, cib: string): Promise<void> {
     writeFileSync(this.#file, cib);
@@ -26,18 +26,18 @@ export class OwnTools implements LineTaker {
     return false;
   }
 
-  async type(line: string): Promise<Answer> {
+  async type(line: string): Promise<LineResult> {
     const [program = '', ...args] = splitWords(line);
     // Commands that name a file need a subprocess, because the path is relative to the working directory.
     if (!PROGRAMS.includes(program) || line.includes('cib.xml')) return this.#others.type(line);
     // Agent queries find the CIB through this environment variable.
     process.env['CIB_file'] = this.#file;
-    process.env['CIB_shadow_dir'] = this.#folder;
-    const { code, stdout } = await answerHere(program, args, { file: this.#file });
+    process.env['CIB_shadow_dir'] = this.#directory;
+    const { code, stdout } = await runPacemakerCommand(program, args, { file: this.#file });
     const printed = stdout
       .split('\n')
       .map(withoutColours)
-      .filter((each) => each.trim() !== '' && !isAside(each));
+      .filter((each) => each.trim() !== '' && !isNoise(each));
     return { code, printed, isRefused: code !== 0, xml: readFileSync(this.#file, 'utf8') };
   }
 
@@ -45,6 +45,6 @@ export class OwnTools implements LineTaker {
     delete process.env['CIB_file'];
     delete process.env['CIB_shadow_dir'];
     await this.#others.close();
-    rmSync(this.#folder, { recursive: true, force: true });
+    rmSync(this.#directory, { recursive: true, force: true });
   }
 }

@@ -8,7 +8,7 @@
  */
 import { readFileSync } from 'node:fs';
 import { RandomChoices } from '../scheduler/fuzz/random.ts';
-import { changedStatements } from './change-statement.ts';
+import { mutatedStatements } from './change-statement.ts';
 import { Comparison } from './compare-lines.ts';
 import { differentShown } from './compare-shown.ts';
 import { differentStatements } from './compare-statements.ts';
@@ -17,15 +17,15 @@ import {
   type Family,
   type FamilyOfLines,
   generateLines,
-  type Through,
+  type InvocationMode,
   type TypedLine,
 } from './generate-lines.ts';
 
-const words = process.argv.slice(2);
+const args = process.argv.slice(2);
 
 function option(name: string, fallback: string): string {
-  const at = words.indexOf(name);
-  return at < 0 ? fallback : (words[at + 1] ?? fallback);
+  const at = args.indexOf(name);
+  return at < 0 ? fallback : (args[at + 1] ?? fallback);
 }
 
 const first = Number(option('--seed', '1'));
@@ -36,22 +36,22 @@ const families = (Object.keys(FAMILIES) as Family[]).filter((each) =>
 
 const parsed = Number(option('--parsed', '0'));
 if (parsed > 0) {
-  const different = differentStatements(changedStatements(new RandomChoices(first), parsed));
+  const different = differentStatements(mutatedStatements(new RandomChoices(first), parsed));
   for (const { line, ours = 'refused', theirs = 'refused' } of different)
     console.log([`--- ${line}`, `here:  ${ours}`, `there: ${theirs}`].join('\n    '));
   console.log(`${parsed - different.length} of ${parsed} statements`);
   process.exit();
 }
 
-const folder = option('--shown', '');
-if (folder !== '') {
-  const { objects, different } = differentShown(folder);
+const directory = option('--shown', '');
+if (directory !== '') {
+  const { objects, different } = differentShown(directory);
   for (const { file, theirs } of different) console.log(`--- ${file}\n    ${theirs}`);
   console.log(`${objects - different.length} of ${objects} objects`);
   process.exit();
 }
 
-const comparisons = new Map<Through, Comparison>();
+const comparisons = new Map<InvocationMode, Comparison>();
 function comparisonOf(family: Family): Comparison {
   const { through = 'shell' }: FamilyOfLines = FAMILIES[family];
   const found = comparisons.get(through) ?? new Comparison(through);
@@ -60,7 +60,7 @@ function comparisonOf(family: Family): Comparison {
 }
 
 /** Matches queries, whose output is compared instead of the resulting CIB. */
-const ASKS = /^(crm )?(configure )?(show|get-property)\b| show\b/;
+const QUERY = /^(crm )?(configure )?(show|get-property)\b| show\b/;
 
 /** Returns the sessions of a family, each with its seed or its position in the `--lines` file. */
 function sessionsOf(family: Family): readonly (readonly [number, readonly TypedLine[]])[] {
@@ -71,8 +71,8 @@ function sessionsOf(family: Family): readonly (readonly [number, readonly TypedL
     .trim()
     .split(/\n\s*\n/);
   const { inRow, isQuestion }: FamilyOfLines = FAMILIES[family];
-  const apart = inRow === 1 ? parts.flatMap((part) => part.split('\n')) : parts;
-  return apart.map((part, at) => [
+  const sessions = inRow === 1 ? parts.flatMap((part) => part.split('\n')) : parts;
+  return sessions.map((part, at) => [
     at + 1,
     part
       .split('\n')
@@ -80,7 +80,7 @@ function sessionsOf(family: Family): readonly (readonly [number, readonly TypedL
       .map((line) => ({
         kind: line.split(' ')[0] ?? '',
         line,
-        ...(isQuestion || ASKS.test(line) ? { isQuestion: true } : {}),
+        ...(isQuestion || QUERY.test(line) ? { isQuestion: true } : {}),
       })),
   ]);
 }

@@ -1,6 +1,6 @@
 import { BASE_CIB, nvpair } from './base-cib.ts';
 
-interface Done {
+interface RecordedOperation {
   readonly operation: string;
   /** The interval in milliseconds, or 0 for a non-recurring operation. */
   readonly interval?: number;
@@ -12,7 +12,7 @@ const KEY = '11111111-1111-1111-1111-111111111111';
 /** Returns the `lrm_resource` XML with the operations of one resource on one node. */
 function history(
   resource: string,
-  operations: readonly Done[],
+  operations: readonly RecordedOperation[],
   { type = 'Dummy', firstCall }: { readonly type?: string; readonly firstCall: number },
 ): string {
   const records = operations.map(({ operation, interval = 0, code = 0 }, at) => {

@@ -5,7 +5,7 @@ import { KNOWN } from './base-cib.ts';
 import { FILES } from './generate-session.ts';
 
 /** The crmsh level at which lines are entered. It determines the sentinel command that follows each line. */
-export type TypedAt = 'root' | 'configure';
+export type ShellLevel = 'root' | 'configure';
 
 /** A program to run, with its fixed arguments. */
 export interface ShellProgram {
@@ -15,12 +15,12 @@ export interface ShellProgram {
 
 const ROOT = join(import.meta.dirname, '../../..');
 /** A nonexistent object ID. Both shells print it in an error for `show`, which marks the end of the output. */
-const SIGN = 'typed-words-sign';
-/** Matches the output of either shell for the sentinel commands in `QUESTION`. */
-const SIGN_LINE = new RegExp(`^(core.skill_level = .*|skill-level ".*|(ERROR|error): .*${SIGN}.*)$`);
-const QUESTION: Readonly<Record<TypedAt, string>> = {
+const SENTINEL = 'typed-words-sign';
+/** Matches the output of either shell for the sentinel commands in `SENTINEL_COMMAND`. */
+const SENTINEL_LINE = new RegExp(`^(core.skill_level = .*|skill-level ".*|(ERROR|error): .*${SENTINEL}.*)$`);
+const SENTINEL_COMMAND: Readonly<Record<ShellLevel, string>> = {
   root: 'options show core.skill_level',
-  configure: `show ${SIGN}`,
+  configure: `show ${SENTINEL}`,
 };
 const TIMEOUT_MS = 60_000;
 
@@ -29,12 +29,12 @@ const BUNDLE = join(ROOT, 'packages/cli/dist/bundle');
 const ON_FILE = ['-f', 'cib.xml'];
 
 /** Holdfast's `crm` program. The bundle must have been built. */
-export const OURS: ShellProgram = { command: join(BUNDLE, 'crm'), args: [] };
+export const OUR_CRM: ShellProgram = { command: join(BUNDLE, 'crm'), args: [] };
 export const OUR_PCS: ShellProgram = { command: join(BUNDLE, 'pcs'), args: ON_FILE };
 /** Holdfast's versions of Pacemaker's tools. The tool name is the first argument. */
 export const OUR_TOOLS: ShellProgram = { command: join(BUNDLE, 'holdfast'), args: ['tool'] };
 /** Sets up private network and mount namespaces in which the node names resolve to the loopback address. */
-const APART = [
+const NAMESPACE_SETUP = [
   'ip link set lo up',
   'hosts=$(mktemp)',
   'echo "127.0.0.1 localhost n1 n2 n3" > "$hosts"',
@@ -42,44 +42,44 @@ const APART = [
   'rm -f "$hosts"',
   'exec "$0" "$@"',
 ].join(' && ');
-const apart = (command: string, args: readonly string[] = []): ShellProgram => ({
+const inNamespace = (command: string, args: readonly string[] = []): ShellProgram => ({
   command: 'unshare',
-  args: ['--net', '--mount', '/bin/sh', '-c', APART, command, ...args],
+  args: ['--net', '--mount', '/bin/sh', '-c', NAMESPACE_SETUP, command, ...args],
 });
 
 const flat = ({ command, args }: ShellProgram): readonly string[] => [command, ...args];
 
 /** Debian's crmsh. It runs in its own network namespace because some commands ping the nodes they name. */
-export const REFERENCE: ShellProgram = apart('/usr/sbin/crm');
+export const CRMSH: ShellProgram = inNamespace('/usr/sbin/crm');
 /** A system shell in which `crm` is Holdfast's, for command lines with pipes and redirections. */
 export const OUR_PROMPT: ShellProgram = {
   command: '/bin/sh',
-  args: ['-c', `crm() { '${OURS.command}' "$@"; }; eval "$0"`],
+  args: ['-c', `crm() { '${OUR_CRM.command}' "$@"; }; eval "$0"`],
 };
-export const REFERENCE_PROMPT: ShellProgram = apart('/bin/sh', ['-c', 'eval "$0"']);
+export const CRMSH_PROMPT: ShellProgram = inNamespace('/bin/sh', ['-c', 'eval "$0"']);
 /** Debian's pcs, found through `PATH`. */
-export const REFERENCE_PCS: ShellProgram = apart('pcs', ON_FILE);
+export const INSTALLED_PCS: ShellProgram = inNamespace('pcs', ON_FILE);
 
 /** Pacemaker's tools. The tool name is the first argument. */
-export const REFERENCE_TOOLS: ShellProgram = apart('env');
+export const PACEMAKER_TOOLS: ShellProgram = inNamespace('env');
 /** Pacemaker's tools with the hostname set to a configured node, because some options use the local node. */
-export const REFERENCE_TOOLS_ON_NODE: ShellProgram = {
+export const PACEMAKER_TOOLS_ON_NODE: ShellProgram = {
   command: 'unshare',
-  args: ['--uts', '/bin/sh', '-c', `hostname ${KNOWN.nodes[0]}; exec "$0" "$@"`, ...flat(REFERENCE_TOOLS)],
+  args: ['--uts', '/bin/sh', '-c', `hostname ${KNOWN.nodes[0]}; exec "$0" "$@"`, ...flat(PACEMAKER_TOOLS)],
 };
 
 /** Returns the version of an installed tool, or undefined if it cannot run in its own network namespace. */
-export function referenceVersion({ command, args }: ShellProgram = REFERENCE): string | undefined {
+export function installedVersion({ command, args }: ShellProgram = CRMSH): string | undefined {
   const { status, stdout } = spawnSync(command, [...args, '--version'], { encoding: 'utf8' });
   return status === 0 ? /\d+(\.\d+)+/.exec(stdout)?.[0] : undefined;
 }
 
 /** An interactive shell process that works on a CIB file and returns the output of each input line. */
-export class TypedShell {
+export class ShellProcess {
   readonly #process: ChildProcess;
   #printed = '';
-  #arrived: () => void = () => undefined;
-  #ended = false;
+  #onOutput: () => void = () => undefined;
+  #exited = false;
 
   /** @param file the CIB file, which the caller may replace between two lines entered at the root level */
   constructor(
@@ -97,29 +97,30 @@ export class TypedShell {
     this.#process.stdin?.on('error', () => undefined);
     this.#process.stdout?.setEncoding('utf8').on('data', (text: string) => {
       this.#printed += text;
-      this.#arrived();
+      this.#onOutput();
     });
     this.#process.on('close', () => {
-      this.#ended = true;
-      this.#arrived();
+      this.#exited = true;
+      this.#onOutput();
     });
   }
 
   /** Sends a line and returns its output. @throws Error if the shell exits or does not respond within a minute */
-  async type(line: string, at: TypedAt): Promise<string[]> {
+  async type(line: string, at: ShellLevel): Promise<string[]> {
     this.#printed = '';
-    this.#process.stdin?.write(`${line}\n${QUESTION[at]}\n`);
+    this.#process.stdin?.write(`${line}\n${SENTINEL_COMMAND[at]}\n`);
     const startedMs = performance.now();
     for (;;) {
       const lines = this.#printed.split('\n').map(withoutColours);
-      const sign = lines.findIndex((each) => SIGN_LINE.test(each));
-      if (sign >= 0) return lines.slice(0, sign).filter((each) => !isAside(each) && each.trim() !== '');
+      const sentinel = lines.findIndex((each) => SENTINEL_LINE.test(each));
+      if (sentinel >= 0)
+        return lines.slice(0, sentinel).filter((each) => !isNoise(each) && each.trim() !== '');
       const leftMs = TIMEOUT_MS - (performance.now() - startedMs);
-      if (this.#ended || leftMs <= 0)
+      if (this.#exited || leftMs <= 0)
         throw new Error(`no answer of ${this.#process.spawnargs[3]} to: ${line}\n${this.#printed}`);
       await new Promise<void>((resolve) => {
         const timer = setTimeout(resolve, leftMs);
-        this.#arrived = () => {
+        this.#onOutput = () => {
           clearTimeout(timer);
           resolve();
         };
@@ -129,7 +130,7 @@ export class TypedShell {
 
   /** Kills the shell and waits for it to exit. */
   async close(): Promise<void> {
-    if (this.#ended) return;
+    if (this.#exited) return;
     const closed = new Promise((resolve) => this.#process.once('close', resolve));
     // The negative PID signals the whole pipeline, which has its own process group.
     if (this.#process.pid !== undefined) process.kill(-this.#process.pid, 'SIGKILL');
@@ -138,15 +139,15 @@ export class TypedShell {
 }
 
 /** Matches crmsh's notes on command syntax and Holdfast's hints, which may arrive after the sentinel. */
-const ASIDE =
+const NOISE =
   /is deprecated, please use|is accepted as|^ {2}(why|do): |^cib\.commit: |^error: Could not connect to controller/;
 
 /** Matches a CSS rule in HTML output. */
 const STYLE = /^(<style>)?[.\w][\w., -]* \{ [^{}]* \}(<\/style>)?$/;
 
 /** Returns whether an output line is irrelevant to the result of a command. */
-export function isAside(line: string): boolean {
-  return ASIDE.test(line) || STYLE.test(line) || line.startsWith('Deprecation Warning: ');
+export function isNoise(line: string): boolean {
+  return NOISE.test(line) || STYLE.test(line) || line.startsWith('Deprecation Warning: ');
 }
 
 /** Returns the environment for a program that works on a CIB file. @param home a directory set up by `prepareHome` */

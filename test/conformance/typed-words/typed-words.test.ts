@@ -2,27 +2,27 @@ import { existsSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
 import { haveCases } from '../crm-syntax/cases.ts';
 import { RandomChoices } from '../scheduler/fuzz/random.ts';
-import { changedStatements } from './change-statement.ts';
+import { mutatedStatements } from './change-statement.ts';
 import { Comparison } from './compare-lines.ts';
 import { differentStatements } from './compare-statements.ts';
 import { FAMILIES, type Family, type FamilyOfLines, generateLines } from './generate-lines.ts';
-import { OURS, REFERENCE, REFERENCE_PCS, referenceVersion, type ShellProgram } from './typed-shell.ts';
+import { CRMSH, INSTALLED_PCS, installedVersion, OUR_CRM, type ShellProgram } from './typed-shell.ts';
 
-const isBuilt = existsSync(OURS.command);
+const isBuilt = existsSync(OUR_CRM.command);
 
 /** Returns why the comparison with an installed tool cannot run, or undefined if it can. */
 function missing(name: string, program: ShellProgram, wanted: string): string | undefined {
-  const version = referenceVersion(program);
+  const version = installedVersion(program);
   if (isBuilt && version?.startsWith(wanted)) return undefined;
   return `needs the built programs, and ${name} ${wanted} as root, found ${version ?? 'none'}`;
 }
 
-const withoutCrm = missing('crmsh', REFERENCE, '4.4');
-const withoutPcs = missing('pcs', REFERENCE_PCS, '0.11');
+const withoutCrm = missing('crmsh', CRMSH, '4.4');
+const withoutPcs = missing('pcs', INSTALLED_PCS, '0.11');
 
-const withoutParser = referenceVersion(REFERENCE)?.startsWith('4.4') ? undefined : 'needs crmsh 4.4';
+const withoutParser = installedVersion(CRMSH)?.startsWith('4.4') ? undefined : 'needs crmsh 4.4';
 /** The number of statements out of 500 that may differ. */
-const MOST_DIFFERENT = 12;
+const MAX_DIFFERENT = 12;
 
 /** Returns the seeds to test. Tool options run in process, so every seventh is tested; pcs queries get a few. */
 function seedsOf(family: Family, first: number): number[] {
@@ -44,10 +44,10 @@ describe('generated command lines', () => {
     `nearly all statements parse the same in crmsh and in Holdfast${skipNote(withoutParser)}`,
     { timeout: 60_000 },
     () => {
-      const lines = changedStatements(new RandomChoices(7), 500);
+      const lines = mutatedStatements(new RandomChoices(7), 500);
       const different = differentStatements(lines);
       // The tolerated differences are in letter case, which Holdfast ignores.
-      expect(different.map(({ line }) => line).slice(MOST_DIFFERENT)).toEqual([]);
+      expect(different.map(({ line }) => line).slice(MAX_DIFFERENT)).toEqual([]);
     },
   );
 

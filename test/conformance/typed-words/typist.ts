@@ -2,10 +2,10 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'nod
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { isRefused } from './is-refused.ts';
-import { prepareHome, type ShellProgram, type TypedAt, TypedShell } from './typed-shell.ts';
+import { prepareHome, type ShellLevel, ShellProcess, type ShellProgram } from './typed-shell.ts';
 
 /** The result of running one input line. */
-export interface Answer {
+export interface LineResult {
   readonly printed: readonly string[];
   readonly isRefused: boolean;
   /** The exit code, if a process was started for this line. */
@@ -15,11 +15,11 @@ export interface Answer {
 }
 
 /** Runs input lines in sequence. Each line sees the changes of the earlier ones. */
-export interface LineTaker {
+export interface LineRunner {
   /** Restores the initial CIB and goes to the level `at`. */
-  reset(at: TypedAt, cib: string): Promise<void>;
+  reset(at: ShellLevel, cib: string): Promise<void>;
   /** Runs the next line. @throws Error if the program does not respond */
-  type(line: string): Promise<Answer>;
+  type(line: string): Promise<LineResult>;
   /** Returns whether the resulting configuration fails verification and so could not be committed. */
   isRefusedLater(): Promise<boolean>;
   /** Stops any running process and removes the temporary files. */
@@ -27,13 +27,13 @@ export interface LineTaker {
 }
 
 /** Runs lines in one interactive shell, either crmsh or Holdfast's, in a temporary directory. */
-export class Typist implements LineTaker {
+export class ShellRunner implements LineRunner {
   readonly #program: ShellProgram;
-  readonly #folder = mkdtempSync(join(tmpdir(), 'holdfast-typed-'));
-  readonly #file = join(this.#folder, 'cib.xml');
-  readonly #home = join(this.#folder, 'home');
-  #shell: TypedShell | undefined;
-  #at: TypedAt = 'root';
+  readonly #directory = mkdtempSync(join(tmpdir(), 'holdfast-typed-'));
+  readonly #file = join(this.#directory, 'cib.xml');
+  readonly #home = join(this.#directory, 'home');
+  #shell: ShellProcess | undefined;
+  #at: ShellLevel = 'root';
 
   constructor(program: ShellProgram) {
     this.#program = program;
@@ -41,10 +41,10 @@ export class Typist implements LineTaker {
     prepareHome(this.#home);
   }
 
-  async reset(at: TypedAt, cib: string): Promise<void> {
+  async reset(at: ShellLevel, cib: string): Promise<void> {
     writeFileSync(this.#file, cib);
     if (!this.#shell) {
-      this.#shell = new TypedShell(this.#program, { file: this.#file, home: this.#home });
+      this.#shell = new ShellProcess(this.#program, { file: this.#file, home: this.#home });
       this.#at = 'root';
     }
     // Both shells cache the CIB and commit pending changes on leaving the level, so a refresh is needed first.
@@ -59,7 +59,7 @@ export class Typist implements LineTaker {
   }
 
   /** Runs a line, and kills the shell if it does not respond. */
-  async type(line: string): Promise<Answer> {
+  async type(line: string): Promise<LineResult> {
     const shell = this.#shell;
     if (!shell) throw new Error('reset first');
     try {
@@ -70,18 +70,18 @@ export class Typist implements LineTaker {
         : readFileSync(this.#file, 'utf8');
       return { printed, isRefused: isRefused(printed), xml };
     } catch (error) {
-      await this.#end();
+      await this.#closeShell();
       throw error;
     }
   }
 
-  async #end(): Promise<void> {
+  async #closeShell(): Promise<void> {
     await this.#shell?.close();
     this.#shell = undefined;
   }
 
   async close(): Promise<void> {
-    await this.#end();
-    rmSync(this.#folder, { recursive: true, force: true });
+    await this.#closeShell();
+    rmSync(this.#directory, { recursive: true, force: true });
   }
 }

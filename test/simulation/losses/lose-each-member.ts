@@ -1,17 +1,17 @@
 import { lossOf } from '@holdfast/client';
 import type { ClusterInformation } from '@holdfast/model';
 import type { LossForecast, LostService } from '@holdfast/protocol';
-import { lossesIn } from '@holdfast/simulate';
+import { nodeLossForecast } from '@holdfast/simulate';
 import { Scenario, SeededRandom } from '@holdfast/simulator';
-import { foresee } from '../../../packages/node/test/foresee.ts';
+import { forecastLoss } from '../../../packages/node/test/foresee.ts';
 import { computePolicy } from '../compute-policy.ts';
-import { narrowed } from './narrowed-design.ts';
+import { constrainDesign } from './narrowed-design.ts';
 
 /** How long a lost node stays down, enough for the others to start all possible recovery. Milliseconds. */
-const AWAY_MS = 45_000;
+const DOWNTIME_MS = 45_000;
 /** Time for a node to rejoin and for the resources to return to their final placement. Milliseconds. */
-const REST_MS = 30_000;
-const MOST_WAIT_MS = 120_000;
+const SETTLE_MS = 30_000;
+const MAX_WAIT_MS = 120_000;
 /** Separates this file's random sequence from that of the scenario. */
 const STREAM = 0x6c6f7373;
 
@@ -46,13 +46,13 @@ export function loseEachMember(seed: number, traceLines = 0, outOfReach: readonl
     computePolicy,
     foresee: (input, lost) => {
       if (lost === null) present = input;
-      return foresee(input, lost);
+      return forecastLoss(input, lost);
     },
     traceLines,
     outOfReach: new Set(outOfReach),
     design: {},
     extras: { slow: 0, lifelike: false, watchdogMs: random.pick([0, 0, 3000]), database: random.chance(0.5) },
-    reshape: (drawn) => narrowed(drawn, random),
+    reshape: (drawn) => constrainDesign(drawn, random),
   });
   const { world } = run;
   const losses: Loss[] = [];
@@ -65,12 +65,12 @@ export function loseEachMember(seed: number, traceLines = 0, outOfReach: readonl
       break;
     }
     const { quorum, proof, stops } = known;
-    const asked = quorum && proof ? lossesIn(present)(member) : stops;
+    const asked = quorum && proof ? nodeLossForecast(present)(member) : stops;
     const before = activeIn(run);
     world.note(`${member} breaks; forecast: ${lossOf(known)}`);
     world.broken.add(member);
     world.powerOff(member, 'it breaks');
-    run.run(AWAY_MS);
+    run.run(DOWNTIME_MS);
     const isLed = leaderOf(run) !== undefined;
     if (isLed) forecastOf(run);
     const after = activeIn(run);
@@ -78,20 +78,20 @@ export function loseEachMember(seed: number, traceLines = 0, outOfReach: readonl
     losses.push({
       member,
       unproven: !proof,
-      forecast: sentence(member, quorum, stops),
-      asked: sentence(member, quorum, asked),
-      outcome: sentence(member, isLed, gone.map(serviceOf)),
+      forecast: describeLoss(member, quorum, stops),
+      asked: describeLoss(member, quorum, asked),
+      outcome: describeLoss(member, isLed, gone.map(serviceOf)),
     });
     world.broken.delete(member);
     world.boot(member);
-    run.run(REST_MS);
+    run.run(SETTLE_MS);
   }
   findings.push(...world.checkers.findings.map(({ checker, message }) => `${checker}: ${message}`));
   return { losses, findings, story: world.trace.lines() };
 }
 
 /** Describes a loss without the reasons, which only a forecast has. */
-function sentence(member: string, quorum: boolean, stops: readonly LostService[]): string {
+function describeLoss(member: string, quorum: boolean, stops: readonly LostService[]): string {
   const gone = new Set(stops.filter(({ unpromoted }) => !unpromoted).map(({ resource }) => resource));
   const named = stops
     .filter(({ resource, unpromoted }) => !(unpromoted && gone.has(resource)))
@@ -121,7 +121,7 @@ function prepare(run: Scenario, random: SeededRandom): void {
   if (random.chance(0.3)) {
     const without = random.pick([...services].filter(([, each]) => !each.isActive(resource)));
     without[1].uninstalled.add(resource);
-    run.world.host(without[0]).endDaemon('killed', false);
+    run.world.host(without[0]).terminateDaemon('killed', false);
     run.world.queue.after(200, () => run.world.startDaemon(without[0]));
   }
   if (random.chance(0.2)) {
@@ -136,7 +136,7 @@ function prepare(run: Scenario, random: SeededRandom): void {
 function forecastOf(run: Scenario): readonly LossForecast[] | undefined {
   const all = run.world.design.hostNames.filter((name) => run.world.isOn(name)).length;
   const latest = () => leaderOf(run)?.node?.status()?.forecast;
-  run.run(MOST_WAIT_MS, () => latest()?.length === all);
+  run.run(MAX_WAIT_MS, () => latest()?.length === all);
   return latest();
 }
 

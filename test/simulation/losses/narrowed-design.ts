@@ -2,8 +2,8 @@ import type { AttributeBlock, Clone, Constraint, Primitive, Resource } from '@ho
 import type { ClusterDesign, SeededRandom } from '@holdfast/simulator';
 
 /** The possible capacities of a node and utilizations of a service, in the same unit. */
-const ROOM = [2, 3, 4] as const;
-const TAKES = [1, 1, 2] as const;
+const CAPACITIES = [2, 3, 4] as const;
+const UTILIZATIONS = [1, 1, 2] as const;
 
 function block(id: string, values: Readonly<Record<string, string>>): AttributeBlock {
   const pairs = Object.entries(values).map(([name, value]) => ({ id: `${id}-${name}`, name, value }));
@@ -14,23 +14,24 @@ function block(id: string, values: Readonly<Record<string, string>>): AttributeB
  * Adds random obstacles to recovery to a design: bans, anti-colocation, small node capacities, a clone with few
  * instances, a low migration threshold, and fence devices that cover only some nodes.
  */
-export function narrowed(drawn: ClusterDesign, random: SeededRandom): ClusterDesign {
+export function constrainDesign(drawn: ClusterDesign, random: SeededRandom): ClusterDesign {
   const hosts = drawn.hostNames.filter((name) => !drawn.roles.get(name)?.witness);
   const sized = random.chance(0.4);
   const strict = random.chance(0.5);
   const resources = drawn.resources.map((each) => {
-    if (each.kind === 'group') return { ...each, members: each.members.map((one) => careful(one, strict)) };
+    if (each.kind === 'group')
+      return { ...each, members: each.members.map((one) => withMigrationThreshold(one, strict)) };
     if (each.kind !== 'primitive') return each;
-    if (each.class === 'stonith') return random.chance(0.2) ? reachingSome(each, hosts, random) : each;
-    return careful(sized ? taking(each, random.pick(TAKES)) : each, strict);
+    if (each.class === 'stonith') return random.chance(0.2) ? withPartialHostList(each, hosts, random) : each;
+    return withMigrationThreshold(sized ? withUtilization(each, random.pick(UTILIZATIONS)) : each, strict);
   });
   const clones = random.chance(0.5) ? [cache(random.pick([1, 2, 7]))] : [];
   const placed = [...resources.filter((each) => !isDevice(each)), ...clones].map(({ id }) => id);
-  const room = hosts.map((name) => ({
+  const nodesWithCapacity = hosts.map((name) => ({
     id: name,
     name,
     attributes: [],
-    utilization: [block(`${name}-room`, { slots: String(random.pick(ROOM)) })],
+    utilization: [block(`${name}-room`, { slots: String(random.pick(CAPACITIES)) })],
   }));
   // A transition may lead to another at the next recheck. A short interval lets the test observe that.
   const options = {
@@ -41,8 +42,8 @@ export function narrowed(drawn: ClusterDesign, random: SeededRandom): ClusterDes
     ...drawn,
     options: { ...drawn.options, pairs: [...drawn.options.pairs, ...block('more', options).pairs] },
     resources: [...resources, ...clones],
-    constraints: [...drawn.constraints, ...bans(placed, hosts, random), ...apart(resources, random)],
-    ...(sized ? { nodes: room } : {}),
+    constraints: [...drawn.constraints, ...bans(placed, hosts, random), ...antiColocation(resources, random)],
+    ...(sized ? { nodes: nodesWithCapacity } : {}),
   };
 }
 
@@ -51,16 +52,16 @@ function isDevice(resource: Resource): boolean {
 }
 
 /** Sets `migration-threshold=1` if `strict`, so that one failure bans the node. */
-function careful(one: Primitive, strict: boolean): Primitive {
+function withMigrationThreshold(one: Primitive, strict: boolean): Primitive {
   if (!strict) return one;
   return { ...one, meta: [...one.meta, block(`${one.id}-strict`, { 'migration-threshold': '1' })] };
 }
 
-function taking(one: Primitive, slots: number): Primitive {
+function withUtilization(one: Primitive, slots: number): Primitive {
   return { ...one, utilization: [block(`${one.id}-takes`, { slots: String(slots) })] };
 }
 
-function reachingSome(device: Primitive, hosts: readonly string[], random: SeededRandom): Primitive {
+function withPartialHostList(device: Primitive, hosts: readonly string[], random: SeededRandom): Primitive {
   const reached = hosts.filter(() => random.chance(0.6));
   const values = { pcmk_host_list: reached.join(' ') || 'nobody', pcmk_host_check: 'static-list' };
   return { ...device, params: [block('power-params', values)] };
@@ -101,7 +102,7 @@ function bans(placed: readonly string[], hosts: readonly string[], random: Seede
 }
 
 /** Randomly returns a constraint that keeps two primitives on different nodes. */
-function apart(resources: readonly Resource[], random: SeededRandom): Constraint[] {
+function antiColocation(resources: readonly Resource[], random: SeededRandom): Constraint[] {
   const singles = resources.filter((each) => each.kind === 'primitive' && !isDevice(each));
   const [one, other] = singles.slice(-2);
   if (!one || !other || one === other || !random.chance(0.4)) return [];

@@ -23,7 +23,7 @@ export async function agentFindings(
 ): Promise<AgentFindings> {
   const names = [...namedAgents(changedPart(configuration, before)).keys()];
   if (names.length === 0) return { errors: [], warnings: [] };
-  const report = await askFor(client, names);
+  const report = await fetchAgentsReport(client, names);
   if (report === undefined) return { errors: [], warnings: [] };
   if (report === 'late') return { errors: [], warnings: [NOT_CHECKED] };
   const known = knownAgents(report.descriptions ?? []);
@@ -37,7 +37,7 @@ export async function agentFindings(
 
 const NOT_CHECKED = 'the agents did not say in time what they take, so parameters are not checked';
 
-async function askFor(
+async function fetchAgentsReport(
   client: AgentSource,
   names: readonly string[],
 ): Promise<AgentsReport | 'late' | undefined> {
@@ -81,8 +81,8 @@ function missingAgents(report: AgentsReport, configuration: Configuration, befor
       const about = `${users.get(name)}: the agent ${name} is not installed`;
       if (descriptions === undefined || !/^(ocf|stonith):/.test(name))
         return { level: 'warning', problem: `${about} on ${node}` };
-      const meant = suggestAgent(name, installed);
-      const hint = meant === undefined ? '' : `, did you mean ${meant}?`;
+      const suggestion = suggestAgent(name, installed);
+      const hint = suggestion === undefined ? '' : `, did you mean ${suggestion}?`;
       if (unheard.length === 0) return { level: 'error', problem: `${about} on any member${hint}` };
       return {
         level: 'warning',

@@ -1,6 +1,6 @@
 import type { ControlClient, PreviewAnswer } from '@holdfast/client';
 import { type ClusterInformation, HoldfastError } from '@holdfast/model';
-import type { Plan } from '@holdfast/simulate';
+import type { TransitionPreview } from '@holdfast/simulate';
 import { withLocalTime } from '../simulation/with-local-time.ts';
 
 /** The cluster state before and after a proposed change. */
@@ -16,29 +16,32 @@ export interface Preview {
  * @throws HoldfastError if the cluster rejects the change itself
  */
 export async function previewChange(client: ControlClient, change?: unknown): Promise<Preview | undefined> {
-  let answer: Partial<PreviewAnswer> | null;
+  let response: Partial<PreviewAnswer> | null;
   try {
-    answer = await client.preview(change);
+    response = await client.preview(change);
   } catch (error) {
     // A preview exposes the whole cluster, so a user with write access may still be denied one.
-    const cannot = ['REQUEST_INVALID', 'REQUEST_TOO_LARGE', 'FRAME_TOO_LARGE', 'ACCESS_DENIED'];
-    if (error instanceof HoldfastError && cannot.includes(error.code)) return undefined;
+    const unavailableCodes = ['REQUEST_INVALID', 'REQUEST_TOO_LARGE', 'FRAME_TOO_LARGE', 'ACCESS_DENIED'];
+    if (error instanceof HoldfastError && unavailableCodes.includes(error.code)) return undefined;
     throw error;
   }
-  if (!answer?.now) return undefined;
-  const now = withLocalTime(answer.now);
-  const { configuration = {}, status = now.status } = answer.after ?? {};
+  if (!response?.now) return undefined;
+  const now = withLocalTime(response.now);
+  const { configuration = {}, status = now.status } = response.after ?? {};
   return { now, after: { ...now, status, configuration: { ...now.configuration, ...configuration } } };
 }
 
 /** Returns the actions that a change would cause, or undefined if `previewChange` has no result. */
-export async function planChange(client: ControlClient, change: unknown): Promise<Plan | undefined> {
+export async function planChange(
+  client: ControlClient,
+  change: unknown,
+): Promise<TransitionPreview | undefined> {
   const preview = await previewChange(client, change);
   return preview && planBetween(preview);
 }
 
 /** Returns the actions that lead from one state to the other. Loads the policy engine on demand. */
-export async function planBetween({ now, after }: Preview): Promise<Plan> {
-  const { planOf } = await import('@holdfast/simulate');
+export async function planBetween({ now, after }: Preview): Promise<TransitionPreview> {
+  const { computePreview: planOf } = await import('@holdfast/simulate');
   return planOf(now, after);
 }

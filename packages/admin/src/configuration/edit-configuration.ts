@@ -13,10 +13,10 @@ import {
   validateConfiguration,
   withRecordsRenamed,
 } from '@holdfast/model';
-import type { Plan } from '@holdfast/simulate';
+import type { TransitionPreview } from '@holdfast/simulate';
 import { agentFindings } from './agent-findings.ts';
 import { planChange, previewChange } from './change-plan.ts';
-import { concernsPlaces, lostSafety } from './lost-safety.ts';
+import { affectsPlacement, redundancyWarnings } from './lost-safety.ts';
 
 /** Reads the configuration of the cluster with its revisions. @throws HoldfastError */
 export async function fetchConfiguration(client: ControlClient): Promise<RevisionedConfiguration> {
@@ -33,9 +33,9 @@ export interface CommitOptions {
    * Callback that receives the predicted actions (undefined if the cluster cannot predict them) before the change is
    * applied, and throws to cancel it. Without it, only a dry run computes a preview.
    */
-  readonly consent?: (plan: Plan | undefined) => Promise<void>;
+  readonly consent?: (plan: TransitionPreview | undefined) => Promise<void>;
   /** Callback for warnings about lost redundancy, called before the commit. Omit it to skip that check. */
-  readonly tell?: (sentence: string) => void;
+  readonly warn?: (sentence: string) => void;
 }
 
 /** Options for making a change. */
@@ -63,7 +63,7 @@ export interface EditResult {
   /** Warnings that the change introduces. */
   readonly warnings: readonly string[];
   /** The actions predicted by a dry run; absent if the cluster cannot predict them. */
-  readonly plan?: Plan;
+  readonly plan?: TransitionPreview;
 }
 
 /**
@@ -131,15 +131,16 @@ async function checkAndSend(
   client: ControlClient,
   change: ConfigurationChange,
   { before, after }: { readonly before: Configuration; readonly after: Configuration },
-  { dryRun = false, force = false, consent, tell }: CommitOptions,
+  { dryRun = false, force = false, consent, warn }: CommitOptions,
 ): Promise<Pick<EditResult, 'warnings' | 'plan'>> {
   const warnings = await checkResult(client, before, after);
   const agents = await agentFindings(client, after, before);
   if (agents.errors.length > 0 && !force) throw agentError(agents.errors);
   warnings.push(...agents.errors.map((each) => `forced: ${each}`), ...agents.warnings);
   const json = changeToJson(change);
-  if (tell && concernsPlaces(change, before))
-    for (const sentence of await lostSafety(client, () => previewChange(client, json))) tell(sentence);
+  if (warn && affectsPlacement(change, before))
+    for (const sentence of await redundancyWarnings(client, () => previewChange(client, json)))
+      warn(sentence);
   const plan = dryRun || consent ? await planChange(client, json) : undefined;
   if (!dryRun) await consent?.(plan);
   // A dry run sets `force` because the agent metadata was already checked above.
@@ -147,11 +148,11 @@ async function checkAndSend(
   return { warnings, ...(dryRun && plan ? { plan } : {}) };
 }
 
-const TOLD_ERRORS = 10;
+const MAX_LISTED_ERRORS = 10;
 
 function agentError(errors: readonly string[]): HoldfastError {
-  const more = errors.length > TOLD_ERRORS ? [`and ${errors.length - TOLD_ERRORS} more`] : [];
-  const problem = [...errors.slice(0, TOLD_ERRORS), ...more].join('; ');
+  const more = errors.length > MAX_LISTED_ERRORS ? [`and ${errors.length - MAX_LISTED_ERRORS} more`] : [];
+  const problem = [...errors.slice(0, MAX_LISTED_ERRORS), ...more].join('; ');
   return new HoldfastError('AGENT_REFUSES', { problem, count: errors.length });
 }
 
@@ -161,7 +162,7 @@ async function checkResult(
   before: Configuration,
   after: Configuration,
 ): Promise<string[]> {
-  const nodes = namesAnotherNode(after) ? (await client.status()).nodes.map((each) => each.name) : [];
+  const nodes = namesUnconfiguredNode(after) ? (await client.status()).nodes.map((each) => each.name) : [];
   const options = nodes.length > 0 ? { nodes } : {};
   const old = validateConfiguration(before, options);
   const isNew = (found: readonly Finding[]): ((each: Finding) => boolean) => {
@@ -175,7 +176,7 @@ async function checkResult(
 }
 
 /** Returns true if a location constraint names an unconfigured node, which may still be a cluster member. */
-function namesAnotherNode({ constraints, nodes }: Configuration): boolean {
+function namesUnconfiguredNode({ constraints, nodes }: Configuration): boolean {
   const configured = new Set(nodes.flatMap((each) => [each.id, each.name]));
   return constraints.some(
     (each) => each.kind === 'location' && each.node !== undefined && !configured.has(each.node),

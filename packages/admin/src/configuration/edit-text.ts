@@ -15,8 +15,8 @@ export interface EditedText {
 
 /** Opens a text in the user's editor, using a temporary file. @throws HoldfastError EDITOR_FAILED */
 export function editText(text: string, editor: string): EditedText {
-  const folder = mkdtempSync(join(tmpdir(), 'holdfast-edit-'));
-  const file = join(folder, 'configuration.crm');
+  const directory = mkdtempSync(join(tmpdir(), 'holdfast-edit-'));
+  const file = join(directory, 'configuration.crm');
   writeFileSync(file, text, { mode: 0o600 });
   // The editor runs through the shell because EDITOR may contain arguments.
   const { status, error } = spawnSync('/bin/sh', ['-c', `${editor} "$1"`, 'sh', file], { stdio: 'inherit' });
@@ -28,6 +28,6 @@ export function editText(text: string, editor: string): EditedText {
   return {
     text: readTextFile(file),
     file,
-    remove: () => rmSync(folder, { recursive: true, force: true }),
+    remove: () => rmSync(directory, { recursive: true, force: true }),
   };
 }

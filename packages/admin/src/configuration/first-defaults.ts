@@ -14,7 +14,7 @@ const VALUES: Readonly<Record<string, string>> = {
 const ID = 'rsc-options';
 
 /** The `rsc_defaults` block that a new cluster starts with. */
-export const FIRST_DEFAULTS: AttributeBlock = {
+export const INITIAL_RESOURCE_DEFAULTS: AttributeBlock = {
   id: ID,
   rules: [],
   pairs: Object.entries(VALUES).map(([name, value]) => ({ id: `${ID}-${name}`, name, value })),
@@ -24,8 +24,8 @@ const ATTEMPTS = 20;
 const PAUSE_MS = 500;
 
 /** Writes the initial resource defaults into a new cluster, retrying until it has a leader. */
-export async function writeFirstDefaults(client: ControlClient): Promise<void> {
-  const entity = { kind: 'resource-defaults', value: FIRST_DEFAULTS } as const;
+export async function writeInitialDefaults(client: ControlClient): Promise<void> {
+  const entity = { kind: 'resource-defaults', value: INITIAL_RESOURCE_DEFAULTS } as const;
   const change = changeToJson({ operations: [{ kind: 'put', entity }] });
   for (let attempt = 1; ; attempt++) {
     try {

@@ -1,5 +1,5 @@
 import type { ControlClient } from '@holdfast/client';
-import { endStop, resourceValue, setResourceValue, stopUntil } from '@holdfast/formats';
+import { clearTimedStop, resourceValue, setResourceValue, stopUntil } from '@holdfast/formats';
 import { HoldfastError } from '@holdfast/model';
 import { editConfiguration } from './edit-configuration.ts';
 import { leaderNowMs, retryUntil, ruleDate } from './timed-edit.ts';
@@ -8,13 +8,13 @@ import { leaderNowMs, retryUntil, ruleDate } from './timed-edit.ts';
  * A temporary stop of a resource. `release` lifts it. Otherwise the cluster lets it expire, even if this process, its
  * connection or the leader has failed.
  */
-export class HeldStop {
+export class TemporaryStop {
   readonly #client: ControlClient;
   readonly #target: string;
   /** The previous `target-role`. Set only if ACLs allow the user to change nothing but that attribute. */
-  #before: string | null | undefined;
-  #endsAtMs = 0;
-  #beginning: Promise<void> | undefined;
+  #previousRole: string | null | undefined;
+  #expiresAtMs = 0;
+  #stopRequest: Promise<void> | undefined;
 
   constructor(client: ControlClient, target: string) {
     this.#client = client;
@@ -22,27 +22,27 @@ export class HeldStop {
   }
 
   /** Describes what happens to the resource if `release` fails. */
-  get end(): string {
-    return this.#before === undefined
-      ? `starts again by itself, at ${new Date(this.#endsAtMs).toISOString()} at the latest`
+  get unreleasedOutcome(): string {
+    return this.#previousRole === undefined
+      ? `starts again by itself, at ${new Date(this.#expiresAtMs).toISOString()} at the latest`
       : `stays stopped until somebody types: holdfast resource start ${this.#target}`;
   }
 
   /** Stops the resource. Call `release` even on error, as the stop may be in effect. @throws HoldfastError */
-  begin(longestMs: number): Promise<void> {
-    this.#beginning = this.#stop(longestMs);
-    return this.#beginning;
+  begin(maxDurationMs: number): Promise<void> {
+    this.#stopRequest = this.#stop(maxDurationMs);
+    return this.#stopRequest;
   }
 
-  async #stop(longestMs: number): Promise<void> {
-    this.#endsAtMs = Date.now() + longestMs;
-    const until = ruleDate((await leaderNowMs(this.#client)) + longestMs);
+  async #stop(maxDurationMs: number): Promise<void> {
+    this.#expiresAtMs = Date.now() + maxDurationMs;
+    const until = ruleDate((await leaderNowMs(this.#client)) + maxDurationMs);
     try {
       await editConfiguration(this.#client, (draft) => stopUntil(draft, this.#target, until));
     } catch (error) {
       if (!(error instanceof HoldfastError) || error.code !== 'ACCESS_DENIED') throw error;
       await editConfiguration(this.#client, (draft) => {
-        this.#before = resourceValue(draft, this.#target, 'meta', 'target-role') ?? null;
+        this.#previousRole = resourceValue(draft, this.#target, 'meta', 'target-role') ?? null;
         setResourceValue(draft, this.#target, 'meta', 'target-role', 'Stopped');
       });
     }
@@ -54,15 +54,15 @@ export class HeldStop {
    */
   async release(): Promise<void> {
     // A stop request that is still in flight could otherwise be applied after the release.
-    await this.#beginning?.catch(() => undefined);
-    await retryUntil(this.#endsAtMs, () =>
+    await this.#stopRequest?.catch(() => undefined);
+    await retryUntil(this.#expiresAtMs, () =>
       editConfiguration(this.#client, (draft) => {
-        endStop(draft, this.#target);
+        clearTimedStop(draft, this.#target);
         const now = resourceValue(draft, this.#target, 'meta', 'target-role') ?? null;
-        const role = this.#before === undefined ? now : this.#before;
+        const role = this.#previousRole === undefined ? now : this.#previousRole;
         // A restart also starts a resource that was stopped beforehand.
         const wanted = role === 'Stopped' ? 'Started' : role;
-        if (this.#before !== undefined || wanted !== role)
+        if (this.#previousRole !== undefined || wanted !== role)
           setResourceValue(draft, this.#target, 'meta', 'target-role', wanted);
       }),
     );

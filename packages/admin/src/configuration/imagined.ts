@@ -24,7 +24,7 @@ export async function withoutFailures(
   resource: string | undefined,
   node: string | undefined,
 ): Promise<ClusterInformation> {
-  const { forgetFailures } = await import('@holdfast/simulate');
+  const { simulateCleanup: forgetFailures } = await import('@holdfast/simulate');
   return forgetFailures(now, {
     ...(resource === undefined ? {} : { resources: primitivesIn(now.configuration, resource) }),
     ...(node === undefined ? {} : { node }),

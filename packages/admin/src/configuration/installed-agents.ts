@@ -6,11 +6,11 @@ import { HoldfastError } from '@holdfast/model';
 export type AgentSource = Pick<ControlClient, 'describeAgents'>;
 
 /** A name that no agent has. A daemon that cannot find an agent responds with its installed agents. */
-const NOBODY = 'ocf:holdfast:-';
+const NONEXISTENT_AGENT = 'ocf:holdfast:-';
 
 /** Returns the names of the agents that have metadata on the daemon's node. @throws HoldfastError */
 export async function installedAgents(client: AgentSource): Promise<readonly string[]> {
-  const { installed = [] } = await client.describeAgents([NOBODY]);
+  const { installed = [] } = await client.describeAgents([NONEXISTENT_AGENT]);
   return [...installed].sort();
 }
 

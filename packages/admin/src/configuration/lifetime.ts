@@ -10,7 +10,7 @@ export const LIFETIME_FLAGS = {
 };
 
 /** Returns the expiry date, in rule syntax, of a lifetime that starts now. @throws HoldfastError USAGE */
-export function endOf(lifetime: string | undefined): { until?: string } {
+export function expiryOf(lifetime: string | undefined): { until?: string } {
   if (lifetime === undefined) return {};
   const ms = parseDurationMs(lifetime);
   if (ms === undefined || ms <= 0)

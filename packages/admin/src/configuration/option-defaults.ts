@@ -2,7 +2,7 @@ import { findInBlocks } from '@holdfast/formats';
 import { type AttributeBlock, currentOptionName, OPTION_DEFAULTS } from '@holdfast/model';
 
 /** The Pacemaker value that is closest to Holdfast's default behaviour, for scripts that query the option. */
-const NEAREST: Readonly<Record<string, string>> = { 'no-quorum-policy': 'stop' };
+const PACEMAKER_EQUIVALENTS: Readonly<Record<string, string>> = { 'no-quorum-policy': 'stop' };
 
 /** Returns an option's value, set under its legacy or current name, or else its default if it has one. */
 export function optionOrDefault(options: readonly AttributeBlock[], name: string): string | undefined {
@@ -12,5 +12,5 @@ export function optionOrDefault(options: readonly AttributeBlock[], name: string
     (each) => currentOptionName(each) === current && findInBlocks(options, each) !== undefined,
   );
   if (written !== undefined) return findInBlocks(options, written);
-  return OPTION_DEFAULTS[current] ?? NEAREST[current];
+  return OPTION_DEFAULTS[current] ?? PACEMAKER_EQUIVALENTS[current];
 }

@@ -17,7 +17,7 @@ export interface Destination {
  * Rejects a move that could never complete, with the reason. Accepts it if no preview is available. @param place the
  * edit that requests the move @throws HoldfastError MOVE_REFUSED, or an error of the edit
  */
-export async function refuseVainMove(
+export async function refuseImpossibleMove(
   client: ControlClient,
   place: (draft: ConfigurationDraft) => void,
   { id, node, source }: Destination,

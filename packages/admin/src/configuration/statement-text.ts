@@ -5,11 +5,11 @@
 export function statementText(words: readonly string[]): string {
   const [only] = words;
   if (words.length === 1 && only !== undefined && /\s/.test(only)) return only;
-  return words.map(asWord).join(' ');
+  return words.map(quoteArgument).join(' ');
 }
 
 /** Restores the quotes that the shell removed from an argument. */
-function asWord(text: string): string {
+function quoteArgument(text: string): string {
   if (/^[^\s"'\\]+$/.test(text)) return text;
   const named = /^([^=\s"']+)=(.*)$/s.exec(text);
   return named ? `${named[1]}=${quoted(named[2] ?? '')}` : quoted(text);

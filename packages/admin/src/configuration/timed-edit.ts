@@ -11,12 +11,12 @@ export function isTransient(error: unknown): error is HoldfastError {
 }
 
 /** Retries a request after transient errors until a deadline. @throws HoldfastError the last error */
-export async function retryUntil<T>(endMs: number, request: () => Promise<T>): Promise<T> {
+export async function retryUntil<T>(deadlineMs: number, request: () => Promise<T>): Promise<T> {
   for (;;)
     try {
       return await request();
     } catch (error) {
-      if (!isTransient(error) || Date.now() > endMs) throw error;
+      if (!isTransient(error) || Date.now() > deadlineMs) throw error;
       await sleep(RETRY_MS);
     }
 }

@@ -3,15 +3,15 @@ import type { ControlClient } from '@holdfast/client';
 import { HoldfastError } from '@holdfast/model';
 import { isTransient } from '../configuration/timed-edit.ts';
 import { DatabaseState, readCluster } from './database-state.ts';
-import { type Placement, PlacementHold, type Remainder } from './placement-hold.ts';
+import { type LingeringConstraints, type Placement, TemporaryConstraints } from './placement-hold.ts';
 
 const POLL_MS = 300;
 /** Interval between progress messages during a long wait. Milliseconds. */
 const PROGRESS_MS = 15_000;
 /** How long a failed precondition is rechecked. Agents report every few seconds, so it may be stale. */
-const REFUSAL_MS = 12_000;
+const PRECONDITION_TIMEOUT_MS = 12_000;
 /** How long constraints can outlive a killed command, not counting `MARGIN_MS`. Milliseconds. */
-const LONGEST_HOLD_MS = 300_000;
+const MAX_HOLD_MS = 300_000;
 const MARGIN_MS = 30_000;
 
 /** A condition on the database. Returns a description of the unmet part, or undefined if it holds. */
@@ -25,7 +25,7 @@ export interface ProcedureOptions {
   readonly clone: string;
   /** Timeout of each step. */
   readonly waitMs: number;
-  readonly say: (line: string) => void;
+  readonly log: (line: string) => void;
 }
 
 /** Shared logic of the `db` commands: preconditions, temporary constraints, and waits that can fail. */
@@ -33,10 +33,10 @@ export class DatabaseProcedure {
   readonly client: ControlClient;
   readonly id: string;
   readonly clone: string;
-  readonly hold: PlacementHold;
-  readonly say: (line: string) => void;
+  readonly hold: TemporaryConstraints;
+  readonly log: (line: string) => void;
   /** Returns the constraints that must outlive the command if it exits during the current step. */
-  remainder: ((state: DatabaseState) => Remainder | undefined) | undefined;
+  remainder: ((state: DatabaseState) => LingeringConstraints | undefined) | undefined;
   readonly #options: ProcedureOptions;
   readonly #cleanUps: (() => Promise<unknown>)[] = [];
 
@@ -44,18 +44,21 @@ export class DatabaseProcedure {
     this.client = client;
     this.id = options.id;
     this.clone = options.clone;
-    this.say = options.say;
-    this.hold = new PlacementHold(client, { clone: options.clone, primitive: options.id });
+    this.log = options.log;
+    this.hold = new TemporaryConstraints(client, { clone: options.clone, primitive: options.id });
     this.#options = options;
   }
 
   /** Returns a state that satisfies the preconditions. @throws HoldfastError DATABASE_NOT_READY */
   async require(check: Check): Promise<DatabaseState> {
-    const { state, missing } = await this.#poll(Math.min(REFUSAL_MS, this.#options.waitMs), async (now) => {
-      const until = await this.hold.heldByOtherUntil(now.information.configuration);
-      if (until === undefined) return now.obstacle ?? check(now);
-      return `another db command is running; if it was killed, wait until ${until} or run: holdfast resource clear ${this.clone}`;
-    });
+    const { state, missing } = await this.#poll(
+      Math.min(PRECONDITION_TIMEOUT_MS, this.#options.waitMs),
+      async (now) => {
+        const until = await this.hold.heldByOtherUntil(now.information.configuration);
+        if (until === undefined) return now.obstacle ?? check(now);
+        return `another db command is running; if it was killed, wait until ${until} or run: holdfast resource clear ${this.clone}`;
+      },
+    );
     if (state === undefined) throw this.refusal(missing);
     return state;
   }
@@ -75,7 +78,7 @@ export class DatabaseProcedure {
     step: { readonly placement?: Placement; readonly missing: Check; readonly failure?: Check },
   ): Promise<DatabaseState> {
     const { waitMs } = this.#options;
-    const timeoutMs = step.placement ? Math.min(waitMs, LONGEST_HOLD_MS) : waitMs;
+    const timeoutMs = step.placement ? Math.min(waitMs, MAX_HOLD_MS) : waitMs;
     if (step.placement) await this.hold.set(step.placement, timeoutMs + MARGIN_MS);
     const { state, missing } = await this.#poll(timeoutMs, async (now) => {
       const problem = await step.failure?.(now);
@@ -110,7 +113,7 @@ export class DatabaseProcedure {
   }
 
   async #poll(timeoutMs: number, check: Check): Promise<{ state?: DatabaseState; missing: string }> {
-    const endMs = performance.now() + timeoutMs;
+    const deadlineMs = performance.now() + timeoutMs;
     for (let progressMs = performance.now() + PROGRESS_MS; ; await sleep(POLL_MS)) {
       let missing: string | undefined;
       try {
@@ -121,10 +124,10 @@ export class DatabaseProcedure {
         if (!isTransient(error)) throw error;
         missing = error.message;
       }
-      if (performance.now() >= endMs) return { missing };
+      if (performance.now() >= deadlineMs) return { missing };
       if (performance.now() < progressMs) continue;
       progressMs = performance.now() + PROGRESS_MS;
-      this.say(`waiting: ${missing}`);
+      this.log(`waiting: ${missing}`);
     }
   }
 }

@@ -8,11 +8,11 @@ import {
   resourceValues,
 } from '@holdfast/model';
 import { previewChange } from '../configuration/change-plan.ts';
-import { copiesOf, nodesOf, reportsOf } from '../status/resource-state.ts';
+import { instancesOf, nodesOf, reportsOf } from '../status/resource-state.ts';
 import { readDatabases, valueIn } from './read-databases.ts';
 
 /** Maximum replica lag for a switchover, which keeps the database down until the replica has caught up. */
-const MOST_LAG_MS = 10_000;
+const MAX_LAG_MS = 10_000;
 
 /** One replicated database at one moment, as its agents and the policy engine see it. */
 export class DatabaseState {
@@ -70,7 +70,7 @@ export class DatabaseState {
     const resources = reportsOf(this.status, this.id);
     if (resources.some(({ managed, maintenance }) => !managed || maintenance))
       return 'it is in maintenance or unmanaged';
-    const unmanaged = resources.flatMap(copiesOf).find((each) => each.unmanaged || each.blocked);
+    const unmanaged = resources.flatMap(instancesOf).find((each) => each.unmanaged || each.blocked);
     if (unmanaged) return `its instance on ${unmanaged.node} is in maintenance or blocked`;
     return this.primary === undefined ? 'it has no primary' : undefined;
   }
@@ -87,7 +87,7 @@ export class DatabaseState {
     if (report.role !== 'replica' || report.upstream !== this.record?.primary)
       return `the replica on ${node} does not follow the primary`;
     const { lagMs = 0 } = report;
-    return lagMs > MOST_LAG_MS ? `the replica on ${node} is ${Math.round(lagMs / 1000)} s behind` : undefined;
+    return lagMs > MAX_LAG_MS ? `the replica on ${node} is ${Math.round(lagMs / 1000)} s behind` : undefined;
   }
 
   /** Returns true if the replica on a node is synchronous, or if synchronous replication is off. */
@@ -121,7 +121,7 @@ export class DatabaseState {
   }
 
   #roleOn(node: string): string | undefined {
-    const instances = reportsOf(this.status, this.id).flatMap(copiesOf);
+    const instances = reportsOf(this.status, this.id).flatMap(instancesOf);
     return instances.find((each) => each.node === node && !each.failed)?.role;
   }
 }

@@ -1,6 +1,6 @@
 import {
   type CopyReport,
-  isSilent,
+  isStaleReport,
   type PromotionNote,
   type ReplicaSetState,
   replicaProblem,
@@ -14,13 +14,13 @@ const UNITS = ['KB', 'MB', 'GB', 'TB'] as const;
 /** Formats a database's status: its instances, the nodes that are safe to lose, and data lost in promotions. */
 export function formatDatabase(database: DatabaseView, nowMs: number, paint: Paint): string[] {
   const { id, copies, record, replicaSet, unmonitored } = database;
-  const rows = copies.map((copy) => rowOf(copy, nowMs));
+  const rows = copies.map((report) => rowOf(report, nowMs));
   const widths = (rows[0] ?? []).map((_, column) => Math.max(...rows.map((row) => row[column]?.length ?? 0)));
   const safe = database.safeToLose;
   const { count = 0, among = [] } = record?.acknowledgement ?? {};
   const demand = database.blocked
     ? paint.bad('commits wait until more replicas are healthy')
-    : demandText(count, among);
+    : syncRequirementText(count, among);
   return [
     `${paint.bold(id)}:${record ? ` ${demand}` : ''}${replicaSet ? ` ${votesText(replicaSet)}` : ''}`,
     ...rows.map((row) =>
@@ -33,7 +33,7 @@ export function formatDatabase(database: DatabaseView, nowMs: number, paint: Pai
   ];
 }
 
-function demandText(count: number, among: readonly string[]): string {
+function syncRequirementText(count: number, among: readonly string[]): string {
   if (count === 0) return 'commits wait for no standby';
   return `commits wait for ${count === among.length ? '' : `${count} of `}${among.join(', ')}`;
 }
@@ -43,23 +43,23 @@ function votesText({ name, voters, majority, available }: ReplicaSetState): stri
   return `replica set ${name}, ${available} of ${voters} voting members healthy, ${majority} needed`;
 }
 
-function rowOf(copy: CopyReport, nowMs: number): string[] {
-  const { node, role, shown, upstream, lag, lagMs, unit, sync, atMs } = copy;
+function rowOf(report: CopyReport, nowMs: number): string[] {
+  const { node, role, shown, upstream, lag, lagMs, unit, sync, atMs } = report;
   const delay = `${((lagMs ?? 0) / 1000).toFixed(1)} s behind`;
-  const delayAlone = copy.replicaSet && lagMs !== undefined ? delay : '';
+  const delayAlone = report.replicaSet && lagMs !== undefined ? delay : '';
   const behind = lag === undefined ? delayAlone : `${amountText(lag, unit)}, ${delay}`;
   const notes = [
     upstream && role !== 'building' ? `follows ${upstream}` : '',
     role === 'building' && upstream ? `gets its data from ${upstream}` : '',
     sync === 'waits' ? 'synchronous' : '',
-    copy.pendingRestart ? `restart pending (${copy.pendingRestart.join(', ')})` : '',
+    report.pendingRestart ? `restart pending (${report.pendingRestart.join(', ')})` : '',
     // The report is evaluated as of its own timestamp, because its age is shown separately.
-    replicaProblem(copy, atMs) ?? '',
-    isSilent(copy, nowMs) ? `said so ${formatAge(nowMs - atMs)} ago` : '',
+    replicaProblem(report, atMs) ?? '',
+    isStaleReport(report, nowMs) ? `said so ${formatAge(nowMs - atMs)} ago` : '',
   ];
   return [
     node,
-    copy.replicaSet?.state ?? role,
+    report.replicaSet?.state ?? role,
     shown ?? '-',
     behind,
     notes.filter((each) => each !== '').join('; '),

@@ -21,7 +21,7 @@ export interface Placement {
 }
 
 /** Constraints that stay for a while after a command has exited. */
-export interface Remainder {
+export interface LingeringConstraints {
   readonly placement: Placement;
   readonly lifetimeMs: number;
 }
@@ -35,7 +35,7 @@ const RETRY_MS = 30_000;
  * The location constraints through which the `db` commands act. They expire, so that the cluster recovers by itself if
  * the command is killed, and their ids are those that `holdfast resource clear` removes.
  */
-export class PlacementHold {
+export class TemporaryConstraints {
   readonly #client: ControlClient;
   readonly #clone: string;
   readonly #primitive: string;
@@ -73,12 +73,12 @@ export class PlacementHold {
   }
 
   /** Releases the constraints permanently, so that a step that is still running cannot set them again. */
-  close(remainder?: Remainder): Promise<void> {
+  close(remainder?: LingeringConstraints): Promise<void> {
     this.#isClosed = true;
     return this.#finish(remainder);
   }
 
-  async #finish(remainder: Remainder | undefined): Promise<void> {
+  async #finish(remainder: LingeringConstraints | undefined): Promise<void> {
     if (this.#lastEdit === undefined) return;
     await this.#lastEdit.catch(() => undefined);
     await retryUntil(Date.now() + RETRY_MS, async () => {

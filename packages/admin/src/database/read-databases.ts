@@ -4,11 +4,11 @@ import {
   blocksCommits,
   type ClusterInformation,
   type CopyReport,
-  copyReportFromText,
   primitivesOf,
   privateAttribute,
   type ReplicaSetState,
   type ReplicationRecord,
+  replicaReportFromText,
   replicaSetState,
   replicationRecordFromText,
   replicationRecordName,
@@ -42,7 +42,7 @@ export function readDatabases(information: ClusterInformation, nowMs: number): D
     const record = text === undefined ? undefined : replicationRecordFromText(text);
     const copies = status.nodes.flatMap((node) => {
       const report = valueIn(node.transientAttributes, privateAttribute(name));
-      return (report !== undefined && copyReportFromText(node.name, report)) || [];
+      return (report !== undefined && replicaReportFromText(node.name, report)) || [];
     });
     const online = copies.filter(({ node }) => isOnline(information, node));
     const replicaSet = replicaSetState(online, nowMs);

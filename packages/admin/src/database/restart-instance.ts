@@ -1,4 +1,4 @@
-import { privateAttribute, REINIT_ANSWER, reinitRequestName } from '@holdfast/model';
+import { privateAttribute, REINIT_RESPONSE, reinitRequestName } from '@holdfast/model';
 import type { DatabaseProcedure } from './database-procedure.ts';
 import type { DatabaseState } from './database-state.ts';
 
@@ -9,7 +9,7 @@ export async function restartReplica(
   node: string,
 ): Promise<DatabaseState> {
   const operation = `the restart of the replica on ${node}`;
-  procedure.say(`restarting the replica on ${node}`);
+  procedure.log(`restarting the replica on ${node}`);
   await stopReplica(procedure, before, { operation, node });
   await startReplica(procedure, before, { operation, node });
   return awaitReplica(procedure, before, { operation, node });
@@ -25,7 +25,7 @@ export async function reinitReplica(
   const operation = `the rebuild of the replica on ${node}`;
   const name = privateAttribute(reinitRequestName(id));
   const request = (value: string | null) => client.attribute({ node, name, value, lifetime: 'reboot' });
-  procedure.say(`stopping the replica on ${node}`);
+  procedure.log(`stopping the replica on ${node}`);
   // A damaged replica may fail again until it is stopped.
   const stopped = await stopReplica(procedure, before, { operation, node });
   // A request that outlived the command would discard the replica at some later start.
@@ -35,17 +35,17 @@ export async function reinitReplica(
   await startReplica(procedure, stopped, { operation, node });
   await procedure.step(operation, {
     failure: (now) =>
-      now.attribute(node, name) === REINIT_ANSWER.declined
+      now.attribute(node, name) === REINIT_RESPONSE.declined
         ? 'the agent found no primary, and kept its data'
         : now.failureSince(stopped, node),
     missing: (now) =>
-      now.attribute(node, name) === REINIT_ANSWER.accepted
+      now.attribute(node, name) === REINIT_RESPONSE.accepted
         ? undefined
         : `the agent on ${node} has not answered`,
   });
-  procedure.say(`building a new replica on ${node}`);
+  procedure.log(`building a new replica on ${node}`);
   await awaitReplica(procedure, stopped, { operation, node });
-  procedure.say(`the new replica on ${node} follows ${before.primary}`);
+  procedure.log(`the new replica on ${node} follows ${before.primary}`);
 }
 
 /** Stops and starts the primary while no other node may be promoted. A failure lifts that restriction. */
@@ -57,7 +57,7 @@ export async function restartPrimary(
   const node = before.primary ?? '';
   const operation = `the restart of the primary on ${node}`;
   const failure = (now: DatabaseState) => now.failureSince(before, node);
-  procedure.say(`restarting the primary on ${node}; writes wait`);
+  procedure.log(`restarting the primary on ${node}; writes wait`);
   await procedure.step(operation, {
     placement: { nodes: before.replicas, onlyPrimary: node },
     failure,

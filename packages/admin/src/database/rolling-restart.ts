@@ -47,13 +47,13 @@ export function describeStep(step: RestartStep): string {
 }
 
 /** Runs the restart steps, waiting before each until every instance is healthy. Returns the primary's node. */
-export async function restartInTurn(
+export async function runRollingRestart(
   procedure: DatabaseProcedure,
   steps: readonly RestartStep[],
 ): Promise<string> {
   const nodes = [...new Set(steps.map(({ node }) => node))];
   let primary = steps.find(({ kind }) => kind !== 'replica')?.node ?? '';
-  const whole = (operation: string) =>
+  const waitUntilHealthy = (operation: string) =>
     procedure.step(operation, {
       failure: ({ record }) =>
         record?.primary === primary ? undefined : `${record?.primary} was promoted meanwhile`,
@@ -63,7 +63,7 @@ export async function restartInTurn(
     });
   for (const step of steps) {
     const operation = `the wait to ${describeStep(step)}`;
-    const state = await whole(operation);
+    const state = await waitUntilHealthy(operation);
     if (step.kind === 'replica') await restartReplica(procedure, state, step.node);
     else if (step.kind === 'primary') await restartPrimary(procedure, state);
     else {
@@ -77,7 +77,7 @@ export async function restartInTurn(
       primary = step.to;
     }
   }
-  const { reports } = await whole('the restart');
+  const { reports } = await waitUntilHealthy('the restart');
   const pending = reports.find((each) => each.pendingRestart !== undefined);
   if (pending)
     throw procedure.failure(

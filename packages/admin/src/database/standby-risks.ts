@@ -11,9 +11,9 @@ import { isOnline, parametersOf, readDatabases } from './read-databases.ts';
 
 /** Returns a warning for each database that a change leaves without a promotable replica (rule 23). */
 export function standbyRisks(now: ClusterInformation, after: ClusterInformation, nowMs: number): string[] {
-  const leaves = (node: string) => hosts(now, node) && !hosts(after, node);
+  const leaves = (node: string) => canHostResources(now, node) && !canHostResources(after, node);
   return readDatabases(now, nowMs).flatMap(({ id, record, copies, replicaSet }) => {
-    if (replicaSet) return majorityRisk(id, copies, (node) => hosts(after, node), leaves, nowMs);
+    if (replicaSet) return majorityRisk(id, copies, (node) => canHostResources(after, node), leaves, nowMs);
     if (!record || !copies.some(({ node }) => leaves(node))) return [];
     const staying = copies.filter(({ node }) => !leaves(node) && node !== record.primary);
     const primary = copies.filter(({ node }) => node === record.primary);
@@ -23,7 +23,7 @@ export function standbyRisks(now: ClusterInformation, after: ClusterInformation,
       const reports = [...primary, ...staying.filter((each) => each.node === node)];
       return choiceWithoutPrimary(own, reports, nowMs)?.kind !== 'refused';
     };
-    const absent = copies.map(({ node }) => node).filter((node) => !hosts(after, node));
+    const absent = copies.map(({ node }) => node).filter((node) => !canHostResources(after, node));
     if (blocksCommits(parametersOf(now, id), copies, nowMs, absent))
       return `after this ${id} has too few replicas, and with synchronous=strict its commits wait: see holdfast db status`;
     if (staying.some(canTakeOver)) return [];
@@ -52,7 +52,7 @@ function majorityRisk(
   return [`after this ${id} has no majority for writes, with ${votes}: see holdfast db status`];
 }
 
-function hosts(information: ClusterInformation, node: string): boolean {
+function canHostResources(information: ClusterInformation, node: string): boolean {
   const attributes = information.configuration.nodes.find(({ name }) => name === node)?.attributes ?? [];
   return isOnline(information, node) && !isTrue(findInBlocks(attributes, 'standby'));
 }

@@ -68,13 +68,13 @@ export async function switchOver(
   };
   const unpromoted = (now: DatabaseState) => (now.primary === to ? undefined : `${to} is not promoted yet`);
   const pending = (action: string | undefined) => action && `the cluster has yet to ${action}`;
-  procedure.say(`switching over from ${from} to ${to}`);
+  procedure.log(`switching over from ${from} to ${to}`);
   const placement = { preferredPrimary: to };
   // The old primary keeps the highest promotion score until its agent has seen the new primary. If a timeout or an
   // interrupt removed the preference before that, the cluster would switch back, causing a second outage.
   procedure.remainder = (now) => {
     if (now.primary === from || failure(now) !== undefined) return undefined;
-    procedure.say(`the switchover continues: ${to} stays preferred for ${SCORE_EXCHANGE_MS / 1000} s`);
+    procedure.log(`the switchover continues: ${to} stays preferred for ${SCORE_EXCHANGE_MS / 1000} s`);
     return { placement, lifetimeMs: SCORE_EXCHANGE_MS };
   };
   await procedure.step(operation, { placement, failure, missing: unpromoted });
@@ -96,7 +96,7 @@ export async function switchOver(
       dependents.map((id) => pending(pendingAction(now.information, id))).find(Boolean) ??
       stoppedDependent(now, dependents),
   });
-  procedure.say(`${to} is the primary of ${procedure.id}`);
+  procedure.log(`${to} is the primary of ${procedure.id}`);
   return after;
 }
 

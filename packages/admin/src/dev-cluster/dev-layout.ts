@@ -3,7 +3,7 @@ import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, w
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { HoldfastError } from '@holdfast/model';
-import { startOf } from './marked-processes.ts';
+import { processStartTime } from './marked-processes.ts';
 
 /** One node of a development cluster on this host. */
 export interface DevMember {
@@ -164,7 +164,7 @@ export function readDevRecord(directory: string): DevRecord {
 
 /** Returns true if the process that started the cluster is still running. */
 export function isSupervised({ supervisorPid, supervisorStart }: DevRecord): boolean {
-  const start = startOf(supervisorPid);
+  const start = processStartTime(supervisorPid);
   return start !== undefined && (supervisorStart ?? start) === start;
 }
 

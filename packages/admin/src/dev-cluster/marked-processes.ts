@@ -35,7 +35,7 @@ export function signalProcess(pid: number, signal: NodeJS.Signals): boolean {
 }
 
 /** Returns the start time of a process in clock ticks since boot, or undefined if it does not exist. */
-export function startOf(pid: number): string | undefined {
+export function processStartTime(pid: number): string | undefined {
   try {
     const fields = readFileSync(`/proc/${pid}/stat`, 'latin1');
     const [state = '', ...others] = fields.slice(fields.lastIndexOf(')') + 2).split(' ');

@@ -3,18 +3,18 @@ import { type ExampleValue, type ExampleValues, NONE, neededValues } from './fil
 import type { Example, Placeholder } from './read-example.ts';
 
 /** Prompts the user for a value. The input is not echoed if it is a secret. */
-export type Ask = (question: string, isSecret?: boolean) => Promise<string>;
+export type Prompt = (question: string, isSecret?: boolean) => Promise<string>;
 
 export interface CollectOptions {
   readonly machines: readonly string[];
   /** Values supplied in advance. Per-node values are separated by commas or whitespace. */
   readonly given: ReadonlyMap<string, string>;
   /** The prompt function. If absent, a missing value without a default is an error. */
-  readonly ask?: Ask | undefined;
-  readonly tell: (line: string) => void;
+  readonly ask?: Prompt | undefined;
+  readonly log: (line: string) => void;
 }
 
-const NOTHING = 'none';
+const NONE_KEYWORD = 'none';
 
 /** Matches a valid node name. */
 const MACHINE = /^[A-Za-z0-9][\w.-]*$/;
@@ -29,13 +29,13 @@ export function readMachines(example: Example, text: string): string[] {
   if (wrong !== undefined) refuse(`"${wrong}" is no name of a machine`);
   const twice = names.find((each, at) => names.indexOf(each) !== at);
   if (twice !== undefined) refuse(`${twice} is named twice`);
-  if (!isForSoMany(example, names.length))
+  if (!supportsNodeCount(example, names.length))
     refuse(`${example.name} is for ${machinesText(example)}, not ${names.length}`);
   return names;
 }
 
 /** Returns true if an example supports the given number of nodes. */
-export function isForSoMany({ machines: { least, most } }: Example, count: number): boolean {
+export function supportsNodeCount({ machines: { least, most } }: Example, count: number): boolean {
   return count >= least && count <= most;
 }
 
@@ -55,15 +55,15 @@ export async function collectValues(example: Example, options: CollectOptions): 
   const unknown = [...given.keys()].find((name) => !names.includes(name));
   if (unknown !== undefined) refuse(`${example.name} has no value ${unknown} (${names.join(', ')})`);
   const values = new Map<string, ExampleValue>();
-  const problems = misfits(example, options);
-  const claims = new Claims();
+  const problems = invalidValueErrors(example, options);
+  const claims = new UniqueValues();
   // Report invalid values before the user spends time on the prompts.
   if (problems.length > 0 && ask) refuse(problems.join('; '));
   for (const placeholder of example.placeholders) {
-    const { name, default: usual } = placeholder;
+    const { name, default: defaultValue } = placeholder;
     // Skip values that are no longer needed, such as the password of a device that was set to `none`.
     if (!neededValues(example, machines, values).includes(placeholder)) continue;
-    const text = given.get(name) ?? (ask ? undefined : usual);
+    const text = given.get(name) ?? (ask ? undefined : defaultValue);
     if (text !== undefined) {
       const value = readValue(placeholder, text, machines.length);
       if (value === undefined) continue;
@@ -73,7 +73,7 @@ export async function collectValues(example: Example, options: CollectOptions): 
         const other = claims.claim(placeholder, each, label);
         if (other !== undefined) problems.push(`${String(each)} is given for ${other} and for ${label}`);
       }
-    } else if (ask) values.set(name, await askFor(placeholder, { ...options, ask }, claims));
+    } else if (ask) values.set(name, await promptFor(placeholder, { ...options, ask }, claims));
     else problems.push(`${name} is missing (${describe(placeholder)})`);
   }
   if (problems.length > 0) refuse(`${problems.join('; ')}. Give values with --set NAME=VALUE`);
@@ -81,16 +81,16 @@ export async function collectValues(example: Example, options: CollectOptions): 
 }
 
 /** Returns an error message for each supplied value that is invalid. */
-function misfits({ placeholders }: Example, { machines, given }: CollectOptions): string[] {
+function invalidValueErrors({ placeholders }: Example, { machines, given }: CollectOptions): string[] {
   return placeholders.flatMap((placeholder) => {
     const text = given.get(placeholder.name);
     if (text === undefined || readValue(placeholder, text, machines.length) !== undefined) return [];
-    return [`${placeholder.name} is not ${wanted(placeholder, machines.length)}`];
+    return [`${placeholder.name} is not ${expectedFormat(placeholder, machines.length)}`];
   });
 }
 
 /** Tracks the values that must be unique, and the placeholder that uses each. */
-class Claims {
+class UniqueValues {
   readonly #holders = new Map<string, string>();
 
   /** Reserves a value. Returns the label of its existing user, or undefined if the value was free. */
@@ -107,25 +107,28 @@ function labelOf({ name, isEach }: Placeholder, machine: string | undefined): st
   return isEach && machine !== undefined ? `${name} of ${machine}` : name;
 }
 
-async function askFor(
+async function promptFor(
   placeholder: Placeholder,
-  { machines, ask, tell }: CollectOptions & { readonly ask: Ask },
-  claims: Claims,
+  { machines, ask, log }: CollectOptions & { readonly ask: Prompt },
+  claims: UniqueValues,
 ): Promise<ExampleValue> {
-  const { name, kind, isEach, default: usual } = placeholder;
-  tell(`${name}: ${describe(placeholder)}`);
+  const { name, kind, isEach, default: defaultValue } = placeholder;
+  log(`${name}: ${describe(placeholder)}`);
   const one = async (label: string): Promise<string | typeof NONE> => {
     for (;;) {
-      const typed = await ask(`  ${label}${usual === undefined ? '' : ` [${usual}]`}: `, kind.isSecret);
+      const typed = await ask(
+        `  ${label}${defaultValue === undefined ? '' : ` [${defaultValue}]`}: `,
+        kind.isSecret,
+      );
       const answer = kind.isSecret ? typed : typed.trim();
-      const value = readValue({ ...placeholder, isEach: false }, answer || (usual ?? ''), 1);
+      const value = readValue({ ...placeholder, isEach: false }, answer || (defaultValue ?? ''), 1);
       if (typeof value === 'string' || value === NONE) {
         const other = claims.claim(placeholder, value, label);
         if (other === undefined) return value;
-        tell(`  that is ${other} already`);
+        log(`  that is ${other} already`);
         continue;
       }
-      tell(`  that is not ${wanted({ ...placeholder, isEach: false }, 1)}`);
+      log(`  that is not ${expectedFormat({ ...placeholder, isEach: false }, 1)}`);
     }
   };
   if (!isEach) return one(name);
@@ -144,7 +147,7 @@ function readValue(
   text: string,
   machines: number,
 ): ExampleValue | undefined {
-  if (isOptional && text === NOTHING) return NONE;
+  if (isOptional && text === NONE_KEYWORD) return NONE;
   const parts = isEach ? listOf(text) : [text];
   // Control characters are rejected because a line break would terminate the statement.
   const fits = parts.every((each) => each !== '' && !/\p{Cc}/u.test(each) && kind.fits(each));
@@ -153,12 +156,12 @@ function readValue(
 }
 
 function describe({ text, isOptional }: Placeholder): string {
-  return isOptional ? `${text}, or ${NOTHING}` : text;
+  return isOptional ? `${text}, or ${NONE_KEYWORD}` : text;
 }
 
-function wanted({ kind, isEach, isOptional }: Placeholder, machines: number): string {
+function expectedFormat({ kind, isEach, isOptional }: Placeholder, machines: number): string {
   const each = isEach ? `, one for each of ${machines} machines` : '';
-  return `${kind.text}${each}${isOptional ? `, or ${NOTHING}` : ''}`;
+  return `${kind.text}${each}${isOptional ? `, or ${NONE_KEYWORD}` : ''}`;
 }
 
 function listOf(text: string): string[] {

@@ -4,14 +4,14 @@ import { StringDecoder } from 'node:string_decoder';
 import { HoldfastError } from '@holdfast/model';
 
 /** A terminal's input stream, or a substitute for it. */
-type Keys = Readable & { setRawMode?(isRaw: boolean): unknown };
+type TerminalInput = Readable & { setRawMode?(isRaw: boolean): unknown };
 
 /**
  * Prompts the user at a terminal, on standard error by default. Lines that are pasted together answer consecutive
  * prompts, and each is echoed only if its prompt is not for a secret.
  */
-export class Dialogue {
-  readonly #input: Keys;
+export class TerminalPrompter {
+  readonly #input: TerminalInput;
   readonly #output: Writable;
   readonly #decoder = new StringDecoder('utf8');
   /** Input for the current prompt. */
@@ -19,10 +19,10 @@ export class Dialogue {
   readonly #lines: Interface;
   readonly #answers: AsyncIterator<string>;
   #typed = '';
-  #isOpen = false;
+  #isPrompting = false;
   #isSilent = false;
 
-  constructor(input: Keys = process.stdin, output: Writable = process.stderr) {
+  constructor(input: TerminalInput = process.stdin, output: Writable = process.stderr) {
     this.#input = input;
     this.#output = output;
     const shown = new Writable({
@@ -35,8 +35,8 @@ export class Dialogue {
     this.#lines = createInterface({ input: this.#keys, output: shown, terminal: true, historySize: 0 });
     this.#answers = this.#lines[Symbol.asyncIterator]();
     input.setRawMode?.(true);
-    input.on('data', this.#take);
-    input.on('end', this.#end);
+    input.on('data', this.#onData);
+    input.on('end', this.#onEnd);
   }
 
   /** Prompts for one line. @throws HoldfastError USAGE if the user cancels with Ctrl-C or Ctrl-D */
@@ -44,8 +44,8 @@ export class Dialogue {
     this.#lines.setPrompt(question);
     this.#lines.prompt();
     this.#isSilent = isSecret;
-    this.#isOpen = true;
-    this.#pass();
+    this.#isPrompting = true;
+    this.#forwardInput();
     const { done, value } = await this.#answers.next();
     this.#isSilent = false;
     // No newline was echoed, because the input was hidden or cancelled.
@@ -56,25 +56,25 @@ export class Dialogue {
 
   close(): void {
     this.#lines.close();
-    this.#input.off('data', this.#take);
-    this.#input.off('end', this.#end);
+    this.#input.off('data', this.#onData);
+    this.#input.off('end', this.#onEnd);
     this.#input.setRawMode?.(false);
     this.#input.pause();
   }
 
-  readonly #take = (chunk: Buffer): void => {
+  readonly #onData = (chunk: Buffer): void => {
     this.#typed += this.#decoder.write(chunk);
-    this.#pass();
+    this.#forwardInput();
   };
 
-  readonly #end = (): void => this.#lines.close();
+  readonly #onEnd = (): void => this.#lines.close();
 
   /** Forwards buffered input to the current prompt, up to the end of the line. */
-  #pass(): void {
-    if (!this.#isOpen || this.#typed === '') return;
+  #forwardInput(): void {
+    if (!this.#isPrompting || this.#typed === '') return;
     const [line] = /^[^\r\n]*(?:\r\n|\r|\n)/.exec(this.#typed) ?? [];
     this.#keys.write(line ?? this.#typed);
     this.#typed = this.#typed.slice((line ?? this.#typed).length);
-    this.#isOpen = line === undefined;
+    this.#isPrompting = line === undefined;
   }
 }

@@ -10,9 +10,9 @@ const FOR_DEVELOPMENT = 'first-cluster';
 
 /** Returns the names of the bundled examples. @throws HoldfastError FILE_UNREADABLE */
 export function exampleNames(): string[] {
-  const folder = examplesFolder();
-  return readdirSync(folder)
-    .filter((name) => name !== FOR_DEVELOPMENT && existsSync(join(folder, name, FILE)))
+  const directory = examplesDirectory();
+  return readdirSync(directory)
+    .filter((name) => name !== FOR_DEVELOPMENT && existsSync(join(directory, name, FILE)))
     .sort();
 }
 
@@ -20,14 +20,14 @@ export function exampleNames(): string[] {
 export function loadExample(name: string): Example {
   const names = exampleNames();
   if (!names.includes(name)) refuseUnknown(name, names);
-  return readExample(name, readFileSync(join(examplesFolder(), name, FILE), 'utf8'));
+  return readExample(name, readFileSync(join(examplesDirectory(), name, FILE), 'utf8'));
 }
 
 /** Returns the directory of an example, including `first-cluster`. @throws HoldfastError USAGE if unknown */
-export function exampleFolder(name: string): string {
+export function exampleDirectory(name: string): string {
   const names = [FOR_DEVELOPMENT, ...exampleNames()];
   if (!names.includes(name)) refuseUnknown(name, names);
-  return join(examplesFolder(), name);
+  return join(examplesDirectory(), name);
 }
 
 function refuseUnknown(name: string, names: readonly string[]): never {
@@ -35,10 +35,10 @@ function refuseUnknown(name: string, names: readonly string[]): never {
 }
 
 /** Finds the `examples` directory by searching upwards from this file, which works in every installation. */
-function examplesFolder(): string {
-  for (let folder = dirname(fileURLToPath(import.meta.url)); ; folder = dirname(folder)) {
-    const examples = join(folder, 'examples');
+function examplesDirectory(): string {
+  for (let directory = dirname(fileURLToPath(import.meta.url)); ; directory = dirname(directory)) {
+    const examples = join(directory, 'examples');
     if (existsSync(join(examples, 'hot-standby', FILE))) return examples;
-    if (dirname(folder) === folder) throw new HoldfastError('FILE_UNREADABLE', { path: 'examples' });
+    if (dirname(directory) === directory) throw new HoldfastError('FILE_UNREADABLE', { path: 'examples' });
   }
 }

@@ -12,7 +12,7 @@ export const NONE = Symbol('none');
 /** Matches a statement, including its continuation lines. */
 const STATEMENT = /^(?:.*\\\n)*.*$/gm;
 /** Matches a token, which may contain quoted whitespace. */
-const WORD = /(?:"[^"]*"|[^\s"\\])+/g;
+const TOKEN = /(?:"[^"]*"|[^\s"\\])+/g;
 const PLACEHOLDER = /\{(\w+)\}/g;
 
 /** Returns the placeholders that the example needs, in declaration order, given the values known so far. */
@@ -44,8 +44,8 @@ export function fillExample(example: Example, machines: readonly string[], value
       return (isRepeated ? machines : [undefined]).map((machine) =>
         fillStatement(statement, (name) => {
           if (name === 'machine') return machine;
-          const place = machineNumber(name);
-          if (place !== undefined) return machines[place - 1];
+          const position = machineNumber(name);
+          if (position !== undefined) return machines[position - 1];
           const value = values.get(name);
           if (typeof value === 'object') return value[machine === undefined ? 0 : machines.indexOf(machine)];
           return typeof value === 'string' ? value : undefined;
@@ -79,7 +79,7 @@ function isWanted(statement: string, machines: readonly string[], values: Exampl
 
 /** Substitutes the placeholders in a statement, quoting values so that special characters are preserved. */
 function fillStatement(statement: string, find: (name: string) => string | undefined): string {
-  return statement.replace(WORD, (word) => {
+  return statement.replace(TOKEN, (word) => {
     if (!word.includes('{')) return word;
     const filled = (text: string): string =>
       text.replace(PLACEHOLDER, (whole, name: string) => find(name) ?? whole);

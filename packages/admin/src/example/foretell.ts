@@ -1,9 +1,9 @@
 import { type ClusterInformation, type Configuration, type Primitive, primitivesOf } from '@holdfast/model';
 import { type Activity, type InjectedEvents, injectEvents, settle } from '@holdfast/simulate';
-import { FIRST_DEFAULTS } from '../configuration/first-defaults.ts';
+import { INITIAL_RESOURCE_DEFAULTS } from '../configuration/first-defaults.ts';
 
 /** The forecast resource placement after an event. */
-export interface Foretold {
+export interface PlacementForecast {
   /** Label of the event, such as `all there` or `n1 lost`. */
   readonly event: string;
   /** The services on each node, in configuration order; undefined for a node that is offline. */
@@ -11,7 +11,7 @@ export interface Foretold {
 }
 
 /** Additional events to simulate, by label. Each is applied to the cluster with all nodes online. */
-export type ImaginedEvents = Readonly<Record<string, InjectedEvents>>;
+export type SimulatedEvents = Readonly<Record<string, InjectedEvents>>;
 
 /** An arbitrary fixed time, so that a configuration always yields the same placement. */
 const NOW = 1_800_000_000;
@@ -20,28 +20,28 @@ const NOW = 1_800_000_000;
  * Forecasts the placement in a new cluster: with all nodes online, after each node is lost and fenced, and after the
  * first node returns. All replicas of a service are assumed to have the same data.
  */
-export function foretell(
+export function forecastPlacement(
   configuration: Configuration,
   machines: readonly string[],
-  events: ImaginedEvents = {},
-): Foretold[] {
+  events: SimulatedEvents = {},
+): PlacementForecast[] {
   const all = newCluster(configuration, machines);
-  const found = [placesIn(all, 'all there', machines)];
+  const found = [placementIn(all, 'all there', machines)];
   for (const machine of machines) {
     const without = after(all, { nodesDown: [machine] });
-    found.push(placesIn(without, `${machine} lost`, machines));
+    found.push(placementIn(without, `${machine} lost`, machines));
     if (machine === machines[0])
-      found.push(placesIn(after(without, { nodesUp: [machine] }), `${machine} back`, machines));
+      found.push(placementIn(after(without, { nodesUp: [machine] }), `${machine} back`, machines));
   }
-  for (const [event, imagined] of Object.entries(events))
-    found.push(placesIn(after(all, imagined), event, [...machines, ...(imagined.nodesUp ?? [])]));
+  for (const [event, injected] of Object.entries(events))
+    found.push(placementIn(after(all, injected), event, [...machines, ...(injected.nodesUp ?? [])]));
   return found;
 }
 
 /** Formats a placement forecast as a table with one row per event. */
-export function foretoldLines(foretold: readonly Foretold[]): string[] {
-  const machines = [...new Set(foretold.flatMap(({ places }) => [...places.keys()]))];
-  const rows = foretold.map(({ event, places }) => [
+export function formatPlacementForecast(forecasts: readonly PlacementForecast[]): string[] {
+  const machines = [...new Set(forecasts.flatMap(({ places }) => [...places.keys()]))];
+  const rows = forecasts.map(({ event, places }) => [
     event,
     ...machines.map((machine) => {
       const running = places.get(machine);
@@ -78,7 +78,7 @@ export function newCluster(configuration: Configuration, machines: readonly stri
       options: hasFencing(configuration)
         ? configuration.options
         : [...configuration.options, { id: unfenced.id, rules: [], pairs: [unfenced] }],
-      resourceDefaults: [...configuration.resourceDefaults, FIRST_DEFAULTS],
+      resourceDefaults: [...configuration.resourceDefaults, INITIAL_RESOURCE_DEFAULTS],
     },
     status: { nodes: [], tickets: [] },
   };
@@ -97,8 +97,8 @@ function withPromotionScores(
   active: ReadonlyMap<string, Activity>,
 ): ClusterInformation {
   const nodes = now.status.nodes.map((node) => {
-    const copies = [...active].filter(([, each]) => each.promotable && each.nodes.includes(node.name));
-    const names = copies.map(([name]) => `master-${name}`);
+    const instances = [...active].filter(([, each]) => each.promotable && each.nodes.includes(node.name));
+    const names = instances.map(([name]) => `master-${name}`);
     const scores = names.map((name) => ({ id: `${node.name}-${name}`, name, value: '10' }));
     // Other transient attributes, such as fail counts, must be preserved.
     const others = node.transientAttributes.flatMap(({ pairs }) =>
@@ -110,13 +110,15 @@ function withPromotionScores(
   return { ...now, status: { ...now.status, nodes } };
 }
 
-function placesIn(now: ClusterInformation, event: string, machines: readonly string[]): Foretold {
+function placementIn(now: ClusterInformation, event: string, machines: readonly string[]): PlacementForecast {
   const { active } = settle(now, NOW);
   const services = now.configuration.resources
     .flatMap(primitivesOf)
     .filter((each) => !isFenceDevice(each))
     .map(({ id }) => id);
-  const isThere = new Set(now.status.nodes.filter(({ crmd }) => crmd === 'online').map(({ name }) => name));
+  const onlineNodes = new Set(
+    now.status.nodes.filter(({ crmd }) => crmd === 'online').map(({ name }) => name),
+  );
   const running = (machine: string): string[] =>
     services.flatMap((name) => {
       const { nodes = [], promoted = [] } = active.get(name) ?? {};
@@ -125,6 +127,6 @@ function placesIn(now: ClusterInformation, event: string, machines: readonly str
     });
   return {
     event,
-    places: new Map(machines.map((each) => [each, isThere.has(each) ? running(each) : undefined])),
+    places: new Map(machines.map((each) => [each, onlineNodes.has(each) ? running(each) : undefined])),
   };
 }

@@ -2,9 +2,10 @@ import type { ConfigurationDraft } from '@holdfast/formats';
 import { type Configuration, findSharedAddresses, HoldfastError } from '@holdfast/model';
 
 /** @throws HoldfastError USAGE if one of an example's nodes is not a member of the cluster */
-export function demandMembers(machines: readonly string[], members: readonly string[]): void {
-  const stranger = machines.find((each) => !members.includes(each));
-  if (stranger !== undefined) refuse(`${stranger} is no member of this cluster (${members.join(', ')})`);
+export function requireMembers(machines: readonly string[], members: readonly string[]): void {
+  const unknownNode = machines.find((each) => !members.includes(each));
+  if (unknownNode !== undefined)
+    refuse(`${unknownNode} is no member of this cluster (${members.join(', ')})`);
 }
 
 /**
@@ -12,7 +13,7 @@ export function demandMembers(machines: readonly string[], members: readonly str
  * elsewhere, as other nodes may lack the software or run the same service for another purpose.
  * @param members the cluster's nodes, if known
  */
-export function ownMachinesOnly(
+export function restrictToNodes(
   name: string,
   { resources }: Configuration,
   machines: readonly string[],
@@ -28,7 +29,7 @@ export function ownMachinesOnly(
 }
 
 /** Applies an edit. @throws HoldfastError USAGE if the edit reuses the IP address of another resource */
-export function withoutTakenAddress(draft: ConfigurationDraft, edit: () => void): void {
+export function refuseAddressConflict(draft: ConfigurationDraft, edit: () => void): void {
   const problems = (): string[] => findSharedAddresses(draft.configuration()).map(({ problem }) => problem);
   const before = problems();
   edit();

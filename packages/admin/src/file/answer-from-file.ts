@@ -12,7 +12,7 @@ import { withLocalTime } from '../simulation/with-local-time.ts';
 import { CibFile } from './cib-file.ts';
 
 /** Descriptions, for error messages, of requests that need a running cluster. */
-const NEEDS: Readonly<Record<string, string>> = {
+const CLUSTER_ONLY_REQUESTS: Readonly<Record<string, string>> = {
   watch: 'watching',
   cleanup: 'a cleanup',
   fence: 'fencing',
@@ -46,12 +46,12 @@ export async function answerFromFile(path: string, route: string, body: unknown)
     case 'POST site-ticket':
       return changeTicketIn(file, body as TicketBody);
     case 'POST confirm-fenced':
-      return forgetNode(file, (body as { readonly node: string }).node);
+      return clearNodeState(file, (body as { readonly node: string }).node);
     case 'POST agents':
       // A file has no agents. Respond like an older daemon that does not support the request.
       throw new HoldfastError('REQUEST_INVALID', { problem: 'a file has no agents' });
     default:
-      throw new HoldfastError('NEEDS_CLUSTER', { problem: NEEDS[name] ?? `"${name}"`, path });
+      throw new HoldfastError('NEEDS_CLUSTER', { problem: CLUSTER_ONLY_REQUESTS[name] ?? `"${name}"`, path });
   }
 }
 
@@ -64,7 +64,7 @@ function change(file: CibFile, body: { readonly change: unknown; readonly dryRun
 }
 
 /** Deletes a node's status entry, so that the node counts as cleanly offline. */
-function forgetNode(file: CibFile, node: string): null {
+function clearNodeState(file: CibFile, node: string): null {
   const { information } = file.read();
   const { status } = information;
   const nodes = status.nodes.filter((each) => each.name !== node);

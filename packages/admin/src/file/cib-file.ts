@@ -16,12 +16,12 @@ import {
 } from '@holdfast/model';
 
 /** Matches the schemas that can express everything Holdfast writes. Older ones lack the current role names. */
-const ABLE_SCHEMA = /^(pacemaker-(3\.([7-9]|1\d)|[4-9]\.\d+)|none)$/;
+const SUPPORTED_SCHEMA = /^(pacemaker-(3\.([7-9]|1\d)|[4-9]\.\d+)|none)$/;
 /** The oldest supported schema. Every Pacemaker that knows the current role names has it. */
-const OLDEST_ABLE = 'pacemaker-3.7';
+const OLDEST_SUPPORTED_SCHEMA = 'pacemaker-3.7';
 
 /** Cached content of pipes, by path. A pipe can be read only once: `CIB_file=<(cibadmin -Q) crm_mon`. */
-const PIPED = new Map<string, string>();
+const PIPE_CACHE = new Map<string, string>();
 
 /** The parsed content of a CIB file, with a revision that changes whenever the file does. */
 export interface CibFileContent {
@@ -48,7 +48,7 @@ export class CibFile {
   /** @throws HoldfastError FILE_UNREADABLE, TEXT_ENCODING, or a parse error */
   read(): CibFileContent {
     const text = this.#text();
-    const information = isXml(text) ? this.#document(text) : this.#statements(text);
+    const information = isXml(text) ? this.#parseXml(text) : this.#parseStatements(text);
     // Revision 0 is reserved for objects that do not exist.
     const version = Math.max(1, crc32(text));
     return { information, state: revisionedConfiguration(information.configuration, version) };
@@ -65,14 +65,14 @@ export class CibFile {
     try {
       const path = realpathSync(this.path);
       const { mode, uid, gid } = statSync(path);
-      const beside = `${path}.${process.pid}.new`;
+      const tempPath = `${path}.${process.pid}.new`;
       try {
-        writeFileSync(beside, next, { mode: mode & 0o777, flush: true });
+        writeFileSync(tempPath, next, { mode: mode & 0o777, flush: true });
         // Keep the original owner. Only root can change the owner of a file, and only root needs to.
-        if (process.geteuid?.() === 0) chownSync(beside, uid, gid);
-        renameSync(beside, path);
+        if (process.geteuid?.() === 0) chownSync(tempPath, uid, gid);
+        renameSync(tempPath, path);
       } finally {
-        rmSync(beside, { force: true });
+        rmSync(tempPath, { force: true });
       }
     } catch (error) {
       const problem = String((error as NodeJS.ErrnoException).code);
@@ -81,7 +81,7 @@ export class CibFile {
   }
 
   #text(): string {
-    const known = PIPED.get(this.path);
+    const known = PIPE_CACHE.get(this.path);
     if (known !== undefined) return known;
     let bytes: Buffer;
     try {
@@ -90,19 +90,19 @@ export class CibFile {
       throw new HoldfastError('FILE_UNREADABLE', { path: this.path });
     }
     const text = decodeText(bytes, this.path);
-    if (!statSync(this.path).isFile()) PIPED.set(this.path, text);
+    if (!statSync(this.path).isFile()) PIPE_CACHE.set(this.path, text);
     return text;
   }
 
   /** Parses CIB XML. Keeps the declared schema where possible, so that other programs can still read the file. */
-  #document(text: string): ClusterInformation {
+  #parseXml(text: string): ClusterInformation {
     const information = parseCib(text, { source: this.path, keepsRules: true });
     const named = /<cib\b[^>]*?\svalidate-with\s*=\s*["']([^"']*)["']/.exec(text)?.[1] ?? '';
-    const schema = ABLE_SCHEMA.test(named) ? named : OLDEST_ABLE;
+    const schema = SUPPORTED_SCHEMA.test(named) ? named : OLDEST_SUPPORTED_SCHEMA;
     return { ...information, header: { ...information.header, 'validate-with': schema } };
   }
 
-  #statements(text: string): ClusterInformation {
+  #parseStatements(text: string): ClusterInformation {
     const configuration = readConfiguration(text, { source: this.path });
     return { header: { 'have-quorum': '1' }, configuration, status: { nodes: [], tickets: [] } };
   }

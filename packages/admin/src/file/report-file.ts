@@ -7,10 +7,10 @@ import { type Configuration, primitivesOf, type Resource } from '@holdfast/model
 import {
   type ClusterState,
   computeTransition,
+  describeBlockedStart,
   type InstanceState,
   type PolicyResult,
   summarizeResource,
-  whyHeldBack,
 } from '@holdfast/policy-engine';
 import { withLocalTime } from '../simulation/with-local-time.ts';
 import type { CibFile } from './cib-file.ts';
@@ -108,7 +108,7 @@ function resourceReports(
 function whyStopped(
   explanation: PolicyResult['explanation'][number],
 ): Pick<ResourceReport, 'reason' | 'reasonParts'> {
-  const held = whyHeldBack(explanation);
+  const held = describeBlockedStart(explanation);
   if (held !== undefined) return { reason: held };
   const { nodes } = explanation;
   const chosen = nodes.find((each) => each.chosen);

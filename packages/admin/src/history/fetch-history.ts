@@ -25,7 +25,7 @@ export interface FetchedHistory extends Omit<HistoryReport, 'events'> {
 }
 
 /** How much history is fetched on each side of an event, so that its incident is complete. Milliseconds. */
-const AROUND_MS = 30 * 60_000;
+const CONTEXT_MS = 30 * 60_000;
 
 /** Fetches the cluster's history, by default for the last 24 hours. @throws HoldfastError */
 export async function fetchHistory(client: ControlClient, flags: HistoryFlags): Promise<FetchedHistory> {
@@ -43,11 +43,14 @@ export async function fetchHistory(client: ControlClient, flags: HistoryFlags): 
 export async function findStory(client: ControlClient, id: string): Promise<Story> {
   const untilMs = Date.now();
   const { events } = await client.history({ sinceMs: 0, untilMs, words: [JSON.stringify(id)] });
-  const isMeant = (event: (typeof events)[number]) => event.id === id || event.fields.transition === id;
-  const atMs = events.find(isMeant)?.atMs;
+  const isMatch = (event: (typeof events)[number]) => event.id === id || event.fields.transition === id;
+  const atMs = events.find(isMatch)?.atMs;
   if (atMs === undefined) throw new HoldfastError('NOT_KEPT', { kind: 'event or transition', id });
-  const around = await client.history({ sinceMs: Math.max(0, atMs - AROUND_MS), untilMs: atMs + AROUND_MS });
-  const story = storiesOf(around.events).find((each) => each.events.some(isMeant));
+  const around = await client.history({
+    sinceMs: Math.max(0, atMs - CONTEXT_MS),
+    untilMs: atMs + CONTEXT_MS,
+  });
+  const story = storiesOf(around.events).find((each) => each.events.some(isMatch));
   if (!story) throw new HoldfastError('NOT_KEPT', { kind: 'event or transition', id });
   return story;
 }

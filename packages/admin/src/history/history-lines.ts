@@ -20,12 +20,12 @@ interface Repeated {
 }
 
 /** Collapses consecutive incidents that differ only in their durations. */
-function repeated(stories: readonly Story[]): Repeated[] {
+function collapseRepeats(stories: readonly Story[]): Repeated[] {
   const all: Repeated[] = [];
-  const sameness = ({ causes }: Story) => causes.join('\n').replace(/ after [\d.]+ (ms|s|min)/g, '');
+  const dedupKey = ({ causes }: Story) => causes.join('\n').replace(/ after [\d.]+ (ms|s|min)/g, '');
   for (const story of stories) {
     const before = all.at(-1);
-    if (before && sameness(before.story) === sameness(story))
+    if (before && dedupKey(before.story) === dedupKey(story))
       all.splice(-1, 1, { story, times: before.times + 1, sinceMs: before.sinceMs });
     else all.push({ story, times: 1, sinceMs: story.atMs });
   }
@@ -39,11 +39,11 @@ function repeated(stories: readonly Story[]): Repeated[] {
 export function storyLines({ id, atMs, causes, effects, level }: Story, whole = false): string[] {
   const mark = level === 'fault' ? '!' : ' ';
   const [first = '', ...others] = causes;
-  const told =
+  const shownCauses =
     others.length > 2 && !whole ? [...others.slice(0, 1), `and ${others.length - 1} more`] : others;
   return [
     `${timeText(atMs)} ${mark} ${first}  [${id}]`,
-    ...told.map((cause) => `${' '.repeat(TIME_WIDTH)} ${cause}`),
+    ...shownCauses.map((cause) => `${' '.repeat(TIME_WIDTH)} ${cause}`),
     ...effects.map((effect) => `${' '.repeat(TIME_WIDTH)}   ${effect}`),
   ];
 }
@@ -61,15 +61,15 @@ export function historyLines(history: FetchedHistory, rows: number | undefined, 
     ...(missing.length > 0 ? [`no answer from ${missing.join(', ')}: what only they know is missing`] : []),
     ...(isCut ? ['there is too much for one answer, and the oldest is left out: choose a shorter time'] : []),
   ];
-  const all = repeated(stories).map(({ story, times, sinceMs: firstMs }) => {
+  const all = collapseRepeats(stories).map(({ story, times, sinceMs: firstMs }) => {
     const more = times > 1 ? [`${' '.repeat(TIME_WIDTH)}   ${times} times since ${timeText(firstMs)}`] : [];
     return { story, lines: [...storyLines(story, whole), ...more] };
   });
-  const room = rows === undefined ? Number.POSITIVE_INFINITY : Math.max(10, rows - head.length - 2);
+  const availableRows = rows === undefined ? Number.POSITIVE_INFINITY : Math.max(10, rows - head.length - 2);
   const size = (some: typeof all) => some.reduce((sum, { lines }) => sum + lines.length, 0);
   let shown = all;
-  if (size(shown) > room) shown = shown.filter(({ story }) => story.level !== 'note');
-  while (shown.length > 1 && size(shown) > room) shown = shown.slice(1);
+  if (size(shown) > availableRows) shown = shown.filter(({ story }) => story.level !== 'note');
+  while (shown.length > 1 && size(shown) > availableRows) shown = shown.slice(1);
   const left = all.length - shown.length;
   if (all.length === 0) return [...head, 'nothing happened'];
   return [

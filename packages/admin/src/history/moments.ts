@@ -4,7 +4,7 @@ import { readSimulationInput } from '../simulation/read-input.ts';
 import { fetchVersion } from './versions.ts';
 
 /** The cluster's configuration and state at a point in its history. */
-export interface Moment {
+export interface HistoricalState {
   readonly configuration: Configuration;
   /** Absent for a configuration version, which has no cluster state. */
   readonly information?: ClusterInformation;
@@ -13,7 +13,7 @@ export interface Moment {
 /**
  * Fetches the state at transition `3.12`, version `v17`, or `now` (alias `live`). @throws HoldfastError USAGE, NOT_KEPT
  */
-export async function fetchMoment(client: ControlClient, name: string): Promise<Moment> {
+export async function fetchHistoricalState(client: ControlClient, name: string): Promise<HistoricalState> {
   if (/^v\d+$/.test(name)) return { configuration: await fetchVersion(client, name) };
   const { information } = await readSimulationInput(
     name === 'now' || name === 'live' ? { kind: 'live' } : { kind: 'kept', transition: name },

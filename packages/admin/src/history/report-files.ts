@@ -1,5 +1,5 @@
 import { type ControlClient, eventText, storiesOf } from '@holdfast/client';
-import { HoldfastError, type RawElement, shownAddress, withoutSecrets } from '@holdfast/model';
+import { HoldfastError, type RawElement, redactUrl, withoutSecrets } from '@holdfast/model';
 import { fetchConfiguration } from '../configuration/edit-configuration.ts';
 import { secretParameters } from '../configuration/secret-parameters.ts';
 import { showConfiguration, showXml } from '../configuration/show-configuration.ts';
@@ -11,7 +11,7 @@ import { storyLines, timeText } from './history-lines.ts';
 const LOGS_TIMEOUT_MS = 60_000;
 
 /** Collects the files of a support bundle, by name. Its `README.txt` lists anything that was unavailable. */
-export async function reportFiles(
+export async function collectSupportBundle(
   client: ControlClient,
   window: { readonly sinceMs: number; readonly untilMs: number },
 ): Promise<ReadonlyMap<string, string>> {
@@ -77,6 +77,6 @@ export async function reportFiles(
 function withoutAddresses(element: RawElement): RawElement {
   const { attributes, children } = element;
   const { value } = attributes;
-  const shown = value === undefined ? attributes : { ...attributes, value: shownAddress(value) };
+  const shown = value === undefined ? attributes : { ...attributes, value: redactUrl(value) };
   return { ...element, attributes: shown, children: children.map(withoutAddresses) };
 }

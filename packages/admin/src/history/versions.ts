@@ -67,8 +67,8 @@ export async function fetchVersion(client: ControlClient, name: string): Promise
   for (const change of changes) {
     const { operations } = changeFromJson(change);
     // Revisions were checked when the change was committed.
-    const free = operations.map(({ expectedRevision: _, ...operation }) => operation);
-    const next = applyChange(configuration, { operations: free as typeof operations });
+    const unconditional = operations.map(({ expectedRevision: _, ...operation }) => operation);
+    const next = applyChange(configuration, { operations: unconditional as typeof operations });
     if (next instanceof HoldfastError) throw next;
     configuration = next;
   }

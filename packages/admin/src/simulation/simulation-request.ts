@@ -1,7 +1,7 @@
-import type { SimulationQuestion } from '@holdfast/simulate';
+import type { SimulateEventsOptions } from '@holdfast/simulate';
 
 /** The parameters of one simulator run. */
-export interface SimulationRequest extends SimulationQuestion {
+export interface SimulationRequest extends SimulateEventsOptions {
   readonly input:
     | {
         readonly kind: 'file';

@@ -15,13 +15,13 @@ export function formatConfiguredNodes(
     if (wanted !== undefined && name !== wanted) return [];
     const node = configured.find((each) => each.name === name);
     const { id = name, type = 'member', attributes = [] } = node ?? {};
-    const isAway = isStateKnown && reports.find((each) => each.name === name)?.state === 'offline';
+    const isOffline = isStateKnown && reports.find((each) => each.name === name)?.state === 'offline';
     const pairs = attributes.flatMap((block) => block.pairs);
     const values = pairs.flatMap((pair) =>
       pair.name === undefined ? [] : [assignment(pair.name, pair.value ?? '')],
     );
     return [
-      `${name}${id === name ? '' : `(${id})`}: ${type}${isAway ? '(offline)' : ''}`,
+      `${name}${id === name ? '' : `(${id})`}: ${type}${isOffline ? '(offline)' : ''}`,
       ...(values.length > 0 ? [`\t${values.join(' ')}`] : []),
     ];
   });

@@ -20,12 +20,12 @@ export interface BriefFormat {
 }
 
 /** Further problems are only counted, so that the status can be read at a glance. */
-const MOST_PROBLEMS = 8;
+const MAX_PROBLEMS = 8;
 
 /** Formats the brief status: overall health, problems and suggested fixes. Healthy resources are only counted. */
 export function formatBrief(status: StatusReport, format: BriefFormat): string[] {
   const problems = problemsOf(status);
-  const shown = problems.slice(0, MOST_PROBLEMS);
+  const shown = problems.slice(0, MAX_PROBLEMS);
   const left = problems.length - shown.length;
   return [
     ...formatHeadline(status, problems, format),

@@ -1,26 +1,26 @@
 import type { StatusReport } from '@holdfast/client';
 import { formatNodes } from './format-status.ts';
 import type { Paint } from './paint.ts';
-import { copiesOf, knowsItselfAlone } from './resource-state.ts';
+import { instancesOf, isIsolated } from './resource-state.ts';
 import { wrapText } from './wrap-text.ts';
 
 /** Lists each node with its running resources, followed by the resources that run nowhere. */
 export function formatByNode(status: StatusReport, paint: Paint, width: number): string[] {
-  const places = new Map<string, string[]>(status.nodes.map(({ name }) => [name, []]));
+  const resourcesByNode = new Map<string, string[]>(status.nodes.map(({ name }) => [name, []]));
   const nowhere: string[] = [];
   for (const resource of status.resources) {
-    const copies = copiesOf(resource);
-    if (copies.length === 0) nowhere.push(resource.id);
-    for (const { node, role, failed } of copies) {
+    const instances = instancesOf(resource);
+    if (instances.length === 0) nowhere.push(resource.id);
+    for (const { node, role, failed } of instances) {
       const about = failed ? ' (FAILED)' : role === 'Started' ? '' : ` (${role})`;
-      places.set(node, [...(places.get(node) ?? []), `${resource.id}${about}`]);
+      resourcesByNode.set(node, [...(resourcesByNode.get(node) ?? []), `${resource.id}${about}`]);
     }
   }
   const { nodes, leader, answeredBy } = status;
-  const isAlone = knowsItselfAlone(status);
+  const isAlone = isIsolated(status);
   const lines = nodes.flatMap((node) => [
     ...formatNodes([node], leader, paint),
-    ...(!isAlone || node.name === answeredBy ? listOf(places.get(node.name) ?? [], width) : []),
+    ...(!isAlone || node.name === answeredBy ? listOf(resourcesByNode.get(node.name) ?? [], width) : []),
   ]);
   const title = isAlone ? `  * Not on ${answeredBy}:` : '  * Nowhere:';
   return nowhere.length === 0 ? lines : [...lines, title, ...listOf(nowhere, width)];

@@ -1,6 +1,6 @@
 import type { CopyReport, ResourceReport } from '@holdfast/client';
 import type { Paint } from './paint.ts';
-import { copiesOf } from './resource-state.ts';
+import { instancesOf } from './resource-state.ts';
 
 /** A group, clone or bundle with its children, in report order. */
 interface Branch {
@@ -13,9 +13,9 @@ export function formatResources(resources: readonly ResourceReport[], paint: Pai
   if (resources.length === 0) return ['  * No resources'];
   const root: Branch = { id: '', children: [] };
   for (const resource of resources) {
-    let place = root;
-    for (const id of resource.parents) place = branchOf(place, id);
-    place.children.push(resource);
+    let container = root;
+    for (const id of resource.parents) container = branchOf(container, id);
+    container.children.push(resource);
   }
   return root.children.flatMap((each) => formatEntry(each, '  ', paint));
 }
@@ -51,23 +51,23 @@ function formatResource(resource: ResourceReport, indent: string, paint: Paint):
 
 /** Formats the roles of a resource's instances with their nodes: `Promoted n1, Unpromoted n2 n3`. */
 function statesOf(resource: ResourceReport, paint: Paint): string {
-  const places = new Map<string, string[]>();
-  for (const { node, ...copy } of copiesOf(resource)) {
-    const state = roleOf({ ...copy, disabled: resource.disabled }, paint);
-    places.set(state, [...(places.get(state) ?? []), node]);
+  const nodesByState = new Map<string, string[]>();
+  for (const { node, ...instance } of instancesOf(resource)) {
+    const state = roleOf({ ...instance, disabled: resource.disabled }, paint);
+    nodesByState.set(state, [...(nodesByState.get(state) ?? []), node]);
   }
-  if (places.size === 0) return roleOf(resource, paint);
-  return [...places].map(([state, nodes]) => `${state} ${nodes.join(' ')}`).join(', ');
+  if (nodesByState.size === 0) return roleOf(resource, paint);
+  return [...nodesByState].map(([state, nodes]) => `${state} ${nodes.join(' ')}`).join(', ');
 }
 
-interface Shown {
+interface DisplayedState {
   readonly role: CopyReport['role'];
   readonly failed: boolean;
   readonly disabled: boolean;
   readonly degraded?: boolean;
 }
 
-function roleOf({ role, failed, disabled, degraded }: Shown, paint: Paint): string {
+function roleOf({ role, failed, disabled, degraded }: DisplayedState, paint: Paint): string {
   if (failed) return paint.bad(`FAILED ${role}`);
   switch (role) {
     case 'Started':

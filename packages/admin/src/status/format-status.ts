@@ -1,8 +1,8 @@
 import type { FailureReport, FenceReport, NodeReport, StatusReport, TicketReport } from '@holdfast/client';
-import { INFINITY_SCORE, ocfCodeText, visibleData } from '@holdfast/model';
+import { escapeControlCharactersDeep, INFINITY_SCORE, ocfCodeText } from '@holdfast/model';
 import { formatResources } from './format-resources.ts';
 import type { Paint } from './paint.ts';
-import { knowsItselfAlone } from './resource-state.ts';
+import { isIsolated } from './resource-state.ts';
 
 /** Options for formatting a status report. */
 export interface StatusFormat {
@@ -14,8 +14,8 @@ export interface StatusFormat {
 /** Formats a status report in the sections that `crm_mon` uses. */
 export function formatStatus(report: StatusReport, format: StatusFormat): string[] {
   // Escape control characters in text from agents and users before adding colour codes.
-  const status = visibleData(report);
-  const isAlone = knowsItselfAlone(status);
+  const status = escapeControlCharactersDeep(report);
+  const isAlone = isIsolated(status);
   const known = status.resources.filter(({ nodes }) => !isAlone || nodes.includes(status.answeredBy));
   return [
     ...formatSummary(status, format),
@@ -74,7 +74,7 @@ function formatSummary(status: StatusReport, { paint }: StatusFormat): string[] 
     ...(status.ageMs === null
       ? []
       : [
-          `  * ${count(status.resources.length, 'resource instance')} configured, ${running} running${knowsItselfAlone(status) ? ' here' : ''}` +
+          `  * ${count(status.resources.length, 'resource instance')} configured, ${running} running${isIsolated(status) ? ' here' : ''}` +
             (special.length > 0 ? ` (${special.join(', ')})` : ''),
         ]),
     ...(transition && transition.state !== 'idle'

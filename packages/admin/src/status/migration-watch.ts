@@ -1,5 +1,5 @@
 import { describeFailed, type FailureReport, type StatusReport } from '@holdfast/client';
-import { copiesOf, reportsOf } from './resource-state.ts';
+import { instancesOf, reportsOf } from './resource-state.ts';
 
 /** Watches the status during a move and detects a live migration that falls back to a stop and start. */
 export class MigrationWatch {
@@ -18,7 +18,8 @@ export class MigrationWatch {
 
   observe(status: StatusReport): void {
     const reports = reportsOf(status, this.#id);
-    for (const { node, role } of reports.flatMap(copiesOf)) if (role === 'Migrating') this.#nodes.add(node);
+    for (const { node, role } of reports.flatMap(instancesOf))
+      if (role === 'Migrating') this.#nodes.add(node);
     const failure = status.failures.find(
       (each) =>
         each.operation.startsWith('migrate_') &&

@@ -11,7 +11,7 @@ export function reportsOf(status: StatusReport, id: string): ResourceReport[] {
 }
 
 /** Returns the instances of a resource. Older daemons report a single role for all instances. */
-export function copiesOf({ copies, id, nodes, role, failed }: ResourceReport): readonly CopyReport[] {
+export function instancesOf({ copies, id, nodes, role, failed }: ResourceReport): readonly CopyReport[] {
   return copies ?? nodes.map((node) => ({ id, node, role, failed }));
 }
 
@@ -29,25 +29,26 @@ export function isRunning(status: StatusReport, id: string): boolean {
 /** Returns true if no part of the resource is running, starting, or possibly still active. */
 export function isStopped(status: StatusReport, id: string): boolean {
   return reportsOf(status, id).every(
-    (each) => each.role === 'Stopped' && each.nodes.length === 0 && !isUnproven(each),
+    (each) => each.role === 'Stopped' && each.nodes.length === 0 && !mayStillRun(each),
   );
 }
 
 /**
  * Returns true if the resource is reported nowhere but may still run on a node that was lost or left in maintenance.
  */
-export function isUnproven({ nodes, blocked, failed }: ResourceReport): boolean {
+export function mayStillRun({ nodes, blocked, failed }: ResourceReport): boolean {
   return nodes.length === 0 && blocked && !failed;
 }
 
 /** Returns true if an instance of the resource is promoted. */
 export function isPromoted(status: StatusReport, id: string): boolean {
-  return reportsOf(status, id).some((each) => copiesOf(each).some(({ role }) => role === 'Promoted'));
+  return reportsOf(status, id).some((each) => instancesOf(each).some(({ role }) => role === 'Promoted'));
 }
 
 function isUp(report: ResourceReport): boolean {
   const { role, nodes } = report;
-  if (copiesOf(report).some((copy) => copy.failed || IN_TRANSIT.includes(copy.role))) return false;
+  if (instancesOf(report).some((instance) => instance.failed || IN_TRANSIT.includes(instance.role)))
+    return false;
   return nodes.length > 0 && ['Started', 'Promoted', 'Unpromoted'].includes(role);
 }
 
@@ -65,12 +66,12 @@ export function explainState(status: StatusReport | undefined, id: string): stri
  * Rejects a node name that is not in the cluster. Accepts any name if a CIB file lists no nodes.
  * @throws HoldfastError NO_SUCH_OBJECT
  */
-export function refuseStranger(status: StatusReport, node: string): void {
+export function requireKnownNode(status: StatusReport, node: string): void {
   if (status.nodes.length > 0 && !status.nodes.some(({ name }) => name === node))
     throw new HoldfastError('NO_SUCH_OBJECT', { kind: 'node', id: node });
 }
 
 /** Returns true if the responding node has no quorum and cannot reach some nodes, which may run resources. */
-export function knowsItselfAlone({ quorate, nodes }: StatusReport): boolean {
+export function isIsolated({ quorate, nodes }: StatusReport): boolean {
   return !quorate && nodes.some(({ state }) => state === 'unknown');
 }

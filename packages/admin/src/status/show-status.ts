@@ -1,10 +1,10 @@
 import { problemsOf, type StatusReport } from '@holdfast/client';
-import { visibleData } from '@holdfast/model';
+import { escapeControlCharactersDeep } from '@holdfast/model';
 import { formatBrief, formatHeadline } from './format-brief.ts';
 import { formatByNode } from './format-by-node.ts';
 import { formatStatus } from './format-status.ts';
 import { paint, wantsColour } from './paint.ts';
-import { simpleLine } from './simple-line.ts';
+import { oneLineStatus } from './simple-line.ts';
 
 /** The level of detail and the grouping of the status output. */
 export interface StatusView {
@@ -19,14 +19,14 @@ export interface StatusView {
 /** Line width when the output is not a terminal; narrow enough to fit anywhere. */
 const PLAIN_WIDTH = 60;
 /** Upper limit on the line width, because longer lines are hard to read. */
-const MOST_WIDTH = 100;
+const MAX_WIDTH = 100;
 
 /** Formats a status report for standard output. */
 export function showStatus(report: StatusReport, { all, by, simple }: StatusView): string[] {
   // Escape control characters in text from agents and users before adding colour codes.
-  const status = visibleData(report);
-  if (simple) return [simpleLine(status)];
-  const width = Math.max(40, Math.min(process.stdout.columns ?? PLAIN_WIDTH, MOST_WIDTH));
+  const status = escapeControlCharactersDeep(report);
+  if (simple) return [oneLineStatus(status)];
+  const width = Math.max(40, Math.min(process.stdout.columns ?? PLAIN_WIDTH, MAX_WIDTH));
   const format = { paint: paint(wantsColour(process.stdout, process.env)), nowMs: Date.now(), width };
   if (!all && by === undefined) return formatBrief(status, format);
   const headline = formatHeadline(status, problemsOf(status), format);

@@ -11,21 +11,21 @@ export function checkExit(status: StatusReport): number {
 }
 
 /** Formats the status as one line: `OK`, `WARNING` or `CRITICAL`, followed by a summary. */
-export function simpleLine(status: StatusReport): string {
+export function oneLineStatus(status: StatusReport): string {
   if (isUnheard(status)) return `UNKNOWN: ${headlineOf(status)}`;
   const problems = problemsOf(status).filter(({ level }) => level !== 'note');
   const level = levelOf(problems);
-  const alike = Map.groupBy(problems, ({ subjects, text }) => (subjects.length === 0 ? '' : text));
-  const texts = [...alike].flatMap(([trouble, all]) => {
-    if (trouble === '') return all.map(({ text }) => withoutEnd(text));
+  const byMessage = Map.groupBy(problems, ({ subjects, text }) => (subjects.length === 0 ? '' : text));
+  const texts = [...byMessage].flatMap(([message, all]) => {
+    if (message === '') return all.map(({ text }) => stripSentenceEnd(text));
     const subjects = all.flatMap((each) => each.subjects);
-    return [`${listed(subjects)} ${subjects.length > 1 ? (all[0]?.manyText ?? trouble) : trouble}`];
+    return [`${listed(subjects)} ${subjects.length > 1 ? (all[0]?.manyText ?? message) : message}`];
   });
   const what = texts.length === 0 || !status.quorate ? headlineOf(status) : `${listed(texts, 3)}.`;
   return `${level === 'well' ? 'OK' : level.toUpperCase()}: ${what}`;
 }
 
 /** Strips a message's final punctuation, and any lead-in to a suggested command, such as "To end that:". */
-export function withoutEnd(text: string): string {
+export function stripSentenceEnd(text: string): string {
   return text.replace(/(?:\.|\. [^.]*:|:)$/, '');
 }

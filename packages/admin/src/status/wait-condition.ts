@@ -2,7 +2,7 @@ import { countServices, isUnheard, levelOf, listed, problemsOf, type StatusRepor
 import { noSuchObject } from '@holdfast/formats';
 import { HoldfastError } from '@holdfast/model';
 import { explainState, isPromoted, isRunning, isStopped, reportsOf } from './resource-state.ts';
-import { withoutEnd } from './simple-line.ts';
+import { stripSentenceEnd } from './simple-line.ts';
 
 /** A condition on the cluster status that a script can wait for. */
 export interface WaitCondition {
@@ -12,7 +12,7 @@ export interface WaitCondition {
   readonly problem: (status: StatusReport | undefined) => string;
 }
 
-const WHOLE: Readonly<Record<string, WaitCondition>> = {
+const CLUSTER_CONDITIONS: Readonly<Record<string, WaitCondition>> = {
   quorum: {
     isMet: ({ quorate }) => quorate,
     problem: (status) => `there is no quorum${status ? ` at ${status.answeredBy}` : ''}`,
@@ -34,14 +34,14 @@ const WHOLE: Readonly<Record<string, WaitCondition>> = {
     problem: (status) => {
       const [first] = status ? problemsOf(status) : [];
       return first
-        ? `${listed(first.subjects)} ${withoutEnd(first.text)}`.trim()
+        ? `${listed(first.subjects)} ${stripSentenceEnd(first.text)}`.trim()
         : 'the cluster said nothing';
     },
   },
 };
 
 /** Accepted synonyms for condition names. */
-const WORDS: Readonly<Record<string, string>> = {
+const SYNONYMS: Readonly<Record<string, string>> = {
   healthy: 'well',
   ok: 'well',
   quorate: 'quorum',
@@ -63,11 +63,11 @@ const RESOURCE_STATES: Readonly<Record<string, (status: StatusReport, id: string
  */
 export function readCondition(text: string): WaitCondition {
   const word = text.trim().toLowerCase();
-  const whole = WHOLE[WORDS[word] ?? word];
-  if (whole) return whole;
+  const clusterCondition = CLUSTER_CONDITIONS[SYNONYMS[word] ?? word];
+  if (clusterCondition) return clusterCondition;
   const [, id = '', mark, wanted = ''] = /^([^=@\s]+)\s*(=|@)\s*(\S+)$/.exec(text.trim()) ?? [];
   if (mark === '@') return placed(id, wanted);
-  const state = WORDS[wanted.toLowerCase()] ?? wanted.toLowerCase();
+  const state = SYNONYMS[wanted.toLowerCase()] ?? wanted.toLowerCase();
   if (state === 'stopped') return stopped(id);
   const isMet = RESOURCE_STATES[state];
   if (isMet) return { isMet: (status) => isMet(status, id), problem: (status) => problemOf(status, id) };
@@ -85,8 +85,8 @@ function stopped(id: string): WaitCondition {
       for (const each of reports) known.add(each.id);
       if (reports.length > 0) return isStopped(status, id);
       // A status from before the last change may not list a newly added resource.
-      const isOld = status.transition?.state === 'computing';
-      if (!status.quorate || isUnheard(status) || isOld) return false;
+      const isStale = status.transition?.state === 'computing';
+      if (!status.quorate || isUnheard(status) || isStale) return false;
       if (known.size > 0) return !status.resources.some((each) => known.has(each.id));
       const names = status.resources.flatMap((each) => [each.id, ...each.parents]);
       throw noSuchObject('resource', id, [...new Set(names)]);

@@ -6,7 +6,7 @@ import { explainState } from './resource-state.ts';
 import { waitForStatus } from './wait-for-status.ts';
 
 /** The state that a command waits for. */
-export interface LastingWait {
+export interface StableWait {
   readonly resource: string;
   /** Name of the wait, for the error. */
   readonly operation: string;
@@ -22,31 +22,31 @@ const POLL_MS = 250;
  * the resource. For a user who may not see transitions, the condition alone decides.
  * @throws HoldfastError TIMEOUT with the unmet condition
  */
-export async function waitForLasting(client: ControlClient, wait: LastingWait): Promise<StatusReport> {
+export async function waitUntilStable(client: ControlClient, wait: StableWait): Promise<StatusReport> {
   const { resource, operation, timeoutMs, condition } = wait;
-  const endMs = performance.now() + timeoutMs;
+  const deadlineMs = performance.now() + timeoutMs;
   const isMet = (status: StatusReport) => status.quorate && !isUnheard(status) && condition(status);
   const timeout = (problem: unknown) =>
     new HoldfastError('TIMEOUT', { operation, timeoutMs, problem: String(problem) });
   for (;;) {
-    const leftMs = Math.max(POLL_MS, Math.ceil(endMs - performance.now()));
+    const leftMs = Math.max(POLL_MS, Math.ceil(deadlineMs - performance.now()));
     const problem = (status: StatusReport | undefined) => explainState(status, resource);
     await waitForStatus(client, isMet, { timeoutMs: leftMs, operation, problem }).catch((error: unknown) => {
       throw error instanceof HoldfastError && error.code === 'TIMEOUT'
         ? timeout(error.details.problem)
         : error;
     });
-    const missing = await whyNotAtRest(client, resource);
+    const missing = await describePendingAction(client, resource);
     // The engine may have seen a later state than the one that satisfied the condition.
     const status = await client.status();
     const isReached = isMet(status);
     if (missing === undefined && isReached) return status;
-    if (performance.now() >= endMs) throw timeout(missing ?? problem(status));
+    if (performance.now() >= deadlineMs) throw timeout(missing ?? problem(status));
     await sleep(POLL_MS);
   }
 }
 
-async function whyNotAtRest(client: ControlClient, resource: string): Promise<string | undefined> {
+async function describePendingAction(client: ControlClient, resource: string): Promise<string | undefined> {
   try {
     const preview = await previewChange(client);
     if (preview === undefined) return undefined;

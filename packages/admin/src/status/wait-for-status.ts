@@ -9,10 +9,10 @@ export interface WaitOptions {
   /** Describes the unmet condition, given the last status received. */
   readonly problem: (status: StatusReport | undefined) => string;
   /** Called once per outage of the daemon, after which the connection is retried. @default the error is thrown */
-  readonly onAway?: (error: HoldfastError) => void;
+  readonly onUnreachable?: (error: HoldfastError) => void;
 }
 
-const ASK_AGAIN_MS = 500;
+const RETRY_MS = 500;
 
 /** Watches the cluster until a status satisfies the condition. @throws HoldfastError TIMEOUT, NOT_CONNECTED */
 export async function waitForStatus(
@@ -20,24 +20,24 @@ export async function waitForStatus(
   condition: (status: StatusReport) => boolean,
   options: WaitOptions,
 ): Promise<StatusReport> {
-  const { operation, timeoutMs, problem, onAway } = options;
+  const { operation, timeoutMs, problem, onUnreachable } = options;
   const signal = AbortSignal.timeout(timeoutMs);
   let last: StatusReport | undefined;
-  let away: HoldfastError | undefined;
+  let connectionError: HoldfastError | undefined;
   while (!signal.aborted) {
     try {
       for await (const item of client.watch({ signal })) {
-        away = undefined;
+        connectionError = undefined;
         if (item.kind !== 'status') continue;
         last = item.status;
         if (condition(last)) return last;
       }
     } catch (error) {
-      if (!onAway || !(error instanceof HoldfastError) || error.code !== 'NOT_CONNECTED') throw error;
-      if (!away) onAway(error);
-      away = error;
-      await sleep(ASK_AGAIN_MS);
+      if (!onUnreachable || !(error instanceof HoldfastError) || error.code !== 'NOT_CONNECTED') throw error;
+      if (!connectionError) onUnreachable(error);
+      connectionError = error;
+      await sleep(RETRY_MS);
     }
   }
-  throw away ?? new HoldfastError('TIMEOUT', { operation, timeoutMs, problem: problem(last) });
+  throw connectionError ?? new HoldfastError('TIMEOUT', { operation, timeoutMs, problem: problem(last) });
 }

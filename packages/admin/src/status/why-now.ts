@@ -9,7 +9,7 @@ import {
 import { explainState, isRunning, nodesOf, reportsOf } from './resource-state.ts';
 
 /** The input for explaining a resource's placement. */
-export interface WhyQuestion {
+export interface PlacementQuery {
   readonly id: string;
   readonly status: StatusReport;
   /** The policy engine's current input. */
@@ -20,7 +20,7 @@ export interface WhyQuestion {
  * Explains why a resource runs where it does, why it does not run elsewhere, and what would let it start. Uses the
  * current cluster state and lists each reason once.
  */
-export function whyNow({ id, status, now }: WhyQuestion): string[] {
+export function explainPlacement({ id, status, now }: PlacementQuery): string[] {
   const { explanation } = computeTransition(now, { explain: true, scores: false });
   const names = new Set(reportsOf(status, id).map((each) => each.id));
   const parts = explanation.filter(
@@ -33,7 +33,7 @@ export function whyNow({ id, status, now }: WhyQuestion): string[] {
     ...reasonsAgainst(parts, here, explanation),
     ...missingInstances(status, id),
     ...retries(status, id),
-    ...(isRunning(status, id) ? unwatched(status, id) : remedies(status, id, parts)),
+    ...(isRunning(status, id) ? unmonitoredWarning(status, id) : remedies(status, id, parts)),
   ];
 }
 
@@ -115,15 +115,15 @@ function missingInstances(status: StatusReport, id: string): string[] {
 }
 
 /** Warns that a resource in maintenance is not monitored, so its state may be stale. */
-function unwatched(status: StatusReport, id: string): string[] {
+function unmonitoredWarning(status: StatusReport, id: string): string[] {
   if (!reportsOf(status, id).some(({ maintenance }) => maintenance)) return [];
   return [
-    `  in maintenance: nobody looks whether it still runs. To end that: ${endOfMaintenance(status, id)}`,
+    `  in maintenance: nobody looks whether it still runs. To end that: ${leaveMaintenanceCommand(status, id)}`,
   ];
 }
 
 /** Returns the command that takes the cluster, the node or the resource out of maintenance, as applicable. */
-function endOfMaintenance(status: StatusReport, id: string): string {
+function leaveMaintenanceCommand(status: StatusReport, id: string): string {
   if (warningsOf(status).some(({ code }) => code === 'CLUSTER_MAINTENANCE'))
     return 'holdfast maintenance off';
   const here = nodesOf(status, id);
@@ -144,7 +144,7 @@ function remedies(status: StatusReport, id: string, parts: readonly ResourceExpl
   const constraints = [...bans].filter(
     (source) => describeSource(source) === source && !source.startsWith('#'),
   );
-  const byHand = constraints.filter((each) => each.startsWith('cli-'));
+  const manual = constraints.filter((each) => each.startsWith('cli-'));
   const others = constraints.filter((each) => !each.startsWith('cli-'));
   const lost = status.nodes.filter(({ state }) => state === 'unclean');
   const isAllStopped = warningsOf(status).some(({ code }) => code === 'ALL_RESOURCES_STOPPED');
@@ -154,11 +154,11 @@ function remedies(status: StatusReport, id: string, parts: readonly ResourceExpl
     reports.some(({ managed, maintenance }) => !managed && !maintenance)
       ? `holdfast resource manage ${id}`
       : '',
-    reports.some(({ maintenance }) => maintenance) ? endOfMaintenance(status, id) : '',
+    reports.some(({ maintenance }) => maintenance) ? leaveMaintenanceCommand(status, id) : '',
     [...bans].some((source) => FAILURE_SOURCES.has(source))
       ? `put right what failed, then: holdfast resource cleanup ${id}`
       : '',
-    byHand.length > 0 ? `holdfast resource clear ${id}` : '',
+    manual.length > 0 ? `holdfast resource clear ${id}` : '',
     others.length > 0
       ? `change ${listed(others)}: holdfast configure show ${others.slice(0, 3).join(' ')}`
       : '',

@@ -24,7 +24,7 @@ const ID_TIMEOUT_MS = 10_000;
 
 /** Looks up a local user by name or uid, with all its groups. @throws ArgumentError if it does not exist */
 export async function identityOfUser(user: string): Promise<Required<Identity>> {
-  const [uid, gid, groups] = await Promise.all(['-u', '-g', '-G'].map((flag) => askId(flag, user)));
+  const [uid, gid, groups] = await Promise.all(['-u', '-g', '-G'].map((flag) => runId(flag, user)));
   return { uid: uid?.[0] ?? 0, gid: gid?.[0] ?? 0, groups: groups ?? [] };
 }
 
@@ -37,11 +37,11 @@ export function asIdentity(command: string, args: readonly string[], identity: I
   const numbers = { ...(uid === undefined ? {} : { uid }), ...(gid === undefined ? {} : { gid }) };
   if (uid === undefined || gid === undefined || groups.every((each) => each === gid) || !existsSync(SETPRIV))
     return { command, args, ...numbers };
-  const who = [`--reuid=${uid}`, `--regid=${gid}`, `--groups=${groups.join(',')}`];
-  return { command: SETPRIV, args: [...who, '--', command, ...args] };
+  const idFlags = [`--reuid=${uid}`, `--regid=${gid}`, `--groups=${groups.join(',')}`];
+  return { command: SETPRIV, args: [...idFlags, '--', command, ...args] };
 }
 
-function askId(flag: string, user: string): Promise<number[]> {
+function runId(flag: string, user: string): Promise<number[]> {
   return new Promise((resolve, reject) => {
     execFile('id', [flag, '--', user], { timeout: ID_TIMEOUT_MS }, (error, stdout) => {
       if (error) reject(new ArgumentError(`there is no user ${user} on this host`));

@@ -1,16 +1,16 @@
 import {
   type CopyReport,
-  copyReportFromText,
-  copyReportToText,
-  REINIT_ANSWER,
+  REINIT_RESPONSE,
   type ReplicationRecord,
   reinitRequestName,
+  replicaReportFromText,
+  replicaReportToText,
   replicationRecordFromText,
   replicationRecordName,
   replicationRecordToText,
 } from '@holdfast/model';
 import type { AgentContext } from '../agent-context.ts';
-import { askCluster, CLUSTER_EXIT, notAsked } from '../ask-cluster.ts';
+import { CLUSTER_EXIT, clusterCommandError, runClusterCommand } from '../ask-cluster.ts';
 import { AgentError } from '../exit-code.ts';
 
 const { notFound: NOT_FOUND, exists: EXISTS, noSuchAttribute: NO_SUCH_ATTRIBUTE } = CLUSTER_EXIT;
@@ -37,7 +37,7 @@ export class ReplicationBoard {
   /** Reads the record; undefined before the first promotion. @throws AgentError if the query fails */
   async readRecord(): Promise<ReplicationRecord | undefined> {
     const place = ['--type', 'crm_config', '--set-name', this.#name, '--name', this.#name];
-    const { code, stdout } = await askCluster(
+    const { code, stdout } = await runClusterCommand(
       this.#context,
       ['crm_attribute', ...place, '--query', '--quiet'],
       [NOT_FOUND],
@@ -58,7 +58,7 @@ export class ReplicationBoard {
     if (before === undefined) {
       const set = `<cluster_property_set id="${this.#name}">${pair}</cluster_property_set>`;
       const made = ['--create', '--scope', 'crm_config', '--xml-text', set];
-      return (await askCluster(this.#context, ['cibadmin', ...made], [EXISTS])).code === 0;
+      return (await runClusterCommand(this.#context, ['cibadmin', ...made], [EXISTS])).code === 0;
     }
     const present = replicationRecordToText(before);
     const place = `//nvpair[@id="${this.#name}-value"][@value="${present}"]`;
@@ -67,18 +67,25 @@ export class ReplicationBoard {
     // Read the record again to distinguish a concurrent update from any other failure.
     const known = await this.readRecord();
     if (written.code === NOT_FOUND || (known && replicationRecordToText(known) !== present)) return false;
-    throw notAsked('cibadmin', written);
+    throw clusterCommandError('cibadmin', written);
   }
 
   /** Publishes this replica's status to the other replicas. */
   async report(report: Omit<CopyReport, 'node'>): Promise<void> {
-    const text = copyReportToText({ ...report, node: '' });
-    await askCluster(this.#context, ['attrd_updater', '--name', this.#name, '--update', text, '--private']);
+    const text = replicaReportToText({ ...report, node: '' });
+    await runClusterCommand(this.#context, [
+      'attrd_updater',
+      '--name',
+      this.#name,
+      '--update',
+      text,
+      '--private',
+    ]);
   }
 
   /** Deletes this replica's report when the replica stops. */
   async withdraw(): Promise<void> {
-    await askCluster(
+    await runClusterCommand(
       this.#context,
       ['attrd_updater', '--name', this.#name, '--delete', '--private'],
       [NOT_FOUND],
@@ -99,14 +106,21 @@ export class ReplicationBoard {
     const isAccepted =
       String(record?.term) === term &&
       reports.some((each) => each.node !== node && each.node === record?.primary && each.role === 'primary');
-    const answer = isAccepted ? REINIT_ANSWER.accepted : REINIT_ANSWER.declined;
-    await askCluster(this.#context, ['attrd_updater', '--name', name, '--update', answer, '--private']);
+    const answer = isAccepted ? REINIT_RESPONSE.accepted : REINIT_RESPONSE.declined;
+    await runClusterCommand(this.#context, [
+      'attrd_updater',
+      '--name',
+      name,
+      '--update',
+      answer,
+      '--private',
+    ]);
     return isAccepted;
   }
 
   /** Returns the nodes in the local node's partition. */
   async members(): Promise<string[]> {
-    const { stdout } = await askCluster(this.#context, ['crm_node', '--partition']);
+    const { stdout } = await runClusterCommand(this.#context, ['crm_node', '--partition']);
     return stdout.trim().split(/\s+/);
   }
 
@@ -114,7 +128,7 @@ export class ReplicationBoard {
   async reports(): Promise<CopyReport[]> {
     const [attributes, members] = await Promise.all([this.#attributes(this.#name), this.members()]);
     return attributes.flatMap(
-      ({ node, value }) => (members.includes(node) && copyReportFromText(node, value)) || [],
+      ({ node, value }) => (members.includes(node) && replicaReportFromText(node, value)) || [],
     );
   }
 
@@ -122,7 +136,7 @@ export class ReplicationBoard {
   async #attributes(name: string): Promise<{ node: string; value: string }[]> {
     // If this variable is set, Pacemaker returns only the local node's value, even with `--all`.
     const env = { OCF_RESKEY_CRM_meta_on_node: undefined };
-    const { stdout } = await askCluster(
+    const { stdout } = await runClusterCommand(
       this.#context,
       ['attrd_updater', '--name', name, '--query', '--all'],
       [NOT_FOUND, NO_SUCH_ATTRIBUTE],
@@ -142,7 +156,7 @@ export class ReplicationBoard {
     const change = score === undefined ? ['--delete'] : ['--update', String(score)];
     // Always pass the delay, because an attribute keeps the last delay that was set.
     const delay = ['--delay', `${Math.ceil(delayMs / 1000)}s`];
-    await askCluster(
+    await runClusterCommand(
       this.#context,
       ['attrd_updater', '--name', `master-${this.#resource}`, ...change, ...delay],
       [NOT_FOUND],

@@ -2,7 +2,7 @@ import { seconds } from '@holdfast/admin';
 import type { AgentAction, AgentMetadata } from '@holdfast/formats';
 
 /** Renders an agent's metadata as Markdown: its parameters, recommended timeouts and an example statement. */
-export function agentPage(
+export function agentMarkdown(
   agent: string,
   { shortText, longText, parameters, actions }: AgentMetadata,
 ): string {

@@ -47,7 +47,7 @@ const CLUSTER_COMMANDS = [
   'stonith_admin',
 ];
 /** Stub script for the cluster commands, so that a test cannot affect a real cluster on this host. */
-const NO_CLUSTER = '#!/bin/sh\ncase "${0##*/} $*" in "crm_node -n"*) uname -n ;; esac\n';
+const COMMAND_STUB = '#!/bin/sh\ncase "${0##*/} $*" in "crm_node -n"*) uname -n ;; esac\n';
 
 const REASON = /^ocf-exit-reason:(.*)$/gm;
 
@@ -55,14 +55,14 @@ const REASON = /^ocf-exit-reason:(.*)$/gm;
 export class AgentProgram {
   readonly file: string;
   readonly parameters: Readonly<Record<string, string>>;
-  readonly #folder = mkdtempSync(join(tmpdir(), 'holdfast-agent-'));
+  readonly #directory = mkdtempSync(join(tmpdir(), 'holdfast-agent-'));
 
   constructor({ file, parameters }: AgentProgramOptions) {
     this.file = resolve(file);
     this.parameters = parameters;
-    mkdirSync(join(this.#folder, 'commands'));
+    mkdirSync(join(this.#directory, 'commands'));
     for (const name of CLUSTER_COMMANDS)
-      writeFileSync(join(this.#folder, 'commands', name), NO_CLUSTER, { mode: 0o755 });
+      writeFileSync(join(this.#directory, 'commands', name), COMMAND_STUB, { mode: 0o755 });
   }
 
   /** Returns why the file cannot be executed, or undefined if it can. */
@@ -77,7 +77,7 @@ export class AgentProgram {
 
   /** Returns the agent's metadata, with the temporary state directory replaced by `$HA_RSCTMP`. */
   async metadata(): Promise<string> {
-    return (await this.call('meta-data')).output.replaceAll(this.#folder, '$HA_RSCTMP');
+    return (await this.call('meta-data')).output.replaceAll(this.#directory, '$HA_RSCTMP');
   }
 
   /** @throws Error if the file cannot be executed */
@@ -85,10 +85,10 @@ export class AgentProgram {
     action: string,
     { timeoutMs = 20_000, intervalMs = 0, parameters = this.parameters } = {},
   ): Promise<AgentCall> {
-    const outputs = ['out', 'err'].map((name) => join(this.#folder, name));
+    const outputs = ['out', 'err'].map((name) => join(this.#directory, name));
     // Output goes to files because a service started by the agent could keep pipes open indefinitely.
     const descriptors = outputs.map((path) => openSync(path, 'w'));
-    const beganMs = performance.now();
+    const startMs = performance.now();
     try {
       const child = spawn(this.file, [action], {
         cwd: '/',
@@ -106,7 +106,7 @@ export class AgentProgram {
         child.once('exit', done);
       }).finally(() => clearTimeout(timer));
       const [output = '', errorOutput = ''] = outputs.map((path) => readFileSync(path, 'utf8'));
-      const tookMs = Math.round(performance.now() - beganMs);
+      const tookMs = Math.round(performance.now() - startMs);
       return { code: code ?? undefined, timedOut, output, errorOutput, tookMs };
     } finally {
       for (const descriptor of descriptors) closeSync(descriptor);
@@ -114,7 +114,7 @@ export class AgentProgram {
   }
 
   close(): void {
-    rmSync(this.#folder, { recursive: true, force: true });
+    rmSync(this.#directory, { recursive: true, force: true });
   }
 
   #environment(
@@ -124,9 +124,9 @@ export class AgentProgram {
     const { parameters: attributes, timeoutMs, intervalMs } = more;
     const host = {
       ocfRoot: process.env.OCF_ROOT ?? '/usr/lib/ocf',
-      runFolder: this.#folder,
+      runFolder: this.#directory,
       nodeBinary: process.execPath,
-      commandFolder: join(this.#folder, 'commands'),
+      commandFolder: join(this.#directory, 'commands'),
     };
     const run = { type: basename(this.file), provider: 'test', resource: 'test', operation };
     return {

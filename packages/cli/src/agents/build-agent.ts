@@ -22,9 +22,9 @@ const BANNER =
 export function buildAgent(entry: string, out: string | undefined): string {
   const source = resolve(entry);
   if (!existsSync(source)) throw new HoldfastError('USAGE', { problem: `there is no ${entry} here` });
-  const folder = join(dirname(source), 'dist');
-  const bundle = join(folder, 'agent.mjs');
-  mkdirSync(folder, { recursive: true });
+  const directory = join(dirname(source), 'dist');
+  const bundle = join(directory, 'agent.mjs');
+  mkdirSync(directory, { recursive: true });
   try {
     bundlerOf(source).buildSync({
       entryPoints: [source],
@@ -43,7 +43,7 @@ export function buildAgent(entry: string, out: string | undefined): string {
     const read = parseAgentMetadata(metadata);
     if (!read.ok)
       throw new HoldfastError('USAGE', { problem: `its meta-data is not valid: ${read.problem}` });
-    const file = resolve(out ?? join(folder, read.metadata.name));
+    const file = resolve(out ?? join(directory, read.metadata.name));
     mkdirSync(dirname(file), { recursive: true });
     writeFileSync(file, programText(metadata, readFileSync(bundle, 'utf8')));
     chmodSync(file, 0o755);

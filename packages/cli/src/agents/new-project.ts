@@ -58,12 +58,17 @@ function json(value: unknown): string {
 }
 
 /** Packs the SDK into the project directory and returns the name of the tarball. */
-function packSdk(sdk: string, folder: string): string {
+function packSdk(sdk: string, directory: string): string {
   if (!existsSync(join(sdk, 'package.json')))
     throw new HoldfastError('USAGE', { problem: `this installation of Holdfast has no SDK in ${sdk}` });
   // A source checkout builds the SDK while packing. An installation has it prebuilt and lacks build tools.
   const isBuilt = !existsSync(join(sdk, 'src'));
-  const flags = ['--pack-destination', folder, '--loglevel=error', ...(isBuilt ? ['--ignore-scripts'] : [])];
+  const flags = [
+    '--pack-destination',
+    directory,
+    '--loglevel=error',
+    ...(isBuilt ? ['--ignore-scripts'] : []),
+  ];
   try {
     execFileSync('npm', ['pack', sdk, ...flags], { stdio: ['ignore', 'ignore', 'inherit'] });
   } catch (error) {
@@ -72,7 +77,7 @@ function packSdk(sdk: string, folder: string): string {
       problem: isMissing ? 'npm is missing here' : 'npm could not pack the SDK',
     });
   }
-  return readdirSync(folder).find((name) => name.endsWith('.tgz'))!;
+  return readdirSync(directory).find((name) => name.endsWith('.tgz'))!;
 }
 
 const SDK = "'@holdfast/agent-sdk'";

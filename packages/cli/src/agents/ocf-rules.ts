@@ -19,15 +19,15 @@ const INTERVAL_MS = 10_000;
  * Tests an agent against the OCF resource agent API by taking its resource through a full lifecycle on this host, in
  * the same order as ocf-tester. Leaves the resource stopped.
  */
-export class OcfRules {
+export class OcfTester {
   readonly #agent: AgentProgram;
-  readonly #tell: (result: RuleResult) => void;
+  readonly #onResult: (result: RuleResult) => void;
   #metadata: AgentMetadata | undefined;
   #interrupted = false;
 
-  constructor(agent: AgentProgram, tell: (result: RuleResult) => void) {
+  constructor(agent: AgentProgram, onResult: (result: RuleResult) => void) {
     this.#agent = agent;
-    this.#tell = tell;
+    this.#onResult = onResult;
   }
 
   /** Aborts the test after the current action. The resource is still stopped afterwards. */
@@ -52,7 +52,7 @@ export class OcfRules {
     if (before.code === OCF.ok || before.code === OCF.promoted)
       throw new HoldfastError('AGENT_RUNS', { agent: this.#agent.file });
     try {
-      await this.#checkLife();
+      await this.#checkLifecycle();
     } finally {
       await this.#call('stop');
     }
@@ -60,7 +60,7 @@ export class OcfRules {
 
   #checkFile(): boolean {
     const problem = this.#agent.fileProblem();
-    this.#told('it is an executable file', problem);
+    this.#report('it is an executable file', problem);
     return problem === undefined;
   }
 
@@ -68,26 +68,27 @@ export class OcfRules {
     // Resource managers request metadata before anything is configured, so no parameters are passed.
     const call = await this.#agent.call('meta-data', { parameters: {} });
     const read = parseAgentMetadata(call.output);
-    const problem = call.code === OCF.ok ? (read.ok ? undefined : read.problem) : endingOf(call, [OCF.ok]);
-    this.#told('its meta-data can be read, without parameters', problem);
+    const problem =
+      call.code === OCF.ok ? (read.ok ? undefined : read.problem) : unexpectedExit(call, [OCF.ok]);
+    this.#report('its meta-data can be read, without parameters', problem);
     if (problem !== undefined || !read.ok) return false;
     const { metadata } = read;
     this.#metadata = metadata;
     const names = metadata.actions.map(({ name }) => name);
     const lacking = REQUIRED_ACTIONS.filter((name) => !names.includes(name));
-    this.#told(
+    this.#report(
       'it describes every action that a cluster needs',
       lacking.length > 0 ? `${lacking} missing` : undefined,
     );
     const untimed = metadata.actions.filter(({ timeoutMs }) => timeoutMs === undefined);
-    this.#told(
+    this.#report(
       'it advises a timeout for each action',
       untimed.length > 0 ? `none for ${untimed.map(({ name }) => name)}` : undefined,
     );
-    const mute = metadata.parameters.filter(({ shortText, longText }) => !shortText && !longText);
-    this.#told(
+    const undocumented = metadata.parameters.filter(({ shortText, longText }) => !shortText && !longText);
+    this.#report(
       'it describes each parameter',
-      mute.length > 0 ? `no text for ${mute.map(({ name }) => name)}` : undefined,
+      undocumented.length > 0 ? `no text for ${undocumented.map(({ name }) => name)}` : undefined,
     );
     return true;
   }
@@ -109,10 +110,10 @@ export class OcfRules {
     const allowed = [OCF.notConfigured, OCF.invalidParameter];
     const rule = 'a start without its required parameters is refused as not configured';
     const call = await this.#agent.call('start', { parameters: {}, timeoutMs: this.#timeoutOf('start') });
-    this.#told(rule, endingOf(call, allowed));
+    this.#report(rule, unexpectedExit(call, allowed));
   }
 
-  async #checkLife(): Promise<void> {
+  async #checkLifecycle(): Promise<void> {
     const { ok, notRunning, promoted, unimplemented } = OCF;
     const stopped = 'a resource that is stopped is not running';
     await this.#expect('a stop of what is stopped is done', 'stop', [ok]);
@@ -152,24 +153,24 @@ export class OcfRules {
 
   async #expect(rule: string, action: string, allowed: readonly number[], intervalMs = 0): Promise<boolean> {
     if (this.#interrupted) throw new HoldfastError('USAGE', { problem: 'the test was interrupted' });
-    const problem = endingOf(await this.#call(action, intervalMs), allowed);
-    this.#told(rule, problem && `${action} ${problem}`);
+    const problem = unexpectedExit(await this.#call(action, intervalMs), allowed);
+    this.#report(rule, problem && `${action} ${problem}`);
     return problem === undefined;
   }
 
-  #told(rule: string, problem: string | undefined): void {
-    this.#tell({ rule, ...(problem === undefined ? {} : { problem }) });
+  #report(rule: string, problem: string | undefined): void {
+    this.#onResult({ rule, ...(problem === undefined ? {} : { problem }) });
   }
 }
 
 /** Describes an unexpected result of an action. Returns undefined if the exit code is allowed. */
-function endingOf(call: AgentCall, allowed: readonly number[]): string | undefined {
+function unexpectedExit(call: AgentCall, allowed: readonly number[]): string | undefined {
   const { code, timedOut, tookMs } = call;
   if (code !== undefined && allowed.includes(code)) return undefined;
   const wanted = allowed.map((each) => `${each} (${ocfCodeText(each)})`).join(' or ');
   const reason = reasonOf(call);
-  const said = reason === undefined ? '' : `: ${reason}`;
-  if (timedOut) return `did not end within ${tookMs} ms${said}`;
-  if (code === undefined) return `was ended by a signal${said}`;
-  return `ended with ${code} (${ocfCodeText(code) ?? 'no code of OCF'}), not ${wanted}${said}`;
+  const detail = reason === undefined ? '' : `: ${reason}`;
+  if (timedOut) return `did not end within ${tookMs} ms${detail}`;
+  if (code === undefined) return `was ended by a signal${detail}`;
+  return `ended with ${code} (${ocfCodeText(code) ?? 'no code of OCF'}), not ${wanted}${detail}`;
 }

@@ -18,7 +18,7 @@ export interface CheckInput {
 }
 
 /** Maximum clock skew. Above it, logs cannot be correlated and time-based rules apply at different times. */
-const CLOCK_MS = 1000;
+const MAX_CLOCK_SKEW_MS = 1000;
 
 /** Checks the cluster's infrastructure, as opposed to its resources. Has no side effects. */
 export function checkCluster(input: CheckInput): Finding[] {
@@ -38,7 +38,7 @@ export function checkCluster(input: CheckInput): Finding[] {
 function checkMembers({ status, machines }: CheckInput): Finding[] {
   const { nodes, votes, quorate } = status;
   const subject = 'members';
-  const away = nodes
+  const notOnline = nodes
     .filter(({ state }) => state !== 'online')
     .map(
       ({ name, state }): Finding => ({
@@ -62,9 +62,9 @@ function checkMembers({ status, machines }: CheckInput): Finding[] {
     );
   if (!quorate) {
     const text = `there is no quorum: ${votes.present} of ${votes.total} votes are present, ${votes.needed} needed`;
-    return [{ level: 'problem', subject, text, action: 'start the other members' }, ...away, ...unheard];
+    return [{ level: 'problem', subject, text, action: 'start the other members' }, ...notOnline, ...unheard];
   }
-  if (away.length > 0) return [...away, ...unheard];
+  if (notOnline.length > 0) return [...notOnline, ...unheard];
   const text = `${listOf(nodes.map(({ name }) => name).sort())}: all online, with ${votes.total} vote${votes.total === 1 ? '' : 's'}`;
   return [{ level: 'good', subject, text }, ...unheard];
 }
@@ -73,21 +73,21 @@ function checkLinks({ status, machines }: CheckInput): Finding[] {
   const subject = 'links';
   const others = status.nodes.filter(({ state, links }) => state === 'online' && links.length > 0);
   // Link states are from the viewpoint of one node, usually the leader, whichever node served the request.
-  const listener = status.nodes.find(({ state, links }) => state === 'online' && links.length === 0)?.name;
-  const silent = new Map<number, string[]>();
+  const observer = status.nodes.find(({ state, links }) => state === 'online' && links.length === 0)?.name;
+  const downByLink = new Map<number, string[]>();
   for (const { name, links } of others)
-    for (const { link, up } of links) if (!up) silent.set(link, [...(silent.get(link) ?? []), name]);
-  const deaf = [...silent].flatMap(([link, names]): Finding[] => {
+    for (const { link, up } of links) if (!up) downByLink.set(link, [...(downByLink.get(link) ?? []), name]);
+  const linkProblems = [...downByLink].flatMap(([link, names]): Finding[] => {
     // If this link is down to every peer, the fault is in the observing node's own connection.
-    const isOwn = listener !== undefined && names.length > 1 && names.length === others.length;
+    const isOwn = observer !== undefined && names.length > 1 && names.length === others.length;
     const texts = isOwn
-      ? [`${listener} hears nobody on link ${link}`]
+      ? [`${observer} hears nobody on link ${link}`]
       : names.map((name) => `nothing comes from ${name} on link ${link}`);
-    const where = isOwn ? 'everywhere' : `there and on ${listener ?? 'the leader'}`;
+    const where = isOwn ? 'everywhere' : `there and on ${observer ?? 'the leader'}`;
     const action = `check its cable and address, and that TCP port 7420 is open ${where}${firewallAdvice(machines.machines)}`;
     return texts.map((text) => ({ level: 'problem', subject, text, action }));
   });
-  if (deaf.length > 0) return deaf;
+  if (linkProblems.length > 0) return linkProblems;
   const least = Math.min(...others.map(({ links }) => links.length));
   if (others.length === 0) return [];
   if (least > 1) return [{ level: 'good', subject, text: `${least} to every member, all in use` }];
@@ -99,12 +99,12 @@ function checkLinks({ status, machines }: CheckInput): Finding[] {
 }
 
 function firewallAdvice(machines: readonly MachineReport[]): string {
-  const orders = {
+  const commands = {
     firewalld: 'firewall-cmd --permanent --add-service=holdfast && firewall-cmd --reload',
     ufw: 'ufw allow 7420/tcp',
   };
   const found = machines.flatMap(({ node, firewall }) =>
-    firewall ? [`on ${node}: ${orders[firewall]}`] : [],
+    firewall ? [`on ${node}: ${commands[firewall]}`] : [],
   );
   return found.length === 0 ? '' : ` (${found.join('; ')})`;
 }
@@ -128,22 +128,22 @@ function checkVersions({ machines: { machines, unheard } }: CheckInput): Finding
 function checkClocks({ machines: { machines, unheard } }: CheckInput): Finding[] {
   const subject = 'clocks';
   const wrong = machines.filter(
-    ({ clockAheadMs, clockErrorMs }) => Math.abs(clockAheadMs) - clockErrorMs > CLOCK_MS,
+    ({ clockAheadMs, clockErrorMs }) => Math.abs(clockAheadMs) - clockErrorMs > MAX_CLOCK_SKEW_MS,
   );
   if (wrong.length === 0 && machines.length < 2) return [];
   if (wrong.length === 0) {
     const unsure = machines.filter(
-      ({ clockAheadMs, clockErrorMs }) => Math.abs(clockAheadMs) + clockErrorMs > CLOCK_MS,
+      ({ clockAheadMs, clockErrorMs }) => Math.abs(clockAheadMs) + clockErrorMs > MAX_CLOCK_SKEW_MS,
     );
     if (unsure.length === 0) return [good(subject, 'within a second of each other', unheard)];
     const text = `${listOf(unsure.map(({ node }) => node))} answered too slowly to compare`;
     return [{ level: 'advice', subject, text, action: 'repeat this command when there is less to do' }];
   }
-  const asked = machines.find(({ clockErrorMs }) => clockErrorMs === 0)?.node ?? 'this machine';
+  const localNode = machines.find(({ clockErrorMs }) => clockErrorMs === 0)?.node ?? 'this machine';
   return wrong.map(({ node, clockAheadMs }) => ({
     level: 'problem',
     subject,
-    text: `${node} is ${secondsOf(clockAheadMs)} ${clockAheadMs > 0 ? 'ahead of' : 'behind'} ${asked}`,
+    text: `${node} is ${secondsOf(clockAheadMs)} ${clockAheadMs > 0 ? 'ahead of' : 'behind'} ${localNode}`,
     action: 'run chrony or systemd-timesyncd on every machine',
   }));
 }
@@ -151,9 +151,9 @@ function checkClocks({ machines: { machines, unheard } }: CheckInput): Finding[]
 /** Reports differing timing settings. A node with a longer timeout may act after the others consider it lost. */
 function checkTiming({ machines: { machines } }: CheckInput): Finding[] {
   return (['detectionTimeoutMs', 'heartbeatIntervalMs'] as const).flatMap((name): Finding[] => {
-    const told = machines.flatMap(({ node, timing }) => (timing ? [{ node, ms: timing[name] }] : []));
-    if (new Set(told.map(({ ms }) => ms)).size < 2) return [];
-    const text = `${name} is not the same everywhere: ${told.map(({ node, ms }) => `${ms} on ${node}`).join(', ')}`;
+    const reported = machines.flatMap(({ node, timing }) => (timing ? [{ node, ms: timing[name] }] : []));
+    if (new Set(reported.map(({ ms }) => ms)).size < 2) return [];
+    const text = `${name} is not the same everywhere: ${reported.map(({ node, ms }) => `${ms} on ${node}`).join(', ')}`;
     const action =
       'write one value into /etc/holdfast/holdfast.json on every machine, and restart their daemons';
     return [{ level: 'problem', subject: 'timing', text, action }];
@@ -184,7 +184,7 @@ function checkFencing({ status }: CheckInput): Finding[] {
   const subject = 'fencing';
   const { configured, unsafe } = status.fencing;
   const devices = status.resources.filter(({ agent }) => agent.startsWith('stonith:'));
-  if (!configured && !unsafe && isEndedByWatchdogs(status)) {
+  if (!configured && !unsafe && hasWatchdogFencing(status)) {
     const text =
       'none, and every machine has an armed watchdog: what a lost one ran starts elsewhere after its time';
     return [{ level: 'good', subject, text }];
@@ -223,10 +223,10 @@ function checkFencing({ status }: CheckInput): Finding[] {
 }
 
 /** Returns true if the forecast can confirm the loss of every node. Without fencing, that requires watchdogs. */
-function isEndedByWatchdogs({ forecast = [], nodes }: StatusReport): boolean {
+function hasWatchdogFencing({ forecast = [], nodes }: StatusReport): boolean {
   const hosts = new Set(nodes.filter(({ witness }) => !witness).map(({ name }) => name));
-  const ends = forecast.filter(({ member }) => hosts.has(member));
-  return ends.length > 1 && ends.every(({ proof }) => proof);
+  const losses = forecast.filter(({ member }) => hosts.has(member));
+  return losses.length > 1 && losses.every(({ proof }) => proof);
 }
 
 /** Assesses a node by its last fencing, since only that shows that fencing works, or by a lack of devices. */

@@ -3,17 +3,17 @@ import type { ControlClient, StatusReport } from '@holdfast/client';
 import { HoldfastError } from '@holdfast/model';
 
 /** Timeout of the fencing request, longer than the daemon's own. After it, the status gives the outcome. */
-const ANSWER_MS = 150_000;
+const REQUEST_TIMEOUT_MS = 150_000;
 const STATUS_MS = 2_000;
-const LOOK_MS = 500;
+const POLL_MS = 500;
 /** Delay before the first progress message, and the interval between later ones. */
-const TELL_MS = { first: 3_000, next: 10_000 } as const;
+const PROGRESS_MS = { first: 3_000, next: 10_000 } as const;
 /** How long the cluster may be without a leader before the wait for the outcome is abandoned. */
 const LEADERLESS_MS = 120_000;
 /** Time that a newly elected leader needs to learn about fence agents that are still running. */
 const NEW_LEADER_MS = 10_000;
 /** How long to wait for the queried node to learn which device did the fencing. */
-const TOLD_MS = 2_000;
+const DEVICE_NAME_WAIT_MS = 2_000;
 /** Error codes after which it is unknown whether the node was fenced. */
 const UNCERTAIN: ReadonlySet<string> = new Set(['TIMEOUT', 'NOT_CONNECTED']);
 
@@ -24,13 +24,13 @@ export interface FencingRequest {
 
 export interface FollowOptions {
   /** Receives periodic progress messages. */
-  readonly say: (line: string) => void;
+  readonly log: (line: string) => void;
   /** @default no limit while the fencing is in progress */
   readonly timeoutMs?: number;
 }
 
 /** A confirmed fencing. */
-export interface ProvenFencing {
+export interface ConfirmedFencing {
   /** The fence device that was used; null if unknown. */
   readonly device: string | null;
   readonly tookMs: number;
@@ -44,39 +44,39 @@ export interface ProvenFencing {
 export async function followFencing(
   client: ControlClient,
   request: FencingRequest,
-  { say, timeoutMs }: FollowOptions,
-): Promise<ProvenFencing> {
+  { log, timeoutMs }: FollowOptions,
+): Promise<ConfirmedFencing> {
   const { node } = request;
-  const story = new FencingStory(node, await client.status());
+  const tracker = new FencingTracker(node, await client.status());
   const end = new AbortController();
-  const asked = client.fence(request, { timeoutMs: ANSWER_MS, signal: end.signal }).then(
+  const pendingResponse = client.fence(request, { timeoutMs: REQUEST_TIMEOUT_MS, signal: end.signal }).then(
     () => 'proven' as const,
     (error: unknown) => error,
   );
-  let answer: unknown;
+  let response: unknown;
   let provenMs: number | undefined;
-  let toldMs = TELL_MS.first - TELL_MS.next;
+  let lastProgressMs = PROGRESS_MS.first - PROGRESS_MS.next;
   try {
     for (;;) {
-      answer ??= await Promise.race([asked, setTimeout(LOOK_MS)]);
-      const isLost = answer instanceof HoldfastError && UNCERTAIN.has(answer.code);
-      if (answer !== undefined && answer !== 'proven' && !isLost) throw answer;
-      story.see(await client.status({ timeoutMs: STATUS_MS }).catch(() => undefined));
-      const { device, tookMs } = story;
-      if (answer === 'proven') provenMs ??= tookMs;
+      response ??= await Promise.race([pendingResponse, setTimeout(POLL_MS)]);
+      const isLost = response instanceof HoldfastError && UNCERTAIN.has(response.code);
+      if (response !== undefined && response !== 'proven' && !isLost) throw response;
+      tracker.observe(await client.status({ timeoutMs: STATUS_MS }).catch(() => undefined));
+      const { device, tookMs } = tracker;
+      if (response === 'proven') provenMs ??= tookMs;
       // The status names the device shortly after the confirmation is committed to the log.
-      if (provenMs !== undefined && (device !== null || tookMs > provenMs + TOLD_MS))
+      if (provenMs !== undefined && (device !== null || tookMs > provenMs + DEVICE_NAME_WAIT_MS))
         return { device, tookMs: provenMs };
-      if (provenMs === undefined && story.end(isLost) === 'proven') return { device, tookMs };
+      if (provenMs === undefined && tracker.end(isLost) === 'proven') return { device, tookMs };
       if (tookMs > (timeoutMs ?? Number.POSITIVE_INFINITY)) {
         const operation = `the fencing of ${node}`;
         throw new HoldfastError('TIMEOUT', { operation, timeoutMs: tookMs, problem: 'it goes on' });
       }
-      if (provenMs === undefined && tookMs - toldMs >= TELL_MS.next) {
-        toldMs = tookMs;
-        say(`fencing ${node} for ${Math.round(tookMs / 1000)} s; ${story.now}`);
+      if (provenMs === undefined && tookMs - lastProgressMs >= PROGRESS_MS.next) {
+        lastProgressMs = tookMs;
+        log(`fencing ${node} for ${Math.round(tookMs / 1000)} s; ${tracker.leaderSummary}`);
       }
-      if (answer !== undefined) await setTimeout(LOOK_MS);
+      if (response !== undefined) await setTimeout(POLL_MS);
     }
   } finally {
     end.abort();
@@ -84,15 +84,15 @@ export async function followFencing(
 }
 
 /** Tracks the fencing of a node through successive status reports. */
-class FencingStory {
+class FencingTracker {
   readonly #node: string;
   readonly #before: StatusReport;
   readonly #known: ReadonlySet<string>;
-  readonly #beganMs = performance.now();
+  readonly #startMs = performance.now();
   #last: StatusReport | undefined;
   /** The last time at which the fencing was pending or its state was unknown. */
-  #busyMs = this.#beganMs;
-  #ledMs = this.#beganMs;
+  #busyMs = this.#startMs;
+  #lastQuorateMs = this.#startMs;
 
   constructor(node: string, before: StatusReport) {
     this.#node = node;
@@ -101,14 +101,14 @@ class FencingStory {
   }
 
   get tookMs(): number {
-    return Math.round(performance.now() - this.#beganMs);
+    return Math.round(performance.now() - this.#startMs);
   }
 
   get device(): string | null {
     return this.#result?.device ?? null;
   }
 
-  get now(): string {
+  get leaderSummary(): string {
     if (!this.#last) return 'the daemon does not answer';
     return this.#last.quorate ? `${this.#last.leader} leads` : 'nobody leads at the moment';
   }
@@ -118,10 +118,10 @@ class FencingStory {
     return history.find((each) => each.target === this.#node && !this.#known.has(keyOf(each)));
   }
 
-  see(status: StatusReport | undefined): void {
+  observe(status: StatusReport | undefined): void {
     this.#last = status;
     const nowMs = performance.now();
-    if (status?.quorate) this.#ledMs = nowMs;
+    if (status?.quorate) this.#lastQuorateMs = nowMs;
     const isBusy = status?.fencing.pending.some(({ target }) => target === this.#node) ?? true;
     if (isBusy || !status?.quorate) this.#busyMs = nowMs;
   }
@@ -133,7 +133,7 @@ class FencingStory {
   end(isLost: boolean): 'proven' | undefined {
     const node = this.#node;
     const nowMs = performance.now();
-    if (nowMs - this.#ledMs > LEADERLESS_MS) {
+    if (nowMs - this.#lastQuorateMs > LEADERLESS_MS) {
       const problem = 'nobody leads who could tell how it went';
       const operation = `the fencing of ${node}`;
       throw new HoldfastError('TIMEOUT', { operation, timeoutMs: this.tookMs, problem });

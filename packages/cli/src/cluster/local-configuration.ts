@@ -9,7 +9,7 @@ import { HoldfastError, isMemberName } from '@holdfast/model';
 export const LOCAL_CONFIGURATION = '/etc/holdfast/holdfast.json';
 
 /** Node-local settings. A setting that is omitted keeps its value from the file. */
-export interface LocalFacts {
+export interface LocalNodeSettings {
   /** Name of this node. */
   readonly name?: string | undefined;
   /** This node's address on each link, in link order: `IP` or `IP:PORT`. */
@@ -27,10 +27,10 @@ export function isConfigured(): boolean {
  * Merges the given settings into the local configuration file.
  * @throws HoldfastError USAGE for values that the daemon would reject, FILE_UNREADABLE, FILE_UNWRITABLE
  */
-export function writeLocalConfiguration({ name, addresses, timing }: LocalFacts): void {
+export function writeLocalConfiguration({ name, addresses, timing }: LocalNodeSettings): void {
   if (name !== undefined && !isMemberName(name))
     refuse(`"${name}" is no name: 1 to 63 letters, digits, dots, dashes or underscores`);
-  for (const address of addresses ?? []) demandOwn(address);
+  for (const address of addresses ?? []) requireLocalAddress(address);
   const settings = {
     ...readSettings(),
     ...(name === undefined ? {} : { name }),
@@ -49,7 +49,7 @@ export function writeLocalConfiguration({ name, addresses, timing }: LocalFacts)
 }
 
 /** Returns the host name without its domain. @throws HoldfastError USAGE if it is empty or `localhost` */
-export function ownName(): string {
+export function shortHostname(): string {
   const [name = ''] = hostname().split('.');
   if (name !== '' && name !== 'localhost') return name;
   return refuse(`this machine has no name of its own ("${hostname()}"): use --node NAME`);
@@ -68,7 +68,7 @@ function readSettings(): object {
 }
 
 /** Checks that an address belongs to this host, so that the daemon can bind to it. @throws HoldfastError USAGE */
-export function demandOwn(text: string): void {
+export function requireLocalAddress(text: string): void {
   const host = isIP(text) ? text : text.replace(/:\d+$/, '').replace(/^\[|\]$/g, '');
   if (!isIP(host)) refuse(`"${text}" is no IP address`);
   const own = Object.values(networkInterfaces()).flatMap((addresses = []) =>

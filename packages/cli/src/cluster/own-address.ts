@@ -4,24 +4,24 @@ import { isIP } from 'node:net';
 import { networkInterfaces } from 'node:os';
 
 /** Matches the interfaces of local containers and virtual machines, which lead to no other host. */
-const INSIDE = /^(docker|br-|virbr|veth|cni|flannel|podman|lxc|lxd)/;
+const VIRTUAL_INTERFACE = /^(docker|br-|virbr|veth|cni|flannel|podman|lxc|lxd)/;
 
 /** An address at which other hosts may be able to reach this host. */
-export interface OwnAddress {
+export interface LocalAddress {
   readonly address: string;
   readonly interface: string;
 }
 
 /** Returns this host's addresses: those on the default route's interface first, and IPv4 before IPv6. */
-export function ownAddresses(): OwnAddress[] {
+export function localAddresses(): LocalAddress[] {
   const route = interfaceOfDefaultRoute();
   const found = Object.entries(networkInterfaces()).flatMap(([name, addresses = []]) =>
     addresses
       .filter(({ internal, address }) => !internal && !/^(fe80:|169\.254\.)/i.test(address))
       .map(({ address }) => ({ address, interface: name })),
   );
-  const rank = ({ address, interface: name }: OwnAddress): number =>
-    (name === route ? 0 : INSIDE.test(name) ? 4 : 2) + (isIP(address) === 4 ? 0 : 1);
+  const rank = ({ address, interface: name }: LocalAddress): number =>
+    (name === route ? 0 : VIRTUAL_INTERFACE.test(name) ? 4 : 2) + (isIP(address) === 4 ? 0 : 1);
   return found.sort((a, b) => rank(a) - rank(b));
 }
 

@@ -6,27 +6,27 @@ import { HoldfastError } from '@holdfast/model';
 import {
   isConfigured,
   LOCAL_CONFIGURATION,
-  type LocalFacts,
-  ownName,
+  type LocalNodeSettings,
+  shortHostname,
   writeLocalConfiguration,
 } from './local-configuration.ts';
 
 const UNIT = 'holdfastd.service';
 /** Timeout for the daemon to start. It reads its store first, which takes seconds on a slow disk. */
 const START_MS = 30_000;
-const LOOK_AGAIN_MS = 200;
+const POLL_MS = 200;
 /** The default port of a cluster link. */
 export const LINK_PORT = 7420;
 
 export interface PrepareOptions {
   readonly client: ControlClient;
   /** The node settings that the user specified. */
-  readonly given: LocalFacts;
+  readonly given: LocalNodeSettings;
   /** Detects this node's addresses if none are specified or configured. */
   readonly findAddresses: () => Promise<readonly string[]>;
   /** The timing settings of the cluster to join. Used only if the node has no configuration yet. */
-  readonly timing?: LocalFacts['timing'];
-  readonly say: (...lines: string[]) => void;
+  readonly timing?: LocalNodeSettings['timing'];
+  readonly log: (...lines: string[]) => void;
 }
 
 /**
@@ -35,8 +35,8 @@ export interface PrepareOptions {
  * @throws HoldfastError NOT_CONNECTED if the daemon fails to start or cannot be started from here
  */
 export async function prepareMachine(options: PrepareOptions): Promise<void> {
-  const { client, given, findAddresses, timing, say } = options;
-  const found = await askDaemon(client);
+  const { client, given, findAddresses, timing, log } = options;
+  const found = await queryDaemon(client);
   if ('state' in found && isSettled(found, given)) return;
   // A daemon on a non-default socket was started manually and has its configuration elsewhere.
   if (client.socketPath !== DEFAULT_SOCKET) {
@@ -44,30 +44,34 @@ export async function prepareMachine(options: PrepareOptions): Promise<void> {
     throw new HoldfastError('USAGE', { problem: '--node and --address are for the installed daemon' });
   }
   if (found instanceof HoldfastError && found.code !== 'NOT_CONNECTED') throw found;
-  if (process.getuid?.() !== 0) throw unstarted('only root can configure this machine and start its daemon');
+  if (process.getuid?.() !== 0)
+    throw notStartedError('only root can configure this machine and start its daemon');
   const isNew = !isConfigured();
   const isGiven = given.name !== undefined || given.addresses !== undefined;
   if (found instanceof HoldfastError && !isNew) {
     // A cluster member must keep its name and addresses, and only its daemon knows whether it is one.
     const report = await startDaemon(client);
-    if (report && isSettled(report, given)) return say(STARTED);
-    if (!isGiven) throw silent();
+    if (report && isSettled(report, given)) return log(STARTED);
+    if (!isGiven) throw noResponseError();
   }
-  const name = given.name ?? (isNew ? ownName() : undefined);
+  const name = given.name ?? (isNew ? shortHostname() : undefined);
   const addresses = given.addresses ?? (isNew ? await findAddresses() : undefined);
   writeLocalConfiguration({ name, addresses, timing: isNew ? timing : undefined });
   const facts = [name, addresses && `at ${addresses.join(' and ')}`].filter(Boolean).join(', ');
-  say(
+  log(
     `this machine is ${facts}; others: --node, and --address once for each network (${LOCAL_CONFIGURATION})`,
   );
-  if (!(await startDaemon(client))) throw silent();
-  say(STARTED);
+  if (!(await startDaemon(client))) throw noResponseError();
+  log(STARTED);
 }
 
 const STARTED = 'its daemon runs, now and whenever the machine boots';
 
 /** Returns true if the node is already a member, or is waiting to join with the given name and addresses. */
-export function isSettled({ state, ...report }: DaemonReport, { name, addresses }: LocalFacts): boolean {
+export function isSettled(
+  { state, ...report }: DaemonReport,
+  { name, addresses }: LocalNodeSettings,
+): boolean {
   if (state !== 'waiting') return true;
   const isSame = (address: string, at: number): boolean =>
     [address, `${address}:${LINK_PORT}`, `[${address}]:${LINK_PORT}`].includes(report.addresses[at] ?? '');
@@ -77,7 +81,7 @@ export function isSettled({ state, ...report }: DaemonReport, { name, addresses 
   );
 }
 
-async function askDaemon(client: ControlClient): Promise<DaemonReport | HoldfastError> {
+async function queryDaemon(client: ControlClient): Promise<DaemonReport | HoldfastError> {
   try {
     return await client.daemon();
   } catch (error) {
@@ -89,22 +93,22 @@ async function askDaemon(client: ControlClient): Promise<DaemonReport | Holdfast
 /** Restarts the daemon and waits for its first response. Returns undefined if there is none. */
 async function startDaemon(client: ControlClient): Promise<DaemonReport | undefined> {
   if (!existsSync('/run/systemd/system')) {
-    throw unstarted(
+    throw notStartedError(
       'no systemd runs here that could start it: start "holdfastd" as services are started here, then repeat this command',
     );
   }
-  for (const order of [
+  for (const systemctlArgs of [
     ['enable', UNIT],
     ['restart', UNIT],
   ]) {
-    const done = spawnSync('systemctl', ['--quiet', ...order], { encoding: 'utf8' });
-    if (done.status !== 0) throw unstarted((done.stderr || String(done.error)).trim());
+    const done = spawnSync('systemctl', ['--quiet', ...systemctlArgs], { encoding: 'utf8' });
+    if (done.status !== 0) throw notStartedError((done.stderr || String(done.error)).trim());
   }
   const untilMs = performance.now() + START_MS;
   while (performance.now() < untilMs && !hasFailed()) {
-    const found = await askDaemon(client);
+    const found = await queryDaemon(client);
     if ('state' in found) return found;
-    await sleep(LOOK_AGAIN_MS);
+    await sleep(POLL_MS);
   }
   return undefined;
 }
@@ -116,16 +120,16 @@ function hasFailed(): boolean {
 }
 
 /** Returns the daemon's last journal lines, which explain its exit. `-u` would return systemd's own lines. */
-function lastWords(): string {
-  const its = ['_SYSTEMD_UNIT=holdfastd.service', '-n', '3', '-o', 'cat'];
-  const { stdout } = spawnSync('journalctl', its, { encoding: 'utf8' });
+function lastJournalLines(): string {
+  const journalArgs = ['_SYSTEMD_UNIT=holdfastd.service', '-n', '3', '-o', 'cat'];
+  const { stdout } = spawnSync('journalctl', journalArgs, { encoding: 'utf8' });
   return (stdout ?? '').trim().replaceAll('\n', '; ') || 'see journalctl -u holdfastd';
 }
 
-function silent(): HoldfastError {
-  return unstarted(`it was started, and does not answer: ${lastWords()}`);
+function noResponseError(): HoldfastError {
+  return notStartedError(`it was started, and does not answer: ${lastJournalLines()}`);
 }
 
-function unstarted(problem: string): HoldfastError {
+function notStartedError(problem: string): HoldfastError {
   return new HoldfastError('NOT_CONNECTED', { socket: DEFAULT_SOCKET, problem });
 }

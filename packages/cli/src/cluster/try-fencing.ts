@@ -3,10 +3,10 @@ import type { ControlClient } from '@holdfast/client';
 import { followFencing } from './follow-fencing.ts';
 
 /** Timeout for a fenced node to rejoin. Booting can take minutes. */
-const BACK_MS = 900_000;
+const REJOIN_TIMEOUT_MS = 900_000;
 
 /** The result of a fencing test. */
-export interface FencingTrial {
+export interface FencingTestResult {
   readonly node: string;
   readonly device: string | null;
   /** Time until the device confirmed that the node was off or reset. */
@@ -19,28 +19,30 @@ export interface FencingTrial {
  * Reboots a node through fencing, and waits until the fencing is confirmed and the node has rejoined.
  * @throws HoldfastError FENCING_FAILED with the device's error; TIMEOUT if the node does not rejoin
  */
-export async function tryFencing(
+export async function testFencing(
   client: ControlClient,
   node: string,
-  say: (line: string) => void,
-): Promise<FencingTrial> {
-  const beganMs = performance.now();
-  const passed = (): number => Math.round(performance.now() - beganMs);
+  log: (line: string) => void,
+): Promise<FencingTestResult> {
+  const startMs = performance.now();
+  const elapsedMs = (): number => Math.round(performance.now() - startMs);
   const { nodes: before } = await client.status();
-  const life = before.find(({ name }) => name === node)?.incarnation ?? 0;
-  const { device } = await followFencing(client, { node, action: 'reboot' }, { say });
-  const fencedAfterMs = passed();
-  say(`${node} was reset after ${(fencedAfterMs / 1000).toFixed(1)} s; waiting until it is back`);
+  const oldIncarnation = before.find(({ name }) => name === node)?.incarnation ?? 0;
+  const { device } = await followFencing(client, { node, action: 'reboot' }, { log });
+  const fencedAfterMs = elapsedMs();
+  log(`${node} was reset after ${(fencedAfterMs / 1000).toFixed(1)} s; waiting until it is back`);
   await waitForStatus(
     client,
     // The fenced incarnation still appears online until the confirmation is committed.
     ({ nodes }) =>
-      nodes.some((each) => each.name === node && each.state === 'online' && each.incarnation > life),
+      nodes.some(
+        (each) => each.name === node && each.state === 'online' && each.incarnation > oldIncarnation,
+      ),
     {
-      timeoutMs: BACK_MS,
+      timeoutMs: REJOIN_TIMEOUT_MS,
       operation: `the return of ${node}`,
       problem: () => 'it has not booted, or its daemon does not start with it: systemctl enable holdfastd',
     },
   );
-  return { node, device, fencedAfterMs, backAfterMs: passed() };
+  return { node, device, fencedAfterMs, backAfterMs: elapsedMs() };
 }

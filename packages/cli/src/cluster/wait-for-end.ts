@@ -2,12 +2,12 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { ControlClient, StatusReport } from '@holdfast/client';
 import { HoldfastError } from '@holdfast/model';
 
-const LOOK_AGAIN_MS = 300;
+const POLL_MS = 300;
 /** A daemon that exits after this long without a leader gave up instead of being released. Milliseconds. */
 const CUT_OFF_MS = 10_000;
 
 /** The outcome of a cluster shutdown, as far as the local daemon could observe it before exiting. */
-export interface ClusterEnd {
+export interface ShutdownOutcome {
   /** Whether the local daemon has exited. */
   readonly ended: boolean;
   /** Present if the daemon exited while cut off from the cluster, so other nodes may still run services. */
@@ -21,34 +21,34 @@ export interface ClusterEnd {
  * Waits until the local daemon exits, which it does together with the other nodes. Logs the list of active resources
  * whenever it changes.
  */
-export async function waitForEnd(
+export async function waitForShutdown(
   client: Pick<ControlClient, 'status'>,
-  options: { readonly withinMs: number; readonly say: (line: string) => void },
-): Promise<ClusterEnd> {
+  options: { readonly withinMs: number; readonly log: (line: string) => void },
+): Promise<ShutdownOutcome> {
   const untilMs = performance.now() + options.withinMs;
-  let last: Omit<ClusterEnd, 'ended'> = { active: [], members: [] };
-  let told = '';
-  let ledAtMs = performance.now();
+  let last: Omit<ShutdownOutcome, 'ended'> = { active: [], members: [] };
+  let lastLogged = '';
+  let leaderSeenAtMs = performance.now();
   while (performance.now() < untilMs) {
     try {
       const status = await client.status();
-      last = whatIsLeft(status);
-      if (status.leader !== null) ledAtMs = performance.now();
+      last = stillActive(status);
+      if (status.leader !== null) leaderSeenAtMs = performance.now();
     } catch (error) {
       if (!(error instanceof HoldfastError)) throw error;
-      const isCutOff = performance.now() - ledAtMs > CUT_OFF_MS;
+      const isCutOff = performance.now() - leaderSeenAtMs > CUT_OFF_MS;
       if (error.code === 'NOT_CONNECTED')
         return { ended: true, ...(isCutOff ? { cutOff: true } : {}), ...last };
     }
     const text = last.active.join(', ');
-    if (text !== told && text !== '') options.say(`still active: ${text}`);
-    told = text;
-    await sleep(LOOK_AGAIN_MS);
+    if (text !== lastLogged && text !== '') options.log(`still active: ${text}`);
+    lastLogged = text;
+    await sleep(POLL_MS);
   }
   return { ended: false, ...last };
 }
 
-function whatIsLeft({ resources, nodes }: StatusReport): Omit<ClusterEnd, 'ended'> {
+function stillActive({ resources, nodes }: StatusReport): Omit<ShutdownOutcome, 'ended'> {
   return {
     active: resources.filter(({ role }) => role !== 'Stopped').map(({ id }) => id),
     members: nodes.filter(({ state }) => state === 'online').map(({ name }) => name),

@@ -9,7 +9,7 @@ interface AwaitStartOptions {
   readonly longestMs?: number;
 }
 
-const LOOK_AGAIN_MS = 50;
+const POLL_MS = 50;
 
 /**
  * Waits for the socket of an installed daemon that has just been started. `systemctl restart` returns before the socket
@@ -22,5 +22,5 @@ export function awaitStart(
   const untilMs = performance.now() + longestMs;
   const isStarting = (): boolean => !existsSync(socketPath) && existsSync(dirname(socketPath));
   while (isInstalled && isStarting() && performance.now() < untilMs)
-    Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, LOOK_AGAIN_MS);
+    Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, POLL_MS);
 }

@@ -4,7 +4,7 @@ import { readLeadingOptions } from '@holdfast/pacemaker-tools';
 /** Environment variable that selects a CIB file instead of the cluster, as it does for Pacemaker's tools. */
 const FILE_VARIABLE = 'CIB_file';
 /** Environment variable that selects a shadow CIB by name. It takes precedence over `CIB_file`. */
-const COPY_VARIABLE = 'CIB_shadow';
+const SHADOW_VARIABLE = 'CIB_shadow';
 
 /** The daemon socket or CIB file that a command operates on. */
 export interface Destination {
@@ -18,28 +18,28 @@ export interface Destination {
  */
 export function cibFileOf({ socket, file }: Destination): string | undefined {
   if (file !== undefined || socket !== undefined) return file;
-  const copy = process.env[COPY_VARIABLE];
-  return copy ? shadowFile(copy) : process.env[FILE_VARIABLE] || undefined;
+  const shadow = process.env[SHADOW_VARIABLE];
+  return shadow ? shadowFile(shadow) : process.env[FILE_VARIABLE] || undefined;
 }
 
 /** Makes all commands in this process operate on a CIB file, overriding the environment. */
 function chooseFile(file: string): void {
   process.env[FILE_VARIABLE] = file;
-  delete process.env[COPY_VARIABLE];
+  delete process.env[SHADOW_VARIABLE];
 }
 
 /** Makes all commands in this process operate on a shadow CIB. @throws HoldfastError USAGE for an invalid name */
-export function chooseCopy(name: string): void {
+export function chooseShadow(name: string): void {
   shadowFile(name);
-  process.env[COPY_VARIABLE] = name;
+  process.env[SHADOW_VARIABLE] = name;
 }
 
 /** Removes the shadow CIB name from the environment and returns it, for a session that switches CIBs itself. */
-export function takeCopy({ socket, file }: Destination): string | undefined {
+export function takeShadow({ socket, file }: Destination): string | undefined {
   if (file !== undefined || socket !== undefined) return undefined;
-  const copy = process.env[COPY_VARIABLE];
-  delete process.env[COPY_VARIABLE];
-  return copy || undefined;
+  const shadow = process.env[SHADOW_VARIABLE];
+  delete process.env[SHADOW_VARIABLE];
+  return shadow || undefined;
 }
 
 /** Applies a `--file FILE` that precedes the command name, and returns the remaining arguments. */

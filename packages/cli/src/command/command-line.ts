@@ -1,15 +1,15 @@
-import { isSecretName, shellWord } from '@holdfast/model';
+import { isSecretName, quoteForShell } from '@holdfast/model';
 
 const HIDDEN = '(hidden)';
 /** Longer arguments are masked because they may be join tokens. */
-const LONG_WORD_CHARS = 80;
+const MAX_ARGUMENT_CHARS = 80;
 
 /**
  * Formats a command line for the audit log, masking secret parameters and tokens. Arguments that contain whitespace are
  * quoted, so that the line can be run again.
  */
 export function commandLine(words: readonly string[]): string {
-  const told = words.map((word, at) => {
+  const masked = words.map((word, at) => {
     // Mask assignments such as `passwd=...` and `--set=passwd=...`.
     const names = word.split('=').slice(0, -1);
     const secret = names.findIndex((name) => !/\s/.test(name) && isSecretName(name.replace(/^-+/, '')));
@@ -17,14 +17,14 @@ export function commandLine(words: readonly string[]): string {
     // In `dashboard token create`, `token` is a command name, so the next argument is not a secret.
     const before = at === 2 && words[1] === 'token' ? '' : (words[at - 1] ?? '');
     if (!before.includes('=') && isSecretName(before.replace(/^-+/, ''))) return HIDDEN;
-    if (/\s/.test(word)) return shellWord(withoutValues(word));
-    return word.length > LONG_WORD_CHARS ? HIDDEN : withoutValues(word);
+    if (/\s/.test(word)) return quoteForShell(maskSecrets(word));
+    return word.length > MAX_ARGUMENT_CHARS ? HIDDEN : maskSecrets(word);
   });
-  return ['holdfast', ...told].join(' ');
+  return ['holdfast', ...masked].join(' ');
 }
 
 /** Masks the secret values inside one argument, which may contain a whole statement or XML. */
-function withoutValues(text: string): string {
+function maskSecrets(text: string): string {
   return text
     .replace(/([\w.-]+)=("[^"]*"|'[^']*'|[^\s"'<>]+)/g, (whole, name: string) =>
       isSecretName(name) ? `${name}=${HIDDEN}` : whole,

@@ -4,12 +4,13 @@ import { cibFileOf, type Destination } from './chosen-file.ts';
 import { resolveSocket } from './socket-path.ts';
 
 /** Creates a client for the given daemon or CIB file, or for this process's default. */
-export function connectHere(
+export function createClient(
   to: Destination = {},
   options: Pick<ControlClientOptions, 'timeoutMs' | 'origin'> = {},
 ): ControlClient {
   const file = cibFileOf(to);
-  if (file !== undefined) return new ControlClient({ ...options, socketPath: file, answer: answerOf(file) });
+  if (file !== undefined)
+    return new ControlClient({ ...options, socketPath: file, answer: fileRequestHandler(file) });
   return connectDaemon(to.socket, options);
 }
 
@@ -26,7 +27,7 @@ export function connectDaemon(
 }
 
 /** Returns a request handler backed by a CIB file. The code that parses files is loaded on demand. */
-function answerOf(file: string): NonNullable<ControlClientOptions['answer']> {
+function fileRequestHandler(file: string): NonNullable<ControlClientOptions['answer']> {
   return async (route, body) => {
     const { answerFromFile } = await import('@holdfast/admin/answer-from-file');
     return answerFromFile(file, route, body);

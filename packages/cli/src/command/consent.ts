@@ -1,13 +1,13 @@
 import { createInterface } from 'node:readline/promises';
 import { HoldfastError } from '@holdfast/model';
-import type { Plan, PlanStep } from '@holdfast/simulate';
+import type { PreviewStep, TransitionPreview } from '@holdfast/simulate';
 
 export interface ConsentOptions {
   /** Whether `--ask` was given, which enables the check even without a terminal. */
   readonly ask: boolean;
   readonly yes: boolean;
   /** Returns true for steps that are the command's purpose and need no interactive confirmation. @default none */
-  readonly isIntended?: (step: PlanStep) => boolean;
+  readonly isIntended?: (step: PreviewStep) => boolean;
   /** Prompts the user. @default `confirm` */
   readonly confirm?: (question: string) => Promise<boolean>;
 }
@@ -36,19 +36,19 @@ export function consentFor({
   ask,
   yes,
   isIntended = () => false,
-  confirm: put = confirm,
-}: ConsentOptions): ((plan: Plan | undefined) => Promise<void>) | undefined {
+  confirm: prompt = confirm,
+}: ConsentOptions): ((plan: TransitionPreview | undefined) => Promise<void>) | undefined {
   if (yes || (!ask && !isTerminal())) return undefined;
   return async (plan) => {
     if (plan === undefined && !ask) return;
     const hurts = plan?.steps.filter((step) => step.hurts && (ask || !isIntended(step))) ?? [];
     if (plan !== undefined && hurts.length === 0) return;
-    const { planLines } = await import('@holdfast/simulate');
+    const { previewLines: planLines } = await import('@holdfast/simulate');
     // If a node will be fenced, also show the steps that only move its services.
     const isFencing = hurts.some(({ kind }) => kind === 'fence');
     const lines = plan ? planLines({ steps: hurts }) : ['the cluster cannot tell what would happen'];
     const shown = plan && isFencing ? planLines(plan) : lines;
-    if (!isTerminal() || !(await put(`${shown.join('\n')}\nGo on?`)))
+    if (!isTerminal() || !(await prompt(`${shown.join('\n')}\nGo on?`)))
       throw new HoldfastError('NOT_CONFIRMED', { problem: lines.join('; ') });
   };
 }

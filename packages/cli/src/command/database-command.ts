@@ -1,4 +1,4 @@
-import { DatabaseProcedure, readCluster, readDatabases, refuseStranger, reportsOf } from '@holdfast/admin';
+import { DatabaseProcedure, readCluster, readDatabases, reportsOf, requireKnownNode } from '@holdfast/admin';
 import { HoldfastError } from '@holdfast/model';
 import { Args, Flags } from '@oclif/core';
 import { type ConnectionFlags, HoldfastCommand } from './holdfast-command.ts';
@@ -36,7 +36,7 @@ export abstract class DatabaseCommand extends HoldfastCommand {
     if (path !== undefined) throw new HoldfastError('NEEDS_CLUSTER', { problem: name, path });
     const client = this.client(flags);
     const { information, status } = await readCluster(client);
-    if (node !== undefined) refuseStranger(status, node);
+    if (node !== undefined) requireKnownNode(status, node);
     const cloneOf = (primitive: string) => reportsOf(status, primitive)[0]?.parents[0] ?? primitive;
     const named = readDatabases(information, Date.now()).filter(
       (each) => id === undefined || id === each.id || id === cloneOf(each.id),
@@ -57,7 +57,7 @@ export abstract class DatabaseCommand extends HoldfastCommand {
       id: database.id,
       clone: cloneOf(database.id),
       waitMs: flags.wait * 1000,
-      say: (line) => this.say(line),
+      log: (line) => this.printLines(line),
     });
     const signal = await orInterrupted(() => work(procedure)).finally(() => procedure.close());
     if (signal === undefined) return;

@@ -1,30 +1,30 @@
 import { type CommitOptions, type EditResult, editConfiguration } from '@holdfast/admin';
 import type { ConfigurationDraft } from '@holdfast/formats';
 import type { RevisionedConfiguration } from '@holdfast/model';
-import type { PlanStep } from '@holdfast/simulate';
+import type { PreviewStep } from '@holdfast/simulate';
 import { Flags } from '@oclif/core';
 import { consentFor } from './consent.ts';
-import { type PlanFlags, PlannedCommand } from './planned-command.ts';
+import { PreviewableCommand, type PreviewFlags } from './planned-command.ts';
 
 /** Flags shared by all commands that change the configuration. */
-export interface ChangeFlags extends PlanFlags {
+export interface ChangeFlags extends PreviewFlags {
   readonly force: boolean;
 }
 
 /** Command-specific details of a configuration change. */
-export interface ChangeWords {
+export interface ChangeDetails {
   /** Message printed once the change is applied. */
   readonly done: string;
   /** The configuration that the user saw and based the edit on. */
   readonly base?: RevisionedConfiguration;
   /** Returns true for steps that are the command's purpose and need no interactive confirmation. */
-  readonly isIntended?: (step: PlanStep) => boolean;
+  readonly isIntended?: (step: PreviewStep) => boolean;
 }
 
 /** A command that changes the configuration in one transaction. */
-export abstract class EditCommand extends PlannedCommand {
+export abstract class EditCommand extends PreviewableCommand {
   static override baseFlags = {
-    ...PlannedCommand.baseFlags,
+    ...PreviewableCommand.baseFlags,
     force: Flags.boolean({
       description: 'apply it although agents say that it cannot work; each point is told',
       default: false,
@@ -36,29 +36,29 @@ export abstract class EditCommand extends PlannedCommand {
   protected async change(
     flags: ChangeFlags,
     edit: (draft: ConfigurationDraft) => void,
-    words: string | ChangeWords,
+    details: string | ChangeDetails,
   ): Promise<EditResult> {
-    const { done, base, isIntended } = typeof words === 'string' ? { done: words } : words;
+    const { done, base, isIntended } = typeof details === 'string' ? { done: details } : details;
     const result = await editConfiguration(this.client(flags), edit, {
       ...this.commitOptions(flags, isIntended),
       ...(base ? { base } : {}),
     });
-    for (const note of result.notes) this.say(`note: ${note}`);
+    for (const note of result.notes) this.printLines(`note: ${note}`);
     for (const warning of result.warnings) this.logToStderr(`warning: ${warning}`);
-    if (!result.changed) this.say('nothing to change');
-    else if (result.applied) this.say(done);
+    if (!result.changed) this.printLines('nothing to change');
+    else if (result.applied) this.printLines(done);
     else {
-      this.say('the change is valid; nothing was applied');
-      this.sayPlan(result.plan);
+      this.printLines('the change is valid; nothing was applied');
+      this.printPreview(result.plan);
     }
     return result;
   }
 
-  protected commitOptions(flags: ChangeFlags, isIntended?: (step: PlanStep) => boolean): CommitOptions {
+  protected commitOptions(flags: ChangeFlags, isIntended?: (step: PreviewStep) => boolean): CommitOptions {
     // Editing a CIB file stops no resources, so it needs no confirmation.
     if (this.fileOf(flags)) return { dryRun: flags['dry-run'], force: flags.force };
     const consent = consentFor({ ...flags, ...(isIntended ? { isIntended } : {}) });
-    const tell = (sentence: string): void => this.logToStderr(`warning: ${sentence}`);
-    return { dryRun: flags['dry-run'], force: flags.force, tell, ...(consent ? { consent } : {}) };
+    const warn = (message: string): void => this.logToStderr(`warning: ${message}`);
+    return { dryRun: flags['dry-run'], force: flags.force, warn, ...(consent ? { consent } : {}) };
   }
 }

@@ -1,4 +1,4 @@
-import { type HoldfastError, visibleText } from '@holdfast/model';
+import { escapeControlCharacters, type HoldfastError } from '@holdfast/model';
 
 /**
  * Formats an error for the user: the message, the offending source line with a caret, the cause, and the suggested
@@ -17,7 +17,7 @@ export function explainError(error: HoldfastError, text?: string): string[] {
   const { meant } = error.details;
   if (meant !== undefined) lines.push(`  do:   did you mean ${meant}?`);
   else if (error.action) lines.push(`  do:   ${error.action}`);
-  return lines.map(visibleText);
+  return lines.map(escapeControlCharacters);
 }
 
 /** The printing methods of an oclif command. */

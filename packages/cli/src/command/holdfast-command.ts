@@ -1,11 +1,11 @@
-import { textFor } from '@holdfast/admin';
+import { escapeForTerminal } from '@holdfast/admin';
 import type { ControlClient } from '@holdfast/client';
-import { EXIT, HoldfastError, visibleText } from '@holdfast/model';
+import { EXIT, escapeControlCharacters, HoldfastError } from '@holdfast/model';
 import { Command, Flags, ux } from '@oclif/core';
 import { cibFileOf } from './chosen-file.ts';
 import { closest } from './closest-word.ts';
 import { commandLine } from './command-line.ts';
-import { connectHere } from './connect-here.ts';
+import { createClient } from './connect-here.ts';
 import { reportError } from './explain-error.ts';
 
 /** Flags shared by all commands that connect to a daemon. */
@@ -45,7 +45,7 @@ export abstract class HoldfastCommand extends Command {
 
   /** Creates a client for the daemon or CIB file that the flags select. */
   protected client(flags: ConnectionFlags): ControlClient {
-    return connectHere(flags, {
+    return createClient(flags, {
       timeoutMs: flags.timeout * 1000,
       origin: commandLine(process.argv.slice(2)),
     });
@@ -58,32 +58,32 @@ export abstract class HoldfastCommand extends Command {
 
   /** Prints a message, escaping control characters if the output is a terminal. */
   override log(message = '', ...values: unknown[]): void {
-    super.log(textFor(process.stdout, message), ...values);
+    super.log(escapeForTerminal(process.stdout, message), ...values);
   }
 
   override logToStderr(message = '', ...values: unknown[]): void {
-    super.logToStderr(textFor(process.stderr, message), ...values);
+    super.logToStderr(escapeForTerminal(process.stderr, message), ...values);
   }
 
   override logJson(json: unknown): void {
-    if (process.stdout.isTTY) ux.stdout(visibleText(JSON.stringify(json, null, 2)));
+    if (process.stdout.isTTY) ux.stdout(escapeControlCharacters(JSON.stringify(json, null, 2)));
     else super.logJson(json);
   }
 
   /** Prints lines, unless JSON output is enabled. */
-  protected say(...lines: readonly string[]): void {
+  protected printLines(...lines: readonly string[]): void {
     for (const line of lines) this.log(line);
   }
 
-  /** Prints coloured lines without escaping. Untrusted text must already have passed through `visibleData`. */
-  protected sayPainted(...lines: readonly string[]): void {
+  /** Prints coloured lines without escaping. Untrusted text must already have passed through `escapeControlCharactersDeep`. */
+  protected printColoured(...lines: readonly string[]): void {
     for (const line of lines) super.log(line);
   }
 
   protected override async catch(
     error: Error & { exitCode?: number; oclif?: { exit?: number } },
   ): Promise<void> {
-    const known = wrongFlag(error, this.ctor) ?? wrongWord(error, this.ctor.usage) ?? error;
+    const known = unknownFlagError(error, this.ctor) ?? invalidChoiceError(error, this.ctor.usage) ?? error;
     if (!(known instanceof HoldfastError)) {
       // oclif reports invalid flags and arguments itself, so replace its exit code with the usage code.
       if (known.oclif?.exit !== undefined && known.oclif.exit !== 0) known.oclif.exit = EXIT.usage;
@@ -101,22 +101,22 @@ function withValueLast(argv: readonly string[]): string[] {
 }
 
 /** Converts oclif's unknown-flag error, which a screen of help would obscure, into a short usage error. */
-function wrongFlag(error: Error & { readonly flags?: readonly string[] }, command: typeof Command) {
+function unknownFlagError(error: Error & { readonly flags?: readonly string[] }, command: typeof Command) {
   const [typed] = error.flags ?? [];
   if (typed === undefined) return undefined;
   const names = Object.entries({ ...command.baseFlags, ...command.flags }).flatMap(([name, flag]) => {
     return flag.hidden ? [] : [`--${name}`, ...(flag.char ? [`-${flag.char}`] : [])];
   });
-  const meant = closest(
+  const suggestion = closest(
     typed,
     names.filter((name) => name.startsWith('--')),
   );
-  const hint = meant === undefined ? `there are ${names.join(', ')}` : `did you mean ${meant}?`;
+  const hint = suggestion === undefined ? `there are ${names.join(', ')}` : `did you mean ${suggestion}?`;
   return new HoldfastError('USAGE', { problem: `there is no flag ${typed}; ${hint}` });
 }
 
 /** Converts oclif's invalid-choice error into one that also shows the command's usage. */
-function wrongWord(error: Error, usage: string | string[] | undefined): HoldfastError | undefined {
+function invalidChoiceError(error: Error, usage: string | string[] | undefined): HoldfastError | undefined {
   const [, word, choices] = /^Expected (.*) to be one of: ([^\n]*)/s.exec(error.message) ?? [];
   if (word === undefined) return undefined;
   const used = typeof usage === 'string' ? `; expected: ${usage}` : '';

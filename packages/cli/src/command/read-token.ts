@@ -11,13 +11,13 @@ import { HoldfastError } from '@holdfast/model';
 export async function readToken(source: string | undefined): Promise<string> {
   const path = source ?? '-';
   const text =
-    path === '-' && process.stdin.isTTY ? await askForToken() : await readSecretInput(path, 'token');
+    path === '-' && process.stdin.isTTY ? await promptForToken() : await readSecretInput(path, 'token');
   const token = text.trim().split(/\s+/).at(-1) ?? '';
   if (token === '') throw new HoldfastError('USAGE', { problem: 'there is no token to join with' });
   return token;
 }
 
-async function askForToken(): Promise<string> {
+async function promptForToken(): Promise<string> {
   const terminal = createInterface({ input: process.stdin, output: process.stderr });
   try {
     return await terminal.question('token: ');

@@ -1,4 +1,4 @@
-import { waitForLasting } from '@holdfast/admin';
+import { waitUntilStable } from '@holdfast/admin';
 import type { ControlClient, StatusReport } from '@holdfast/client';
 import { Flags } from '@oclif/core';
 import { EditCommand } from './edit-command.ts';
@@ -28,6 +28,6 @@ export abstract class ResourceCommand extends EditCommand {
     operation: string,
     condition: (status: StatusReport) => boolean,
   ): Promise<StatusReport> {
-    return waitForLasting(client, { resource, operation, timeoutMs: waitS * 1000, condition });
+    return waitUntilStable(client, { resource, operation, timeoutMs: waitS * 1000, condition });
   }
 }

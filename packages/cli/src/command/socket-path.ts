@@ -21,11 +21,11 @@ export function resolveSocket(
   if (!existsSync(join(development, 'cluster.json'))) return DEFAULT_SOCKET;
   const { members } = readDevRecord(development);
   // Prefer a running daemon: a killed one leaves a stale socket, and a paused one never responds.
-  const asked = members.find(isAwake) ?? members.find((each) => existsSync(each.socket));
-  return asked?.socket ?? DEFAULT_SOCKET;
+  const selected = members.find(isDaemonRunning) ?? members.find((each) => existsSync(each.socket));
+  return selected?.socket ?? DEFAULT_SOCKET;
 }
 
-function isAwake({ pidFile }: DevMember): boolean {
+function isDaemonRunning({ pidFile }: DevMember): boolean {
   try {
     const stat = readFileSync(`/proc/${readFileSync(pidFile, 'utf8').trim()}/stat`, 'latin1');
     return !/^[TtZX]/.test(stat.slice(stat.lastIndexOf(')') + 2));

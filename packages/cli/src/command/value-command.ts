@@ -37,7 +37,7 @@ export abstract class ValueCommand extends EditCommand {
       const isHidden =
         process.stdout.isTTY && !flags.secrets && (await secretParameters(client, configuration))(name);
       const shown = isHidden ? HIDDEN_VALUE : found;
-      this.say(shown);
+      this.printLines(shown);
       return { value: shown };
     }
     if (action === 'set' && value === undefined)

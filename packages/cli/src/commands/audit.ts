@@ -16,7 +16,7 @@ export class Audit extends HoldfastCommand {
     const { flags } = await this.parse(Audit);
     const records = await this.client(flags).audit();
     const wanted = flags.last === undefined ? records : records.slice(-flags.last);
-    for (const record of wanted) this.say(...describe(record));
+    for (const record of wanted) this.printLines(...describe(record));
     return wanted;
   }
 }

@@ -1,23 +1,23 @@
 import { fetchConfiguration, readInput, takeFlags } from '@holdfast/admin';
 import type { ControlClient } from '@holdfast/client';
-import { readCrmOptions, tellLocalAgents, translateCrm } from '@holdfast/crmsh-pcs';
+import { readCrmOptions, translateCrm, useLocalAgents } from '@holdfast/crmsh-pcs';
 import { type Configuration, HoldfastError } from '@holdfast/model';
 import { Command } from '@oclif/core';
-import { chooseCopy, cibFileOf } from '../command/chosen-file.ts';
-import { connectHere } from '../command/connect-here.ts';
+import { chooseShadow, cibFileOf } from '../command/chosen-file.ts';
+import { createClient } from '../command/connect-here.ts';
 import type { ChangeFlags } from '../command/edit-command.ts';
-import { isTyped, linesWithCommit, scriptLines } from '../shell/script-lines.ts';
+import { entersConfigureLevel, linesWithCommit, scriptLines } from '../shell/script-lines.ts';
 import { Configure } from './configure/index.ts';
 
 /** Runs a `crm configure` statement. As in crmsh, agent metadata is checked even when editing a CIB file. */
-class TypedStatement extends Configure {
+class CrmStatement extends Configure {
   protected override client(flags: ChangeFlags): ControlClient {
-    return tellLocalAgents(super.client(flags), this.fileOf(flags));
+    return useLocalAgents(super.client(flags), this.fileOf(flags));
   }
 }
 
 /** crmsh exits with 1 on any error. `--exit-code` and `--simple` keep their monitoring codes. */
-function endAsCrmsh(argv: readonly string[]): void {
+function useCrmshExitCode(argv: readonly string[]): void {
   const isCheck = argv.includes('--exit-code') || argv.includes('--simple');
   if (Number(process.exitCode ?? 0) > 1 && !isCheck) process.exitCode = 1;
 }
@@ -28,10 +28,10 @@ function optionsOfShell(flags: readonly string[]): readonly string[] {
 }
 
 /** Exit code of NO_LEADER. */
-const LOST = new HoldfastError('NO_LEADER').exitCode;
+const NO_LEADER_EXIT_CODE = new HoldfastError('NO_LEADER').exitCode;
 
 /** A command that returns once no action is pending or in progress. */
-const SETTLE = ['crm_resource', '--wait'];
+const WAIT_FOR_IDLE = ['crm_resource', '--wait'];
 
 /** `holdfast crm ...` and the `crm` program: a crmsh-compatible command line. */
 export class Crm extends Command {
@@ -48,27 +48,27 @@ export class Crm extends Command {
   override async run(): Promise<unknown> {
     // Parsing flags replaces `this.argv`.
     const { argv } = this;
-    const result = await this.#carryOut();
-    endAsCrmsh(argv);
+    const result = await this.#dispatch();
+    useCrmshExitCode(argv);
     // A CIB file has no running resources to wait for.
     const isAwaited = readCrmOptions(argv).has('wait') && cibFileOf({}) === undefined;
-    if (isAwaited && !process.exitCode) await this.config.runCommand('tool', SETTLE);
+    if (isAwaited && !process.exitCode) await this.config.runCommand('tool', WAIT_FOR_IDLE);
     return result;
   }
 
-  async #carryOut(): Promise<unknown> {
+  async #dispatch(): Promise<unknown> {
     if (this.argv[0] === '--version') {
       this.log(`Holdfast ${this.config.version}, for the command lines of crmsh`);
       return undefined;
     }
     const options = readCrmOptions(this.argv);
-    const copy = options.get('cib');
-    if (copy !== undefined) chooseCopy(copy);
+    const shadow = options.get('cib');
+    if (shadow !== undefined) chooseShadow(shadow);
     const file = options.get('file');
     if (file !== undefined && file !== '-') {
       const text = await readInput(file);
-      if (isTyped(text) || scriptLines(text))
-        return this.#type(text, 'root', options.has('force') ? ['--force', '--yes'] : []);
+      if (entersConfigureLevel(text) || scriptLines(text))
+        return this.#runScript(text, 'root', options.has('force') ? ['--force', '--yes'] : []);
     }
     const { id, argv } = translateCrm(this.argv);
     if (id === 'configure') return this.#configure(argv);
@@ -76,26 +76,27 @@ export class Crm extends Command {
     const isSession = id === 'shell' && (argv.includes('-') || argv.every((each) => each.startsWith('--')));
     const result = await this.config.runCommand(id, isSession ? ['--keep-going', ...argv] : [...argv]);
     // A partition without a leader can still report its problems through `status`.
-    const isLost = id === 'tool' && argv.includes('crm_mon') && process.exitCode === LOST;
-    return isLost ? this.config.runCommand('status', ['--all', ...takeFlags(argv).flags]) : result;
+    const isLeaderless =
+      id === 'tool' && argv.includes('crm_mon') && process.exitCode === NO_LEADER_EXIT_CODE;
+    return isLeaderless ? this.config.runCommand('status', ['--all', ...takeFlags(argv).flags]) : result;
   }
 
   /** Runs a statement. Without one, enters the `configure` level, interactively or with piped input. */
   async #configure(argv: readonly string[]): Promise<unknown> {
     const { flags, words } = takeFlags(argv);
-    if (words.length > 0) return TypedStatement.run([...argv], this.config);
-    if (!process.stdin.isTTY) return this.#type(await readInput('-'), 'configure', flags);
+    if (words.length > 0) return CrmStatement.run([...argv], this.config);
+    if (!process.stdin.isTTY) return this.#runScript(await readInput('-'), 'configure', flags);
     return this.config.runCommand('shell', [...optionsOfShell(flags), 'configure', '-']);
   }
 
   /** Runs a script as one transaction if possible, and otherwise line by line. */
-  async #type(text: string, level: 'root' | 'configure', flags: readonly string[]): Promise<unknown> {
+  async #runScript(text: string, level: 'root' | 'configure', flags: readonly string[]): Promise<unknown> {
     const configuration = async (): Promise<Configuration> =>
-      (await fetchConfiguration(connectHere((await this.parse(TypedStatement, [...flags])).flags)))
+      (await fetchConfiguration(createClient((await this.parse(CrmStatement, [...flags])).flags)))
         .configuration;
     const lines = scriptLines(text, level) ?? (await linesWithCommit(text, level, configuration));
     if (lines) return this.config.runCommand('shell', [...optionsOfShell(flags), ...lines]);
-    return TypedStatement.run([...flags, `${text}\n`], this.config);
+    return CrmStatement.run([...flags, `${text}\n`], this.config);
   }
 
   protected override async catch(error: Error & { oclif?: { exit?: number } }): Promise<void> {

@@ -27,6 +27,6 @@ export class Dev extends HoldfastCommand {
     const own = enter < 0 ? this.argv : this.argv.slice(0, enter);
     if (own.some((word) => ['--help', '-h', 'help'].includes(word)))
       return void (await this.config.runCommand('help', ['dev']));
-    process.exitCode = await runDev(this.argv, (line) => this.say(line));
+    process.exitCode = await runDev(this.argv, (line) => this.printLines(line));
   }
 }

@@ -1,20 +1,20 @@
 import type { Example as Design } from '@holdfast/admin';
 import {
-  type Ask,
   collectValues,
-  Dialogue,
-  demandMembers,
   type ExampleValues,
   editConfiguration,
   exampleNames,
   fillExample,
-  isForSoMany,
   loadExample,
   machinesText,
-  ownMachinesOnly,
+  type Prompt,
   readInput,
   readMachines,
-  withoutTakenAddress,
+  refuseAddressConflict,
+  requireMembers,
+  restrictToNodes,
+  supportsNodeCount,
+  TerminalPrompter,
 } from '@holdfast/admin';
 import { readConfiguration, readStatements } from '@holdfast/formats';
 import { HIDDEN_VALUE, HoldfastError } from '@holdfast/model';
@@ -22,7 +22,7 @@ import { Args, Flags } from '@oclif/core';
 import { confirm, isTerminal } from '../command/consent.ts';
 import { type ChangeFlags, EditCommand } from '../command/edit-command.ts';
 
-interface Answer {
+interface ExampleResult {
   readonly examples?: readonly { readonly name: string; readonly title: string; readonly machines: string }[];
   readonly machines?: readonly string[];
   /** The rendered statements, with passwords masked. */
@@ -36,7 +36,7 @@ interface ExampleFlags extends ChangeFlags {
 }
 
 /** With more nodes, the placement forecast table would be too wide. */
-const MOST_FORETOLD = 5;
+const MAX_FORECAST_NODES = 5;
 
 const STANDARD_INPUT = '-';
 
@@ -76,18 +76,18 @@ export class Example extends EditCommand {
     load: Flags.boolean({ description: 'load it into the cluster', default: false }),
   };
 
-  override async run(): Promise<Answer> {
+  override async run(): Promise<ExampleResult> {
     const { args, flags } = await this.parse(Example);
     if (args.name === undefined) return this.#list();
     const example = loadExample(args.name);
     const given = await givenValues(flags);
-    const isAsking =
+    const isInteractive =
       process.stdin.isTTY === true && process.stderr.isTTY === true && flags.values !== STANDARD_INPUT;
-    let dialogue: Dialogue | undefined;
-    const ask: Ask | undefined = isAsking
+    let prompter: TerminalPrompter | undefined;
+    const ask: Prompt | undefined = isInteractive
       ? (question, isSecret) => {
-          dialogue ??= new Dialogue();
-          return dialogue.ask(question, isSecret);
+          prompter ??= new TerminalPrompter();
+          return prompter.ask(question, isSecret);
         }
       : undefined;
     const members = flags.load ? await this.#members(flags) : undefined;
@@ -95,20 +95,20 @@ export class Example extends EditCommand {
     let values: ExampleValues;
     try {
       const named =
-        flags.for ?? (members && isForSoMany(example, members.length) ? members.join() : undefined);
+        flags.for ?? (members && supportsNodeCount(example, members.length) ? members.join() : undefined);
       const question = `your machines (${machinesText(example)}): `;
-      machines = readMachines(example, named ?? (await ask?.(question)) ?? refuseNameless(example));
+      machines = readMachines(example, named ?? (await ask?.(question)) ?? refuseMissingNodes(example));
       // A CIB file may not list the cluster's nodes.
-      if (members && !this.fileOf(flags)) demandMembers(machines, members);
-      const tell = (line: string): void => this.logToStderr(line);
-      values = await collectValues(example, { machines, given, ask, tell });
+      if (members && !this.fileOf(flags)) requireMembers(machines, members);
+      const log = (line: string): void => this.logToStderr(line);
+      values = await collectValues(example, { machines, given, ask, log });
     } finally {
-      dialogue?.close();
+      prompter?.close();
     }
     const statements = fillExample(example, machines, values);
-    const place = ownMachinesOnly(example.name, readConfiguration(statements), machines, members);
-    const text = `${statements}${place}`;
-    const shown = `${fillExample(example, machines, withoutPasswords(example, values))}${place}`;
+    const constraint = restrictToNodes(example.name, readConfiguration(statements), machines, members);
+    const text = `${statements}${constraint}`;
+    const shown = `${fillExample(example, machines, withoutPasswords(example, values))}${constraint}`;
     if (flags.load) await this.#load(flags, example, text);
     else if (process.stdout.isTTY !== true) await this.#write(text, machines);
     else {
@@ -118,42 +118,46 @@ export class Example extends EditCommand {
     return { machines, configuration: shown };
   }
 
-  #list(): Answer {
+  #list(): ExampleResult {
     const examples = exampleNames().map((name) => {
       const example = loadExample(name);
       return { name, title: example.title, machines: machinesText(example) };
     });
     const width = Math.max(...examples.map(({ name }) => name.length));
-    for (const { name, title } of examples) this.say(`${name.padEnd(width)}  ${title}`);
-    this.say('', 'holdfast example NAME --for n1,n2 writes one for your machines.');
+    for (const { name, title } of examples) this.printLines(`${name.padEnd(width)}  ${title}`);
+    this.printLines('', 'holdfast example NAME --for n1,n2 writes one for your machines.');
     return { examples };
   }
 
   /** Prints the statements, followed by the placement forecast as a comment. */
   async #write(text: string, machines: readonly string[]): Promise<void> {
-    this.say(text.trimEnd());
-    if (machines.length > MOST_FORETOLD) return;
-    const { foretell, foretoldLines, hasFencing } = await import('@holdfast/admin/example-forecast');
+    this.printLines(text.trimEnd());
+    if (machines.length > MAX_FORECAST_NODES) return;
+    const {
+      forecastPlacement: foretell,
+      formatPlacementForecast: foretoldLines,
+      hasFencing,
+    } = await import('@holdfast/admin/example-forecast');
     const configuration = readConfiguration(text);
     const lines = foretoldLines(foretell(configuration, machines)).map((line) => `#   ${line}`);
-    this.say('', '# What runs where:', ...lines, ...(hasFencing(configuration) ? [] : UNFENCED));
+    this.printLines('', '# What runs where:', ...lines, ...(hasFencing(configuration) ? [] : UNFENCED));
   }
 
   async #load(flags: ExampleFlags, { name }: Design, text: string): Promise<void> {
     this.sourceText = text;
     const statements = readStatements(text, { source: name });
     const edit: Parameters<typeof editConfiguration>[1] = (draft) =>
-      withoutTakenAddress(draft, () => draft.update(statements, 'create'));
-    const isAsked = isTerminal() && !flags.yes && !flags['dry-run'];
+      refuseAddressConflict(draft, () => draft.update(statements, 'create'));
+    const needsConfirmation = isTerminal() && !flags.yes && !flags['dry-run'];
     if (!flags['dry-run']) {
       const { plan } = await editConfiguration(this.client(flags), edit, {
         dryRun: true,
         force: flags.force,
       });
-      this.sayPlan(plan);
+      this.printPreview(plan);
     }
-    if (isAsked && !(await confirm('Load it?'))) this.say('nothing was loaded');
-    else await this.change({ ...flags, yes: flags.yes || isAsked }, edit, `${name} is loaded`);
+    if (needsConfirmation && !(await confirm('Load it?'))) this.printLines('nothing was loaded');
+    else await this.change({ ...flags, yes: flags.yes || needsConfirmation }, edit, `${name} is loaded`);
   }
 
   /** Returns the nodes that can run resources, which excludes witnesses. */
@@ -182,7 +186,7 @@ function withoutPasswords({ placeholders }: Design, values: ExampleValues): Exam
   return new Map([...values, ...secrets.map(({ name }) => [name, HIDDEN_VALUE] as const)]);
 }
 
-function refuseNameless(example: Design): never {
+function refuseMissingNodes(example: Design): never {
   const problem = `name your machines: --for n1,n2 (${example.name} is for ${machinesText(example)})`;
   throw new HoldfastError('USAGE', { problem });
 }

@@ -14,7 +14,7 @@ export class Metrics extends HoldfastCommand {
   override async run(): Promise<string> {
     const { flags } = await this.parse(Metrics);
     const text = await this.client(flags).metrics();
-    this.say(text.trimEnd());
+    this.printLines(text.trimEnd());
     return text;
   }
 }

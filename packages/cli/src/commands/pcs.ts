@@ -8,26 +8,26 @@ import {
 import type { ControlClient } from '@holdfast/client';
 import type { PcsView } from '@holdfast/crmsh-pcs';
 import {
+  expandTags,
+  fencingLevelsSection,
   forceFlags,
-  levelsBelow,
-  misused,
-  namedAgent,
   type PcsCall,
+  parsePcsArguments,
   primitivesIn,
-  readPcsWords,
   refuseAffected,
-  tellLocalAgents,
+  resolveAgent,
   translatePcs,
-  withoutTags,
+  usageError,
+  useLocalAgents,
 } from '@holdfast/crmsh-pcs';
 import { type ConfigurationDraft, formatCib, readXml } from '@holdfast/formats';
 import { HoldfastError, parseDurationMs } from '@holdfast/model';
-import type { PlanStep } from '@holdfast/simulate';
+import type { PreviewStep } from '@holdfast/simulate';
 import { type ChangeFlags, EditCommand } from '../command/edit-command.ts';
-import { answerHere } from '../tool/answer-here.ts';
+import { runPacemakerCommand } from '../tool/answer-here.ts';
 
 /** Timeout of `--wait` when no duration is given. */
-const LONGEST_WAIT_MS = 3_600_000;
+const DEFAULT_WAIT_MS = 3_600_000;
 
 /** `holdfast pcs ...` and the `pcs` program: a pcs-compatible command line. */
 export class Pcs extends EditCommand {
@@ -44,52 +44,52 @@ export class Pcs extends EditCommand {
   override async run(): Promise<unknown> {
     const [option, file = '', ...others] = this.argv;
     const { flags: typed, words } = takeFlags(option === '-f' ? [...others, '--file', file] : this.argv);
-    const { options } = readPcsWords(words);
+    const { options } = parsePcsArguments(words);
     const own = options.has('simulate') ? [...typed, '--dry-run'] : typed;
     if (options.has('wait') && option === '-f')
-      throw misused('nothing happens in a file that --wait could wait for');
+      throw usageError('nothing happens in a file that --wait could wait for');
     const isForced = own.includes('--force');
-    const meaning = translatePcs(isForced ? [...words, '--force'] : words);
-    if ('program' in meaning) {
+    const translation = translatePcs(isForced ? [...words, '--force'] : words);
+    if ('program' in translation) {
       const { flags } = await this.parse(Pcs, own);
-      return this.#call(flags, meaning);
+      return this.#call(flags, translation);
     }
-    if ('id' in meaning && !own.includes('--json')) {
-      const { view, counts, call } = meaning;
+    if ('id' in translation && !own.includes('--json')) {
+      const { view, counts, call } = translation;
       const { flags } = await this.parse(Pcs, own);
       if (call) return this.#call(flags, call);
       if (view) return this.#show(flags, view);
-      if (counts) return this.#say(counts((await this.client(flags).preview()).now.status.nodes));
+      if (counts) return this.#printBlock(counts((await this.client(flags).preview()).now.status.nodes));
     }
-    if ('id' in meaning) {
+    if ('id' in translation) {
       const given = own.filter((each) => each !== '--force');
-      return this.config.runCommand(meaning.id, [
-        ...meaning.argv,
+      return this.config.runCommand(translation.id, [
+        ...translation.argv,
         ...given,
-        ...(isForced ? forceFlags(meaning.id) : []),
+        ...(isForced ? forceFlags(translation.id) : []),
       ]);
     }
     const { flags } = await this.parse(Pcs, own);
-    const agent = await namedAgent(this.client(flags), meaning.agent);
-    const { done = 'done', stops = [], waitFor = [], nodes = [] } = meaning;
+    const agent = await resolveAgent(this.client(flags), translation.agent);
+    const { done = 'done', stops = [], waitFor = [], nodes = [] } = translation;
     const named = await this.#members(flags, nodes);
     let stopped: readonly string[] = [];
     const edit = (draft: ConfigurationDraft): void => {
-      const isThere = (id: string): boolean => draft.find(id) !== undefined;
-      stopped = withoutTags(draft, stops)
-        .filter(isThere)
+      const exists = (id: string): boolean => draft.find(id) !== undefined;
+      stopped = expandTags(draft, stops)
+        .filter(exists)
         .flatMap((id) => primitivesIn(draft, id));
-      meaning.edit(draft, agent, named);
+      translation.edit(draft, agent, named);
     };
-    const isIntended = ({ subject }: PlanStep): boolean => stopped.includes(subject);
-    if (meaning.spares && !isForced && !flags['dry-run']) {
+    const isIntended = ({ subject }: PreviewStep): boolean => stopped.includes(subject);
+    if (translation.spares && !isForced && !flags['dry-run']) {
       const { changed, plan } = await editConfiguration(this.client(flags), edit, { dryRun: true });
-      if (changed) refuseAffected(plan, { isIntended, spares: meaning.spares });
+      if (changed) refuseAffected(plan, { isIntended, spares: translation.spares });
     }
     const result = await this.change(flags, edit, { done, isIntended });
     const wait = options.get('wait');
     if (wait === undefined || !result.applied || this.fileOf(flags)) return result;
-    const timeoutMs = parseDurationMs(wait) ?? LONGEST_WAIT_MS;
+    const timeoutMs = parseDurationMs(wait) ?? DEFAULT_WAIT_MS;
     for (const each of waitFor) {
       const { isMet, problem } = readCondition(each);
       await waitForStatus(this.client(flags), isMet, {
@@ -97,24 +97,24 @@ export class Pcs extends EditCommand {
         operation: `waiting for ${each}`,
         problem,
       });
-      this.say(each.replace('=', ' is '));
+      this.printLines(each.replace('=', ' is '));
     }
     return result;
   }
 
   /** Runs a Pacemaker-compatible command the way pcs would. @throws HoldfastError USAGE for an empty list */
   async #call(flags: ChangeFlags, { program, args, list, before, below }: PcsCall): Promise<void> {
-    const { code, stdout, stderr } = await answerHere(program, args, flags);
+    const { code, stdout, stderr } = await runPacemakerCommand(program, args, flags);
     process.exitCode = code;
     if (before && code === 0) await this.#show(flags, before);
     const lines = stdout.split('\n').filter((line) => line !== '');
     if (list && code === 0 && stdout === '') {
-      if (list.empty === undefined) throw misused('there is no such resource');
-      this.say(list.empty);
-    } else if (below && code === 0) this.#say([below, ...lines.map((line) => ` ${line}`)]);
-    else if (stdout !== '') this.say(stdout.trimEnd());
+      if (list.empty === undefined) throw usageError('there is no such resource');
+      this.printLines(list.empty);
+    } else if (below && code === 0) this.#printBlock([below, ...lines.map((line) => ` ${line}`)]);
+    else if (stdout !== '') this.printLines(stdout.trimEnd());
     if (stderr !== '') this.logToStderr(stderr.trimEnd());
-    if (list?.hasLevels) await this.#show(flags, levelsBelow);
+    if (list?.hasLevels) await this.#show(flags, fencingLevelsSection);
   }
 
   /** Prints a view of the configuration, using the ids that its objects have in CIB XML. */
@@ -123,11 +123,11 @@ export class Pcs extends EditCommand {
     const [{ configuration }, status] = await Promise.all([fetchConfiguration(client), client.status()]);
     const cib = readXml(formatCib({ header: {}, configuration, status: { nodes: [], tickets: [] } }));
     const [element] = cib.children.filter(({ name }) => name === 'configuration');
-    this.#say(element ? view(element, status) : []);
+    this.#printBlock(element ? view(element, status) : []);
   }
 
-  #say(lines: readonly string[]): void {
-    if (lines.length > 0) this.say(lines.join('\n'));
+  #printBlock(lines: readonly string[]): void {
+    if (lines.length > 0) this.printLines(lines.join('\n'));
   }
 
   /** Resolves a list of nodes. @throws HoldfastError NO_SUCH_OBJECT for an unknown node */
@@ -135,12 +135,13 @@ export class Pcs extends EditCommand {
     if (nodes.length === 0) return [];
     const known = (await this.client(flags).status()).nodes.map(({ name }) => name);
     if (nodes === 'all') return known;
-    const stranger = nodes.find((each) => !known.includes(each));
-    if (stranger !== undefined) throw new HoldfastError('NO_SUCH_OBJECT', { kind: 'node', id: stranger });
+    const unknownNode = nodes.find((each) => !known.includes(each));
+    if (unknownNode !== undefined)
+      throw new HoldfastError('NO_SUCH_OBJECT', { kind: 'node', id: unknownNode });
     return nodes;
   }
 
   protected override client(flags: ChangeFlags): ControlClient {
-    return tellLocalAgents(super.client(flags), this.fileOf(flags));
+    return useLocalAgents(super.client(flags), this.fileOf(flags));
   }
 }

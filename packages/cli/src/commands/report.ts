@@ -3,7 +3,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, dirname, join, resolve } from 'node:path';
 import { promisify } from 'node:util';
-import { dayBefore, readTime, reportFiles } from '@holdfast/admin';
+import { collectSupportBundle, dayBefore, readTime } from '@holdfast/admin';
 import { HoldfastError } from '@holdfast/model';
 import { Args, Flags } from '@oclif/core';
 import { HoldfastCommand } from '../command/holdfast-command.ts';
@@ -33,30 +33,30 @@ export class Report extends HoldfastCommand {
     const wanted = resolve(
       (args.archive ?? `holdfast-report-${stamp}`).replace(/\.(tar\.(gz|bz2)|tgz)$/, ''),
     );
-    const files = await reportFiles(this.client(flags), { sinceMs, untilMs });
+    const files = await collectSupportBundle(this.client(flags), { sinceMs, untilMs });
     const archive = `${wanted}.tar.gz`;
     await pack(archive, basename(wanted), files);
-    this.say(`${archive} is written, with ${files.size} files`);
-    this.say(...(files.get('README.txt') ?? '').trimEnd().split('\n'));
+    this.printLines(`${archive} is written, with ${files.size} files`);
+    this.printLines(...(files.get('README.txt') ?? '').trimEnd().split('\n'));
     return { archive, files: [...files.keys()] };
   }
 }
 
 /** @throws HoldfastError FILE_UNWRITABLE */
 async function pack(path: string, name: string, files: ReadonlyMap<string, string>): Promise<void> {
-  const folder = mkdtempSync(join(tmpdir(), 'holdfast-report-'));
+  const directory = mkdtempSync(join(tmpdir(), 'holdfast-report-'));
   try {
     for (const [file, text] of files) {
-      mkdirSync(dirname(join(folder, name, file)), { recursive: true });
-      writeFileSync(join(folder, name, file), text, { mode: 0o600 });
+      mkdirSync(dirname(join(directory, name, file)), { recursive: true });
+      writeFileSync(join(directory, name, file), text, { mode: 0o600 });
     }
     // Create the archive readable only by its owner, because logs may contain sensitive data.
     writeFileSync(path, '', { mode: 0o600 });
-    await promisify(execFile)('tar', ['-czf', path, '-C', folder, name]);
+    await promisify(execFile)('tar', ['-czf', path, '-C', directory, name]);
   } catch (error) {
     const problem = (error as NodeJS.ErrnoException).code ?? String(error);
     throw new HoldfastError('FILE_UNWRITABLE', { path, problem: String(problem) });
   } finally {
-    rmSync(folder, { recursive: true, force: true });
+    rmSync(directory, { recursive: true, force: true });
   }
 }

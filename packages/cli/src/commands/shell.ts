@@ -2,7 +2,7 @@ import { createInterface, type Interface } from 'node:readline/promises';
 import { describeLocalAgents, withFlags } from '@holdfast/crmsh-pcs';
 import { HoldfastError } from '@holdfast/model';
 import { Errors, Flags } from '@oclif/core';
-import { takeCopy } from '../command/chosen-file.ts';
+import { takeShadow } from '../command/chosen-file.ts';
 import { explainError } from '../command/explain-error.ts';
 import { HoldfastCommand } from '../command/holdfast-command.ts';
 import { openSession } from '../shell/open-session.ts';
@@ -35,9 +35,9 @@ export class Shell extends HoldfastCommand {
   override async run(): Promise<void> {
     const { argv, flags } = await this.parse(Shell);
     // A trailing `-` means that further lines are read from standard input.
-    const goesOn = argv.at(-1) === '-';
-    const given = goesOn ? argv.slice(0, -1) : argv;
-    const copy = takeCopy(flags);
+    const continues = argv.at(-1) === '-';
+    const given = continues ? argv.slice(0, -1) : argv;
+    const shadow = takeShadow(flags);
     const client = this.client(flags);
     const isFile = this.fileOf(flags) !== undefined;
     const isTerminal = process.stdin.isTTY === true;
@@ -46,8 +46,8 @@ export class Shell extends HoldfastCommand {
       isTerminal && /^y/i.test((await lines?.question(`${question} (y/n) `)) ?? '');
     const session = await openSession(client, {
       asks: !isFile && !flags.yes,
-      ...(isFile || copy !== undefined ? { describeAgents: describeLocalAgents } : {}),
-      copy,
+      ...(isFile || shadow !== undefined ? { describeAgents: describeLocalAgents } : {}),
+      copy: shadow,
       run: async (id, argv, file) => {
         const original = [isFile ? '--file' : '--socket', client.socketPath];
         const to = id === 'help' ? [] : file === undefined ? original : ['--file', file];
@@ -57,17 +57,17 @@ export class Shell extends HoldfastCommand {
         await this.config.runCommand(id, [...withFlags({ id, argv }, to)]).catch(refuseLine);
       },
       confirm: ask,
-      isScript: !isTerminal || (argv.length > 0 && !goesOn),
-      print: (line) => this.say(line),
+      isScript: !isTerminal || (argv.length > 0 && !continues),
+      print: (line) => this.printLines(line),
       warn: (line) => this.logToStderr(line),
     });
     this.#keepsGoing = flags['keep-going'];
     if (given.length > 0) {
       for (const line of given) {
         if (!this.#keepsGoing) await session.execute(String(line));
-        else if (!(await this.#carryOut(session, String(line), false))) return;
+        else if (!(await this.#executeLine(session, String(line), false))) return;
       }
-      if (!goesOn) return;
+      if (!continues) return;
     }
     // readline drops lines that arrive before a consumer is attached, so it is created last.
     lines = createInterface({
@@ -90,18 +90,18 @@ export class Shell extends HoldfastCommand {
     };
     ask();
     for await (const line of lines) {
-      if (!(await this.#carryOut(session, line, isTerminal))) return;
+      if (!(await this.#executeLine(session, line, isTerminal))) return;
       ask();
     }
-    await this.#carryOut(session, 'quit', isTerminal);
+    await this.#executeLine(session, 'quit', isTerminal);
   }
 
   /** Executes a line and prints any error. Returns false if the shell should exit. */
-  async #carryOut(session: ShellSession, line: string, isTerminal: boolean): Promise<boolean> {
+  async #executeLine(session: ShellSession, line: string, isTerminal: boolean): Promise<boolean> {
     try {
-      const goesOn = await session.execute(line);
+      const continues = await session.execute(line);
       if (isTerminal) process.exitCode = 0;
-      return goesOn;
+      return continues;
     } catch (error) {
       if (!(error instanceof HoldfastError)) throw error;
       for (const each of explainError(error, line)) this.logToStderr(each);

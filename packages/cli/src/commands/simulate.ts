@@ -1,7 +1,7 @@
 import { readSimulationInput } from '@holdfast/admin';
 import { HoldfastError } from '@holdfast/model';
 import { formatExplanation } from '@holdfast/policy-engine';
-import { planLines, planOf, simulationToJson } from '@holdfast/simulate';
+import { computePreview, previewLines, simulationToJson } from '@holdfast/simulate';
 import { Args, Flags } from '@oclif/core';
 import { HoldfastCommand } from '../command/holdfast-command.ts';
 import { runBatch } from '../simulate/run-batch.ts';
@@ -119,17 +119,17 @@ export class Simulate extends HoldfastCommand {
       },
       nowSeconds,
     );
-    this.say((flags.xml ? outcome.xml('holdfast simulate') : outcome.text()).trimEnd());
+    this.printLines((flags.xml ? outcome.xml('holdfast simulate') : outcome.text()).trimEnd());
     if (now && !flags.quiet && !flags.xml) {
-      const lines = planLines(planOf(now, information));
-      this.say('', `With ${args.file} in the running cluster:`);
-      this.say(
+      const lines = previewLines(computePreview(now, information));
+      this.printLines('', `With ${args.file} in the running cluster:`);
+      this.printLines(
         ...(lines.length > 0 ? lines : ['nothing would stop, start or move']).map((line) => `  * ${line}`),
       );
     }
     const wanted = flags.explain.length > 0 ? outcome.simulation.result.explanation : [];
     for (const each of wanted)
-      if (flags.explain.includes(each.resource)) this.say(`\n${formatExplanation(each).trimEnd()}`);
+      if (flags.explain.includes(each.resource)) this.printLines(`\n${formatExplanation(each).trimEnd()}`);
     for (const each of outcome.errors) this.logToStderr(`error: ${each}`);
     return simulationToJson(outcome.simulation);
   }
@@ -138,7 +138,7 @@ export class Simulate extends HoldfastCommand {
     if (out === undefined) throw new HoldfastError('USAGE', { problem: '--batch needs --out' });
     const result = runBatch({ folder, out, nowSeconds });
     for (const { name, problem } of result.failed) this.logToStderr(`${name}: ${problem}`);
-    this.say(`${result.done} simulated, ${result.failed.length} not`);
+    this.printLines(`${result.done} simulated, ${result.failed.length} not`);
     if (result.failed.length > 0) process.exitCode = 1;
     return result;
   }

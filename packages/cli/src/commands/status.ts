@@ -1,6 +1,6 @@
 import { liveScores, readCondition, showStatus, waitForStatus } from '@holdfast/admin';
 import type { StatusReport } from '@holdfast/client';
-import { visibleText } from '@holdfast/model';
+import { escapeControlCharacters } from '@holdfast/model';
 import { Flags } from '@oclif/core';
 import { type ConnectionFlags, HoldfastCommand } from '../command/holdfast-command.ts';
 import { reportStatus, type StatusOptions } from '../status/report-status.ts';
@@ -53,8 +53,8 @@ export class Status extends HoldfastCommand {
     if (flags.watch) return this.#watch(flags);
     const read = () => this.#status(flags);
     return reportStatus(read, flags, this, async (lines) => {
-      this.sayPainted(...lines);
-      if (flags.scores) this.say('', await liveScores(this.client(flags)));
+      this.printColoured(...lines);
+      if (flags.scores) this.printLines('', await liveScores(this.client(flags)));
     });
   }
 
@@ -66,7 +66,7 @@ export class Status extends HoldfastCommand {
       timeoutMs: within * 1000,
       operation: `waiting for ${wait}`,
       problem,
-      onAway: ({ why }) => this.logToStderr(`the daemon is not there, and is waited for: ${why}`),
+      onUnreachable: ({ why }) => this.logToStderr(`the daemon is not there, and is waited for: ${why}`),
     });
   }
 
@@ -76,7 +76,8 @@ export class Status extends HoldfastCommand {
     const isTerminal = process.stdout.isTTY === true;
     for await (const item of this.client(flags).watch({ signal: interrupted.signal })) {
       if (item.kind !== 'status') continue;
-      if (this.jsonEnabled()) process.stdout.write(`${visibleText(JSON.stringify(item.status))}\n`);
+      if (this.jsonEnabled())
+        process.stdout.write(`${escapeControlCharacters(JSON.stringify(item.status))}\n`);
       else {
         // Redraw the screen on a terminal. Otherwise append each status to the output.
         const text = showStatus(item.status, flags).join('\n');

@@ -5,7 +5,7 @@ import { timeText } from '@holdfast/pacemaker-tools';
 import { Args, Flags } from '@oclif/core';
 import { commandLine } from '../command/command-line.ts';
 import { type ConnectionFlags, HoldfastCommand } from '../command/holdfast-command.ts';
-import { answerHere } from '../tool/answer-here.ts';
+import { runPacemakerCommand } from '../tool/answer-here.ts';
 
 /** The `crm_ticket` options for each action. */
 const ACTIONS = {
@@ -49,11 +49,11 @@ export class Ticket extends HoldfastCommand {
     const { args, flags } = await this.parse(Ticket);
     const { name: ticket } = args;
     if (args.action === 'list') {
-      const { code, stdout, stderr } = await answerHere('crm_ticket', ['--info'], flags);
+      const { code, stdout, stderr } = await runPacemakerCommand('crm_ticket', ['--info'], flags);
       if (code !== 0) {
         this.logToStderr(stderr.trimEnd());
         process.exitCode = code;
-      } else this.say(stdout === '' ? 'no ticket is known here' : stdout.trimEnd());
+      } else this.printLines(stdout === '' ? 'no ticket is known here' : stdout.trimEnd());
       return { tickets: stdout.split('\n').filter(Boolean) };
     }
     if (ticket === undefined)
@@ -63,7 +63,7 @@ export class Ticket extends HoldfastCommand {
     const words = [...force, '--ticket', ticket, ...ACTIONS[action]];
     const waits = (action === 'revoke' || action === 'standby') && flags.wait > 0 && !this.fileOf(flags);
     const users = waits ? ticketUsers(await this.client(flags).status(), ticket) : [];
-    const { code, stdout, stderr } = await answerHere(
+    const { code, stdout, stderr } = await runPacemakerCommand(
       'crm_ticket',
       words,
       flags,
@@ -71,7 +71,7 @@ export class Ticket extends HoldfastCommand {
     );
     const value = stdout.trim();
     if (action !== 'show' && action !== 'time') {
-      if (stdout !== '') this.say(value);
+      if (stdout !== '') this.printLines(value);
       if (stderr !== '') this.logToStderr(stderr.trimEnd());
       if (code !== 0) process.exitCode = 1;
       else if (waits) await this.#awaitRelease(flags, { ticket, action, users });
@@ -79,8 +79,8 @@ export class Ticket extends HoldfastCommand {
     }
     if (code !== 0)
       throw new HoldfastError('NO_SUCH_OBJECT', { kind: `"${action}" of a ticket`, id: ticket });
-    if (action === 'time') this.say(`ticket ${ticket} last time granted on ${timeText(value)}`);
-    else this.say(`ticket ${ticket} is ${value === 'true' ? 'granted' : 'revoked'}`);
+    if (action === 'time') this.printLines(`ticket ${ticket} last time granted on ${timeText(value)}`);
+    else this.printLines(`ticket ${ticket} is ${value === 'true' ? 'granted' : 'revoked'}`);
     return { ticket, value };
   }
 
@@ -88,12 +88,12 @@ export class Ticket extends HoldfastCommand {
     flags: ConnectionFlags & { readonly wait: number },
     { ticket, action, users }: { ticket: string; action: string; users: readonly string[] },
   ): Promise<void> {
-    this.say(`ticket ${ticket} is ${action === 'revoke' ? 'revoked' : 'in standby'}`);
+    this.printLines(`ticket ${ticket} is ${action === 'revoke' ? 'revoked' : 'in standby'}`);
     const { resources } = await waitForTicketRelease(this.client(flags), ticket, flags.wait * 1000);
     const demoted = users.filter((id) => resources.some((each) => each.id === id && each.nodes.length > 0));
     const stopped = users.filter((id) => !demoted.includes(id));
-    if (stopped.length > 0) this.say(`stopped: ${listed(stopped)}`);
-    if (demoted.length > 0) this.say(`demoted: ${listed(demoted)}`);
-    if (users.length === 0) this.say('no resource that needs it is active');
+    if (stopped.length > 0) this.printLines(`stopped: ${listed(stopped)}`);
+    if (demoted.length > 0) this.printLines(`demoted: ${listed(demoted)}`);
+    if (users.length === 0) this.printLines('no resource that needs it is active');
   }
 }

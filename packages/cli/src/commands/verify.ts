@@ -19,33 +19,33 @@ export class Verify extends HoldfastCommand {
 
   override async run(): Promise<{ errors: readonly string[]; warnings: readonly string[] }> {
     const { args, flags } = await this.parse(Verify);
-    const told: string[] = [];
+    const structureErrors: string[] = [];
     const notes: string[] = [];
-    const configuration = await this.#configuration(args.file, flags, { told, notes });
+    const configuration = await this.#configuration(args.file, flags, { told: structureErrors, notes });
     const nodes =
       args.file === undefined ? (await this.client(flags).status()).nodes.map((each) => each.name) : [];
     const found = validateConfiguration(configuration, nodes.length > 0 ? { nodes } : {});
     const agents = await this.#agents(configuration, flags, args.file !== undefined);
-    const errors = [...told, ...found.errors.map((each) => each.problem), ...agents.errors];
+    const errors = [...structureErrors, ...found.errors.map((each) => each.problem), ...agents.errors];
     const warnings = [...notes, ...found.warnings.map((each) => each.problem), ...agents.warnings];
-    if (!flags.quiet) for (const each of warnings) this.say(`warning: ${each}`);
+    if (!flags.quiet) for (const each of warnings) this.printLines(`warning: ${each}`);
     for (const each of errors) this.logToStderr(`error: ${each}`);
     if (errors.length > 0) process.exitCode = EXIT.configuration;
-    else if (!flags.quiet) this.say('the configuration is valid');
+    else if (!flags.quiet) this.printLines('the configuration is valid');
     return { errors, warnings };
   }
 
   async #configuration(
     file: string | undefined,
     flags: ConnectionFlags,
-    { told, notes }: { readonly told: string[]; readonly notes: string[] },
+    { told: structureErrors, notes }: { readonly told: string[]; readonly notes: string[] },
   ): Promise<Configuration> {
     if (file === undefined) return (await fetchConfiguration(this.client(flags))).configuration;
     this.sourceText = await readInput(file);
     return readConfiguration(this.sourceText, {
       source: file,
       onStructure: (problem) => {
-        if (told.length < LIMITS.reportedProblems) told.push(problem);
+        if (structureErrors.length < LIMITS.reportedProblems) structureErrors.push(problem);
       },
       onNote: (note) => notes.push(note),
     });

@@ -5,14 +5,22 @@ import { OPERATION_META } from '@holdfast/model';
 type ValueType = readonly string[] | string;
 
 /** The operation attributes that users commonly set. */
-const WRITTEN = ['interval', 'timeout', 'role', 'on-fail', 'enabled', 'start-delay', 'record-pending'];
+const COMMON_ATTRIBUTES = [
+  'interval',
+  'timeout',
+  'role',
+  'on-fail',
+  'enabled',
+  'start-delay',
+  'record-pending',
+];
 const OPERATION_ATTRIBUTES: ReadonlyMap<string, ValueType> = new Map(
-  [...OPERATION_META].filter(([name]) => WRITTEN.includes(name)),
+  [...OPERATION_META].filter(([name]) => COMMON_ATTRIBUTES.includes(name)),
 );
 
 /** Completes `NAME=` for each name in a table or, once the name is typed, its possible values. */
-export function pairsOf(table: ReadonlyMap<string, ValueType>, begun: string): string[] {
-  const [name = '', value] = begun.split('=');
+export function pairsOf(table: ReadonlyMap<string, ValueType>, prefix: string): string[] {
+  const [name = '', value] = prefix.split('=');
   if (value === undefined) return [...table.keys()].map((each) => `${each}=`);
   return valuesOf(table.get(name)).map((each) => `${name}=${each}`);
 }
@@ -34,14 +42,14 @@ function typeOf(parameter: AgentParameter): ValueType {
 }
 
 /** Completes `op NAME [NAME=VALUE]...`: first the agent's operations, then their attributes. */
-export function operationWords(
+export function operationCompletions(
   metadata: AgentMetadata | undefined,
   before: readonly string[],
-  begun: string,
+  prefix: string,
 ): readonly string[] {
   const names = metadata?.actions
     .map(({ name }) => name)
     .filter((name) => !/^(meta-?data|validate-all)$/.test(name));
   if (before.at(-1) === 'op') return names ?? ['monitor', 'start', 'stop'];
-  return pairsOf(OPERATION_ATTRIBUTES, begun);
+  return pairsOf(OPERATION_ATTRIBUTES, prefix);
 }

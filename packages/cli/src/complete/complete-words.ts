@@ -1,7 +1,7 @@
-import { LEVELS, OF_THE_DRAFT, PCS_COMMANDS, ROOT } from '@holdfast/crmsh-pcs';
+import { DRAFT_COMMANDS, LEVELS, PCS_COMMANDS, ROOT } from '@holdfast/crmsh-pcs';
 import { type AgentMetadata, STATEMENT_KEYWORDS } from '@holdfast/formats';
 import { CLUSTER_OPTIONS, RESOURCE_META } from '@holdfast/model';
-import { operationWords, pairsOf, parametersOf, valuesOf } from './complete-values.ts';
+import { operationCompletions, pairsOf, parametersOf, valuesOf } from './complete-values.ts';
 
 /** Names from the live cluster that are offered as completions. */
 export interface KnownNames {
@@ -52,30 +52,30 @@ export async function completeWords(
   known: KnownNames,
   program = 'crm',
 ): Promise<string[]> {
-  const begun = words.at(-1) ?? '';
+  const prefix = words.at(-1) ?? '';
   const before = words.slice(0, -1).filter((each) => !each.startsWith('-'));
-  const found = await candidates(before, begun, known, program);
-  return [...new Set(found)].filter((each) => each.startsWith(begun) && each !== '').sort();
+  const found = await candidates(before, prefix, known, program);
+  return [...new Set(found)].filter((each) => each.startsWith(prefix) && each !== '').sort();
 }
 
 async function candidates(
   before: readonly string[],
-  begun: string,
+  prefix: string,
   known: KnownNames,
   program: string,
 ): Promise<readonly string[]> {
   const [level, command = '', ...names] = before;
   if (before.length < 2) return commandsOf(level, program);
   if (WITH_AGENT.includes(command))
-    return ofAgent(names, begun, known, level === 'stonith' ? 'stonith:' : '');
-  if (level === 'property') return pairsOf(CLUSTER_OPTIONS, begun);
-  if (level === 'configure') return ofStatement(command, names, begun, known);
+    return completeAgent(names, prefix, known, level === 'stonith' ? 'stonith:' : '');
+  if (level === 'property') return pairsOf(CLUSTER_OPTIONS, prefix);
+  if (level === 'configure') return completeStatement(command, names, prefix, known);
   if (level === 'node') return names.length === 0 ? known.nodes() : [];
   if (AGENT_LEVELS.includes(level ?? '')) return known.agents();
   if (level === 'history') return command === 'node' ? known.nodes() : known.resources();
   if (!RESOURCE_LEVELS.includes(level ?? '')) return [];
   if (names.length === 0) return known.resources();
-  return ofResource(command, names, begun, known);
+  return completeResource(command, names, prefix, known);
 }
 
 function commandsOf(level: string | undefined, program: string): readonly string[] {
@@ -83,28 +83,28 @@ function commandsOf(level: string | undefined, program: string): readonly string
   // The shell's completion script already lists the `holdfast` commands.
   if (program === 'holdfast') return level === 'configure' ? STATEMENT_KEYWORDS : [];
   if (level === undefined) return [...Object.keys(LEVELS), ...ROOT.keys()];
-  const statements = level === 'configure' ? [...STATEMENT_KEYWORDS, ...OF_THE_DRAFT.keys()] : [];
+  const statements = level === 'configure' ? [...STATEMENT_KEYWORDS, ...DRAFT_COMMANDS.keys()] : [];
   return [...(LEVELS[level]?.keys() ?? []), ...statements];
 }
 
-async function ofStatement(
+async function completeStatement(
   command: string,
   names: readonly string[],
-  begun: string,
+  prefix: string,
   known: KnownNames,
 ): Promise<readonly string[]> {
   const settings = SETTINGS[command];
-  if (settings) return pairsOf(settings, begun);
+  if (settings) return pairsOf(settings, prefix);
   if (WITH_IDS.includes(command)) return known.objects();
-  if (names.includes('meta')) return pairsOf(RESOURCE_META, begun);
+  if (names.includes('meta')) return pairsOf(RESOURCE_META, prefix);
   return [...(await known.resources()), ...(await known.nodes())];
 }
 
 /** Completes the arguments after a resource id: its attribute and parameter names, or node names. */
-async function ofResource(
+async function completeResource(
   command: string,
   [id = '', ...rest]: readonly string[],
-  begun: string,
+  prefix: string,
   known: KnownNames,
 ): Promise<readonly string[]> {
   const describe = async (): Promise<AgentMetadata | undefined> => {
@@ -115,12 +115,12 @@ async function ofResource(
     case 'maintenance':
       return ['on', 'off'];
     case 'update':
-      return ofSections(rest, begun, await describe(), ['op', 'meta']);
+      return completeSections(rest, prefix, await describe(), ['op', 'meta']);
     case 'meta':
     case 'param': {
       const [action, name] = rest;
       if (action === undefined)
-        return command === 'meta' ? [...SETS, ...pairsOf(RESOURCE_META, begun)] : SETS;
+        return command === 'meta' ? [...SETS, ...pairsOf(RESOURCE_META, prefix)] : SETS;
       const table = command === 'meta' ? RESOURCE_META : parametersOf(await describe());
       return name === undefined ? [...table.keys()] : valuesOf(table.get(name));
     }
@@ -130,29 +130,30 @@ async function ofResource(
 }
 
 /** Completes `ID AGENT [params] NAME=VALUE...`. */
-async function ofAgent(
+async function completeAgent(
   [id, agent, ...rest]: readonly string[],
-  begun: string,
+  prefix: string,
   known: KnownNames,
   agentClass: string,
 ): Promise<readonly string[]> {
   if (id === undefined) return [];
-  if (agent !== undefined) return ofSections(rest, begun, await known.describe(agentClass + agent), SECTIONS);
+  if (agent !== undefined)
+    return completeSections(rest, prefix, await known.describe(agentClass + agent), SECTIONS);
   const agents = await known.agents();
   return agents.flatMap((each) => (each.startsWith(agentClass) ? [each.slice(agentClass.length)] : []));
 }
 
 /** Completes the names in the current section (`params`, `op`, `meta`) and the section keywords. */
-function ofSections(
+function completeSections(
   rest: readonly string[],
-  begun: string,
+  prefix: string,
   metadata: AgentMetadata | undefined,
   sections: readonly string[],
 ): readonly string[] {
   const section = rest.findLast((each) => SECTIONS.includes(each));
-  const others = begun.includes('=') || rest.at(-1) === section ? [] : sections;
-  if (section === 'op') return [...operationWords(metadata, rest, begun), ...others];
-  if (section === 'meta') return [...pairsOf(RESOURCE_META, begun), ...others];
+  const others = prefix.includes('=') || rest.at(-1) === section ? [] : sections;
+  if (section === 'op') return [...operationCompletions(metadata, rest, prefix), ...others];
+  if (section === 'meta') return [...pairsOf(RESOURCE_META, prefix), ...others];
   if (section === 'utilization') return others;
-  return [...pairsOf(parametersOf(metadata), begun), ...(section === undefined ? sections : others)];
+  return [...pairsOf(parametersOf(metadata), prefix), ...(section === undefined ? sections : others)];
 }

@@ -5,14 +5,14 @@ import type { KnownNames } from './complete-words.ts';
 
 /** Looks up names in a cluster or CIB file. Errors yield empty results, so that typing is not disturbed. */
 export function knownNames(client: ControlClient): KnownNames {
-  const or = <T>(found: Promise<readonly T[]>): Promise<readonly T[]> => found.catch(() => []);
+  const orEmpty = <T>(found: Promise<readonly T[]>): Promise<readonly T[]> => found.catch(() => []);
   const resources = async (): Promise<readonly string[]> =>
     (await client.status()).resources.flatMap(({ id, parents }) => [id, ...parents]);
   return {
-    resources: () => or(resources()),
-    nodes: () => or(client.status().then(({ nodes }) => nodes.map(({ name }) => name))),
-    objects: () => or(objects(client)),
-    agents: () => or(installedAgents(client)),
+    resources: () => orEmpty(resources()),
+    nodes: () => orEmpty(client.status().then(({ nodes }) => nodes.map(({ name }) => name))),
+    objects: () => orEmpty(objects(client)),
+    agents: () => orEmpty(installedAgents(client)),
     describe: (agent) => describeAgent(client, agent).catch(() => undefined),
     agentOf: (resource) => agentOf(client, resource).catch(() => undefined),
   };

@@ -13,7 +13,7 @@ export async function fetchReports(client: ControlClient): Promise<DrillReport[]
 }
 
 /** Describes the total downtime of the service during a drill. */
-export function silentText({ silences, outcome }: DrillReport): string {
+export function downtimeText({ silences, outcome }: DrillReport): string {
   if (outcome === 'refused') return 'nothing was touched';
   if (outcome === 'interrupted') return 'not measured';
   const all = silences.reduce((sum, { lastedMs }) => sum + lastedMs, 0);
@@ -41,7 +41,7 @@ export function reportLines(report: DrillReport): string[] {
       : [`  watched from ${runner} ten times a second by ${probe}`]),
     '  forecast:',
     ...(forecast.length === 0 ? ['    none'] : forecast.map((line) => `    ${line}`)),
-    `  service: ${silentText(report)}`,
+    `  service: ${downtimeText(report)}`,
     ...(silences.length > 0
       ? silences.map((each) => `    ${durationText(each.lastedMs)} ${during[each.during]}`)
       : []),

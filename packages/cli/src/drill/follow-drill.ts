@@ -3,12 +3,12 @@ import type { ControlClient, DrillReport } from '@holdfast/client';
 import { HoldfastError } from '@holdfast/model';
 import { fetchReports } from './drill-reports.ts';
 
-const LOOK_MS = 1000;
+const POLL_MS = 1000;
 /** How long the queried node may be unreachable. It may be the node that the drill resets. */
-const MOST_SILENT_MS = 20 * 60_000;
+const MAX_SILENT_MS = 20 * 60_000;
 const UNKNOWN = 'the member that was asked does not answer; the drill goes on';
 
-export interface Following {
+export interface DrillCallbacks {
   /** Called whenever the drill enters a new phase. */
   readonly onPhase: (phase: string) => void;
   /** Called when Ctrl-C cancels the drill. */
@@ -22,38 +22,38 @@ export interface Following {
 export async function followDrill(
   client: ControlClient,
   id: string,
-  { onPhase, onStop }: Following,
+  { onPhase, onStop }: DrillCallbacks,
 ): Promise<DrillReport> {
-  let isEnding = false;
-  const end = () => client.stopDrill(id).catch(() => undefined);
+  let isCancelling = false;
+  const cancel = () => client.stopDrill(id).catch(() => undefined);
   const stop = (): void => {
-    isEnding = true;
+    isCancelling = true;
     onStop();
-    void end();
+    void cancel();
   };
   process.once('SIGINT', stop);
   process.once('SIGTERM', stop);
   try {
-    let told = '';
-    let heardMs = performance.now();
-    while (performance.now() - heardMs < MOST_SILENT_MS) {
+    let lastPhase = '';
+    let lastResponseMs = performance.now();
+    while (performance.now() - lastResponseMs < MAX_SILENT_MS) {
       const running = await client.drills().then(
         (answer) => answer.running,
         () => undefined,
       );
-      if (running !== undefined) heardMs = performance.now();
+      if (running !== undefined) lastResponseMs = performance.now();
       // Repeat the cancellation, which may have failed because there was no leader or the node was starting.
-      if (isEnding && running?.id === id) await end();
+      if (isCancelling && running?.id === id) await cancel();
       // This node may learn of the drill's start and end slightly later than the node that runs it.
       const report = running?.id === id ? undefined : await findReport(client, id);
       if (report) return report;
       const phase = running?.id === id ? running.phase : UNKNOWN;
-      if (phase !== told && (phase !== UNKNOWN || running === undefined)) onPhase(phase);
-      told = phase;
-      await setTimeout(LOOK_MS);
+      if (phase !== lastPhase && (phase !== UNKNOWN || running === undefined)) onPhase(phase);
+      lastPhase = phase;
+      await setTimeout(POLL_MS);
     }
     const problem = `see: holdfast drill show ${id}`;
-    throw new HoldfastError('TIMEOUT', { operation: `drill ${id}`, timeoutMs: MOST_SILENT_MS, problem });
+    throw new HoldfastError('TIMEOUT', { operation: `drill ${id}`, timeoutMs: MAX_SILENT_MS, problem });
   } finally {
     process.off('SIGINT', stop);
     process.off('SIGTERM', stop);

@@ -4,7 +4,7 @@ import { closest } from '../command/closest-word.ts';
 import { explainError } from '../command/explain-error.ts';
 
 /** Maximum number of a topic's commands to list when none resembles the input. */
-const LISTED = 12;
+const MAX_LISTED = 12;
 
 /** The oclif hook for unknown commands. Suggests the closest command and exits with the usage code. */
 export const unknownCommand: Hook.CommandNotFound = async ({ id, argv, config }) => {
@@ -20,14 +20,15 @@ function problemOf(words: readonly string[], known: readonly string[]): string {
   const inTopic = known.filter((command) => command.startsWith(`${topic} `));
   if (inTopic.length === 0 || verb === undefined) {
     const topics = [...new Set(known.map((command) => command.split(' ')[0] ?? command))];
-    return `there is no command "${topic}"${meant(closest(topic, topics))}`;
+    return `there is no command "${topic}"${didYouMean(closest(topic, topics))}`;
   }
   const verbs = inTopic.map((command) => command.slice(topic.length + 1));
   const close = closest(verb, verbs);
-  const list = verbs.length <= LISTED ? `; there are ${verbs.join(', ')}` : `; see holdfast ${topic} --help`;
-  return `there is no command "${topic} ${verb}"${close === undefined ? list : meant(`${topic} ${close}`)}`;
+  const list =
+    verbs.length <= MAX_LISTED ? `; there are ${verbs.join(', ')}` : `; see holdfast ${topic} --help`;
+  return `there is no command "${topic} ${verb}"${close === undefined ? list : didYouMean(`${topic} ${close}`)}`;
 }
 
-function meant(command: string | undefined): string {
+function didYouMean(command: string | undefined): string {
   return command === undefined ? '' : `; did you mean "holdfast ${command}"?`;
 }

@@ -8,7 +8,7 @@ import {
   type ImportResult,
   type NodeAttribute,
 } from '@holdfast/importers';
-import { HoldfastError, shellWord, withoutSecrets } from '@holdfast/model';
+import { HoldfastError, quoteForShell, withoutSecrets } from '@holdfast/model';
 import { Flags } from '@oclif/core';
 import { HoldfastCommand } from '../command/holdfast-command.ts';
 
@@ -33,7 +33,7 @@ export abstract class ImportCommand extends HoldfastCommand {
    * With it, both are written there, and the notes on changed or dropped items are printed. @param sources inputs that
    * the notes refer to but that exist in no file
    */
-  protected tell(
+  protected outputResult(
     result: ImportResult,
     out: string | undefined,
     sources: readonly ForeignFile[] = [],
@@ -43,7 +43,7 @@ export abstract class ImportCommand extends HoldfastCommand {
       const isShown = process.stdout.isTTY === true || this.jsonEnabled();
       const shown = isShown ? withoutSecrets(configuration) : configuration;
       for (const line of formatImportNotes(notes)) this.logToStderr(line);
-      this.say(printConfiguration(shown).trimEnd());
+      this.printLines(printConfiguration(shown).trimEnd());
       return withoutSecrets(result);
     }
     const list = formatImportNotes(notes);
@@ -54,12 +54,12 @@ export abstract class ImportCommand extends HoldfastCommand {
     if (attributes) this.#write(join(out, ATTRIBUTES), attributes.map(attributeCommand).join(''));
     for (const machine of machines)
       this.#write(join(out, machine.name, 'holdfast.json'), `${JSON.stringify(machine, null, 2)}\n`);
-    const isNews = notes.map(({ outcome }) => outcome !== 'kept');
-    this.say(...list.filter((_, at) => isNews[at]));
-    const kept = isNews.filter((each) => !each).length;
+    const isNotKept = notes.map(({ outcome }) => outcome !== 'kept');
+    this.printLines(...list.filter((_, at) => isNotKept[at]));
+    const kept = isNotKept.filter((each) => !each).length;
     const files =
       machines.length > 0 ? `, ${machines.map(({ name }) => `${name}/holdfast.json`).join(', ')}` : '';
-    this.say(`${kept} kept, ${notes.length - kept} not: ${out} has list.txt, ${STATEMENTS}${files}`);
+    this.printLines(`${kept} kept, ${notes.length - kept} not: ${out} has list.txt, ${STATEMENTS}${files}`);
     return withoutSecrets(result);
   }
 
@@ -82,7 +82,7 @@ export abstract class ImportCommand extends HoldfastCommand {
 }
 
 function attributeCommand({ node, name, value }: NodeAttribute): string {
-  const words = [node, 'set', name, value].map(shellWord);
+  const words = [node, 'set', name, value].map(quoteForShell);
   // `--` is needed because a score may start with a minus sign.
   return `holdfast node status-attr -- ${words.join(' ')}\n`;
 }

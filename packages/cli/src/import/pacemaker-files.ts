@@ -13,10 +13,10 @@ const COROSYNC = '/etc/corosync/corosync.conf';
 const SBD = ['/etc/default/sbd', '/etc/sysconfig/sbd'];
 const BOOTH = '/etc/booth';
 /** Output limit in bytes, enough for a CIB with thousands of resources. */
-const LARGEST_CIB = 512 * 1024 * 1024;
+const MAX_CIB_BYTES = 512 * 1024 * 1024;
 
 /** Returns the paths of the Corosync, sbd and booth configuration files that exist on this host. */
-export function ownFiles(): { corosync?: string; sbd?: string; booth: string[] } {
+export function localClusterFiles(): { corosync?: string; sbd?: string; booth: string[] } {
   const sbd = SBD.find((path) => existsSync(path));
   const booths = existsSync(BOOTH) ? readdirSync(BOOTH).filter((name) => name.endsWith('.conf')) : [];
   return {
@@ -30,10 +30,10 @@ export function ownFiles(): { corosync?: string; sbd?: string; booth: string[] }
  * Returns the CIB of the local Pacemaker, or its saved CIB if Pacemaker is not running.
  * @throws HoldfastError USAGE if neither is available
  */
-export function ownCib(timeoutMs: number): { readonly text: string; readonly isLive: boolean } {
-  const { CIB_file: _, CIB_shadow: _copy, ...env } = process.env;
-  const asked = spawnSync(CIBADMIN, ['--query'], { env, timeout: timeoutMs, maxBuffer: LARGEST_CIB });
-  if (asked.status === 0) return { text: decodeText(asked.stdout, 'cib.xml'), isLive: true };
+export function readLocalCib(timeoutMs: number): { readonly text: string; readonly isLive: boolean } {
+  const { CIB_file: _, CIB_shadow: _shadow, ...env } = process.env;
+  const result = spawnSync(CIBADMIN, ['--query'], { env, timeout: timeoutMs, maxBuffer: MAX_CIB_BYTES });
+  if (result.status === 0) return { text: decodeText(result.stdout, 'cib.xml'), isLive: true };
   let saved: Buffer;
   try {
     saved = readFileSync(SAVED_CIB);

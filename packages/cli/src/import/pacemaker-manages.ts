@@ -5,13 +5,13 @@ import { isTrue } from '@holdfast/model';
 /** Full path of Pacemaker's `crm_attribute`. Holdfast's program of that name would query Holdfast. */
 const CRM_ATTRIBUTE = '/usr/sbin/crm_attribute';
 /** A generous timeout for a query to a local daemon. */
-const ANSWER_MS = 10_000;
+const QUERY_TIMEOUT_MS = 10_000;
 
 /** Returns true if Pacemaker is running on this host and is not in maintenance mode. */
 export function pacemakerManages(): boolean {
   if (!existsSync(CRM_ATTRIBUTE)) return false;
-  const { CIB_file: _, CIB_shadow: _copy, ...env } = process.env;
-  const question = ['--query', '--quiet', '--name', 'maintenance-mode', '--default', 'false'];
-  const asked = spawnSync(CRM_ATTRIBUTE, question, { env, encoding: 'utf8', timeout: ANSWER_MS });
-  return asked.status === 0 && !isTrue(asked.stdout);
+  const { CIB_file: _, CIB_shadow: _shadow, ...env } = process.env;
+  const args = ['--query', '--quiet', '--name', 'maintenance-mode', '--default', 'false'];
+  const result = spawnSync(CRM_ATTRIBUTE, args, { env, encoding: 'utf8', timeout: QUERY_TIMEOUT_MS });
+  return result.status === 0 && !isTrue(result.stdout);
 }

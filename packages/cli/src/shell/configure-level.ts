@@ -1,11 +1,11 @@
 import type { EditedText } from '@holdfast/admin';
 import { optionOrDefault, SHOWN_SCHEMA, showConfiguration, showXml } from '@holdfast/admin';
-import { replacementOf, wholeWord } from '@holdfast/crmsh-pcs';
+import { expandAbbreviation, replacementOf } from '@holdfast/crmsh-pcs';
 import {
-  bondWeakly,
+  addWeakBond,
   ConfigurationDraft,
-  keepingRecords,
   modifyGroup,
+  preserveRuntimeRecords,
   printConfiguration,
   readStatements,
   STATEMENT_KEYWORDS,
@@ -27,7 +27,7 @@ import {
 import { setDefaultTimeouts } from './default-timeouts.ts';
 import type { Preferences } from './preferences.ts';
 import type { ShellHost } from './shell-host.ts';
-import type { TriedEvents } from './tried-events.ts';
+import type { CibStatusLevel } from './tried-events.ts';
 
 /** The commands of the `configure` level, other than statements. */
 export const CONFIGURE_COMMANDS = [
@@ -52,7 +52,7 @@ export const CONFIGURE_COMMANDS = [
 ] as const;
 
 /** crmsh's aliases for the `configure` commands. */
-const OTHER_NAMES: Readonly<Record<string, string>> = {
+const ALIASES: Readonly<Record<string, string>> = {
   remove: 'delete',
   rm: 'delete',
   get_property: 'get-property',
@@ -62,24 +62,24 @@ const OTHER_NAMES: Readonly<Record<string, string>> = {
   ptest: 'simulate',
 };
 /** All keywords of the `configure` level that may be abbreviated. */
-export const CONFIGURE_WORDS: readonly string[] = [
+export const CONFIGURE_KEYWORDS: readonly string[] = [
   ...CONFIGURE_COMMANDS,
-  ...Object.keys(OTHER_NAMES),
+  ...Object.keys(ALIASES),
   ...STATEMENT_KEYWORDS,
 ];
 /** crmsh commands that are no-ops here: its internal test hooks, and the schema upgrade. */
-const WITHOUT_EFFECT = ['_test', '_regtest', '_objects', 'upgrade'];
+const NO_OP_COMMANDS = ['_test', '_regtest', '_objects', 'upgrade'];
 
 /** The shell's `configure` level. Changes accumulate in a private draft until `commit`. */
 export class ConfigureLevel {
   readonly #host: ShellHost;
   readonly #preferences: Preferences;
-  readonly #events: TriedEvents;
+  readonly #events: CibStatusLevel;
   #base: RevisionedConfiguration | undefined;
   #draft: ConfigurationDraft | undefined;
   #changed = false;
 
-  constructor(host: ShellHost, preferences: Preferences, events: TriedEvents) {
+  constructor(host: ShellHost, preferences: Preferences, events: CibStatusLevel) {
     this.#host = host;
     this.#preferences = preferences;
     this.#events = events;
@@ -106,7 +106,7 @@ export class ConfigureLevel {
    * Rebases the draft after a switch of CIB. The draft is kept if both configurations are equal. Otherwise the user
    * must agree to drop it; returns false if the user declines.
    */
-  async follow(): Promise<boolean> {
+  async rebase(): Promise<boolean> {
     const { configuration } = this.#base ?? {};
     if (!this.#changed || !configuration) {
       this.close();
@@ -121,10 +121,10 @@ export class ConfigureLevel {
 
   /** Executes one line. @throws HoldfastError if the command fails */
   async execute(line: string, [typed = '', ...words]: readonly string[]): Promise<void> {
-    if (WITHOUT_EFFECT.includes(typed)) return;
-    const written = wholeWord(typed, CONFIGURE_WORDS) ?? typed;
+    if (NO_OP_COMMANDS.includes(typed)) return;
+    const written = expandAbbreviation(typed, CONFIGURE_KEYWORDS) ?? typed;
     const text = line.startsWith(typed) ? written + line.slice(typed.length) : line;
-    const command = OTHER_NAMES[written] ?? written;
+    const command = ALIASES[written] ?? written;
     const { draft } = await this.#open();
     switch (command) {
       case 'show':
@@ -214,7 +214,7 @@ export class ConfigureLevel {
           throw new HoldfastError('USAGE', {
             problem: 'erase takes everything but the nodes, erase nodes those',
           });
-        keepingRecords(draft, () => draft.erase(first === 'nodes' ? 'nodes' : 'others'));
+        preserveRuntimeRecords(draft, () => draft.erase(first === 'nodes' ? 'nodes' : 'others'));
         break;
       case 'filter':
         // An empty shell command produces no output, which would delete every object.
@@ -223,7 +223,7 @@ export class ConfigureLevel {
         this.#replace(draft, words.slice(1), (each) => this.#host.filter(first, each));
         break;
       case 'edit':
-        this.#editByHand(draft, words);
+        this.#editInEditor(draft, words);
         break;
       default: {
         const instead = replacementOf(['configure', command]);
@@ -235,7 +235,7 @@ export class ConfigureLevel {
   }
 
   /** Opens objects in the editor. On error, keeps the temporary file so that the user's work is not lost. */
-  #editByHand(draft: ConfigurationDraft, words: readonly string[]): void {
+  #editInEditor(draft: ConfigurationDraft, words: readonly string[]): void {
     let edited: EditedText | undefined;
     try {
       this.#replace(draft, words, (text) => {
@@ -304,7 +304,7 @@ export class ConfigureLevel {
     if (file === undefined || !['update', 'replace', 'push'].includes(method ?? ''))
       throw new HoldfastError('USAGE', { problem: 'load [xml] update|replace|push FILE' });
     const statements = readStatements(await this.#host.read(file), { source: file });
-    if (method === 'update') keepingRecords(draft, () => draft.update(statements));
+    if (method === 'update') preserveRuntimeRecords(draft, () => draft.update(statements));
     else {
       const isPush = method === 'push';
       if (statements.length === 0 && file !== '/dev/null')
@@ -312,7 +312,7 @@ export class ConfigureLevel {
           problem: `${file} holds no statements; "erase" deletes everything`,
         });
       const replaced = draft.objects().filter(({ kind }) => kind !== 'node' || isPush);
-      keepingRecords(draft, () =>
+      preserveRuntimeRecords(draft, () =>
         draft.replaceSelection(replaced.map(nameOf), statements, { keepsOptions: isPush }),
       );
     }
@@ -320,12 +320,12 @@ export class ConfigureLevel {
   }
 
   #getProperty(draft: ConfigurationDraft, words: readonly string[]): void {
-    const asTruth = words.some((each) => ['-t', '--true'].includes(each));
+    const asBoolean = words.some((each) => ['-t', '--true'].includes(each));
     const names = words.filter((each) => !each.startsWith('-'));
     if (names.length === 0) for (const name of CLUSTER_OPTIONS.keys()) this.#host.print(name);
     for (const name of names) {
       const value = optionOrDefault(draft.configuration().options, name);
-      if (asTruth) this.#host.print(String(isTrue(value)));
+      if (asBoolean) this.#host.print(String(isTrue(value)));
       else if (value === undefined) throw new HoldfastError('NO_SUCH_OBJECT', { kind: 'value of', id: name });
       else this.#host.print(value);
     }
@@ -356,7 +356,7 @@ function nameOf(statement: Statement): string {
 /** Runs an `assist` command, which generates several statements. Returns the ids of the new objects. */
 function assist(draft: ConfigurationDraft, [command, ...ids]: readonly string[]): readonly string[] {
   if (command === 'template') return [shareTemplate(draft, ids)];
-  if (command === 'weak-bond' || command === 'weak_bond') return bondWeakly(draft, ids);
+  if (command === 'weak-bond' || command === 'weak_bond') return addWeakBond(draft, ids);
   throw new HoldfastError('USAGE', {
     problem: 'assist template PRIMITIVE..., or assist weak-bond RESOURCE RESOURCE...',
   });
@@ -370,8 +370,9 @@ function changeGroup(
     (where === 'before' || where === 'after') && place !== undefined
       ? ({ where, member: place } as const)
       : undefined;
-  const isWhole = where === undefined || (beside !== undefined && others.length === 0 && action === 'add');
-  if ((action !== 'add' && action !== 'remove') || !isWhole)
+  const isWellFormed =
+    where === undefined || (beside !== undefined && others.length === 0 && action === 'add');
+  if ((action !== 'add' && action !== 'remove') || !isWellFormed)
     throw new HoldfastError('USAGE', {
       problem: 'modgroup GROUP add MEMBER [before|after MEMBER], or modgroup GROUP remove MEMBER',
     });

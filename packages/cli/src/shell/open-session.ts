@@ -12,14 +12,14 @@ import {
 import type { ControlClient } from '@holdfast/client';
 import { shadowFile } from '@holdfast/crmsh-pcs';
 import { HoldfastError, withoutSecrets } from '@holdfast/model';
-import { connectHere } from '../command/connect-here.ts';
+import { createClient } from '../command/connect-here.ts';
 import { consentFor } from '../command/consent.ts';
 import { knownNames } from '../complete/known-names.ts';
 import type { ShellHost } from './shell-host.ts';
 import { ShellSession } from './shell-session.ts';
 
 /** The session options that differ between a terminal and a script. */
-export interface SessionSurroundings
+export interface ShellSessionOptions
   extends Pick<ShellHost, 'copy' | 'confirm' | 'isScript' | 'print' | 'warn'> {
   /** Runs a `holdfast` command by its id. @param file the shadow CIB file to operate on, if any */
   readonly run: (id: string, argv: readonly string[], file: string | undefined) => Promise<void>;
@@ -32,19 +32,19 @@ export interface SessionSurroundings
 /** Opens a shell session on a cluster or a CIB file. @throws HoldfastError any error from the cluster */
 export async function openSession(
   original: ControlClient,
-  { asks, describeAgents, run, ...surroundings }: SessionSurroundings,
+  { asks, describeAgents, run, ...options }: ShellSessionOptions,
 ): Promise<ShellSession> {
   let file: string | undefined;
   let client = original;
-  const use = (copy: string | undefined): void => {
-    file = copy === undefined ? undefined : shadowFile(copy);
-    client = file === undefined ? original : connectHere({ file });
+  const use = (shadow: string | undefined): void => {
+    file = shadow === undefined ? undefined : shadowFile(shadow);
+    client = file === undefined ? original : createClient({ file });
   };
-  use(surroundings.copy);
+  use(options.copy);
   const { cluster } = await client.status();
   const agentSource = describeAgents ? { describeAgents } : original;
   return new ShellSession({
-    ...surroundings,
+    ...options,
     clusterName: cluster.name,
     use,
     // Shadow CIBs are created from and committed to the original target, never the current shadow.
@@ -58,7 +58,7 @@ export async function openSession(
     commit: (base, draft, force) => {
       const consent =
         asks && file === undefined
-          ? consentFor({ ask: false, yes: false, confirm: surroundings.confirm })
+          ? consentFor({ ask: false, yes: false, confirm: options.confirm })
           : undefined;
       return commitDraft(client, base, draft, { force, ...(consent ? { consent } : {}) });
     },
@@ -92,7 +92,7 @@ function filterText(command: string, text: string): string {
   });
   if (status === 0) return stdout;
   // If there is an exit status, `error` only means that the filter did not read all of its input.
-  const ended = status === null ? (error?.message ?? 'it was ended') : `it ended with ${status}`;
-  const problem = stderr?.trim() || ended;
+  const exitReason = status === null ? (error?.message ?? 'it was ended') : `it ended with ${status}`;
+  const problem = stderr?.trim() || exitReason;
   throw new HoldfastError('USAGE', { problem: `the filter "${command}" failed: ${problem}` });
 }

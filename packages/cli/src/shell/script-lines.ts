@@ -12,11 +12,11 @@ export function scriptLines(
   level: 'root' | 'configure' = 'root',
 ): readonly string[] | undefined {
   // `configure`, `commit` and `verify` may accompany plain statements, which are still committed atomically.
-  const isSteering = (word: string): boolean => ['configure', 'commit', 'verify'].includes(word);
+  const isControlCommand = (word: string): boolean => ['configure', 'commit', 'verify'].includes(word);
   const words =
     level === 'root'
       ? Object.keys(LEVELS)
-      : [...Object.keys(LEVELS), ...CONFIGURE_COMMANDS].filter((each) => !isSteering(each));
+      : [...Object.keys(LEVELS), ...CONFIGURE_COMMANDS].filter((each) => !isControlCommand(each));
   const lines = text.split('\n');
   const first = lines.map((line) => line.trim().split(/\s/)[0] ?? '');
   // `node` is a level name but also starts a statement.
@@ -26,19 +26,19 @@ export function scriptLines(
     return undefined;
   } catch (error) {
     if (!(error instanceof HoldfastError)) throw error;
-    return typedLines(text, level);
+    return toShellLines(text, level);
   }
 }
 
 /** Splits a script into the lines that a user would type into the shell. */
-function typedLines(text: string, level: 'root' | 'configure'): readonly string[] {
+function toShellLines(text: string, level: 'root' | 'configure'): readonly string[] {
   // The final `quit` commits any pending changes.
   const entered = level === 'root' ? [] : [level];
   return [...entered, ...text.split('\n').filter((line) => line.trim() !== ''), 'quit'];
 }
 
 /** Returns true if a script enters the `configure` level itself, so that it is run instead of loaded. */
-export function isTyped(text: string): boolean {
+export function entersConfigureLevel(text: string): boolean {
   return /^\s*configure\s*$/m.test(text);
 }
 
@@ -58,6 +58,6 @@ export async function linesWithCommit(
     return undefined;
   } catch (error) {
     if (!(error instanceof HoldfastError)) throw error;
-    return typedLines(text, level);
+    return toShellLines(text, level);
   }
 }

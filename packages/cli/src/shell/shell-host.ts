@@ -11,7 +11,7 @@ export interface ShellHost {
   /** The shadow CIB that the session starts with. @default none */
   readonly copy?: string | undefined;
   /** Switches to a shadow CIB or, if undefined, back to the session's original target. */
-  use(copy: string | undefined): void;
+  use(shadow: string | undefined): void;
   /** Prepares a configuration for display. Passwords are masked on a terminal. */
   shown(configuration: Configuration): Promise<Configuration>;
   fetch(): Promise<RevisionedConfiguration>;

@@ -1,12 +1,12 @@
 import { formatConfiguredNodes } from '@holdfast/admin';
 import {
   LEVELS as COMMANDS,
+  expandAbbreviation,
   helpTopic,
   LEVELS_IN_CONFIGURE,
   ROOT,
   splitLine,
   translateCrm,
-  wholeWord,
 } from '@holdfast/crmsh-pcs';
 import { STATEMENT_KEYWORDS } from '@holdfast/formats';
 import { HoldfastError } from '@holdfast/model';
@@ -14,8 +14,8 @@ import { completeWords } from '../complete/complete-words.ts';
 import { CONFIGURE_COMMANDS, ConfigureLevel } from './configure-level.ts';
 import { Preferences } from './preferences.ts';
 import type { ShellHost } from './shell-host.ts';
-import { EVENT_COMMANDS, TriedEvents } from './tried-events.ts';
-import { COPY_COMMANDS, WorkingCopy } from './working-copy.ts';
+import { CibStatusLevel, EVENT_COMMANDS } from './tried-events.ts';
+import { SHADOW_COMMANDS, ShadowCibLevel } from './working-copy.ts';
 
 const LEVELS = [
   'configure',
@@ -32,8 +32,8 @@ const LEVELS = [
   'assist',
 ] as const;
 /** Unsupported crmsh levels. They are tracked so that a script's commands in them do not run in another level. */
-const ELSEWHERE = ['template', 'script'] as const;
-type Level = 'root' | (typeof LEVELS)[number] | (typeof ELSEWHERE)[number];
+const UNSUPPORTED_LEVELS = ['template', 'script'] as const;
+type Level = 'root' | (typeof LEVELS)[number] | (typeof UNSUPPORTED_LEVELS)[number];
 
 const TIMEFRAME = ['limit', 'timeframe'];
 const LEAVE = ['up', 'end', 'back'];
@@ -47,13 +47,13 @@ export class ShellSession {
   readonly #host: ShellHost;
   #level: Level = 'root';
   /** Whether the current level was entered from `configure`. */
-  #isInside = false;
+  #isInsideConfigure = false;
   readonly #preferences = new Preferences();
   /** Whether a line has failed. After that, a script commits only on an explicit `commit`. */
-  #refused = false;
+  #hasFailedLine = false;
   readonly #configure: ConfigureLevel;
-  readonly #copy: WorkingCopy;
-  readonly #events: TriedEvents;
+  readonly #shadow: ShadowCibLevel;
+  readonly #events: CibStatusLevel;
   /** The flags for the time range set by `history limit`. */
   #timeframe: readonly string[] = [];
   /** The pending lines that ended with a backslash. */
@@ -61,15 +61,15 @@ export class ShellSession {
 
   constructor(host: ShellHost) {
     this.#host = host;
-    this.#events = new TriedEvents(host);
+    this.#events = new CibStatusLevel(host);
     this.#configure = new ConfigureLevel(host, this.#preferences, this.#events);
-    this.#copy = new WorkingCopy(host);
+    this.#shadow = new ShadowCibLevel(host);
   }
 
   get prompt(): string {
     if (this.#unfinished !== '') return '   > ';
     const level = this.#level === 'root' ? '' : this.#level;
-    return `crm(${this.#copy.name ?? this.#host.clusterName})${level}${this.#configure.changed ? '*' : ''}# `;
+    return `crm(${this.#shadow.name ?? this.#host.clusterName})${level}${this.#configure.changed ? '*' : ''}# `;
   }
 
   /** Whether there are uncommitted changes. */
@@ -82,7 +82,7 @@ export class ShellSession {
     try {
       return await this.#execute(line);
     } catch (error) {
-      this.#refused = true;
+      this.#hasFailedLine = true;
       throw error;
     }
   }
@@ -131,7 +131,7 @@ export class ShellSession {
       case 'options':
         return ['show', 'set', 'reset', ...common];
       case 'cib':
-        return [...COPY_COMMANDS, 'cibstatus', ...common];
+        return [...SHADOW_COMMANDS, 'cibstatus', ...common];
       case 'cibstatus':
         return [...EVENT_COMMANDS, ...common];
       case 'assist':
@@ -142,13 +142,13 @@ export class ShellSession {
   }
 
   async #up(): Promise<void> {
-    if (this.#isInside) this.#goTo('configure');
+    if (this.#isInsideConfigure) this.#goTo('configure');
     else await this.#leaveFor('root');
   }
 
   #goTo(level: Level, isInside = false): void {
     this.#level = level;
-    this.#isInside = isInside;
+    this.#isInsideConfigure = isInside;
   }
 
   /** Switches level. If the commit fails, a user stays to fix the draft, but a script drops it and moves on. */
@@ -175,8 +175,8 @@ export class ShellSession {
     const { isScript = false, warn } = this.#host;
     if (!isScript) return this.#host.confirm('There are uncommitted changes. Commit them?');
     // Applying only part of a script may be worse than applying nothing.
-    if (this.#refused) warn?.('lines were refused: what is not committed is not applied');
-    return !this.#refused;
+    if (this.#hasFailedLine) warn?.('lines were refused: what is not committed is not applied');
+    return !this.#hasFailedLine;
   }
 
   async #command(text: string, words: readonly string[]): Promise<void> {
@@ -187,18 +187,18 @@ export class ShellSession {
       const within = this.#level === 'root' ? undefined : this.#level;
       return this.#host.run('help', helpTopic(words.slice(1), within));
     }
-    const whole = this.#wholeCommand(words);
+    const whole = this.#qualifiedCommand(words);
     if (whole[0] === 'cibstatus') return this.#events.execute(whole.slice(1));
-    if (whole[0] === 'cib') return this.#copy.execute(whole.slice(1), () => this.#configure.follow());
-    this.#copy.refuseAstray();
+    if (whole[0] === 'cib') return this.#shadow.execute(whole.slice(1), () => this.#configure.rebase());
+    this.#shadow.refuseAfterFailedSwitch();
     if (this.#level === 'configure' && whole[0] === 'configure') return this.#configure.execute(text, words);
     if (this.#level === 'assist') return this.#configure.execute(whole.join(' '), whole);
     if (whole[0] === 'options') {
       for (const line of this.#preferences.execute(whole.slice(1))) this.#host.print(line);
       return;
     }
-    if (whole[0] === 'node' && whole[1] === 'server') return this.#tellServers(whole.slice(2));
-    if (whole[0] === 'node' && ['show', 'list'].includes(whole[1] ?? '')) return this.#tellNodes(whole[2]);
+    if (whole[0] === 'node' && whole[1] === 'server') return this.#printServers(whole.slice(2));
+    if (whole[0] === 'node' && ['show', 'list'].includes(whole[1] ?? '')) return this.#printNodes(whole[2]);
     if (whole[0] === 'history' && TIMEFRAME.includes(whole[1] ?? '')) {
       const [since, until] = whole.slice(2);
       this.#timeframe = [...(since ? ['--since', since] : []), ...(until ? ['--until', until] : [])];
@@ -213,7 +213,7 @@ export class ShellSession {
   }
 
   /** Prints the configured nodes. @throws HoldfastError NO_SUCH_OBJECT */
-  async #tellNodes(wanted: string | undefined): Promise<void> {
+  async #printNodes(wanted: string | undefined): Promise<void> {
     const { configuration } = await this.#host.fetch();
     const lines = formatConfiguredNodes(configuration.nodes, await this.#host.nodes(), wanted);
     if (lines.length === 0 && wanted !== undefined)
@@ -222,7 +222,7 @@ export class ShellSession {
   }
 
   /** Prints the names by which the nodes are reached. @throws HoldfastError NO_SUCH_OBJECT */
-  async #tellServers(wanted: readonly string[]): Promise<void> {
+  async #printServers(wanted: readonly string[]): Promise<void> {
     const known = await this.#host.names.nodes();
     const missing = wanted.find((each) => !known.includes(each));
     if (missing !== undefined) throw new HoldfastError('NO_SUCH_OBJECT', { kind: 'node', id: missing });
@@ -230,7 +230,7 @@ export class ShellSession {
   }
 
   /** Prefixes a command with its level, as it would be written after `crm`. */
-  #wholeCommand(words: readonly string[]): readonly string[] {
+  #qualifiedCommand(words: readonly string[]): readonly string[] {
     const [first = '', second = ''] = words;
     const isStatus = second === 'cibstatus' || this.#level === 'cib';
     if (isStatus && words.includes('cibstatus')) return words.slice(words.indexOf('cibstatus'));
@@ -238,32 +238,35 @@ export class ShellSession {
       return first === 'configure' && LEVELS_IN_CONFIGURE.includes(second) ? words.slice(1) : words;
     const isInside = this.#level === 'configure' && LEVELS_IN_CONFIGURE.includes(first);
     // A bare `history` is also a command, so a line that is no history subcommand belongs to the root level.
-    const isPast =
+    const isRootCommand =
       this.#level === 'history' && ![...TIMEFRAME, ...(COMMANDS.history?.keys() ?? [])].includes(first);
-    return isInside || isPast ? words : [this.#level, ...words];
+    return isInside || isRootCommand ? words : [this.#level, ...words];
   }
 
   async #enter(level: Level): Promise<void> {
-    const isElsewhere = ELSEWHERE.some((each) => each === level);
+    const isUnsupported = UNSUPPORTED_LEVELS.some((each) => each === level);
     // `assist` edits a draft, so outside `configure` this call throws a usage error.
-    if (level === 'assist' && this.#level !== 'configure' && !this.#isInside) translateCrm([level]);
-    if (!isElsewhere || this.#host.isScript) {
-      const staysInside = this.#level === 'configure' || this.#isInside;
+    if (level === 'assist' && this.#level !== 'configure' && !this.#isInsideConfigure) translateCrm([level]);
+    if (!isUnsupported || this.#host.isScript) {
+      const staysInside = this.#level === 'configure' || this.#isInsideConfigure;
       const isInner = level === 'assist' || LEVELS_IN_CONFIGURE.includes(level);
       if (staysInside && isInner) this.#goTo(level, true);
       else await this.#leaveFor(level);
     }
     // For an unsupported level, this call throws an error that names the alternative.
-    if (isElsewhere) translateCrm([level]);
-    if (level === 'history' && !this.#isInside) await this.#host.run('history', []);
+    if (isUnsupported) translateCrm([level]);
+    if (level === 'history' && !this.#isInsideConfigure) await this.#host.run('history', []);
   }
 
   /** Returns the level that a token names. Abbreviations are accepted at the root level. */
   #levelOf(word = ''): Level | undefined {
     // In `configure`, a bare `node` is an incomplete statement, not a level.
     if (this.#level === 'configure' && STATEMENT_KEYWORDS.includes(word)) return undefined;
-    const meant = this.#level === 'root' ? wholeWord(word, [...LEVELS, ...ELSEWHERE, ...ROOT.keys()]) : word;
-    return [...LEVELS, ...ELSEWHERE].find((each) => each === meant);
+    const expanded =
+      this.#level === 'root'
+        ? expandAbbreviation(word, [...LEVELS, ...UNSUPPORTED_LEVELS, ...ROOT.keys()])
+        : word;
+    return [...LEVELS, ...UNSUPPORTED_LEVELS].find((each) => each === expanded);
   }
 }
 

@@ -34,7 +34,7 @@ const SHOWN = ['scores', 'utilization'];
 export const EVENT_COMMANDS = ['node', 'op', 'quorum', 'ticket', 'simulate', 'run', 'show', 'load', 'origin'];
 
 /** Collects events to simulate, like crmsh's `cibstatus` level. The cluster is not affected. */
-export class TriedEvents {
+export class CibStatusLevel {
   readonly #host: ShellHost;
   #flags: readonly string[] = [];
 
@@ -70,7 +70,7 @@ export class TriedEvents {
         return this.#host.run('simulate', [...this.#flags, ...shown]);
       }
       case 'show':
-        if (first !== 'changed') throw misused('"cibadmin --query --scope status" shows the state of now');
+        if (first !== 'changed') throw usageError('"cibadmin --query --scope status" shows the state of now');
         return this.#host.print(this.#flags.join(' ').replaceAll(' --', '\n--'));
       case 'origin':
         return this.#host.print('live');
@@ -79,16 +79,16 @@ export class TriedEvents {
           this.#flags = [];
           return;
         }
-        throw misused(
+        throw usageError(
           'only the state of now is changed here; "holdfast simulate FILE" begins with that of a file',
         );
       default:
-        throw misused(`cibstatus takes ${EVENT_COMMANDS.join(', ')}, not "${command}"`);
+        throw usageError(`cibstatus takes ${EVENT_COMMANDS.join(', ')}, not "${command}"`);
     }
   }
 
   #add(value: string, flag: string | undefined, usage: string): void {
-    if (flag === undefined || value === '') throw misused(usage);
+    if (flag === undefined || value === '') throw usageError(usage);
     this.#flags = [...this.#flags, flag, value];
   }
 
@@ -103,7 +103,7 @@ export class TriedEvents {
   }
 }
 
-function misused(problem: string): HoldfastError {
+function usageError(problem: string): HoldfastError {
   return new HoldfastError('USAGE', { problem });
 }
 

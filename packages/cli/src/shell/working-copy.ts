@@ -4,19 +4,19 @@ import { HoldfastError } from '@holdfast/model';
 import type { ShellHost } from './shell-host.ts';
 
 /** The commands of the `cib` level. */
-export const COPY_COMMANDS = ['new', 'use', 'import', 'list', 'diff', 'commit', 'reset', 'delete'];
+export const SHADOW_COMMANDS = ['new', 'use', 'import', 'list', 'diff', 'commit', 'reset', 'delete'];
 /** Keywords of `cib new` and `cib use`, as opposed to shadow CIB names. */
-const WORDS = ['force', '--force', 'withstatus', 'empty'];
+const KEYWORDS = ['force', '--force', 'withstatus', 'empty'];
 
 /**
  * The shell's `cib` level. Tracks whether the session operates on its original cluster or file, or on a shadow CIB
  * selected by `cib new`, `cib use` or `cib import`, as in crmsh.
  */
-export class WorkingCopy {
+export class ShadowCibLevel {
   readonly #host: ShellHost;
   #name: string | undefined;
   /** The shadow CIB that a script failed to select. Lines meant for it must not reach the live cluster. */
-  #missed: string | undefined;
+  #failedShadow: string | undefined;
 
   constructor(host: ShellHost) {
     this.#host = host;
@@ -29,9 +29,9 @@ export class WorkingCopy {
   }
 
   /** Rejects commands after a script has failed to select its shadow CIB. @throws HoldfastError USAGE */
-  refuseAstray(): void {
-    if (this.#missed === undefined) return;
-    const problem = `this was meant for the copy ${this.#missed}, which is not in use; "cib use live" returns to the cluster`;
+  refuseAfterFailedSwitch(): void {
+    if (this.#failedShadow === undefined) return;
+    const problem = `this was meant for the copy ${this.#failedShadow}, which is not in use; "cib use live" returns to the cluster`;
     throw new HoldfastError('USAGE', { problem });
   }
 
@@ -39,25 +39,25 @@ export class WorkingCopy {
    * Executes a `cib` subcommand. @param rebase moves the draft to the new CIB; returns false to cancel the switch
    * @throws HoldfastError if the command fails
    */
-  async execute([command = '', ...words]: readonly string[], follow: () => Promise<boolean>): Promise<void> {
-    const [name, ...others] = words.filter((each) => !WORDS.includes(each));
+  async execute([command = '', ...words]: readonly string[], rebase: () => Promise<boolean>): Promise<void> {
+    const [name, ...others] = words.filter((each) => !KEYWORDS.includes(each));
     if (others.length > 0 && command !== 'import')
       throw new HoldfastError('USAGE', { problem: `"${others.join(' ')}" is not expected here` });
     switch (command) {
       case 'use':
-        return this.#moving(name, () => this.#use(name, follow));
+        return this.#trackSwitch(name, () => this.#use(name, rebase));
       case 'new':
-        return this.#moving(name, async () => {
+        return this.#trackSwitch(name, async () => {
           await this.#create(name, words);
-          await this.#use(name, follow);
+          await this.#use(name, rebase);
         });
       case 'import':
-        return this.#moving(others[0] ?? name, async () => {
-          const copy = others[0] ?? basename(name ?? '').replace(/^shadow\.|\.(bz2|xml|crm)$/g, '');
+        return this.#trackSwitch(others[0] ?? name, async () => {
+          const shadow = others[0] ?? basename(name ?? '').replace(/^shadow\.|\.(bz2|xml|crm)$/g, '');
           if (name === undefined)
             throw new HoldfastError('USAGE', { problem: 'the name of the file is missing' });
-          this.#write(copy, await this.#host.read(name), false);
-          await this.#use(copy, follow);
+          this.#write(shadow, await this.#host.read(name), false);
+          await this.#use(shadow, rebase);
         });
       case 'delete':
         if (name !== undefined && name === this.#name)
@@ -65,16 +65,16 @@ export class WorkingCopy {
         break;
       default:
     }
-    const meant = name ?? (['commit', 'diff'].includes(command) ? this.#name : undefined);
-    await this.#host.run('configure:copy', [command, ...(meant === undefined ? [] : [meant])]);
+    const target = name ?? (['commit', 'diff'].includes(command) ? this.#name : undefined);
+    await this.#host.run('configure:copy', [command, ...(target === undefined ? [] : [target])]);
   }
 
-  async #moving(name: string | undefined, move: () => Promise<void>): Promise<void> {
+  async #trackSwitch(name: string | undefined, move: () => Promise<void>): Promise<void> {
     try {
       await move();
-      this.#missed = undefined;
+      this.#failedShadow = undefined;
     } catch (error) {
-      if (this.#host.isScript) this.#missed = name ?? '';
+      if (this.#host.isScript) this.#failedShadow = name ?? '';
       throw error;
     }
   }
@@ -90,13 +90,13 @@ export class WorkingCopy {
     this.#host.print(`${name} is a copy: ${writeShadow(name, text, { isNew })}`);
   }
 
-  async #use(name: string | undefined, follow: () => Promise<boolean>): Promise<void> {
+  async #use(name: string | undefined, rebase: () => Promise<boolean>): Promise<void> {
     const before = this.#name;
     const next = name === 'live' ? undefined : name;
     if (next !== undefined && !shadowNames().includes(next))
       throw new HoldfastError('NO_SUCH_OBJECT', { kind: 'copy', id: next });
     this.#host.use(next);
-    if (await follow()) this.#name = next;
+    if (await rebase()) this.#name = next;
     else {
       this.#host.use(before);
       throw new HoldfastError('USAGE', {

@@ -1,5 +1,5 @@
 import type { SimulationRequest } from '@holdfast/admin';
-import { CommandFailure, EXIT, HelpAsked, type OptionRule, readOptions } from '@holdfast/pacemaker-tools';
+import { CommandFailure, EXIT, HelpRequested, type OptionRule, readOptions } from '@holdfast/pacemaker-tools';
 import { parseOperationSpec } from '@holdfast/simulate';
 import { CRM_SIMULATE_OPTIONS, crmSimulateHelp, HELP_OPTIONS } from './crm-simulate-options.ts';
 
@@ -125,7 +125,7 @@ function collect(argv: readonly string[]): Map<string, string[]> {
   try {
     readOptions(argv, rules, (name, value) => values.set(name, [...(values.get(name) ?? []), value]));
   } catch (error) {
-    if (!(error instanceof HelpAsked)) throw error;
+    if (!(error instanceof HelpRequested)) throw error;
     values.set('help', ['']);
   }
   return values;

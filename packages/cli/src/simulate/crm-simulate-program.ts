@@ -1,12 +1,12 @@
 import { writeFileSync } from 'node:fs';
-import { readSimulationInput, textFor } from '@holdfast/admin';
+import { escapeForTerminal, readSimulationInput } from '@holdfast/admin';
 import type { ControlClient } from '@holdfast/client';
 import { formatCib } from '@holdfast/formats';
 import { EXIT, HoldfastError } from '@holdfast/model';
 import { CommandFailure } from '@holdfast/pacemaker-tools';
 import type { SimulationOutcome } from '@holdfast/simulate';
 import { type CrmSimulateCall, parseCrmSimulate } from './crm-simulate-arguments.ts';
-import { formatProfile, profileFolder } from './profile-folder.ts';
+import { formatProfile, profileDirectory } from './profile-folder.ts';
 import { runSimulation } from './run-simulation.ts';
 
 /**
@@ -25,13 +25,13 @@ export async function runCrmSimulate(argv: readonly string[], version: () => str
         print(`Holdfast ${version()}\n`);
         return;
       case 'profile':
-        print(formatProfile(profileFolder(call.path, call.repeat, nowSeconds)));
+        print(formatProfile(profileDirectory(call.path, call.repeat, nowSeconds)));
         return;
       case 'simulate':
         await simulate(argv, call, nowSeconds);
     }
   } catch (error) {
-    tell(error);
+    reportError(error);
   }
 }
 
@@ -48,15 +48,15 @@ async function simulate(
   const text = textOf(argv, form, outcome);
   if (outputPath === undefined) print(text);
   else writeFileSync(outputPath, text);
-  if (verbose) for (const each of outcome.simulation.result.warnings) complain(`${each}\n`);
-  for (const each of outcome.errors) complain(`${each}\n`);
+  if (verbose) for (const each of outcome.simulation.result.warnings) printError(`${each}\n`);
+  for (const each of outcome.errors) printError(`${each}\n`);
   // Only a graph that cannot be completed is an error. Invalid events are merely reported.
   if (request.simulate && outcome.simulation.playback.outcome === 'incomplete') process.exitCode = EXIT.error;
 }
 
 /** Loads the client on demand, because simulating a file needs no connection. */
 async function connect(): Promise<ControlClient> {
-  const { connectHere } = await import('../command/connect-here.ts');
+  const { createClient: connectHere } = await import('../command/connect-here.ts');
   return connectHere();
 }
 
@@ -66,21 +66,21 @@ function textOf(argv: readonly string[], form: 'text' | 'xml' | 'none', outcome:
 }
 
 function print(text: string): void {
-  process.stdout.write(textFor(process.stdout, text));
+  process.stdout.write(escapeForTerminal(process.stdout, text));
 }
 
-function complain(text: string): void {
-  process.stderr.write(textFor(process.stderr, text));
+function printError(text: string): void {
+  process.stderr.write(escapeForTerminal(process.stderr, text));
 }
 
-function tell(error: unknown): void {
+function reportError(error: unknown): void {
   if (error instanceof CommandFailure) {
     process.exitCode = error.code;
     const prefix = error.message.startsWith('Error') ? '' : 'crm_simulate: ';
-    complain(`${prefix}${error.message}\n`);
+    printError(`${prefix}${error.message}\n`);
     return;
   }
   if (!(error instanceof HoldfastError)) throw error;
   process.exitCode = error.exitCode;
-  complain(`crm_simulate: ${error.message}\n`);
+  printError(`crm_simulate: ${error.message}\n`);
 }

@@ -1,5 +1,5 @@
 import { readdirSync } from 'node:fs';
-import { readTextFile, textFor } from '@holdfast/admin';
+import { escapeForTerminal, readTextFile } from '@holdfast/admin';
 import { parseCib } from '@holdfast/formats';
 import { computeTransition } from '@holdfast/policy-engine';
 
@@ -13,8 +13,8 @@ export interface ProfiledFile {
  * Runs the policy engine `repeat` times on each XML file in a directory and returns the timings. As in Pacemaker, an
  * unreadable directory counts as empty and an unreadable file is skipped.
  */
-export function profileFolder(folder: string, repeat: number, nowSeconds: number): ProfiledFile[] {
-  return listDocuments(folder).flatMap((path) => {
+export function profileDirectory(directory: string, repeat: number, nowSeconds: number): ProfiledFile[] {
+  return listDocuments(directory).flatMap((path) => {
     try {
       const input = parseCib(readTextFile(path), { source: path });
       const startedMs = performance.now();
@@ -23,16 +23,16 @@ export function profileFolder(folder: string, repeat: number, nowSeconds: number
       return [{ path, seconds: (performance.now() - startedMs) / 1000 }];
     } catch (error) {
       const problem = error instanceof Error ? error.message : String(error);
-      process.stderr.write(textFor(process.stderr, `${path}: ${problem}\n`));
+      process.stderr.write(escapeForTerminal(process.stderr, `${path}: ${problem}\n`));
       return [];
     }
   });
 }
 
-function listDocuments(folder: string): string[] {
+function listDocuments(directory: string): string[] {
   try {
-    const names = readdirSync(folder).filter((name) => name.endsWith('.xml'));
-    return names.sort().map((name) => `${folder}/${name}`);
+    const names = readdirSync(directory).filter((name) => name.endsWith('.xml'));
+    return names.sort().map((name) => `${directory}/${name}`);
   } catch {
     return [];
   }

@@ -1,10 +1,10 @@
 import { readFileSync } from 'node:fs';
-import { endQuietlyWithoutReader } from '../command/end-quietly.ts';
+import { exitOnBrokenPipe } from '../command/end-quietly.ts';
 import { runCrmSimulate } from './crm-simulate-program.ts';
 
 /** Entry point of `crm_simulate`. It is a separate bundle, which starts in half the time of the full CLI. */
 export async function quickCrmSimulate(argv: readonly string[]): Promise<void> {
-  endQuietlyWithoutReader();
+  exitOnBrokenPipe();
   await runCrmSimulate(argv, ownVersion);
 }
 

@@ -44,18 +44,18 @@ export function runBatch({ folder, out, nowSeconds }: BatchOptions): BatchResult
   return { done: names.length - failed.length, failed };
 }
 
-function listCases(folder: string): { name: string; args: readonly string[] }[] {
-  if (!existsSync(folder)) throw new HoldfastError('FILE_UNREADABLE', { path: folder });
-  const given = new Map(readArguments(folder));
-  return readdirSync(folder)
+function listCases(directory: string): { name: string; args: readonly string[] }[] {
+  if (!existsSync(directory)) throw new HoldfastError('FILE_UNREADABLE', { path: directory });
+  const given = new Map(readArguments(directory));
+  return readdirSync(directory)
     .filter((file) => file.endsWith('.xml'))
     .sort()
     .map((file) => ({ name: basename(file, '.xml'), args: given.get(basename(file, '.xml')) ?? [] }));
 }
 
 /** Reads each case's arguments from cases.json in the directory or in its parent. */
-function readArguments(folder: string): [string, readonly string[]][] {
-  const path = [join(folder, 'cases.json'), join(folder, '..', 'cases.json')].find((each) =>
+function readArguments(directory: string): [string, readonly string[]][] {
+  const path = [join(directory, 'cases.json'), join(directory, '..', 'cases.json')].find((each) =>
     existsSync(each),
   );
   if (path === undefined) return [];

@@ -1,8 +1,8 @@
-import { textFor } from '@holdfast/admin';
+import { escapeForTerminal } from '@holdfast/admin';
 import { type OptionRule, readLeadingOptions } from '@holdfast/pacemaker-tools';
 import { cibFileOf } from '../command/chosen-file.ts';
 import { connectDaemon } from '../command/connect-here.ts';
-import { endQuietlyWithoutReader } from '../command/end-quietly.ts';
+import { exitOnBrokenPipe } from '../command/end-quietly.ts';
 import type { CommandOutput } from '../command/explain-error.ts';
 import { reportStatus } from './report-status.ts';
 
@@ -21,11 +21,11 @@ export async function quickStatus([command, ...args]: readonly string[]): Promis
   const { given, rest } = readLeadingOptions(args, FLAGS);
   const socket = given.get('socket');
   if (command !== 'status' || rest.length > 0 || cibFileOf({ socket })) return false;
-  endQuietlyWithoutReader();
+  exitOnBrokenPipe();
   const output: CommandOutput = {
     jsonEnabled: () => given.has('json'),
-    log: (line) => process.stdout.write(`${textFor(process.stdout, line)}\n`),
-    logToStderr: (line) => process.stderr.write(`${textFor(process.stderr, line)}\n`),
+    log: (line) => process.stdout.write(`${escapeForTerminal(process.stdout, line)}\n`),
+    logToStderr: (line) => process.stderr.write(`${escapeForTerminal(process.stderr, line)}\n`),
     logJson: (json) => output.log(JSON.stringify(json, null, 2)),
   };
   const status = await reportStatus(

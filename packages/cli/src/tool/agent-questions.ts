@@ -1,37 +1,37 @@
 import { existsSync, readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { installedAgents } from '@holdfast/admin';
-import { tellLocalAgents } from '@holdfast/crmsh-pcs';
+import { useLocalAgents } from '@holdfast/crmsh-pcs';
 import { formatXml, readXml, type XmlElement } from '@holdfast/formats';
 import {
   AGENT_QUESTIONS,
-  type CommandAnswer,
   type CommandCall,
   type GivenOptions,
-  isXmlAsked,
+  isXmlRequested,
   resultXml,
+  type ToolResult,
 } from '@holdfast/pacemaker-tools';
 import { cibFileOf } from '../command/chosen-file.ts';
-import { connectHere } from '../command/connect-here.ts';
+import { createClient } from '../command/connect-here.ts';
 
 const STANDARDS = ['ocf', 'lsb', 'service', 'systemd', 'stonith'];
 
 /** Serves the `crm_resource` queries about installed agents. Returns undefined for any other invocation. */
-export async function answerAboutAgents(
+export async function handleAgentQuery(
   call: CommandCall,
   given: GivenOptions,
-): Promise<CommandAnswer | undefined> {
-  const asked = AGENT_QUESTIONS.crm_resource.find((each) => given.has(each));
-  if (asked === undefined) return undefined;
-  const client = tellLocalAgents(connectHere(), cibFileOf({}));
-  const subject = given.get(asked) ?? '';
-  if (asked === 'list-standards')
+): Promise<ToolResult | undefined> {
+  const query = AGENT_QUESTIONS.crm_resource.find((each) => given.has(each));
+  if (query === undefined) return undefined;
+  const client = useLocalAgents(createClient(), cibFileOf({}));
+  const subject = given.get(query) ?? '';
+  if (query === 'list-standards')
     return listed(call, STANDARDS, {
       name: 'list',
       attributes: { name: 'standards', count: String(STANDARDS.length) },
       item: 'item',
     });
-  if (asked === 'show-metadata') {
+  if (query === 'show-metadata') {
     const { descriptions = [] } = await client.describeAgents([subject]);
     const metadata = descriptions.find(({ agent }) => agent === subject)?.metadata;
     if (metadata) return { code: 0, stdout: `${metadata.trimEnd()}\n`, stderr: '' };
@@ -40,11 +40,11 @@ export async function answerAboutAgents(
   }
   const agents = (await installedAgents(client)).map((each) => each.split(':'));
   const ocf = agents.filter(([standard]) => standard === 'ocf');
-  if (asked === 'list-ocf-providers') {
+  if (query === 'list-ocf-providers') {
     const providers = ocf.map(([, provider = '']) => provider);
     return listed(call, providers, { name: 'providers', attributes: { standard: 'ocf' }, item: 'provider' });
   }
-  if (asked === 'list-ocf-alternatives') {
+  if (query === 'list-ocf-alternatives') {
     const providers = ocf.flatMap(([, provider = '', type]) => (type === subject ? [provider] : []));
     if (providers.length === 0) return notFound(105, `No OCF providers found for ${subject}`);
     return listed(call, providers, { name: 'providers', attributes: { for: subject }, item: 'provider' });
@@ -62,18 +62,18 @@ export async function answerAboutAgents(
 
 /** Lists the LSB init scripts on this host. Those of other nodes are not known. */
 function initScripts(): string[] {
-  const folder = '/etc/init.d';
-  if (!existsSync(folder)) return [];
-  const isScript = (name: string): boolean => (statSync(join(folder, name)).mode & 0o100) !== 0;
-  return readdirSync(folder).filter(isScript).sort();
+  const directory = '/etc/init.d';
+  if (!existsSync(directory)) return [];
+  const isScript = (name: string): boolean => (statSync(join(directory, name)).mode & 0o100) !== 0;
+  return readdirSync(directory).filter(isScript).sort();
 }
 
 /** Serves the `stonith_admin` queries about fence agents. Returns undefined for any other invocation. */
-export async function answerAboutFenceAgents(
+export async function handleFenceAgentQuery(
   _call: CommandCall,
   given: GivenOptions,
-): Promise<CommandAnswer | undefined> {
-  const client = tellLocalAgents(connectHere(), cibFileOf({}));
+): Promise<ToolResult | undefined> {
+  const client = useLocalAgents(createClient(), cibFileOf({}));
   if (given.has('list-installed')) {
     const names = (await installedAgents(client)).flatMap((each) => /^stonith:(.+)/.exec(each)?.[1] ?? []);
     const count = `${names.length} fence device${names.length === 1 ? '' : 's'} found\n`;
@@ -92,12 +92,12 @@ export async function answerAboutFenceAgents(
 
 /** Marks a fence agent's `action` parameter as optional, because the cluster supplies it. */
 function fenceMetadata(text: string): string {
-  const free = (element: XmlElement): XmlElement => {
+  const makeActionOptional = (element: XmlElement): XmlElement => {
     const isAction = element.name === 'parameter' && element.attributes['name'] === 'action';
     const attributes = isAction ? { ...element.attributes, required: '0' } : element.attributes;
-    return { ...element, attributes, children: element.children.map(free) };
+    return { ...element, attributes, children: element.children.map(makeActionOptional) };
   };
-  return formatXml(free(readXml(text)));
+  return formatXml(makeActionOptional(readXml(text)));
 }
 
 /** The XML element for a list, and the element name of its items. */
@@ -111,15 +111,15 @@ function listed(
   call: CommandCall,
   names: readonly string[],
   { name, attributes, item }: ListElement,
-): CommandAnswer {
+): ToolResult {
   const unique = [...new Set(names)];
-  if (isXmlAsked(call)) {
+  if (isXmlRequested(call)) {
     const children = unique.map((text) => ({ name: item, attributes: {}, children: [], text }));
     return { code: 0, stdout: resultXml(call, [{ name, attributes, children }]), stderr: '' };
   }
   return { code: 0, stdout: unique.map((each) => `${each}\n`).join(''), stderr: '' };
 }
 
-function notFound(code: number, problem: string): CommandAnswer {
+function notFound(code: number, problem: string): ToolResult {
   return { code, stdout: '', stderr: `crm_resource: ${problem}\n` };
 }

@@ -72,20 +72,20 @@ export class ClientCluster implements Cluster {
     return { time, user: user ?? '', client: client ?? '', origin: header['update-origin'] ?? '' };
   }
 
-  written(): ReturnType<NonNullable<Cluster['written']>> {
+  fileHeader(): ReturnType<NonNullable<Cluster['fileHeader']>> {
     return this.#isFile ? this.#information.header : undefined;
   }
 
   async request(request: CommandRequest): Promise<ApiResponse> {
     try {
-      return { ok: true, value: await this.#ask(request) };
+      return { ok: true, value: await this.#send(request) };
     } catch (error) {
       if (error instanceof HoldfastError) return { ok: false, error: error.toJSON() };
       throw error;
     }
   }
 
-  async #ask(request: CommandRequest): Promise<unknown> {
+  async #send(request: CommandRequest): Promise<unknown> {
     switch (request.kind) {
       case 'status':
         return this.status();

@@ -1,8 +1,8 @@
 import { writeFileSync } from 'node:fs';
 import { PROGRAMS } from '@holdfast/pacemaker-tools';
 import type { Destination } from '../command/chosen-file.ts';
-import { endQuietlyWithoutReader } from '../command/end-quietly.ts';
-import { answerHere } from './answer-here.ts';
+import { exitOnBrokenPipe } from '../command/end-quietly.ts';
+import { runPacemakerCommand } from './answer-here.ts';
 
 /**
  * Fast path of `holdfast tool NAME ...` for commands that the daemon also serves, used for CIB files and for input that
@@ -13,8 +13,8 @@ export async function quickTool(
   to: Destination = {},
 ): Promise<boolean> {
   if (!PROGRAMS.includes(program)) return false;
-  endQuietlyWithoutReader();
-  const { code, stdout, stderr, apart, report } = await answerHere(program, args, to);
+  exitOnBrokenPipe();
+  const { code, stdout, stderr, apart, report } = await runPacemakerCommand(program, args, to);
   if (apart) return false;
   if (report) writeFileSync(report.file, stdout);
   else process.stdout.write(stdout);

@@ -1,8 +1,8 @@
-import { Dialogue, readSecretInput } from '@holdfast/admin';
+import { readSecretInput, TerminalPrompter } from '@holdfast/admin';
 import { HoldfastError } from '@holdfast/model';
 
 /** Access key of an object store. */
-export interface StoreKey {
+export interface AccessKey {
   readonly keyId: string;
   readonly secret: string;
 }
@@ -13,9 +13,9 @@ export interface StoreKey {
  * @param source path of a file; `-` for standard input
  * @throws HoldfastError USAGE if there is no key
  */
-export async function readKey(source: string): Promise<StoreKey> {
-  if (source === '-' && process.stdin.isTTY) return askForKey();
-  const key = keyIn(await readSecretInput(source, 'key'));
+export async function readKey(source: string): Promise<AccessKey> {
+  if (source === '-' && process.stdin.isTTY) return promptForKey();
+  const key = parseAccessKey(await readSecretInput(source, 'key'));
   if (key === undefined) {
     const problem =
       'the key is two words, its id and its secret, or has lines aws_access_key_id=... and aws_secret_access_key=...';
@@ -25,7 +25,7 @@ export async function readKey(source: string): Promise<StoreKey> {
 }
 
 /** Parses an access key. Returns undefined if the text contains none. */
-export function keyIn(text: string): StoreKey | undefined {
+export function parseAccessKey(text: string): AccessKey | undefined {
   const lineOf = (name: string) => new RegExp(`^\\s*${name}\\s*=\\s*(\\S+)`, 'im').exec(text)?.[1];
   const keyId = lineOf('aws_access_key_id');
   const secret = lineOf('aws_secret_access_key');
@@ -34,14 +34,14 @@ export function keyIn(text: string): StoreKey | undefined {
   return first && second && more.length === 0 ? { keyId: first, secret: second } : undefined;
 }
 
-async function askForKey(): Promise<StoreKey> {
-  const dialogue = new Dialogue();
+async function promptForKey(): Promise<AccessKey> {
+  const prompter = new TerminalPrompter();
   try {
-    const keyId = (await dialogue.ask('id of the key: ')).trim();
-    const secret = (await dialogue.ask('its secret: ', true)).trim();
+    const keyId = (await prompter.ask('id of the key: ')).trim();
+    const secret = (await prompter.ask('its secret: ', true)).trim();
     if (keyId === '' || secret === '') throw new HoldfastError('USAGE', { problem: 'there is no key' });
     return { keyId, secret };
   } finally {
-    dialogue.close();
+    prompter.close();
   }
 }

@@ -11,7 +11,7 @@ const OPTIONS = {
 const NAMES = Object.entries(OPTIONS) as [keyof StoreTrialRequest, string][];
 
 /** Returns the object store that the configuration names, or undefined if there is none. */
-export function storeIn({ options }: Configuration): StoreTrialRequest | undefined {
+export function configuredObjectStore({ options }: Configuration): StoreTrialRequest | undefined {
   const found = Object.fromEntries(NAMES.map(([part, name]) => [part, findInBlocks(options, name)]));
   const { store, keyId, secret } = found as Partial<StoreTrialRequest>;
   if (!store) return undefined;
@@ -19,7 +19,7 @@ export function storeIn({ options }: Configuration): StoreTrialRequest | undefin
 }
 
 /** Replaces all object store options, including the access key. Removes them if `store` is undefined. */
-export function putStore(draft: ConfigurationDraft, store: StoreTrialRequest | undefined): void {
+export function setObjectStore(draft: ConfigurationDraft, store: StoreTrialRequest | undefined): void {
   for (const statement of draft.objects()) {
     if (statement.kind !== 'options') continue;
     let blocks: readonly (typeof statement.block)[] = [statement.block];

@@ -1,4 +1,4 @@
-import { foundCodeText, OCF, OP_STATUS } from '@holdfast/model';
+import { OCF, OP_STATUS, unexpectedCodeText } from '@holdfast/model';
 import type { ClusterEvent, EventFields, HistoryEvent, TypedEvent } from '@holdfast/protocol';
 import { isTypedEvent } from '@holdfast/protocol';
 
@@ -85,7 +85,7 @@ export function operationText(fields: EventFields['operation-ended']): string {
     return `${resource} was found stopped on ${node}${reason === null ? '' : `: ${reason}`}`;
   if (isFoundRunning(fields))
     return `${resource} was found ${rcCode === OCF.promoted ? 'promoted' : 'running'} on ${node}`;
-  const found = foundCodeText(rcCode, targetRc) ?? `exit code ${rcCode}`;
+  const found = unexpectedCodeText(rcCode, targetRc) ?? `exit code ${rcCode}`;
   const code = opStatus === OP_STATUS.timeout ? 'timed out' : found;
   return `${resource}: ${what} on ${node} FAILED after ${durationText(tookMs)}: ${reason ?? code}`;
 }

@@ -23,19 +23,20 @@ function movesOf(operations: readonly Operation[]): string[] {
     ...new Set(operations.filter(({ operation }) => wanted.has(operation)).map(({ node }) => node)),
   ];
   const [up, down] = [nodesOf(UP), nodesOf(DOWN)];
-  const again = up.filter((node) => down.includes(node));
-  const [come, gone] = [
-    up.filter((node) => !again.includes(node)),
-    down.filter((node) => !again.includes(node)),
+  const restarted = up.filter((node) => down.includes(node));
+  const [started, stopped] = [
+    up.filter((node) => !restarted.includes(node)),
+    down.filter((node) => !restarted.includes(node)),
   ];
   const moves: string[] = [];
-  if (again.length > 0) moves.push(`restarted on ${again.join(', ')}`);
-  if (come.length > 0 && gone.length > 0) moves.push(`moved ${gone.join(', ')} -> ${come.join(', ')}`);
-  else if (come.length > 0) moves.push(`started on ${come.join(', ')}`);
-  else if (gone.length > 0) moves.push(`stopped on ${gone.join(', ')}`);
+  if (restarted.length > 0) moves.push(`restarted on ${restarted.join(', ')}`);
+  if (started.length > 0 && stopped.length > 0)
+    moves.push(`moved ${stopped.join(', ')} -> ${started.join(', ')}`);
+  else if (started.length > 0) moves.push(`started on ${started.join(', ')}`);
+  else if (stopped.length > 0) moves.push(`stopped on ${stopped.join(', ')}`);
   const promoted = nodesOf(new Set(['promote']));
   const demoted = nodesOf(new Set(['demote'])).filter(
-    (node) => !promoted.includes(node) && !gone.includes(node),
+    (node) => !promoted.includes(node) && !stopped.includes(node),
   );
   if (promoted.length > 0) moves.push(`promoted on ${promoted.join(', ')}`);
   if (demoted.length > 0) moves.push(`demoted on ${demoted.join(', ')}`);
@@ -43,9 +44,9 @@ function movesOf(operations: readonly Operation[]): string[] {
 }
 
 /** Maximum number of names listed; the rest are only counted. */
-const TOLD = 6;
+const MAX_LISTED = 6;
 
 function listOf(names: readonly string[]): string {
-  const more = names.length - TOLD;
-  return more > 0 ? `${names.slice(0, TOLD).join(', ')} and ${more} more` : names.join(', ');
+  const more = names.length - MAX_LISTED;
+  return more > 0 ? `${names.slice(0, MAX_LISTED).join(', ')} and ${more} more` : names.join(', ');
 }

@@ -25,12 +25,12 @@ export interface Subject {
 }
 
 /** Gap after which an event starts a new incident, unless a transition is running. Milliseconds. */
-const REST_MS = 2_000;
-/** The longer gap allowed after a `BEGINNINGS` event, whose consequences can be slow. Milliseconds. */
-const BEGINNING_MS = 15_000;
-const BEGINNINGS: ReadonlySet<string> = new Set(['leader-changed', 'booted', 'member-lost']);
+const IDLE_GAP_MS = 2_000;
+/** The longer gap allowed after a `TRIGGER_EVENTS` event, whose consequences can be slow. Milliseconds. */
+const TRIGGER_GAP_MS = 15_000;
+const TRIGGER_EVENTS: ReadonlySet<string> = new Set(['leader-changed', 'booted', 'member-lost']);
 /** Time after which a transition with no recorded end is assumed to have finished. Milliseconds. */
-const LONGEST_MS = 20 * 60_000;
+const MAX_TRANSITION_MS = 20 * 60_000;
 
 const FAULTS: ReadonlySet<string> = new Set([
   'member-lost',
@@ -42,37 +42,38 @@ const FAULTS: ReadonlySet<string> = new Set([
   'member-outdated',
 ]);
 /** Maximum number of effects listed per incident; `history show` prints all of them. */
-const MOST_EFFECTS = 8;
+const MAX_EFFECTS = 8;
 
 /** Groups events into incidents, oldest first. */
 export function storiesOf(events: readonly HistoryEvent[]): Story[] {
   const stories: HistoryEvent[][] = [];
-  let under: Map<string, number> = new Map();
+  let openTransitions: Map<string, number> = new Map();
   let untilMs = Number.NEGATIVE_INFINITY;
   // Once a transition has finished, an operator request starts a new incident, however soon it follows.
   let hasSettled = false;
   // After a cluster stop, no node logs the end of open transitions, so the next boot starts a new incident.
   let hasStoppedAll = false;
-  for (const event of told(events)) {
-    for (const [transition, sinceMs] of under)
-      if (event.atMs - sinceMs > LONGEST_MS) under.delete(transition);
+  for (const event of deduplicated(events)) {
+    for (const [transition, sinceMs] of openTransitions)
+      if (event.atMs - sinceMs > MAX_TRANSITION_MS) openTransitions.delete(transition);
     const story = stories.at(-1);
-    const isSame = under.size > 0 || (event.atMs <= untilMs && !(hasSettled && isWish(event)));
+    const isSame =
+      openTransitions.size > 0 || (event.atMs <= untilMs && !(hasSettled && isOperatorRequest(event)));
     if (story && isSame && !(hasStoppedAll && event.event === 'booted')) story.push(event);
     else {
       stories.push([event]);
-      under = new Map();
+      openTransitions = new Map();
       hasSettled = false;
       hasStoppedAll = false;
     }
-    untilMs = event.atMs + (BEGINNINGS.has(event.event) ? BEGINNING_MS : REST_MS);
+    untilMs = event.atMs + (TRIGGER_EVENTS.has(event.event) ? TRIGGER_GAP_MS : IDLE_GAP_MS);
     if (!isTypedEvent(event)) continue;
     if (event.event === 'audit' && event.fields.action === 'stop-all') hasStoppedAll = true;
     // A new leader does not continue its predecessor's transitions.
-    if (event.event === 'leader-changed') under.clear();
-    if (event.event === 'transition') under.set(event.fields.transition, event.atMs);
+    if (event.event === 'leader-changed') openTransitions.clear();
+    if (event.event === 'transition') openTransitions.set(event.fields.transition, event.atMs);
     if (event.event === 'transition-ended') {
-      under.delete(event.fields.transition);
+      openTransitions.delete(event.fields.transition);
       hasSettled = true;
     }
   }
@@ -80,7 +81,7 @@ export function storiesOf(events: readonly HistoryEvent[]): Story[] {
 }
 
 /** Sorts events and keeps one `leader-changed` per term, dropping those that name no leader. */
-function told(events: readonly HistoryEvent[]): readonly HistoryEvent[] {
+function deduplicated(events: readonly HistoryEvent[]): readonly HistoryEvent[] {
   const terms = new Set<number>();
   return inOrder(events).filter((event) => {
     if (!isTypedEvent(event) || event.event !== 'leader-changed') return true;
@@ -111,17 +112,17 @@ function inOrder(events: readonly HistoryEvent[]): readonly HistoryEvent[] {
 function storyOf(events: readonly HistoryEvent[]): Story {
   const typed: readonly TypedEvent[] = events.flatMap((event) => (isTypedEvent(event) ? [event] : []));
   const first = events[0] as HistoryEvent;
-  const plan = typed.find((each) => each.event === 'transition');
-  const begun = typed.filter((each) => isFault(each) || isWish(each));
+  const firstTransition = typed.find((each) => each.event === 'transition');
+  const triggers = typed.filter((each) => isFault(each) || isOperatorRequest(each));
   const admitted = typed.filter(({ event }) => event === 'member-admitted');
-  const causes = [...new Set((begun.length > 0 ? begun : admitted).map(eventText))];
-  const isHurt = typed.some(isFault);
+  const causes = [...new Set((triggers.length > 0 ? triggers : admitted).map(eventText))];
+  const hasFault = typed.some(isFault);
   return {
-    id: plan?.event === 'transition' ? plan.fields.transition : first.id,
+    id: firstTransition?.event === 'transition' ? firstTransition.fields.transition : first.id,
     atMs: first.atMs,
     endMs: events.reduce((most, { atMs }) => Math.max(most, atMs), 0),
-    level: isHurt ? 'fault' : begun.length > 0 || plan ? 'change' : 'note',
-    causes: causes.length > 0 ? causes : reasonsOf(plan, first),
+    level: hasFault ? 'fault' : triggers.length > 0 || firstTransition ? 'change' : 'note',
+    causes: causes.length > 0 ? causes : reasonsOf(firstTransition, first),
     effects: effectsOf(typed, first.atMs),
     events,
   };
@@ -133,33 +134,33 @@ function isFault(event: TypedEvent): boolean {
 }
 
 /** Returns whether an audit event is an operator request, as opposed to an automatic action. */
-function isWish(event: HistoryEvent | TypedEvent): boolean {
+function isOperatorRequest(event: HistoryEvent | TypedEvent): boolean {
   if (!isTypedEvent(event) || event.event !== 'audit') return false;
   return event.fields.host !== undefined || event.fields.version !== undefined;
 }
 
 /** Returns the first transition's causes, for an incident that has no triggering event. */
-function reasonsOf(plan: TypedEvent | undefined, first: HistoryEvent): readonly string[] {
-  const causes = plan?.event === 'transition' ? plan.fields.causes : [];
+function reasonsOf(firstTransition: TypedEvent | undefined, first: HistoryEvent): readonly string[] {
+  const causes = firstTransition?.event === 'transition' ? firstTransition.fields.causes : [];
   return causes.length > 0 ? causes : [eventText(first)];
 }
 
-function effectsOf(typed: readonly TypedEvent[], beganMs: number): string[] {
+function effectsOf(typed: readonly TypedEvent[], startMs: number): string[] {
   const effects = typed.flatMap(effectOf);
-  const plans = new Map<string | null, Extract<TypedEvent, { event: 'operation-ended' }>[]>();
+  const byTransition = new Map<string | null, Extract<TypedEvent, { event: 'operation-ended' }>[]>();
   for (const event of typed) {
     if (event.event !== 'operation-ended' || event.fields.failed) continue;
     const { transition } = event.fields;
-    plans.set(transition, [...(plans.get(transition) ?? []), event]);
+    byTransition.set(transition, [...(byTransition.get(transition) ?? []), event]);
   }
-  for (const operations of plans.values()) {
+  for (const operations of byTransition.values()) {
     const moves = resourceMoves(operations.map(({ fields }) => fields));
-    const lastMs = operations.at(-1)?.atMs ?? beganMs;
+    const lastMs = operations.at(-1)?.atMs ?? startMs;
     if (moves.length > 0)
-      effects.push(`${moves.join('; ')}, ${durationText(lastMs - beganMs)} after it began`);
+      effects.push(`${moves.join('; ')}, ${durationText(lastMs - startMs)} after it began`);
   }
-  const more = effects.length - MOST_EFFECTS;
-  return more > 0 ? [...effects.slice(0, MOST_EFFECTS), `and ${more} steps more`] : effects;
+  const more = effects.length - MAX_EFFECTS;
+  return more > 0 ? [...effects.slice(0, MAX_EFFECTS), `and ${more} steps more`] : effects;
 }
 
 function effectOf(event: TypedEvent): string[] {
@@ -170,8 +171,8 @@ function effectOf(event: TypedEvent): string[] {
   const { target, device, ok, tookMs, output } = event.fields;
   const after = durationText(tookMs);
   if (ok) return [`${target} was fenced by ${device} in ${after}`];
-  const said = output === '' ? '' : `: ${output.split('\n').at(-1)}`;
-  return [`${device} could NOT fence ${target} (${after})${said}`];
+  const lastOutput = output === '' ? '' : `: ${output.split('\n').at(-1)}`;
+  return [`${device} could NOT fence ${target} (${after})${lastOutput}`];
 }
 
 /** Returns whether an event mentions one of the resources (or its instances) and one of the nodes. */

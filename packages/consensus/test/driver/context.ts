@@ -24,45 +24,46 @@ export class Context {
     world.watcher = {
       sent: (from, to, message, lost) => {
         if (this.showMessages && message.type !== 'heartbeat' && message.type !== 'heartbeat-reply') {
-          this.say(`${from} -> ${to}  ${describeMessage(message)}${lost ? '  (lost)' : ''}`);
+          this.print(`${from} -> ${to}  ${describeMessage(message)}${lost ? '  (lost)' : ''}`);
         }
       },
       event: (member, event) => {
         const text = describeEvent(event);
-        if (text !== undefined) this.say(`${member} ${text}`);
+        if (text !== undefined) this.print(`${member} ${text}`);
       },
-      committed: (member, entries) => this.say(`${member} applies ${entries.map(describeEntry).join(', ')}`),
+      committed: (member, entries) =>
+        this.print(`${member} applies ${entries.map(describeEntry).join(', ')}`),
       installed: (member, { index }) =>
-        this.say(`${member} installs a snapshot of everything up to ${index}`),
+        this.print(`${member} installs a snapshot of everything up to ${index}`),
       read: (member, { token, index }) =>
-        this.say(
+        this.print(
           `${member} answers read ${token}: ${index === undefined ? 'ask again' : `fit from ${index} on`}`,
         ),
     };
   }
 
   /** Appends a line of output, prefixed with the current time. */
-  say(text: string): void {
+  print(text: string): void {
     this.lines.push(`  ${String(Math.round(this.world.nowMs)).padStart(6)}  ${text}`);
   }
 
   /** Prints `done` if a request succeeded, or the reason why it was refused. */
   outcome(result: { readonly ok: boolean }, done: string): void {
-    if (result.ok) this.say(done);
+    if (result.ok) this.print(done);
     else {
       const { reason, leader } = result as Refused;
-      this.say(`refused: ${reason}${leader === undefined ? '' : `, ask ${leader}`}`);
+      this.print(`refused: ${reason}${leader === undefined ? '' : `, ask ${leader}`}`);
     }
   }
 
   /** Makes a member try to become the sole voter, given these facts (rules 9 and 19). */
-  goOnAlone(name: string, facts: SoleVoterFacts): void {
+  becomeSoleVoter(name: string, facts: SoleVoterFacts): void {
     const { world } = this;
     try {
       const result = world.running(name).commitSoleVoter(facts, world.nowMs);
       this.outcome(result, result.ok ? `at ${result.index} in term ${result.term}` : '');
     } catch (error) {
-      this.say(`stops: ${(error as Error).message}`);
+      this.print(`stops: ${(error as Error).message}`);
     }
     world.settle(world.machine(name));
   }
@@ -77,12 +78,12 @@ export interface Command {
   readonly name: string;
   /** Usage line and description. */
   readonly help: string;
-  run(context: Context, words: readonly string[]): void;
+  run(context: Context, args: readonly string[]): void;
 }
 
 /** Returns the argument at index `at`, or throws an error that names the missing argument. */
-export function word(words: readonly string[], at: number, what: string): string {
-  const found = words[at];
+export function argumentAt(args: readonly string[], at: number, what: string): string {
+  const found = args[at];
   if (found === undefined) throw new Error(`${what} is missing`);
   return found;
 }

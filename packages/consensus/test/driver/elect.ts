@@ -1,10 +1,10 @@
-import { type Command, word } from './context.ts';
+import { argumentAt, type Command } from './context.ts';
 
 export const elect: Command = {
   name: 'elect',
   help: 'elect a : waits for a leader and moves leadership to a, quietly, until everybody has applied everything',
   run(context, words) {
-    const name = word(words, 0, 'a member');
+    const name = argumentAt(words, 0, 'a member');
     const { world } = context;
     const before = context.lines.length;
     world.advance(10_000, () => world.leader()?.core?.hasCommittedOwnTerm === true);
@@ -13,6 +13,6 @@ export const elect: Command = {
     world.advance(1000);
     context.lines.length = before;
     if (world.leader()?.name !== name) throw new Error(`${name} was not elected`);
-    context.say(`${name} leads term ${world.running(name).term}`);
+    context.print(`${name} leads term ${world.running(name).term}`);
   },
 };

@@ -9,7 +9,7 @@ import {
 import { Disk } from './disk.ts';
 import { SafetyChecker } from './safety-checker.ts';
 
-interface Flight {
+interface InFlightMessage {
   readonly atMs: number;
   readonly order: number;
   readonly from: string;
@@ -66,12 +66,12 @@ export class FaultyWorld {
   readonly checker = new SafetyChecker();
   readonly draw: () => number;
   readonly #plan: FaultPlan;
-  #flights: Flight[] = [];
+  #flights: InFlightMessage[] = [];
   protected readonly cuts = new Set<string>();
   #order = 0;
   protected proposals = 0;
   leasesSeen = 0;
-  protected calm = false;
+  protected isHealed = false;
 
   constructor(seed: number, plan: FaultPlan) {
     this.draw = seeded(seed);
@@ -97,7 +97,7 @@ export class FaultyWorld {
     const endMs = this.nowMs + durationMs;
     while (this.nowMs < endMs) {
       this.nowMs += 5;
-      if (!this.calm) this.breakThings();
+      if (!this.isHealed) this.injectFaults();
       for (const machine of this.machines.values()) this.#turn(machine);
       this.#checkLeases();
       if (this.draw() < 0.15) this.work();
@@ -106,7 +106,7 @@ export class FaultyWorld {
 
   /** Stops injecting faults, clears all partitions and restarts the crashed hosts. */
   heal(): void {
-    this.calm = true;
+    this.isHealed = true;
     this.cuts.clear();
     for (const machine of this.machines.values()) if (machine.core === undefined) this.boot(machine);
   }
@@ -144,7 +144,7 @@ export class FaultyWorld {
   }
 
   #diskMs(): number {
-    return this.draw() * (this.calm ? Math.min(20, this.#plan.diskMaxMs) : this.#plan.diskMaxMs);
+    return this.draw() * (this.isHealed ? Math.min(20, this.#plan.diskMaxMs) : this.#plan.diskMaxMs);
   }
 
   protected clock(machine: Machine): number {
@@ -161,7 +161,7 @@ export class FaultyWorld {
     return value;
   }
 
-  protected breakThings(): void {
+  protected injectFaults(): void {
     const names = [...this.machines.keys()];
     if (this.chance(this.#plan.crashPerSecond)) this.crash(this.pick([...this.machines.values()]));
     if (this.chance(this.#plan.blackoutPerSecond)) {
@@ -224,10 +224,10 @@ export class FaultyWorld {
       }
     }
     if (core.nextDeadlineMs() <= this.clock(machine)) core.tick(this.clock(machine));
-    this.carryOut(machine, core);
+    this.processOutputs(machine, core);
   }
 
-  protected carryOut(machine: Machine, core: Consensus): void {
+  protected processOutputs(machine: Machine, core: Consensus): void {
     const outputs = core.takeOutputs();
     if (core.role === 'leader') this.checker.leads(machine.name, core.term, core);
     for (const { to, message } of outputs.messages) this.#send(machine.name, to, message);
@@ -255,8 +255,8 @@ export class FaultyWorld {
   #send(from: string, to: string, message: Message): void {
     const copies = this.draw() < this.#plan.duplication ? 2 : 1;
     for (let copy = 0; copy < copies; copy++) {
-      if (!this.calm && this.draw() < this.#plan.loss) continue;
-      const delayMs = 1 + this.draw() ** 3 * (this.calm ? 5 : this.#plan.maxDelayMs);
+      if (!this.isHealed && this.draw() < this.#plan.loss) continue;
+      const delayMs = 1 + this.draw() ** 3 * (this.isHealed ? 5 : this.#plan.maxDelayMs);
       this.#flights.push({ atMs: this.nowMs + delayMs, order: this.#order++, from, to, message });
     }
   }
@@ -280,13 +280,13 @@ export class FaultyWorld {
       }));
       core.propose(group, nowMs);
     } else if (what < 0.8) {
-      const token = this.checker.readAsked();
+      const token = this.checker.readRequested();
       if (!core.requestRead(token, nowMs).ok) this.checker.readAnswered({ token, index: undefined });
     } else if (what < 0.85) {
       core.transferLeadership(this.pick([...this.machines.keys()]), nowMs);
     } else if (what < 0.92 && machine.appliedIndex > 0) {
       core.compact(machine.appliedIndex, this.checker.stateAt(machine.appliedIndex), 5);
     }
-    this.carryOut(machine, core);
+    this.processOutputs(machine, core);
   }
 }

@@ -11,7 +11,7 @@ export class ObjectStore {
   readonly #owners = new Map<string, string>();
   readonly #known = new Set<string>();
   #requests: Request[] = [];
-  #answers: Request[] = [];
+  #responses: Request[] = [];
 
   /** @param isHonest if false, the store ignores the create-once condition and reports success to every writer */
   constructor(draw: () => number, isHonest: boolean) {
@@ -29,16 +29,16 @@ export class ObjectStore {
     return this.#known.has(`${name} ${object}`);
   }
 
-  answer(nowMs: number): void {
+  deliver(nowMs: number): void {
     const due = this.#requests.filter(({ atMs }) => atMs <= nowMs);
     this.#requests = this.#requests.filter(({ atMs }) => atMs > nowMs);
     for (const { object, by } of due) {
       if (this.#draw() < 0.2) continue;
       if (!this.#owners.has(object) || !this.#isHonest) this.#owners.set(object, by);
       if (this.#owners.get(object) === by && this.#draw() < 0.8)
-        this.#answers.push({ object, by, atMs: nowMs + this.#draw() * 400 });
+        this.#responses.push({ object, by, atMs: nowMs + this.#draw() * 400 });
     }
-    for (const { object, by, atMs } of this.#answers) if (atMs <= nowMs) this.#known.add(`${by} ${object}`);
-    this.#answers = this.#answers.filter(({ atMs }) => atMs > nowMs);
+    for (const { object, by, atMs } of this.#responses) if (atMs <= nowMs) this.#known.add(`${by} ${object}`);
+    this.#responses = this.#responses.filter(({ atMs }) => atMs > nowMs);
   }
 }

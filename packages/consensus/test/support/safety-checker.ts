@@ -67,7 +67,7 @@ export class SafetyChecker {
   }
 
   /** Registers a read, which must see every entry that was committed when it was requested (S4). */
-  readAsked(): number {
+  readRequested(): number {
     const token = this.#nextRead++;
     this.#reads.set(token, this.#log.length - 1);
     return token;

@@ -3,7 +3,7 @@ import { type FaultPlan, FaultyWorld, type Machine } from './faulty-world.ts';
 import { ObjectStore } from './object-store.ts';
 
 /** The state that a member has in one incarnation. */
-interface Life {
+interface IncarnationState {
   incarnation: number;
   /** The latest committed incarnation of each member, as applied on this member. */
   readonly joined: Map<string, number>;
@@ -31,7 +31,7 @@ export class TwoVoterWorld extends FaultyWorld {
   soleStarts = 0;
   #objects = 0;
   readonly #leftOut: LeftOut;
-  readonly #lives = new Map<string, Life>();
+  readonly #states = new Map<string, IncarnationState>();
   #orders: FenceOrder[] = [];
   readonly #store: ObjectStore | undefined;
 
@@ -43,32 +43,32 @@ export class TwoVoterWorld extends FaultyWorld {
 
   protected override boot(machine: Machine): void {
     super.boot(machine);
-    // `#lives` exists here, because members are booted only after construction is complete.
-    const life = this.#lives.get(machine.name) ?? { incarnation: 0, joined: new Map<string, number>() };
-    this.#lives.set(machine.name, life);
-    life.incarnation++;
-    life.joined.clear();
+    // `#states` exists here, because members are booted only after construction is complete.
+    const state = this.#states.get(machine.name) ?? { incarnation: 0, joined: new Map<string, number>() };
+    this.#states.set(machine.name, state);
+    state.incarnation++;
+    state.joined.clear();
   }
 
   protected override applied(machine: Machine, { kind, payload }: Entry): void {
     if (kind !== 'command' || typeof payload !== 'object') return;
     const { name, incarnation } = payload as { name: string; incarnation: number };
-    this.#life(machine.name).joined.set(name, incarnation);
+    this.#stateOf(machine.name).joined.set(name, incarnation);
   }
 
-  #life(name: string): Life {
-    const life = this.#lives.get(name);
-    if (life === undefined) throw new Error(`no member ${name}`);
-    return life;
+  #stateOf(name: string): IncarnationState {
+    const state = this.#states.get(name);
+    if (state === undefined) throw new Error(`no member ${name}`);
+    return state;
   }
 
   #hasAuthority(name: string): boolean {
-    const life = this.#life(name);
-    return this.#leftOut === 'authority' || life.joined.get(name) === life.incarnation;
+    const state = this.#stateOf(name);
+    return this.#leftOut === 'authority' || state.joined.get(name) === state.incarnation;
   }
 
-  protected override breakThings(): void {
-    super.breakThings();
+  protected override injectFaults(): void {
+    super.injectFaults();
     for (const machine of this.machines.values()) {
       const { core, name } = machine;
       if (core === undefined || core.leader !== undefined || !this.chance(0.7) || !this.#hasAuthority(name))
@@ -76,9 +76,9 @@ export class TwoVoterWorld extends FaultyWorld {
       const target = name === 'a' ? 'b' : 'a';
       this.#orders.push({
         by: name,
-        byIncarnation: this.#life(name).incarnation,
+        byIncarnation: this.#stateOf(name).incarnation,
         target,
-        targetIncarnation: this.#life(name).joined.get(target) ?? 0,
+        targetIncarnation: this.#stateOf(name).joined.get(target) ?? 0,
         atMs: this.nowMs + this.draw() * 1500,
         confirms: false,
       });
@@ -86,27 +86,27 @@ export class TwoVoterWorld extends FaultyWorld {
     this.#claimObjects();
     const due = this.#orders.filter(({ atMs }) => atMs <= this.nowMs);
     this.#orders = this.#orders.filter(({ atMs }) => atMs > this.nowMs);
-    for (const order of due) if (this.draw() < 0.9) this.#carryOutOrder(order);
+    for (const order of due) if (this.draw() < 0.9) this.#executeOrder(order);
   }
 
   /** Makes each leaderless member claim the witness objects, and become sole voter once it has them all. */
   #claimObjects(): void {
     const store = this.#store;
     if (store === undefined) return;
-    store.answer(this.nowMs);
+    store.deliver(this.nowMs);
     for (const machine of this.machines.values()) {
       const { core, name } = machine;
       const needs = core?.soleVoterNeeds;
       if (core === undefined || core.leader !== undefined || needs === undefined) continue;
       for (const each of needs.objects) store.create(each.name, name, this.nowMs);
       if (needs.proof || needs.objects.length === 0) continue;
-      const { incarnation } = this.#life(name);
+      const { incarnation } = this.#stateOf(name);
       const result = core.commitSoleVoter(
         { incarnation, claims: this.#claims(core, name) },
         this.clock(machine),
       );
       if (result.ok) this.soleStarts++;
-      this.carryOut(machine, core);
+      this.processOutputs(machine, core);
     }
   }
 
@@ -118,20 +118,20 @@ export class TwoVoterWorld extends FaultyWorld {
     return objects.map((each) => each.name);
   }
 
-  #carryOutOrder(order: FenceOrder): void {
+  #executeOrder(order: FenceOrder): void {
     const target = this.machines.get(order.target);
     const by = this.machines.get(order.by);
     if (target === undefined || by === undefined) return;
     if (!order.confirms) {
       this.crash(target);
       this.#orders.push({ ...order, confirms: true, atMs: this.nowMs + this.draw() * 2000 });
-    } else if (by.core !== undefined && this.#life(order.by).incarnation === order.byIncarnation) {
-      this.#goOnAlone(by, by.core, order);
+    } else if (by.core !== undefined && this.#stateOf(order.by).incarnation === order.byIncarnation) {
+      this.#becomeSoleVoter(by, by.core, order);
     }
   }
 
-  #goOnAlone(machine: Machine, core: Consensus, order: FenceOrder): void {
-    const { incarnation, joined } = this.#life(machine.name);
+  #becomeSoleVoter(machine: Machine, core: Consensus, order: FenceOrder): void {
+    const { incarnation, joined } = this.#stateOf(machine.name);
     if (core.leader !== undefined || !this.#hasAuthority(machine.name)) return;
     const known = joined.get(order.target) ?? 0;
     if (this.#leftOut !== 'incarnation' && order.targetIncarnation < known) return;
@@ -151,7 +151,7 @@ export class TwoVoterWorld extends FaultyWorld {
       this.clock(machine),
     );
     if (result.ok) this.soleStarts++;
-    this.carryOut(machine, core);
+    this.processOutputs(machine, core);
   }
 
   protected override work(): void {
@@ -163,7 +163,7 @@ export class TwoVoterWorld extends FaultyWorld {
     if (what < 0.5) core.propose([{ payload: this.proposals++, bytes: 10 }], nowMs);
     else if (what < 0.6 && this.#store) this.#changeObject(core, nowMs);
     else this.#admit(machine, core);
-    this.carryOut(machine, core);
+    this.processOutputs(machine, core);
   }
 
   #changeObject(core: Consensus, nowMs: number): void {
@@ -173,11 +173,11 @@ export class TwoVoterWorld extends FaultyWorld {
 
   /** Makes the leader admit the reachable incarnations and then promote them to voters again. */
   #admit(machine: Machine, core: Consensus): void {
-    const { joined } = this.#life(machine.name);
+    const { joined } = this.#stateOf(machine.name);
     for (const { name, core: other } of this.machines.values()) {
       const cut = this.cuts.has(`${machine.name}>${name}`) || this.cuts.has(`${name}>${machine.name}`);
       if (other === undefined || cut) continue;
-      const { incarnation } = this.#life(name);
+      const { incarnation } = this.#stateOf(name);
       if (joined.get(name) !== incarnation) {
         core.propose([{ payload: { name, incarnation }, bytes: 30 }], this.clock(machine));
       } else if (name !== machine.name) {

@@ -11,7 +11,7 @@ import {
 } from '../../src/index.ts';
 import { Disk } from './disk.ts';
 
-interface Flight {
+interface InFlightMessage {
   readonly atMs: number;
   readonly from: string;
   readonly to: string;
@@ -50,7 +50,7 @@ export class World {
   latencyMs = 5;
   watcher: Watcher = {};
   options: Omit<ConsensusOptions, 'self'> = {};
-  #flights: Flight[] = [];
+  #flights: InFlightMessage[] = [];
 
   add(name: string, state: PersistentState): Machine {
     const machine: Machine = {
@@ -116,11 +116,11 @@ export class World {
     if (core === undefined || machine.paused) return;
     for (let turn = 0; core.hasOutputs(); turn++) {
       if (turn > 1000) throw new Error(`${machine.name} does not come to rest`);
-      this.#carryOut(machine, core);
+      this.#processOutputs(machine, core);
     }
   }
 
-  #carryOut(machine: Machine, core: Consensus): void {
+  #processOutputs(machine: Machine, core: Consensus): void {
     const outputs = core.takeOutputs();
     for (const event of outputs.events) this.watcher.event?.(machine.name, event);
     for (const { to, message } of outputs.messages) this.#send(machine.name, to, message);

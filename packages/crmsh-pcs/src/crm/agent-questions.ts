@@ -1,20 +1,20 @@
 /** A `crm ra` query, encoded in the argument that normally filters agents by name. */
-export interface AgentQuestion {
+export interface AgentQuery {
   readonly about: 'classes' | 'names' | 'providers';
   /** The query's arguments: class and provider for `names`, type and class for `providers`. */
   readonly parts: readonly string[];
 }
 
 /** Parses `classes`, `names:CLASS[:PROVIDER]` or `providers:TYPE[:CLASS]`. Undefined for anything else. */
-export function agentQuestion(word: string): AgentQuestion | undefined {
-  const [, about, , rest = ''] = /^(classes|names|providers)(:(.*))?$/.exec(word) ?? [];
+export function parseAgentQuery(arg: string): AgentQuery | undefined {
+  const [, about, , rest = ''] = /^(classes|names|providers)(:(.*))?$/.exec(arg) ?? [];
   if (about === undefined) return undefined;
   const parts = rest.split(':').filter((each) => each !== '');
-  return { about: about as AgentQuestion['about'], parts };
+  return { about: about as AgentQuery['about'], parts };
 }
 
 /** Formats the result of a query as crmsh does: classes with their providers, types, or providers. */
-export function answerInShort({ about, parts }: AgentQuestion, agents: readonly string[]): string[] {
+export function formatAgentQuery({ about, parts }: AgentQuery, agents: readonly string[]): string[] {
   const named = agents.map((each) => each.split(':'));
   const providersOf = (wanted: readonly string[][]): string =>
     [...new Set(wanted.flatMap(([, provider = '', type]) => (type === undefined ? [] : [provider])))].join(

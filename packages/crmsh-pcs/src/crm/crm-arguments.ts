@@ -8,13 +8,13 @@ export interface TranslatedCommand {
 }
 
 /** Argument translators for the commands whose crmsh syntax differs from Holdfast's. */
-const SHAPES: Readonly<Record<string, (args: readonly string[]) => TranslatedCommand>> = {
+const TRANSLATORS: Readonly<Record<string, (args: readonly string[]) => TranslatedCommand>> = {
   'resource:list': (args) =>
-    args.length > 0 ? located(args) : { id: 'tool', argv: ['crm_resource', '--list'] },
-  'resource:locate': located,
+    args.length > 0 ? locate(args) : { id: 'tool', argv: ['crm_resource', '--list'] },
+  'resource:locate': locate,
   'resource:operations': operationsOf,
   'resource:restart': (args) => each('restart', args),
-  'resource:maintenance': (args) => ({ id: 'resource:maintenance', argv: switched(args) }),
+  'resource:maintenance': (args) => ({ id: 'resource:maintenance', argv: onOffArguments(args) }),
   'resource:move': (args) => ({ id: 'resource:move', argv: moveArguments(args) }),
   'resource:ban': (args) => ({ id: 'resource:ban', argv: moveArguments(args) }),
   'resource:cleanup': (args) => ({
@@ -26,21 +26,21 @@ const SHAPES: Readonly<Record<string, (args: readonly string[]) => TranslatedCom
   'configure:load': (args) => ({ id: 'configure:load', argv: loadArguments(args) }),
   'agent:list': (args) => ({ id: 'agent:list', argv: args.length > 0 ? [args.join(':')] : [] }),
   'agent:show': (args) => ({ id: 'agent:show', argv: [agentName(args)] }),
-  simulate: (args) => ({ id: 'simulate', argv: args.flatMap((each) => SIMULATE_WORDS[each] ?? []) }),
+  simulate: (args) => ({ id: 'simulate', argv: args.flatMap((each) => SIMULATE_FLAGS[each] ?? []) }),
 };
 
 /** The arguments of `configure ptest` that have a flag. The others only select graphs and verbosity. */
-const SIMULATE_WORDS: Readonly<Record<string, string>> = { scores: '--scores', utilization: '--utilization' };
+const SIMULATE_FLAGS: Readonly<Record<string, string>> = { scores: '--scores', utilization: '--utilization' };
 
 /** Translates crmsh's arguments for a Holdfast command. Holdfast flags may be mixed in. */
-export function shaped(id: string, args: readonly string[]): TranslatedCommand {
+export function translateArguments(id: string, args: readonly string[]): TranslatedCommand {
   const { flags, words } = takeFlags(args);
   // Other flags may take values that would be mistaken for crmsh arguments.
   if (words.some((each) => each.startsWith('--') && each !== '--all')) return { id, argv: args };
   // Flags for JSON output or a timeout need the Holdfast command instead of the Pacemaker tool.
-  const isOurs = flags.some((each) => /^--(?!socket|file)/.test(each));
-  const command = SHAPES[id]?.(words);
-  if (!command || (command.id === 'tool' && isOurs)) return { id, argv: args };
+  const hasHoldfastFlags = flags.some((each) => /^--(?!socket|file)/.test(each));
+  const command = TRANSLATORS[id]?.(words);
+  if (!command || (command.id === 'tool' && hasHoldfastFlags)) return { id, argv: args };
   return { ...command, argv: withFlags(command, flags) };
 }
 
@@ -50,7 +50,7 @@ export function withFlags({ id, argv }: TranslatedCommand, flags: readonly strin
 }
 
 /** The `crm_mon` option for each argument of `crm status`. */
-const STATUS_WORDS: Readonly<Record<string, string>> = {
+const STATUS_OPTIONS: Readonly<Record<string, string>> = {
   full: '-ncrft',
   bynode: '-n',
   inactive: '-r',
@@ -72,18 +72,18 @@ const STATUS_WORDS: Readonly<Record<string, string>> = {
  * Translates `crm status` to `crm_mon`, whose output scripts parse. On a terminal or with Holdfast flags it becomes
  * `holdfast status`, which also gives reasons.
  */
-export function shownStatus(args: readonly string[]): TranslatedCommand {
+export function translateStatus(args: readonly string[]): TranslatedCommand {
   const { flags, words } = takeFlags(args);
-  const options = words.map((each) => STATUS_WORDS[each] ?? each);
-  const isOurs = [...flags, ...words].some((each) => /^--(?!socket|file)/.test(each));
-  if (isOurs || (words.length === 0 && process.stdout.isTTY))
+  const options = words.map((each) => STATUS_OPTIONS[each] ?? each);
+  const hasHoldfastFlags = [...flags, ...words].some((each) => /^--(?!socket|file)/.test(each));
+  if (hasHoldfastFlags || (words.length === 0 && process.stdout.isTTY))
     return { id: 'status', argv: ['--all', ...args] };
   const command = { id: 'tool', argv: ['crm_mon', '-1', ...(options.length > 0 ? options : ['-r'])] };
   return { ...command, argv: withFlags(command, flags) };
 }
 
 /** Translates `resource locate` to `crm_resource --locate`, whose output scripts parse. */
-function located(ids: readonly string[]): TranslatedCommand {
+function locate(ids: readonly string[]): TranslatedCommand {
   if (ids.length !== 1) return each('locate', ids);
   return { id: 'tool', argv: ['crm_resource', '--locate', '--resource', ...ids] };
 }
@@ -101,7 +101,7 @@ function each(command: string, ids: readonly string[]): TranslatedCommand {
 }
 
 /** Translates `RSC [on|off]`, accepting any spelling of the boolean. */
-function switched([id = '', ...words]: readonly string[]): string[] {
+function onOffArguments([id = '', ...words]: readonly string[]): string[] {
   const state = (word: string): string => {
     const on = parseBoolean(word);
     return on === undefined ? word : on ? 'on' : 'off';
@@ -120,13 +120,13 @@ function moveArguments(args: readonly string[]): string[] {
 
 /** Translates `RSC [OPERATION] [INTERVAL] [DIRECTORY]`, recognizing each argument by its form. */
 function trace([id = '', ...words]: readonly string[]): TranslatedCommand {
-  const folder = words.find((each) => each.startsWith('/'));
+  const directory = words.find((each) => each.startsWith('/'));
   const interval = words.find((each) => /^\d+$/.test(each));
-  const others = words.filter((each) => each !== folder && each !== interval && each !== 'force');
+  const others = words.filter((each) => each !== directory && each !== interval && each !== 'force');
   const chosen = others.length > 0 && interval !== undefined ? [...others, interval] : others;
   return {
     id: 'resource:trace',
-    argv: [id, ...chosen, ...(folder === undefined ? [] : ['--folder', folder])],
+    argv: [id, ...chosen, ...(directory === undefined ? [] : ['--folder', directory])],
   };
 }
 

@@ -121,7 +121,7 @@ export const ROOT: ReadonlyMap<string, string> = new Map([
 ]);
 
 /** `configure` commands that work on the shell's draft. Run on their own, they use the live configuration. */
-export const OF_THE_DRAFT: ReadonlyMap<string, 'reads' | 'changes'> = new Map([
+export const DRAFT_COMMANDS: ReadonlyMap<string, 'reads' | 'changes'> = new Map([
   ['save', 'reads'],
   ['get-property', 'reads'],
   ['get_property', 'reads'],

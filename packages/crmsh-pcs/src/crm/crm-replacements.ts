@@ -34,7 +34,7 @@ const REPLACEMENTS: Readonly<Record<string, string>> = {
 };
 
 /** Returns the alternative to suggest for an unsupported crmsh command, if there is one. */
-export function replacementOf(words: readonly string[]): string | undefined {
-  const [level = '', command = ''] = words;
+export function replacementOf(args: readonly string[]): string | undefined {
+  const [level = '', command = ''] = args;
   return REPLACEMENTS[`${level} ${command.replaceAll('-', '_')}`] ?? REPLACEMENTS[level];
 }

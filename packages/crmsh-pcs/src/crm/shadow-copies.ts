@@ -6,7 +6,7 @@ import { HoldfastError } from '@holdfast/model';
 const PREFIX = 'shadow.';
 
 /** Returns the directory of the user's shadow CIBs: `CIB_shadow_dir` or `~/.cib`, as in Pacemaker. */
-function folder(): string {
+function directory(): string {
   return process.env.CIB_shadow_dir || join(userInfo().homedir, '.cib');
 }
 
@@ -16,13 +16,13 @@ export function shadowFile(name: string): string {
     throw new HoldfastError('USAGE', {
       problem: `"${name}" is no name for a copy: letters, digits, dots and dashes`,
     });
-  return join(folder(), PREFIX + name);
+  return join(directory(), PREFIX + name);
 }
 
 /** Returns the names of all shadow CIBs. */
 export function shadowNames(): string[] {
   try {
-    const files = readdirSync(folder()).filter((each) => each.startsWith(PREFIX));
+    const files = readdirSync(directory()).filter((each) => each.startsWith(PREFIX));
     return files.map((each) => each.slice(PREFIX.length)).sort();
   } catch {
     return [];
@@ -37,7 +37,7 @@ export function shadowNames(): string[] {
 export function writeShadow(name: string, text: string, { isNew }: { readonly isNew: boolean }): string {
   const path = shadowFile(name);
   try {
-    mkdirSync(folder(), { recursive: true, mode: 0o700 });
+    mkdirSync(directory(), { recursive: true, mode: 0o700 });
     writeFileSync(path, text, { mode: 0o600, flag: isNew ? 'wx' : 'w' });
   } catch (error) {
     const { code = '' } = error as NodeJS.ErrnoException;

@@ -2,12 +2,12 @@ import { takeFlags } from '@holdfast/admin';
 import { STATEMENT_KEYWORDS } from '@holdfast/formats';
 import { HoldfastError } from '@holdfast/model';
 import { type GivenOptions, type OptionRule, readLeadingOptions } from '@holdfast/pacemaker-tools';
-import { shaped, shownStatus, type TranslatedCommand } from './crm-arguments.ts';
-import { LEVELS, LEVELS_IN_CONFIGURE, OF_THE_DRAFT, ROOT } from './crm-levels.ts';
+import { type TranslatedCommand, translateArguments, translateStatus } from './crm-arguments.ts';
+import { DRAFT_COMMANDS, LEVELS, LEVELS_IN_CONFIGURE, ROOT } from './crm-levels.ts';
 import { replacementOf } from './crm-replacements.ts';
 import { helpTopic } from './help-topic.ts';
 import { splitLine } from './split-line.ts';
-import { slipOf, wholeWord } from './whole-word.ts';
+import { expandAbbreviation, fuzzyMatch } from './whole-word.ts';
 
 /** Global options of crmsh. Only the first four have an effect; the others ask for the default or do not apply. */
 const GLOBAL_OPTIONS: readonly OptionRule[] = [
@@ -25,9 +25,9 @@ export function readCrmOptions(argv: readonly string[]): GivenOptions {
 }
 
 /** The commands and statement keywords that may follow `configure`. */
-const CONFIGURE_WORDS: readonly string[] = [
+const CONFIGURE_KEYWORDS: readonly string[] = [
   ...(LEVELS.configure?.keys() ?? []),
-  ...OF_THE_DRAFT.keys(),
+  ...DRAFT_COMMANDS.keys(),
   ...STATEMENT_KEYWORDS,
 ];
 
@@ -39,7 +39,7 @@ export function translateCrm(argv: readonly string[]): TranslatedCommand {
   const { given, rest } = readLeadingOptions(argv, GLOBAL_OPTIONS);
   const file = given.get('file');
   if (file !== undefined) return { id: 'configure:load', argv: ['update', file] };
-  const command = translateWords(rest);
+  const command = translateCommand(rest);
   if (!given.has('force')) return command;
   const words = command.argv.map((each) => (each === 'commit' ? 'commit force' : each));
   return { ...command, argv: [...words, ...forceFlags(command.id)] };
@@ -62,15 +62,15 @@ export function forceFlags(id: string): string[] {
 }
 
 /** Levels that start a shell when given without a command. `configure` reads piped statements instead. */
-const ENTERED = ['resource', 'node', 'cluster', 'ra', 'cib', 'site'];
+const INTERACTIVE_LEVELS = ['resource', 'node', 'cluster', 'ra', 'cib', 'site'];
 
 /** The `node` commands that the shell implements. */
 const IN_SHELL = ['server', 'show', 'list'];
 
-function translateWords([first, ...rest]: readonly string[]): TranslatedCommand {
+function translateCommand([first, ...rest]: readonly string[]): TranslatedCommand {
   if (first === undefined) return { id: 'shell', argv: [] };
   // The whole command line may be quoted as one argument.
-  if (/\s/.test(first)) return translateWords([...splitLine(first), ...rest]);
+  if (/\s/.test(first)) return translateCommand([...splitLine(first), ...rest]);
   if (first === '-h') return { id: 'help', argv: [] };
   // Options belong to one shell session, so on their own they can only be shown or apply to later lines.
   if (first === 'options') return { id: 'shell', argv: [asLine([first, ...rest])] };
@@ -78,27 +78,27 @@ function translateWords([first, ...rest]: readonly string[]): TranslatedCommand 
   if (first === 'cibstatus')
     return inShell([first, ...rest], { after: takeFlags(rest).words.length === 0 ? ['-'] : [] });
   const outer = [...Object.keys(LEVELS), ...ROOT.keys()];
-  const word = outer.some((each) => each.startsWith(first)) ? first : (slipOf(first, outer) ?? first);
+  const word = outer.some((each) => each.startsWith(first)) ? first : (fuzzyMatch(first, outer) ?? first);
   const level = match(word, Object.keys(LEVELS));
   if (level === undefined) {
     const id = ROOT.get(match(word, [...ROOT.keys()]) ?? '');
     if (id === undefined) throw unknown([first, ...rest]);
     if (id === 'help') return { id, argv: helpTopic(rest) };
-    return id === 'status' ? shownStatus(rest) : { id, argv: rest };
+    return id === 'status' ? translateStatus(rest) : { id, argv: rest };
   }
   const [inner = ''] = rest;
   const isInner = level === 'configure' && LEVELS_IN_CONFIGURE.includes(inner);
-  if (isInner || (level === 'cib' && inner === 'cibstatus')) return translateWords(rest);
-  if (rest.length === 0 && ENTERED.includes(level)) return { id: 'shell', argv: [level, '-'] };
+  if (isInner || (level === 'cib' && inner === 'cibstatus')) return translateCommand(rest);
+  if (rest.length === 0 && INTERACTIVE_LEVELS.includes(level)) return { id: 'shell', argv: [level, '-'] };
   const [typed = '', ...args] = rest;
   if (typed === 'help') return { id: 'help', argv: helpTopic(args, level) };
   // The shell implements the longer `cib` commands, such as `cib new NAME empty`.
-  const copying = level === 'cib' ? rest.map((each) => each.replace(/^--force$/, 'force')) : [];
-  const { words: copyWords } = takeFlags(copying);
-  if (copyWords.length > 2 || copyWords[0] === 'import') return inShell(['cib', ...copying]);
+  const cibArgs = level === 'cib' ? rest.map((each) => each.replace(/^--force$/, 'force')) : [];
+  const { words: copyWords } = takeFlags(cibArgs);
+  if (copyWords.length > 2 || copyWords[0] === 'import') return inShell(['cib', ...cibArgs]);
   if (level === 'node' && IN_SHELL.includes(typed) && !args.includes('--json'))
     return inShell(['node', ...rest]);
-  const verb = level === 'configure' ? (wholeWord(typed, CONFIGURE_WORDS) ?? typed) : typed;
+  const verb = level === 'configure' ? (expandAbbreviation(typed, CONFIGURE_KEYWORDS) ?? typed) : typed;
   const commands = LEVELS[level] ?? new Map<string, string>();
   // In `configure` an unknown command is not an error, because it may be a statement.
   const name = level === 'configure' ? verb : commandOf(verb, commands);
@@ -113,11 +113,11 @@ function translateWords([first, ...rest]: readonly string[]): TranslatedCommand 
       const { flags, words } = takeFlags(args);
       return { id, argv: [...flags, ...before, ...words] };
     }
-    const command = shaped(id, isWhole(known, verb) ? takeFlags(args).flags : args);
-    return { ...command, argv: withWords(before, command.argv) };
+    const command = translateArguments(id, ignoresArguments(known, verb) ? takeFlags(args).flags : args);
+    return { ...command, argv: prependArguments(before, command.argv) };
   }
   if (level !== 'configure' || replacementOf([level, verb])) throw unknown([level, verb]);
-  const use = OF_THE_DRAFT.get(verb);
+  const use = DRAFT_COMMANDS.get(verb);
   // Anything else is one or more statements, which are passed on as typed.
   if (use === undefined) return { id: 'configure', argv: [verb, ...args].slice(0, rest.length) };
   return inShell([verb, ...args], { before: ['configure'], after: use === 'changes' ? ['commit'] : [] });
@@ -139,11 +139,11 @@ function inShell(
 function commandOf(word: string, commands: ReadonlyMap<string, string>): string | undefined {
   const names = [...commands.keys()];
   if (names.some((each) => each.startsWith(word))) return match(word, names);
-  return slipOf(word, names, (name) => commands.get(name) ?? name);
+  return fuzzyMatch(word, names, (name) => commands.get(name) ?? name);
 }
 
 /** Whether the Holdfast command always covers the whole cluster, so that arguments are dropped. */
-function isWhole(known: string, verb: string): boolean {
+function ignoresArguments(known: string, verb: string): boolean {
   return known.startsWith('status') || verb.startsWith('validate');
 }
 
@@ -159,35 +159,35 @@ function quoted(word: string): string {
 }
 
 /** Prepends the leading arguments. If the last ends with a colon, it is joined to the first of `args`. */
-function withWords(before: readonly string[], args: readonly string[]): readonly string[] {
+function prependArguments(before: readonly string[], args: readonly string[]): readonly string[] {
   const last = before.at(-1) ?? '';
   const [first = '', ...others] = args;
   return last.endsWith(':') ? [...before.slice(0, -1), last + first, ...others] : [...before, ...args];
 }
 
 /** Levels that cannot be abbreviated, so that abbreviations in existing scripts stay unambiguous. */
-const NEVER_SHORT = ['ra', 'corosync', 'cib'];
+const NOT_ABBREVIATED = ['ra', 'corosync', 'cib'];
 
 function match(word: string, names: readonly string[]): string | undefined {
   if (names.includes(word)) return word;
   const starting = names.filter(
-    (each) => each.startsWith(word) && word !== '' && !NEVER_SHORT.includes(each),
+    (each) => each.startsWith(word) && word !== '' && !NOT_ABBREVIATED.includes(each),
   );
   return starting.length === 1 ? starting[0] : undefined;
 }
 
 function unknown(words: readonly string[]): HoldfastError {
-  const asked = words.slice(0, 2).join(' ').trim();
+  const requested = words.slice(0, 2).join(' ').trim();
   const [level = '', verb] = words;
   const names =
     verb === undefined ? [...Object.keys(LEVELS), ...ROOT.keys()] : [...(LEVELS[level]?.keys() ?? [])];
   const short = verb ?? level;
-  const meant = short === '' ? [] : names.filter((each) => each.startsWith(short));
-  if (meant.length > 1)
+  const candidates = short === '' ? [] : names.filter((each) => each.startsWith(short));
+  if (candidates.length > 1)
     return new HoldfastError('USAGE', {
-      problem: `"crm ${asked}" is short for several: ${meant.join(', ')}`,
+      problem: `"crm ${requested}" is short for several: ${candidates.join(', ')}`,
     });
   const instead = replacementOf(words);
-  const problem = `there is no counterpart of "crm ${asked}"${instead ? `; instead: ${instead}` : ''}`;
+  const problem = `there is no counterpart of "crm ${requested}"${instead ? `; instead: ${instead}` : ''}`;
   return new HoldfastError('USAGE', { problem });
 }

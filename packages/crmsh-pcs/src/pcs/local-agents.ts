@@ -5,10 +5,10 @@ import { join } from 'node:path';
 import type { AgentsReport, ControlClient } from '@holdfast/client';
 
 /** Timeout of an agent's metadata action. */
-const PATIENCE_MS = 10_000;
+const METADATA_TIMEOUT_MS = 10_000;
 
 /** Makes a client that works on a file take agent metadata from the local host, as pcs does. */
-export function tellLocalAgents(client: ControlClient, file: string | undefined): ControlClient {
+export function useLocalAgents(client: ControlClient, file: string | undefined): ControlClient {
   if (file !== undefined) client.describeAgents = describeLocalAgents;
   return client;
 }
@@ -22,42 +22,46 @@ export async function describeLocalAgents(names: readonly string[]): Promise<Age
   const known = names.filter((each) => installed.includes(each));
   const isMissing = (name: string): boolean => {
     // Plugins of cluster-glue, such as `external/ssh`, are never reported missing.
-    const kin = /^(?:ocf:[^:]+:|stonith:fence_)/.exec(name)?.[0];
-    return kin !== undefined && installed.some((each) => each.startsWith(kin));
+    const prefix = /^(?:ocf:[^:]+:|stonith:fence_)/.exec(name)?.[0];
+    return prefix !== undefined && installed.some((each) => each.startsWith(prefix));
   };
   return {
     node: hostname(),
     missing: names.filter((each) => !known.includes(each) && isMissing(each)),
     descriptions: await Promise.all(
-      known.map(async (agent) => ({ agent, metadata: await metadataOf(agent), reads: readsOf(agent) })),
+      known.map(async (agent) => ({
+        agent,
+        metadata: await metadataOf(agent),
+        reads: usedParameters(agent),
+      })),
     ),
     installed,
   };
 }
 
 function installedHere(): string[] {
-  const root = ocfFolder();
+  const root = ocfDirectory();
   const ofProvider = (provider: string): string[] =>
     namesIn(join(root, provider)).map((type) => `ocf:${provider}:${type}`);
-  const fence = programFolders()
+  const fence = programDirectories()
     .flatMap(namesIn)
     .filter((each) => each.startsWith('fence_'));
   return [...namesIn(root).flatMap(ofProvider), ...new Set(fence.map((each) => `stonith:${each}`))].sort();
 }
 
 /** Returns the directories to search for fence agents. `/usr/sbin` may be missing from a user's PATH. */
-function programFolders(): string[] {
+function programDirectories(): string[] {
   return [...new Set([...(process.env.PATH ?? '').split(':'), '/usr/sbin'])];
 }
 
-function ocfFolder(): string {
+function ocfDirectory(): string {
   return join(process.env.OCF_ROOT ?? '/usr/lib/ocf', 'resource.d');
 }
 
 /** Lists a directory without its hidden files. Returns an empty list if it cannot be read. */
-function namesIn(folder: string): string[] {
+function namesIn(directory: string): string[] {
   try {
-    return readdirSync(folder).filter((each) => !each.startsWith('.'));
+    return readdirSync(directory).filter((each) => !each.startsWith('.'));
   } catch {
     return [];
   }
@@ -66,9 +70,9 @@ function namesIn(folder: string): string[] {
 /** Returns the local path of an agent, which need not exist. */
 export function programOf(agent: string): string {
   const [agentClass = '', provider = '', type = ''] = agent.split(':');
-  if (agentClass !== 'stonith') return join(ocfFolder(), provider, type);
-  const folder = programFolders().find((each) => namesIn(each).includes(provider));
-  return join(folder ?? '', provider);
+  if (agentClass !== 'stonith') return join(ocfDirectory(), provider, type);
+  const directory = programDirectories().find((each) => namesIn(each).includes(provider));
+  return join(directory ?? '', provider);
 }
 
 /** Runs an agent's metadata action. Resolves with null if it prints nothing before the timeout. */
@@ -79,7 +83,7 @@ function metadataOf(agent: string): Promise<string | null> {
     const child = spawn(programOf(agent), action, {
       env,
       stdio: ['ignore', 'pipe', 'ignore'],
-      timeout: PATIENCE_MS,
+      timeout: METADATA_TIMEOUT_MS,
     });
     let text = '';
     child.stdout.setEncoding('utf8').on('data', (part: string) => {
@@ -93,7 +97,7 @@ function metadataOf(agent: string): Promise<string | null> {
 }
 
 /** Returns the `OCF_RESKEY_*` parameters that the agent's code uses, even if its metadata omits them. */
-function readsOf(agent: string): string[] {
+function usedParameters(agent: string): string[] {
   const text = readFileSync(programOf(agent), 'latin1');
   return [...new Set(Array.from(text.matchAll(/OCF_RESKEY_(\w+)/g), ([, name = '']) => name))];
 }

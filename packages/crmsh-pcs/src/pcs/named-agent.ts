@@ -2,12 +2,12 @@ import { adviceOf, describeAgent, installedAgents } from '@holdfast/admin';
 import type { ControlClient } from '@holdfast/client';
 import { type AdvisedAction, type AgentMetadata, needsUnfencing } from '@holdfast/formats';
 import { HoldfastError } from '@holdfast/model';
-import { misused, type NamedAgent } from './pcs-words.ts';
+import { type ResolvedAgent, usageError } from './pcs-words.ts';
 
 const HEARTBEAT = 'ocf:heartbeat:';
-const NO_AGENT: NamedAgent = { name: '', advice: [], unfences: false, unique: [] };
+const NO_AGENT: ResolvedAgent = { name: '', advice: [], unfences: false, unique: [] };
 /** The default operations that Pacemaker reports for systemd units, which have no metadata. */
-const UNIT_ADVICE: readonly AdvisedAction[] = [
+const SYSTEMD_OPERATIONS: readonly AdvisedAction[] = [
   { name: 'monitor', interval: '60s', timeout: '100s' },
   { name: 'start', interval: '0s', timeout: '100s' },
   { name: 'stop', interval: '0s', timeout: '100s' },
@@ -19,11 +19,14 @@ const WITHOUT_PROVIDER = /^(stonith|systemd|service|lsb|nagios|upstart):./;
  * agents.
  * @throws HoldfastError USAGE if the name is unknown or ambiguous, or the cluster's error
  */
-export async function namedAgent(client: ControlClient, written: string | undefined): Promise<NamedAgent> {
+export async function resolveAgent(
+  client: ControlClient,
+  written: string | undefined,
+): Promise<ResolvedAgent> {
   if (written === undefined) return NO_AGENT;
-  const name = isWhole(written) ? written : await wholeName(client, written);
+  const name = isQualified(written) ? written : await qualifiedName(client, written);
   if (/^(systemd|service|lsb):/.test(name)) {
-    const advice = name.startsWith('systemd:') ? UNIT_ADVICE : [];
+    const advice = name.startsWith('systemd:') ? SYSTEMD_OPERATIONS : [];
     return { name, advice, unfences: false, unique: undefined };
   }
   const metadata = await descriptionOf(client, name);
@@ -32,20 +35,21 @@ export async function namedAgent(client: ControlClient, written: string | undefi
   return { name, advice: adviceOf(metadata), unfences: needsUnfencing(metadata), unique };
 }
 
-function isWhole(name: string): boolean {
+function isQualified(name: string): boolean {
   return WITHOUT_PROVIDER.test(name) || /^ocf:[^:]+:[^:]/.test(name);
 }
 
-async function wholeName(client: ControlClient, written: string): Promise<string> {
+async function qualifiedName(client: ControlClient, written: string): Promise<string> {
   const installed = written.includes(':') ? [] : await installedAgents(client);
   const type = written.toLowerCase();
   if (!written.includes(':') && installed.length === 0) return HEARTBEAT + written;
   const found = installed.filter((each) => each.split(':')[2]?.toLowerCase() === type);
   const [only, ...others] = found;
-  if (only === undefined) throw misused(`there is no agent ${written}: name it CLASS:PROVIDER:TYPE`);
+  if (only === undefined) throw usageError(`there is no agent ${written}: name it CLASS:PROVIDER:TYPE`);
   // If several providers have the agent, `ocf:heartbeat` wins, as in the other commands.
   const usual = found.find((each) => each.startsWith(HEARTBEAT));
-  if (usual === undefined && others.length > 0) throw misused(`${written} may be one of ${found.join(', ')}`);
+  if (usual === undefined && others.length > 0)
+    throw usageError(`${written} may be one of ${found.join(', ')}`);
   return usual ?? only;
 }
 

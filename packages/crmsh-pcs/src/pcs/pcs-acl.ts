@@ -1,7 +1,14 @@
 import type { ConfigurationDraft } from '@holdfast/formats';
 import { HoldfastError, type RawElement } from '@holdfast/model';
 import { setProperties } from './pcs-options.ts';
-import { freshId, misused, type PcsEdit, type PcsMeaning, type PcsWords, SHOWS } from './pcs-words.ts';
+import {
+  freshId,
+  type PcsArguments,
+  type PcsEdit,
+  type PcsTranslation,
+  SHOW_COMMANDS,
+  usageError,
+} from './pcs-words.ts';
 
 const TYPES = ['type:role', 'type:acl_target', 'type:acl_group'];
 const REMOVES = ['delete', 'remove'];
@@ -10,9 +17,9 @@ const HOLDERS = { user: 'acl_target', group: 'acl_group' } as const;
 type Holder = keyof typeof HOLDERS;
 
 /** Translates `pcs acl`. Returns undefined for an unknown subcommand. */
-export function pcsAcl({ words }: PcsWords): PcsMeaning | undefined {
+export function pcsAcl({ words }: PcsArguments): PcsTranslation | undefined {
   const [command = '', action = '', ...args] = words;
-  if (SHOWS.includes(command)) return { id: 'configure:show', argv: TYPES };
+  if (SHOW_COMMANDS.includes(command)) return { id: 'configure:show', argv: TYPES };
   switch (command) {
     case 'enable':
     case 'disable':
@@ -30,7 +37,7 @@ export function pcsAcl({ words }: PcsWords): PcsMeaning | undefined {
 }
 
 function role(action: string, [id, ...words]: readonly string[]): PcsEdit | undefined {
-  if (id === undefined) throw misused(`acl role ${action}: a role is missing`);
+  if (id === undefined) throw usageError(`acl role ${action}: a role is missing`);
   if (action === 'create') {
     const text = /^description=(.*)$/s.exec(words[0] ?? '')?.[1];
     const written = readPermissions(text === undefined ? words : words.slice(1));
@@ -53,7 +60,7 @@ function role(action: string, [id, ...words]: readonly string[]): PcsEdit | unde
   const [kind, ...names] = words.filter((each, index) => index > 0 || !['to', 'from'].includes(each));
   const isKind = (kind === 'user' || kind === 'group') && names.length > 0;
   const name = isKind ? names[0] : kind;
-  if (name === undefined) throw misused(`acl role ${action} ROLE [user|group] NAME`);
+  if (name === undefined) throw usageError(`acl role ${action} ROLE [user|group] NAME`);
   const among = isKind ? [HOLDERS[kind]] : Object.values(HOLDERS);
   return { edit: (draft) => assign(draft, action, id, elementOf(draft, name, among, 'user or group')) };
 }
@@ -66,17 +73,17 @@ function assign(
 ): void {
   const { id: name } = holder.attributes;
   if (action === 'unassign') {
-    if (!hasRole(holder, id)) throw misused(`${name} does not have the role ${id}`);
+    if (!hasRole(holder, id)) throw usageError(`${name} does not have the role ${id}`);
     put(draft, withoutRole(holder, id));
     return;
   }
   elementOf(draft, id, ['acl_role'], 'role');
-  if (hasRole(holder, id)) throw misused(`${name} has the role ${id} already`);
+  if (hasRole(holder, id)) throw usageError(`${name} has the role ${id} already`);
   put(draft, { ...holder, children: [...holder.children, roleReference(id)] });
 }
 
 function holder(kind: Holder, action: string, [id, ...roles]: readonly string[]): PcsEdit | undefined {
-  if (id === undefined) throw misused(`acl ${kind} ${action}: a name is missing`);
+  if (id === undefined) throw usageError(`acl ${kind} ${action}: a name is missing`);
   if (REMOVES.includes(action))
     return {
       edit: (draft) => {
@@ -89,10 +96,10 @@ function holder(kind: Holder, action: string, [id, ...roles]: readonly string[])
     edit: (draft) => {
       for (const each of roles) elementOf(draft, each, ['acl_role'], 'role');
       const doubled = roles.find((each, index) => roles.indexOf(each) < index);
-      if (doubled !== undefined) throw misused(`the role ${doubled} is named twice`);
+      if (doubled !== undefined) throw usageError(`the role ${doubled} is named twice`);
       const { kind: known } = draft.find(id) ?? {};
       if (known !== undefined && known !== 'acl')
-        throw misused(
+        throw usageError(
           `something else is called ${id}; give the roles to a group of the system that it is in`,
         );
       const attributes = { id: freshId(draft, id) };
@@ -102,10 +109,10 @@ function holder(kind: Holder, action: string, [id, ...roles]: readonly string[])
 }
 
 function permission(action: string, [id, ...words]: readonly string[]): PcsEdit | undefined {
-  if (id === undefined) throw misused(`acl permission ${action}: an id is missing`);
+  if (id === undefined) throw usageError(`acl permission ${action}: an id is missing`);
   if (action === 'add') {
     const written = readPermissions(words);
-    if (written.length === 0) throw misused('acl permission add ROLE read|write|deny xpath|id WHAT');
+    if (written.length === 0) throw usageError('acl permission add ROLE read|write|deny xpath|id WHAT');
     return {
       edit: (draft) => {
         const attributes = { id };
@@ -117,11 +124,11 @@ function permission(action: string, [id, ...words]: readonly string[]): PcsEdit 
   if (!REMOVES.includes(action)) return undefined;
   return {
     edit: (draft) => {
-      const isMeant = (each: RawElement): boolean =>
+      const matches = (each: RawElement): boolean =>
         each.name === 'acl_permission' && each.attributes.id === id;
-      const found = elementsOf(draft).find(({ children }) => children.some(isMeant));
+      const found = elementsOf(draft).find(({ children }) => children.some(matches));
       if (!found) throw new HoldfastError('NO_SUCH_OBJECT', { kind: 'permission', id });
-      put(draft, { ...found, children: found.children.filter((each) => !isMeant(each)) });
+      put(draft, { ...found, children: found.children.filter((each) => !matches(each)) });
     },
   };
 }
@@ -133,7 +140,9 @@ function readPermissions(words: readonly string[]): Readonly<Record<string, stri
     const [kind = '', by = ''] = words.slice(at, at + 2).map((each) => each.toLowerCase());
     const what = words[at + 2];
     if (!['read', 'write', 'deny'].includes(kind) || !['xpath', 'id'].includes(by) || what === undefined)
-      throw misused(`"${words.slice(at, at + 3).join(' ')}" is no permission: read|write|deny xpath|id WHAT`);
+      throw usageError(
+        `"${words.slice(at, at + 3).join(' ')}" is no permission: read|write|deny xpath|id WHAT`,
+      );
     found.push({ kind, [by === 'id' ? 'reference' : 'xpath']: what });
   }
   return found;

@@ -1,4 +1,4 @@
-import { endOf } from '@holdfast/admin';
+import { expiryOf } from '@holdfast/admin';
 import {
   banNode,
   type ConfigurationDraft,
@@ -13,11 +13,15 @@ import type { TranslatedCommand } from '../crm/crm-arguments.ts';
 import { STATUS } from './pcs-cluster.ts';
 import { failuresView } from './pcs-failures.ts';
 import { resourceOf } from './pcs-objects.ts';
-import { misused, type PcsMeaning, type PcsWords } from './pcs-words.ts';
+import { type PcsArguments, type PcsTranslation, usageError } from './pcs-words.ts';
 
 /** Translates `move`, `move-with-constraint` and `ban`, each `ID [NODE] [lifetime=TIME] [--promoted]`. */
-export function placed(command: string, args: readonly string[], options: PcsWords['options']): PcsMeaning {
-  if (options.has('promoted')) return promotedPlace(command, args);
+export function translateMove(
+  command: string,
+  args: readonly string[],
+  options: PcsArguments['options'],
+): PcsTranslation {
+  if (options.has('promoted')) return translatePromotedMove(command, args);
   const words = args.flatMap((each) => {
     const lifetime = lifetimeOf(each);
     return lifetime === undefined ? [each] : ['--for', lifetime];
@@ -27,19 +31,19 @@ export function placed(command: string, args: readonly string[], options: PcsWor
 }
 
 /** Translates a move or ban with `--promoted`, which affects only the promoted role. */
-function promotedPlace(command: string, args: readonly string[]): PcsMeaning {
+function translatePromotedMove(command: string, args: readonly string[]): PcsTranslation {
   const [id, node] = args.filter((each) => lifetimeOf(each) === undefined);
   if (command === 'move')
-    throw misused(
+    throw usageError(
       'a promoted copy moves by "move-with-constraint ID NODE --promoted", and "clear ID" afterwards',
     );
-  if (id === undefined || node === undefined) throw misused(`${command} ID NODE --promoted`);
+  if (id === undefined || node === undefined) throw usageError(`${command} ID NODE --promoted`);
   const lifetime = args.flatMap((each) => lifetimeOf(each) ?? [])[0];
   return {
     nodes: [node],
     edit: (draft: ConfigurationDraft) => {
       refuseUnlessPromotable(draft, id);
-      const place = { node, role: 'Promoted', ...endOf(lifetime) };
+      const place = { node, role: 'Promoted', ...expiryOf(lifetime) };
       if (command === 'ban') return banNode(draft, id, place);
       clearMoves(draft, id);
       preferNode(draft, id, place);
@@ -52,7 +56,7 @@ function refuseUnlessPromotable(draft: ConfigurationDraft, id: string): void {
   const found = resourceOf(draft, id);
   const isPromotable = found.kind === 'clone' && isTrue(findInBlocks(found.clone.meta, 'promotable'));
   if (!isPromotable && found.kind !== 'bundle')
-    throw misused(`--promoted needs a promotable clone, not ${id}`);
+    throw usageError(`--promoted needs a promotable clone, not ${id}`);
 }
 
 function lifetimeOf(word: string): string | undefined {
@@ -60,43 +64,46 @@ function lifetimeOf(word: string): string | undefined {
 }
 
 /** Translates `restart ID`. A single instance of a clone cannot be restarted. */
-export function restarted([id = '', node]: readonly string[]): TranslatedCommand {
-  if (node !== undefined) throw misused(`a restart is one of all copies of ${id}: leave out "${node}"`);
+export function translateRestart([id = '', node]: readonly string[]): TranslatedCommand {
+  if (node !== undefined) throw usageError(`a restart is one of all copies of ${id}: leave out "${node}"`);
   return { id: 'resource:restart', argv: [id] };
 }
 
 /** Translates `cleanup` and `refresh`, each `[ID] [node=NODE]`. */
-export function forgotten(command: 'cleanup' | 'refresh', args: readonly string[]): TranslatedCommand {
-  const { id = '', node } = aboutFailures(args);
+export function translateCleanup(command: 'cleanup' | 'refresh', args: readonly string[]): TranslatedCommand {
+  const { id = '', node } = parseCleanupTarget(args);
   return { id: `resource:${command}`, argv: node === undefined ? (id === '' ? [] : [id]) : [id, node] };
 }
 
 /** Translates `failcount [show|reset] ...`. A reset is a cleanup. */
-export function failures([command, ...args]: readonly string[], options: PcsWords['options']): PcsMeaning {
+export function translateFailcount(
+  [command, ...args]: readonly string[],
+  options: PcsArguments['options'],
+): PcsTranslation {
   const isCommand = command === 'show' || command === 'reset';
   const words = isCommand || command === undefined ? args : [command, ...args];
-  if (command === 'reset') return forgotten('cleanup', words);
+  if (command === 'reset') return translateCleanup('cleanup', words);
   const [id, node] = [
     words.find((each) => !each.includes('=')),
     words.flatMap((each) => /^node=(.+)/.exec(each)?.[1] ?? [])[0],
   ];
-  const question =
+  const query =
     id === undefined ? STATUS : { id: 'resource:failcount', argv: [id, 'show', ...(node ? [node] : [])] };
-  return { ...question, counts: failuresView(words, options.has('full')) };
+  return { ...query, counts: failuresView(words, options.has('full')) };
 }
 
 /** Parses `[ID] [node=NODE]`. Operation filters are rejected, because a cleanup covers all operations. */
-function aboutFailures(args: readonly string[]): { readonly id?: string; readonly node?: string } {
+function parseCleanupTarget(args: readonly string[]): { readonly id?: string; readonly node?: string } {
   const operation = args.find((each) => /^(operation|interval)=/.test(each));
   if (operation !== undefined)
-    throw misused(`failures are those of all operations: leave out "${operation}"`);
+    throw usageError(`failures are those of all operations: leave out "${operation}"`);
   const named = args.find((each) => each.startsWith('node='))?.slice('node='.length);
   const [id, node = named] = args.filter((each) => !each.startsWith('node='));
   return { ...(id === undefined ? {} : { id }), ...(node === undefined ? {} : { node }) };
 }
 
 /** Translates `clear --expired ID [NODE]`, which removes only expired moves and bans. */
-export function clearExpired([id = '', node]: readonly string[]): PcsMeaning {
+export function clearExpired([id = '', node]: readonly string[]): PcsTranslation {
   return {
     edit: (draft) => {
       resourceOf(draft, id);
@@ -107,9 +114,13 @@ export function clearExpired([id = '', node]: readonly string[]): PcsMeaning {
 }
 
 /** Translates `debug-start ID` and its siblings, which run the agent locally, bypassing the cluster. */
-export function runByHand(action: string, args: readonly string[], options: PcsWords['options']): PcsMeaning {
+export function translateDebug(
+  action: string,
+  args: readonly string[],
+  options: PcsArguments['options'],
+): PcsTranslation {
   const [id, ...others] = args;
-  if (id === undefined || others.length > 0) throw misused(`resource debug-${action} ID`);
+  if (id === undefined || others.length > 0) throw usageError(`resource debug-${action} ID`);
   const option = `--force-${action === 'monitor' ? 'check' : action}`;
   return {
     program: 'crm_resource',

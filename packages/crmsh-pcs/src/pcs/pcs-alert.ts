@@ -1,18 +1,25 @@
 import type { ConfigurationDraft } from '@holdfast/formats';
 import { HoldfastError, type RawElement } from '@holdfast/model';
 import { withAttributes, withPairs } from './pcs-elements.ts';
-import { byName, type Pair, pairsOf, refuseOthers } from './pcs-pairs.ts';
+import { byName, type Pair, pairsOf, refuseUnknownOptions } from './pcs-pairs.ts';
 import { freeId } from './pcs-sets.ts';
-import { freshId, misused, type PcsMeaning, type PcsWords, SHOWS, sections } from './pcs-words.ts';
+import {
+  freshId,
+  type PcsArguments,
+  type PcsTranslation,
+  SHOW_COMMANDS,
+  sections,
+  usageError,
+} from './pcs-words.ts';
 
 /** Translates `pcs alert`. Returns undefined for an unknown subcommand. */
-export function pcsAlert({ words, options }: PcsWords): PcsMeaning | undefined {
+export function pcsAlert({ words, options }: PcsArguments): PcsTranslation | undefined {
   const [command = '', ...args] = words;
-  if (SHOWS.includes(command)) return { id: 'configure:show', argv: ['type:alert'] };
+  if (SHOW_COMMANDS.includes(command)) return { id: 'configure:show', argv: ['type:alert'] };
   switch (command) {
     case 'create': {
       const given = readAlert(args, ['description', 'id', 'path']);
-      if (!given.own.some(([name]) => name === 'path')) throw misused('alert create path=PATH');
+      if (!given.own.some(([name]) => name === 'path')) throw usageError('alert create path=PATH');
       return { edit: (draft) => createAlert(draft, given) };
     }
     case 'update': {
@@ -22,7 +29,7 @@ export function pcsAlert({ words, options }: PcsWords): PcsMeaning | undefined {
     }
     case 'delete':
     case 'remove':
-      if (args.length === 0) throw misused('alert remove ID...');
+      if (args.length === 0) throw usageError('alert remove ID...');
       return { edit: (draft) => draft.delete(args.map((id) => alertOf(draft, id).attributes.id ?? id)) };
     case 'recipient':
       return recipient(args, options.has('force'));
@@ -32,18 +39,18 @@ export function pcsAlert({ words, options }: PcsWords): PcsMeaning | undefined {
 }
 
 /** The parsed arguments `[NAME=VALUE]... [options NAME=VALUE...] [meta NAME=VALUE...]`. */
-interface WrittenAlert {
+interface AlertArguments {
   readonly own: readonly Pair[];
   readonly options: readonly Pair[];
   readonly meta: readonly Pair[];
 }
 
-function readAlert(words: readonly string[], known: readonly string[]): WrittenAlert {
+function readAlert(words: readonly string[], known: readonly string[]): AlertArguments {
   const { first, parts } = sections(words, ['options', 'meta']);
   const ofPart = (name: string): readonly Pair[] =>
     byName(pairsOf(parts.flatMap(([key, ...rest]) => (key === name ? rest : []))));
   const own = pairsOf(first);
-  refuseOthers(
+  refuseUnknownOptions(
     'an alert',
     own.map(([name]) => name),
     known,
@@ -51,30 +58,33 @@ function readAlert(words: readonly string[], known: readonly string[]): WrittenA
   return { own, options: ofPart('options'), meta: ofPart('meta') };
 }
 
-function changed(element: RawElement, { own, options, meta }: WrittenAlert): RawElement {
+function changed(element: RawElement, { own, options, meta }: AlertArguments): RawElement {
   const named = withAttributes(element, own);
   return withPairs(withPairs(named, 'meta_attributes', meta), 'instance_attributes', options);
 }
 
-function createAlert(draft: ConfigurationDraft, given: WrittenAlert): void {
+function createAlert(draft: ConfigurationDraft, given: AlertArguments): void {
   const wanted = given.own.find(([name]) => name === 'id')?.[1];
   const id = wanted ? freshId(draft, wanted) : freeId(draft, 'alert');
   replaceAlert(draft, changed({ name: 'alert', attributes: { id }, children: [] }, given));
 }
 
 /** Translates `recipient add ALERT value=VALUE ...`, `recipient update ID ...` and `recipient remove ID...`. */
-function recipient([command, id = '', ...words]: readonly string[], force: boolean): PcsMeaning | undefined {
+function recipient(
+  [command, id = '', ...words]: readonly string[],
+  force: boolean,
+): PcsTranslation | undefined {
   switch (command) {
     case 'add': {
       const given = readAlert(words, ['description', 'id', 'value']);
       const value = given.own.find(([name]) => name === 'value')?.[1];
-      if (!value) throw misused('alert recipient add ALERT value=VALUE');
+      if (!value) throw usageError('alert recipient add ALERT value=VALUE');
       return { edit: (draft) => addRecipient(draft, alertOf(draft, id), given, force) };
     }
     case 'update': {
       const given = readAlert(words, ['description', 'value']);
       if (given.own.some(([name, value]) => name === 'value' && value === null))
-        throw misused('a recipient has a value');
+        throw usageError('a recipient has a value');
       return {
         edit: (draft) => {
           if (!force) refuseSameRecipient(draft, id, given);
@@ -97,13 +107,13 @@ function recipient([command, id = '', ...words]: readonly string[], force: boole
 function addRecipient(
   draft: ConfigurationDraft,
   alert: RawElement,
-  given: WrittenAlert,
+  given: AlertArguments,
   force: boolean,
 ): void {
   const value = given.own.find(([name]) => name === 'value')?.[1] ?? '';
   const recipients = recipientsOf(alert);
   if (!force && recipients.some(({ attributes }) => attributes.value === value))
-    throw misused(`${alert.attributes.id} has the recipient ${value} already; --force adds it again`);
+    throw usageError(`${alert.attributes.id} has the recipient ${value} already; --force adds it again`);
   const taken = alertsOf(draft).flatMap((each) => recipientsOf(each).map(({ attributes }) => attributes.id));
   const wanted = given.own.find(([name]) => name === 'id')?.[1];
   if (wanted && taken.includes(wanted)) throw new HoldfastError('CONFIG_EXISTS', { id: wanted });
@@ -114,14 +124,14 @@ function addRecipient(
   replaceAlert(draft, { ...alert, children: [...alert.children, added] });
 }
 
-function refuseSameRecipient(draft: ConfigurationDraft, id: string, given: WrittenAlert): void {
+function refuseSameRecipient(draft: ConfigurationDraft, id: string, given: AlertArguments): void {
   const value = given.own.find(([name]) => name === 'value')?.[1];
   const isOther = (each: RawElement): boolean => each.attributes.id !== id && each.attributes.value === value;
   const alert = alertsOf(draft).find((each) =>
     recipientsOf(each).some(({ attributes }) => attributes.id === id),
   );
   if (value && alert && recipientsOf(alert).some(isOther))
-    throw misused(`${alert.attributes.id} has the recipient ${value} already; --force sets it again`);
+    throw usageError(`${alert.attributes.id} has the recipient ${value} already; --force sets it again`);
 }
 
 function changeRecipient(
@@ -129,12 +139,12 @@ function changeRecipient(
   id: string,
   change: (recipient: RawElement) => readonly RawElement[],
 ): void {
-  const isMeant = (each: RawElement): boolean => each.name === 'recipient' && each.attributes.id === id;
-  const alert = alertsOf(draft).find(({ children }) => children.some(isMeant));
+  const matches = (each: RawElement): boolean => each.name === 'recipient' && each.attributes.id === id;
+  const alert = alertsOf(draft).find(({ children }) => children.some(matches));
   if (!alert) throw new HoldfastError('NO_SUCH_OBJECT', { kind: 'recipient', id });
   replaceAlert(draft, {
     ...alert,
-    children: alert.children.flatMap((each) => (isMeant(each) ? change(each) : [each])),
+    children: alert.children.flatMap((each) => (matches(each) ? change(each) : [each])),
   });
 }
 

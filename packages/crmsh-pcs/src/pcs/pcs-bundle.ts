@@ -1,7 +1,7 @@
 import type { ConfigurationDraft, Statement } from '@holdfast/formats';
 import { type Bundle, HoldfastError } from '@holdfast/model';
-import { assignPairs, byName, newBlock, type Pair, pairsOf, refuseOthers } from './pcs-pairs.ts';
-import { freshId, misused, type PcsEdit, type PcsWords, sections } from './pcs-words.ts';
+import { assignPairs, byName, newBlock, type Pair, pairsOf, refuseUnknownOptions } from './pcs-pairs.ts';
+import { freshId, type PcsArguments, type PcsEdit, sections, usageError } from './pcs-words.ts';
 
 type Attributes = Readonly<Record<string, string>>;
 
@@ -40,7 +40,7 @@ const MAPPINGS = {
 type MappingKind = keyof typeof MAPPINGS;
 
 /** The arguments of a bundle command, grouped by keyword. */
-interface WrittenBundle {
+interface BundleArguments {
   readonly container: readonly Pair[];
   readonly network: readonly Pair[];
   readonly meta: readonly Pair[];
@@ -51,7 +51,7 @@ interface WrittenBundle {
 /** Translates `bundle create|update|reset ID ...`. Returns undefined for an unknown subcommand. */
 export function pcsBundle(
   [command, id = '', ...words]: readonly string[],
-  options: PcsWords['options'],
+  options: PcsArguments['options'],
 ): PcsEdit | undefined {
   if (command === 'create') return createBundle(id, words, options);
   if (command !== 'update' && command !== 'reset') return undefined;
@@ -59,40 +59,40 @@ export function pcsBundle(
   return { edit: (draft) => (command === 'update' ? update(draft, id, written) : reset(draft, id, written)) };
 }
 
-function readBundle(words: readonly string[], options: PcsWords['options']): WrittenBundle {
+function readBundle(words: readonly string[], options: PcsArguments['options']): BundleArguments {
   const { first, parts } = sections(words, ['container', 'network', 'port-map', 'storage-map', 'meta']);
   if (first.length > 0 || parts.length === 0)
-    throw misused('bundle COMMAND ID container|network|port-map|... NAME=VALUE...');
+    throw usageError('bundle COMMAND ID container|network|port-map|... NAME=VALUE...');
   const ofPart = (name: string): Pair[] =>
     pairsOf(parts.flatMap(([key, ...rest]) => (key === name ? rest : [])));
   const [container, network] = [ofPart('container'), ofPart('network')];
-  refuseOthers('a container', given(container), CONTAINER);
-  refuseOthers('the network', given(network), NETWORK);
-  for (const [name, value] of [...container, ...network]) refuseNumber(name, value);
+  refuseUnknownOptions('a container', namesToSet(container), CONTAINER);
+  refuseUnknownOptions('the network', namesToSet(network), NETWORK);
+  for (const [name, value] of [...container, ...network]) checkRange(name, value);
   const disabled: Pair[] = options.has('disabled') ? [['target-role', 'Stopped']] : [];
   const meta = byName([...ofPart('meta'), ...disabled]);
   return { container, network, parts, meta, force: options.has('force') };
 }
 
 /** Returns the names being set. Those being removed are not validated, because that is harmless. */
-function given(pairs: readonly Pair[]): string[] {
+function namesToSet(pairs: readonly Pair[]): string[] {
   return pairs.flatMap(([name, value]) => (value === null ? [] : [name]));
 }
 
-function refuseNumber(name: string, value: string | null): void {
+function checkRange(name: string, value: string | null): void {
   const [least, most] = BOUNDS[name] ?? [];
   if (least === undefined || most === undefined || value === null) return;
   if (!/^\d+$/.test(value) || Number(value) < least || Number(value) > most)
-    throw misused(
+    throw usageError(
       `${name} is a number from ${least}${most === Infinity ? ' on' : ` to ${most}`}, not "${value}"`,
     );
 }
 
-function createBundle(id: string, words: readonly string[], options: PcsWords['options']): PcsEdit {
+function createBundle(id: string, words: readonly string[], options: PcsArguments['options']): PcsEdit {
   const [, type = ''] = words;
-  if (words[0] !== 'container') throw misused('bundle create ID container TYPE image=IMAGE');
+  if (words[0] !== 'container') throw usageError('bundle create ID container TYPE image=IMAGE');
   const runtime = RUNTIMES.find((each) => each === type);
-  if (runtime === undefined) throw misused(`"${type}" is no type of container (${RUNTIMES.join(', ')})`);
+  if (runtime === undefined) throw usageError(`"${type}" is no type of container (${RUNTIMES.join(', ')})`);
   const written = readBundle(['container', ...words.slice(2)], options);
   const empty = {
     kind: 'bundle',
@@ -118,7 +118,7 @@ function bundleOf(draft: ConfigurationDraft, id: string): Extract<Statement, { k
   return found;
 }
 
-function update(draft: ConfigurationDraft, id: string, written: WrittenBundle): void {
+function update(draft: ConfigurationDraft, id: string, written: BundleArguments): void {
   const found = bundleOf(draft, id);
   const { bundle } = found;
   const meta = assignPairs(bundle.meta, written.meta);
@@ -126,7 +126,7 @@ function update(draft: ConfigurationDraft, id: string, written: WrittenBundle): 
 }
 
 /** Replaces a bundle's whole configuration, keeping only its resource and container runtime. */
-function reset(draft: ConfigurationDraft, id: string, written: WrittenBundle): void {
+function reset(draft: ConfigurationDraft, id: string, written: BundleArguments): void {
   const found = bundleOf(draft, id);
   const { bundle } = found;
   const [before] = bundle.meta;
@@ -145,22 +145,22 @@ function reset(draft: ConfigurationDraft, id: string, written: WrittenBundle): v
 
 type BundleText = Extract<Statement, { kind: 'bundle' }>['bundle'];
 
-function changed(bundle: BundleText, { container, network, parts, force }: WrittenBundle): BundleText {
+function changed(bundle: BundleText, { container, network, parts, force }: BundleArguments): BundleText {
   const attributes = assigned(bundle.container.attributes, container);
-  if (attributes.image === undefined) throw misused('container image=IMAGE is missing');
+  if (attributes.image === undefined) throw usageError('container image=IMAGE is missing');
   if (!force && attributes.masters !== undefined && attributes['promoted-max'] !== undefined)
-    throw misused('masters is the old name of promoted-max: one of them is possible');
+    throw usageError('masters is the old name of promoted-max: one of them is possible');
   const before: NonNullable<Bundle['network']> = bundle.network ?? { attributes: {}, portMappings: [] };
   const next = {
     attributes: assigned(before.attributes, network),
-    portMappings: mapped(bundle.id, 'port-map', before.portMappings, parts),
+    portMappings: updateMappings(bundle.id, 'port-map', before.portMappings, parts),
   };
   const isEmpty = Object.keys(next.attributes).length + next.portMappings.length === 0;
   return {
     ...bundle,
     container: { ...bundle.container, attributes },
     ...(isEmpty && !bundle.network ? {} : { network: next }),
-    storage: mapped(bundle.id, 'storage-map', bundle.storage, parts),
+    storage: updateMappings(bundle.id, 'storage-map', bundle.storage, parts),
   };
 }
 
@@ -174,7 +174,7 @@ function assigned(attributes: Attributes, pairs: readonly Pair[]): Attributes {
 }
 
 /** Applies the `add NAME=VALUE...` and `remove ID...` clauses of one kind of mapping, removals first. */
-function mapped(
+function updateMappings(
   owner: string,
   kind: MappingKind,
   before: readonly Attributes[],
@@ -190,7 +190,7 @@ function mapped(
   const found = before.filter(({ id = '' }) => !removed.includes(id));
   for (const [, action, ...words] of own) {
     if (action !== 'add' && !['remove', 'delete'].includes(action ?? ''))
-      throw misused(`${kind} add|remove ...`);
+      throw usageError(`${kind} add|remove ...`);
     if (action === 'add') found.push(newMapping(owner, kind, pairsOf(words), found));
   }
   return found;
@@ -203,17 +203,17 @@ function newMapping(
   others: readonly Attributes[],
 ): Attributes {
   const { known, oneOf } = MAPPINGS[kind];
-  refuseOthers(kind, given(pairs), known);
+  refuseUnknownOptions(kind, namesToSet(pairs), known);
   const values = assigned({}, pairs);
   if (oneOf.filter((name) => values[name] !== undefined).length !== 1)
-    throw misused(`${kind} needs ${oneOf.join(' or ')}`);
+    throw usageError(`${kind} needs ${oneOf.join(' or ')}`);
   if (kind === 'storage-map' && values['target-dir'] === undefined)
-    throw misused('storage-map needs target-dir');
+    throw usageError('storage-map needs target-dir');
   if (values['internal-port'] !== undefined && values.port === undefined)
-    throw misused('internal-port needs port');
-  for (const [name, value] of pairs) refuseNumber(name, value);
+    throw usageError('internal-port needs port');
+  for (const [name, value] of pairs) checkRange(name, value);
   if (values.range !== undefined && !/^\d+-\d+$/.test(values.range))
-    throw misused(`range is PORT-PORT, not "${values.range}"`);
+    throw usageError(`range is PORT-PORT, not "${values.range}"`);
   if (values.id !== undefined && others.some(({ id }) => id === values.id))
     throw new HoldfastError('CONFIG_EXISTS', { id: values.id });
   const plain = [owner, kind, ...(kind === 'port-map' ? [values.port ?? values.range] : [])].join('-');

@@ -2,9 +2,9 @@ import { type ConfigurationDraft, findInBlocks } from '@holdfast/formats';
 import { HoldfastError } from '@holdfast/model';
 import type { TranslatedCommand } from '../crm/crm-arguments.ts';
 import { asLine } from '../crm/translate-crm.ts';
-import { assignPairs, byName, type Pair, pairsOf, refuseOtherThanNumbers } from './pcs-pairs.ts';
+import { assignPairs, byName, type Pair, pairsOf, refuseNonIntegers } from './pcs-pairs.ts';
 import { pushDifference } from './pcs-push.ts';
-import { misused, type PcsMeaning, type PcsWords, SHOWS } from './pcs-words.ts';
+import { type PcsArguments, type PcsTranslation, SHOW_COMMANDS, usageError } from './pcs-words.ts';
 
 /** The Holdfast command that shows the full status. */
 export const STATUS: TranslatedCommand = { id: 'status', argv: ['--all'] };
@@ -18,13 +18,13 @@ const SWITCHES: Readonly<Record<string, Pair>> = {
 };
 
 /** Translates `pcs node`. Returns undefined for an unknown subcommand. */
-export function pcsNode({ words, options }: PcsWords): PcsMeaning | undefined {
+export function pcsNode({ words, options }: PcsArguments): PcsTranslation | undefined {
   const [command = '', ...args] = words;
   const [name = '', ...pairs] = args;
   const switched = SWITCHES[command];
   if (switched) {
     const isAll = options.has('all');
-    if (isAll === args.length > 0) throw misused(`node ${command} NODE...|--all`);
+    if (isAll === args.length > 0) throw usageError(`node ${command} NODE...|--all`);
     return {
       done: `${isAll ? 'all nodes' : args.join(' ')}: ${command}`,
       nodes: isAll ? 'all' : args,
@@ -35,7 +35,7 @@ export function pcsNode({ words, options }: PcsWords): PcsMeaning | undefined {
   }
   if (command !== 'attribute' && command !== 'utilization') return undefined;
   if (options.has('output-format') && (pairs.length > 0 || options.has('name')))
-    throw misused('--output-format is for everything that a node has');
+    throw usageError('--output-format is for everything that a node has');
   if (pairs.length === 0) return { id: 'configure:show', argv: name === '' ? ['type:node'] : [name] };
   const given = pairsOf(pairs);
   if (command === 'attribute')
@@ -46,7 +46,7 @@ export function pcsNode({ words, options }: PcsWords): PcsMeaning | undefined {
         changeNode(draft, name, 'attributes', given);
       },
     };
-  refuseOtherThanNumbers(given);
+  refuseNonIntegers(given);
   return { nodes: [name], edit: (draft) => changeNode(draft, name, 'utilization', byName(given)) };
 }
 
@@ -73,13 +73,13 @@ function changeNode(
 }
 
 /** Translates `pcs cluster`. Returns undefined for an unsupported subcommand. */
-export function pcsCluster({ words, options }: PcsWords): PcsMeaning | undefined {
+export function pcsCluster({ words, options }: PcsArguments): PcsTranslation | undefined {
   const [command = '', ...args] = words;
   switch (command) {
     case 'cib': {
       const [, scope] = /^scope=(.+)/.exec(args.length === 1 ? (args[0] ?? '') : '') ?? [];
       if (scope !== undefined) return { program: 'cibadmin', args: ['--query', '--scope', scope] };
-      if (args.some(isPart)) return undefined;
+      if (args.some(selectsPart)) return undefined;
       if (args[0] === undefined) return { id: 'configure:show', argv: ['xml'] };
       return { id: 'shell', argv: ['configure', asLine(['save', 'xml', args[0]])] };
     }
@@ -87,7 +87,7 @@ export function pcsCluster({ words, options }: PcsWords): PcsMeaning | undefined
       const [file = '', option = ''] = args;
       const [, original] = /^diff-against=(.+)$/s.exec(option) ?? [];
       if (original !== undefined && args.length === 2) return pushDifference(file, original);
-      if (args.some(isPart)) return undefined;
+      if (args.some(selectsPart)) return undefined;
       return { id: 'configure:load', argv: ['replace', file] };
     }
     case 'verify':
@@ -107,14 +107,14 @@ export function pcsCluster({ words, options }: PcsWords): PcsMeaning | undefined
 }
 
 /** Whether the argument selects a part of the CIB. Saving and loading support only complete files. */
-function isPart(word: string): boolean {
-  return /^(scope|diff-against)=/.test(word);
+function selectsPart(arg: string): boolean {
+  return /^(scope|diff-against)=/.test(arg);
 }
 
 /** Translates `pcs config`. Returns undefined for an unsupported subcommand. */
-export function pcsConfig({ words }: PcsWords): PcsMeaning | undefined {
+export function pcsConfig({ words }: PcsArguments): PcsTranslation | undefined {
   const [command = '', action = '', version = ''] = words;
-  if (SHOWS.includes(command)) return { id: 'configure:show', argv: [] };
+  if (SHOW_COMMANDS.includes(command)) return { id: 'configure:show', argv: [] };
   if (command !== 'checkpoint') return undefined;
   if (action === '') return { id: 'configure:versions', argv: [] };
   if (action === 'restore') return { id: 'configure:restore', argv: [version] };

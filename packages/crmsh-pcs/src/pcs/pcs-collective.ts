@@ -3,7 +3,7 @@ import { HoldfastError } from '@holdfast/model';
 import { childrenOf, parentsOf, primitivesIn, resourceOf } from './pcs-objects.ts';
 import { byName, newBlock, type Pair, pairsOf } from './pcs-pairs.ts';
 import { constraintsOf, dissolve, namedIn } from './pcs-references.ts';
-import { freshId, misused } from './pcs-words.ts';
+import { freshId, usageError } from './pcs-words.ts';
 
 type GroupStatement = Extract<Statement, { kind: 'group' }>;
 
@@ -17,9 +17,9 @@ export function cloneResource(
   const named = rest[0]?.includes('=') === false ? rest.shift() : undefined;
   const given = pairsOf(rest);
   if (kind === 'promotable' && given.some(([name]) => name === 'promotable'))
-    throw misused('promotable is said by the keyword already');
+    throw usageError('promotable is said by the keyword already');
   const promotable: Pair[] = kind === 'promotable' ? [['promotable', 'true']] : [];
-  refuseUnlessCloneable(draft, id);
+  prepareForCloning(draft, id);
   const meta = newBlock(byName([...given, ...promotable]));
   const clone = { kind: 'clone', id: cloneId(draft, id, named), child: id, params: [], meta } as const;
   // Adding the clone as a new statement redirects the resource's constraints to it.
@@ -36,16 +36,17 @@ function cloneId(draft: ConfigurationDraft, id: string, named: string | undefine
 }
 
 /** Checks that a resource can be cloned. A group member is first removed from its group. */
-function refuseUnlessCloneable(draft: ConfigurationDraft, id: string): void {
+function prepareForCloning(draft: ConfigurationDraft, id: string): void {
   const found = resourceOf(draft, id);
-  if (found.kind !== 'primitive' && found.kind !== 'group') throw misused(`${id} is a ${found.kind}`);
+  if (found.kind !== 'primitive' && found.kind !== 'group') throw usageError(`${id} is a ${found.kind}`);
   if (found.kind === 'primitive' && found.primitive.class === 'stonith')
-    throw misused(`${id} is a fence device: it runs once`);
+    throw usageError(`${id} is a fence device: it runs once`);
   const parent = draft.parentOf(id);
   if (parent?.kind === 'group') {
-    if (draft.parentOf(parent.group.id)) throw misused(`${id} is cloned with its group ${parent.group.id}`);
-    takeOut(draft, parent, [id]);
-  } else if (parent) throw misused(`${id} is in a ${parent.kind} already`);
+    if (draft.parentOf(parent.group.id))
+      throw usageError(`${id} is cloned with its group ${parent.group.id}`);
+    removeMembers(draft, parent, [id]);
+  } else if (parent) throw usageError(`${id} is in a ${parent.kind} already`);
 }
 
 /** Applies `unclone ID`, where the id is that of the clone or of a resource in it. */
@@ -53,10 +54,10 @@ export function unclone(draft: ConfigurationDraft, id: string): void {
   const found = resourceOf(draft, id);
   const parents = parentsOf(draft, id).map((each) => draft.get(each));
   const clone = [found, ...parents].find((each) => each.kind === 'clone');
-  if (clone?.kind !== 'clone') throw misused(`${id} is not cloned`);
+  if (clone?.kind !== 'clone') throw usageError(`${id} is not cloned`);
   const parent = draft.parentOf(id);
   // Uncloning one member of a cloned group removes it from the group, which stays cloned.
-  if (parent?.kind === 'group') takeOut(draft, parent, [id]);
+  if (parent?.kind === 'group') removeMembers(draft, parent, [id]);
   else dissolve(draft, [clone.clone.id]);
 }
 
@@ -73,13 +74,14 @@ export function addToGroup(
   draft: ConfigurationDraft,
   { group: id, members, before, after }: GroupChange,
 ): void {
-  if (members.length === 0) throw misused('group add GROUP RESOURCE...');
-  if (before !== undefined && after !== undefined) throw misused('one of --before and --after is possible');
+  if (members.length === 0) throw usageError('group add GROUP RESOURCE...');
+  if (before !== undefined && after !== undefined)
+    throw usageError('one of --before and --after is possible');
   const beside = before ?? after;
-  const doubled = members.find((each, index) => members.indexOf(each) < index || each === beside);
-  if (doubled !== undefined) throw misused(`${doubled} is named twice`);
+  const duplicate = members.find((each, index) => members.indexOf(each) < index || each === beside);
+  if (duplicate !== undefined) throw usageError(`${duplicate} is named twice`);
   const found = draft.find(id);
-  if (found && found.kind !== 'group') throw misused(`${id} is no group`);
+  if (found && found.kind !== 'group') throw usageError(`${id} is no group`);
   const existing = found?.kind === 'group' ? found.group.members : [];
   for (const each of members) {
     refuseUnlessGroupable(draft, each);
@@ -93,7 +95,7 @@ export function addToGroup(
     throw new HoldfastError('NO_SUCH_OBJECT', { kind: `member of ${id}`, id: beside });
   for (const each of members) {
     const parent = draft.parentOf(each);
-    if (parent?.kind === 'group' && parent.group.id !== id) takeOut(draft, parent, [each]);
+    if (parent?.kind === 'group' && parent.group.id !== id) removeMembers(draft, parent, [each]);
   }
   const next = [...kept.slice(0, at), ...members, ...kept.slice(at)];
   if (found?.kind === 'group') draft.replace({ ...found, group: { ...found.group, members: next } });
@@ -114,7 +116,7 @@ function refuseEmptied(draft: ConfigurationDraft, group: string, moved: readonly
       namedIn(constraint).some((name) => gone.includes(name)),
     );
     if (isNamed && members.every((member) => moved.includes(member)))
-      throw misused(
+      throw usageError(
         `nothing would be left in ${id}, which constraints name: "pcs resource ungroup ${id}" first`,
       );
   }
@@ -122,10 +124,11 @@ function refuseEmptied(draft: ConfigurationDraft, group: string, moved: readonly
 
 function refuseUnlessGroupable(draft: ConfigurationDraft, id: string): void {
   const found = resourceOf(draft, id);
-  if (found.kind !== 'primitive') throw misused(`${id} is a ${found.kind}, and a group has single resources`);
-  if (found.primitive.class === 'stonith') throw misused(`${id} is a fence device, which no group has`);
+  if (found.kind !== 'primitive')
+    throw usageError(`${id} is a ${found.kind}, and a group has single resources`);
+  if (found.primitive.class === 'stonith') throw usageError(`${id} is a fence device, which no group has`);
   const parent = draft.parentOf(id);
-  if (parent && parent.kind !== 'group') throw misused(`${id} is in a ${parent.kind} already`);
+  if (parent && parent.kind !== 'group') throw usageError(`${id} is in a ${parent.kind} already`);
 }
 
 /** Applies `ungroup GROUP [RESOURCE]...`. Without resources, the whole group is dissolved. */
@@ -137,12 +140,12 @@ export function removeFromGroup(draft: ConfigurationDraft, id: string, members: 
     throw new HoldfastError('NO_SUCH_OBJECT', { kind: `member of ${id}`, id: missing });
   const gone = members.length === 0 ? found.group.members : members;
   if (gone.length === found.group.members.length && gone.length > 1 && draft.parentOf(id))
-    throw misused(`${id} is cloned: one member has to stay`);
-  takeOut(draft, found, gone);
+    throw usageError(`${id} is cloned: one member has to stay`);
+  removeMembers(draft, found, gone);
 }
 
 /** Removes members from a group. A group that becomes empty is deleted, together with its clone. */
-function takeOut(draft: ConfigurationDraft, found: GroupStatement, gone: readonly string[]): void {
+function removeMembers(draft: ConfigurationDraft, found: GroupStatement, gone: readonly string[]): void {
   const members = found.group.members.filter((each) => !gone.includes(each));
   if (members.length > 0) draft.replace({ ...found, group: { ...found.group, members } });
   else dissolve(draft, [...parentsOf(draft, found.group.id), found.group.id]);
@@ -150,7 +153,7 @@ function takeOut(draft: ConfigurationDraft, found: GroupStatement, gone: readonl
 
 /** Deletes resources and everything that they contain. @throws HoldfastError NO_SUCH_OBJECT */
 export function deleteResources(draft: ConfigurationDraft, ids: readonly string[]): void {
-  if (ids.length === 0) throw misused('a resource is missing');
+  if (ids.length === 0) throw usageError('a resource is missing');
   const inside = (id: string): string[] => [id, ...childrenOf(resourceOf(draft, id)).flatMap(inside)];
   const doomed = new Set(ids.flatMap(inside));
   // Groups and clones that become empty are deleted too.

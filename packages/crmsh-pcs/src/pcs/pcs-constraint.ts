@@ -3,35 +3,41 @@ import { type Constraint, HoldfastError, type Rule } from '@holdfast/model';
 import { pcsLocation } from './pcs-location.ts';
 import { addRule } from './pcs-location-rule.ts';
 import { addColocation, addOrder, addTicket } from './pcs-pairing.ts';
-import { constraintsOf, namedIn, withoutResources } from './pcs-references.ts';
-import { misused, type PcsEdit, type PcsMeaning, type PcsWords, SHOWS } from './pcs-words.ts';
+import { constraintsOf, namedIn, removeFromConstraint } from './pcs-references.ts';
+import {
+  type PcsArguments,
+  type PcsEdit,
+  type PcsTranslation,
+  SHOW_COMMANDS,
+  usageError,
+} from './pcs-words.ts';
 
 const TYPES = ['type:location', 'type:colocation', 'type:order', 'type:rsc_ticket'];
 const KINDS = ['location', 'colocation', 'order', 'ticket'];
 const REMOVES = ['delete', 'remove'];
 
 /** Translates `pcs constraint`. Returns undefined for an unsupported subcommand. */
-export function pcsConstraint({ words, options }: PcsWords): PcsMeaning | undefined {
+export function pcsConstraint({ words, options }: PcsArguments): PcsTranslation | undefined {
   const [kind = '', ...rest] = words;
   const [command = '', ...args] = rest;
   const force = options.has('force');
-  if (SHOWS.includes(kind)) return { id: 'configure:show', argv: TYPES };
-  if (REMOVES.includes(kind)) return removing(rest);
-  if (kind === 'ref' && rest.length === 0) throw misused('constraint ref RESOURCE...');
+  if (SHOW_COMMANDS.includes(kind)) return { id: 'configure:show', argv: TYPES };
+  if (REMOVES.includes(kind)) return removeById(rest);
+  if (kind === 'ref' && rest.length === 0) throw usageError('constraint ref RESOURCE...');
   if (kind === 'ref') return { id: 'configure:show', argv: rest.map((each) => `related:${each}`) };
-  if (kind === 'rule') return REMOVES.includes(command) ? removing(args) : addRule(command, args);
+  if (kind === 'rule') return REMOVES.includes(command) ? removeById(args) : addRule(command, args);
   if (!KINDS.includes(kind)) return undefined;
-  if (SHOWS.includes(command))
+  if (SHOW_COMMANDS.includes(command))
     return { id: 'configure:show', argv: [kind === 'ticket' ? 'type:rsc_ticket' : `type:${kind}`] };
-  if (kind === 'location') return REMOVES.includes(command) ? removing(args) : pcsLocation(rest, force);
-  if (REMOVES.includes(command)) return removingResources(kind, args);
+  if (kind === 'location') return REMOVES.includes(command) ? removeById(args) : pcsLocation(rest, force);
+  if (REMOVES.includes(command)) return removeByResource(kind, args);
   if (kind === 'order') return addOrder(rest, force);
   return kind === 'colocation' ? addColocation(rest, force) : addTicket(rest, force);
 }
 
 /** Translates `constraint remove ID...`, where each id names a constraint or one of its rules. */
-function removing(ids: readonly string[]): PcsEdit {
-  if (ids.length === 0) throw misused('the id of a constraint is missing');
+function removeById(ids: readonly string[]): PcsEdit {
+  if (ids.length === 0) throw usageError('the id of a constraint is missing');
   return {
     edit: (draft) => {
       for (const id of ids) removeOne(draft, id);
@@ -56,16 +62,16 @@ function removeOne(draft: ConfigurationDraft, id: string): void {
 }
 
 /** Translates `order remove RESOURCE...`, `colocation remove A B` and `ticket remove TICKET RESOURCE`. */
-function removingResources(kind: string, ids: readonly string[]): PcsEdit {
+function removeByResource(kind: string, ids: readonly string[]): PcsEdit {
   const [first, second] = ids;
   if (first === undefined || (kind !== 'order' && (second === undefined || ids.length > 2)))
-    throw misused(`constraint ${kind} remove: a resource is missing`);
+    throw usageError(`constraint ${kind} remove: a resource is missing`);
   return {
     edit: (draft) => {
       const found = constraintsOf(draft).filter((each) => each.kind === kind && isAbout(each, ids));
       if (found.length === 0)
         throw new HoldfastError('NO_SUCH_OBJECT', { kind: `${kind} constraint of`, id: ids.join(' ') });
-      for (const each of found) withoutResources(draft, each, kind === 'ticket' ? ids.slice(1) : ids);
+      for (const each of found) removeFromConstraint(draft, each, kind === 'ticket' ? ids.slice(1) : ids);
     },
   };
 }

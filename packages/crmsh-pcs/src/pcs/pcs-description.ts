@@ -1,18 +1,18 @@
 import type { ConfigurationDraft, Statement } from '@holdfast/formats';
 import { HoldfastError } from '@holdfast/model';
-import { misused, type PcsMeaning, type PcsWords } from './pcs-words.ts';
+import { type PcsArguments, type PcsTranslation, usageError } from './pcs-words.ts';
 
 /** Translates `cib element description ID [TEXT]`. Omitting the text removes the description. */
-export function pcsCib({ words }: PcsWords): PcsMeaning | undefined {
+export function pcsCib({ words }: PcsArguments): PcsTranslation | undefined {
   const [element, what, id, text = '', ...others] = words;
   if (element !== 'element') return undefined;
   if (what !== 'description' || id === undefined || others.length > 0)
-    throw misused('cib element description ID [TEXT]');
-  return { edit: (draft) => draft.replace(described(draft, id, text)) };
+    throw usageError('cib element description ID [TEXT]');
+  return { edit: (draft) => draft.replace(withDescription(draft, id, text)) };
 }
 
 /** Sets a description. @throws HoldfastError NO_SUCH_OBJECT if the object is missing or cannot have one */
-function described(draft: ConfigurationDraft, id: string, text: string): Statement {
+function withDescription(draft: ConfigurationDraft, id: string, text: string): Statement {
   const found = draft.find(id);
   const change = <T extends { readonly description?: string }>({ description: _, ...others }: T): T =>
     (text === '' ? others : { ...others, description: text }) as T;

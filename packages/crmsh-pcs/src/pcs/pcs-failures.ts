@@ -1,6 +1,6 @@
 import { formatScore, type NodeState, parseDurationMs, parseScore } from '@holdfast/model';
-import { refuseOthers, valuesOf } from './pcs-pairs.ts';
-import { misused } from './pcs-words.ts';
+import { refuseUnknownOptions, valuesOf } from './pcs-pairs.ts';
+import { usageError } from './pcs-words.ts';
 
 /** Selects the fail counts to show. An absent field matches everything. */
 interface FailureFilter {
@@ -12,7 +12,7 @@ interface FailureFilter {
 }
 
 /** The fail count of one operation on one node. */
-interface Failures {
+interface FailCount {
   readonly resource: string;
   readonly node: string;
   readonly operation: string;
@@ -31,15 +31,15 @@ export function failuresView(
 ): (nodes: readonly NodeState[]) => string[] {
   const [resource, ...others] = words.filter((each) => !each.includes('='));
   const filter: FailureFilter = { resource, ...valuesOf(words.filter((each) => each.includes('='))) };
-  refuseOthers('failcount', Object.keys(filter), ['resource', 'node', 'operation', 'interval']);
+  refuseUnknownOptions('failcount', Object.keys(filter), ['resource', 'node', 'operation', 'interval']);
   if (others.length > 0 || (filter.interval !== undefined && filter.operation === undefined))
-    throw misused('failcount show [ID] [node=NODE] [operation=NAME [interval=TIME]]');
+    throw usageError('failcount show [ID] [node=NODE] [operation=NAME [interval=TIME]]');
   return (nodes) => {
-    const found = nodes.flatMap(failuresOn).filter((each) => isAsked(each, filter));
-    if (found.length === 0) return [`No failcounts${aboutText(filter)}`];
+    const found = nodes.flatMap(failuresOn).filter((each) => isTranslatedTool(each, filter));
+    if (found.length === 0) return [`No failcounts${filterText(filter)}`];
     const resources = [...new Set(found.map((each) => each.resource))].sort();
     return resources.flatMap((id) => [
-      `Failcounts${aboutText({ ...filter, resource: id })}`,
+      `Failcounts${filterText({ ...filter, resource: id })}`,
       ...nodeLines(
         found.filter((each) => each.resource === id),
         isFull,
@@ -48,7 +48,7 @@ export function failuresView(
   };
 }
 
-function failuresOn({ name: node, transientAttributes }: NodeState): Failures[] {
+function failuresOn({ name: node, transientAttributes }: NodeState): FailCount[] {
   const pairs = transientAttributes.flatMap((block) => block.pairs);
   return pairs.flatMap(({ name = '', value = '' }) => {
     const [, resource, operation, ms] = /^fail-count-(.+)#(.+)_(\d+)$/.exec(name) ?? [];
@@ -57,7 +57,10 @@ function failuresOn({ name: node, transientAttributes }: NodeState): Failures[] 
   });
 }
 
-function isAsked(failures: Failures, { resource, node, operation, interval }: FailureFilter): boolean {
+function isTranslatedTool(
+  failures: FailCount,
+  { resource, node, operation, interval }: FailureFilter,
+): boolean {
   return (
     (resource === undefined || resource === failures.resource) &&
     (node === undefined || node === failures.node) &&
@@ -67,7 +70,7 @@ function isAsked(failures: Failures, { resource, node, operation, interval }: Fa
 }
 
 /** Describes a filter: ` for operation 'monitor' with interval '10' of resource 'web' on node 'n1'`. */
-function aboutText({ resource, node, operation, interval }: FailureFilter): string {
+function filterText({ resource, node, operation, interval }: FailureFilter): string {
   return [
     operation === undefined ? '' : ` for operation '${operation}'`,
     interval === undefined ? '' : ` with interval '${interval}'`,
@@ -76,7 +79,7 @@ function aboutText({ resource, node, operation, interval }: FailureFilter): stri
   ].join('');
 }
 
-function nodeLines(failures: readonly Failures[], isFull: boolean): string[] {
+function nodeLines(failures: readonly FailCount[], isFull: boolean): string[] {
   const nodes = [...new Set(failures.map(({ node }) => node))].sort();
   return nodes.flatMap((node) => {
     const own = failures.filter((each) => each.node === node);

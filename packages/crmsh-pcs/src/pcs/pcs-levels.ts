@@ -1,7 +1,7 @@
 import type { ConfigurationDraft } from '@holdfast/formats';
 import { type FencingLevel, HoldfastError } from '@holdfast/model';
 import { isFenceDevice } from './pcs-objects.ts';
-import { misused, type PcsMeaning, type PcsWords } from './pcs-words.ts';
+import { type PcsArguments, type PcsTranslation, usageError } from './pcs-words.ts';
 
 /** Key of the single configuration object that holds all fencing levels. */
 const TOPOLOGY = 'fencing_topology';
@@ -24,8 +24,8 @@ interface Selection {
  */
 export function pcsLevel(
   [command = 'config', ...args]: readonly string[],
-  options: PcsWords['options'],
-): PcsMeaning | undefined {
+  options: PcsArguments['options'],
+): PcsTranslation | undefined {
   switch (command) {
     case 'config':
       return { id: 'configure:show', argv: ['type:fencing_topology'] };
@@ -38,14 +38,14 @@ export function pcsLevel(
     case 'delete': {
       const [index, ...rest] = args;
       if (index === undefined)
-        throw misused('stonith level remove LEVEL [target TARGET] [stonith DEVICE...]');
+        throw usageError('stonith level remove LEVEL [target TARGET] [stonith DEVICE...]');
       return { edit: (draft) => removeLevels(draft, { ...selectionOf(draft, rest), index, isLoose: false }) };
     }
     case 'verify':
       return { id: 'configure:show', argv: ['type:fencing_topology'] };
     case 'clear':
       if (args.length > 1 && !KEYWORDS.includes(args[0] ?? ''))
-        throw misused('stonith level clear [target TARGET | stonith DEVICE...]');
+        throw usageError('stonith level clear [target TARGET | stonith DEVICE...]');
       return { edit: (draft) => removeLevels(draft, selectionOf(draft, args)) };
     default:
       return undefined;
@@ -60,14 +60,14 @@ function addLevel(
   const devices = devicesOf(words);
   const index = written.replace(/^0+/, '');
   if (!/^[1-9]\d*$/.test(index) || devices.length === 0)
-    throw misused('stonith level add LEVEL TARGET DEVICE..., with a level from 1 on');
-  const stranger = devices.find((id) => !isFenceDevice(draft.find(id)));
-  if (stranger !== undefined && (!force || !/^[A-Za-z_][\w.-]*$/.test(stranger)))
-    throw new HoldfastError('NO_SUCH_OBJECT', { kind: 'fence device', id: stranger });
+    throw usageError('stonith level add LEVEL TARGET DEVICE..., with a level from 1 on');
+  const unknownDevice = devices.find((id) => !isFenceDevice(draft.find(id)));
+  if (unknownDevice !== undefined && (!force || !/^[A-Za-z_][\w.-]*$/.test(unknownDevice)))
+    throw new HoldfastError('NO_SUCH_OBJECT', { kind: 'fence device', id: unknownDevice });
   const added = { index, devices: devices.join(','), ...targetFrom(target) };
   const levels = levelsOf(draft);
   // Pacemaker would merge two entries with one index into one level, but Holdfast would try them separately.
-  if (levels.some((each) => isMeant(each, { index, target: added })))
+  if (levels.some((each) => isSelected(each, { index, target: added })))
     throw new HoldfastError('CONFIG_EXISTS', { id: `level ${index} of ${target}` });
   const id = `fl-${target.replace(/^\w+%|=.*$/g, '').replace(/[^\w.-]/g, '')}-${index}`;
   draft.replace({ kind: 'fencing-topology', levels: [...levels, { id, ...added }] });
@@ -75,7 +75,7 @@ function addLevel(
 
 function removeLevels(draft: ConfigurationDraft, selection: Selection): void {
   const levels = levelsOf(draft);
-  const kept = levels.filter((each) => !isMeant(each, selection));
+  const kept = levels.filter((each) => !isSelected(each, selection));
   if (kept.length === levels.length && Object.keys(selection).length > 0 && !selection.isLoose)
     throw new HoldfastError('NO_SUCH_OBJECT', { kind: 'fencing level', id: selection.index ?? 'of these' });
   if (kept.length > 0) draft.replace({ kind: 'fencing-topology', levels: kept });
@@ -105,7 +105,7 @@ function selectionOf(draft: ConfigurationDraft, words: readonly string[]): Selec
   const devices = at < 0 ? [] : devicesOf(words.slice(at + 1));
   const [target] = ofTarget;
   if (ofTarget.length > 1 || (target === undefined && devices.length === 0))
-    throw misused('levels are chosen by: target TARGET, stonith DEVICE...');
+    throw usageError('levels are chosen by: target TARGET, stonith DEVICE...');
   return {
     ...(target === undefined ? {} : { target: targetFrom(target) }),
     ...(devices.length === 0 ? {} : { devices: devices.join(',') }),
@@ -121,13 +121,13 @@ function targetFrom(text: string): Target {
   const [, kind, rest = ''] = /^([a-z]+)%(.*)$/s.exec(text) ?? [];
   if (kind === 'regexp') return { targetPattern: rest };
   const [targetAttribute = '', targetValue = ''] = rest.split('=');
-  if (kind === 'attrib' && !/^[^=]+=/.test(rest)) throw misused(`attrib%NAME=VALUE, not "${text}"`);
+  if (kind === 'attrib' && !/^[^=]+=/.test(rest)) throw usageError(`attrib%NAME=VALUE, not "${text}"`);
   if (kind === 'attrib') return { targetAttribute, targetValue };
-  if (kind !== undefined && kind !== 'node') throw misused(`"${kind}" is none of node, regexp, attrib`);
+  if (kind !== undefined && kind !== 'node') throw usageError(`"${kind}" is none of node, regexp, attrib`);
   return { target: kind === 'node' ? rest : text };
 }
 
-function isMeant(level: FencingLevel, { index, target, devices }: Selection): boolean {
+function isSelected(level: FencingLevel, { index, target, devices }: Selection): boolean {
   const keys = ['target', 'targetPattern', 'targetAttribute', 'targetValue'] as const;
   return (
     (index === undefined || level.index === index) &&

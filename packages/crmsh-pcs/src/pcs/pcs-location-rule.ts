@@ -1,19 +1,19 @@
 import { type Constraint, HoldfastError, parseScore, type Rule } from '@holdfast/model';
 import { refuseInner } from './pcs-objects.ts';
 import { roleOf } from './pcs-operations.ts';
-import { refuseOthers, valuesOf } from './pcs-pairs.ts';
+import { refuseUnknownOptions, valuesOf } from './pcs-pairs.ts';
 import { constraintsOf } from './pcs-references.ts';
 import { readConditions } from './pcs-rule.ts';
 import { freeId } from './pcs-sets.ts';
 import { idPart, type LocationSubject } from './pcs-subject.ts';
-import { misused, type PcsEdit } from './pcs-words.ts';
+import { type PcsEdit, usageError } from './pcs-words.ts';
 
 const RULE_OPTIONS = ['id', 'role', 'score', 'score-attribute'];
 
 /** Translates `location RESOURCE rule [NAME=VALUE]... CONDITION`. */
-export function ruleOfLocation(subject: LocationSubject, words: readonly string[], force: boolean): PcsEdit {
+export function addLocationRule(subject: LocationSubject, words: readonly string[], force: boolean): PcsEdit {
   const { options, conditions } = split(words);
-  refuseOthers('the constraint', Object.keys(options), [
+  refuseUnknownOptions('the constraint', Object.keys(options), [
     ...RULE_OPTIONS,
     'constraint-id',
     'resource-discovery',
@@ -25,8 +25,8 @@ export function ruleOfLocation(subject: LocationSubject, words: readonly string[
       const id = options['constraint-id'] ?? freeId(draft, `location-${idPart(subject)}`);
       if (draft.find(id)) throw new HoldfastError('CONFIG_EXISTS', { id });
       const rules = [ruleOf(options, conditions)];
-      const same = constraintsOf(draft).find((each) => saysTheSame(each, subject, rules));
-      if (same && !force) throw misused(`${same.id} says this already; --force adds another one`);
+      const same = constraintsOf(draft).find((each) => isDuplicate(each, subject, rules));
+      if (same && !force) throw usageError(`${same.id} says this already; --force adds another one`);
       const other = discovery === undefined ? {} : { resourceDiscovery: discovery };
       draft.replace({
         kind: 'constraint',
@@ -37,7 +37,7 @@ export function ruleOfLocation(subject: LocationSubject, words: readonly string[
 }
 
 /** Whether a location constraint has the same subject and rules, ignoring ids and scores. */
-function saysTheSame(
+function isDuplicate(
   constraint: Constraint,
   { resource, pattern }: LocationSubject,
   rules: readonly Rule[],
@@ -59,7 +59,7 @@ function saysTheSame(
 export function addRule(command: string, [id = '', ...words]: readonly string[]): PcsEdit | undefined {
   if (command !== 'add') return undefined;
   const { options, conditions } = split(words);
-  refuseOthers('a rule', Object.keys(options), RULE_OPTIONS);
+  refuseUnknownOptions('a rule', Object.keys(options), RULE_OPTIONS);
   return {
     edit: (draft) => {
       const found = draft.find(id);
@@ -79,17 +79,17 @@ function split(words: readonly string[]): {
   readonly conditions: readonly string[];
 } {
   const end = words.findIndex((each) => !/^[\w-]+=\S*$/.test(each));
-  if (end < 0) throw misused('the rule has no condition');
+  if (end < 0) throw usageError('the rule has no condition');
   return { options: valuesOf(words.slice(0, end)), conditions: words.slice(end) };
 }
 
 function ruleOf(options: Readonly<Record<string, string>>, conditions: readonly string[]): Rule {
   const { id, role, score = 'INFINITY', 'score-attribute': scoreAttribute } = options;
   if (options.score !== undefined && scoreAttribute !== undefined)
-    throw misused('one of score and score-attribute is possible');
-  if (parseScore(score) === undefined) throw misused(`"${score}" is no score (a number or INFINITY)`);
+    throw usageError('one of score and score-attribute is possible');
+  if (parseScore(score) === undefined) throw usageError(`"${score}" is no score (a number or INFINITY)`);
   if (role !== undefined && !/^(un)?promoted$|^master$|^slave$/i.test(role))
-    throw misused(`"${role}" is no role of a rule (Promoted, Unpromoted)`);
+    throw usageError(`"${role}" is no role of a rule (Promoted, Unpromoted)`);
   return {
     kind: 'rule',
     ...(id === undefined ? {} : { id }),

@@ -1,18 +1,18 @@
 import type { ConfigurationDraft } from '@holdfast/formats';
 import { type LocationConstraint, parseScore } from '@holdfast/model';
-import { ruleOfLocation } from './pcs-location-rule.ts';
+import { addLocationRule } from './pcs-location-rule.ts';
 import { refuseInner } from './pcs-objects.ts';
-import { refuseOthers, valuesOf } from './pcs-pairs.ts';
+import { refuseUnknownOptions, valuesOf } from './pcs-pairs.ts';
 import { idPart, type LocationSubject, subjectOf } from './pcs-subject.ts';
-import { misused, type PcsEdit, refuseMalformed } from './pcs-words.ts';
+import { type PcsEdit, refuseMalformed, usageError } from './pcs-words.ts';
 
 /** Translates `RESOURCE prefers|avoids NODE[=SCORE]...`, `RESOURCE rule ...` and `add ID RESOURCE ...`. */
 export function pcsLocation(words: readonly string[], force: boolean): PcsEdit {
   if (words[0] === 'add') return addLocation(words.slice(1), force);
   const [written = '', how, ...rest] = words;
-  if (how === 'rule') return ruleOfLocation(subjectOf(written), rest, force);
+  if (how === 'rule') return addLocationRule(subjectOf(written), rest, force);
   if ((how !== 'prefers' && how !== 'avoids') || rest.length === 0)
-    throw misused('constraint location RESOURCE prefers|avoids NODE[=SCORE]...');
+    throw usageError('constraint location RESOURCE prefers|avoids NODE[=SCORE]...');
   const subject = subjectOf(written);
   const added = rest.map((each) => {
     const [node = '', given = 'INFINITY'] = each.split('=');
@@ -27,11 +27,11 @@ export function pcsLocation(words: readonly string[], force: boolean): PcsEdit {
 /** Translates `add ID RESOURCE NODE SCORE [NAME=VALUE]...`. The score may also be given as `score=`. */
 function addLocation(words: readonly string[], force: boolean): PcsEdit {
   const [id = '', written = '', node = '', ...rest] = words;
-  if (rest.length === 0) throw misused('constraint location add ID RESOURCE NODE SCORE [NAME=VALUE]...');
+  if (rest.length === 0) throw usageError('constraint location add ID RESOURCE NODE SCORE [NAME=VALUE]...');
   const isFirst = !rest[0]?.includes('=');
   const given = valuesOf(isFirst ? rest.slice(1) : rest);
   const score = (isFirst ? rest[0] : given.score) ?? 'INFINITY';
-  refuseOthers('the constraint', Object.keys(given), ['resource-discovery', 'score']);
+  refuseUnknownOptions('the constraint', Object.keys(given), ['resource-discovery', 'score']);
   const subject = subjectOf(written);
   const discovery = given['resource-discovery'];
   const added = {
@@ -42,7 +42,7 @@ function addLocation(words: readonly string[], force: boolean): PcsEdit {
 }
 
 function locationAt(id: string, subject: LocationSubject, node: string, score: string): LocationConstraint {
-  if (parseScore(score) === undefined) throw misused(`"${score}" is no score (a number or INFINITY)`);
+  if (parseScore(score) === undefined) throw usageError(`"${score}" is no score (a number or INFINITY)`);
   return { kind: 'location', id, ...subject, node, score, sets: [], rules: [] };
 }
 
@@ -64,7 +64,7 @@ function putLocations(
     return isReplaced ? [constraint.id] : [];
   });
   for (const { id } of added) {
-    if (draft.find(id) && !old.includes(id)) throw misused(`${id} is there already`);
+    if (draft.find(id) && !old.includes(id)) throw usageError(`${id} is there already`);
     refuseMalformed(id);
   }
   if (old.length > 0) draft.delete(old);

@@ -1,6 +1,6 @@
 import type { ConfigurationDraft, Statement } from '@holdfast/formats';
 import { type AttributeBlock, HoldfastError, type Primitive } from '@holdfast/model';
-import { misused } from './pcs-words.ts';
+import { usageError } from './pcs-words.ts';
 
 type PrimitiveStatement = Extract<Statement, { kind: 'primitive' }>;
 
@@ -24,7 +24,7 @@ export function resourceOf(draft: ConfigurationDraft, id: string): ResourceState
 /** Returns the primitive with the given id. @throws HoldfastError NO_SUCH_OBJECT, USAGE for other kinds */
 export function primitiveOf(draft: ConfigurationDraft, id: string): PrimitiveStatement {
   const found = resourceOf(draft, id);
-  if (found.kind !== 'primitive') throw misused(`${id} is a ${found.kind}: name a resource in it`);
+  if (found.kind !== 'primitive') throw usageError(`${id} is a ${found.kind}: name a resource in it`);
   return found;
 }
 
@@ -36,7 +36,7 @@ export function refuseInner(draft: ConfigurationDraft, id: string, force: boolea
   resourceOf(draft, id);
   const outer = parentsOf(draft, id).find((each) => ['clone', 'bundle'].includes(draft.get(each).kind));
   if (outer !== undefined && !force)
-    throw misused(`${id} is in ${outer}: constraints name that, unless --force is given`);
+    throw usageError(`${id} is in ${outer}: constraints name that, unless --force is given`);
 }
 
 export function isFenceDevice(statement: Statement | undefined): boolean {
@@ -65,7 +65,7 @@ export function parentsOf(draft: ConfigurationDraft, id: string): string[] {
 }
 
 /** Replaces each tag id with the ids of the tag's members. */
-export function withoutTags(draft: ConfigurationDraft, ids: readonly string[]): string[] {
+export function expandTags(draft: ConfigurationDraft, ids: readonly string[]): string[] {
   return ids.flatMap((id) => {
     const found = draft.find(id);
     return found?.kind === 'tag' ? found.tag.members : [id];

@@ -9,7 +9,7 @@ import {
 } from '@holdfast/model';
 import { changePrimitive } from './pcs-objects.ts';
 import { type Pair, pairsOf } from './pcs-pairs.ts';
-import { misused } from './pcs-words.ts';
+import { usageError } from './pcs-words.ts';
 
 /** The valid operation attributes, each with its validator. Undefined accepts any value. */
 const ATTRIBUTES: Readonly<Record<string, ((value: string) => boolean) | undefined>> = {
@@ -50,31 +50,31 @@ function isDuration(value: string): boolean {
 }
 
 /** An operation from the command line: its name and its options. */
-export type WrittenOperation = readonly [name: string, options: readonly Pair[]];
+export type OperationArguments = readonly [name: string, options: readonly Pair[]];
 
 /** Splits `monitor interval=30s start timeout=5s` into operations. @throws HoldfastError USAGE */
-export function writtenOperations(words: readonly string[]): WrittenOperation[] {
+export function parseOperations(words: readonly string[]): OperationArguments[] {
   const found: [string, string[]][] = [];
   for (const word of words) {
     if (!word.includes('=')) found.push([word, []]);
-    else if (found.length === 0) throw misused(`the operation is missing before "${word}"`);
+    else if (found.length === 0) throw usageError(`the operation is missing before "${word}"`);
     else found.at(-1)?.[1].push(word);
   }
-  if (found.length === 0) throw misused('op NAME [NAME=VALUE]...');
+  if (found.length === 0) throw usageError('op NAME [NAME=VALUE]...');
   return found.map(([name, options]) => [name, pairsOf(options)]);
 }
 
 /** Builds an operation definition. @throws HoldfastError USAGE for an invalid name, option or value */
 function operationOf(
   resource: string,
-  [name, options]: WrittenOperation,
+  [name, options]: OperationArguments,
   known: readonly string[] = [],
 ): OperationDefinition {
-  if (![...KNOWN, ...known].includes(name)) throw misused(`there is no operation "${name}"`);
+  if (![...KNOWN, ...known].includes(name)) throw usageError(`there is no operation "${name}"`);
   for (const [option, value] of options) {
-    if (!Object.hasOwn(ATTRIBUTES, option)) throw misused(`an operation has no option "${option}"`);
+    if (!Object.hasOwn(ATTRIBUTES, option)) throw usageError(`an operation has no option "${option}"`);
     if (value !== null && ATTRIBUTES[option]?.(value) === false)
-      throw misused(`"${value}" is no value of ${option}`);
+      throw usageError(`"${value}" is no value of ${option}`);
   }
   const given = Object.fromEntries(options.flatMap(([key, value]) => (value === null ? [] : [[key, value]])));
   const { id, OCF_CHECK_LEVEL: level, name: _, ...others } = given;
@@ -108,7 +108,7 @@ export interface OperationOptions {
 /** Returns a new resource's operations: the given ones, completed with those that its agent suggests. */
 export function newOperations(
   resource: string,
-  written: readonly WrittenOperation[],
+  written: readonly OperationArguments[],
   advice: readonly AdvisedAction[],
   { onlyMonitor, force }: OperationOptions,
 ): OperationDefinition[] {
@@ -119,13 +119,13 @@ export function newOperations(
     .filter(({ name }) => !NOT_RUN.includes(name) && !given.some((each) => each.name === name))
     .filter(({ name }) => !onlyMonitor || name === 'monitor')
     .map(({ name, ...options }) => operationOf(resource, [name, Object.entries(options)], known));
-  const all = [...given, ...withoutTwins(advised)];
+  const all = [...given, ...withUniqueIntervals(advised)];
   if (!all.some(({ name }) => name === 'monitor')) all.push(operationOf(resource, ['monitor', []]));
   return all.sort((a, b) => ((a.name ?? '') < (b.name ?? '') ? -1 : a.name === b.name ? 0 : 1));
 }
 
 /** Makes intervals unique by adding seconds, as an agent may suggest one for several roles or depths. */
-function withoutTwins(advised: readonly OperationDefinition[]): OperationDefinition[] {
+function withUniqueIntervals(advised: readonly OperationDefinition[]): OperationDefinition[] {
   const found: OperationDefinition[] = [];
   for (const each of advised) {
     let next = each;
@@ -142,7 +142,7 @@ function withoutTwins(advised: readonly OperationDefinition[]): OperationDefinit
 function refuseSameInterval(operations: readonly OperationDefinition[]): void {
   operations.forEach((each, index) => {
     const other = operations.slice(0, index).find((before) => isSame(before, each));
-    if (other) throw misused(`${each.name} with interval ${each.attributes.interval} is there twice`);
+    if (other) throw usageError(`${each.name} with interval ${each.attributes.interval} is there twice`);
   });
 }
 
@@ -158,8 +158,8 @@ export function addOperation(
   words: readonly string[],
   force: boolean,
 ): void {
-  const [written, another] = writtenOperations(words);
-  if (written === undefined || another) throw misused('op add ID NAME [NAME=VALUE]...');
+  const [written, another] = parseOperations(words);
+  if (written === undefined || another) throw usageError('op add ID NAME [NAME=VALUE]...');
   const added = operationOf(id, written, [written[0]]);
   changePrimitive(draft, id, (primitive) => {
     refuseSameInterval([...primitive.operations, added]);
@@ -170,7 +170,7 @@ export function addOperation(
         depthOf(each) === depthOf(added),
     );
     if (other && !force)
-      throw misused(`${id} has the operation ${other.id} already; --force adds another one`);
+      throw usageError(`${id} has the operation ${other.id} already; --force adds another one`);
     return { ...primitive, operations: [...primitive.operations, added] };
   });
 }
@@ -181,7 +181,7 @@ function depthOf({ params }: OperationDefinition): string | undefined {
 }
 
 /** Applies `update ID op NAME NAME=VALUE...`, replacing the first operation with that name and role. */
-export function updateOperation(draft: ConfigurationDraft, id: string, written: WrittenOperation): void {
+export function updateOperation(draft: ConfigurationDraft, id: string, written: OperationArguments): void {
   if (written[1].length === 0) return;
   const next = operationOf(id, written);
   changePrimitive(draft, id, (primitive) => {
@@ -207,13 +207,13 @@ export function removeOperation(draft: ConfigurationDraft, words: readonly strin
   const pairs = pairsOf(options);
   for (const each of draft.objects()) {
     if (each.kind !== 'primitive' || (name !== undefined && each.primitive.id !== id)) continue;
-    const isMeant = (operation: OperationDefinition): boolean =>
+    const matches = (operation: OperationDefinition): boolean =>
       name === undefined
         ? operation.id === id
         : operation.name === name &&
           (pairs.length === 0 || isDeepStrictEqual(operation.attributes, Object.fromEntries(pairs)));
     const { operations } = each.primitive;
-    const kept = operations.filter((operation) => !isMeant(operation));
+    const kept = operations.filter((operation) => !matches(operation));
     if (kept.length === operations.length) continue;
     draft.replace({ ...each, primitive: { ...each.primitive, operations: kept } });
     return;

@@ -6,17 +6,17 @@ import {
   type RuleExpression,
   validateConfiguration,
 } from '@holdfast/model';
-import { assignPairs, newBlock, type Pair, pairsOf, refuseOthers, valuesOf } from './pcs-pairs.ts';
+import { assignPairs, newBlock, type Pair, pairsOf, refuseUnknownOptions, valuesOf } from './pcs-pairs.ts';
 import { readConditions } from './pcs-rule.ts';
 import { freeId } from './pcs-sets.ts';
 import {
   freshId,
-  misused,
+  type PcsArguments,
   type PcsEdit,
-  type PcsMeaning,
-  type PcsWords,
-  SHOWS,
+  type PcsTranslation,
+  SHOW_COMMANDS,
   sections,
+  usageError,
 } from './pcs-words.ts';
 
 /** For each statement keyword, the kind of option set and the id that pcs gives the first one. */
@@ -26,19 +26,24 @@ const SETS = {
   op_defaults: { kind: 'operation-defaults', id: 'op_defaults-meta_attributes' },
 } as const;
 /** Read-only properties that the cluster maintains itself. */
-const OWN: readonly string[] = ['cluster-infrastructure', 'dc-version', 'have-watchdog', 'last-lrm-refresh'];
+const READ_ONLY_PROPERTIES: readonly string[] = [
+  'cluster-infrastructure',
+  'dc-version',
+  'have-watchdog',
+  'last-lrm-refresh',
+];
 type Keyword = keyof typeof SETS;
 type SetStatement = Extract<Statement, { readonly block: AttributeBlock }>;
 
 /** Translates `pcs property`. Returns undefined for an unknown subcommand. */
-export function pcsProperty({ words, options }: PcsWords): PcsMeaning | undefined {
+export function pcsProperty({ words, options }: PcsArguments): PcsTranslation | undefined {
   const [command = '', ...args] = words;
-  if (SHOWS.includes(command)) return { id: 'configure:show', argv: ['type:property'] };
+  if (SHOW_COMMANDS.includes(command)) return { id: 'configure:show', argv: ['type:property'] };
   if (command !== 'set' && command !== 'unset') return undefined;
-  if (args.length === 0) throw misused(`property ${command}: a name is missing`);
+  if (args.length === 0) throw usageError(`property ${command}: a name is missing`);
   const pairs = pairsOf(command === 'set' ? args : args.map((each) => `${each}=`));
-  const own = pairs.find(([name]) => OWN.includes(name));
-  if (own) throw misused(`${own[0]} is a fact that the cluster tells`);
+  const own = pairs.find(([name]) => READ_ONLY_PROPERTIES.includes(name));
+  if (own) throw usageError(`${own[0]} is a fact that the cluster tells`);
   return { edit: (draft) => setProperties(draft, pairs, options.has('force')) };
 }
 
@@ -54,16 +59,16 @@ export function setProperties(draft: ConfigurationDraft, pairs: readonly Pair[],
   const objection = warnings.find(({ problem }) =>
     given.some((name) => problem.split(/[\s:,]+/).includes(name)),
   );
-  if (objection) throw misused(`${objection.problem}; --force sets it all the same`);
+  if (objection) throw usageError(`${objection.problem}; --force sets it all the same`);
 }
 
 /** Translates `resource defaults` and `resource op defaults`. Undefined for an unknown subcommand. */
 export function pcsDefaults(
   keyword: 'rsc_defaults' | 'op_defaults',
   words: readonly string[],
-): PcsMeaning | undefined {
+): PcsTranslation | undefined {
   const [command = '', action = '', ...rest] = words;
-  if (SHOWS.includes(command)) return { id: 'configure:show', argv: [`type:${keyword}`] };
+  if (SHOW_COMMANDS.includes(command)) return { id: 'configure:show', argv: [`type:${keyword}`] };
   if (command !== 'set') {
     const pairs = pairsOf(command === 'update' ? words.slice(1) : words);
     return { edit: (draft) => updateOnlySet(draft, keyword, pairs) };
@@ -84,7 +89,7 @@ export function pcsDefaults(
 function updateOnlySet(draft: ConfigurationDraft, keyword: Keyword, pairs: readonly Pair[]): void {
   const sets = setsOf(draft, keyword);
   if (sets.length > 1)
-    throw misused(
+    throw usageError(
       `there are several sets: defaults set update ID, with one of ${sets.map(({ id }) => id).join(', ')}`,
     );
   putPairs(draft, keyword, pairs);
@@ -94,13 +99,13 @@ function updateOnlySet(draft: ConfigurationDraft, keyword: Keyword, pairs: reado
 function createSet(keyword: Keyword, words: readonly string[]): PcsEdit {
   const { first, parts } = sections(words, ['meta', 'rule']);
   const { id, score, ...others } = valuesOf(first);
-  refuseOthers('a set of defaults', Object.keys(others), ['id', 'score']);
+  refuseUnknownOptions('a set of defaults', Object.keys(others), ['id', 'score']);
   const conditions = parts.flatMap(([key, ...rest]) => (key === 'rule' ? rest : []));
   const [{ pairs = [] } = {}] = newBlock(
     pairsOf(parts.flatMap(([key, ...rest]) => (key === 'meta' ? rest : []))),
   );
   const found = conditions.length === 0 ? undefined : readConditions(conditions.join(' ').split(/\s+/));
-  if (found) refuseElsewhere(keyword, found, pairs.length > 0);
+  if (found) checkDefaultsRule(keyword, found, pairs.length > 0);
   const rules: Rule[] = found ? [{ kind: 'rule', score: 'INFINITY', ...found }] : [];
   return {
     edit: (draft) => {
@@ -117,11 +122,11 @@ type Conditions = Pick<Rule, 'expressions'>;
  * Checks the rule of a defaults set. Only operation defaults may depend on the operation or on node attributes.
  * @throws HoldfastError USAGE
  */
-function refuseElsewhere(keyword: Keyword, rule: Conditions, hasValues: boolean): void {
+function checkDefaultsRule(keyword: Keyword, rule: Conditions, hasValues: boolean): void {
   if (keyword === 'rsc_defaults' && (isAbout(rule, 'attribute') || isAbout(rule, 'operation')))
-    throw misused('a rule of defaults for resources is about resource or date, not about op or a node');
+    throw usageError('a rule of defaults for resources is about resource or date, not about op or a node');
   if (!hasValues && isAbout(rule, 'attribute'))
-    throw misused('the rule is about nodes, and there is no value for them: meta NAME=VALUE');
+    throw usageError('the rule is about nodes, and there is no value for them: meta NAME=VALUE');
 }
 
 function isAbout({ expressions }: Conditions, kind: RuleExpression['kind']): boolean {

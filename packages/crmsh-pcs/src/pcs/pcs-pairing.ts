@@ -2,9 +2,9 @@ import type { ConfigurationDraft } from '@holdfast/formats';
 import { type Constraint, HoldfastError, parseBoolean, parseScore } from '@holdfast/model';
 import { refuseInner } from './pcs-objects.ts';
 import { roleOf } from './pcs-operations.ts';
-import { refuseOthers, valuesOf } from './pcs-pairs.ts';
-import { freeId, placeSets, readSets } from './pcs-sets.ts';
-import { misused, type PcsEdit } from './pcs-words.ts';
+import { refuseUnknownOptions, valuesOf } from './pcs-pairs.ts';
+import { buildSets, freeId, readSets } from './pcs-sets.ts';
+import { type PcsEdit, usageError } from './pcs-words.ts';
 
 const ACTIONS = ['start', 'stop', 'promote', 'demote'];
 const ROLES = ['started', 'stopped', 'master', 'slave', 'promoted', 'unpromoted'];
@@ -16,11 +16,14 @@ export function addOrder(words: readonly string[], force: boolean): PcsEdit {
   if (words[0] === 'set') return orderOfSets(words, force);
   const at = words.indexOf('then');
   const behind = words.slice(at + 1).filter((each) => !each.includes('='));
-  const [first, then] = [withWord(words.slice(0, Math.max(0, at)), ACTIONS), withWord(behind, ACTIONS)];
+  const [first, then] = [
+    parseQualifiedResource(words.slice(0, Math.max(0, at)), ACTIONS),
+    parseQualifiedResource(behind, ACTIONS),
+  ];
   if (at < 0 || !first || !then)
-    throw misused('constraint order [ACTION] FIRST then [ACTION] THEN [NAME=VALUE]...');
+    throw usageError('constraint order [ACTION] FIRST then [ACTION] THEN [NAME=VALUE]...');
   const given = valuesOf(words.slice(at + 1).filter((each) => each.includes('=')));
-  refuseOthers('an order', Object.keys(given), ['id', 'kind', 'require-all', 'score', 'symmetrical']);
+  refuseUnknownOptions('an order', Object.keys(given), ['id', 'kind', 'require-all', 'score', 'symmetrical']);
   const constraint = {
     kind: 'order',
     id: `order-${first.id}-${then.id}-${given.kind ?? given.score ?? 'mandatory'}`,
@@ -51,7 +54,7 @@ function refuseOneGroup(draft: ConfigurationDraft, ids: readonly string[]): void
     const parent = draft.parentOf(id);
     if (parent?.kind !== 'group') continue;
     const other = ids.find((each) => each !== id && parent.group.members.includes(each));
-    if (other) throw misused(`${id} and ${other} are in one group, which has its own order`);
+    if (other) throw usageError(`${id} and ${other} are in one group, which has its own order`);
   }
 }
 
@@ -64,7 +67,7 @@ function orderOfSets(words: readonly string[], force: boolean): PcsEdit {
         draft,
         written.sets.flatMap(({ members }) => members),
       );
-      const constraint = { kind: 'order', ...placeSets(draft, 'order', written, force), ...options } as const;
+      const constraint = { kind: 'order', ...buildSets(draft, 'order', written, force), ...options } as const;
       draft.replace({ kind: 'constraint', constraint });
     },
   };
@@ -78,13 +81,13 @@ function orderOptions(given: Readonly<Record<string, string>>): {
 } {
   const { score, symmetrical, 'require-all': requireAll } = given;
   const kind = given.kind ?? (score !== undefined && parseScore(score) === 0 ? 'Optional' : undefined);
-  if (score !== undefined && given.kind !== undefined) throw misused('one of kind and score is possible');
+  if (score !== undefined && given.kind !== undefined) throw usageError('one of kind and score is possible');
   const orderKind = KINDS.find((each) => each.toLowerCase() === kind?.toLowerCase());
-  if (kind !== undefined && orderKind === undefined) throw misused(`kind is one of ${KINDS.join(', ')}`);
+  if (kind !== undefined && orderKind === undefined) throw usageError(`kind is one of ${KINDS.join(', ')}`);
   if (score !== undefined) scoreOf(score);
   for (const each of [symmetrical, requireAll])
     if (each !== undefined && parseBoolean(each) === undefined)
-      throw misused(`"${each}" is neither true nor false`);
+      throw usageError(`"${each}" is neither true nor false`);
   return {
     ...(orderKind === undefined ? {} : { orderKind }),
     ...(symmetrical === undefined ? {} : { symmetrical }),
@@ -98,13 +101,13 @@ export function addColocation(words: readonly string[], force: boolean): PcsEdit
   const rest = words[0] === 'add' ? words.slice(1) : words;
   const at = rest.indexOf('with');
   const behind = rest.slice(at + 1).filter((each) => !each.includes('='));
-  const one = withWord(rest.slice(0, Math.max(0, at)), ROLES);
+  const one = parseQualifiedResource(rest.slice(0, Math.max(0, at)), ROLES);
   const length = ROLES.includes(behind[0]?.toLowerCase() ?? '') && behind.length > 1 ? 2 : 1;
-  const other = withWord(behind.slice(0, length), ROLES);
+  const other = parseQualifiedResource(behind.slice(0, length), ROLES);
   if (at < 0 || !one || !other || behind.length > length + 1)
-    throw misused('constraint colocation add [ROLE] RESOURCE with [ROLE] RESOURCE [SCORE]');
+    throw usageError('constraint colocation add [ROLE] RESOURCE with [ROLE] RESOURCE [SCORE]');
   const given = valuesOf(rest.slice(at + 1).filter((each) => each.includes('=')));
-  refuseOthers('a colocation', Object.keys(given), ['id', 'influence', 'node-attribute', 'score']);
+  refuseUnknownOptions('a colocation', Object.keys(given), ['id', 'influence', 'node-attribute', 'score']);
   const score = scoreOf(given.score ?? behind[length]);
   const hasRole = one.word !== undefined || other.word !== undefined;
   const constraint = {
@@ -134,7 +137,7 @@ function colocationOfSets(words: readonly string[], force: boolean): PcsEdit {
   const score = scoreOf(written.options.score);
   return {
     edit: (draft) => {
-      const placed = placeSets(draft, 'colocation', written, force);
+      const placed = buildSets(draft, 'colocation', written, force);
       const constraint = { kind: 'colocation', ...placed, score } as const;
       draft.replace({ kind: 'constraint', constraint });
     },
@@ -142,7 +145,7 @@ function colocationOfSets(words: readonly string[], force: boolean): PcsEdit {
 }
 
 function scoreOf(written = 'INFINITY'): string {
-  if (parseScore(written) === undefined) throw misused(`"${written}" is no score (a number or INFINITY)`);
+  if (parseScore(written) === undefined) throw usageError(`"${written}" is no score (a number or INFINITY)`);
   return written;
 }
 
@@ -151,13 +154,13 @@ export function addTicket([command, ...words]: readonly string[], force: boolean
   if (command === 'set') return ticketOfSets([command, ...words], force);
   if (command !== 'add') return undefined;
   const [ticket = '', ...rest] = words;
-  const subject = withWord(
+  const subject = parseQualifiedResource(
     rest.filter((each) => !each.includes('=')),
     ROLES,
   );
-  if (!subject) throw misused('constraint ticket add TICKET [ROLE] RESOURCE [NAME=VALUE]...');
+  if (!subject) throw usageError('constraint ticket add TICKET [ROLE] RESOURCE [NAME=VALUE]...');
   const given = valuesOf(rest.filter((each) => each.includes('=')));
-  refuseOthers('a ticket', Object.keys(given), ['id', 'loss-policy']);
+  refuseUnknownOptions('a ticket', Object.keys(given), ['id', 'loss-policy']);
   const role = subject.word === undefined ? undefined : roleOf(subject.word);
   const constraint = {
     kind: 'ticket',
@@ -178,13 +181,13 @@ export function addTicket([command, ...words]: readonly string[], force: boolean
 function ticketOfSets(words: readonly string[], force: boolean): PcsEdit {
   const written = readSets(words, ['id', 'loss-policy', 'ticket']);
   const { ticket } = written.options;
-  if (ticket === undefined) throw misused('setoptions ticket=TICKET is missing');
+  if (ticket === undefined) throw usageError('setoptions ticket=TICKET is missing');
   const policy = lossPolicy(written.options);
   return {
     edit: (draft) => {
       const constraint = {
         kind: 'ticket',
-        ...placeSets(draft, 'ticket', written, force),
+        ...buildSets(draft, 'ticket', written, force),
         ticket,
         ...policy,
       } as const;
@@ -197,12 +200,12 @@ function lossPolicy({ 'loss-policy': lossPolicy }: Readonly<Record<string, strin
   lossPolicy?: string;
 } {
   if (lossPolicy === undefined) return {};
-  if (!POLICIES.includes(lossPolicy)) throw misused(`loss-policy is one of ${POLICIES.join(', ')}`);
+  if (!POLICIES.includes(lossPolicy)) throw usageError(`loss-policy is one of ${POLICIES.join(', ')}`);
   return { lossPolicy };
 }
 
 /** Parses `[KEYWORD] RESOURCE`, where the keyword is one of `known`. Returns undefined on a mismatch. */
-function withWord(
+function parseQualifiedResource(
   words: readonly string[],
   known: readonly string[],
 ): { readonly id: string; readonly word?: string } | undefined {
@@ -223,7 +226,7 @@ function putConstraint(
   for (const each of resources) refuseInner(draft, each, isSame === undefined);
   const found = draft.objects().find((each) => each.kind === 'constraint' && isSame?.(each.constraint));
   if (found?.kind === 'constraint')
-    throw misused(`${found.constraint.id} says this already; --force adds another one`);
+    throw usageError(`${found.constraint.id} says this already; --force adds another one`);
   const { id = freeId(draft, constraint.id) } = given;
   if (draft.find(id)) throw new HoldfastError('CONFIG_EXISTS', { id });
   draft.replace({ kind: 'constraint', constraint: { ...constraint, id } });

@@ -1,18 +1,18 @@
 import { type AttributeBlock, isSecretName, type NameValue } from '@holdfast/model';
-import { misused } from './pcs-words.ts';
+import { usageError } from './pcs-words.ts';
 
 /** A name and its value. A null value means that the name is to be removed. */
 export type Pair = readonly [string, string | null];
 
 /** Parses `NAME=VALUE` arguments, keeping their order. @throws HoldfastError USAGE */
-export function pairsOf(words: readonly string[]): Pair[] {
+export function pairsOf(args: readonly string[]): Pair[] {
   const pairs = new Map<string, string | null>();
-  for (const word of words) {
-    const at = word.indexOf('=');
-    if (at <= 0) throw misused(`"${word}" is not NAME=VALUE`);
-    const [name, value] = [word.slice(0, at), word.slice(at + 1) || null];
+  for (const arg of args) {
+    const at = arg.indexOf('=');
+    if (at <= 0) throw usageError(`"${arg}" is not NAME=VALUE`);
+    const [name, value] = [arg.slice(0, at), arg.slice(at + 1) || null];
     if (pairs.has(name) && pairs.get(name) !== value)
-      throw misused(
+      throw usageError(
         `"${name}" has two values${isSecretName(name) ? '' : `: ${pairs.get(name) ?? '""'} and ${value ?? '""'}`}`,
       );
     pairs.set(name, value);
@@ -26,16 +26,17 @@ export function byName(pairs: readonly Pair[]): readonly Pair[] {
 }
 
 /** Parses `NAME=VALUE` arguments into a record, without empty values. @throws HoldfastError USAGE */
-export function valuesOf(words: readonly string[]): Readonly<Record<string, string>> {
+export function valuesOf(args: readonly string[]): Readonly<Record<string, string>> {
   return Object.fromEntries(
-    pairsOf(words).flatMap(([name, value]) => (value === null ? [] : [[name, value]])),
+    pairsOf(args).flatMap(([name, value]) => (value === null ? [] : [[name, value]])),
   );
 }
 
 /** Rejects any option name that is not in `known`. @throws HoldfastError USAGE */
-export function refuseOthers(what: string, names: Iterable<string>, known: readonly string[]): void {
+export function refuseUnknownOptions(what: string, names: Iterable<string>, known: readonly string[]): void {
   for (const name of names)
-    if (!known.includes(name)) throw misused(`${what} has no option "${name}" (it has ${known.join(', ')})`);
+    if (!known.includes(name))
+      throw usageError(`${what} has no option "${name}" (it has ${known.join(', ')})`);
 }
 
 /** Creates an attribute set from the pairs, or none if no pair has a value. */
@@ -64,12 +65,12 @@ export function assignPairs(blocks: readonly AttributeBlock[], pairs: readonly P
 /** Rejects empty values in a new object, which has nothing to remove. @throws HoldfastError USAGE */
 export function refuseEmpty(pairs: readonly Pair[]): readonly Pair[] {
   const empty = pairs.find(([, value]) => value === null);
-  if (empty) throw misused(`${empty[0]} has no value`);
+  if (empty) throw usageError(`${empty[0]} has no value`);
   return pairs;
 }
 
 /** Rejects utilization values that are not integers. @throws HoldfastError USAGE */
-export function refuseOtherThanNumbers(pairs: readonly Pair[]): void {
+export function refuseNonIntegers(pairs: readonly Pair[]): void {
   const wrong = pairs.find(([, value]) => value !== null && !/^-?\d+$/.test(value));
-  if (wrong) throw misused(`${wrong[0]} is a whole number, not "${wrong[1]}"`);
+  if (wrong) throw usageError(`${wrong[0]} is a whole number, not "${wrong[1]}"`);
 }

@@ -2,8 +2,8 @@ import { existsSync } from 'node:fs';
 import { readTextFile } from '@holdfast/admin';
 import {
   type ConfigurationDraft,
-  keepingRecords,
   type ParsedStatement,
+  preserveRuntimeRecords,
   readStatements,
   statementId,
 } from '@holdfast/formats';
@@ -26,7 +26,7 @@ export function pushDifference(file: string, original: string): PcsEdit {
         .flatMap(({ statement }) => statementId(statement) ?? [])
         .filter((id) => draft.find(id));
       const changed = after.filter((each) => !known.has(textOf(each)));
-      keepingRecords(draft, () => draft.replaceSelection(ids, changed));
+      preserveRuntimeRecords(draft, () => draft.replaceSelection(ids, changed));
     },
   };
 }

@@ -17,7 +17,7 @@ export function namedIn(constraint: Constraint): string[] {
 }
 
 /** Removes resources from a constraint's sets. A constraint left without any set is deleted. */
-export function withoutResources(
+export function removeFromConstraint(
   draft: ConfigurationDraft,
   constraint: Constraint,
   ids: readonly string[],
@@ -32,6 +32,6 @@ export function withoutResources(
 /** Deletes objects and the constraints' references to them. Children that are not listed are kept. */
 export function dissolve(draft: ConfigurationDraft, ids: readonly string[]): void {
   for (const each of constraintsOf(draft))
-    if (namedIn(each).some((id) => ids.includes(id))) withoutResources(draft, each, ids);
+    if (namedIn(each).some((id) => ids.includes(id))) removeFromConstraint(draft, each, ids);
   draft.delete(ids);
 }

@@ -2,41 +2,42 @@ import { type ConfigurationDraft, findInBlocks } from '@holdfast/formats';
 import { HoldfastError, type Primitive, REMOTE_ALTERNATIVE } from '@holdfast/model';
 import { addToGroup, cloneResource } from './pcs-collective.ts';
 import { changeMeta, isFenceDevice, resourceOf } from './pcs-objects.ts';
-import { newOperations, updateOperation, writtenOperations } from './pcs-operations.ts';
+import { newOperations, parseOperations, updateOperation } from './pcs-operations.ts';
 import { assignPairs, byName, newBlock, type Pair, pairsOf, refuseEmpty } from './pcs-pairs.ts';
-import { freshId, misused, type PcsEdit, type PcsWords, sections } from './pcs-words.ts';
+import { freshId, type PcsArguments, type PcsEdit, sections, usageError } from './pcs-words.ts';
 
 const PARTS = ['op', 'meta', 'clone', 'promotable', 'group', 'bundle'];
-const PLACES = ['clone', 'promotable', 'group', 'bundle'];
+const PARENT_KEYWORDS = ['clone', 'promotable', 'group', 'bundle'];
 
 /**
  * Translates `resource create ID AGENT [NAME=VALUE]... [op ...]... [meta ...] [clone|promotable ...] [group ID] [bundle
  * ID]`, and also `stonith create`, whose agents are named without a class.
  */
-export function createResource({ words, options }: PcsWords, agentClass = ''): PcsEdit {
+export function createResource({ words, options }: PcsArguments, agentClass = ''): PcsEdit {
   const { first, parts } = sections(words, PARTS, options.has('future'));
   const [id, type, ...params] = first;
-  if (id === undefined || type === undefined) throw misused('create ID AGENT [NAME=VALUE]...');
-  const place = placeOf(parts, options);
+  if (id === undefined || type === undefined) throw usageError('create ID AGENT [NAME=VALUE]...');
+  const parentClause = parentClauseOf(parts, options);
   const ofPart = (name: string): string[] => parts.flatMap(([key, ...rest]) => (key === name ? rest : []));
-  const written = parts.filter(([key]) => key === 'op').flatMap(([, ...rest]) => writtenOperations(rest));
+  const written = parts.filter(([key]) => key === 'op').flatMap(([, ...rest]) => parseOperations(rest));
   const bare = written.find(([, given]) => given.length === 0);
-  if (bare) throw misused(`op ${bare[0]} NAME=VALUE...: the operation has no option`);
+  if (bare) throw usageError(`op ${bare[0]} NAME=VALUE...: the operation has no option`);
   const pairs = refuseEmpty(byName(pairsOf(params)));
-  const isCloned = place?.[0] === 'clone' || place?.[0] === 'promotable';
+  const isCloned = parentClause?.[0] === 'clone' || parentClause?.[0] === 'promotable';
   const stopped: Pair[] = options.has('disabled') ? [['target-role', 'Stopped']] : [];
   // For a clone, `target-role` is set on the clone instead of the primitive.
   const disabled = isCloned ? [] : stopped;
   const meta = [...pairsOf(ofPart('meta')).filter(([name]) => name !== disabled[0]?.[0]), ...disabled];
-  const tellsProvided = meta.some(([name]) => name === PROVIDES[0]);
+  const setsProvides = meta.some(([name]) => name === PROVIDES[0]);
   return {
     agent: agentClass + type,
     waitFor: [`${id}=running`],
     edit: (draft, agent) => {
       const name = partsOf(agent.name);
-      if (agentClass === '' && name.class === 'stonith') throw misused('fence devices: pcs stonith create');
+      if (agentClass === '' && name.class === 'stonith')
+        throw usageError('fence devices: pcs stonith create');
       if (agentClass !== '' && type.includes(':'))
-        throw misused('stonith create ID fence_TYPE, without a class');
+        throw usageError('stonith create ID fence_TYPE, without a class');
       if (agentClass !== '' && !options.has('force')) refuseAction(pairs);
       const onlyMonitor = options.has('no-default-ops') || name.class === 'stonith';
       const primitive: Primitive = {
@@ -44,7 +45,7 @@ export function createResource({ words, options }: PcsWords, agentClass = ''): P
         id: freshId(draft, id),
         ...name,
         params: newBlock(pairs),
-        meta: newBlock(byName(agent.unfences && !tellsProvided ? [...meta, PROVIDES] : meta)),
+        meta: newBlock(byName(agent.unfences && !setsProvides ? [...meta, PROVIDES] : meta)),
         utilization: [],
         operations: newOperations(id, written, agent.advice, {
           onlyMonitor,
@@ -52,9 +53,9 @@ export function createResource({ words, options }: PcsWords, agentClass = ''): P
         }),
       };
       refuseRemote(primitive, meta);
-      if (!options.has('force')) refuseUseless(draft, primitive, agent.unique);
+      if (!options.has('force')) checkParameters(draft, primitive, agent.unique);
       draft.replace({ kind: 'primitive', primitive });
-      putInPlace(draft, id, place, options);
+      addToParent(draft, id, parentClause, options);
       const parent = draft.parentOf(id);
       if (isCloned && parent?.kind === 'clone')
         changeMeta(draft, parent.clone.id, (blocks) => assignPairs(blocks, stopped));
@@ -68,22 +69,23 @@ const PROVIDES = ['provides', 'unfencing'] as const;
 /** Rejects the `action` parameter, because the cluster chooses the action. @throws HoldfastError USAGE */
 function refuseAction(pairs: readonly Pair[]): void {
   if (pairs.some(([name, value]) => name === 'action' && value !== null))
-    throw misused('use pcmk_off_action or pcmk_reboot_action in place of action; --force sets it');
+    throw usageError('use pcmk_off_action or pcmk_reboot_action in place of action; --force sets it');
 }
 
 /** Rejects remote and guest nodes, which are not supported. @throws HoldfastError USAGE */
 function refuseRemote({ provider, type }: Primitive, meta: readonly Pair[]): void {
   if ((provider === 'pacemaker' && type === 'remote') || meta.some(([name]) => name === 'remote-node'))
-    throw misused(`remote nodes and guest nodes are not supported; ${REMOTE_ALTERNATIVE}`);
+    throw usageError(`remote nodes and guest nodes are not supported; ${REMOTE_ALTERNATIVE}`);
 }
 
 /** Rejects parameters that the agent does not take or that must be unique. @throws HoldfastError USAGE */
-function refuseUseless(
+function checkParameters(
   draft: ConfigurationDraft,
   { id, class: agentClass, provider, type, params }: Primitive,
   unique: readonly string[] | undefined,
 ): void {
-  if (unique === undefined && params.length > 0) throw misused(`${agentClass}:${type} takes no parameters`);
+  if (unique === undefined && params.length > 0)
+    throw usageError(`${agentClass}:${type} takes no parameters`);
   for (const each of draft.objects()) {
     if (each.kind !== 'primitive') continue;
     const { primitive } = each;
@@ -94,7 +96,7 @@ function refuseUseless(
       return value !== undefined && value === findInBlocks(primitive.params, name);
     });
     if (same !== undefined)
-      throw misused(`${id} and ${primitive.id} may not have the same ${same}; --force sets it`);
+      throw usageError(`${id} and ${primitive.id} may not have the same ${same}; --force sets it`);
   }
 }
 
@@ -108,34 +110,34 @@ function partsOf(agent: string): Pick<Primitive, 'class' | 'provider' | 'type'> 
 }
 
 /** Returns the clone, promotable, group or bundle clause. @throws HoldfastError USAGE if there are several */
-function placeOf(
+function parentClauseOf(
   parts: readonly (readonly string[])[],
-  options: PcsWords['options'],
+  options: PcsArguments['options'],
 ): readonly string[] | undefined {
-  const places = parts.filter(([key = '']) => PLACES.includes(key));
+  const clauses = parts.filter(([key = '']) => PARENT_KEYWORDS.includes(key));
   const group = options.get('group');
-  if (group !== undefined) places.push(['group', group]);
-  if (places.length > 1) throw misused('one of clone, promotable, bundle and group is possible');
-  const [place] = places;
-  const isInGroup = place?.[0] === 'group';
+  if (group !== undefined) clauses.push(['group', group]);
+  if (clauses.length > 1) throw usageError('one of clone, promotable, bundle and group is possible');
+  const [parentClause] = clauses;
+  const isInGroup = parentClause?.[0] === 'group';
   if (!isInGroup && (options.has('before') || options.has('after')))
-    throw misused('--before and --after are places in a group: --group ID');
-  return place;
+    throw usageError('--before and --after are places in a group: --group ID');
+  return parentClause;
 }
 
-function putInPlace(
+function addToParent(
   draft: ConfigurationDraft,
   id: string,
-  place: readonly string[] | undefined,
-  options: PcsWords['options'],
+  parentClause: readonly string[] | undefined,
+  options: PcsArguments['options'],
 ): void {
-  const [kind, name, ...rest] = place ?? [];
+  const [kind, name, ...rest] = parentClause ?? [];
   if (kind === undefined) return;
   if (kind === 'clone' || kind === 'promotable') {
-    cloneResource(draft, id, place ?? []);
+    cloneResource(draft, id, parentClause ?? []);
     return;
   }
-  if (name === undefined) throw misused(`${kind} ID`);
+  if (name === undefined) throw usageError(`${kind} ID`);
   if (kind === 'bundle') {
     putInBundle(draft, id, name, options.has('force'));
     return;
@@ -154,10 +156,10 @@ function putInBundle(draft: ConfigurationDraft, id: string, bundleId: string, fo
   const found = draft.find(bundleId);
   if (found?.kind !== 'bundle') throw new HoldfastError('NO_SUCH_OBJECT', { kind: 'bundle', id: bundleId });
   const { bundle } = found;
-  if (bundle.child !== undefined) throw misused(`${bundleId} has ${bundle.child} in it already`);
+  if (bundle.child !== undefined) throw usageError(`${bundleId} has ${bundle.child} in it already`);
   const network = bundle.network?.attributes ?? {};
   if (!force && !network['control-port'] && !network['ip-range-start'])
-    throw misused(
+    throw usageError(
       `the cluster cannot reach ${id} in ${bundleId}: network control-port= or ip-range-start= is needed`,
     );
   draft.replace({ ...found, bundle: { ...bundle, child: id } });
@@ -167,14 +169,14 @@ function putInBundle(draft: ConfigurationDraft, id: string, bundleId: string, fo
  * Translates `resource update ID [NAME=VALUE]... [op ...]... [meta ...]`. An empty value removes the name. For a clone,
  * all names are meta attributes.
  */
-export function updateResource({ words, options }: PcsWords, kind: 'resource' | 'stonith'): PcsEdit {
+export function updateResource({ words, options }: PcsArguments, kind: 'resource' | 'stonith'): PcsEdit {
   const { first, parts } = sections(words, ['op', 'meta']);
   const [id, ...params] = first;
-  if (id === undefined || words.length < 2) throw misused('update ID NAME=VALUE...');
+  if (id === undefined || words.length < 2) throw usageError('update ID NAME=VALUE...');
   const pairs = pairsOf(params);
   const meta = pairsOf(parts.flatMap(([keyword, ...rest]) => (keyword === 'meta' ? rest : [])));
   const operations = parts.flatMap(([keyword, ...rest]) =>
-    keyword === 'op' && rest.length > 0 ? writtenOperations(rest) : [],
+    keyword === 'op' && rest.length > 0 ? parseOperations(rest) : [],
   );
   return {
     edit: (draft) => {
@@ -187,7 +189,7 @@ export function updateResource({ words, options }: PcsWords, kind: 'resource' | 
         refuseRemote(primitive, meta);
         const takesNone = ['lsb', 'service', 'systemd'].includes(primitive.class ?? '');
         if (takesNone && !options.has('force') && pairs.some(([, value]) => value !== null))
-          throw misused(`${primitive.class}:${primitive.type} takes no parameters`);
+          throw usageError(`${primitive.class}:${primitive.type} takes no parameters`);
         const next = {
           params: assignPairs(primitive.params, pairs),
           meta: assignPairs(primitive.meta, meta),
@@ -196,11 +198,11 @@ export function updateResource({ words, options }: PcsWords, kind: 'resource' | 
         for (const each of operations) updateOperation(draft, id, each);
         return;
       }
-      if (operations.length > 0) throw misused(`${id} has no operations: name what is in it`);
+      if (operations.length > 0) throw usageError(`${id} has no operations: name what is in it`);
       const all = [...pairs, ...meta];
       if (found.kind === 'clone')
         draft.replace({ ...found, clone: { ...found.clone, meta: assignPairs(found.clone.meta, all) } });
-      else throw misused(`${id} is a ${found.kind}: pcs resource meta ${id} NAME=VALUE...`);
+      else throw usageError(`${id} is a ${found.kind}: pcs resource meta ${id} NAME=VALUE...`);
     },
   };
 }

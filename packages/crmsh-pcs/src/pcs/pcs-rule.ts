@@ -1,5 +1,5 @@
 import type { DateExpression, Rule, RuleExpression } from '@holdfast/model';
-import { misused } from './pcs-words.ts';
+import { usageError } from './pcs-words.ts';
 
 const COMPARISONS = ['eq', 'ne', 'lt', 'gt', 'lte', 'gte'];
 const TYPES = ['string', 'integer', 'number', 'version'];
@@ -22,7 +22,7 @@ const PERIODS = [
 type Conditions = Pick<Rule, 'booleanOp' | 'expressions'>;
 
 /** Valid ranges of the fields of a `date-spec`. */
-const SPANS: Readonly<Record<string, readonly [least: number, most: number]>> = {
+const RANGES: Readonly<Record<string, readonly [least: number, most: number]>> = {
   hours: [0, 23],
   monthdays: [1, 31],
   months: [1, 12],
@@ -71,7 +71,7 @@ class ConditionReader {
 
   end(): void {
     const rest = this.#tokens.slice(this.#at);
-    if (rest.length > 0) throw misused(`"${rest.join(' ')}" was not expected in the rule`);
+    if (rest.length > 0) throw usageError(`"${rest.join(' ')}" was not expected in the rule`);
   }
 
   #operator(): 'and' | 'or' | undefined {
@@ -85,7 +85,7 @@ class ConditionReader {
 
   #take(what: string): string {
     const token = this.#tokens[this.#at++];
-    if (token === undefined) throw misused(`the rule ends where ${what} is expected`);
+    if (token === undefined) throw usageError(`the rule ends where ${what} is expected`);
     return token;
   }
 
@@ -93,7 +93,7 @@ class ConditionReader {
     const first = this.#take('a condition');
     if (first === '(') {
       const inner = this.conditions();
-      if (this.#take('")"') !== ')') throw misused('")" is missing in the rule');
+      if (this.#take('")"') !== ')') throw usageError('")" is missing in the rule');
       const [only] = inner.expressions;
       return inner.expressions.length === 1 && only ? only : nested(inner);
     }
@@ -110,7 +110,7 @@ class ConditionReader {
   #comparison(attribute: string): RuleExpression {
     const operation = this.#take(`one of ${COMPARISONS.join(', ')}`).toLowerCase();
     if (!COMPARISONS.includes(operation))
-      throw misused(
+      throw usageError(
         `"${operation}" is no operator of a rule (${COMPARISONS.join(', ')}, defined, not_defined)`,
       );
     const word = this.#take('the value');
@@ -118,27 +118,27 @@ class ConditionReader {
     const isType = TYPES.includes(word) && after !== undefined && !['and', 'or', ')'].includes(after);
     if (!isType) return { kind: 'attribute', attribute, operation, value: word };
     const value = this.#take('the value');
-    if (word === 'integer' && !/^[+-]?\d+$/.test(value)) throw misused(`"${value}" is not an integer`);
-    if (word === 'number' && Number.isNaN(Number(value))) throw misused(`"${value}" is not a number`);
-    if (word === 'version' && !/^\d+(\.\d+)*$/.test(value)) throw misused(`"${value}" is not a version`);
+    if (word === 'integer' && !/^[+-]?\d+$/.test(value)) throw usageError(`"${value}" is not an integer`);
+    if (word === 'number' && Number.isNaN(Number(value))) throw usageError(`"${value}" is not a number`);
+    if (word === 'version' && !/^\d+(\.\d+)*$/.test(value)) throw usageError(`"${value}" is not a version`);
     return { kind: 'attribute', attribute, operation, type: word, value };
   }
 
   #date(): DateExpression {
     const operation = this.#take('gt, lt or in_range').toLowerCase();
-    if (operation === 'gt') return { kind: 'date', operation, start: this.#moment() };
-    if (operation === 'lt') return { kind: 'date', operation, end: this.#moment() };
-    const start = this.#next() === 'to' ? {} : { start: this.#moment() };
-    if (this.#take('"to"') !== 'to') throw misused('date in_range DATE to DATE');
-    if (this.#next() !== 'duration') return { kind: 'date', operation, ...start, end: this.#moment() };
+    if (operation === 'gt') return { kind: 'date', operation, start: this.#dateLiteral() };
+    if (operation === 'lt') return { kind: 'date', operation, end: this.#dateLiteral() };
+    const start = this.#next() === 'to' ? {} : { start: this.#dateLiteral() };
+    if (this.#take('"to"') !== 'to') throw usageError('date in_range DATE to DATE');
+    if (this.#next() !== 'duration') return { kind: 'date', operation, ...start, end: this.#dateLiteral() };
     this.#at++;
     return { kind: 'date', operation, ...start, duration: this.#periods() };
   }
 
-  #moment(): string {
+  #dateLiteral(): string {
     const text = this.#take('a date');
     // Valid dates include `2026-01-31`, `2026-01-31T12:00` and `20260131T120000Z`.
-    if (!/^\d{4}-?(\d\d|W\d\d|\d{3})/.test(text)) throw misused(`"${text}" is no date (2026-01-31)`);
+    if (!/^\d{4}-?(\d\d|W\d\d|\d{3})/.test(text)) throw usageError(`"${text}" is no date (2026-01-31)`);
     return text;
   }
 
@@ -147,17 +147,18 @@ class ConditionReader {
     const found: Record<string, string> = {};
     for (let next = this.#next(); next?.includes('='); next = this.#next()) {
       const [name = '', value = ''] = next.split('=');
-      if (!PERIODS.includes(name)) throw misused(`"${name}" is no period (${PERIODS.join(', ')})`);
-      if (!/^\d+(-\d*)?$/.test(value)) throw misused(`"${value}" is no number or range of ${name}`);
-      const [least, most] = SPANS[name] ?? [0, Number.POSITIVE_INFINITY];
+      if (!PERIODS.includes(name)) throw usageError(`"${name}" is no period (${PERIODS.join(', ')})`);
+      if (!/^\d+(-\d*)?$/.test(value)) throw usageError(`"${value}" is no number or range of ${name}`);
+      const [least, most] = RANGES[name] ?? [0, Number.POSITIVE_INFINITY];
       const ends = value.split('-').filter((each) => each !== '');
       const isIn = ends.every((each) => Number(each) >= least && Number(each) <= most);
       if (isSpec && !(isIn && Number(ends[0]) <= Number(ends.at(-1))))
-        throw misused(`"${value}" is no value of ${name}, which go from ${least} to ${most}`);
+        throw usageError(`"${value}" is no value of ${name}, which go from ${least} to ${most}`);
       found[name] = value;
       this.#at++;
     }
-    if (Object.keys(found).length === 0) throw misused('a period is missing: hours=, weekdays= or the like');
+    if (Object.keys(found).length === 0)
+      throw usageError('a period is missing: hours=, weekdays= or the like');
     return found;
   }
 

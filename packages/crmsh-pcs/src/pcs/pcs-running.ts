@@ -4,19 +4,19 @@ import {
   changeMeta,
   changePrimitive,
   childrenOf,
+  expandTags,
   parentsOf,
   primitivesIn,
   resourceOf,
-  withoutTags,
 } from './pcs-objects.ts';
 import { assignPairs, type Pair } from './pcs-pairs.ts';
-import { misused, type PcsEdit, type PcsWords } from './pcs-words.ts';
+import { type PcsArguments, type PcsEdit, usageError } from './pcs-words.ts';
 
 /**
  * Translates `disable ID...`, which sets `target-role=Stopped` on the named resources only.
  * @param isSafe whether to refuse if other resources are affected, as with `safe-disable` or `--safe`
  */
-export function disable({ words, options }: PcsWords, isSafe = options.has('safe')): PcsEdit {
+export function disable({ words, options }: PcsArguments, isSafe = options.has('safe')): PcsEdit {
   const stop = ofResources(words, (draft, id) => setMeta(draft, [id], ['target-role', 'Stopped']));
   return {
     done: `${words.join(' ')}: asked to stop`,
@@ -30,13 +30,13 @@ export function disable({ words, options }: PcsWords, isSafe = options.has('safe
 /** Runs an edit, unless it removes or disables the last fence device. @throws HoldfastError USAGE */
 export function keepingFencing(
   draft: ConfigurationDraft,
-  options: PcsWords['options'],
+  options: PcsArguments['options'],
   edit: () => void,
 ): void {
   const before = devicesInUse(draft);
   edit();
   if (before > 0 && devicesInUse(draft) === 0 && !options.has('force'))
-    throw misused(
+    throw usageError(
       'no fence device would be left, and a lost machine would keep its resources; --force does it',
     );
 }
@@ -53,7 +53,7 @@ function devicesInUse(draft: ConfigurationDraft): number {
 }
 
 /** Translates `enable ID...`, which also clears `target-role` on related resources that would override it. */
-export function enable({ words }: PcsWords): PcsEdit {
+export function enable({ words }: PcsArguments): PcsEdit {
   return {
     done: `${words.join(' ')}: asked to start`,
     waitFor: words.map((id) => `${id}=running`),
@@ -62,7 +62,7 @@ export function enable({ words }: PcsWords): PcsEdit {
 }
 
 /** Translates `unmanage [--monitor] ID...`, which sets `is-managed=false` on the contained primitives. */
-export function unmanage({ words, options }: PcsWords): PcsEdit {
+export function unmanage({ words, options }: PcsArguments): PcsEdit {
   return {
     edit: ofResources(words, (draft, id) => {
       const primitives = primitivesIn(draft, id);
@@ -75,7 +75,7 @@ export function unmanage({ words, options }: PcsWords): PcsEdit {
 }
 
 /** Translates `manage [--monitor] ID...`. */
-export function manage({ words, options }: PcsWords): PcsEdit {
+export function manage({ words, options }: PcsArguments): PcsEdit {
   return {
     edit: ofResources(words, (draft, id) => {
       const all = [...relatives(draft, id), ...parentsOf(draft, id), ...primitivesIn(draft, id)];
@@ -90,9 +90,9 @@ function ofResources(
   words: readonly string[],
   each: (draft: ConfigurationDraft, id: string) => void,
 ): (draft: ConfigurationDraft) => void {
-  if (words.length === 0) throw misused('a resource is missing');
+  if (words.length === 0) throw usageError('a resource is missing');
   return (draft) => {
-    for (const id of withoutTags(draft, words)) each(draft, id);
+    for (const id of expandTags(draft, words)) each(draft, id);
   };
 }
 

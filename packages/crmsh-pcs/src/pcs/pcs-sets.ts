@@ -2,15 +2,15 @@ import type { ConfigurationDraft } from '@holdfast/formats';
 import { type Constraint, parseBoolean, type ResourceSet } from '@holdfast/model';
 import { refuseInner } from './pcs-objects.ts';
 import { roleOf } from './pcs-operations.ts';
-import { refuseOthers, valuesOf } from './pcs-pairs.ts';
+import { refuseUnknownOptions, valuesOf } from './pcs-pairs.ts';
 import { constraintsOf } from './pcs-references.ts';
-import { misused, sections } from './pcs-words.ts';
+import { sections, usageError } from './pcs-words.ts';
 
 const SET_OPTIONS = ['action', 'require-all', 'role', 'sequential'];
 const ACTIONS = ['start', 'stop', 'promote', 'demote'];
 
 /** The parsed arguments `set A B [NAME=VALUE]... [set C]... [setoptions NAME=VALUE...]`. */
-export interface WrittenSets {
+export interface SetArguments {
   readonly sets: readonly {
     readonly members: readonly string[];
     readonly attributes: Readonly<Record<string, string>>;
@@ -19,34 +19,35 @@ export interface WrittenSets {
 }
 
 /** Parses resource sets. @param known valid constraint options @throws HoldfastError USAGE */
-export function readSets(words: readonly string[], known: readonly string[]): WrittenSets {
+export function readSets(words: readonly string[], known: readonly string[]): SetArguments {
   const { parts } = sections(words, ['set', 'setoptions']);
   const sets = parts.flatMap(([key, ...rest]) => (key === 'set' ? [readSet(rest)] : []));
   const options = valuesOf(parts.flatMap(([key, ...rest]) => (key === 'setoptions' ? rest : [])));
-  refuseOthers('the constraint', Object.keys(options), known);
+  refuseUnknownOptions('the constraint', Object.keys(options), known);
   return { sets, options };
 }
 
-function readSet(words: readonly string[]): WrittenSets['sets'][number] {
+function readSet(words: readonly string[]): SetArguments['sets'][number] {
   const members = words.filter((each) => !each.includes('='));
-  if (members.length === 0) throw misused('set RESOURCE... [NAME=VALUE]...');
+  if (members.length === 0) throw usageError('set RESOURCE... [NAME=VALUE]...');
   const attributes = valuesOf(words.filter((each) => each.includes('=')));
-  refuseOthers('a set', Object.keys(attributes), SET_OPTIONS);
+  refuseUnknownOptions('a set', Object.keys(attributes), SET_OPTIONS);
   for (const name of ['sequential', 'require-all']) {
     const value = attributes[name];
-    if (value !== undefined && parseBoolean(value) === undefined) throw misused(`${name} is true or false`);
+    if (value !== undefined && parseBoolean(value) === undefined)
+      throw usageError(`${name} is true or false`);
   }
   const { action, role } = attributes;
   if (action !== undefined && !ACTIONS.includes(action))
-    throw misused(`action is one of ${ACTIONS.join(', ')}`);
+    throw usageError(`action is one of ${ACTIONS.join(', ')}`);
   return { members, attributes: role === undefined ? attributes : { ...attributes, role: roleOf(role) } };
 }
 
 /** Validates the sets and gives them and the constraint the ids that pcs would generate. */
-export function placeSets(
+export function buildSets(
   draft: ConfigurationDraft,
   kind: Constraint['kind'],
-  { sets, options }: WrittenSets,
+  { sets, options }: SetArguments,
   force: boolean,
 ): { readonly id: string; readonly sets: readonly ResourceSet[] } {
   const members = sets.flatMap((each) => each.members);
@@ -54,13 +55,13 @@ export function placeSets(
   const same = constraintsOf(draft).find(
     (each) => each.kind === kind && isTicket(each, options.ticket) && membersIn(each) === membersIn({ sets }),
   );
-  if (same && !force) throw misused(`${same.id} says this already; --force adds another one`);
+  if (same && !force) throw usageError(`${same.id} says this already; --force adds another one`);
   const letters = members
     .slice(0, 3)
     .map((each) => `${each.charAt(0)}${each.slice(-1)}`)
     .join('');
   const id = options.id ?? freeId(draft, `${kind}_set_${letters}`);
-  if (options.id !== undefined && draft.find(id)) throw misused(`${id} is there already`);
+  if (options.id !== undefined && draft.find(id)) throw usageError(`${id} is there already`);
   return {
     id,
     sets: sets.map((set, index) => ({ id: `${id}_set${index === 0 ? '' : `-${index}`}`, ...set })),

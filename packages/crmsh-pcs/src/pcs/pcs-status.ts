@@ -1,14 +1,14 @@
-import { misused, type PcsMeaning, type PcsWords } from './pcs-words.ts';
+import { type PcsArguments, type PcsTranslation, usageError } from './pcs-words.ts';
 
 /** Translates `resource status`, `stonith status` and `status resources`, each `[ID] [node=NODE]`. */
-export function shownResources(
+export function translateResourceStatus(
   words: readonly string[],
   kind: 'resource' | 'stonith',
-  options: PcsWords['options'],
-): PcsMeaning {
+  options: PcsArguments['options'],
+): PcsTranslation {
   const [node, ...nodes] = words.flatMap((each) => /^node=(.+)/.exec(each)?.[1] ?? []);
   const [id, ...others] = words.filter((each) => !/^node=./.test(each));
-  if (others.length + nodes.length > 0) throw misused(`${kind} status [ID] [node=NODE]`);
+  if (others.length + nodes.length > 0) throw usageError(`${kind} status [ID] [node=NODE]`);
   const isActive = options.has('hide-inactive');
   const section = `resources:${id === undefined ? kind : 'any'}`;
   const parts = ['--exclude', 'all', '--include', section, ...(isActive ? [] : ['--inactive'])];

@@ -1,25 +1,33 @@
 import type { ConfigurationDraft, Statement } from '@holdfast/formats';
 import { HoldfastError } from '@holdfast/model';
 import { resourceOf } from './pcs-objects.ts';
-import { freshId, misused, type PcsMeaning, type PcsWords, SHOWS, sections } from './pcs-words.ts';
+import {
+  freshId,
+  type PcsArguments,
+  type PcsTranslation,
+  SHOW_COMMANDS,
+  sections,
+  usageError,
+} from './pcs-words.ts';
 
 /** Translates `pcs tag`. Returns undefined for an unknown subcommand. */
-export function pcsTag({ words, options }: PcsWords): PcsMeaning | undefined {
+export function pcsTag({ words, options }: PcsArguments): PcsTranslation | undefined {
   const [command = '', ...args] = words;
   const [id = '', ...members] = args;
-  if (SHOWS.includes(command)) return { id: 'configure:show', argv: args.length > 0 ? args : ['type:tag'] };
+  if (SHOW_COMMANDS.includes(command))
+    return { id: 'configure:show', argv: args.length > 0 ? args : ['type:tag'] };
   switch (command) {
     case 'create':
-      if (members.length === 0) throw misused('tag create TAG ID...');
+      if (members.length === 0) throw usageError('tag create TAG ID...');
       return {
         edit: (draft) => {
-          refuseStrangers(draft, members);
+          checkMembers(draft, members);
           draft.replace({ kind: 'tag', tag: { id: freshId(draft, id), members } });
         },
       };
     case 'delete':
     case 'remove':
-      if (args.length === 0) throw misused('tag remove TAG...');
+      if (args.length === 0) throw usageError('tag remove TAG...');
       return {
         edit: (draft) => {
           for (const each of args) tagOf(draft, each);
@@ -37,25 +45,26 @@ export function pcsTag({ words, options }: PcsWords): PcsMeaning | undefined {
 function updateTag(
   draft: ConfigurationDraft,
   [id = '', ...words]: readonly string[],
-  options: PcsWords['options'],
+  options: PcsArguments['options'],
 ): void {
   const { first, parts } = sections(words, ['add', 'remove', 'delete']);
   const ofPart = (...names: string[]): string[] =>
     parts.flatMap(([key = '', ...rest]) => (names.includes(key) ? rest : []));
   const [added, removed] = [ofPart('add'), ofPart('remove', 'delete')];
   if (first.length > 0 || added.length + removed.length === 0)
-    throw misused('tag update TAG [add ID...] [remove ID...]');
+    throw usageError('tag update TAG [add ID...] [remove ID...]');
   const found = tagOf(draft, id);
-  refuseStrangers(draft, added);
-  refuseTwice(removed);
+  checkMembers(draft, added);
+  refuseDuplicates(removed);
   const unknown = removed.find((each) => !found.tag.members.includes(each));
   if (unknown !== undefined)
     throw new HoldfastError('NO_SUCH_OBJECT', { kind: `member of ${id}`, id: unknown });
   const both = added.find((each) => removed.includes(each));
-  if (both !== undefined) throw misused(`${both} is to be added and removed`);
+  if (both !== undefined) throw usageError(`${both} is to be added and removed`);
   const [before, after] = [options.get('before'), options.get('after')];
   const beside = before ?? after;
-  if (before !== undefined && after !== undefined) throw misused('one of --before and --after is possible');
+  if (before !== undefined && after !== undefined)
+    throw usageError('one of --before and --after is possible');
   const present = added.find((each) => found.tag.members.includes(each));
   if (beside === undefined && present !== undefined)
     throw new HoldfastError('CONFIG_EXISTS', { id: present });
@@ -64,7 +73,7 @@ function updateTag(
     throw new HoldfastError('NO_SUCH_OBJECT', { kind: `other member of ${id}`, id: beside });
   const at = beside === undefined ? kept.length : kept.indexOf(beside) + (after === undefined ? 0 : 1);
   const members = [...kept.slice(0, at), ...added, ...kept.slice(at)];
-  if (members.length === 0) throw misused(`nothing would be left in ${id}: tag remove ${id}`);
+  if (members.length === 0) throw usageError(`nothing would be left in ${id}: tag remove ${id}`);
   draft.replace({ ...found, tag: { ...found.tag, members } });
 }
 
@@ -74,12 +83,12 @@ function tagOf(draft: ConfigurationDraft, id: string): Extract<Statement, { kind
   return found;
 }
 
-function refuseStrangers(draft: ConfigurationDraft, ids: readonly string[]): void {
-  refuseTwice(ids);
+function checkMembers(draft: ConfigurationDraft, ids: readonly string[]): void {
+  refuseDuplicates(ids);
   for (const each of ids) resourceOf(draft, each);
 }
 
-function refuseTwice(ids: readonly string[]): void {
-  const doubled = ids.find((each, index) => ids.indexOf(each) < index);
-  if (doubled !== undefined) throw misused(`${doubled} is named twice`);
+function refuseDuplicates(ids: readonly string[]): void {
+  const duplicate = ids.find((each, index) => ids.indexOf(each) < index);
+  if (duplicate !== undefined) throw usageError(`${duplicate} is named twice`);
 }

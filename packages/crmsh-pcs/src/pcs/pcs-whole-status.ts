@@ -1,14 +1,14 @@
 import type { XmlElement } from '@holdfast/formats';
 import { optionValue } from '@holdfast/model';
 import { STATUS } from './pcs-cluster.ts';
-import type { PcsQuestion, PcsWords } from './pcs-words.ts';
+import type { PcsArguments, PcsQuery } from './pcs-words.ts';
 import { pairsIn, sectionOf } from './views/view-parts.ts';
 
 /**
  * Translates `status [--full] [--hide-inactive]` to the cluster name, warnings and `crm_mon`'s output. On a terminal
  * without options it becomes `holdfast status`, which also gives reasons.
  */
-export function wholeStatus(options: PcsWords['options']): PcsQuestion {
+export function fullStatus(options: PcsArguments['options']): PcsQuery {
   if (process.stdout.isTTY && options.size === 0) return STATUS;
   const args = [
     '--one-shot',
@@ -19,7 +19,7 @@ export function wholeStatus(options: PcsWords['options']): PcsQuestion {
 }
 
 /** Translates `status cluster`, which shows the summary and the nodes but no resources. */
-export function clusterStatus(): PcsQuestion {
+export function clusterStatus(): PcsQuery {
   const args = ['--one-shot', '--exclude', 'all', '--include', 'summary,nodes', '--exclude', 'options'];
   return { ...STATUS, call: { program: 'crm_mon', args, below: 'Cluster Status:' } };
 }

@@ -21,10 +21,10 @@ export const PCS_LEVELS = [
 ] as const;
 
 /** Subcommands that show the configuration. */
-export const SHOWS = ['', 'config', 'show', 'list'];
+export const SHOW_COMMANDS = ['', 'config', 'show', 'list'];
 
 /** The metadata of the agent that an edit refers to. */
-export interface NamedAgent {
+export interface ResolvedAgent {
   /** Fully qualified name, with class and provider. */
   readonly name: string;
   readonly advice: readonly AdvisedAction[];
@@ -36,7 +36,7 @@ export interface NamedAgent {
 
 /** A configuration change that has no single equivalent Holdfast command. */
 export interface PcsEdit {
-  readonly edit: (draft: ConfigurationDraft, agent: NamedAgent, nodes: readonly string[]) => void;
+  readonly edit: (draft: ConfigurationDraft, agent: ResolvedAgent, nodes: readonly string[]) => void;
   /** The agent name as typed, if the edit needs an agent's metadata. */
   readonly agent?: string;
   /** Message printed when the edit is applied. @default done */
@@ -55,7 +55,7 @@ export interface PcsEdit {
 export type PcsView = (configuration: XmlElement, status: StatusReport) => string[];
 
 /** A read-only Holdfast command, optionally with output in the format of pcs. */
-export interface PcsQuestion extends TranslatedCommand {
+export interface PcsQuery extends TranslatedCommand {
   readonly view?: PcsView;
   /** Formats the fail counts from the node states. */
   readonly counts?: (nodes: readonly NodeState[]) => string[];
@@ -81,10 +81,10 @@ export interface PcsCall {
 }
 
 /** The translation of a pcs command line. */
-export type PcsMeaning = PcsQuestion | PcsEdit | PcsCall;
+export type PcsTranslation = PcsQuery | PcsEdit | PcsCall;
 
 /** A pcs command line, split into positional arguments and options, which may appear anywhere. */
-export interface PcsWords {
+export interface PcsArguments {
   readonly words: readonly string[];
   /** Option values by name, such as `wait` to `5` for `--wait=5`. A flag maps to an empty string. */
   readonly options: ReadonlyMap<string, string>;
@@ -131,17 +131,17 @@ const KNOWN = [
 ];
 
 /** Splits a command line into positionals and options. @throws HoldfastError USAGE for an unknown option */
-export function readPcsWords(argv: readonly string[]): PcsWords {
+export function parsePcsArguments(argv: readonly string[]): PcsArguments {
   const words: string[] = [];
   const options = new Map<string, string>();
   for (let at = 0; at < argv.length; at++) {
-    const word = argv[at] ?? '';
-    const [, written, value] = /^--([a-z-]+)(?:=(.*))?$/s.exec(word) ?? [];
+    const arg = argv[at] ?? '';
+    const [, written, value] = /^--([a-z-]+)(?:=(.*))?$/s.exec(arg) ?? [];
     const name = written === 'master' ? 'promoted' : written;
-    if (word === '--') continue;
-    if (name === undefined) words.push(word);
+    if (arg === '--') continue;
+    if (name === undefined) words.push(arg);
     else if (!KNOWN.includes(name) && !WITHOUT_EFFECT.includes(name))
-      throw misused(`there is no counterpart of the option --${name}`);
+      throw usageError(`there is no counterpart of the option --${name}`);
     else if (value === undefined && WITH_VALUE.includes(name)) options.set(name, argv[++at] ?? '');
     else options.set(name, value ?? '');
   }
@@ -159,10 +159,10 @@ export function sections(
 ): { readonly first: readonly string[]; readonly parts: readonly (readonly string[])[] } {
   const first: string[] = [];
   const parts: string[][] = [];
-  for (const word of words) {
-    const isOfClone = ofClone && word === 'meta' && ['clone', 'promotable'].includes(parts.at(-1)?.[0] ?? '');
-    if (keywords.includes(word) && !isOfClone) parts.push([word]);
-    else (parts.at(-1) ?? first).push(word);
+  for (const arg of words) {
+    const isOfClone = ofClone && arg === 'meta' && ['clone', 'promotable'].includes(parts.at(-1)?.[0] ?? '');
+    if (keywords.includes(arg) && !isOfClone) parts.push([arg]);
+    else (parts.at(-1) ?? first).push(arg);
   }
   return { first, parts };
 }
@@ -177,10 +177,10 @@ export function freshId(draft: ConfigurationDraft, id: string): string {
 /** Rejects an id that is not valid in a CIB. @throws HoldfastError USAGE */
 export function refuseMalformed(id: string): void {
   const [wrong] = /^[^A-Za-z_]|[^\w.-]/.exec(id) ?? (id === '' ? [''] : []);
-  if (wrong !== undefined) throw misused(`"${id}" is no id: it has "${wrong}" in it`);
+  if (wrong !== undefined) throw usageError(`"${id}" is no id: it has "${wrong}" in it`);
 }
 
 /** Creates a usage error. */
-export function misused(problem: string): HoldfastError {
+export function usageError(problem: string): HoldfastError {
   return new HoldfastError('USAGE', { problem });
 }

@@ -1,5 +1,12 @@
 import { pcsAcl } from './pcs-acl.ts';
-import { clearExpired, failures, forgotten, placed, restarted, runByHand } from './pcs-actions.ts';
+import {
+  clearExpired,
+  translateCleanup,
+  translateDebug,
+  translateFailcount,
+  translateMove,
+  translateRestart,
+} from './pcs-actions.ts';
 import { pcsAlert } from './pcs-alert.ts';
 import { pcsBundle } from './pcs-bundle.ts';
 import { pcsCluster, pcsConfig, pcsNode, STATUS } from './pcs-cluster.ts';
@@ -10,24 +17,24 @@ import { pcsLevel } from './pcs-levels.ts';
 import { changeMeta, changePrimitive } from './pcs-objects.ts';
 import { addOperation, removeOperation } from './pcs-operations.ts';
 import { pcsDefaults, pcsProperty } from './pcs-options.ts';
-import { assignPairs, byName, pairsOf, refuseOtherThanNumbers } from './pcs-pairs.ts';
+import { assignPairs, byName, pairsOf, refuseNonIntegers } from './pcs-pairs.ts';
 import { pcsReplacement } from './pcs-replacements.ts';
 import { createResource, updateResource } from './pcs-resource.ts';
 import { disable, enable, keepingFencing, manage, unmanage } from './pcs-running.ts';
-import { shownResources } from './pcs-status.ts';
+import { translateResourceStatus } from './pcs-status.ts';
 import { pcsTag } from './pcs-tag.ts';
-import { clusterStatus, wholeStatus } from './pcs-whole-status.ts';
+import { clusterStatus, fullStatus } from './pcs-whole-status.ts';
 import {
-  misused,
   PCS_LEVELS,
-  type PcsMeaning,
-  type PcsQuestion,
-  type PcsWords,
-  readPcsWords,
+  type PcsArguments,
+  type PcsQuery,
+  type PcsTranslation,
+  parsePcsArguments,
+  usageError,
 } from './pcs-words.ts';
 import { viewOf } from './views/view-of.ts';
 
-type Level = (given: PcsWords) => PcsMeaning | undefined;
+type Level = (given: PcsArguments) => PcsTranslation | undefined;
 
 const LEVELS: Readonly<Record<(typeof PCS_LEVELS)[number], Level>> = {
   status,
@@ -46,7 +53,7 @@ const LEVELS: Readonly<Record<(typeof PCS_LEVELS)[number], Level>> = {
 };
 
 /** The commands that accept each option. Elsewhere it is rejected instead of being silently ignored. */
-const TAKEN_BY: Readonly<Record<string, RegExp>> = {
+const ACCEPTED_BY: Readonly<Record<string, RegExp>> = {
   after: /^(resource create|resource group add|stonith create|tag update)/,
   before: /^(resource create|resource group add|stonith create|tag update)/,
   disabled: /^(resource create|resource bundle|stonith create)/,
@@ -61,22 +68,22 @@ const TAKEN_BY: Readonly<Record<string, RegExp>> = {
 };
 
 /** Translates a pcs command line to a Holdfast command, tool call or edit. @throws HoldfastError USAGE */
-export function translatePcs(argv: readonly string[]): PcsMeaning {
-  const { words, options } = readPcsWords(argv);
+export function translatePcs(argv: readonly string[]): PcsTranslation {
+  const { words, options } = parsePcsArguments(argv);
   const [level = 'status', ...rest] = words;
   for (const name of options.keys())
-    if (TAKEN_BY[name]?.test(words.join(' ')) === false)
-      throw misused(`"pcs ${words.slice(0, 3).join(' ')}" does not take --${name}`);
+    if (ACCEPTED_BY[name]?.test(words.join(' ')) === false)
+      throw usageError(`"pcs ${words.slice(0, 3).join(' ')}" does not take --${name}`);
   const known = PCS_LEVELS.find((each) => each === level);
-  const meaning = known && LEVELS[known]({ words: rest, options });
-  if (meaning) return 'id' in meaning ? inFormat(meaning, { words, options }) : meaning;
+  const translation = known && LEVELS[known]({ words: rest, options });
+  if (translation) return 'id' in translation ? inFormat(translation, { words, options }) : translation;
   const instead = pcsReplacement(words);
-  const asked = words.slice(0, 2).join(' ');
-  throw misused(`there is no counterpart of "pcs ${asked}"${instead ? `; instead: ${instead}` : ''}`);
+  const requested = words.slice(0, 2).join(' ');
+  throw usageError(`there is no counterpart of "pcs ${requested}"${instead ? `; instead: ${instead}` : ''}`);
 }
 
 /** Applies `--output-format=text|json|cmd` to a query. */
-function inFormat(command: PcsQuestion, given: PcsWords): PcsMeaning {
+function inFormat(command: PcsQuery, given: PcsArguments): PcsTranslation {
   const format = given.options.get('output-format');
   if (format === 'json') return { id: command.id, argv: [...command.argv, '--json'] };
   const isCommand = format === 'cmd' && ['resource', 'stonith'].includes(given.words[0] ?? '');
@@ -86,13 +93,13 @@ function inFormat(command: PcsQuestion, given: PcsWords): PcsMeaning {
   }
   // The crm statements serve as the commands that recreate the configuration.
   if (format === 'cmd' && command.id === 'configure:show') return command;
-  throw misused(`"${format}" is no format here (text, json)`);
+  throw usageError(`"${format}" is no format here (text, json)`);
 }
 
-function status({ words, options }: PcsWords): PcsMeaning | undefined {
+function status({ words, options }: PcsArguments): PcsTranslation | undefined {
   switch (words[0]) {
     case 'resources':
-      return shownResources(words.slice(1), 'resource', options);
+      return translateResourceStatus(words.slice(1), 'resource', options);
     case 'nodes':
       return { id: 'node:list', argv: [] };
     case 'xml':
@@ -101,7 +108,7 @@ function status({ words, options }: PcsWords): PcsMeaning | undefined {
       return { id: 'status', argv: ['--wait', 'idle', ...(words[1] ? ['--within', words[1]] : [])] };
     case undefined:
     case 'status':
-      return wholeStatus(options);
+      return fullStatus(options);
     case 'cluster':
       return clusterStatus();
     case 'quorum':
@@ -111,7 +118,7 @@ function status({ words, options }: PcsWords): PcsMeaning | undefined {
   }
 }
 
-function resource({ words, options }: PcsWords): PcsMeaning | undefined {
+function resource({ words, options }: PcsArguments): PcsTranslation | undefined {
   const [command = 'status', ...args] = words;
   const [first = '', ...rest] = args;
   switch (command) {
@@ -146,22 +153,22 @@ function resource({ words, options }: PcsWords): PcsMeaning | undefined {
     case 'move':
     case 'move-with-constraint':
     case 'ban':
-      return placed(command, args, options);
+      return translateMove(command, args, options);
     case 'debug-start':
     case 'debug-stop':
     case 'debug-promote':
     case 'debug-demote':
     case 'debug-monitor':
-      return runByHand(command.slice('debug-'.length), args, options);
+      return translateDebug(command.slice('debug-'.length), args, options);
     default:
       return common({ words: [command, ...args], options }, 'resource');
   }
 }
 
-function utilization([id = '', ...words]: readonly string[]): PcsMeaning {
+function utilization([id = '', ...words]: readonly string[]): PcsTranslation {
   if (words.length === 0) return { id: 'configure:show', argv: id === '' ? ['type:primitive'] : [id] };
   const pairs = byName(pairsOf(words));
-  refuseOtherThanNumbers(pairs);
+  refuseNonIntegers(pairs);
   return {
     edit: (draft) =>
       changePrimitive(draft, id, (each) => ({ ...each, utilization: assignPairs(each.utilization, pairs) })),
@@ -169,12 +176,12 @@ function utilization([id = '', ...words]: readonly string[]): PcsMeaning {
 }
 
 /** Translates the subcommands that `pcs resource` and `pcs stonith` share. */
-function common({ words, options }: PcsWords, kind: 'resource' | 'stonith'): PcsMeaning | undefined {
+function common({ words, options }: PcsArguments, kind: 'resource' | 'stonith'): PcsTranslation | undefined {
   const [command = 'status', ...args] = words;
   const given = { words: args, options };
   switch (command) {
     case 'status':
-      return shownResources(args, kind, options);
+      return translateResourceStatus(args, kind, options);
     case 'config':
     case 'show':
       return {
@@ -185,7 +192,7 @@ function common({ words, options }: PcsWords, kind: 'resource' | 'stonith'): Pcs
       return updateResource(given, kind);
     case 'delete':
     case 'remove':
-      if (args.length === 0) throw misused(`${kind} ${command} ID...`);
+      if (args.length === 0) throw usageError(`${kind} ${command} ID...`);
       return {
         done: `deleted ${args.join(', ')}`,
         stops: args,
@@ -199,7 +206,7 @@ function common({ words, options }: PcsWords, kind: 'resource' | 'stonith'): Pcs
       return disable(given, true);
     case 'meta': {
       const [id = '', ...written] = args;
-      if (written.length === 0) throw misused(`${kind} meta ID NAME=VALUE...`);
+      if (written.length === 0) throw usageError(`${kind} meta ID NAME=VALUE...`);
       const pairs = pairsOf(written);
       return { edit: (draft) => changeMeta(draft, id, (blocks) => assignPairs(blocks, pairs)) };
     }
@@ -210,14 +217,14 @@ function common({ words, options }: PcsWords, kind: 'resource' | 'stonith'): Pcs
     case 'unmanage':
       return unmanage(given);
     case 'failcount':
-      return failures(args, options);
+      return translateFailcount(args, options);
     case 'restart':
-      return restarted(args);
+      return translateRestart(args);
     case 'clear':
       return options.has('expired') ? clearExpired(args) : { id: 'resource:clear', argv: args };
     case 'cleanup':
     case 'refresh':
-      return forgotten(command, args);
+      return translateCleanup(command, args);
     default:
       return undefined;
   }
@@ -225,8 +232,8 @@ function common({ words, options }: PcsWords, kind: 'resource' | 'stonith'): Pcs
 
 function group(
   [command = 'list', id = '', ...members]: readonly string[],
-  options: PcsWords['options'],
-): PcsMeaning | undefined {
+  options: PcsArguments['options'],
+): PcsTranslation | undefined {
   const [before, after] = [options.get('before'), options.get('after')];
   switch (command) {
     case 'list':
@@ -245,8 +252,8 @@ function group(
 
 function operations(
   [command, ...args]: readonly string[],
-  options: PcsWords['options'],
-): PcsMeaning | undefined {
+  options: PcsArguments['options'],
+): PcsTranslation | undefined {
   const [id = '', ...rest] = args;
   switch (command) {
     case 'defaults':
@@ -261,7 +268,7 @@ function operations(
   }
 }
 
-function stonith({ words, options }: PcsWords): PcsMeaning | undefined {
+function stonith({ words, options }: PcsArguments): PcsTranslation | undefined {
   const [command = 'status', ...args] = words;
   switch (command) {
     case 'create':

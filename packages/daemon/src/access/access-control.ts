@@ -1,15 +1,14 @@
-import type { AccessQuestion, BoundUser } from '@holdfast/access';
+import type { AccessQuery, RestrictedUser } from '@holdfast/access';
 import {
-  boundVisitor,
-  FREE_USERS,
+  ACL_EXEMPT_USERS,
   permissionsOf,
-  refuseUnreadableRules,
-  TextReading,
+  restrictDashboardUser,
+  SerializedConfiguration,
+  validateAclXpaths,
 } from '@holdfast/access';
 import {
   type ChangeOperation,
   type Configuration,
-  ConfigurationReading,
   changeFromJson,
   changeToJson,
   entitiesOf,
@@ -17,6 +16,7 @@ import {
   HoldfastError,
   parseBoolean,
   type RevisionedConfiguration,
+  StreamableConfiguration,
 } from '@holdfast/model';
 import { ConfigurationFacts, nodeAttributeChange } from '@holdfast/node';
 import { type ApiRequest, type ApiResponse, PAGE_ROLES, type StatusReport } from '@holdfast/protocol';
@@ -31,7 +31,7 @@ export interface AccessControlOptions {
   readonly thread: AccessThread;
 }
 
-type Ask = (request: ApiRequest) => Promise<ApiResponse>;
+type SendRequest = (request: ApiRequest) => Promise<ApiResponse>;
 
 /**
  * Enforces the configuration's ACLs (`enable-acl`, roles, targets) on all requests from the control socket. They apply
@@ -47,58 +47,58 @@ export class AccessControl {
   }
 
   /** Authorizes a request, forwards it to the node, and removes from the response what the user may not see. */
-  async request(request: ApiRequest, peer: PeerIdentity | null, ask: Ask): Promise<ApiResponse> {
-    refuseUnreadableRules(operationsOf(request));
-    const bound = await this.#boundUser(peer);
-    if (bound === undefined) return ask(request);
+  async request(request: ApiRequest, peer: PeerIdentity | null, send: SendRequest): Promise<ApiResponse> {
+    validateAclXpaths(operationsOf(request));
+    const bound = await this.#restrictedUser(peer);
+    if (bound === undefined) return send(request);
     switch (request.kind) {
       case 'status': {
-        const answer = await ask(request);
-        if (!answer.ok) return answer;
+        const response = await send(request);
+        if (!response.ok) return response;
         return {
           ok: true,
-          value: await this.#judge(bound, { kind: 'status', status: answer.value as StatusReport }),
+          value: await this.#check(bound, { kind: 'status', status: response.value as StatusReport }),
         };
       }
       case 'configuration':
-        return this.#read(bound, await ask(request));
+        return this.#read(bound, await send(request));
       case 'change':
-        return ask({
+        return send({
           ...request,
-          change: await this.#permitted(bound, ask, () => changeFromJson(request.change).operations),
+          change: await this.#authorizeChange(bound, send, () => changeFromJson(request.change).operations),
         });
       case 'attribute':
       case 'cleanup':
-        await this.#demandMemory(bound, ask, request);
-        return ask(request);
+        await this.#authorizeNodeUpdate(bound, send, request);
+        return send(request);
       case 'explain':
-        await this.#judge(
+        await this.#check(
           bound,
           { kind: 'all', right: 'read', section: 'resources' },
           'see decisions about all resources',
         );
-        return ask(request);
+        return send(request);
       case 'transition':
       case 'preview':
-        await this.#judge(bound, { kind: 'all', right: 'read' }, 'see plans, which show everything');
-        return ask(request);
+        await this.#check(bound, { kind: 'all', right: 'read' }, 'see plans, which show everything');
+        return send(request);
       default:
-        await this.#judge(bound, { kind: 'all', right: 'write' }, `ask for "${request.kind}"`);
-        return ask(request);
+        await this.#check(bound, { kind: 'all', right: 'write' }, `ask for "${request.kind}"`);
+        return send(request);
     }
   }
 
   /** Requires write access to the whole CIB, for operations outside it. @throws HoldfastError ACCESS_DENIED */
-  async demandEverything(peer: PeerIdentity | null, what: string): Promise<void> {
-    const bound = await this.#boundUser(peer);
-    if (bound) await this.#judge(bound, { kind: 'all', right: 'write' }, what);
+  async requireFullWrite(peer: PeerIdentity | null, what: string): Promise<void> {
+    const bound = await this.#restrictedUser(peer);
+    if (bound) await this.#check(bound, { kind: 'all', right: 'write' }, what);
   }
 
   /** Requires permission to watch all cluster events. @throws HoldfastError ACCESS_DENIED */
-  async demandSight(peer: PeerIdentity | null): Promise<void> {
-    const bound = await this.#boundUser(peer);
+  async requireWatch(peer: PeerIdentity | null): Promise<void> {
+    const bound = await this.#restrictedUser(peer);
     if (bound)
-      await this.#judge(
+      await this.#check(
         bound,
         { kind: 'all', right: 'follow' },
         'follow all that happens; ask for the status',
@@ -106,32 +106,32 @@ export class AccessControl {
   }
 
   /** Requires read access to the whole CIB, for data from any part. @throws HoldfastError ACCESS_DENIED */
-  async demandRecords(
+  async requireFullRead(
     peer: PeerIdentity | null,
     what = 'see who changed what, values included',
   ): Promise<void> {
-    const bound = await this.#boundUser(peer);
-    if (bound) await this.#judge(bound, { kind: 'all', right: 'read' }, what);
+    const bound = await this.#restrictedUser(peer);
+    if (bound) await this.#check(bound, { kind: 'all', right: 'read' }, what);
   }
 
   /**
    * Requires full read access for the history. The history is available before this node has received the ACLs, so
    * until then only exempt users may read it. @throws HoldfastError ACCESS_DENIED, NO_LEADER
    */
-  async demandPast(peer: PeerIdentity | null): Promise<void> {
-    if (!this.#options.configuration()?.counter && !(await this.#isFree(peer)))
+  async requireHistoryRead(peer: PeerIdentity | null): Promise<void> {
+    if (!this.#options.configuration()?.counter && !(await this.#isExempt(peer)))
       throw new HoldfastError('NO_LEADER');
-    await this.demandRecords(peer);
+    await this.requireFullRead(peer);
   }
 
   stop(): Promise<void> {
     return this.#options.thread.stop();
   }
 
-  async #boundUser(peer: PeerIdentity | null): Promise<BoundUser | undefined> {
+  async #restrictedUser(peer: PeerIdentity | null): Promise<RestrictedUser | undefined> {
     const configuration = this.#options.configuration()?.configuration;
-    if (peer?.visitor) return boundVisitor(configuration, peer.visitor);
-    if (!configuration || !hasRules(configuration) || (await this.#isFree(peer))) return undefined;
+    if (peer?.visitor) return restrictDashboardUser(configuration, peer.visitor);
+    if (!configuration || !isAclEnabled(configuration) || (await this.#isExempt(peer))) return undefined;
     if (peer === null) return { user: 'of unknown name', permissions: [] };
     const user = await this.#options.users.find(peer.uid);
     if (user === null) return { user: `with the id ${peer.uid}`, permissions: [] };
@@ -139,59 +139,61 @@ export class AccessControl {
   }
 
   /** Returns whether a peer is exempt from the ACLs. */
-  async #isFree(peer: PeerIdentity | null): Promise<boolean> {
+  async #isExempt(peer: PeerIdentity | null): Promise<boolean> {
     if (peer === null) return false;
     if (peer.visitor) return peer.visitor.roles.includes(PAGE_ROLES.operator);
     if (peer.uid === 0 || peer.uid === process.getuid?.()) return true;
     const user = await this.#options.users.find(peer.uid);
-    return user !== null && FREE_USERS.includes(user.name);
+    return user !== null && ACL_EXEMPT_USERS.includes(user.name);
   }
 
   /** Runs an ACL check; `what` names the action in errors. @throws HoldfastError ACCESS_DENIED and others */
-  async #judge(
-    bound: BoundUser,
-    question: AccessQuestion,
+  async #check(
+    bound: RestrictedUser,
+    question: AccessQuery,
     what?: string,
     configuration = this.#options.configuration()?.configuration,
   ): Promise<unknown> {
     if (!configuration) throw new HoldfastError('NO_LEADER');
-    const verdict = await this.#options.thread.ask(configuration, bound, question);
+    const verdict = await this.#options.thread.check(configuration, bound, question);
     if (verdict.kind === 'answer') return verdict.value;
     if (verdict.kind === 'error') throw errorOf(verdict.error);
     throw new HoldfastError('ACCESS_DENIED', { user: bound.user, problem: what ?? verdict.problem });
   }
 
-  async #read(bound: BoundUser, answer: ApiResponse): Promise<ApiResponse> {
-    if (!answer.ok || !(answer.value instanceof ConfigurationReading)) return answer;
-    const { configuration, counter, revisions } = answer.value.state;
+  async #read(bound: RestrictedUser, response: ApiResponse): Promise<ApiResponse> {
+    if (!response.ok || !(response.value instanceof StreamableConfiguration)) return response;
+    const { configuration, counter, revisions } = response.value.state;
     const known = entitiesOf(configuration).map((each) => {
       const key = entityKey(each);
       return [key, revisions.get(key) ?? counter] as const;
     });
     const question = { kind: 'configuration', counter, revisions: known } as const;
-    const text = (await this.#judge(bound, question, undefined, configuration)) as string | null;
-    return text === null ? answer : { ok: true, value: new TextReading(answer.value.state, text) };
+    const text = (await this.#check(bound, question, undefined, configuration)) as string | null;
+    return text === null
+      ? response
+      : { ok: true, value: new SerializedConfiguration(response.value.state, text) };
   }
 
   /** Authorizes a change and returns it with the checked revisions, so that it fails if they have changed. */
-  async #permitted(
-    bound: BoundUser,
-    ask: Ask,
+  async #authorizeChange(
+    bound: RestrictedUser,
+    send: SendRequest,
     wanted: (configuration: Configuration) => readonly ChangeOperation[],
   ): Promise<unknown> {
-    const answer = await ask({ kind: 'configuration' });
-    if (!answer.ok || !(answer.value instanceof ConfigurationReading)) {
-      throw answer.ok ? new HoldfastError('NO_LEADER') : errorOf(answer.error);
+    const response = await send({ kind: 'configuration' });
+    if (!response.ok || !(response.value instanceof StreamableConfiguration)) {
+      throw response.ok ? new HoldfastError('NO_LEADER') : errorOf(response.error);
     }
-    const { configuration, revisions } = answer.value.state;
+    const { configuration, revisions } = response.value.state;
     const question = { kind: 'change', operations: wanted(configuration) } as const;
-    const meant = (await this.#judge(
+    const authorized = (await this.#check(
       bound,
       question,
       undefined,
       configuration,
     )) as readonly ChangeOperation[];
-    const operations = meant.map((operation) => {
+    const operations = authorized.map((operation) => {
       const key =
         operation.kind === 'put'
           ? entityKey(operation.entity)
@@ -201,29 +203,33 @@ export class AccessControl {
     return changeToJson({ operations });
   }
 
-  async #demandMemory(
-    bound: BoundUser,
-    ask: Ask,
+  async #authorizeNodeUpdate(
+    bound: RestrictedUser,
+    send: SendRequest,
     request: Extract<ApiRequest, { kind: 'attribute' | 'cleanup' }>,
   ): Promise<void> {
     if (request.kind === 'attribute' && request.lifetime === 'forever') {
       const { node, name, value } = request;
-      await this.#permitted(bound, ask, (now) => nodeAttributeChange(now, node, name, value).operations);
+      await this.#authorizeChange(
+        bound,
+        send,
+        (now) => nodeAttributeChange(now, node, name, value).operations,
+      );
       return;
     }
-    const answer = await ask({ kind: 'status' });
-    if (!answer.ok) throw errorOf(answer.error);
+    const response = await send({ kind: 'status' });
+    if (!response.ok) throw errorOf(response.error);
     const { node } = request;
     const about = request.kind === 'attribute' ? 'transient_attributes' : 'lrm_resource';
     const resource = request.kind === 'attribute' ? undefined : request.resource;
     const question = {
       kind: 'memory',
       about,
-      status: answer.value as StatusReport,
+      status: response.value as StatusReport,
       ...(node === undefined ? {} : { node }),
       ...(resource === undefined ? {} : { resource }),
     } as const;
-    await this.#judge(
+    await this.#check(
       bound,
       question,
       about === 'lrm_resource' ? 'clean this up' : `set attributes of ${node}`,
@@ -238,7 +244,7 @@ function operationsOf(request: ApiRequest): unknown {
     : undefined;
 }
 
-function hasRules(configuration: Configuration): boolean {
+function isAclEnabled(configuration: Configuration): boolean {
   return parseBoolean(new ConfigurationFacts(configuration).option('enable-acl') ?? 'false') === true;
 }
 

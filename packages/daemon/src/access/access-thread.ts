@@ -1,14 +1,14 @@
 import { Worker } from 'node:worker_threads';
-import type { AccessQuestion, AccessVerdict, BoundUser } from '@holdfast/access';
+import type { AccessQuery, AccessVerdict, RestrictedUser } from '@holdfast/access';
 import { type Configuration, HoldfastError } from '@holdfast/model';
 import { ConfigurationSender, type SentLists } from '../policy/configuration-transfer.ts';
 
 /** An ACL check as sent to the worker thread. */
 export interface AccessTask {
   readonly id: number;
-  readonly bound: BoundUser;
+  readonly bound: RestrictedUser;
   readonly lists: SentLists;
-  readonly question: AccessQuestion;
+  readonly question: AccessQuery;
 }
 
 export interface AccessTaskDone {
@@ -16,16 +16,16 @@ export interface AccessTaskDone {
   readonly verdict: AccessVerdict;
 }
 
-interface Waiting {
+interface PendingCheck {
   readonly configuration: Configuration;
-  readonly bound: BoundUser;
-  readonly question: AccessQuestion;
+  readonly bound: RestrictedUser;
+  readonly question: AccessQuery;
   readonly resolve: (verdict: AccessVerdict) => void;
   readonly reject: (error: HoldfastError) => void;
 }
 
 const MAX_WAITING = 64;
-const ANSWER_TIMEOUT_MS = 20_000;
+const CHECK_TIMEOUT_MS = 20_000;
 /** Idle time after which the worker thread is terminated to free its memory. */
 const IDLE_MS = 60_000;
 const MEMORY_MB = 512;
@@ -36,10 +36,10 @@ const MEMORY_MB = 512;
  */
 export class AccessThread {
   readonly #entry: URL;
-  readonly #waiting: Waiting[] = [];
+  readonly #waiting: PendingCheck[] = [];
   #worker: Worker | undefined;
   #sender = new ConfigurationSender();
-  #current: Waiting | undefined;
+  #current: PendingCheck | undefined;
   #timer: NodeJS.Timeout | undefined;
   #lastId = 0;
 
@@ -49,7 +49,7 @@ export class AccessThread {
   }
 
   /** Queues an ACL check. @throws HoldfastError TOO_MANY_REQUESTS, or TIMEOUT if there is no result */
-  ask(configuration: Configuration, bound: BoundUser, question: AccessQuestion): Promise<AccessVerdict> {
+  check(configuration: Configuration, bound: RestrictedUser, question: AccessQuery): Promise<AccessVerdict> {
     if (this.#waiting.length >= MAX_WAITING) {
       return Promise.reject(new HoldfastError('TOO_MANY_REQUESTS', { limit: MAX_WAITING }));
     }
@@ -77,7 +77,7 @@ export class AccessThread {
     }
     this.#current = next;
     this.#worker ??= this.#spawn();
-    this.#timer = setTimeout(() => this.#fail('it takes too long'), ANSWER_TIMEOUT_MS);
+    this.#timer = setTimeout(() => this.#fail('it takes too long'), CHECK_TIMEOUT_MS);
     const { configuration, bound, question } = next;
     const lists = this.#sender.lists(configuration);
     this.#worker.postMessage({ id: ++this.#lastId, bound, lists, question } satisfies AccessTask);
@@ -108,7 +108,7 @@ export class AccessThread {
     const worker = this.#worker;
     this.#worker = undefined;
     void worker?.terminate();
-    const details = { operation: 'the check of access rules', timeoutMs: ANSWER_TIMEOUT_MS, problem };
+    const details = { operation: 'the check of access rules', timeoutMs: CHECK_TIMEOUT_MS, problem };
     this.#current?.reject(new HoldfastError('TIMEOUT', details));
     this.#current = undefined;
     this.#next();

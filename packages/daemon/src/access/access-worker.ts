@@ -1,16 +1,16 @@
 // Entry point of the ACL worker thread. It replies to each message with the result of one check.
 import { parentPort } from 'node:worker_threads';
-import { answerQuestion } from '@holdfast/access';
-import { giveUpPriority } from '@holdfast/executor';
+import { evaluateAccess } from '@holdfast/access';
+import { restorePriority } from '@holdfast/executor';
 import { assert } from '@holdfast/ports';
 import { ConfigurationReceiver } from '../policy/configuration-transfer.ts';
 import type { AccessTask, AccessTaskDone } from './access-thread.ts';
 
 const port = parentPort;
 assert(port, 'the access worker runs as a thread');
-giveUpPriority();
+restorePriority();
 const configurations = new ConfigurationReceiver();
 port.on('message', ({ id, bound, lists, question }: AccessTask) => {
-  const done: AccessTaskDone = { id, verdict: answerQuestion(configurations.take(lists), bound, question) };
+  const done: AccessTaskDone = { id, verdict: evaluateAccess(configurations.take(lists), bound, question) };
   port.postMessage(done);
 });

@@ -2,29 +2,29 @@ import { constants, openSync, readSync } from 'node:fs';
 import { Socket } from 'node:net';
 import { join } from 'node:path';
 import type { Cluster } from '@holdfast/pacemaker-tools';
-import { type CommandAnswer, EXIT, runProgram } from '@holdfast/pacemaker-tools';
-import { answerCaller, type Caller, findCaller } from './caller.ts';
-import { CALLS, closedForCalls, openForCalls, prepareCommandFolder } from './command-folder.ts';
+import { EXIT, runProgram, type ToolResult } from '@holdfast/pacemaker-tools';
+import { type Caller, findCaller, replyToCaller } from './caller.ts';
+import { CALLS, closedForCalls, openForCalls, prepareCommandDirectory } from './command-folder.ts';
 
 /** Maximum number of concurrent calls; further calls wait in the FIFO. */
-const MOST_CALLS = 64;
+const MAX_CALLS = 64;
 /** The capacity of a pipe. */
 const PIPE_BYTES = 65_536;
 
-const ENDED: CommandAnswer = {
+const DAEMON_STOPPED: ToolResult = {
   code: EXIT.disconnected,
   stdout: '',
   stderr: 'Could not connect to the cluster: its daemon has ended\n',
 };
-const UNKNOWN: CommandAnswer = {
+const UNKNOWN: ToolResult = {
   code: EXIT.error,
   stdout: '',
   stderr: 'It cannot be told which command this is: call it by its name or path alone\n',
 };
 
 /** Serves the Pacemaker commands, such as `crm_attribute`, that agents on this host call. */
-export class CallPort {
-  readonly #folder: string;
+export class AgentCommandServer {
+  readonly #directory: string;
   readonly #socket: string;
   readonly #cluster: Cluster;
   readonly #open = new Set<Caller>();
@@ -35,20 +35,20 @@ export class CallPort {
   readonly #atExit = () => this.stop();
 
   constructor(options: { readonly folder: string; readonly socket: string; readonly cluster: Cluster }) {
-    this.#folder = options.folder;
+    this.#directory = options.folder;
     this.#socket = options.socket;
     this.#cluster = options.cluster;
   }
 
   /** Starts serving calls. @throws Error if the command directory cannot be created */
   start(): void {
-    prepareCommandFolder(this.#folder, this.#socket);
+    prepareCommandDirectory(this.#directory, this.#socket);
     // Open the FIFO read-write so that it does not reach EOF when the last caller closes it.
-    this.#fd = openSync(join(this.#folder, CALLS), constants.O_RDWR | constants.O_NONBLOCK);
+    this.#fd = openSync(join(this.#directory, CALLS), constants.O_RDWR | constants.O_NONBLOCK);
     this.#pipe = new Socket({ fd: this.#fd, readable: true, writable: false });
-    this.#pipe.on('data', (bytes: Buffer) => this.#heard(bytes.toString('latin1')));
+    this.#pipe.on('data', (bytes: Buffer) => this.#onData(bytes.toString('latin1')));
     this.#pipe.on('error', () => this.stop());
-    openForCalls(this.#folder, process.pid);
+    openForCalls(this.#directory, process.pid);
     process.once('exit', this.#atExit);
   }
 
@@ -57,45 +57,45 @@ export class CallPort {
     const pipe = this.#pipe;
     if (!pipe) return;
     process.off('exit', this.#atExit);
-    closedForCalls(this.#folder);
+    closedForCalls(this.#directory);
     this.#pipe = undefined;
-    for (const caller of this.#open) answerCaller(caller, ENDED);
+    for (const caller of this.#open) replyToCaller(caller, DAEMON_STOPPED);
     this.#open.clear();
-    if (!pipe.destroyed) this.#hearRest(pipe);
+    if (!pipe.destroyed) this.#drainPipe(pipe);
     pipe.destroy();
   }
 
   /** Reads the calls that were still queued in the FIFO because of the concurrency limit. */
-  #hearRest(pipe: Socket): void {
+  #drainPipe(pipe: Socket): void {
     // This emits the bytes that the socket has already buffered as a `data` event.
     pipe.read();
     const bytes = Buffer.alloc(PIPE_BYTES);
     try {
-      this.#heard(bytes.toString('latin1', 0, readSync(this.#fd, bytes)));
+      this.#onData(bytes.toString('latin1', 0, readSync(this.#fd, bytes)));
     } catch {
       // The FIFO is empty.
     }
   }
 
-  #heard(text: string): void {
+  #onData(text: string): void {
     const lines = `${this.#rest}${text}`.split('\n');
     this.#rest = lines.pop() ?? '';
-    for (const pid of lines) void this.#answer(pid);
+    for (const pid of lines) void this.#serve(pid);
   }
 
-  async #answer(pid: string): Promise<void> {
-    const caller = findCaller(pid, this.#folder);
+  async #serve(pid: string): Promise<void> {
+    const caller = findCaller(pid, this.#directory);
     if (!caller) return;
     if (!this.#pipe || !caller.call) {
-      answerCaller(caller, this.#pipe ? UNKNOWN : ENDED);
+      replyToCaller(caller, this.#pipe ? UNKNOWN : DAEMON_STOPPED);
       return;
     }
     this.#open.add(caller);
-    if (this.#open.size >= MOST_CALLS) this.#pipe.pause();
+    if (this.#open.size >= MAX_CALLS) this.#pipe.pause();
     const answer = await runProgram(caller.call, this.#cluster);
     // If the caller is no longer in the set, `stop` has already replied to it.
     if (!this.#open.delete(caller)) return;
-    answerCaller(caller, answer);
-    if (this.#open.size < MOST_CALLS) this.#pipe?.resume();
+    replyToCaller(caller, answer);
+    if (this.#open.size < MAX_CALLS) this.#pipe?.resume();
   }
 }

@@ -11,11 +11,11 @@ import {
 } from 'node:fs';
 import { Socket } from 'node:net';
 import { basename, dirname, join, resolve } from 'node:path';
-import type { CommandAnswer, CommandCall } from '@holdfast/pacemaker-tools';
-import { ANSWER_DESCRIPTOR, APART, CALLS, CALLS_DESCRIPTOR, CLIENT } from './command-folder.ts';
+import type { CommandCall, ToolResult } from '@holdfast/pacemaker-tools';
+import { CALLS, CALLS_DESCRIPTOR, CLIENT, DELEGATE_TO_CLI, REPLY_DESCRIPTOR } from './command-folder.ts';
 
 /** The number of bytes that can be written to an empty pipe without blocking (PIPE_BUF). */
-const AT_ONCE_BYTES = 4096;
+const PIPE_BUF_BYTES = 4096;
 /** The caller's environment variables that commands use. */
 const VARIABLES = ['OCF_RESOURCE_INSTANCE', 'OCF_RESKEY_CRM_meta_on_node', 'TZ'] as const;
 
@@ -28,20 +28,20 @@ export interface Caller {
 }
 
 /** Reads a caller's command from /proc. Returns undefined if it has exited or is not one of our callers. */
-export function findCaller(pid: string, folder: string, procFolder = '/proc'): Caller | undefined {
+export function findCaller(pid: string, directory: string, procDirectory = '/proc'): Caller | undefined {
   if (!/^\d+$/.test(pid)) return undefined;
-  const process = join(procFolder, pid);
-  const answerTo = openAnswer(process, folder);
-  return answerTo === undefined ? undefined : { call: readCall(process, folder), answerTo };
+  const process = join(procDirectory, pid);
+  const answerTo = openReplyPipe(process, directory);
+  return answerTo === undefined ? undefined : { call: readCall(process, directory), answerTo };
 }
 
 /** Opens a caller's reply pipe. It must have the call FIFO open, as its PID may have been reused. */
-function openAnswer(process: string, folder: string): number | undefined {
+function openReplyPipe(process: string, directory: string): number | undefined {
   try {
-    const calls = statSync(join(folder, CALLS));
+    const calls = statSync(join(directory, CALLS));
     const held = statSync(`${process}/fd/${CALLS_DESCRIPTOR}`);
     if (held.ino !== calls.ino || held.dev !== calls.dev) return undefined;
-    const path = `${process}/fd/${ANSWER_DESCRIPTOR}`;
+    const path = `${process}/fd/${REPLY_DESCRIPTOR}`;
     const answerTo = openSync(path, constants.O_WRONLY | constants.O_NONBLOCK);
     if (fstatSync(answerTo).isFIFO()) return answerTo;
     closeSync(answerTo);
@@ -51,10 +51,10 @@ function openAnswer(process: string, folder: string): number | undefined {
   return undefined;
 }
 
-function readCall(process: string, folder: string): CommandCall | undefined {
+function readCall(process: string, directory: string): CommandCall | undefined {
   try {
     const [, script = '', ...args] = readFileSync(`${process}/cmdline`, 'utf8').split('\0');
-    if (!isCommand(resolve(readlinkSync(`${process}/cwd`), script), folder)) return undefined;
+    if (!isCommand(resolve(readlinkSync(`${process}/cwd`), script), directory)) return undefined;
     const environment = readEnvironment(readFileSync(`${process}/environ`, 'utf8'));
     return { program: basename(script), args: args.slice(0, -1), environment };
   } catch {
@@ -63,8 +63,8 @@ function readCall(process: string, folder: string): CommandCall | undefined {
 }
 
 /** Returns whether a script is one of our commands, or a symlink to one for agents that use absolute paths. */
-function isCommand(script: string, folder: string): boolean {
-  return dirname(script) === folder || realpathSync(script) === join(realpathSync(folder), CLIENT);
+function isCommand(script: string, directory: string): boolean {
+  return dirname(script) === directory || realpathSync(script) === join(realpathSync(directory), CLIENT);
 }
 
 function readEnvironment(text: string): CommandCall['environment'] {
@@ -77,11 +77,11 @@ function readEnvironment(text: string): CommandCall['environment'] {
 }
 
 /** Writes the reply to a caller and closes its pipe. */
-export function answerCaller({ answerTo }: Caller, answer: CommandAnswer): void {
+export function replyToCaller({ answerTo }: Caller, answer: ToolResult): void {
   const { code, stdout, stderr, report, apart } = answer;
   const lines = (text: string) => text.split('\n').length - 1;
   const head = [
-    apart ? APART : code,
+    apart ? DELEGATE_TO_CLI : code,
     lines(stderr),
     lines(stdout),
     Buffer.byteLength(stdout),
@@ -89,7 +89,7 @@ export function answerCaller({ answerTo }: Caller, answer: CommandAnswer): void 
   ];
   const files = report ? `${report.file}\n${report.pidFile}\n` : '';
   const text = Buffer.from(`${head.join(' ')}\n${stderr}${files}${stdout}`);
-  if (text.length > AT_ONCE_BYTES) {
+  if (text.length > PIPE_BUF_BYTES) {
     const pipe = new Socket({ fd: answerTo, readable: false, writable: true });
     pipe.on('error', () => pipe.destroy());
     pipe.end(text);

@@ -2,13 +2,13 @@ import { execFileSync } from 'node:child_process';
 import { chmodSync, existsSync, lstatSync, mkdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { shellWord } from '@holdfast/model';
+import { quoteForShell } from '@holdfast/model';
 import { PROGRAMS, STANDALONE } from '@holdfast/pacemaker-tools';
 
 /** Name of the FIFO to which callers write their PID. */
 export const CALLS = 'calls';
 /** The file descriptor on which a caller reads its reply. */
-export const ANSWER_DESCRIPTOR = 3;
+export const REPLY_DESCRIPTOR = 3;
 /** The file descriptor on which a caller holds the FIFO open while it waits. */
 export const CALLS_DESCRIPTOR = 4;
 
@@ -18,7 +18,7 @@ const SIMULATOR = fileURLToPath(new URL('../../../cli/dist/bundle/crm_simulate',
 const COMMAND_LINE = fileURLToPath(new URL('../../../cli/dist/bundle/holdfast', import.meta.url));
 
 /** Sent instead of an exit code to make the caller run the command through the CLI. */
-export const APART = 'apart';
+export const DELEGATE_TO_CLI = 'apart';
 
 /** Name of the file that holds the daemon's PID while it is serving calls. */
 const DAEMON = 'daemon';
@@ -69,7 +69,7 @@ if ! [ -e "$folder/${DAEMON}" ]; then
   exit 102
 fi
 read -r code errors lines bytes seconds <&3
-if [ "$code" = ${APART} ]; then
+if [ "$code" = ${DELEGATE_TO_CLI} ]; then
   exec 3>&- 4>&-
   HOLDFAST_SOCKET=\${HOLDFAST_SOCKET:-$(SOCKET)}
   export HOLDFAST_SOCKET
@@ -106,40 +106,40 @@ exit "$code"
  * modify the cluster.
  * @param socket path of the daemon's control socket
  */
-export function prepareCommandFolder(folder: string, socket: string): void {
-  mkdirSync(folder, { recursive: true, mode: 0o700 });
-  chmodSync(folder, 0o700);
-  const client = join(folder, CLIENT);
+export function prepareCommandDirectory(directory: string, socket: string): void {
+  mkdirSync(directory, { recursive: true, mode: 0o700 });
+  chmodSync(directory, 0o700);
+  const client = join(directory, CLIENT);
   // Replace the file rather than overwrite it, since a shell may be reading the old one.
   rmSync(client, { force: true });
   writeFileSync(
     client,
-    SCRIPT.replace('$(FOLDER)', () => shellWord(folder))
-      .replace('$(SOCKET)', () => shellWord(socket))
-      .replace('$(COMMAND_LINE)', () => shellWord(COMMAND_LINE)),
+    SCRIPT.replace('$(FOLDER)', () => quoteForShell(directory))
+      .replace('$(SOCKET)', () => quoteForShell(socket))
+      .replace('$(COMMAND_LINE)', () => quoteForShell(COMMAND_LINE)),
     { mode: 0o700 },
   );
   for (const name of PROGRAMS) {
-    rmSync(join(folder, name), { force: true });
-    symlinkSync(CLIENT, join(folder, name));
+    rmSync(join(directory, name), { force: true });
+    symlinkSync(CLIENT, join(directory, name));
   }
-  rmSync(join(folder, 'crm_simulate'), { force: true });
-  if (existsSync(SIMULATOR)) symlinkSync(SIMULATOR, join(folder, 'crm_simulate'));
-  const calls = join(folder, CALLS);
+  rmSync(join(directory, 'crm_simulate'), { force: true });
+  if (existsSync(SIMULATOR)) symlinkSync(SIMULATOR, join(directory, 'crm_simulate'));
+  const calls = join(directory, CALLS);
   if (lstatSync(calls, { throwIfNoEntry: false })?.isFIFO()) return;
   rmSync(calls, { force: true, recursive: true });
   execFileSync('mkfifo', ['-m', '600', calls], { timeout: 5000 });
 }
 
 /** Signals to callers that the daemon is serving calls. */
-export function openForCalls(folder: string, pid: number): void {
-  writeFileSync(join(folder, DAEMON), `${pid}\n`, { mode: 0o600 });
+export function openForCalls(directory: string, pid: number): void {
+  writeFileSync(join(directory, DAEMON), `${pid}\n`, { mode: 0o600 });
 }
 
 /** Signals to callers that the daemon has stopped serving calls. */
-export function closedForCalls(folder: string): void {
+export function closedForCalls(directory: string): void {
   try {
-    rmSync(join(folder, DAEMON), { force: true });
+    rmSync(join(directory, DAEMON), { force: true });
   } catch {
     // On a read-only disk the file remains, but callers will find that its PID no longer exists.
   }

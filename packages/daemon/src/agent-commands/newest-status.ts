@@ -2,7 +2,7 @@ import { setTimeout } from 'node:timers/promises';
 import type { ApiRequest, ApiResponse, StatusReport } from '@holdfast/protocol';
 
 /** Timeout for the leader's response; a slower leader is probably about to be replaced. Milliseconds. */
-const PATIENCE_MS = 1000;
+const LEADER_TIMEOUT_MS = 1000;
 
 /**
  * Returns the status for agents, from the leader if possible. Promote notifications reach other instances before the
@@ -11,14 +11,14 @@ const PATIENCE_MS = 1000;
  * @throws Error if this node is not running
  */
 export async function newestStatus(
-  request: (asked: ApiRequest) => Promise<ApiResponse>,
+  request: (apiRequest: ApiRequest) => Promise<ApiResponse>,
   self: string,
 ): Promise<StatusReport> {
   const stop = new AbortController();
-  const late = setTimeout(PATIENCE_MS, undefined, { signal: stop.signal }).catch(() => undefined);
-  const told = await Promise.race([request({ kind: 'status', ofLeader: true }), late]);
+  const late = setTimeout(LEADER_TIMEOUT_MS, undefined, { signal: stop.signal }).catch(() => undefined);
+  const fromLeader = await Promise.race([request({ kind: 'status', ofLeader: true }), late]);
   stop.abort();
-  if (told?.ok) return { ...(told.value as StatusReport), answeredBy: self };
+  if (fromLeader?.ok) return { ...(fromLeader.value as StatusReport), answeredBy: self };
   const known = await request({ kind: 'status' });
   if (known.ok) return known.value as StatusReport;
   throw new Error(known.error.message);

@@ -12,21 +12,21 @@ export interface AgentDirectoryOptions {
   /** Returns the names of the other nodes. */
   readonly others: () => readonly string[];
   /** Queries another node. Rejects if it does not respond. */
-  readonly ask: (member: string, request: AgentsRequest) => Promise<AgentsReport>;
+  readonly queryPeer: (member: string, request: AgentsRequest) => Promise<AgentsReport>;
 }
 
-interface Kept {
+interface CacheEntry {
   readonly description: AgentDescription;
   readonly untilMs: number;
 }
 
 /** How long metadata from other nodes is cached. It must expire, as only local changes can be detected. */
-const KEEP_MS = 10 * 60_000;
+const CACHE_MS = 10 * 60_000;
 
 /** Looks up agent metadata on this host, and on other nodes for agents that are not installed here. */
 export class AgentDirectory {
   readonly #options: AgentDirectoryOptions;
-  readonly #elsewhere = new Map<string, Kept>();
+  readonly #remoteCache = new Map<string, CacheEntry>();
 
   constructor(options: AgentDirectoryOptions) {
     this.#options = options;
@@ -44,9 +44,9 @@ export class AgentDirectory {
     const own = await this.ofThisMachine(request);
     if (!request.describe) return own;
     const wanted = own.missing.filter((agent) => /^(ocf|stonith):/.test(agent));
-    const kept = wanted.flatMap((agent) => this.#kept(agent) ?? []);
-    const found = new Map(kept.map((each) => [each.agent, each]));
-    const unheard = await this.#askOthers(
+    const cached = wanted.flatMap((agent) => this.#cached(agent) ?? []);
+    const found = new Map(cached.map((each) => [each.agent, each]));
+    const unheard = await this.#queryPeers(
       wanted.filter((agent) => !found.has(agent)),
       found,
     );
@@ -55,29 +55,29 @@ export class AgentDirectory {
     return found.size < wanted.length ? { ...report, installed: this.#options.installed() } : report;
   }
 
-  #kept(agent: string): AgentDescription | undefined {
-    const kept = this.#elsewhere.get(agent);
-    return kept !== undefined && kept.untilMs > performance.now() ? kept.description : undefined;
+  #cached(agent: string): AgentDescription | undefined {
+    const cached = this.#remoteCache.get(agent);
+    return cached !== undefined && cached.untilMs > performance.now() ? cached.description : undefined;
   }
 
   /** Queries the other nodes and adds the results to `found`. Returns the nodes that did not respond. */
-  async #askOthers(agents: readonly string[], found: Map<string, AgentDescription>): Promise<string[]> {
+  async #queryPeers(agents: readonly string[], found: Map<string, AgentDescription>): Promise<string[]> {
     if (agents.length === 0) return [];
-    const { others, ask } = this.#options;
+    const { others, queryPeer } = this.#options;
     const unheard: string[] = [];
-    const answers = others().map(async (member) => {
+    const queries = others().map(async (member) => {
       try {
-        const { descriptions } = await ask(member, { agents, describe: true });
+        const { descriptions } = await queryPeer(member, { agents, describe: true });
         if (descriptions === undefined) unheard.push(member);
         for (const each of descriptions ?? []) {
           found.set(each.agent, each);
-          this.#elsewhere.set(each.agent, { description: each, untilMs: performance.now() + KEEP_MS });
+          this.#remoteCache.set(each.agent, { description: each, untilMs: performance.now() + CACHE_MS });
         }
       } catch {
         unheard.push(member);
       }
     });
-    await Promise.all(answers);
+    await Promise.all(queries);
     return unheard.sort();
   }
 }

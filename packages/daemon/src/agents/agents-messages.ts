@@ -1,12 +1,13 @@
 import type { AgentDescription, AgentsReport, AgentsRequest } from '@holdfast/protocol';
-import { isTexts, malformed, readPeerObject } from '../member/peer-object.ts';
+import { isStringArray, malformed, readPeerObject } from '../member/peer-object.ts';
 
-const MOST_AGENTS = 1000;
+const MAX_AGENTS = 1000;
 
 /** Decodes a peer's request on the agents protocol. @throws HoldfastError FRAME_MALFORMED */
 export function decodeAgentsRequest(bytes: Uint8Array): AgentsRequest {
   const { agents, describe } = readPeerObject(bytes);
-  if (!isTexts(agents) || agents.length > MOST_AGENTS) throw malformed('the agents are no list of names');
+  if (!isStringArray(agents) || agents.length > MAX_AGENTS)
+    throw malformed('the agents are no list of names');
   return { agents, describe: describe === true };
 }
 
@@ -16,7 +17,7 @@ export function decodeAgentsRequest(bytes: Uint8Array): AgentsRequest {
  */
 export function decodeAgentsReport(bytes: Uint8Array): AgentsReport {
   const { node, missing, descriptions } = readPeerObject(bytes);
-  if (typeof node !== 'string' || !isTexts(missing)) throw malformed('not a report about agents');
+  if (typeof node !== 'string' || !isStringArray(missing)) throw malformed('not a report about agents');
   if (!Array.isArray(descriptions)) return { node, missing };
   return { node, missing, descriptions: descriptions.filter(isDescription) };
 }
@@ -24,5 +25,7 @@ export function decodeAgentsReport(bytes: Uint8Array): AgentsReport {
 function isDescription(value: unknown): value is AgentDescription {
   if (typeof value !== 'object' || value === null) return false;
   const { agent, metadata, reads } = value as Partial<AgentDescription>;
-  return typeof agent === 'string' && (metadata === null || typeof metadata === 'string') && isTexts(reads);
+  return (
+    typeof agent === 'string' && (metadata === null || typeof metadata === 'string') && isStringArray(reads)
+  );
 }

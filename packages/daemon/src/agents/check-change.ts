@@ -12,17 +12,17 @@ export interface ChangeCheckHost {
 /**
  * Adds agent validation to the response of a successful dry run. Like the CLI, it fails if the agents' metadata shows
  * that the change cannot work, and otherwise adds their warnings.
- * @param answer the leader's response to the dry run
+ * @param response the leader's response to the dry run
  */
 export async function withAgentCheck(
   host: ChangeCheckHost,
   change: unknown,
-  answer: ApiResponse,
+  response: ApiResponse,
 ): Promise<ApiResponse> {
-  if (!answer.ok) return answer;
+  if (!response.ok) return response;
   const preview = await host.request({ kind: 'preview', change });
   // A leader of an older version does not support previews.
-  if (!preview.ok) return answer;
+  if (!preview.ok) return response;
   const { now, after } = preview.value as PreviewAnswer;
   const before: Configuration = now.configuration;
   const next: Configuration = { ...before, ...after?.configuration };
@@ -37,5 +37,5 @@ export async function withAgentCheck(
     return errorResponse(
       new HoldfastError('AGENT_REFUSES', { problem: errors.join('; '), count: errors.length }),
     );
-  return { ok: true, value: { ...(answer.value as object), warnings: problems('warning') } };
+  return { ok: true, value: { ...(response.value as object), warnings: problems('warning') } };
 }

@@ -217,10 +217,10 @@ function readDashboard(fields: FieldReader): DashboardSettings {
 function readListenAddress(
   fields: FieldReader,
   key: string,
-  standardPort: number,
+  defaultPort: number,
   named = key,
 ): ListenAddress {
-  const full = withPort(fields.text(key), standardPort);
+  const full = withPort(fields.text(key), defaultPort);
   const host = hostOf(full);
   const port = Number(full.slice(full.lastIndexOf(':') + 1));
   if (isIP(host) && port > 0 && port < 65_536) return { host, port };
@@ -237,9 +237,9 @@ function readDevelopment(fields: FieldReader): DevelopmentSettings {
   return { control, marker };
 }
 
-function withPort(address: string, standard = DEFAULT_PORT): string {
-  if (isIP(address) === 6) return `[${address}]:${standard}`;
-  return /:\d+$/.test(address) ? address : `${address}:${standard}`;
+function withPort(address: string, fallback = DEFAULT_PORT): string {
+  if (isIP(address) === 6) return `[${address}]:${fallback}`;
+  return /:\d+$/.test(address) ? address : `${address}:${fallback}`;
 }
 
 /** Returns the host part of `host:port`, without the brackets of an IPv6 address. */
@@ -302,28 +302,28 @@ class FieldReader {
     throw new HoldfastError('LOCAL_CONFIG_INVALID', { path: this.#path, problem });
   }
 
-  text(key: string, standard?: string): string {
-    const value = this.#record[key] ?? standard;
+  text(key: string, fallback?: string): string {
+    const value = this.#record[key] ?? fallback;
     if (typeof value !== 'string' || value === '') this.refuse(`"${key}" must be text`);
     return value;
   }
 
-  path(key: string, standard?: string): string {
-    const value = this.text(key, standard);
+  path(key: string, fallback?: string): string {
+    const value = this.text(key, fallback);
     if (!isAbsolute(value)) this.refuse(`"${key}" must be an absolute path`);
     return value;
   }
 
-  paths(key: string, standard: readonly string[]): readonly string[] {
-    const value = this.#record[key] ?? standard;
+  paths(key: string, fallback: readonly string[]): readonly string[] {
+    const value = this.#record[key] ?? fallback;
     if (!Array.isArray(value) || !value.every((item) => typeof item === 'string' && isAbsolute(item))) {
       this.refuse(`"${key}" must be a list of absolute paths`);
     }
     return value as readonly string[];
   }
 
-  count(key: string, standard: number, least: number, most: number): number {
-    const value = this.#record[key] ?? standard;
+  count(key: string, fallback: number, least: number, most: number): number {
+    const value = this.#record[key] ?? fallback;
     if (typeof value !== 'number' || !Number.isInteger(value) || value < least || value > most) {
       this.refuse(`"${key}" must be a whole number from ${least} to ${most}`);
     }

@@ -58,8 +58,8 @@ export function prepareDirectories(paths: StatePaths, socket: string, socketGrou
   useSetting('socket', socket, () => {
     const made = mkdirSync(dirname(socket), { recursive: true, mode: 0o750 });
     if (made === undefined || socketGroup === null) return;
-    for (let folder = dirname(socket); folder.startsWith(made); folder = dirname(folder)) {
-      chownSync(folder, 0, socketGroup);
+    for (let directory = dirname(socket); directory.startsWith(made); directory = dirname(directory)) {
+      chownSync(directory, 0, socketGroup);
     }
   });
 }

@@ -1,6 +1,6 @@
 import type { IncomingMessage } from 'node:http';
 import { HoldfastError } from '@holdfast/model';
-import type { PlaceHolder } from './client-places.ts';
+import type { ClientUid } from './client-places.ts';
 import { JsonSize } from './json-size.ts';
 
 /**
@@ -30,7 +30,7 @@ interface Upload {
  */
 export class BodyReader {
   /** Uploads by user, least recently active first. */
-  readonly #uploads = new Map<PlaceHolder, Set<Upload>>();
+  readonly #uploads = new Map<ClientUid, Set<Upload>>();
 
   /**
    * @param mayBeLarge called before a body with many values is parsed; throws if the user may not send one
@@ -38,7 +38,7 @@ export class BodyReader {
    */
   async readJson(
     request: IncomingMessage,
-    user: PlaceHolder,
+    user: ClientUid,
     mayBeLarge: () => Promise<void> | undefined,
   ): Promise<unknown> {
     const announced = Number(request.headers['content-length'] ?? 0);
@@ -62,14 +62,14 @@ export class BodyReader {
   }
 
   /** Reads the body using events, because async iteration costs several promises per request. */
-  #read(request: IncomingMessage, user: PlaceHolder, size: JsonSize): Promise<Buffer> {
+  #read(request: IncomingMessage, user: ClientUid, size: JsonSize): Promise<Buffer> {
     return new Promise((resolve, reject) => {
       const chunks: Buffer[] = [];
       const uploads = this.#uploadsOf(user);
       const settle = (): void => {
         uploads.delete(upload);
         if (uploads.size === 0) this.#uploads.delete(user);
-        request.off('data', onData).off('end', onEnd).off('close', onCut).off('error', onCut);
+        request.off('data', onData).off('end', onEnd).off('close', onAborted).off('error', onAborted);
       };
       const fail = (error: HoldfastError): void => {
         settle();
@@ -87,30 +87,30 @@ export class BodyReader {
         uploads.delete(upload);
         uploads.add(upload);
         if (upload.heldBytes > BODY_LIMIT_BYTES) fail(tooLarge());
-        else keepWithin(uploads);
+        else enforceBudget(uploads);
       };
       const onEnd = (): void => {
         settle();
         const [first] = chunks;
         resolve(chunks.length === 1 && first ? first : Buffer.concat(chunks));
       };
-      const onCut = (): void => {
+      const onAborted = (): void => {
         fail(
           new HoldfastError('REQUEST_INVALID', { problem: 'the connection ended in the middle of the body' }),
         );
       };
-      request.on('data', onData).on('end', onEnd).on('close', onCut).on('error', onCut);
+      request.on('data', onData).on('end', onEnd).on('close', onAborted).on('error', onAborted);
     });
   }
 
-  #uploadsOf(user: PlaceHolder): Set<Upload> {
+  #uploadsOf(user: ClientUid): Set<Upload> {
     const known = this.#uploads.get(user) ?? new Set();
     this.#uploads.set(user, known);
     return known;
   }
 }
 
-function keepWithin(uploads: ReadonlySet<Upload>): void {
+function enforceBudget(uploads: ReadonlySet<Upload>): void {
   let heldBytes = 0;
   for (const upload of uploads) heldBytes += upload.heldBytes;
   for (const upload of uploads) {

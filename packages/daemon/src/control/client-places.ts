@@ -1,6 +1,6 @@
 import type { Socket } from 'node:net';
 
-export interface ClientPlacesOptions {
+export interface ConnectionLimitsOptions {
   /** Maximum concurrent connections per user. */
   readonly perUser: number;
   /** Maximum concurrent connections in total. */
@@ -8,29 +8,29 @@ export interface ClientPlacesOptions {
 }
 
 /** The uid that a connection is counted against; null if it is unknown. */
-export type PlaceHolder = number | null;
+export type ClientUid = number | null;
 
 /**
  * Limits connections per user and in total. When a user is at the limit, that user's longest-idle connection is closed
  * to admit the new one, so hung clients cannot lock out any user, including their own.
  */
-export class ClientPlaces {
-  readonly #options: ClientPlacesOptions;
+export class ConnectionLimits {
+  readonly #options: ConnectionLimitsOptions;
   /** Connections by user, least recently served first. */
-  readonly #users = new Map<PlaceHolder, Set<Socket>>();
-  readonly #served = new Map<Socket, number>();
+  readonly #users = new Map<ClientUid, Set<Socket>>();
+  readonly #pendingRequests = new Map<Socket, number>();
   #count = 0;
 
-  constructor(options: ClientPlacesOptions) {
+  constructor(options: ConnectionLimitsOptions) {
     this.#options = options;
   }
 
   /** Registers a connection, evicting an idle one if necessary. Returns false if there is no room. */
-  admit(socket: Socket, user: PlaceHolder): boolean {
+  admit(socket: Socket, user: ClientUid): boolean {
     const { perUser, total } = this.#options;
     const own = this.#users.get(user) ?? new Set();
-    if (own.size >= perUser && !this.#makeRoom(own)) return false;
-    if (this.#count >= total && !this.#makeRoom(this.#largest())) return false;
+    if (own.size >= perUser && !this.#evictIdle(own)) return false;
+    if (this.#count >= total && !this.#evictIdle(this.#largest())) return false;
     own.add(socket);
     this.#users.set(user, own);
     this.#count += 1;
@@ -38,22 +38,22 @@ export class ClientPlaces {
     return true;
   }
 
-  /** Marks a connection as busy with a request, which protects it from eviction until `waits` is called. */
-  works(socket: Socket): void {
-    this.#served.set(socket, (this.#served.get(socket) ?? 0) + 1);
+  /** Marks a connection as busy with a request, which protects it from eviction until `markIdle` is called. */
+  markBusy(socket: Socket): void {
+    this.#pendingRequests.set(socket, (this.#pendingRequests.get(socket) ?? 0) + 1);
   }
 
   /** Records that a response was sent. The connection is idle if it has no other pending request. */
-  waits(socket: Socket): void {
-    const left = (this.#served.get(socket) ?? 1) - 1;
-    if (left > 0) this.#served.set(socket, left);
-    else this.#served.delete(socket);
+  markIdle(socket: Socket): void {
+    const left = (this.#pendingRequests.get(socket) ?? 1) - 1;
+    if (left > 0) this.#pendingRequests.set(socket, left);
+    else this.#pendingRequests.delete(socket);
     for (const own of this.#users.values()) if (own.delete(socket)) own.add(socket);
   }
 
-  #makeRoom(own: Set<Socket>): boolean {
+  #evictIdle(own: Set<Socket>): boolean {
     for (const socket of own) {
-      if (this.#served.has(socket)) continue;
+      if (this.#pendingRequests.has(socket)) continue;
       own.delete(socket);
       this.#count -= 1;
       socket.destroy();
@@ -66,8 +66,8 @@ export class ClientPlaces {
     return [...this.#users.values()].reduce((most, each) => (each.size > most.size ? each : most));
   }
 
-  #leave(socket: Socket, user: PlaceHolder): void {
-    this.#served.delete(socket);
+  #leave(socket: Socket, user: ClientUid): void {
+    this.#pendingRequests.delete(socket);
     const own = this.#users.get(user);
     if (own?.delete(socket)) this.#count -= 1;
     if (own?.size === 0) this.#users.delete(user);

@@ -4,7 +4,7 @@ import type { Socket } from 'node:net';
 import { type Duplex, Readable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
 import { setImmediate } from 'node:timers/promises';
-import { ConfigurationReading, HoldfastError } from '@holdfast/model';
+import { HoldfastError, StreamableConfiguration } from '@holdfast/model';
 import { JsonText, paceRequests, socketOf } from '@holdfast/observe';
 import type { Logger } from '@holdfast/ports';
 import {
@@ -15,7 +15,7 @@ import {
   type PageVisitor,
 } from '@holdfast/protocol';
 import { BodyReader } from './body-reader.ts';
-import { ClientPlaces } from './client-places.ts';
+import { ConnectionLimits } from './client-places.ts';
 import { identifyPeer, type PeerIdentity, prepareToIdentify } from './peer-identity.ts';
 import type { WatchStreams } from './watch-streams.ts';
 
@@ -47,28 +47,28 @@ export interface ControlServerOptions {
 }
 
 /** Maximum connections per user and in total. */
-const PLACES = { perUser: 128, total: 1024 };
+const CONNECTION_LIMITS = { perUser: 128, total: 1024 };
 /** A client that takes longer than this to send its request is disconnected. */
 const REQUEST_TIMEOUT_MS = 30_000;
 /** Interval between checks for slow clients. */
-const LATE_CHECK_MS = 2_000;
+const SLOW_CLIENT_CHECK_MS = 2_000;
 /** An inactive connection is closed after this time plus the response timeout. */
-const STILL_MS = 30_000;
+const IDLE_TIMEOUT_MS = 30_000;
 /** How long a rejected client has to read the error before its connection is destroyed. */
-const LAST_WORD_MS = 1_000;
+const LINGER_MS = 1_000;
 /** How long the rest of a rejected body is read and discarded, so that the client can read the error. */
 const DRAIN_TIMEOUT_MS = 10_000;
 
 /**
  * Serves the control API: JSON over HTTP with keep-alive, on a Unix socket of mode 0660. Any user who can open the
- * socket may send requests, and handlers receive the peer credentials from the kernel. `ClientPlaces` and `BodyReader`
+ * socket may send requests, and handlers receive the peer credentials from the kernel. `ConnectionLimits` and `BodyReader`
  * keep hung clients from starving others.
  */
 export class ControlServer {
   readonly #options: ControlServerOptions;
   readonly #bodies = new BodyReader();
   readonly #server: Server;
-  readonly #places = new ClientPlaces(PLACES);
+  readonly #connections = new ConnectionLimits(CONNECTION_LIMITS);
   readonly #peers = new WeakMap<Socket, PeerIdentity | null>();
 
   constructor(options: ControlServerOptions) {
@@ -77,28 +77,28 @@ export class ControlServer {
       {
         requestTimeout: REQUEST_TIMEOUT_MS,
         headersTimeout: 10_000,
-        connectionsCheckingInterval: LATE_CHECK_MS,
+        connectionsCheckingInterval: SLOW_CLIENT_CHECK_MS,
         maxHeaderSize: 16_384,
       },
       (request, response) => void this.#serve(request, response),
     );
     paceRequests(this.#server);
-    this.#server.setTimeout(this.#answerTimeoutMs + STILL_MS);
+    this.#server.setTimeout(this.#answerTimeoutMs + IDLE_TIMEOUT_MS);
     // A client that has shut down its sending side must still get its response.
     Object.assign(this.#server, { httpAllowHalfOpen: true });
     this.#server.on('connection', (socket: Socket) => {
       const peer = identifyPeer(socket);
       this.#peers.set(socket, peer);
-      if (this.#places.admit(socket, peer?.uid ?? null)) return;
-      dismiss(
+      if (this.#connections.admit(socket, peer?.uid ?? null)) return;
+      rejectConnection(
         socket,
         '503 Service Unavailable',
-        new HoldfastError('TOO_MANY_REQUESTS', { limit: PLACES.perUser }),
+        new HoldfastError('TOO_MANY_REQUESTS', { limit: CONNECTION_LIMITS.perUser }),
       );
     });
     this.#server.on('clientError', (error, socket) => {
       const problem = `it did not come whole, or is no HTTP (${(error as NodeJS.ErrnoException).code})`;
-      dismiss(socket, '400 Bad Request', new HoldfastError('REQUEST_INVALID', { problem }));
+      rejectConnection(socket, '400 Bad Request', new HoldfastError('REQUEST_INVALID', { problem }));
     });
   }
 
@@ -133,15 +133,15 @@ export class ControlServer {
   async #serve(request: IncomingMessage, response: ServerResponse): Promise<void> {
     const [path = '/', query] = (request.url ?? '/').split('?', 2);
     const route = `${request.method} ${path}`;
-    const ended = new AbortController();
+    const disconnected = new AbortController();
     // Abort only if the client disconnected early, since every abort creates an error with a stack trace.
-    response.once('close', () => response.writableFinished || ended.abort());
-    response.once('close', () => this.#places.waits(socketOf(request)));
+    response.once('close', () => response.writableFinished || disconnected.abort());
+    response.once('close', () => this.#connections.markIdle(socketOf(request)));
     try {
-      const peer = this.#askerOf(request);
+      const peer = this.#identifyClient(request);
       if (route === CONTROL_PATHS.watch) {
         await this.#options.mayWatch?.(peer);
-        this.#places.works(socketOf(request));
+        this.#connections.markBusy(socketOf(request));
         this.#options.watch.open(response);
         return;
       }
@@ -152,20 +152,23 @@ export class ControlServer {
         request.method === 'POST'
           ? await this.#bodies.readJson(request, peer?.uid ?? null, () => this.#options.maySendLarge?.(peer))
           : Object.fromEntries(new URLSearchParams(query));
-      this.#places.works(socketOf(request));
-      const answer = await this.#withTimeout(handler(body, { signal: ended.signal, peer }), route);
-      if (answer.ok && (answer.value instanceof ConfigurationReading || answer.value instanceof JsonText)) {
-        await replyInPieces(response, answer.value.pieces(), ended.signal);
+      this.#connections.markBusy(socketOf(request));
+      const answer = await this.#withTimeout(handler(body, { signal: disconnected.signal, peer }), route);
+      if (
+        answer.ok &&
+        (answer.value instanceof StreamableConfiguration || answer.value instanceof JsonText)
+      ) {
+        await replyInChunks(response, answer.value.pieces(), disconnected.signal);
       } else reply(response, answer);
     } catch (error) {
-      const answer = this.#errorAnswer(error, route);
+      const answer = this.#toErrorResponse(error, route);
       if (request.readableEnded) reply(response, answer);
-      else replyBeforeRest(request, response, answer);
+      else replyAndDrain(request, response, answer);
     }
   }
 
   /** Returns the peer's identity, with the dashboard user if given. @throws HoldfastError SIGN_IN_REFUSED */
-  #askerOf(request: IncomingMessage): PeerIdentity | null {
+  #identifyClient(request: IncomingMessage): PeerIdentity | null {
     const peer = this.#peers.get(socketOf(request)) ?? null;
     const token = request.headers.authorization?.replace(/^Bearer /, '');
     if (token === undefined || !this.#options.visitorOf) return peer;
@@ -176,7 +179,7 @@ export class ControlServer {
     return this.#options.answerTimeoutMs ?? 120_000;
   }
 
-  #errorAnswer(error: unknown, route: string): ApiResponse {
+  #toErrorResponse(error: unknown, route: string): ApiResponse {
     if (error instanceof HoldfastError) return errorResponse(error);
     const problem = error instanceof Error ? error.message : String(error);
     this.#options.logger.log({
@@ -200,10 +203,10 @@ export class ControlServer {
 }
 
 /** Sends an error and closes the connection, by force if necessary, since a hung client never closes it. */
-function dismiss(socket: Duplex, status: string, error: HoldfastError): void {
+function rejectConnection(socket: Duplex, status: string, error: HoldfastError): void {
   const body = JSON.stringify(errorResponse(error));
   const head = `HTTP/1.1 ${status}\r\nconnection: close\r\ncontent-type: application/json`;
-  const timer = setTimeout(() => socket.destroy(), LAST_WORD_MS);
+  const timer = setTimeout(() => socket.destroy(), LINGER_MS);
   socket.once('close', () => clearTimeout(timer));
   socket.on('error', () => undefined);
   if (socket.writable) socket.end(`${head}\r\ncontent-length: ${Buffer.byteLength(body)}\r\n\r\n${body}`);
@@ -216,22 +219,22 @@ function reply(response: ServerResponse, answer: ApiResponse): void {
 }
 
 /** Streams a large response in chunks, respecting backpressure and yielding to other work in between. */
-async function replyInPieces(
+async function replyInChunks(
   response: ServerResponse,
   pieces: Iterable<string>,
-  ended: AbortSignal,
+  disconnected: AbortSignal,
 ): Promise<void> {
   if (response.destroyed || response.headersSent) return;
   response.writeHead(200, { 'content-type': 'application/json' });
   try {
-    await pipeline(Readable.from(answerText(pieces)), response);
+    await pipeline(Readable.from(responseChunks(pieces)), response);
   } catch (error) {
     // Ignore the error if the client disconnected during the response.
-    if (!ended.aborted) throw error;
+    if (!disconnected.aborted) throw error;
   }
 }
 
-async function* answerText(pieces: Iterable<string>): AsyncGenerator<string> {
+async function* responseChunks(pieces: Iterable<string>): AsyncGenerator<string> {
   yield '{"ok":true,"value":';
   for (const piece of pieces) {
     yield piece;
@@ -244,7 +247,7 @@ async function* answerText(pieces: Iterable<string>): AsyncGenerator<string> {
  * Responds to a request whose body was not read, then closes the connection because the rest of the body is not a valid
  * next request. The body is drained first, or the client would get a socket error instead of the response.
  */
-function replyBeforeRest(request: IncomingMessage, response: ServerResponse, answer: ApiResponse): void {
+function replyAndDrain(request: IncomingMessage, response: ServerResponse, answer: ApiResponse): void {
   if (response.destroyed || response.headersSent) return;
   response.setHeader('connection', 'close');
   response.write(writeHead(response, answer));

@@ -11,28 +11,28 @@ import {
 import type { AccessControl } from '../access/access-control.ts';
 import { withAgentCheck } from '../agents/check-change.ts';
 import type { LocalConfiguration } from '../configuration/local-configuration.ts';
-import { pageTokenRoutes } from '../dashboard/page-token-routes.ts';
+import { dashboardAuthRoutes } from '../dashboard/page-token-routes.ts';
 import type { DroppedPeers } from '../development/dropped-peers.ts';
 import { historyRoutes } from '../history/history-routes.ts';
-import { inviteMachines } from '../join/invite-machines.ts';
+import { createJoinToken } from '../join/invite-machines.ts';
 import type { DaemonMetrics } from '../lifecycle/daemon-metrics.ts';
 import type { MemberAdapters } from '../lifecycle/member-adapters.ts';
-import type { OwnMembership } from '../lifecycle/own-membership.ts';
+import type { MemberLifecycle } from '../lifecycle/own-membership.ts';
 import { API_REQUESTS } from './api-requests.ts';
 import type { ControlHandler } from './control-server.ts';
 import { drillRoutes } from './drill-routes.ts';
-import { longText } from './long-text.ts';
+import { chunkedString } from './long-text.ts';
 import type { PeerIdentity } from './peer-identity.ts';
 import { authorOf } from './request-author.ts';
 import { RequestFields } from './request-fields.ts';
 import type { SystemUsers } from './system-users.ts';
-import { refuseUnwritableTexts } from './unwritable-texts.ts';
+import { checkXmlCharacters } from './unwritable-texts.ts';
 
 /** The daemon components that the control routes use. */
 export interface DaemonParts {
   readonly configuration: LocalConfiguration;
   readonly adapters: MemberAdapters;
-  readonly membership: OwnMembership;
+  readonly membership: MemberLifecycle;
   readonly access: AccessControl;
   readonly users: SystemUsers;
   readonly history: History;
@@ -44,12 +44,13 @@ export interface DaemonParts {
 }
 
 /** Sends a request to the node on behalf of a client. */
-type Ask = (request: ApiRequest, peer: PeerIdentity | null) => Promise<ApiResponse>;
+type SendRequest = (request: ApiRequest, peer: PeerIdentity | null) => Promise<ApiResponse>;
 
 /** Returns the handlers for all routes of the control API. */
 export function daemonRoutes(parts: DaemonParts): Readonly<Record<string, ControlHandler>> {
   const { configuration, adapters, membership, access, history, metrics, report } = parts;
-  const signedAnswer: Ask = async (request, peer) => parts.request(await signed(parts, request, peer));
+  const sendWithAuthor: SendRequest = async (request, peer) =>
+    parts.request(await withAuthor(parts, request, peer));
   const handlers: Record<string, ControlHandler> = {
     [CONTROL_PATHS.daemon]: async () => ({ ok: true, value: report() }),
     [CONTROL_PATHS.init]: async (body) => {
@@ -61,15 +62,15 @@ export function daemonRoutes(parts: DaemonParts): Readonly<Record<string, Contro
       return { ok: true, value: report() };
     },
     [CONTROL_PATHS.recover]: async (body, { peer }) => {
-      await access.demandEverything(peer, 'recover the cluster by force');
+      await access.requireFullWrite(peer, 'recover the cluster by force');
       await membership.recover(new RequestFields(body), () => authorFor(parts, peer, 'cluster recover'));
       return { ok: true, value: report() };
     },
     [CONTROL_PATHS.token]: async (body, { peer }) => {
-      await access.demandEverything(peer, 'admit new members');
+      await access.requireFullWrite(peer, 'admit new members');
       const fields = new RequestFields(body);
       const inviter = { member: membership.running, adapters, configuration };
-      return inviteMachines(inviter, fields, await authorFor(parts, peer, fields.text('origin')));
+      return createJoinToken(inviter, fields, await authorFor(parts, peer, fields.text('origin')));
     },
     [CONTROL_PATHS.agents]: async (body) => ({
       ok: true,
@@ -80,30 +81,33 @@ export function daemonRoutes(parts: DaemonParts): Readonly<Record<string, Contro
       value: await membership.running.machines(new RequestFields(body).texts('agents')),
     }),
     [CONTROL_PATHS.witnessStore]: async (body, { peer }) => {
-      await access.demandEverything(peer, 'have a store tried');
+      await access.requireFullWrite(peer, 'have a store tried');
       const fields = new RequestFields(body);
       const key = { ...fields.optionalText('keyId'), ...fields.optionalText('secret') };
-      return { ok: true, value: await membership.running.tryStore({ store: fields.text('store'), ...key }) };
+      return {
+        ok: true,
+        value: await membership.running.checkObjectStore({ store: fields.text('store'), ...key }),
+      };
     },
     [CONTROL_PATHS.audit]: async (_, { peer }) => {
-      await access.demandRecords(peer);
+      await access.requireFullRead(peer);
       return { ok: true, value: membership.running.audits };
     },
     [CONTROL_PATHS.metrics]: async (_, { peer }) => {
-      await access.demandRecords(peer, 'see numbers of everything');
-      return { ok: true, value: longText(await metrics.text(membership.member)) };
+      await access.requireFullRead(peer, 'see numbers of everything');
+      return { ok: true, value: chunkedString(await metrics.text(membership.member)) };
     },
     [CONTROL_PATHS.alertTest]: async (body, { peer }) => {
-      await access.demandEverything(peer, 'send a test to everybody who gets alerts');
+      await access.requireFullWrite(peer, 'send a test to everybody who gets alerts');
       const { alert } = new RequestFields(body).optionalText('alert');
       return { ok: true, value: await membership.running.alerts.test(alert) };
     },
-    [CONTROL_PATHS.development]: async (body) => develop(parts, new RequestFields(body)),
+    [CONTROL_PATHS.development]: async (body) => handleDevelopment(parts, new RequestFields(body)),
     ...historyRoutes(history, access),
-    ...pageTokenRoutes({
+    ...dashboardAuthRoutes({
       member: () => membership.running,
       access: access,
-      ask: signedAnswer,
+      send: sendWithAuthor,
     }),
     ...drillRoutes(
       () => membership.running.drills,
@@ -113,35 +117,35 @@ export function daemonRoutes(parts: DaemonParts): Readonly<Record<string, Contro
   };
   for (const [route, read] of Object.entries(API_REQUESTS)) {
     handlers[route] = async (body, { peer }) =>
-      access.request(read(new RequestFields(body)), peer, (request) => signedAnswer(request, peer));
+      access.request(read(new RequestFields(body)), peer, (request) => sendWithAuthor(request, peer));
   }
   handlers[CONTROL_PATHS.change] = (body, { peer }) =>
-    changeConfiguration(parts, signedAnswer, new RequestFields(body), peer);
+    changeConfiguration(parts, sendWithAuthor, new RequestFields(body), peer);
   return handlers;
 }
 
 /** Handles a configuration change. A dry run is also validated against the agents, unless `force` is set. */
 async function changeConfiguration(
   { access, membership }: DaemonParts,
-  ask: Ask,
+  send: SendRequest,
   fields: RequestFields,
   peer: PeerIdentity | null,
 ): Promise<ApiResponse> {
   const wanted = API_REQUESTS[CONTROL_PATHS.change]!(fields);
   return access.request(wanted, peer, async (request) => {
-    const answer = await ask(request, peer);
+    const answer = await send(request, peer);
     if (request.kind !== 'change' || !request.dryRun || fields.flag('force', false)) return answer;
     return withAgentCheck(membership.running, request.change, answer);
   });
 }
 
 /** Adds the author for the audit record to a write request. @throws HoldfastError CONFIG_INVALID */
-async function signed(
+async function withAuthor(
   parts: DaemonParts,
   request: ApiRequest,
   peer: PeerIdentity | null,
 ): Promise<ApiRequest> {
-  refuseUnwritableTexts(request);
+  checkXmlCharacters(request);
   if (!('origin' in request) && request.kind !== 'confirmFenced') return request;
   const command = request.kind === 'confirmFenced' ? `node confirm ${request.node}` : request.origin;
   const by = await authorFor(parts, peer, command);
@@ -157,7 +161,7 @@ function authorFor(
   return authorOf(peer, users, { host: configuration.name, command });
 }
 
-function develop({ dropped }: DaemonParts, fields: RequestFields): ApiResponse {
+function handleDevelopment({ dropped }: DaemonParts, fields: RequestFields): ApiResponse {
   if (!dropped) {
     throw new HoldfastError('REQUEST_INVALID', { problem: 'this is not a development daemon' });
   }

@@ -1,5 +1,5 @@
-import type { DrillDesk } from '@holdfast/observe';
-import { readWish } from '@holdfast/observe';
+import type { DrillCoordinator } from '@holdfast/observe';
+import { parseDrillSpec } from '@holdfast/observe';
 import { type Author, CONTROL_PATHS } from '@holdfast/protocol';
 import type { AccessControl } from '../access/access-control.ts';
 import type { ControlHandler } from './control-server.ts';
@@ -8,35 +8,35 @@ import { RequestFields } from './request-fields.ts';
 
 /** Returns the drill routes. Starting or stopping a drill requires the same permission as fencing. */
 export function drillRoutes(
-  desk: () => DrillDesk,
+  drills: () => DrillCoordinator,
   access: AccessControl,
   authorOf: (peer: PeerIdentity | null, command: string) => Promise<Author>,
 ): Readonly<Record<string, ControlHandler>> {
   return {
     [CONTROL_PATHS.drill]: async (body, { peer, signal }) => {
-      await access.demandEverything(peer, 'disturb services for a drill');
+      await access.requireFullWrite(peer, 'disturb services for a drill');
       const fields = new RequestFields(body);
-      const wish = readWish({
+      const spec = parseDrillSpec({
         resource: fields.text('resource'),
         kind: fields.text('kind'),
         probe: fields.text('probe'),
       });
-      const request = { ...wish, ...fields.optionalText('when'), ...fields.optionalText('zone') };
+      const request = { ...spec, ...fields.optionalText('when'), ...fields.optionalText('zone') };
       const by = await authorOf(peer, fields.text('origin'));
-      const value = await desk().order(request, by);
+      const value = await drills().submit(request, by);
       // Cancel the drill if the client disconnected during its preparation, since it could no longer stop it.
-      if (signal.aborted && 'id' in value) await desk().end(value.id, by);
+      if (signal.aborted && 'id' in value) await drills().cancel(value.id, by);
       return { ok: true, value };
     },
     [CONTROL_PATHS.drillStop]: async (body, { peer }) => {
-      await access.demandEverything(peer, 'end drills');
+      await access.requireFullWrite(peer, 'end drills');
       const fields = new RequestFields(body);
-      await desk().end(fields.text('name'), await authorOf(peer, fields.text('origin')));
+      await drills().cancel(fields.text('name'), await authorOf(peer, fields.text('origin')));
       return { ok: true, value: null };
     },
     [CONTROL_PATHS.drills]: async (_, { peer }) => {
-      await access.demandRecords(peer, 'see drills');
-      return { ok: true, value: await desk().report() };
+      await access.requireFullRead(peer, 'see drills');
+      return { ok: true, value: await drills().report() };
     },
   };
 }

@@ -4,7 +4,7 @@ import { JsonText } from '@holdfast/observe';
 const PIECE_CHARS = 64 * 1024;
 
 /** Wraps a string, possibly of several megabytes, as a JSON value that is written in chunks. */
-export function longText(text: string): JsonText {
+export function chunkedString(text: string): JsonText {
   return new JsonText(piecesOf(text));
 }
 

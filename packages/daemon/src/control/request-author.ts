@@ -4,7 +4,7 @@ import type { PeerIdentity } from './peer-identity.ts';
 import type { SystemUsers } from './system-users.ts';
 
 /** The value of /proc/PID/loginuid for a process without a login session. */
-const NOBODY_LOGGED_IN = 0xffff_ffff;
+const UNSET_LOGIN_UID = 0xffff_ffff;
 const MAX_COMMAND_CHARS = 300;
 
 /**
@@ -14,16 +14,16 @@ const MAX_COMMAND_CHARS = 300;
 export async function authorOf(
   peer: PeerIdentity | null,
   users: SystemUsers,
-  asked: { readonly host: string; readonly command: string },
+  request: { readonly host: string; readonly command: string },
 ): Promise<Author> {
-  const command = asked.command.slice(0, MAX_COMMAND_CHARS);
-  if (peer === null) return { user: 'unknown', host: asked.host, command };
-  if (peer.visitor) return { user: `${peer.visitor.name} (dashboard)`, host: asked.host, command };
+  const command = request.command.slice(0, MAX_COMMAND_CHARS);
+  if (peer === null) return { user: 'unknown', host: request.host, command };
+  if (peer.visitor) return { user: `${peer.visitor.name} (dashboard)`, host: request.host, command };
   const user = await nameOf(peer.uid, users);
   const login = await loginOf(peer.pid);
   const loggedIn =
     login === undefined || login === peer.uid ? '' : `, logged in as ${await nameOf(login, users)}`;
-  return { user: user + loggedIn, host: asked.host, command };
+  return { user: user + loggedIn, host: request.host, command };
 }
 
 async function nameOf(uid: number, users: SystemUsers): Promise<string> {
@@ -33,7 +33,7 @@ async function nameOf(uid: number, users: SystemUsers): Promise<string> {
 async function loginOf(pid: number): Promise<number | undefined> {
   try {
     const uid = Number(await readFile(`/proc/${pid}/loginuid`, 'utf8'));
-    return uid === NOBODY_LOGGED_IN ? undefined : uid;
+    return uid === UNSET_LOGIN_UID ? undefined : uid;
   } catch {
     return undefined;
   }

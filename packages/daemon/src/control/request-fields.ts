@@ -25,13 +25,13 @@ export class RequestFields {
     return { [name]: this.text(name) } as { readonly [P in K]?: string };
   }
 
-  flag(name: string, standard: boolean): boolean {
-    return this.#read(name, flag, 'true or false', standard);
+  flag(name: string, fallback: boolean): boolean {
+    return this.#read(name, flag, 'true or false', fallback);
   }
 
-  count(name: string, standard: number, most: number): number {
+  count(name: string, fallback: number, most: number): number {
     const inRange = where(number, (value) => value >= 0 && value <= most);
-    return this.#read(name, inRange, `a number from 0 to ${most}`, standard);
+    return this.#read(name, inRange, `a number from 0 to ${most}`, fallback);
   }
 
   oneOf<T extends string>(name: string, choices: readonly T[]): T {
@@ -46,8 +46,8 @@ export class RequestFields {
     return this.#read(name, list(string(0, Infinity), 1000), 'a list of texts');
   }
 
-  #read<T>(name: string, shape: codec.Codec<T>, expected: string, standard?: T): T {
-    const value = this.#record[name] ?? standard;
+  #read<T>(name: string, shape: codec.Codec<T>, expected: string, fallback?: T): T {
+    const value = this.#record[name] ?? fallback;
     return accepts(shape, value) ? value : refuse(`"${name}" must be ${expected}`);
   }
 }

@@ -20,11 +20,11 @@ const NO_GROUP = 0xffff_ffff;
 const MAX_GROUPS = 1024;
 const BUFFER_BYTES = 65_536;
 /** How long a lookup is cached, and so the longest delay until a group change takes effect. */
-const KEPT_MS = 10_000;
+const CACHE_MS = 10_000;
 
 /** Looks up users and groups through the C library, off the event loop as directory services can be slow. */
 export class SystemUsers {
-  readonly #known = new Map<
+  readonly #cache = new Map<
     number,
     { readonly user: Promise<SystemUser | null>; readonly untilMs: number }
   >();
@@ -33,14 +33,14 @@ export class SystemUsers {
   /** Returns the user with this uid, or null if there is none or the lookup fails. */
   find(uid: number): Promise<SystemUser | null> {
     const nowMs = performance.now();
-    const known = this.#known.get(uid);
+    const known = this.#cache.get(uid);
     if (known && known.untilMs > nowMs) return known.user;
-    const user = this.#ask(uid).catch(() => null);
-    this.#known.set(uid, { user, untilMs: nowMs + KEPT_MS });
+    const user = this.#lookUp(uid).catch(() => null);
+    this.#cache.set(uid, { user, untilMs: nowMs + CACHE_MS });
     return user;
   }
 
-  async #ask(uid: number): Promise<SystemUser | null> {
+  async #lookUp(uid: number): Promise<SystemUser | null> {
     this.#library ??= loadLibrary();
     const { getpwuid_r, getgrgid_r, getgrouplist } = this.#library;
     const entry: { name?: string } = {};

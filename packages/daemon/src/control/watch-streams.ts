@@ -14,11 +14,11 @@ const STREAM_LIMIT = 64;
 /** Unread bytes at which a slow client is disconnected. It can reconnect to get the latest status. */
 const BACKLOG_LIMIT_BYTES = 4 * 1024 * 1024;
 /** Interval at which the status is polled without any activity, since links and ages change silently. */
-const LOOK_INTERVAL_MS = 1_000;
+const POLL_INTERVAL_MS = 1_000;
 /** An unchanged status is resent at this interval, to update ages and detect dead clients. */
 const KEEP_ALIVE_MS = 5_000;
 /** Number of polls after which a status request is abandoned, as the node may have restarted meanwhile. */
-const PATIENCE_LOOKS = 5;
+const MAX_UNANSWERED_POLLS = 5;
 
 /**
  * Serves GET /v1/watch as server-sent events: `status` with the full report whenever it changes, and `event` for each
@@ -30,11 +30,11 @@ export class WatchStreams {
   #last = '';
   #timer: NodeJS.Timeout | undefined;
   #keepAlive: NodeJS.Timeout | undefined;
-  #looks = 0;
-  #asking = false;
+  #polls = 0;
+  #isRequestPending = false;
   /** The id of the latest status request. Responses to earlier ones are stale. */
-  #question = 0;
-  #unansweredLooks = 0;
+  #requestId = 0;
+  #unansweredPolls = 0;
   #stale = false;
 
   constructor(options: WatchStreamsOptions) {
@@ -48,14 +48,14 @@ export class WatchStreams {
     this.#streams.add(response);
     response.once('close', () => this.#forget(response));
     this.#last = '';
-    this.#keepAlive ??= setInterval(() => this.#look(), LOOK_INTERVAL_MS);
+    this.#keepAlive ??= setInterval(() => this.#poll(), POLL_INTERVAL_MS);
     this.activity();
   }
 
   /** Schedules a status refresh after some activity, at most once per interval. */
   activity(): void {
     if (this.#streams.size === 0) return;
-    if (this.#asking) this.#stale = true;
+    if (this.#isRequestPending) this.#stale = true;
     else this.#timer ??= setTimeout(() => this.#report(false), this.#options.intervalMs ?? 100);
   }
 
@@ -71,25 +71,25 @@ export class WatchStreams {
     clearInterval(this.#keepAlive);
   }
 
-  #look(): void {
-    this.#unansweredLooks = this.#asking ? this.#unansweredLooks + 1 : 0;
-    if (this.#unansweredLooks >= PATIENCE_LOOKS) this.#asking = false;
-    this.#looks = (this.#looks + 1) % (KEEP_ALIVE_MS / LOOK_INTERVAL_MS);
-    this.#report(this.#looks === 0);
+  #poll(): void {
+    this.#unansweredPolls = this.#isRequestPending ? this.#unansweredPolls + 1 : 0;
+    if (this.#unansweredPolls >= MAX_UNANSWERED_POLLS) this.#isRequestPending = false;
+    this.#polls = (this.#polls + 1) % (KEEP_ALIVE_MS / POLL_INTERVAL_MS);
+    this.#report(this.#polls === 0);
   }
 
   #report(always: boolean): void {
     clearTimeout(this.#timer);
     this.#timer = undefined;
-    if (this.#asking || this.#streams.size === 0) return;
-    this.#asking = true;
+    if (this.#isRequestPending || this.#streams.size === 0) return;
+    this.#isRequestPending = true;
     this.#stale = false;
-    this.#unansweredLooks = 0;
-    this.#question += 1;
-    const question = this.#question;
+    this.#unansweredPolls = 0;
+    this.#requestId += 1;
+    const requestId = this.#requestId;
     this.#options.status().then((answer) => {
-      if (question !== this.#question) return;
-      this.#asking = false;
+      if (requestId !== this.#requestId) return;
+      this.#isRequestPending = false;
       if (answer.ok) {
         const status = answer.value as StatusReport;
         const shape = JSON.stringify(withoutAges(status));

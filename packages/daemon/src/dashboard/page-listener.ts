@@ -1,12 +1,12 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { createServer, type Server, type Socket } from 'node:net';
 import { fileURLToPath } from 'node:url';
-import { giveUpMemoryProtection, giveUpPriority } from '@holdfast/executor';
-import { LateAddress } from '@holdfast/observe';
+import { dropOomProtection, restorePriority } from '@holdfast/executor';
+import { RetryingListener } from '@holdfast/observe';
 import type { Logger } from '@holdfast/ports';
 import type { DashboardSettings, LocalConfiguration } from '../configuration/local-configuration.ts';
 
-export interface PageListenerOptions {
+export interface DashboardListenerOptions {
   readonly settings: DashboardSettings;
   /** Path of the control socket. */
   readonly socket: string;
@@ -21,22 +21,22 @@ export interface PageListenerOptions {
 const PROGRAM = fileURLToPath(new URL('../../../dashboard/dist/bundle/network.mjs', import.meta.url));
 
 /** Time allowed for the dashboard server to start and take over a connection. */
-const PASSED_MS = 20_000;
-/** Maximum connections handed over within `PASSED_MS`. More are refused, to limit the cost of a flood. */
-const MOST_PASSED = 1_000;
+const HANDOVER_MS = 20_000;
+/** Maximum connections handed over within `HANDOVER_MS`. More are refused, to limit the cost of a flood. */
+const MAX_PASSED = 1_000;
 
 /** The dashboard server's message that it is idle, with the total number of connections it has received. */
-interface IdleWord {
+interface IdleMessage {
   readonly taken: number;
 }
 
 /** Creates the dashboard listener, or returns undefined if the local configuration does not enable it. */
-export function pageListenerOf(
+export function createDashboardListener(
   { dashboard: settings, socket }: LocalConfiguration,
   ownCertificate: string,
   logger: Logger,
-): PageListener | undefined {
-  return settings ? new PageListener({ settings, socket, ownCertificate, logger }) : undefined;
+): DashboardListener | undefined {
+  return settings ? new DashboardListener({ settings, socket, ownCertificate, logger }) : undefined;
 }
 
 /**
@@ -44,19 +44,19 @@ export function pageListenerOf(
  * never reads dashboard traffic, slow or numerous clients cannot delay a heartbeat, and an unused dashboard costs only
  * an open port.
  */
-export class PageListener {
-  readonly #options: PageListenerOptions;
+export class DashboardListener {
+  readonly #options: DashboardListenerOptions;
   readonly #server: Server;
-  readonly #address: LateAddress;
+  readonly #address: RetryingListener;
   #program: ChildProcess | undefined;
   #sent = 0;
-  #passed = 0;
+  #recentHandovers = 0;
 
-  constructor(options: PageListenerOptions) {
+  constructor(options: DashboardListenerOptions) {
     this.#options = options;
-    this.#server = createServer({ pauseOnConnect: true }, (socket) => this.#pass(socket));
+    this.#server = createServer({ pauseOnConnect: true }, (socket) => this.#handOver(socket));
     const { logger, settings } = options;
-    this.#address = new LateAddress({
+    this.#address = new RetryingListener({
       ...settings.listen,
       server: this.#server,
       subject: 'dashboard',
@@ -74,15 +74,15 @@ export class PageListener {
     this.#server.close();
   }
 
-  #pass(socket: Socket): void {
+  #handOver(socket: Socket): void {
     socket.on('error', () => undefined);
-    if (this.#passed >= MOST_PASSED) return void socket.destroy();
-    this.#passed += 1;
+    if (this.#recentHandovers >= MAX_PASSED) return void socket.destroy();
+    this.#recentHandovers += 1;
     // Close the socket in case the server never took it over. A completed handover is not affected.
     setTimeout(() => {
-      this.#passed -= 1;
+      this.#recentHandovers -= 1;
       socket.destroy();
-    }, PASSED_MS).unref();
+    }, HANDOVER_MS).unref();
     try {
       this.#program ??= this.#startProgram();
       this.#sent += 1;
@@ -103,28 +103,28 @@ export class PageListener {
       detached: true,
     });
     if (child.pid !== undefined) {
-      giveUpMemoryProtection(`/proc/${child.pid}/oom_score_adj`);
-      giveUpPriority(child.pid);
+      dropOomProtection(`/proc/${child.pid}/oom_score_adj`);
+      restorePriority(child.pid);
     }
     this.#sent = 0;
     child.stderr
       ?.setEncoding('utf8')
       .on('data', (text: string) => this.#log('warn', 'dashboard', text.trim()));
-    child.on('message', ({ taken }: IdleWord) => {
+    child.on('message', ({ taken }: IdleMessage) => {
       // Keep the server if a connection is still being handed over to it.
-      if (taken === this.#sent) this.#ended(child);
+      if (taken === this.#sent) this.#release(child);
     });
     child.once('error', (error) => {
       this.#log('error', 'dashboard-failed', `the page cannot be served: ${error.message}`);
-      this.#ended(child);
+      this.#release(child);
     });
-    child.once('exit', () => this.#ended(child));
+    child.once('exit', () => this.#release(child));
     child.send({ socket, address: settings.address, certificate: settings.certificate, ownCertificate });
     return child;
   }
 
   /** Closes the IPC channel, which makes the server process exit. */
-  #ended(child: ChildProcess): void {
+  #release(child: ChildProcess): void {
     if (child.connected) child.disconnect();
     if (this.#program === child) this.#program = undefined;
   }

@@ -16,52 +16,54 @@ import type { PeerIdentity } from '../control/peer-identity.ts';
 import { RequestFields } from '../control/request-fields.ts';
 import type { Member } from '../lifecycle/member.ts';
 
-export interface PageTokenRouteOptions {
+export interface DashboardAuthRouteOptions {
   /** @throws HoldfastError NOT_A_MEMBER, MEMBER_STARTING */
   readonly member: () => Pick<Member, 'pageTokens' | 'pageAuthority' | 'configuration'>;
   readonly access: AccessControl;
   /** Sends a request to the node on behalf of a client. */
-  readonly ask: (request: ApiRequest, peer: PeerIdentity | null) => Promise<ApiResponse>;
+  readonly send: (request: ApiRequest, peer: PeerIdentity | null) => Promise<ApiResponse>;
 }
 
 const TOKEN_BYTES = 32;
 /** The token prefix, which makes a leaked token recognizable. */
 const PREFIX = 'hfp_';
-const LONGEST_MS = 366 * 86_400_000;
+const MAX_VALIDITY_MS = 366 * 86_400_000;
 
 /** Returns the routes that manage dashboard tokens and the dashboard certificate authority. */
-export function pageTokenRoutes(options: PageTokenRouteOptions): Readonly<Record<string, ControlHandler>> {
-  const { member, access, ask } = options;
+export function dashboardAuthRoutes(
+  options: DashboardAuthRouteOptions,
+): Readonly<Record<string, ControlHandler>> {
+  const { member, access, send } = options;
   return {
     [CONTROL_PATHS.pageTokens]: async (_, { peer }) => {
-      await access.demandRecords(peer, 'see who may use the page');
-      const value = member().pageTokens.map(({ hash: _hash, ...told }): PageTokenReport => told);
+      await access.requireFullRead(peer, 'see who may use the page');
+      const value = member().pageTokens.map(({ hash: _hash, ...report }): PageTokenReport => report);
       return { ok: true, value };
     },
     [CONTROL_PATHS.addPageToken]: async (body, { peer }) => {
-      await access.demandEverything(peer, 'let people use the page');
+      await access.requireFullWrite(peer, 'let people use the page');
       const fields = new RequestFields(body);
       const name = fields.text('name');
       const roles = fields.texts('roles');
-      refuseUnknown(member().configuration?.configuration, { name, roles });
+      validateUserAndRoles(member().configuration?.configuration, { name, roles });
       const madeAtMs = Date.now();
-      const expiresAtMs = madeAtMs + fields.count('validMs', 30 * 86_400_000, LONGEST_MS);
+      const expiresAtMs = madeAtMs + fields.count('validMs', 30 * 86_400_000, MAX_VALIDITY_MS);
       const token = PREFIX + randomBytes(TOKEN_BYTES).toString('base64url');
       const id = randomBytes(4).toString('hex');
-      const kept = { id, name, roles, hash: hashOf(token), expiresAtMs, madeAtMs, madeBy: '' };
+      const record = { id, name, roles, hash: hashOf(token), expiresAtMs, madeAtMs, madeBy: '' };
       const origin = fields.text('origin');
-      const answer = await ask({ kind: 'addPageToken', token: kept, origin }, peer);
+      const answer = await send({ kind: 'addPageToken', token: record, origin }, peer);
       const value: PageTokenAnswer = { id, token, expiresAtMs };
       return answer.ok ? { ok: true, value } : answer;
     },
     [CONTROL_PATHS.revokePageToken]: async (body, { peer }) => {
-      await access.demandEverything(peer, 'take back a token');
+      await access.requireFullWrite(peer, 'take back a token');
       const fields = new RequestFields(body);
-      return ask({ kind: 'revokePageToken', id: fields.text('id'), origin: fields.text('origin') }, peer);
+      return send({ kind: 'revokePageToken', id: fields.text('id'), origin: fields.text('origin') }, peer);
     },
     [CONTROL_PATHS.pageAuthority]: async (body, { peer }) => {
       const problem = 'have the key for the certificates of pages';
-      await access.demandEverything(peer, problem);
+      await access.requireFullWrite(peer, problem);
       // Dashboard users never get the CA's private key, whatever their role.
       if (peer?.visitor) throw new HoldfastError('ACCESS_DENIED', { user: peer.visitor.name, problem });
       const { pageAuthority: known } = member();
@@ -73,18 +75,18 @@ export function pageTokenRoutes(options: PageTokenRouteOptions): Readonly<Record
         names: fields.texts('names'),
         signsUntilMs: fields.count('signsUntilMs', 0, Number.MAX_SAFE_INTEGER),
       };
-      return ask({ kind: 'pageAuthority', authority, origin: fields.text('origin') }, peer);
+      return send({ kind: 'pageAuthority', authority, origin: fields.text('origin') }, peer);
     },
     [CONTROL_PATHS.pageAuthorityReport]: async (_, { peer }) => {
-      await access.demandRecords(peer, 'see the authority for the certificates of pages');
+      await access.requireFullRead(peer, 'see the authority for the certificates of pages');
       const { pageAuthority: known } = member();
       if (!known) return { ok: true, value: null };
       const { key: _key, ...value } = known;
       return { ok: true, value: value satisfies PageAuthorityReport };
     },
     [CONTROL_PATHS.endPageAuthority]: async (body, { peer }) => {
-      await access.demandEverything(peer, 'replace the authority for the certificates of pages');
-      return ask({ kind: 'endPageAuthority', origin: new RequestFields(body).text('origin') }, peer);
+      await access.requireFullWrite(peer, 'replace the authority for the certificates of pages');
+      return send({ kind: 'endPageAuthority', origin: new RequestFields(body).text('origin') }, peer);
     },
     [CONTROL_PATHS.pageVisitor]: async (_, { peer }) => {
       if (!peer?.visitor) throw new HoldfastError('SIGN_IN_REFUSED');
@@ -97,7 +99,7 @@ export function pageTokenRoutes(options: PageTokenRouteOptions): Readonly<Record
  * Returns the dashboard user who owns a token.
  * @throws HoldfastError SIGN_IN_REFUSED, or NO_LEADER if this node may not have received a new token yet
  */
-export function visitorWith(
+export function authenticateToken(
   token: string,
   { pageTokens, leader }: Pick<Member, 'pageTokens' | 'leader'>,
   nowMs: number,
@@ -114,7 +116,10 @@ function hashOf(token: string): string {
 }
 
 /** Validates a token's user and roles. @throws HoldfastError REQUEST_INVALID if unknown or ambiguous */
-export function refuseUnknown(configuration: Configuration | undefined, { name, roles }: PageVisitor): void {
+export function validateUserAndRoles(
+  configuration: Configuration | undefined,
+  { name, roles }: PageVisitor,
+): void {
   const refuse = (problem: string): never => {
     throw new HoldfastError('REQUEST_INVALID', { problem });
   };
@@ -128,10 +133,10 @@ export function refuseUnknown(configuration: Configuration | undefined, { name, 
       );
   const own = idsOf('acl_role');
   const known = [...Object.values(PAGE_ROLES), ...own];
-  const double = roles.find((role) => known.indexOf(role) !== known.lastIndexOf(role));
-  if (double !== undefined)
+  const ambiguous = roles.find((role) => known.indexOf(role) !== known.lastIndexOf(role));
+  if (ambiguous !== undefined)
     refuse(
-      `the configuration has a role "${double}" of its own, which may mean something else: give that another name, or ` +
+      `the configuration has a role "${ambiguous}" of its own, which may mean something else: give that another name, or ` +
         `${name} an acl_target with it, and name no role here`,
     );
   const unknown = roles.find((role) => !known.includes(role));

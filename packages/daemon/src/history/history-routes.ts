@@ -13,7 +13,7 @@ export function historyRoutes(
   const route =
     (read: (fields: RequestFields) => Promise<JsonText>): ControlHandler =>
     async (body, { peer }) => {
-      await access.demandPast(peer);
+      await access.requireHistoryRead(peer);
       return { ok: true, value: await read(new RequestFields(body)) };
     };
   const most = Number.MAX_SAFE_INTEGER;

@@ -1,7 +1,7 @@
 import { statfs } from 'node:fs/promises';
 import { availableParallelism, freemem, loadavg, release, totalmem, uptime, version } from 'node:os';
 import { setImmediate } from 'node:timers/promises';
-import { type Configuration, secretValuesOf, withoutTexts } from '@holdfast/model';
+import { type Configuration, redactStrings, secretValuesOf } from '@holdfast/model';
 import type { FactsRequest } from '@holdfast/observe';
 import type { MemberFacts } from '@holdfast/protocol';
 import type { LocalConfiguration } from '../configuration/local-configuration.ts';
@@ -10,7 +10,7 @@ import { readLog } from '../logging/log-reading.ts';
 
 const MEBIBYTE = 1024 * 1024;
 /** Number of log lines redacted before yielding to the event loop. */
-const AT_ONCE = 500;
+const LINES_PER_CHUNK = 500;
 
 /** Collects host information and the redacted daemon log for a support bundle. */
 export async function memberFacts(
@@ -22,8 +22,8 @@ export async function memberFacts(
   const { lines, problem } = await readLog(local.logFile, window, logChars);
   const secrets = secretValuesOf(configuration);
   const texts: string[] = [];
-  for (let from = 0; from < lines.length; from += AT_ONCE) {
-    texts.push(withoutTexts(lines.slice(from, from + AT_ONCE).join('\n'), secrets));
+  for (let from = 0; from < lines.length; from += LINES_PER_CHUNK) {
+    texts.push(redactStrings(lines.slice(from, from + LINES_PER_CHUNK).join('\n'), secrets));
     await setImmediate();
   }
   return {

@@ -20,12 +20,12 @@ export interface Inviter {
 }
 
 /** Creates an invitation and returns its join token. @throws HoldfastError REQUEST_INVALID */
-export async function inviteMachines(
+export async function createJoinToken(
   { member, adapters, configuration }: Inviter,
   fields: RequestFields,
   by: Author,
 ): Promise<ApiResponse> {
-  const wish = {
+  const options = {
     ...fields.optionalText('name'),
     voter: fields.flag('voter', true),
     witness: fields.flag('witness', false),
@@ -35,7 +35,7 @@ export async function inviteMachines(
     by,
   };
   const invitation = await adapters.generateIdentity();
-  const answer = await member.request({ kind: 'token', ticketPeerId: invitation.peerId, ...wish });
+  const answer = await member.request({ kind: 'token', ticketPeerId: invitation.peerId, ...options });
   if (!answer.ok) return answer;
   const grant = answer.value as TokenGrant;
   // Right after the cluster is created, even its first node is not in the member list yet.

@@ -23,7 +23,7 @@ export interface JoinClusterOptions {
 const ROUND_PAUSE_MS = 200;
 const REQUEST_TIMEOUT_MS = 6_000;
 /** Error codes that are not worth retrying. */
-const FINAL: readonly string[] = [
+const PERMANENT_ERRORS: readonly string[] = [
   'TOKEN_EXPIRED',
   'TOKEN_INVALID',
   'NAME_TAKEN',
@@ -57,10 +57,10 @@ export async function joinCluster(options: JoinClusterOptions): Promise<JoinGran
         });
         const answer = decodeJoinResponse(bytes);
         if (answer.ok) return answer.value as JoinGrant;
-        if (FINAL.includes(answer.error.code)) throw refusal(answer.error);
+        if (PERMANENT_ERRORS.includes(answer.error.code)) throw refusal(answer.error);
         problem = `${member.name}: ${answer.error.message}`;
       } catch (error) {
-        if (error instanceof HoldfastError && FINAL.includes(error.code)) throw error;
+        if (error instanceof HoldfastError && PERMANENT_ERRORS.includes(error.code)) throw error;
         if (!signal.aborted)
           problem = `${member.name}: ${error instanceof Error ? error.message : String(error)}`;
       }

@@ -2,14 +2,14 @@ import { HoldfastError } from '@holdfast/model';
 import { type ApiResponse, errorResponse, isContact, type JoinRequest } from '@holdfast/protocol';
 
 /** The feature level assumed for a joiner that does not send one. */
-const UNTOLD_LEVEL = 2;
+const DEFAULT_FEATURE_LEVEL = 2;
 
 /** Decodes a joiner's request. @throws HoldfastError FRAME_MALFORMED */
 function decodeJoinRequest(bytes: Uint8Array): JoinRequest {
   const value = parse(bytes);
   if (!isContact(value)) throw new HoldfastError('FRAME_MALFORMED', { problem: 'not a join request' });
   const { name, peerId, addresses, featureLevel }: Partial<JoinRequest> & typeof value = value;
-  const level = typeof featureLevel === 'number' ? featureLevel : UNTOLD_LEVEL;
+  const level = typeof featureLevel === 'number' ? featureLevel : DEFAULT_FEATURE_LEVEL;
   return { name, peerId, addresses, featureLevel: level };
 }
 
@@ -27,7 +27,7 @@ export function encodeJson(value: unknown): Uint8Array {
 }
 
 /** Handles a join request. Catalogue errors are returned to the joiner as error responses. */
-export async function answerJoin(
+export async function handleJoinRequest(
   bytes: Uint8Array,
   admit: (request: JoinRequest) => Promise<ApiResponse>,
 ): Promise<Uint8Array> {

@@ -3,7 +3,7 @@ import type { LinkState, TransportPeer } from '@holdfast/ports';
 import type { IdentityStanding } from '@holdfast/protocol';
 
 /** Queries the other nodes for the status of this daemon's identity. */
-export type AskStanding = () => Promise<readonly IdentityStanding[]>;
+export type QueryIdentity = () => Promise<readonly IdentityStanding[]>;
 
 /** Time between two queries; longer than the heartbeat interval. Milliseconds. */
 const ROUND_MS = 1000;
@@ -16,7 +16,10 @@ const ROUNDS = 3;
 const BOOT_MS = 5000;
 
 /** Returns the status of a peer's identity, in response to its query. */
-export function standingOf(peer: TransportPeer | undefined, links: readonly LinkState[]): IdentityStanding {
+export function identityStatusOf(
+  peer: TransportPeer | undefined,
+  links: readonly LinkState[],
+): IdentityStanding {
   if (peer?.role === 'asker') return { kind: 'replaced', ...(peer.removal ? { removal: peer.removal } : {}) };
   const silences = links.flatMap((link) => (link.peer === peer?.name ? [link.silentMs] : []));
   return { kind: 'member', silentMs: silences.length === 0 ? null : Math.min(...silences) };
@@ -28,19 +31,19 @@ export function standingOf(peer: TransportPeer | undefined, links: readonly Link
  * @param hasBooted whether the store was last used during another boot or on another host
  * @throws HoldfastError MEMBER_COPIED, MEMBER_REPLACED
  */
-export async function refuseSecondLife(
-  ask: AskStanding,
+export async function refuseDuplicateIdentity(
+  ask: QueryIdentity,
   facts: { readonly name: string; readonly stateDir: string },
   hasBooted = false,
 ): Promise<void> {
   const quietMs = hasBooted ? BOOT_MS : ROUND_MS;
-  for (let heard = 0; heard < ROUNDS; ) {
-    const answers = await ask();
-    refuseReplaced(answers, facts);
-    const silences = answers.map((answer) => (answer.kind === 'member' ? answer.silentMs : null));
+  for (let activeRounds = 0; activeRounds < ROUNDS; ) {
+    const responses = await ask();
+    refuseReplaced(responses, facts);
+    const silences = responses.map((response) => (response.kind === 'member' ? response.silentMs : null));
     const silentMs = Math.min(...silences.map((each) => each ?? Number.POSITIVE_INFINITY));
     if (silentMs >= quietMs) return;
-    if (silentMs < ROUND_MS) heard++;
+    if (silentMs < ROUND_MS) activeRounds++;
     await new Promise((resolve) => setTimeout(resolve, ROUND_MS));
   }
   throw new HoldfastError('MEMBER_COPIED', facts);
@@ -48,12 +51,12 @@ export async function refuseSecondLife(
 
 /** @throws HoldfastError MEMBER_REPLACED if any peer reports that this node was replaced or removed */
 function refuseReplaced(
-  answers: readonly IdentityStanding[],
+  responses: readonly IdentityStanding[],
   facts: { readonly name: string; readonly stateDir: string },
 ): void {
-  const past = answers.filter((answer) => answer.kind === 'replaced');
-  if (past.length === 0) return;
-  const removal = past.find((answer) => answer.removal)?.removal;
+  const replaced = responses.filter((response) => response.kind === 'replaced');
+  if (replaced.length === 0) return;
+  const removal = replaced.find((response) => response.removal)?.removal;
   const problem = removal
     ? `${removal.by} removed it at ${new Date(removal.atMs).toISOString()}`
     : 'another machine has taken its place';
@@ -61,31 +64,31 @@ function refuseReplaced(
 }
 
 /** Initial and maximum interval between identity checks while there is no leader. Milliseconds. */
-const FIRST_DOUBT_MS = 5_000;
-const LAST_DOUBT_MS = 60_000;
+const MIN_CHECK_INTERVAL_MS = 5_000;
+const MAX_CHECK_INTERVAL_MS = 60_000;
 
-/** Options of a `StandingWatch`. */
-export interface StandingWatchOptions {
+/** Options of a `ReplacementWatch`. */
+export interface ReplacementWatchOptions {
   readonly name: string;
   readonly stateDir: string;
   readonly knowsLeader: () => boolean;
-  readonly ask: AskStanding;
+  readonly ask: QueryIdentity;
   readonly onReplaced: (error: HoldfastError) => void;
 }
 
 /** While this node has no leader, periodically checks whether it has been replaced or removed. */
-export class StandingWatch {
-  readonly #options: StandingWatchOptions;
+export class ReplacementWatch {
+  readonly #options: ReplacementWatchOptions;
   #timer: NodeJS.Timeout | undefined;
-  #pauseMs = FIRST_DOUBT_MS;
-  #lacked = false;
+  #pauseMs = MIN_CHECK_INTERVAL_MS;
+  #wasLeaderless = false;
 
-  constructor(options: StandingWatchOptions) {
+  constructor(options: ReplacementWatchOptions) {
     this.#options = options;
   }
 
   start(): void {
-    this.#timer = setTimeout(() => void this.#look(), this.#pauseMs);
+    this.#timer = setTimeout(() => void this.#check(), this.#pauseMs);
     this.#timer.unref();
   }
 
@@ -94,19 +97,19 @@ export class StandingWatch {
     this.#timer = undefined;
   }
 
-  async #look(): Promise<void> {
+  async #check(): Promise<void> {
     const { knowsLeader, ask, onReplaced } = this.#options;
     if (knowsLeader()) {
-      this.#lacked = false;
-      this.#pauseMs = FIRST_DOUBT_MS;
-    } else if (this.#lacked) {
-      this.#pauseMs = Math.min(2 * this.#pauseMs, LAST_DOUBT_MS);
+      this.#wasLeaderless = false;
+      this.#pauseMs = MIN_CHECK_INTERVAL_MS;
+    } else if (this.#wasLeaderless) {
+      this.#pauseMs = Math.min(2 * this.#pauseMs, MAX_CHECK_INTERVAL_MS);
       try {
         refuseReplaced(await ask(), this.#options);
       } catch (error) {
         if (error instanceof HoldfastError) onReplaced(error);
       }
-    } else this.#lacked = true;
+    } else this.#wasLeaderless = true;
     if (this.#timer) this.start();
   }
 }

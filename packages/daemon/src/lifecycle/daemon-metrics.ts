@@ -6,10 +6,10 @@ import {
   DowntimeMeter,
   FailoverMeter,
   Histogram,
+  haClusterExporterMetrics,
+  holdfastMetrics,
   type MetricFamily,
   measuredStore,
-  ownFamilies,
-  referenceFamilies,
   type Sample,
   writeMetrics,
 } from '@holdfast/observe';
@@ -52,12 +52,12 @@ export class DaemonMetrics {
   }
 
   take(event: TypedEvent): void {
-    this.#failovers.take(event);
+    this.#failovers.onEvent(event);
     if (event.event === 'leader-changed' && event.fields.leader !== null) this.#leaders.add({});
   }
 
   /** Updates the downtime metrics from a status published by the leader, which may be this node. */
-  heard(topic: string, payload: unknown): void {
+  onGossip(topic: string, payload: unknown): void {
     const report = topic === STATUS_TOPIC ? reportIn(payload) : undefined;
     if (!report || (this.#newest && isOutdated(report, this.#newest))) return;
     this.#newest = report;
@@ -75,7 +75,7 @@ export class DaemonMetrics {
     const families: MetricFamily[] = [];
     if (member && answer?.ok) {
       const view = this.#viewOf(member, answer.value as StatusReport);
-      families.push(...referenceFamilies(view), ...ownFamilies(view), ...member.early.families());
+      families.push(...haClusterExporterMetrics(view), ...holdfastMetrics(view), ...member.early.families());
     }
     return writeMetrics([...families, ...this.#ownCounts()]);
   }

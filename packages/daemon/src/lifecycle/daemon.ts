@@ -17,14 +17,14 @@ import { ControlServer } from '../control/control-server.ts';
 import { daemonRoutes } from '../control/daemon-routes.ts';
 import { SystemUsers } from '../control/system-users.ts';
 import { WatchStreams } from '../control/watch-streams.ts';
-import { visitorWith } from '../dashboard/page-token-routes.ts';
+import { authenticateToken } from '../dashboard/page-token-routes.ts';
 import { DroppedPeers, NO_FILTER } from '../development/dropped-peers.ts';
 import { memberFacts } from '../history/member-facts.ts';
 import type { DaemonLogger } from '../logging/pino-logger.ts';
 import { DaemonMetrics } from './daemon-metrics.ts';
 import { Listeners } from './listeners.ts';
 import type { MemberAdapters } from './member-adapters.ts';
-import { OwnMembership } from './own-membership.ts';
+import { MemberLifecycle } from './own-membership.ts';
 import { DAEMON_VERSION } from './version.ts';
 
 /** The dependencies of a daemon and its exit callbacks. */
@@ -62,7 +62,7 @@ export class Daemon {
   readonly #history: History;
   readonly #dropped: DroppedPeers | undefined;
   readonly #startedAtMs = Date.now();
-  readonly #membership: OwnMembership;
+  readonly #membership: MemberLifecycle;
   #started: Promise<void> = Promise.resolve();
   #stopping = false;
 
@@ -87,7 +87,7 @@ export class Daemon {
         voters: () => this.#membership.member?.voters ?? [],
         members: () => this.#membership.member?.others ?? [],
         status: () => this.#request({ kind: 'status' }),
-        ask: (request) => this.#membership.running.ask(request),
+        request: (request) => this.#membership.running.queryPeer(request),
       },
       facts: (window) =>
         memberFacts(configuration, this.#membership.member?.configuration?.configuration, window),
@@ -111,9 +111,9 @@ export class Daemon {
         request: (request) => this.#request(request),
       }),
       watch: this.#watch,
-      maySendLarge: (peer) => this.#access.demandEverything(peer, 'send a request of this size'),
-      mayWatch: (peer) => this.#access.demandSight(peer),
-      visitorOf: (token) => visitorWith(token, this.#membership.running, Date.now()),
+      maySendLarge: (peer) => this.#access.requireFullWrite(peer, 'send a request of this size'),
+      mayWatch: (peer) => this.#access.requireWatch(peer),
+      visitorOf: (token) => authenticateToken(token, this.#membership.running, Date.now()),
       logger: options.logger,
       socketGroup: options.socketGroup ?? null,
     });
@@ -126,13 +126,13 @@ export class Daemon {
     });
   }
 
-  #makeMembership(): OwnMembership {
+  #makeMembership(): MemberLifecycle {
     const { configuration, adapters, logger, joinTimeoutMs, tell, onFatal } = this.#options;
-    return new OwnMembership({
+    return new MemberLifecycle({
       configuration,
       adapters,
       paths: this.#paths,
-      around: {
+      shared: {
         filter: this.#dropped ?? NO_FILTER,
         history: this.#history,
         logger: { log: (record) => this.#logAndWatch(record) },
@@ -164,12 +164,12 @@ export class Daemon {
     prepareDirectories(this.#paths, this.#options.configuration.socket, this.#options.socketGroup ?? null);
     const stored = await this.#membership.openStore();
     writePidFile(this.#paths, process.pid);
-    const first = await this.#membership.recognise(stored);
+    const first = await this.#membership.loadMembership(stored);
     await this.#control.start().catch((error) => {
       throw unusable('socket', this.#options.configuration.socket, error);
     });
     this.#listeners.start();
-    if (first && !(await this.#membership.begin(first, stored))) return;
+    if (first && !(await this.#membership.startStored(first, stored))) return;
     this.#log(
       'info',
       'daemon-started',
@@ -247,7 +247,7 @@ export class Daemon {
 
   #logAndWatch(record: LogRecord): void {
     this.#options.logger.log(record);
-    this.events.take(record);
+    this.events.onRecord(record);
     // Strip the values from audit events, because a client that may watch events may not be allowed to read them.
     const isAudit = record.event === 'audit';
     const { difference: _, reason: __, ...fields } = record.fields as Readonly<Record<string, unknown>>;

@@ -2,7 +2,7 @@ import { BalancerListener, MetricsListener, viewOfServices } from '@holdfast/obs
 import type { Logger } from '@holdfast/ports';
 import type { LocalConfiguration } from '../configuration/local-configuration.ts';
 import type { StatePaths } from '../configuration/state-directory.ts';
-import { pageListenerOf } from '../dashboard/page-listener.ts';
+import { createDashboardListener } from '../dashboard/page-listener.ts';
 import type { DaemonMetrics } from './daemon-metrics.ts';
 import type { Member } from './member.ts';
 
@@ -20,7 +20,7 @@ export class Listeners {
   readonly #all: readonly { start(): void; stop(): Promise<void> | void }[];
 
   constructor({ configuration, paths, metrics, member, logger }: ListenersOptions) {
-    const page = pageListenerOf(configuration, paths.certificate, logger);
+    const dashboard = createDashboardListener(configuration, paths.certificate, logger);
     const { name } = configuration;
     const text = () => metrics.text(member());
     const view = async () => viewOfServices(member()?.seen);
@@ -31,7 +31,7 @@ export class Listeners {
       ...(configuration.balancers
         ? [new BalancerListener({ ...configuration.balancers, view, logger })]
         : []),
-      ...(page ? [page] : []),
+      ...(dashboard ? [dashboard] : []),
     ];
   }
 

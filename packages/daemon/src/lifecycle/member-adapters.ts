@@ -46,7 +46,7 @@ export interface MemberAdapters {
   identityFromText(text: string): DaemonIdentity;
   createTransport(request: TransportRequest): Promise<Transport>;
   /** Queries other nodes for the status of an identity. Returns the responses that arrive in time. */
-  askStanding(
+  queryIdentity(
     identity: DaemonIdentity,
     members: readonly TransportPeer[],
   ): Promise<readonly IdentityStanding[]>;

@@ -1,5 +1,5 @@
 import { HoldfastError } from '@holdfast/model';
-import type { DrillDesk, History } from '@holdfast/observe';
+import type { DrillCoordinator, History } from '@holdfast/observe';
 import type { Transport, TransportPeer } from '@holdfast/ports';
 import {
   AGENTS_PROTOCOL,
@@ -21,14 +21,14 @@ import {
 import { AgentDirectory } from '../agents/agent-directory.ts';
 import { decodeAgentsReport, decodeAgentsRequest } from '../agents/agents-messages.ts';
 import type { LocalConfiguration } from '../configuration/local-configuration.ts';
-import { answerJoin, encodeJson } from '../join/join-requests.ts';
-import { standingOf } from '../join/standing.ts';
+import { encodeJson, handleJoinRequest } from '../join/join-requests.ts';
+import { identityStatusOf } from '../join/standing.ts';
 import { MachineDirectory } from '../machines/machine-directory.ts';
 import { machineFacts } from '../machines/machine-facts.ts';
-import { StoreTrials } from '../witness/store-trials.ts';
+import { ObjectStoreChecks } from '../witness/store-trials.ts';
 import type { MemberAdapters } from './member-adapters.ts';
 
-export interface MemberQuestionsOptions {
+export interface PeerRequestsOptions {
   /** This node's name. */
   readonly self: string;
   readonly clusterUuid: string;
@@ -37,7 +37,7 @@ export interface MemberQuestionsOptions {
   readonly runners: Pick<ReturnType<MemberAdapters['createRunners']>, 'describe' | 'installed'>;
   readonly transport: Transport;
   readonly history: History;
-  readonly drills: () => DrillDesk;
+  readonly drills: () => DrillCoordinator;
   /** Returns all peers that may connect, including joiners. */
   readonly peers: () => readonly TransportPeer[];
   /** Returns the names of the other nodes. */
@@ -53,13 +53,13 @@ const AGENTS_TIMEOUT_MS = 3_000;
 const STORE_TIMEOUT_MS = 8_000;
 
 /** Direct requests between daemons that bypass the node core: agents, host information, drills, history. */
-export class MemberQuestions {
-  readonly #options: MemberQuestionsOptions;
+export class PeerRequests {
+  readonly #options: PeerRequestsOptions;
   readonly #agents: AgentDirectory;
   readonly #machines: MachineDirectory;
-  readonly #stores: StoreTrials;
+  readonly #stores: ObjectStoreChecks;
 
-  constructor(options: MemberQuestionsOptions) {
+  constructor(options: PeerRequestsOptions) {
     this.#options = options;
     const { self, clusterUuid, configuration, adapters, runners, transport, others, voters } = options;
     this.#agents = new AgentDirectory({
@@ -68,7 +68,7 @@ export class MemberQuestions {
       describe: (agents) => runners.describe(agents),
       installed: () => runners.installed(),
       others,
-      ask: (member, request) => this.#askForAgents(member, request),
+      queryPeer: (member, request) => this.#queryAgents(member, request),
     });
     this.#machines = new MachineDirectory({
       facts: (agents) => ({
@@ -76,14 +76,14 @@ export class MemberQuestions {
         missing: adapters.missingAgents(configuration, agents),
       }),
       others,
-      ask: (to, bytes) =>
+      queryPeer: (to, bytes) =>
         transport.request({ to, protocol: MACHINE_PROTOCOL, bytes, timeoutMs: AGENTS_TIMEOUT_MS }),
     });
-    this.#stores = new StoreTrials({
+    this.#stores = new ObjectStoreChecks({
       self,
       clusterUuid,
       voters,
-      ask: (to, bytes) =>
+      queryPeer: (to, bytes) =>
         transport.request({ to, protocol: STORE_TRIAL_PROTOCOL, bytes, timeoutMs: STORE_TIMEOUT_MS }),
     });
   }
@@ -99,20 +99,20 @@ export class MemberQuestions {
   }
 
   /** Tests an object store for witness objects from every voter. */
-  tryStore(request: StoreTrialRequest): Promise<StoreTrialsReport> {
+  checkObjectStore(request: StoreTrialRequest): Promise<StoreTrialsReport> {
     return this.#stores.ofVoters(request);
   }
 
   /** Handles a request from a peer. The transport restricts the protocols that joiners may use. */
-  async answer(from: string, protocol: string, bytes: Uint8Array): Promise<Uint8Array> {
+  async handleRequest(from: string, protocol: string, bytes: Uint8Array): Promise<Uint8Array> {
     const { peers, transport, drills, history, request } = this.#options;
     if (protocol === AGENTS_PROTOCOL)
       return encodeJson(await this.#agents.ofThisMachine(decodeAgentsRequest(bytes)));
-    if (protocol === MACHINE_PROTOCOL) return this.#machines.answer(bytes);
-    if (protocol === STORE_TRIAL_PROTOCOL) return this.#stores.answer(bytes);
+    if (protocol === MACHINE_PROTOCOL) return this.#machines.handleRequest(bytes);
+    if (protocol === STORE_TRIAL_PROTOCOL) return this.#stores.handleRequest(bytes);
     if (protocol === STANDING_PROTOCOL) {
       const peer = peers().find(({ name }) => name === from);
-      return encodeJson(standingOf(peer, transport.links()));
+      return encodeJson(identityStatusOf(peer, transport.links()));
     }
     if (protocol === DRILL_PROTOCOL) return drills().answer(bytes);
     if (protocol === HISTORY_PROTOCOL) return history.answer(bytes);
@@ -120,10 +120,12 @@ export class MemberQuestions {
     if (protocol !== JOIN_PROTOCOL || !joiner) {
       return encodeJson(errorResponse(new HoldfastError('UNKNOWN_PEER', { peer: from })));
     }
-    return answerJoin(bytes, (joining) => request({ kind: 'join', ticketPeerId: joiner.peerId, ...joining }));
+    return handleJoinRequest(bytes, (joining) =>
+      request({ kind: 'join', ticketPeerId: joiner.peerId, ...joining }),
+    );
   }
 
-  async #askForAgents(to: string, request: AgentsRequest): Promise<AgentsReport> {
+  async #queryAgents(to: string, request: AgentsRequest): Promise<AgentsReport> {
     const bytes = encodeJson(request);
     const timeoutMs = AGENTS_TIMEOUT_MS;
     return decodeAgentsReport(

@@ -2,15 +2,15 @@ import { HoldfastError, type RevisionedConfiguration } from '@holdfast/model';
 import { type FirstRecord, hasBootedSince } from '@holdfast/node';
 import type { EventSource, History } from '@holdfast/observe';
 import {
-  AlertCourier,
-  AlertDesk,
-  DrillDesk,
+  AlertDispatcher,
+  AlertSender,
+  DrillCoordinator,
+  EarlyWarningMonitor,
   LeaderlessWatch,
-  MonitorMemory,
-  WarningDesk,
+  OutOfBandRunner,
 } from '@holdfast/observe';
 import type { Cluster } from '@holdfast/pacemaker-tools';
-import { FenceQuestions } from '@holdfast/pacemaker-tools';
+import { FenceQueryRunner } from '@holdfast/pacemaker-tools';
 import type { LinkState, Logger, Store, StoredState, Transport, TransportPeer } from '@holdfast/ports';
 import type {
   AgentsReport,
@@ -26,10 +26,10 @@ import type {
   StoreTrialsReport,
 } from '@holdfast/protocol';
 import { errorResponse, type StatusWarning, statusWarning } from '@holdfast/protocol';
-import { CallPort } from '../agent-commands/call-port.ts';
+import { AgentCommandServer } from '../agent-commands/call-port.ts';
 import type { LocalConfiguration } from '../configuration/local-configuration.ts';
 import type { StatePaths } from '../configuration/state-directory.ts';
-import { refuseSecondLife, StandingWatch } from '../join/standing.ts';
+import { ReplacementWatch, refuseDuplicateIdentity } from '../join/standing.ts';
 import { EnvelopePort, type FrameFilter } from '../member/envelope-port.ts';
 import { EpochGuard } from '../member/epoch-guard.ts';
 import { MemberDriver, type MemberExit, PENDING_REQUEST_LIMIT } from '../member/member-driver.ts';
@@ -40,10 +40,10 @@ import { ObjectStore } from '../witness/object-store.ts';
 import { readBootId } from './boot-id.ts';
 import type { DaemonMetrics, MeasuredMember } from './daemon-metrics.ts';
 import type { DaemonIdentity, MemberAdapters } from './member-adapters.ts';
-import { MemberQuestions } from './member-questions.ts';
+import { PeerRequests } from './member-questions.ts';
 import { memberReach } from './member-reach.ts';
 import { nodeOptions } from './node-options.ts';
-import { seenCluster } from './seen-cluster.ts';
+import { createClusterView } from './seen-cluster.ts';
 import { stopPart } from './stop-part.ts';
 
 export interface MemberOptions {
@@ -74,9 +74,9 @@ const POLICY_MEMORY_MB = 512;
 export class Member implements MeasuredMember {
   /** This node's view of the cluster, for agent commands and metrics. */
   readonly seen: Cluster;
-  readonly alerts: AlertDesk;
-  readonly drills: DrillDesk;
-  readonly early: WarningDesk;
+  readonly alerts: AlertDispatcher;
+  readonly drills: DrillCoordinator;
+  readonly early: EarlyWarningMonitor;
   readonly #options: MemberOptions;
   readonly #transport: Transport;
   readonly #runners: ReturnType<MemberAdapters['createRunners']>;
@@ -84,27 +84,29 @@ export class Member implements MeasuredMember {
   readonly #peers: EnvelopePort;
   readonly #core: NodeCore;
   readonly #driver: MemberDriver;
-  readonly #questions: MemberQuestions;
-  readonly #calls: CallPort;
+  readonly #peerRequests: PeerRequests;
+  readonly #agentCommands: AgentCommandServer;
   readonly #leaderless: LeaderlessWatch;
   #unsubscribe: (() => void) | undefined;
-  readonly #standing: StandingWatch;
+  readonly #replacementWatch: ReplacementWatch;
 
   private constructor(options: MemberOptions, transport: Transport) {
     const { adapters, configuration, logger, first, paths, metrics } = options;
     this.#options = options;
     this.#transport = transport;
     const runners = adapters.createRunners({ configuration, paths, logger });
-    this.early = new WarningDesk({
+    this.early = new EarlyWarningMonitor({
       heartbeatIntervalMs: configuration.heartbeatIntervalMs,
       detectionTimeoutMs: configuration.detectionTimeoutMs,
       stateDir: paths.root,
       seen: () => this.seen,
       publish: (topic, payload) => this.#peers.asDriverPort().publish(topic, payload),
-      tell: (facts) => this.alerts.tell(facts),
+      raise: (facts) => this.alerts.raise(facts),
     });
-    const agents = new MonitorMemory(this.early.ofAgents(metrics.agents.ofAgents(runners.agents)));
-    const fences = new FenceQuestions(metrics.agents.ofFences(runners.fences));
+    const agents = new OutOfBandRunner(
+      this.early.wrapAgentRunner(metrics.agents.wrapAgentRunner(runners.agents)),
+    );
+    const fences = new FenceQueryRunner(metrics.agents.wrapFenceRunner(runners.fences));
     this.#runners = { ...runners, agents, fences };
     this.#policy = new PolicyThread({
       entry: adapters.policyWorker,
@@ -112,8 +114,8 @@ export class Member implements MeasuredMember {
       memoryMb: POLICY_MEMORY_MB,
       logger,
       onDone: (token, result) => this.#driver.feed({ kind: 'computed', nowMs: now(), token, result }),
-      onKept: (transition, packed) => options.history.keepInput(transition, packed),
-      onForeseen: (token, idle) => this.#driver.feed({ kind: 'foreseen', nowMs: now(), token, idle }),
+      onInputPacked: (transition, packed) => options.history.storeInput(transition, packed),
+      onForecast: (token, idle) => this.#driver.feed({ kind: 'foreseen', nowMs: now(), token, idle }),
     });
     this.#peers = new EnvelopePort({
       transport,
@@ -124,19 +126,19 @@ export class Member implements MeasuredMember {
       onLeftBehind: options.onLeftBehind,
       onMessage: (from, link, message) => {
         const nowMs = now();
-        this.early.heardMessage(from, link, message, nowMs);
+        this.early.onMessage(from, link, message, nowMs);
         this.#driver.feed({ kind: 'message', nowMs, from, link, message });
       },
       onGossip: (from, topic, payload) => {
-        metrics.heard(topic, payload);
-        this.alerts.heard(from, topic, payload);
-        this.early.heard(from, topic, payload);
+        metrics.onGossip(topic, payload);
+        this.alerts.onGossip(from, topic, payload);
+        this.early.onGossip(from, topic, payload);
         this.#driver.feed({ kind: 'gossip', nowMs: now(), from, topic, payload });
       },
-      mayTalk: (members) => {
-        const ask = () => adapters.askStanding(options.identity, members);
+      verifyIdentity: (members) => {
+        const queryPeer = () => adapters.queryIdentity(options.identity, members);
         const hasBooted = hasBootedSince(options.stored.records, readBootId());
-        return refuseSecondLife(ask, this.#facts, hasBooted).catch((error) => {
+        return refuseDuplicateIdentity(queryPeer, this.#facts, hasBooted).catch((error) => {
           options.onFatal(error);
           return new Promise(() => undefined);
         });
@@ -147,7 +149,7 @@ export class Member implements MeasuredMember {
     this.#driver = new MemberDriver({
       core: this.#core,
       ports: {
-        store: this.early.ofStore(metrics.ofStore(options.store)),
+        store: this.early.wrapStore(metrics.ofStore(options.store)),
         agents: this.#runners.agents,
         fences: this.#runners.fences,
         watchdog: adapters.createWatchdog(configuration, logger),
@@ -156,7 +158,7 @@ export class Member implements MeasuredMember {
         peers: {
           ...peers,
           publish: (topic, payload) => {
-            metrics.heard(topic, payload);
+            metrics.onGossip(topic, payload);
             peers.publish(topic, payload);
           },
         },
@@ -173,14 +175,14 @@ export class Member implements MeasuredMember {
       onActivity: options.onActivity,
       onConfigured: (change) => options.history.configured(change),
     });
-    this.#standing = new StandingWatch({
+    this.#replacementWatch = new ReplacementWatch({
       ...this.#facts,
       knowsLeader: () => this.#core.inspect().leader !== null,
-      ask: () => adapters.askStanding(options.identity, this.#otherMembers()),
+      ask: () => adapters.queryIdentity(options.identity, this.#otherMembers()),
       onReplaced: options.onFatal,
     });
-    const request = (asked: ApiRequest) => this.request(asked);
-    this.#questions = new MemberQuestions({
+    const request = (apiRequest: ApiRequest) => this.request(apiRequest);
+    this.#peerRequests = new PeerRequests({
       self: first.name,
       clusterUuid: first.clusterUuid,
       configuration,
@@ -194,15 +196,22 @@ export class Member implements MeasuredMember {
       voters: () => this.voters,
       request,
     });
-    this.seen = seenCluster({ first, core: this.#core, agents, fences, request, reach: () => this.reach() });
-    this.#calls = new CallPort({
+    this.seen = createClusterView({
+      first,
+      core: this.#core,
+      agents,
+      fences,
+      request,
+      reach: () => this.reach(),
+    });
+    this.#agentCommands = new AgentCommandServer({
       folder: paths.commands,
       socket: configuration.socket,
       cluster: this.seen,
     });
-    this.alerts = new AlertDesk({
+    this.alerts = new AlertDispatcher({
       seen: this.seen,
-      courier: new AlertCourier({
+      sender: new AlertSender({
         seen: this.seen,
         clusterName: first.clusterName,
         runner: runners.alerts,
@@ -213,18 +222,18 @@ export class Member implements MeasuredMember {
       logger,
       count: (alert, result, events) => metrics.alerts.add({ alert, result }, events),
     });
-    this.drills = new DrillDesk({
+    this.drills = new DrillCoordinator({
       seen: this.seen,
       isLeader: () => this.#core.inspect().leader === first.name,
       featureLevel: () => this.#core.inspect().featureLevel,
-      ask: (request) => this.ask(request),
+      request: (request) => this.queryPeer(request),
       monitors: agents,
       runner: runners.alerts,
       policyWorker: adapters.policyWorker,
       socket: configuration.socket,
       logger,
     });
-    this.#leaderless = new LeaderlessWatch({ seen: this.seen, tell: (facts) => this.alerts.tell(facts) });
+    this.#leaderless = new LeaderlessWatch({ seen: this.seen, raise: (facts) => this.alerts.raise(facts) });
   }
 
   /** Starts all components. The node core is last, so that the adapters are ready for its first outputs. */
@@ -294,17 +303,17 @@ export class Member implements MeasuredMember {
 
   /** Returns agent metadata, from other nodes if necessary. */
   agents(request: AgentsRequest): Promise<AgentsReport> {
-    return this.#questions.agents(request);
+    return this.#peerRequests.agents(request);
   }
 
   /** Returns information about every host, including which of the given agents it lacks. */
   machines(agents: readonly string[]): Promise<MachinesReport> {
-    return this.#questions.machines(agents);
+    return this.#peerRequests.machines(agents);
   }
 
   /** Tests an object store for witness objects from every voter. */
-  tryStore(request: StoreTrialRequest): Promise<StoreTrialsReport> {
-    return this.#questions.tryStore(request);
+  checkObjectStore(request: StoreTrialRequest): Promise<StoreTrialsReport> {
+    return this.#peerRequests.checkObjectStore(request);
   }
 
   /** The names of the voters. */
@@ -318,7 +327,7 @@ export class Member implements MeasuredMember {
   }
 
   /** Sends a request to another node. Rejects at once if it is not connected, and otherwise on timeout. */
-  async ask(request: Parameters<Transport['request']>[0]): Promise<Uint8Array> {
+  async queryPeer(request: Parameters<Transport['request']>[0]): Promise<Uint8Array> {
     const isLinked = this.#transport.links().some(({ peer, connected }) => peer === request.to && connected);
     if (!isLinked) throw new Error(`${request.to} is not connected`);
     return this.#transport.request(request);
@@ -332,8 +341,8 @@ export class Member implements MeasuredMember {
   /** Stops all components in reverse start order. */
   async stop(): Promise<void> {
     const { logger } = this.#options;
-    this.#calls.stop();
-    this.#standing.stop();
+    this.#agentCommands.stop();
+    this.#replacementWatch.stop();
     this.#unsubscribe?.();
     this.#leaderless.stop();
     this.alerts.stop();
@@ -361,17 +370,17 @@ export class Member implements MeasuredMember {
     await this.#transport.start({
       onMessage: (from, link, bytes) => this.#peers.receive(from, link, bytes),
       onGossip: (from, topic, bytes) => this.#peers.receiveGossip(from, topic, bytes),
-      onRequest: (from, protocol, bytes) => this.#questions.answer(from, protocol, bytes),
+      onRequest: (from, protocol, bytes) => this.#peerRequests.handleRequest(from, protocol, bytes),
       onLinkChange: () => this.#options.onActivity(),
     });
     this.#runners.alerts.start();
     this.#unsubscribe = this.#options.events.subscribe((event) => {
-      this.alerts.take(event);
-      this.#leaderless.take(event);
+      this.alerts.onEvent(event);
+      this.#leaderless.onEvent(event);
     });
-    this.#calls.start();
+    this.#agentCommands.start();
     this.#driver.start(this.#options.stored);
-    this.#standing.start();
+    this.#replacementWatch.start();
     this.drills.start();
     this.early.start();
   }

@@ -2,7 +2,6 @@ import { rmSync } from 'node:fs';
 import { HoldfastError } from '@holdfast/model';
 import { type IdentityStanding, JOIN_PROTOCOL, STANDING_PROTOCOL } from '@holdfast/protocol';
 import {
-  askApart,
   createIdentity,
   generateIdentity,
   type Identity,
@@ -10,6 +9,7 @@ import {
   identityToText,
   Libp2pTransport,
   loadIdentity,
+  requestOutOfBand,
 } from '@holdfast/transport';
 import type { DaemonIdentity, MemberAdapters } from './member-adapters.ts';
 
@@ -29,7 +29,7 @@ class Libp2pIdentity implements DaemonIdentity {
 }
 
 /** Timeout of an identity query. Startup waits this long for powered-off hosts, which send no reset. */
-const ASK_TIMEOUT_MS = 1000;
+const IDENTITY_QUERY_TIMEOUT_MS = 1000;
 
 type NetworkAdapters = Pick<
   MemberAdapters,
@@ -38,7 +38,7 @@ type NetworkAdapters = Pick<
   | 'generateIdentity'
   | 'identityFromText'
   | 'createTransport'
-  | 'askStanding'
+  | 'queryIdentity'
 >;
 
 /** Returns the adapters for identities and links, based on libp2p. */
@@ -65,26 +65,26 @@ export function networkAdapters(gossipTopics: readonly string[]): NetworkAdapter
         joinerProtocols: [JOIN_PROTOCOL, STANDING_PROTOCOL],
         logger,
       }),
-    askStanding: async (identity, peers) => {
-      const answers = await askApart({
+    queryIdentity: async (identity, peers) => {
+      const responses = await requestOutOfBand({
         identity: (identity as Libp2pIdentity).identity,
         peers,
         protocol: STANDING_PROTOCOL,
         bytes: new Uint8Array([0x30]),
-        timeoutMs: ASK_TIMEOUT_MS,
+        timeoutMs: IDENTITY_QUERY_TIMEOUT_MS,
       });
-      return answers.flatMap(readStanding);
+      return responses.flatMap(readIdentityStatus);
     },
   };
 }
 
 /** Decodes an identity status. Version 0.1.0 responds with something else, which is ignored. */
-function readStanding(bytes: Uint8Array): IdentityStanding[] {
+function readIdentityStatus(bytes: Uint8Array): IdentityStanding[] {
   try {
     const { kind, silentMs, removal } = JSON.parse(new TextDecoder().decode(bytes));
     if (kind === 'replaced') {
-      const isTold = typeof removal?.by === 'string' && Number.isSafeInteger(removal.atMs);
-      return [{ kind, ...(isTold ? { removal: { by: removal.by, atMs: removal.atMs } } : {}) }];
+      const hasRemoval = typeof removal?.by === 'string' && Number.isSafeInteger(removal.atMs);
+      return [{ kind, ...(hasRemoval ? { removal: { by: removal.by, atMs: removal.atMs } } : {}) }];
     }
     return kind === 'member' ? [{ kind, silentMs: typeof silentMs === 'number' ? silentMs : null }] : [];
   } catch {

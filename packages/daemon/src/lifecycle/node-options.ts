@@ -28,6 +28,6 @@ export function nodeOptions({
     maxParallelActions: 0,
     cores: availableParallelism(),
     bootId: readBootId(),
-    lifeId: randomBytes(8).toString('hex'),
+    incarnationId: randomBytes(8).toString('hex'),
   };
 }

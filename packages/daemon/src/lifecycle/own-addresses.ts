@@ -7,8 +7,8 @@ import { hostOf, type LinkSettings } from '../configuration/local-configuration.
  * How long startup waits for an address, which a slow switch, DHCP or a VPN can delay. The daemon then exits, so that
  * systemd counts it as failed and restarts it. Milliseconds.
  */
-const PATIENCE_MS = 120_000;
-const LOOK_MS = 500;
+const ADDRESS_TIMEOUT_MS = 120_000;
+const POLL_INTERVAL_MS = 500;
 
 /** The callbacks and timeout for `awaitAddress`. */
 export interface AddressWait {
@@ -24,19 +24,19 @@ export interface AddressWait {
  * @throws HoldfastError SETTING_UNUSABLE on timeout
  */
 export async function awaitAddress(links: readonly LinkSettings[], wait: AddressWait): Promise<void> {
-  const { patienceMs = PATIENCE_MS } = wait;
+  const { patienceMs = ADDRESS_TIMEOUT_MS } = wait;
   const untilMs = performance.now() + patienceMs;
   for (let isFirst = true; isFirst || !wait.isStopping(); isFirst = false) {
     const problem = await problemWith(links);
     if (problem === undefined) return;
     if (performance.now() >= untilMs) throw unusableLinks(links, problem);
     if (isFirst) wait.onWait(`waits up to ${patienceMs / 1000} s for its address: ${problem}`);
-    await setTimeout(LOOK_MS);
+    await setTimeout(POLL_INTERVAL_MS);
   }
 }
 
 /** Checks that this node can listen now. @throws HoldfastError SETTING_UNUSABLE if it cannot */
-export async function demandAddress(links: readonly LinkSettings[]): Promise<void> {
+export async function requireAddress(links: readonly LinkSettings[]): Promise<void> {
   const problem = await problemWith(links);
   if (problem !== undefined) throw unusableLinks(links, problem);
 }
@@ -48,14 +48,14 @@ function unusableLinks(links: readonly LinkSettings[], problem: string): Holdfas
 
 /** Returns why the links are unusable. One usable link suffices if the others only lack their address. */
 async function problemWith(links: readonly LinkSettings[]): Promise<string | undefined> {
-  const refusals = await Promise.all(links.map(({ listen }) => refusalOf(listen)));
+  const refusals = await Promise.all(links.map(({ listen }) => tryListen(listen)));
   const problems = refusals.filter((each) => each !== undefined);
   const worse = problems.find(({ code }) => code !== 'EADDRNOTAVAIL');
   return (worse ?? (problems.length === links.length ? problems[0] : undefined))?.message;
 }
 
 /** Tries to bind, since an address such as those in 127.0.0.0/8 can be local without being on an interface. */
-function refusalOf(listen: string): Promise<NodeJS.ErrnoException | undefined> {
+function tryListen(listen: string): Promise<NodeJS.ErrnoException | undefined> {
   return new Promise((resolve) => {
     const server = createServer();
     server.once('error', resolve);

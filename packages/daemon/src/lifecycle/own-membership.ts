@@ -11,16 +11,16 @@ import { decodeJoinToken } from '../join/join-token.ts';
 import type { DaemonLogger } from '../logging/pino-logger.ts';
 import { Member, type MemberOptions } from './member.ts';
 import type { DaemonIdentity, MemberAdapters } from './member-adapters.ts';
-import { awaitAddress, demandAddress } from './own-addresses.ts';
+import { awaitAddress, requireAddress } from './own-addresses.ts';
 import { loadOwnIdentity } from './own-identity.ts';
 import { BARRED_KEY, refuseBarred, refuseNeedlessRecovery } from './recovery.ts';
 
-export interface OwnMembershipOptions {
+export interface MemberLifecycleOptions {
   readonly configuration: LocalConfiguration;
   readonly adapters: MemberAdapters;
   readonly paths: StatePaths;
   /** Daemon components that outlive an incarnation of the node. */
-  readonly around: Pick<MemberOptions, 'filter' | 'history' | 'logger' | 'metrics' | 'events' | 'onActivity'>;
+  readonly shared: Pick<MemberOptions, 'filter' | 'history' | 'logger' | 'metrics' | 'events' | 'onActivity'>;
   /** Logger for the joiner's transport, which exists before the node does. */
   readonly logger: DaemonLogger;
   /** @default the default of `joinByToken` */
@@ -41,10 +41,10 @@ type MembershipFacts = Pick<FirstRecord, 'origin' | 'clusterUuid' | 'clusterName
  * Manages this host's cluster membership: loads it from the store, or creates, joins or force-recovers a cluster. It
  * owns the store and starts each incarnation of the node on it.
  */
-export class OwnMembership {
+export class MemberLifecycle {
   /** Settles once any node that is being started has been created. */
   memberStarted: Promise<void> = Promise.resolve();
-  readonly #options: OwnMembershipOptions;
+  readonly #options: MemberLifecycleOptions;
   #store: Store | undefined;
   #member: Member | undefined;
   #identity: DaemonIdentity | undefined;
@@ -53,7 +53,7 @@ export class OwnMembership {
   /** While the node is starting: its cluster's name and what it is waiting for. */
   #starting: { readonly cluster: string; readonly problem: string } | undefined;
 
-  constructor(options: OwnMembershipOptions) {
+  constructor(options: MemberLifecycleOptions) {
     this.#options = options;
   }
 
@@ -97,7 +97,7 @@ export class OwnMembership {
    * Loads this node's membership record and identity. Returns undefined if it is not in a cluster.
    * @throws HoldfastError MEMBER_BARRED, STORE_CORRUPT, SETTING_UNUSABLE
    */
-  async recognise(stored: StoredState): Promise<FirstRecord | undefined> {
+  async loadMembership(stored: StoredState): Promise<FirstRecord | undefined> {
     const { adapters, paths } = this.#options;
     refuseBarred(stored, paths.root);
     const first = stored.records.get(FIRST_RECORD_KEY) as FirstRecord | undefined;
@@ -108,7 +108,7 @@ export class OwnMembership {
   }
 
   /** Starts the stored node once its address is available. Returns false if a shutdown came while waiting. */
-  async begin(first: FirstRecord, stored: StoredState): Promise<boolean> {
+  async startStored(first: FirstRecord, stored: StoredState): Promise<boolean> {
     // If the address is available, start even during a shutdown, as a crashed daemon's resources may need stopping.
     const waited = await this.#awaitAddress(first.clusterName);
     if (waited && this.#options.isStopping()) return false;
@@ -185,7 +185,7 @@ export class OwnMembership {
     this.#changing = true;
     try {
       const { adapters, configuration } = this.#options;
-      await demandAddress(configuration.links);
+      await requireAddress(configuration.links);
       this.#identity = await adapters.createIdentity(this.#options.paths.identity);
       const { peerId } = this.#identity;
       const addresses = configuration.links.map((link) => link.advertise);
@@ -222,7 +222,7 @@ export class OwnMembership {
   }
 
   async #makeMember(first: FirstRecord, stored: StoredState): Promise<void> {
-    const { configuration, adapters, paths, around, isStopping, onEnd, onFatal } = this.#options;
+    const { configuration, adapters, paths, shared, isStopping, onEnd, onFatal } = this.#options;
     this.#member = await Member.start({
       configuration,
       adapters,
@@ -231,20 +231,20 @@ export class OwnMembership {
       first,
       store: this.#store!,
       stored,
-      ...around,
+      ...shared,
       onExit: ({ clean, reason, again }) => {
-        if (again && !isStopping()) void this.#beginAgain(reason);
+        if (again && !isStopping()) void this.#restart(reason);
         else onEnd({ clean, reason });
       },
       onFatal,
-      onLeftBehind: (cluster) => void this.#endBarred(cluster),
+      onLeftBehind: (cluster) => void this.#exitBarred(cluster),
     });
     // A shutdown requested during the start could not reach this node, so deliver it now.
     if (isStopping()) this.#member.shutdown(configuration.stopTimeoutMs);
   }
 
   /** Restarts the node, as a replacement node must once the log shows its predecessor's incarnation number. */
-  async #beginAgain(reason: string): Promise<void> {
+  async #restart(reason: string): Promise<void> {
     this.#options.log('info', 'member-again', `the next life begins: ${reason}`);
     try {
       await this.#member?.stop();
@@ -256,7 +256,7 @@ export class OwnMembership {
   }
 
   /** Records that a forced recovery excluded this node, so that it never votes again, and exits (rule 10). */
-  async #endBarred(cluster: string): Promise<void> {
+  async #exitBarred(cluster: string): Promise<void> {
     const { onFatal } = this.#options;
     try {
       await this.#store!.write([{ op: 'put', key: BARRED_KEY, value: cluster }]);

@@ -29,8 +29,8 @@ export function refuseNeedlessRecovery(self: string, survivor: string, status: A
   }
   if (!nodes.some(({ name }) => name === self))
     throw new HoldfastError('RECOVERY_REFUSED', { problem: `${self} is not on the member list` });
-  const heard = nodes.filter(({ name, links }) => name !== self && links.some(({ up }) => up));
-  if (heard.length === 0) return;
-  const names = heard.map(({ name }) => name).join(', ');
+  const reachable = nodes.filter(({ name, links }) => name !== self && links.some(({ up }) => up));
+  if (reachable.length === 0) return;
+  const names = reachable.map(({ name }) => name).join(', ');
   throw new HoldfastError('RECOVERY_REFUSED', { problem: `${names} can be heard, so is not gone` });
 }

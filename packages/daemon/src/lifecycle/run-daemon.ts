@@ -4,7 +4,7 @@ import { loadLocalConfiguration } from '../configuration/local-configuration.ts'
 import { keepGroupForSocket } from '../configuration/operators-group.ts';
 import { createDaemonLogger, type DaemonLogger } from '../logging/pino-logger.ts';
 import { Daemon } from './daemon.ts';
-import { asDiskTrouble } from './disk-trouble.ts';
+import { asDiskError } from './disk-trouble.ts';
 import type { MemberAdapters } from './member-adapters.ts';
 import { ServiceManager } from './service-manager.ts';
 
@@ -17,7 +17,7 @@ export async function runDaemon(configurationPath: string, adapters: MemberAdapt
   let logger: DaemonLogger | undefined;
   const manager = new ServiceManager();
   const fatal = (thrown: unknown): never => {
-    const error = asDiskTrouble(thrown);
+    const error = asDiskError(thrown);
     const exitCode = exitCodeOf(error);
     if (logger) {
       logger.log({
@@ -44,7 +44,7 @@ export async function runDaemon(configurationPath: string, adapters: MemberAdapt
       level: configuration.logLevel,
       file: configuration.logFile,
       base: { node: configuration.name, pid: process.pid },
-      tell: (text) => manager.tell(text),
+      notifyStatus: (text) => manager.notify(text),
     });
     const flushed = logger;
     const daemon = new Daemon({
@@ -52,7 +52,7 @@ export async function runDaemon(configurationPath: string, adapters: MemberAdapt
       adapters,
       logger,
       socketGroup,
-      tell: (status) => manager.tell(status),
+      tell: (status) => manager.notify(status),
       onStopped: (exitCode) => {
         flushed.flush();
         process.exit(exitCode);

@@ -15,7 +15,7 @@ export class ServiceManager {
   }
 
   /** Reports a one-line status. Never throws, and does not wait for systemd. */
-  tell(status: string): void {
+  notify(status: string): void {
     try {
       writeSync(STANDARD_ERROR, `holdfastd: ${status}\n`);
     } catch {

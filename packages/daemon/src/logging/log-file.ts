@@ -13,7 +13,7 @@ export interface LogFileOptions {
 }
 
 /** Maximum characters buffered while writes fail; further records are dropped. */
-const KEPT_CHARS = 1024 * 1024;
+const MAX_BUFFERED_CHARS = 1024 * 1024;
 /** Delay before retrying a failed write. Milliseconds. */
 const RETRY_MS = 1000;
 /** Delay before retrying after EAGAIN from a slow reader. Milliseconds. */
@@ -32,7 +32,7 @@ export class LogFile implements DestinationStream {
   #lines: string[] = [];
   #chars = 0;
   /** Data that was passed to a write but has not been written yet. */
-  #rest = NOTHING;
+  #unwritten = NOTHING;
   #isWriting = false;
   /** Whether the file must be reopened before the next write. */
   #isStale = false;
@@ -52,13 +52,13 @@ export class LogFile implements DestinationStream {
 
   /** Buffers a line. Lines from one turn of the event loop are written together. */
   write(line: string): void {
-    if (this.#rest.length + this.#chars + line.length > KEPT_CHARS) {
+    if (this.#unwritten.length + this.#chars + line.length > MAX_BUFFERED_CHARS) {
       this.#lost++;
       return;
     }
     this.#lines.push(line);
     this.#chars += line.length;
-    this.#soon();
+    this.#scheduleWrite();
   }
 
   /** Reopens the file by name, after log rotation. */
@@ -66,7 +66,7 @@ export class LogFile implements DestinationStream {
     this.#isStale = true;
     clearTimeout(this.#retry);
     this.#retry = undefined;
-    this.#soon();
+    this.#scheduleWrite();
   }
 
   /** Writes buffered lines synchronously before the process exits. Any that cannot be written are lost. */
@@ -81,39 +81,39 @@ export class LogFile implements DestinationStream {
     }
   }
 
-  #soon(): void {
+  #scheduleWrite(): void {
     if (this.#isWriting || this.#retry !== undefined) return;
     this.#turn ??= setImmediate(() => {
       this.#turn = undefined;
-      this.#go();
+      this.#writeBuffered();
     });
   }
 
-  #go(): void {
+  #writeBuffered(): void {
     let descriptor: number;
     try {
       descriptor = this.#open();
     } catch (error) {
-      this.#refused(error as NodeJS.ErrnoException);
+      this.#onWriteError(error as NodeJS.ErrnoException);
       return;
     }
-    this.#rest = this.#take();
-    if (this.#rest.length === 0) return;
+    this.#unwritten = this.#take();
+    if (this.#unwritten.length === 0) return;
     this.#isWriting = true;
-    write(descriptor, this.#rest, (error, written = 0) => {
+    write(descriptor, this.#unwritten, (error, written = 0) => {
       this.#isWriting = false;
-      this.#rest = this.#rest.subarray(written);
+      this.#unwritten = this.#unwritten.subarray(written);
       if (error) {
-        this.#refused(error);
+        this.#onWriteError(error);
         return;
       }
-      this.#repaired();
-      if (this.#rest.length + this.#lines.length > 0 || this.#isStale) this.#soon();
+      this.#onWriteSuccess();
+      if (this.#unwritten.length + this.#lines.length > 0 || this.#isStale) this.#scheduleWrite();
     });
   }
 
   #take(): Buffer<ArrayBuffer> {
-    const text = Buffer.concat([this.#rest, Buffer.from(this.#lines.join(''))]);
+    const text = Buffer.concat([this.#unwritten, Buffer.from(this.#lines.join(''))]);
     this.#lines = [];
     this.#chars = 0;
     return text;
@@ -134,12 +134,12 @@ export class LogFile implements DestinationStream {
     return this.#descriptor;
   }
 
-  #refused({ code, message }: NodeJS.ErrnoException): void {
+  #onWriteError({ code, message }: NodeJS.ErrnoException): void {
     const isBusy = code === 'EAGAIN';
     this.#retry = setTimeout(
       () => {
         this.#retry = undefined;
-        this.#go();
+        this.#writeBuffered();
       },
       isBusy ? BUSY_MS : RETRY_MS,
     );
@@ -150,7 +150,7 @@ export class LogFile implements DestinationStream {
     this.#problem = message;
   }
 
-  #repaired(): void {
+  #onWriteSuccess(): void {
     if (this.#problem === undefined) return;
     this.#problem = undefined;
     const lost = this.#lost;

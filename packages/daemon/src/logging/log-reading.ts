@@ -4,7 +4,7 @@ import { readdir, readFile, stat } from 'node:fs/promises';
 import { basename, dirname } from 'node:path';
 import type { Readable } from 'node:stream';
 import { setImmediate } from 'node:timers/promises';
-import { giveUpPriority } from '@holdfast/executor';
+import { restorePriority } from '@holdfast/executor';
 
 /** Maximum bytes read from the end of a log file. */
 const MAX_READ_BYTES = 256 * 1024 * 1024;
@@ -13,7 +13,7 @@ const MAX_CHARS = 4 * 1024 * 1024;
 const CHUNK_BYTES = 256 * 1024;
 const JOURNAL_TIMEOUT_MS = 20_000;
 /** Maximum characters kept from a failed program's standard error. */
-const MAX_SAID_CHARS = 500;
+const MAX_STDERR_CHARS = 500;
 
 /** Log lines and, if they are incomplete, the reason. */
 export interface LogReading {
@@ -27,9 +27,9 @@ export interface TimeWindow {
   readonly untilMs: number;
 }
 
-/** The part of a log to read: a time range, limited to its last `mostChars` characters. */
+/** The part of a log to read: a time range, limited to its last `maxChars` characters. */
 interface WantedLog extends TimeWindow {
-  readonly mostChars: number;
+  readonly maxChars: number;
 }
 
 /**
@@ -39,9 +39,9 @@ interface WantedLog extends TimeWindow {
 export async function readLog(
   logFile: string | null,
   window: TimeWindow,
-  mostChars = MAX_CHARS,
+  maxChars = MAX_CHARS,
 ): Promise<LogReading> {
-  const wanted = { ...window, mostChars: Math.min(mostChars, MAX_CHARS) };
+  const wanted = { ...window, maxChars: Math.min(maxChars, MAX_CHARS) };
   try {
     if (logFile !== null) return await readLogFile(logFile, wanted);
     return await readProgram(await journalCommand(window), wanted, JOURNAL_TIMEOUT_MS);
@@ -56,13 +56,10 @@ interface StreamReading extends LogReading {
 }
 
 /** Reads the lines in a time range, chunk by chunk. A line without a timestamp belongs to the previous one. */
-async function newestLines(
-  log: Readable,
-  { sinceMs, untilMs, mostChars }: WantedLog,
-): Promise<StreamReading> {
+async function newestLines(log: Readable, { sinceMs, untilMs, maxChars }: WantedLog): Promise<StreamReading> {
   const lines: string[] = [];
   let chars = 0;
-  let isCut = false;
+  let isTruncated = false;
   let isWanted = false;
   let rest = '';
   let firstMs: number | undefined;
@@ -80,23 +77,23 @@ async function newestLines(
     const pieces = (rest + chunk).split('\n');
     rest = pieces.pop() ?? '';
     for (const line of pieces) take(line);
-    if (chars > 2 * mostChars) {
-      isCut = true;
-      chars = dropOldest(lines, chars, mostChars);
+    if (chars > 2 * maxChars) {
+      isTruncated = true;
+      chars = dropOldest(lines, chars, maxChars);
     }
     await setImmediate();
   }
   take(rest);
-  if (chars > mostChars) isCut = true;
-  dropOldest(lines, chars, mostChars);
-  return { lines, problem: isCut ? 'it is long: only its newest part is here' : null, firstMs };
+  if (chars > maxChars) isTruncated = true;
+  dropOldest(lines, chars, maxChars);
+  return { lines, problem: isTruncated ? 'it is long: only its newest part is here' : null, firstMs };
 }
 
 /** Drops the oldest lines until the limit is met. Returns the number of characters left. */
-function dropOldest(lines: string[], chars: number, mostChars: number): number {
+function dropOldest(lines: string[], chars: number, maxChars: number): number {
   let left = chars;
   let from = 0;
-  for (; left > mostChars; from++) left -= lines[from]?.length ?? left;
+  for (; left > maxChars; from++) left -= lines[from]?.length ?? left;
   lines.splice(0, from);
   return left;
 }
@@ -109,10 +106,10 @@ async function readLogFile(path: string, window: WantedLog): Promise<LogReading>
   const { lines, problem, firstMs } = await newestLines(file, window);
   const lacksPart =
     firstMs !== undefined && firstMs > window.sinceMs && (start > 0 || (await isRotated(path)));
-  const told = lacksPart
+  const gapNotice = lacksPart
     ? `${path} begins at ${new Date(firstMs).toISOString()}: what was before is not here`
     : null;
-  return { lines, problem: problem ?? told };
+  return { lines, problem: problem ?? gapNotice };
 }
 
 /** Returns whether rotated files such as `NAME.1` or `NAME-20260301.gz` exist next to the log. */
@@ -132,30 +129,30 @@ async function journalCommand({ sinceMs, untilMs }: TimeWindow): Promise<readonl
 
 /** Reads a log from a program's output. If the program fails or times out, the log is marked incomplete. */
 export async function readProgram(
-  [program = '', ...words]: readonly string[],
+  [program = '', ...args]: readonly string[],
   window: WantedLog,
   timeoutMs: number,
 ): Promise<LogReading> {
   // Use a new session, because the daemon's session has a raised scheduling priority.
-  const child = spawn(program, words, {
+  const child = spawn(program, args, {
     stdio: ['ignore', 'pipe', 'pipe'],
     timeout: timeoutMs,
     detached: true,
   });
-  if (child.pid !== undefined) giveUpPriority(child.pid);
-  const ended = new Promise<string | null>((resolve) => {
-    let said = '';
+  if (child.pid !== undefined) restorePriority(child.pid);
+  const exited = new Promise<string | null>((resolve) => {
+    let stderr = '';
     child.stderr.setEncoding('utf8').on('data', (text: string) => {
-      said = (said + text).slice(-MAX_SAID_CHARS);
+      stderr = (stderr + text).slice(-MAX_STDERR_CHARS);
     });
     child.once('error', (error) => child.stdout.destroy(error));
     child.once('close', (code) => {
       if (code === 0) resolve(null);
       else if (code === null)
         resolve(`${program} took longer than ${timeoutMs / 1000} s: the rest is missing`);
-      else resolve(`${program} ended with exit code ${code}${said === '' ? '' : `: ${said.trim()}`}`);
+      else resolve(`${program} ended with exit code ${code}${stderr === '' ? '' : `: ${stderr.trim()}`}`);
     });
   });
   const { lines, problem } = await newestLines(child.stdout, window);
-  return { lines, problem: (await ended) ?? problem };
+  return { lines, problem: (await exited) ?? problem };
 }

@@ -19,16 +19,16 @@ export interface DaemonLoggerOptions {
   /** Fields added to every record: node and pid. */
   readonly base: Readonly<Record<string, unknown>>;
   /** Receives the messages that cannot go to the log itself: that writes are failing or have recovered. */
-  readonly tell: (text: string) => void;
+  readonly notifyStatus: (text: string) => void;
 }
 
 /** Creates a logger that writes one JSON record per line: level, time (epoch ms), event, msg and fields. */
-export function createDaemonLogger({ level, file, base, tell }: DaemonLoggerOptions): DaemonLogger {
-  const end = new LogFile({
+export function createDaemonLogger({ level, file, base, notifyStatus }: DaemonLoggerOptions): DaemonLogger {
+  const destination = new LogFile({
     path: file,
-    onProblem: (problem) => tell(`goes on without a log: ${problem}`),
+    onProblem: (problem) => notifyStatus(`goes on without a log: ${problem}`),
     onRepaired: (lost) => {
-      tell('the log is written again');
+      notifyStatus('the log is written again');
       log({
         level: 'warn',
         event: 'log-gap',
@@ -39,15 +39,15 @@ export function createDaemonLogger({ level, file, base, tell }: DaemonLoggerOpti
   });
   const logger = pino(
     { level, base: { ...base }, formatters: { level: (label) => ({ level: label }) }, messageKey: 'msg' },
-    end,
+    destination,
   );
   const log = ({ level: of, event, fields, message }: LogRecord) => logger[of]({ event, ...fields }, message);
   return {
     log,
-    flush: () => end.flush(),
-    reopen: () => end.reopen(),
+    flush: () => destination.flush(),
+    reopen: () => destination.reopen(),
     get problem() {
-      return end.problem;
+      return destination.problem;
     },
   };
 }

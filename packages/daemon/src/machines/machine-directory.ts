@@ -1,7 +1,7 @@
 import type { MachineFacts, MachineReport, MachinesReport, MemberTiming } from '@holdfast/protocol';
 import { isHostAndPort } from '../configuration/local-configuration.ts';
 import { encodeJson } from '../join/join-requests.ts';
-import { isTexts, malformed, readPeerObject } from '../member/peer-object.ts';
+import { isStringArray, malformed, readPeerObject } from '../member/peer-object.ts';
 
 export interface MachineDirectoryOptions {
   /** Returns information about this host, including which of the given agents it lacks. */
@@ -9,10 +9,10 @@ export interface MachineDirectoryOptions {
   /** Returns the names of the other nodes. */
   readonly others: () => readonly string[];
   /** Queries another node. Rejects if it does not respond. */
-  readonly ask: (member: string, bytes: Uint8Array) => Promise<Uint8Array>;
+  readonly queryPeer: (member: string, bytes: Uint8Array) => Promise<Uint8Array>;
 }
 
-const MOST_AGENTS = 1000;
+const MAX_AGENTS = 1000;
 
 /** Collects host information from all nodes, for `holdfast cluster check`. */
 export class MachineDirectory {
@@ -23,9 +23,10 @@ export class MachineDirectory {
   }
 
   /** Handles a peer's request for this host's information. @throws HoldfastError FRAME_MALFORMED */
-  answer(bytes: Uint8Array): Uint8Array {
+  handleRequest(bytes: Uint8Array): Uint8Array {
     const { agents } = readPeerObject(bytes);
-    if (!isTexts(agents) || agents.length > MOST_AGENTS) throw malformed('the agents are no list of names');
+    if (!isStringArray(agents) || agents.length > MAX_AGENTS)
+      throw malformed('the agents are no list of names');
     return encodeJson(this.#options.facts(agents));
   }
 
@@ -34,22 +35,22 @@ export class MachineDirectory {
     const { facts, others } = this.#options;
     const unheard: string[] = [];
     const machines: MachineReport[] = [{ ...facts(agents), clockAheadMs: 0, clockErrorMs: 0 }];
-    const asked = others().map(async (member) => {
+    const queries = others().map(async (member) => {
       try {
-        machines.push(await this.#ask(member, agents));
+        machines.push(await this.#query(member, agents));
       } catch {
         unheard.push(member);
       }
     });
-    await Promise.all(asked);
+    await Promise.all(queries);
     machines.sort((a, b) => (a.node < b.node ? -1 : 1));
     return { machines, unheard: unheard.sort() };
   }
 
   /** Queries a node and estimates its clock offset, assuming its clock was read halfway through the request. */
-  async #ask(member: string, agents: readonly string[]): Promise<MachineReport> {
+  async #query(member: string, agents: readonly string[]): Promise<MachineReport> {
     const sentMs = Date.now();
-    const facts = readFacts(await this.#options.ask(member, encodeJson({ agents })));
+    const facts = readFacts(await this.#options.queryPeer(member, encodeJson({ agents })));
     const clockErrorMs = (Date.now() - sentMs) / 2;
     return { ...facts, clockAheadMs: Math.round(facts.wallMs - sentMs - clockErrorMs), clockErrorMs };
   }
@@ -65,7 +66,7 @@ function readFacts(bytes: Uint8Array): MachineFacts {
     node,
     version,
     wallMs,
-    missing: isTexts(missing) ? missing : [],
+    missing: isStringArray(missing) ? missing : [],
     watchdog: typeof device === 'string' ? { device, present: present === true } : null,
     firewall: firewall === 'firewalld' || firewall === 'ufw' ? firewall : null,
     // The address ends up in the head of a dashboard page, so it must be strictly `host:port`.

@@ -29,7 +29,7 @@ export interface EnvelopePortOptions {
   readonly onMessage: (from: string, link: number, message: unknown) => void;
   readonly onGossip: (from: string, topic: string, payload: unknown) => void;
   /** Resolves once the other nodes have been queried and this process may use its identity. */
-  readonly mayTalk: (members: readonly TransportPeer[]) => Promise<void>;
+  readonly verifyIdentity: (members: readonly TransportPeer[]) => Promise<void>;
 }
 
 /** Minimum interval between logged rejections per peer, so that a faulty peer cannot fill the disk. */
@@ -46,7 +46,7 @@ export class EnvelopePort {
   #graceTimer: NodeJS.Timeout | undefined;
   #leftBehind = false;
   /** State of the identity check. Until it is `yes`, peers get no links and may only send identity queries. */
-  #talks: 'not asked' | 'asked' | 'yes' = 'not asked';
+  #identityCheck: 'not asked' | 'asked' | 'yes' = 'not asked';
 
   constructor(options: EnvelopePortOptions) {
     this.#options = options;
@@ -112,16 +112,16 @@ export class EnvelopePort {
 
   #admit(): void {
     const members = this.#peers.filter(({ role }) => role === 'member');
-    if (this.#talks === 'not asked') {
-      this.#talks = members.length === 0 ? 'yes' : 'asked';
+    if (this.#identityCheck === 'not asked') {
+      this.#identityCheck = members.length === 0 ? 'yes' : 'asked';
       if (members.length > 0)
-        void this.#options.mayTalk(members).then(() => {
-          this.#talks = 'yes';
+        void this.#options.verifyIdentity(members).then(() => {
+          this.#identityCheck = 'yes';
           this.#admit();
         });
     }
     const { transport } = this.#options;
-    if (this.#talks === 'yes') transport.setPeers(this.#peers);
+    if (this.#identityCheck === 'yes') transport.setPeers(this.#peers);
     else transport.setPeers(this.#peers.map((peer) => ({ ...peer, role: 'asker' })));
   }
 

@@ -1,5 +1,5 @@
 import type { ClusterInformation } from '@holdfast/model';
-import type { CommittedChange, NodeInput, NodeOutput, ObjectAnswer, ObjectQuestion } from '@holdfast/node';
+import type { CommittedChange, NodeInput, NodeOutput, WitnessRequest, WitnessResponse } from '@holdfast/node';
 import type {
   AgentRunner,
   FenceRunner,
@@ -20,14 +20,14 @@ const SLOW_LOOP_MS = 20;
 /** Time budget for inputs per turn of the event loop. The rest wait, so that socket I/O can run. */
 const TURN_BUDGET_MS = 10;
 /** The longest delay that Node's timers support; longer ones fire at once. Later deadlines need several. */
-const LONGEST_TIMER_MS = 2 ** 31 - 1;
+const MAX_TIMER_MS = 2 ** 31 - 1;
 /** Minimum interval between slowness warnings, so that an overloaded host does not also fill its disk. */
 const SLOW_LOG_INTERVAL_MS = 5_000;
 /** Maximum number of requests waiting for a response from the node core. */
 export const PENDING_REQUEST_LIMIT = 256;
 
 /** The inputs and outputs that may change the status. Plain heartbeats do not. */
-const NOTEWORTHY: ReadonlySet<string> = new Set([
+const AFFECTS_STATUS: ReadonlySet<string> = new Set([
   'start',
   'agentResult',
   'fenceResult',
@@ -45,7 +45,7 @@ const NOTEWORTHY: ReadonlySet<string> = new Set([
  * Inputs that are batched until the end of the event loop turn, so that their effects are written and sent together.
  * Under load this saves most socket and disk writes; when idle it costs a few microseconds.
  */
-const GATHERED: ReadonlySet<string> = new Set(['message', 'request', 'persisted']);
+const BATCHED: ReadonlySet<string> = new Set(['message', 'request', 'persisted']);
 
 /** The I/O adapters that the driver uses. Sending must not block. */
 export interface DriverPorts {
@@ -54,7 +54,7 @@ export interface DriverPorts {
   readonly fences: FenceRunner;
   readonly watchdog: Watchdog;
   /** The object store for witness objects. Its requests never reject. */
-  readonly objects: { ask(question: ObjectQuestion): Promise<ObjectAnswer> };
+  readonly objects: { ask(question: WitnessRequest): Promise<WitnessResponse> };
   readonly policy: {
     compute(token: number, input: ClusterInformation): void;
     prepare(input: ClusterInformation): void;
@@ -96,16 +96,16 @@ export class MemberDriver {
   readonly #ports: DriverPorts;
   readonly #options: MemberDriverOptions;
   readonly #persist: PersistQueue;
-  readonly #answers = new Map<number, (response: ApiResponse) => void>();
-  readonly #line: NodeInput[] = [];
-  #gathering: NodeJS.Immediate | undefined;
+  readonly #resolvers = new Map<number, (response: ApiResponse) => void>();
+  readonly #queue: NodeInput[] = [];
+  #scheduledDrain: NodeJS.Immediate | undefined;
   readonly #slow = {
     'main-loop-busy': { count: 0, longestMs: 0, nextLogMs: 0 },
     'tick-late': { count: 0, longestMs: 0, nextLogMs: 0 },
   };
   #draining = false;
-  #ended = false;
-  #noteworthy = false;
+  #stopped = false;
+  #statusMayHaveChanged = false;
   #nextRequestId = 1;
   #timer: NodeJS.Timeout | undefined;
   #timerDueMs = Number.POSITIVE_INFINITY;
@@ -126,26 +126,26 @@ export class MemberDriver {
   }
 
   feed(input: NodeInput): void {
-    if (this.#ended) return;
-    this.#line.push(input);
+    if (this.#stopped) return;
+    this.#queue.push(input);
     if (this.#draining) return;
-    if (!GATHERED.has(input.kind)) this.#drain();
-    else this.#gathering ??= setImmediate(() => this.#drain());
+    if (!BATCHED.has(input.kind)) this.#drain();
+    else this.#scheduledDrain ??= setImmediate(() => this.#drain());
   }
 
   /** Sends an API request to the node core, which responds to every request in bounded time. */
   request(request: ApiRequest): Promise<ApiResponse> {
-    assert(this.#answers.size < PENDING_REQUEST_LIMIT, 'too many requests wait');
+    assert(this.#resolvers.size < PENDING_REQUEST_LIMIT, 'too many requests wait');
     const requestId = this.#nextRequestId++;
     return new Promise((resolve) => {
-      this.#answers.set(requestId, resolve);
+      this.#resolvers.set(requestId, resolve);
       const wallMs = this.#ports.clock.wallMs();
       this.feed({ kind: 'request', nowMs: this.#now(), wallMs, requestId, request });
     });
   }
 
   get pendingRequests(): number {
-    return this.#answers.size;
+    return this.#resolvers.size;
   }
 
   shutdown(timeoutMs: number): void {
@@ -154,9 +154,9 @@ export class MemberDriver {
 
   /** Stops accepting inputs and ticks, and waits for pending writes to reach the disk. */
   async stop(): Promise<void> {
-    this.#ended = true;
+    this.#stopped = true;
     clearTimeout(this.#timer);
-    clearImmediate(this.#gathering);
+    clearImmediate(this.#scheduledDrain);
     await this.#persist.idle();
   }
 
@@ -165,16 +165,16 @@ export class MemberDriver {
   }
 
   #drain(): void {
-    clearImmediate(this.#gathering);
-    this.#gathering = undefined;
+    clearImmediate(this.#scheduledDrain);
+    this.#scheduledDrain = undefined;
     this.#draining = true;
-    const beganMs = this.#now();
+    const startMs = this.#now();
     try {
-      for (let input = this.#line.shift(); input && !this.#ended; input = this.#line.shift()) {
+      for (let input = this.#queue.shift(); input && !this.#stopped; input = this.#queue.shift()) {
         if (input.kind !== 'tick' && input.kind !== 'start') this.#tickIfDue();
         this.#step(input);
-        if (this.#line.length > 0 && this.#now() - beganMs > TURN_BUDGET_MS) {
-          this.#gathering = setImmediate(() => this.#drain());
+        if (this.#queue.length > 0 && this.#now() - startMs > TURN_BUDGET_MS) {
+          this.#scheduledDrain = setImmediate(() => this.#drain());
           break;
         }
       }
@@ -184,17 +184,17 @@ export class MemberDriver {
     } finally {
       this.#draining = false;
     }
-    const tookMs = this.#now() - beganMs;
+    const tookMs = this.#now() - startMs;
     if (tookMs > SLOW_LOOP_MS) this.#logSlow('main-loop-busy', 'the main loop was busy', tookMs);
-    if (this.#noteworthy) this.#options.onActivity();
-    this.#noteworthy = false;
+    if (this.#statusMayHaveChanged) this.#options.onActivity();
+    this.#statusMayHaveChanged = false;
   }
 
   #step(input: NodeInput): void {
-    if (NOTEWORTHY.has(input.kind)) this.#noteworthy = true;
+    if (AFFECTS_STATUS.has(input.kind)) this.#statusMayHaveChanged = true;
     for (const output of this.#core.step(input)) {
-      if (NOTEWORTHY.has(output.kind)) this.#noteworthy = true;
-      this.#carryOut(output);
+      if (AFFECTS_STATUS.has(output.kind)) this.#statusMayHaveChanged = true;
+      this.#execute(output);
     }
   }
 
@@ -212,21 +212,21 @@ export class MemberDriver {
   }
 
   #schedule(): void {
-    if (this.#ended) return;
+    if (this.#stopped) return;
     const deadlineMs = this.#core.nextDeadlineMs() ?? Number.POSITIVE_INFINITY;
     if (deadlineMs === this.#timerDueMs && this.#timer) return;
     clearTimeout(this.#timer);
     this.#timer = undefined;
     this.#timerDueMs = deadlineMs;
     if (deadlineMs === Number.POSITIVE_INFINITY) return;
-    const waitMs = Math.min(LONGEST_TIMER_MS, Math.max(0, deadlineMs - this.#now()));
+    const waitMs = Math.min(MAX_TIMER_MS, Math.max(0, deadlineMs - this.#now()));
     this.#timer = setTimeout(() => this.#onTimer(deadlineMs), waitMs);
   }
 
   #onTimer(deadlineMs: number): void {
     this.#timer = undefined;
     this.#timerDueMs = Number.POSITIVE_INFINITY;
-    if (this.#ended) return;
+    if (this.#stopped) return;
     const nowMs = this.#now();
     if (nowMs < deadlineMs) {
       this.#schedule();
@@ -237,7 +237,7 @@ export class MemberDriver {
     this.feed({ kind: 'tick', nowMs, wallMs: this.#ports.clock.wallMs() });
   }
 
-  #carryOut(output: NodeOutput): void {
+  #execute(output: NodeOutput): void {
     const { ports } = this.#options;
     switch (output.kind) {
       case 'send':
@@ -280,10 +280,10 @@ export class MemberDriver {
         this.#useWatchdog(output.action, output.timeoutMs);
         break;
       case 'witnessObject':
-        void this.#askStore(output.question);
+        void this.#queryObjectStore(output.question);
         break;
       case 'answer':
-        this.#answer(output.requestId, output.response);
+        this.#respond(output.requestId, output.response);
         break;
       case 'peers':
         ports.peers.setPeers(output.peers);
@@ -292,7 +292,7 @@ export class MemberDriver {
         ports.logger.log(output.record);
         break;
       case 'exit':
-        this.#ended = true;
+        this.#stopped = true;
         this.#options.onExit(output);
         break;
     }
@@ -313,23 +313,23 @@ export class MemberDriver {
     );
   }
 
-  async #askStore(question: ObjectQuestion): Promise<void> {
+  async #queryObjectStore(question: WitnessRequest): Promise<void> {
     const answer = await this.#ports.objects.ask(question);
     const { action, object } = question;
     const wallMs = this.#ports.clock.wallMs();
     this.feed({ kind: 'witnessObject', nowMs: this.#now(), wallMs, action, object, answer });
   }
 
-  #answer(requestId: number, response: ApiResponse): void {
-    const resolve = this.#answers.get(requestId);
+  #respond(requestId: number, response: ApiResponse): void {
+    const resolve = this.#resolvers.get(requestId);
     assert(resolve, 'an answer to no request', { requestId });
-    this.#answers.delete(requestId);
+    this.#resolvers.delete(requestId);
     resolve(response);
   }
 
   #fatal(error: unknown): void {
-    if (this.#ended) return;
-    this.#ended = true;
+    if (this.#stopped) return;
+    this.#stopped = true;
     clearTimeout(this.#timer);
     this.#options.onFatal(error);
   }

@@ -19,9 +19,9 @@ export interface ClockSources {
 }
 
 /** Jump of the wall clock relative to the monotonic clock that triggers a read of the boot clock. */
-const NOTICED_MS = 20;
+const WALL_JUMP_MS = 20;
 /** Shorter suspensions are ignored, because Linux reports the time since boot in steps of 10 ms. */
-const SHORTEST_MS = 50;
+const MIN_SUSPEND_MS = 50;
 
 /**
  * Returns a monotonic clock that includes time spent suspended. Leases must have expired when the host resumes (time
@@ -38,10 +38,10 @@ export function suspendAwareClock(sources: ClockSources): DaemonClock {
     nowMs: () => {
       const runningMs = monotonicMs();
       const newGapMs = wallMs() - runningMs;
-      if (Math.abs(newGapMs - gapMs) >= NOTICED_MS) {
+      if (Math.abs(newGapMs - gapMs) >= WALL_JUMP_MS) {
         gapMs = newGapMs;
         const sleptMs = bootMs() - runningMs - awakeMs;
-        if (sleptMs >= suspendedMs + SHORTEST_MS) suspendedMs = sleptMs;
+        if (sleptMs >= suspendedMs + MIN_SUSPEND_MS) suspendedMs = sleptMs;
       }
       return Math.floor(runningMs + suspendedMs);
     },

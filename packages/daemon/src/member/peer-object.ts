@@ -11,7 +11,7 @@ export function readPeerObject(bytes: Uint8Array): Readonly<Record<string, unkno
   throw malformed('not a JSON object');
 }
 
-export function isTexts(value: unknown): value is string[] {
+export function isStringArray(value: unknown): value is string[] {
   return Array.isArray(value) && value.every((each) => typeof each === 'string');
 }
 

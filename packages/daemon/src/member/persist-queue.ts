@@ -5,7 +5,7 @@ import type { Store, StoreOperation } from '@holdfast/ports';
  * A write that takes this long counts as failed, because the node can do no work and others must take over. It is
  * longer than a multipath failover takes. Milliseconds.
  */
-const LONGEST_WRITE_MS = 90_000;
+const WRITE_TIMEOUT_MS = 90_000;
 /** The write timeout is counted in steps of this length, so a pause of the whole host counts as one at most. */
 const STEP_MS = 10_000;
 
@@ -56,7 +56,7 @@ export class PersistQueue {
       const operations = this.#operations;
       this.#tokens = [];
       this.#operations = [];
-      const overdue = this.#watch();
+      const overdue = this.#startWriteTimer();
       try {
         await this.#store.write(operations);
       } catch (error) {
@@ -72,11 +72,11 @@ export class PersistQueue {
     this.#writing = undefined;
   }
 
-  #watch(): NodeJS.Timeout {
+  #startWriteTimer(): NodeJS.Timeout {
     let waitedMs = 0;
     return setInterval(() => {
       waitedMs += STEP_MS;
-      if (waitedMs >= LONGEST_WRITE_MS) this.#fail(hung());
+      if (waitedMs >= WRITE_TIMEOUT_MS) this.#fail(writeTimeoutError());
     }, STEP_MS);
   }
 
@@ -87,7 +87,7 @@ export class PersistQueue {
   }
 }
 
-function hung(): HoldfastError {
-  const problem = `the disk has confirmed nothing for ${LONGEST_WRITE_MS / 1000} s`;
+function writeTimeoutError(): HoldfastError {
+  const problem = `the disk has confirmed nothing for ${WRITE_TIMEOUT_MS / 1000} s`;
   return new HoldfastError('STORE_WRITE_FAILED', { problem });
 }

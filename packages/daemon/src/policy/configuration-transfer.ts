@@ -1,4 +1,9 @@
-import { type Configuration, configurationLists, listFromTexts, listTexts } from '@holdfast/model';
+import {
+  type Configuration,
+  configurationLists,
+  listFromJsonChunks,
+  listToJsonChunks,
+} from '@holdfast/model';
 
 /** The serialized lists of a configuration that have changed since the last transfer. */
 export type SentLists = Readonly<Record<string, readonly string[]>>;
@@ -16,7 +21,7 @@ export class ConfigurationSender {
     for (const name of configurationLists) {
       const values = configuration[name];
       if (this.#sent.get(name) === values) continue;
-      lists[name] = listTexts(configuration, name);
+      lists[name] = listToJsonChunks(configuration, name);
       this.#sent.set(name, values);
     }
     return lists;
@@ -31,7 +36,7 @@ export class ConfigurationReceiver {
     const next = { ...this.#known };
     for (const name of configurationLists) {
       const texts = lists[name];
-      if (texts) next[name] = listFromTexts(name, texts);
+      if (texts) next[name] = listFromJsonChunks(name, texts);
     }
     this.#known = next;
     return next as unknown as Configuration;

@@ -1,15 +1,15 @@
 import type { ClusterInformation } from '@holdfast/model';
 import type { PolicyAnswer } from '@holdfast/node';
-import type { PlanDone, PlanJob } from '@holdfast/observe';
+import type { SimulationJob, SimulationResult } from '@holdfast/observe';
 import type { LostService } from '@holdfast/protocol';
 import type { SentLists } from './configuration-transfer.ts';
 import type { SentStatus } from './status-transfer.ts';
 
 /** A request from the daemon to the policy thread. */
-export type PolicyRequest = PolicyJob | ForecastJob | KeepJob | PlanJob;
+export type PolicyRequest = PolicyJob | ForecastJob | KeepJob | SimulationJob;
 
 /** A reply from the policy thread. */
-export type PolicyReply = PolicyJobDone | ForecastDone | KeepDone | PlanDone;
+export type PolicyReply = PolicyJobDone | ForecastDone | KeepDone | SimulationResult;
 
 /** The policy engine's input, without the parts that the thread already has. */
 export interface SentInput {

@@ -17,13 +17,13 @@ export interface PolicyThreadOptions {
   readonly memoryMb: number;
   readonly logger: Logger;
   readonly onDone: (token: number, result: PolicyAnswer) => void;
-  readonly onForeseen: (token: number, idle: readonly LostService[]) => void;
+  readonly onForecast: (token: number, idle: readonly LostService[]) => void;
   /** Called with the compressed input of a transition; see `unpackInput`. */
-  readonly onKept: (transition: string, packed: Uint8Array) => void;
+  readonly onInputPacked: (transition: string, packed: Uint8Array) => void;
 }
 
 /** The token of the warm-up computation, whose result is ignored. The node core's tokens start at 1. */
-const UNASKED = 0;
+const WARM_UP_TOKEN = 0;
 
 interface Computation {
   readonly token: number;
@@ -57,7 +57,7 @@ export class PolicyThread {
   prepare(input: ClusterInformation): void {
     if (this.#worker) return;
     this.#worker = this.#spawn(input);
-    this.#send(UNASKED, input);
+    this.#send(WARM_UP_TOKEN, input);
   }
 
   /**
@@ -88,7 +88,7 @@ export class PolicyThread {
     this.#worker ??= this.#spawn(next.input);
     this.#current = this.#waiting.shift()!;
     this.#timer = setTimeout(() => {
-      this.#end(`no result within ${this.#options.timeoutMs} ms`);
+      this.#fail(`no result within ${this.#options.timeoutMs} ms`);
     }, this.#options.timeoutMs);
     this.#send(this.#current.token, this.#current.input);
   }
@@ -119,21 +119,21 @@ export class PolicyThread {
     });
     worker.on('message', (done: PolicyReply) => {
       if (worker !== this.#worker) return;
-      if (done.kind === 'forecast') this.#options.onForeseen(done.token, done.idle);
-      else if (done.kind === 'keep') this.#options.onKept(done.transition, done.packed);
-      else if (done.kind !== 'plan' && this.#current?.token === done.token) this.#answer(done.result);
+      if (done.kind === 'forecast') this.#options.onForecast(done.token, done.idle);
+      else if (done.kind === 'keep') this.#options.onInputPacked(done.transition, done.packed);
+      else if (done.kind !== 'plan' && this.#current?.token === done.token) this.#complete(done.result);
     });
     worker.on('error', (error) => {
-      if (worker === this.#worker) this.#end(error instanceof Error ? error.message : String(error));
+      if (worker === this.#worker) this.#fail(error instanceof Error ? error.message : String(error));
     });
     worker.on('exit', (code) => {
-      if (worker === this.#worker) this.#end(`the thread ended with code ${code}`);
+      if (worker === this.#worker) this.#fail(`the thread ended with code ${code}`);
     });
     return worker;
   }
 
   /** Terminates the worker and fails its current computation. The next computation starts a new worker. */
-  #end(problem: string): void {
+  #fail(problem: string): void {
     const worker = this.#worker;
     this.#worker = undefined;
     void worker?.terminate();
@@ -143,10 +143,10 @@ export class PolicyThread {
       message: `the policy engine failed: ${problem}`,
       fields: { problem },
     });
-    if (this.#current) this.#answer(emptyPolicyAnswer(problem));
+    if (this.#current) this.#complete(emptyPolicyAnswer(problem));
   }
 
-  #answer(result: PolicyAnswer): void {
+  #complete(result: PolicyAnswer): void {
     const job = this.#current;
     assert(job, 'a result without a computation');
     this.#current = undefined;

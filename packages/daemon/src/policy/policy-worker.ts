@@ -1,18 +1,18 @@
 // Entry point of the policy thread. It replies to each computation; forecasts yield to computations.
 import { parentPort } from 'node:worker_threads';
-import { giveUpPriority } from '@holdfast/executor';
+import { restorePriority } from '@holdfast/executor';
 import type { ClusterInformation } from '@holdfast/model';
 import { failedPolicyAnswer, type PolicyAnswer, policyAnswer } from '@holdfast/node';
 import { packText, writeInput } from '@holdfast/observe';
 import { assert } from '@holdfast/ports';
 import {
-  computeLasting,
+  computePreview,
+  computeStableTransition,
   executionDate,
-  type IdleResource,
-  idleAfter,
+  type InactiveResource,
+  inactiveAfterLoss,
   injectEvents,
-  planLines,
-  planOf,
+  previewLines,
 } from '@holdfast/simulate';
 import { ConfigurationReceiver } from './configuration-transfer.ts';
 import type { PolicyReply, PolicyRequest } from './policy-messages.ts';
@@ -20,7 +20,7 @@ import { StatusReceiver } from './status-transfer.ts';
 
 const port = parentPort;
 assert(port, 'the policy worker runs as a thread');
-giveUpPriority();
+restorePriority();
 const configurations = new ConfigurationReceiver();
 const statuses = new StatusReceiver();
 /** The token of the latest forecast. Older forecasts are abandoned. */
@@ -28,17 +28,17 @@ let forecast = 0;
 /** The latest computation's input, in case it is to be saved. Only one is kept, as inputs can be large. */
 let newest: { readonly token: number; readonly input: ClusterInformation } | undefined;
 port.on('message', (job: PolicyRequest) => {
-  const beganMs = performance.now();
+  const startMs = performance.now();
   const { token } = job;
   if (job.kind === 'keep') {
-    if (newest?.token === token) write(job.transition, writeInput(newest.input));
+    if (newest?.token === token) packInSteps(job.transition, writeInput(newest.input));
     return;
   }
   if (job.kind === 'plan') {
     const { now, after = now, events } = job;
     const then = injectEvents(after, events, executionDate(now) ?? 0).information;
-    const plan = planOf(now, then);
-    reply({ kind: 'plan', plan, lines: planLines(plan) });
+    const plan = computePreview(now, then);
+    reply({ kind: 'plan', plan, lines: previewLines(plan) });
     return;
   }
   // An error here kills the thread, and its replacement is sent the full state again.
@@ -46,12 +46,12 @@ port.on('message', (job: PolicyRequest) => {
   const input = { ...job.input, configuration, status: statuses.take(job.status) };
   if (job.kind === 'forecast') {
     forecast = token;
-    foresee(token, idleAfter(input, job.lost));
+    runForecast(token, inactiveAfterLoss(input, job.lost));
     return;
   }
   newest = { token, input };
-  const result = answer(input);
-  reply({ kind: 'compute', token, result, durationMs: Math.round(performance.now() - beganMs) });
+  const result = compute(input);
+  reply({ kind: 'compute', token, result, durationMs: Math.round(performance.now() - startMs) });
 });
 
 function reply(done: PolicyReply): void {
@@ -59,13 +59,13 @@ function reply(done: PolicyReply): void {
 }
 
 /** Runs a forecast one step per event loop turn. An input that the engine rejects gets no forecast. */
-function foresee(token: number, steps: Generator<undefined, IdleResource[]>): void {
+function runForecast(token: number, steps: Generator<undefined, InactiveResource[]>): void {
   setImmediate(() => {
     if (token !== forecast) return;
     try {
       const { done, value } = steps.next();
       if (done) reply({ kind: 'forecast', token, idle: value });
-      else foresee(token, steps);
+      else runForecast(token, steps);
     } catch {
       steps.return([]);
     }
@@ -73,11 +73,11 @@ function foresee(token: number, steps: Generator<undefined, IdleResource[]>): vo
 }
 
 /** Serializes an input one step per event loop turn, then compresses it. */
-function write(transition: string, steps: Generator<undefined, string>): void {
+function packInSteps(transition: string, steps: Generator<undefined, string>): void {
   setImmediate(() => {
     const { done, value } = steps.next();
     if (!done) {
-      write(transition, steps);
+      packInSteps(transition, steps);
       return;
     }
     packText(value).then(
@@ -88,9 +88,9 @@ function write(transition: string, steps: Generator<undefined, string>): void {
 }
 
 /** Computes a transition. An engine error is returned as the result, since the next input may be valid. */
-function answer(input: ClusterInformation): PolicyAnswer {
+function compute(input: ClusterInformation): PolicyAnswer {
   try {
-    return policyAnswer(computeLasting(input));
+    return policyAnswer(computeStableTransition(input));
   } catch (error) {
     return failedPolicyAnswer(error);
   }

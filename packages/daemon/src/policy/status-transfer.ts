@@ -12,12 +12,12 @@ export interface SentStatus extends Omit<ClusterStatus, 'nodes'> {
 }
 
 /** The last non-empty list of histories of each node, by node id. */
-type Known = ReadonlyMap<string, readonly ResourceHistory[]>;
+type HistoryCache = ReadonlyMap<string, readonly ResourceHistory[]>;
 
 const NOTHING: readonly ResourceHistory[] = [];
 
 /** Updates the cached histories, keeping each node's last non-empty list and dropping removed nodes. */
-function learn(before: Known, nodes: readonly NodeState[]): Known {
+function updateCache(before: HistoryCache, nodes: readonly NodeState[]): HistoryCache {
   return new Map(
     nodes.map(({ id, resources }) => [id, resources.length > 0 ? resources : (before.get(id) ?? NOTHING)]),
   );
@@ -29,11 +29,11 @@ function learn(before: Known, nodes: readonly NodeState[]): Known {
  * identity shows that one is unchanged.
  */
 export class StatusSender {
-  #known: Known = new Map();
+  #known: HistoryCache = new Map();
 
   pack({ nodes, ...others }: ClusterStatus): SentStatus {
     const known = this.#known;
-    this.#known = learn(known, nodes);
+    this.#known = updateCache(known, nodes);
     return {
       ...others,
       nodes: nodes.map((node) => ({
@@ -48,17 +48,17 @@ function changes(before: readonly ResourceHistory[], now: readonly ResourceHisto
   if (now.length === 0) return null;
   if (before.length === 0) return now;
   if (before.length === now.length && now.every((history, at) => history === before[at])) return 'same';
-  const places = new Map(before.map((history, at) => [history, at]));
-  return now.map((history) => places.get(history) ?? history);
+  const indexes = new Map(before.map((history, at) => [history, at]));
+  return now.map((history) => indexes.get(history) ?? history);
 }
 
 /** Rebuilds the cluster status in the policy thread from the output of a `StatusSender`. */
 export class StatusReceiver {
-  #known: Known = new Map();
+  #known: HistoryCache = new Map();
 
   take({ nodes, ...others }: SentStatus): ClusterStatus {
     const taken = nodes.map((node) => ({ ...node, resources: this.#histories(node.id, node.resources) }));
-    this.#known = learn(this.#known, taken);
+    this.#known = updateCache(this.#known, taken);
     return { ...others, nodes: taken };
   }
 

@@ -1,9 +1,9 @@
 import { randomUUID } from 'node:crypto';
 import {
-  type ObjectAnswer,
-  type ObjectQuestion,
   type StoreReply,
   type StoreRequest,
+  type WitnessRequest,
+  type WitnessResponse,
   witnessExchange,
 } from '@holdfast/node';
 import { AwsClient } from 'aws4fetch';
@@ -12,7 +12,7 @@ import { readStoreAddress } from './store-address.ts';
 /** Timeout for one witness operation, including all of its HTTP requests. Milliseconds. */
 const TIMEOUT_MS = 5000;
 /** Maximum characters of an error response that are shown to the user. */
-const MAX_ANSWER_CHARS = 200;
+const MAX_ERROR_CHARS = 200;
 
 interface HttpRequest {
   readonly method: string;
@@ -32,7 +32,7 @@ export class ObjectStore {
   }
 
   /** Runs one witness operation. Never rejects; errors are returned in `problem`. */
-  async ask(question: ObjectQuestion): Promise<ObjectAnswer> {
+  async ask(question: WitnessRequest): Promise<WitnessResponse> {
     try {
       const client = { self: this.#member, at: new Date().toISOString(), nonce: randomUUID() };
       const session = new Session(sender(question.object.store, question.settings));
@@ -96,14 +96,14 @@ function httpRequest(request: StoreRequest): HttpRequest {
 
 async function replyOf(response: Response, method: StoreRequest['method']): Promise<StoreReply> {
   if (response.ok) return { status: 'done', body: await response.text() };
-  const problem = await refusalOf(response);
+  const problem = await describeErrorResponse(response);
   if (method === 'create' && response.status === 412) return { status: 'exists' };
   // A missing bucket is an error rather than a missing object, since nothing can be created in it.
   const isMissing = method === 'get' && response.status === 404 && !problem.includes('NoSuchBucket');
   return isMissing ? { status: 'missing' } : { status: 'failed', problem };
 }
 
-function sender(store: string, { keyId, secret }: ObjectQuestion['settings']): Send {
+function sender(store: string, { keyId, secret }: WitnessRequest['settings']): Send {
   const { folder, region } = readStoreAddress(store);
   const signal = AbortSignal.timeout(TIMEOUT_MS);
   const client =
@@ -114,20 +114,20 @@ function sender(store: string, { keyId, secret }: ObjectQuestion['settings']): S
   return async (path, init) => {
     const request = { ...init, signal, redirect: 'manual' } as const;
     const url = `${folder}${path}`;
-    if (client === undefined) return persistently(() => fetch(new Request(url, request)));
+    if (client === undefined) return withRetries(() => fetch(new Request(url, request)));
     const signed = () =>
-      persistently(async () =>
+      withRetries(async () =>
         fetch(await client.sign(url, { ...request, ...(datetime ? { aws: { datetime } } : {}) })),
       );
     const response = await signed();
     if (datetime !== undefined || response.status !== 403) return response;
-    datetime = await timeWanted(response);
+    datetime = await serverTimeIfSkewed(response);
     return datetime === undefined ? response : signed();
   };
 }
 
 /** Error codes for a connection that the server has closed. */
-const ENDED = new Set(['ECONNRESET', 'EPIPE', 'UND_ERR_SOCKET']);
+const CONNECTION_CLOSED = new Set(['ECONNRESET', 'EPIPE', 'UND_ERR_SOCKET']);
 
 /** Maximum attempts per request. A health check leaves many idle connections, which may all close at once. */
 const ATTEMPTS = 24;
@@ -136,13 +136,13 @@ const ATTEMPTS = 24;
  * Retries a request if its connection is closed, as servers close keep-alive connections even while a request is in
  * flight. If the first attempt did create the object, the retry sees that from its recorded owner.
  */
-async function persistently(request: () => Promise<Response>): Promise<Response> {
+async function withRetries(request: () => Promise<Response>): Promise<Response> {
   for (let attempt = 1; ; attempt++)
     try {
       return await request();
     } catch (error) {
       const { code = '' } = ((error as Error).cause ?? {}) as NodeJS.ErrnoException;
-      if (!ENDED.has(code) || attempt === ATTEMPTS) throw error;
+      if (!CONNECTION_CLOSED.has(code) || attempt === ATTEMPTS) throw error;
     }
 }
 
@@ -150,20 +150,20 @@ async function persistently(request: () => Promise<Response>): Promise<Response>
  * Returns the server's time for re-signing if it rejected a signature for clock skew. A wrong local clock must not
  * prevent a failover, and no decision depends on it.
  */
-async function timeWanted(response: Response): Promise<string | undefined> {
+async function serverTimeIfSkewed(response: Response): Promise<string | undefined> {
   const atMs = Date.parse(response.headers.get('date') ?? '');
   if (Number.isNaN(atMs) || !(await response.clone().text()).includes('RequestTimeTooSkewed'))
     return undefined;
   return new Date(atMs).toISOString().replace(/[:-]|\.\d{3}/g, '');
 }
 
-async function refusalOf(response: Response): Promise<string> {
+async function describeErrorResponse(response: Response): Promise<string> {
   const text = await response.text();
   // S3 errors are XML documents, of which only the code and the message are useful.
   const [, code] = /<Code>([^<]*)</.exec(text) ?? [];
   const [, sentence] = /<Message>([^<]*)</.exec(text) ?? [];
   const reason = [code, sentence].filter(Boolean).join(': ') || text.trim();
-  return `it answers ${response.status} ${reason.slice(0, MAX_ANSWER_CHARS)}`.trim();
+  return `it answers ${response.status} ${reason.slice(0, MAX_ERROR_CHARS)}`.trim();
 }
 
 /** Matches the error codes for a certificate that is not signed by a trusted CA. */

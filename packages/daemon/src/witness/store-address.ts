@@ -17,9 +17,9 @@ export function readStoreAddress(text: string): StoreAddress {
   const region = url?.searchParams.get('region') ?? undefined;
   url?.searchParams.delete('region');
   if (url?.protocol === 's3:' && url.hostname !== '') {
-    const place = region ?? 'us-east-1';
-    const folder = `https://${url.hostname}.s3.${place}.amazonaws.com${withSlash(url.pathname)}`;
-    return { folder, region: place };
+    const awsRegion = region ?? 'us-east-1';
+    const folder = `https://${url.hostname}.s3.${awsRegion}.amazonaws.com${withSlash(url.pathname)}`;
+    return { folder, region: awsRegion };
   }
   if (url === undefined || !/^https?:$/.test(url.protocol) || url.username !== '' || url.search !== '')
     throw new Error(`"${text}" is neither s3://BUCKET/FOLDER nor the https:// address of a folder`);

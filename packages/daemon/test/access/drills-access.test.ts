@@ -2,7 +2,7 @@ import { readConfiguration } from '@holdfast/formats';
 import { diffConfigurations } from '@holdfast/model';
 import { expect, test } from 'vitest';
 import { permissionsOf } from '../../../access/src/access-rules.ts';
-import { answerQuestion } from '../../../access/src/answer-question.ts';
+import { evaluateAccess } from '../../../access/src/answer-question.ts';
 import { withCalendar } from '../../../observe/src/drills/drill-records.ts';
 
 const configuration = readConfiguration(`
@@ -30,7 +30,7 @@ function verdictOn(user: string, what: 'a drill' | 'an option'): string {
       : { ...configuration, options: [...configuration.options, option] };
   const { operations } = diffConfigurations(configuration, after);
   const permissions = permissionsOf(configuration, { user, groups: [] });
-  return answerQuestion(configuration, { user, permissions }, { kind: 'change', operations }).kind;
+  return evaluateAccess(configuration, { user, permissions }, { kind: 'change', operations }).kind;
 }
 
 test('permission to set options does not allow scheduling drills, whose commands run as root', () => {

@@ -22,7 +22,7 @@ async function refusal(
     thread: {} as AccessThread,
   });
   try {
-    await access.demandPast(uid === null ? null : { pid: 1, uid });
+    await access.requireHistoryRead(uid === null ? null : { pid: 1, uid });
     return undefined;
   } catch (error) {
     return (error as HoldfastError).code;

@@ -2,8 +2,8 @@ import { readConfiguration } from '@holdfast/formats';
 import type { HoldfastError } from '@holdfast/model';
 import type { PageToken } from '@holdfast/protocol';
 import { describe, expect, test } from 'vitest';
-import { boundVisitor } from '../../../access/src/visitor-rights.ts';
-import { refuseUnknown, visitorWith } from '../../src/dashboard/page-token-routes.ts';
+import { restrictDashboardUser } from '../../../access/src/visitor-rights.ts';
+import { authenticateToken, validateUserAndRoles } from '../../src/dashboard/page-token-routes.ts';
 
 const configuration = readConfiguration(`
 role web-switch write xpath:"//primitive[@id='web']/meta_attributes"
@@ -12,7 +12,7 @@ acl_target alice web-switch
 
 /** Returns the permissions of a dashboard user with these roles; undefined means unrestricted. */
 function rightsOf(name: string, ...roles: string[]): string[] | undefined {
-  const bound = boundVisitor(configuration, { name, roles });
+  const bound = restrictDashboardUser(configuration, { name, roles });
   return bound?.permissions.map(({ kind, xpath }) => `${kind} ${xpath}`);
 }
 
@@ -37,13 +37,13 @@ role operator write xpath:"//primitive[@id='web']/meta_attributes"
 role viewer write xpath:"/cib"
 `);
     for (const role of ['operator', 'viewer'])
-      expect(() => refuseUnknown(named, { name: 'bob', roles: [role] })).toThrow(
+      expect(() => validateUserAndRoles(named, { name: 'bob', roles: [role] })).toThrow(
         `the configuration has a role "${role}" of its own`,
       );
     expect(() =>
-      refuseUnknown(configuration, { name: 'bob', roles: ['operator', 'web-switch'] }),
+      validateUserAndRoles(configuration, { name: 'bob', roles: ['operator', 'web-switch'] }),
     ).not.toThrow();
-    const bound = boundVisitor(named, { name: 'bob', roles: ['viewer'] });
+    const bound = restrictDashboardUser(named, { name: 'bob', roles: ['viewer'] });
     expect(bound?.permissions.map(({ kind }) => kind)).toEqual(['read']);
   });
 
@@ -60,7 +60,7 @@ role viewer write xpath:"/cib"
     };
     const codeAt = (nowMs: number, given = 'hello', leader: string | null = 'n1'): string => {
       try {
-        return visitorWith(given, { pageTokens: [token], leader }, nowMs).name;
+        return authenticateToken(given, { pageTokens: [token], leader }, nowMs).name;
       } catch (error) {
         return (error as HoldfastError).code;
       }

@@ -3,7 +3,7 @@ import { expect, it } from 'vitest';
 import type { AccessControl } from '../../src/access/access-control.ts';
 import type { ControlCall } from '../../src/control/control-server.ts';
 import type { PeerIdentity } from '../../src/control/peer-identity.ts';
-import { pageTokenRoutes } from '../../src/dashboard/page-token-routes.ts';
+import { dashboardAuthRoutes } from '../../src/dashboard/page-token-routes.ts';
 
 const authority = { certificate: 'c', key: 'secret', names: ['10.0.0.1'], signsUntilMs: 1e15 };
 
@@ -13,13 +13,13 @@ function ask(
   path: string = CONTROL_PATHS.pageAuthority,
 ) {
   const asked: unknown[] = [];
-  const routes = pageTokenRoutes({
+  const routes = dashboardAuthRoutes({
     member: () => ({ pageTokens: [], pageAuthority: known, configuration: undefined }),
     access: {
       demandEverything: async () => undefined,
       demandRecords: async () => undefined,
     } as unknown as AccessControl,
-    ask: async (request) => {
+    send: async (request) => {
       asked.push(request);
       return { ok: true, value: null };
     },
@@ -37,9 +37,9 @@ it('no dashboard user can obtain the key of the dashboard CA, not even an operat
 it('a node that has the dashboard CA does not request it from the leader unless it has expired', async () => {
   const known = ask({}, authority);
   expect([await known.answer, known.asked]).toEqual([{ ok: true, value: authority }, []]);
-  const ending = ask({}, { ...authority, signsUntilMs: 1 });
-  await ending.answer;
-  expect(ending.asked).toEqual([{ kind: 'pageAuthority', authority, origin: 'dashboard' }]);
+  const replacing = ask({}, { ...authority, signsUntilMs: 1 });
+  await replacing.answer;
+  expect(replacing.asked).toEqual([{ kind: 'pageAuthority', authority, origin: 'dashboard' }]);
 });
 
 it('the dashboard CA is shown without its key, and a user with full access can replace it', async () => {
@@ -47,7 +47,7 @@ it('the dashboard CA is shown without its key, and a user with full access can r
   const { pageAuthorityReport, endPageAuthority } = CONTROL_PATHS;
   expect(await ask({}, authority, pageAuthorityReport).answer).toEqual({ ok: true, value: shown });
   expect(await ask({}, undefined, pageAuthorityReport).answer).toEqual({ ok: true, value: null });
-  const ending = ask({}, authority, endPageAuthority);
-  await ending.answer;
-  expect(ending.asked).toEqual([{ kind: 'endPageAuthority', origin: 'dashboard' }]);
+  const replacing = ask({}, authority, endPageAuthority);
+  await replacing.answer;
+  expect(replacing.asked).toEqual([{ kind: 'endPageAuthority', origin: 'dashboard' }]);
 });

@@ -4,14 +4,14 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { afterAll, afterEach, expect, test } from 'vitest';
-import { PageListener } from '../../src/dashboard/page-listener.ts';
+import { DashboardListener } from '../../src/dashboard/page-listener.ts';
 
 const host = '127.0.0.1';
-const folder = mkdtempSync(join(tmpdir(), 'holdfast-page-'));
-let listener: PageListener | undefined;
+const directory = mkdtempSync(join(tmpdir(), 'holdfast-page-'));
+let listener: DashboardListener | undefined;
 
 afterEach(() => listener?.stop());
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
+afterAll(() => rmSync(directory, { recursive: true, force: true }));
 
 /** Connects to a listener that runs `program` as the dashboard. Returns the response and the logged events. */
 async function visit(
@@ -30,14 +30,14 @@ async function visit(
         resolve();
       },
     };
-    listener = new PageListener({ settings, socket: '/nowhere', program, ownCertificate: '', logger });
+    listener = new DashboardListener({ settings, socket: '/nowhere', program, ownCertificate: '', logger });
     listener.start();
   });
   return { answer: await text(connect(port, host)), events };
 }
 
 test('the dashboard program is spawned for the first connection and serves it', async () => {
-  const program = join(folder, 'program.mjs');
+  const program = join(directory, 'program.mjs');
   writeFileSync(program, "process.on('message', (_, socket) => socket?.end('hello'));");
   expect(await visit(program)).toEqual({ answer: 'hello', events: ['dashboard-listening'] });
 });
@@ -45,7 +45,7 @@ test('the dashboard program is spawned for the first connection and serves it', 
 test("the dashboard program does not inherit the daemon's protection from the OOM killer", async ({
   skip,
 }) => {
-  const program = join(folder, 'program.mjs');
+  const program = join(directory, 'program.mjs');
   const score = '/proc/self/oom_score_adj';
   writeFileSync(
     program,

@@ -1,7 +1,7 @@
-import { HoldfastError, shellWord } from '@holdfast/model';
+import { HoldfastError, quoteForShell } from '@holdfast/model';
 
 /** The actions on a resource. `isHard` marks the disruptive ones, which stop a service or fence a node. */
-const RESOURCE_DEEDS = {
+const RESOURCE_ACTIONS = {
   start: { label: 'Start', isHard: false },
   stop: { label: 'Stop', isHard: true },
   move: { label: 'Move', isHard: false },
@@ -12,7 +12,7 @@ const RESOURCE_DEEDS = {
 } as const;
 
 /** The actions on a node. */
-const MEMBER_DEEDS = {
+const NODE_ACTIONS = {
   standby: { label: 'Standby', isHard: false },
   online: { label: 'End standby', isHard: false },
   maintenance: { label: 'Maintenance', isHard: false },
@@ -20,66 +20,66 @@ const MEMBER_DEEDS = {
   fence: { label: 'Fence', isHard: true },
 } as const;
 
-export type ResourceDeedKind = keyof typeof RESOURCE_DEEDS;
-export type MemberDeedKind = keyof typeof MEMBER_DEEDS;
+export type ResourceActionKind = keyof typeof RESOURCE_ACTIONS;
+export type NodeActionKind = keyof typeof NODE_ACTIONS;
 
 /** An action that an operator can request from the dashboard. */
-export type Deed =
+export type OperatorAction =
   | {
       readonly about: 'resource';
-      readonly kind: ResourceDeedKind;
+      readonly kind: ResourceActionKind;
       readonly name: string;
       /** The target node of a `move`. If absent, the resource moves away from its current node. */
       readonly to?: string;
     }
-  | { readonly about: 'member'; readonly kind: MemberDeedKind; readonly name: string };
+  | { readonly about: 'member'; readonly kind: NodeActionKind; readonly name: string };
 
 /** Returns the button label of an action. */
-export function deedLabel({ about, kind }: Deed): string {
-  return (about === 'resource' ? RESOURCE_DEEDS[kind] : MEMBER_DEEDS[kind]).label;
+export function actionLabel({ about, kind }: OperatorAction): string {
+  return (about === 'resource' ? RESOURCE_ACTIONS[kind] : NODE_ACTIONS[kind]).label;
 }
 
 /** Returns true if an action stops a service or fences a node. */
-export function isHardDeed({ about, kind }: Deed): boolean {
-  return (about === 'resource' ? RESOURCE_DEEDS[kind] : MEMBER_DEEDS[kind]).isHard;
+export function isDisruptive({ about, kind }: OperatorAction): boolean {
+  return (about === 'resource' ? RESOURCE_ACTIONS[kind] : NODE_ACTIONS[kind]).isHard;
 }
 
 /** Returns the `holdfast` arguments that perform an action. */
-export function deedWords(deed: Deed): string[] {
-  const { name } = deed;
-  if (deed.about === 'member') return ['node', deed.kind, name];
-  if (deed.kind === 'ready') return ['resource', 'maintenance', name, 'off'];
-  const to = deed.kind === 'move' && deed.to !== undefined ? [deed.to] : [];
-  return ['resource', deed.kind, name, ...to];
+export function actionArguments(action: OperatorAction): string[] {
+  const { name } = action;
+  if (action.about === 'member') return ['node', action.kind, name];
+  if (action.kind === 'ready') return ['resource', 'maintenance', name, 'off'];
+  const to = action.kind === 'move' && action.to !== undefined ? [action.to] : [];
+  return ['resource', action.kind, name, ...to];
 }
 
 /** Returns the action on one of `names` that is equivalent to a command line, or undefined if there is none. */
-export function deedOf(command: string, names: readonly string[]): Deed | undefined {
-  const about = (name: string): Deed[] => [
-    ...Object.keys(RESOURCE_DEEDS).map((kind) => ({ about: 'resource', kind, name }) as Deed),
-    ...Object.keys(MEMBER_DEEDS).map((kind) => ({ about: 'member', kind, name }) as Deed),
+export function actionForCommand(command: string, names: readonly string[]): OperatorAction | undefined {
+  const about = (name: string): OperatorAction[] => [
+    ...Object.keys(RESOURCE_ACTIONS).map((kind) => ({ about: 'resource', kind, name }) as OperatorAction),
+    ...Object.keys(NODE_ACTIONS).map((kind) => ({ about: 'member', kind, name }) as OperatorAction),
   ];
-  return names.flatMap(about).find((deed) => commandText(deedWords(deed)) === command);
+  return names.flatMap(about).find((action) => commandText(actionArguments(action)) === command);
 }
 
 /** Formats `holdfast` arguments as a shell command line. */
-export function commandText(words: readonly string[]): string {
-  return ['holdfast', ...words].map(shellWord).join(' ');
+export function commandText(args: readonly string[]): string {
+  return ['holdfast', ...args].map(quoteForShell).join(' ');
 }
 
 /**
  * Validates an action received from the browser.
  * @throws HoldfastError REQUEST_INVALID
  */
-export function readDeed(value: unknown): Deed {
+export function parseAction(value: unknown): OperatorAction {
   const { about, kind, name, to } = (value ?? {}) as Readonly<Record<string, unknown>>;
-  const known = about === 'resource' ? RESOURCE_DEEDS : about === 'member' ? MEMBER_DEEDS : {};
+  const known = about === 'resource' ? RESOURCE_ACTIONS : about === 'member' ? NODE_ACTIONS : {};
   if (typeof kind !== 'string' || !Object.hasOwn(known, kind))
     throw new HoldfastError('REQUEST_INVALID', { problem: 'there is no such deed' });
   const isMove = to !== undefined;
   if (!isName(name) || (isMove && !isName(to)))
     throw new HoldfastError('REQUEST_INVALID', { problem: 'the name is none that something can have' });
-  return { about, kind, name, ...(isMove ? { to } : {}) } as Deed;
+  return { about, kind, name, ...(isMove ? { to } : {}) } as OperatorAction;
 }
 
 /** Returns true for a valid object name. A leading hyphen is rejected, as it would be parsed as a flag. */

@@ -1,16 +1,19 @@
-import type { Deed } from '../deeds/deed.ts';
+import type { OperatorAction } from '../deeds/deed.ts';
 import type { ClusterView } from '../view/cluster-view.ts';
 
 /** The resource or node that the user selected. */
 export interface Subject {
-  readonly about: Deed['about'];
+  readonly about: OperatorAction['about'];
   readonly name: string;
   /** The action to preview immediately, if one was selected too. */
-  readonly first?: Deed;
+  readonly first?: OperatorAction;
 }
 
 /** Returns the actions that apply to a resource or node in its current state, most common first. */
-export function choicesFor({ about, name }: Subject, { members, resources }: ClusterView): Deed[] {
+export function availableActions(
+  { about, name }: Subject,
+  { members, resources }: ClusterView,
+): OperatorAction[] {
   if (about === 'member') {
     const member = members.find((each) => each.name === name);
     if (!member) return [];

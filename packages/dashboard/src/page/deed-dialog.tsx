@@ -1,11 +1,17 @@
 import { useEffect, useRef, useState } from 'preact/hooks';
-import { commandText, type Deed, deedLabel, deedWords, isHardDeed } from '../deeds/deed.ts';
+import {
+  actionArguments,
+  actionLabel,
+  commandText,
+  isDisruptive,
+  type OperatorAction,
+} from '../deeds/deed.ts';
 import type { ClusterView } from '../view/cluster-view.ts';
 import { Command } from './command.tsx';
-import { choicesFor, destinationsFor, type Subject } from './deed-choices.ts';
-import type { DeedResult, LiveCluster } from './live-cluster.ts';
+import { availableActions, destinationsFor, type Subject } from './deed-choices.ts';
+import type { ActionResult, LiveCluster } from './live-cluster.ts';
 
-export interface DeedDialogProps {
+export interface ActionDialogProps {
   readonly subject: Subject;
   readonly view: ClusterView;
   readonly cluster: LiveCluster;
@@ -14,29 +20,33 @@ export interface DeedDialogProps {
 
 type Step =
   | { readonly kind: 'choosing' }
-  | { readonly kind: 'forecasting'; readonly deed: Deed }
-  | { readonly kind: 'forecast'; readonly deed: Deed; readonly result: DeedResult }
-  | { readonly kind: 'doing'; readonly deed: Deed }
-  | { readonly kind: 'done'; readonly deed: Deed; readonly result: DeedResult }
-  | { readonly kind: 'failed'; readonly deed: Deed; readonly problem: string };
+  | { readonly kind: 'forecasting'; readonly deed: OperatorAction }
+  | { readonly kind: 'forecast'; readonly deed: OperatorAction; readonly result: ActionResult }
+  | { readonly kind: 'doing'; readonly deed: OperatorAction }
+  | { readonly kind: 'done'; readonly deed: OperatorAction; readonly result: ActionResult }
+  | { readonly kind: 'failed'; readonly deed: OperatorAction; readonly problem: string };
 
 /** The dialog for a resource or node. Each action is previewed first and runs only after confirmation. */
-export function DeedDialog({ subject, view, cluster, onClose }: DeedDialogProps) {
+export function ActionDialog({ subject, view, cluster, onClose }: ActionDialogProps) {
   const dialog = useRef<HTMLDialogElement>(null);
   const [step, setStep] = useState<Step>({ kind: 'choosing' });
-  const ask = async (kind: 'forecast' | 'deed', deed: Deed) => {
+  const submit = async (kind: 'forecast' | 'deed', action: OperatorAction) => {
     const isForecast = kind === 'forecast';
-    setStep({ kind: isForecast ? 'forecasting' : 'doing', deed });
+    setStep({ kind: isForecast ? 'forecasting' : 'doing', deed: action });
     try {
-      const result = await cluster.ask(kind, deed);
-      setStep({ kind: isForecast ? 'forecast' : 'done', deed, result });
+      const result = await cluster.requestAction(kind, action);
+      setStep({ kind: isForecast ? 'forecast' : 'done', deed: action, result });
     } catch (error) {
-      setStep({ kind: 'failed', deed, problem: error instanceof Error ? error.message : String(error) });
+      setStep({
+        kind: 'failed',
+        deed: action,
+        problem: error instanceof Error ? error.message : String(error),
+      });
     }
   };
   useEffect(() => {
     dialog.current?.showModal();
-    if (subject.first) void ask('forecast', subject.first);
+    if (subject.first) void submit('forecast', subject.first);
   }, []);
   return (
     <dialog ref={dialog} onClose={onClose} aria-labelledby="deed-title">
@@ -51,16 +61,16 @@ export function DeedDialog({ subject, view, cluster, onClose }: DeedDialogProps)
         subject={subject}
         view={view}
         chosen={'deed' in step ? step.deed : undefined}
-        onChoose={(deed) => void ask('forecast', deed)}
+        onChoose={(action) => void submit('forecast', action)}
       />
       <div aria-live="polite">
-        <Outcome step={step} onDo={(deed) => void ask('deed', deed)} />
+        <Outcome step={step} onDo={(action) => void submit('deed', action)} />
       </div>
     </dialog>
   );
 }
 
-function About({ subject: { about, name }, view }: Pick<DeedDialogProps, 'subject' | 'view'>) {
+function About({ subject: { about, name }, view }: Pick<ActionDialogProps, 'subject' | 'view'>) {
   if (about === 'member') {
     const member = view.members.find((each) => each.name === name);
     if (!member) return <p>It is no member any more.</p>;
@@ -75,41 +85,41 @@ function About({ subject: { about, name }, view }: Pick<DeedDialogProps, 'subjec
     const parts = view.resources.filter(({ parents }) => parents.includes(name)).map(({ id }) => id);
     return <p>{parts.length > 0 ? `Holds ${parts.join(', ')}.` : 'It is not configured any more.'}</p>;
   }
-  const places = Object.keys(resource.copies);
+  const nodes = Object.keys(resource.copies);
   return (
     <p>
       {resource.state}
-      {places.length > 0 && ` on ${places.join(', ')}`} <span class="quiet">{resource.agent}</span>
+      {nodes.length > 0 && ` on ${nodes.join(', ')}`} <span class="quiet">{resource.agent}</span>
       {resource.reason !== undefined && <span class="reason">{resource.reason}</span>}
     </p>
   );
 }
 
-interface ChoicesProps extends Pick<DeedDialogProps, 'subject' | 'view'> {
-  readonly chosen: Deed | undefined;
-  readonly onChoose: (deed: Deed) => void;
+interface ChoicesProps extends Pick<ActionDialogProps, 'subject' | 'view'> {
+  readonly chosen: OperatorAction | undefined;
+  readonly onChoose: (action: OperatorAction) => void;
 }
 
 function Choices({ subject, view, chosen, onChoose }: ChoicesProps) {
   const [to, setTo] = useState('');
-  const choices = choicesFor(subject, view);
+  const choices = availableActions(subject, view);
   const destinations = destinationsFor(subject, view);
-  const buttonFor = (deed: Deed) => (
+  const buttonFor = (action: OperatorAction) => (
     <button
       type="button"
-      key={deed.kind}
-      aria-pressed={chosen?.kind === deed.kind}
-      onClick={() => onChoose(deed)}
+      key={action.kind}
+      aria-pressed={chosen?.kind === action.kind}
+      onClick={() => onChoose(action)}
     >
-      {deedLabel(deed)}
+      {actionLabel(action)}
     </button>
   );
   return (
     <fieldset class="choices" aria-label="Actions">
-      {choices.map((deed) =>
-        deed.kind === 'move' ? (
+      {choices.map((action) =>
+        action.kind === 'move' ? (
           <span key="move" class="joined">
-            {buttonFor({ ...deed, ...(to === '' ? {} : { to }) })}
+            {buttonFor({ ...action, ...(to === '' ? {} : { to }) })}
             <select
               aria-label="Move to"
               value={to}
@@ -124,20 +134,20 @@ function Choices({ subject, view, chosen, onChoose }: ChoicesProps) {
             </select>
           </span>
         ) : (
-          buttonFor(deed)
+          buttonFor(action)
         ),
       )}
     </fieldset>
   );
 }
 
-function Outcome({ step, onDo }: { readonly step: Step; readonly onDo: (deed: Deed) => void }) {
+function Outcome({ step, onDo }: { readonly step: Step; readonly onDo: (action: OperatorAction) => void }) {
   if (step.kind === 'choosing')
     return (
       <p class="quiet">Each action first shows what it would lead to. Nothing is done before you agree.</p>
     );
-  const { deed } = step;
-  const command = <Command text={commandText(deedWords(deed))} />;
+  const { deed: action } = step;
+  const command = <Command text={commandText(actionArguments(action))} />;
   if (step.kind === 'forecasting') return <p class="busy">Working out what this would lead to …</p>;
   if (step.kind === 'doing')
     return (
@@ -174,9 +184,9 @@ function Outcome({ step, onDo }: { readonly step: Step; readonly onDo: (deed: De
       ))}
       {command}
       {ok && isForecast && (
-        <button type="button" class={isHardDeed(deed) ? 'go hard' : 'go'} onClick={() => onDo(deed)}>
-          {deedLabel(deed)} {deed.name}
-          {deed.about === 'resource' && deed.to !== undefined && ` to ${deed.to}`}
+        <button type="button" class={isDisruptive(action) ? 'go hard' : 'go'} onClick={() => onDo(action)}>
+          {actionLabel(action)} {action.name}
+          {action.about === 'resource' && action.to !== undefined && ` to ${action.to}`}
         </button>
       )}
     </div>

@@ -6,11 +6,11 @@ export interface StreamEvent {
 
 /**
  * Reads server-sent events from a response body, because `EventSource` cannot send an Authorization header. Finishes
- * with the stream, and rejects if no data arrives within `silenceMs`.
+ * with the stream, and rejects if no data arrives within `idleTimeoutMs`.
  */
 export async function* readStream(
   body: ReadableStream<Uint8Array>,
-  silenceMs: number,
+  idleTimeoutMs: number,
 ): AsyncGenerator<StreamEvent> {
   const reader = body
     .pipeThrough(new TextDecoderStream() as never)
@@ -18,7 +18,7 @@ export async function* readStream(
   let rest = '';
   try {
     for (;;) {
-      const { done, value } = await within(reader.read(), silenceMs);
+      const { done, value } = await within(reader.read(), idleTimeoutMs);
       if (done) return;
       rest += value;
       const blocks = rest.split('\n\n');

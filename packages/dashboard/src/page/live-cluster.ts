@@ -1,9 +1,9 @@
 import type { ClusterView, StoryView } from '../view/cluster-view.ts';
 import { readStream } from './event-reader.ts';
-import type { Heard } from './trust.ts';
+import type { FreshnessInput } from './trust.ts';
 
 /** The dashboard's client-side state, including its freshness. */
-export interface LiveState extends Heard {
+export interface LiveState extends FreshnessInput {
   readonly entrance: 'unknown' | 'open' | 'token';
   /** The session key; absent if the user is not signed in. */
   readonly key?: string;
@@ -17,7 +17,7 @@ export interface LiveState extends Heard {
 }
 
 /** The result of a command or of its dry run. */
-export interface DeedResult {
+export interface ActionResult {
   readonly ok: boolean;
   readonly command: string;
   readonly lines: readonly string[];
@@ -25,14 +25,14 @@ export interface DeedResult {
 }
 
 /** A HoldfastError as serialized by the server. */
-interface Refusal {
+interface ErrorBody {
   readonly message?: string;
   readonly why?: string;
 }
 
 const KEY_NAME = 'holdfast-key';
 /** Idle timeout of the event stream. The server sends a keep-alive at least every 5 s. */
-const SILENCE_MS = 11_000;
+const IDLE_TIMEOUT_MS = 11_000;
 const RETRY_MS = 1_000;
 
 /** The browser's connection to the dashboard server. The session key is stored only for the life of the tab. */
@@ -47,20 +47,20 @@ export class LiveCluster {
   async start(): Promise<void> {
     const secret = /^#key=(\S+)$/.exec(location.hash)?.[1];
     if (secret !== undefined) history.replaceState(null, '', location.pathname);
-    const kept = sessionStorage.getItem(KEY_NAME);
+    const storedKey = sessionStorage.getItem(KEY_NAME);
     const { entrance } = await this.#fetch('GET /api/entrance').then(
-      (answer) => answer.json() as Promise<Pick<LiveState, 'entrance'>>,
+      (response) => response.json() as Promise<Pick<LiveState, 'entrance'>>,
       () => ({ entrance: 'open' }) as const,
     );
     this.#set({ entrance });
     if (secret !== undefined) await this.signIn(secret);
-    else if (kept !== null) this.#use(kept);
+    else if (storedKey !== null) this.#use(storedKey);
   }
 
   /** Exchanges the secret of a single-use URL, or a token, for a session key. */
   async signIn(secret: string): Promise<void> {
-    const answer = await this.#fetch('POST /api/session', { secret: secret.trim() });
-    const body = (await answer.json()) as Refusal & { key?: string };
+    const response = await this.#fetch('POST /api/session', { secret: secret.trim() });
+    const body = (await response.json()) as ErrorBody & { key?: string };
     if (body.key === undefined) this.#set({ refusal: refusalText(body) });
     else this.#use(body.key);
   }
@@ -73,26 +73,26 @@ export class LiveCluster {
   }
 
   /** Runs or previews an action. @throws Error with a message for the user */
-  async ask(what: 'forecast' | 'deed', deed: unknown): Promise<DeedResult> {
-    const answer = await this.#fetch(`POST /api/${what}`, deed);
-    const body = (await answer.json()) as DeedResult & Refusal;
-    if (answer.ok) return body;
+  async requestAction(what: 'forecast' | 'deed', action: unknown): Promise<ActionResult> {
+    const response = await this.#fetch(`POST /api/${what}`, action);
+    const body = (await response.json()) as ActionResult & ErrorBody;
+    if (response.ok) return body;
     throw new Error(refusalText(body));
   }
 
   /** Switches to another node's dashboard, passing the session key in the URL fragment so no server sees it. */
-  goOnAt(origin: string): void {
+  switchTo(origin: string): void {
     location.replace(`${origin}/#key=${this.#state.key}`);
   }
 
   /** Finds another node's dashboard that responds and whose certificate this browser trusts. */
   async #findOther(): Promise<string | undefined> {
     const { others = [] } = this.#state;
-    const asked = others.map(async (origin) => {
+    const probes = others.map(async (origin) => {
       await fetch(`${origin}/icon.svg`, { mode: 'no-cors', signal: AbortSignal.timeout(RETRY_MS * 3) });
       return origin;
     });
-    return Promise.any(asked).catch(() => undefined);
+    return Promise.any(probes).catch(() => undefined);
   }
 
   #use(key: string): void {
@@ -106,28 +106,28 @@ export class LiveCluster {
   async #follow(key: string): Promise<void> {
     while (this.#state.key === key) {
       try {
-        const answer = await this.#fetch('GET /api/live');
-        if (answer.status === 401) {
-          this.signOut(refusalText((await answer.json()) as Refusal));
+        const response = await this.#fetch('GET /api/live');
+        if (response.status === 401) {
+          this.signOut(refusalText((await response.json()) as ErrorBody));
           return;
         }
-        if (!answer.ok || !answer.body) throw new Error(await answer.text());
-        for await (const { event, data } of readStream(answer.body, SILENCE_MS)) {
+        if (!response.ok || !response.body) throw new Error(await response.text());
+        for await (const { event, data } of readStream(response.body, IDLE_TIMEOUT_MS)) {
           if (this.#state.key !== key) return;
-          this.#take(event, data);
+          this.#handleEvent(event, data);
         }
         throw new Error('the member has ended');
       } catch (error) {
         const problem = error instanceof Error ? error.message : String(error);
         this.#set({ problem });
         const other = await this.#findOther();
-        if (other !== undefined) this.goOnAt(other);
+        if (other !== undefined) this.switchTo(other);
         await new Promise((resolve) => setTimeout(resolve, RETRY_MS));
       }
     }
   }
 
-  #take(event: string, data: string): void {
+  #handleEvent(event: string, data: string): void {
     // A keep-alive shows only that the dashboard server is up, not that a daemon is reachable.
     if (event === '') return;
     const heardMs = Date.now();
@@ -171,6 +171,6 @@ export class LiveCluster {
   }
 }
 
-function refusalText({ message = 'It did not work', why }: Refusal): string {
+function refusalText({ message = 'It did not work', why }: ErrorBody): string {
   return `${message.charAt(0).toUpperCase()}${message.slice(1)}${why === undefined ? '' : `: ${why}`}.`;
 }

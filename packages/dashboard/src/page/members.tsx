@@ -1,7 +1,7 @@
 import type { MemberView } from '../view/cluster-view.ts';
 
 /** With more nodes than this, the healthy ones are collapsed. */
-const MOST_SHOWN = 12;
+const MAX_SHOWN = 12;
 
 export interface MembersProps {
   readonly members: readonly MemberView[];
@@ -10,11 +10,11 @@ export interface MembersProps {
 
 /** Shows a tile for each node with its state and its number of services. */
 export function Members({ members, onChoose }: MembersProps) {
-  const isTold = ({ level, standby, maintenance, marks }: MemberView) =>
+  const isNotable = ({ level, standby, maintenance, marks }: MemberView) =>
     level !== 'well' || standby || maintenance || marks.includes('leads');
-  const isLarge = members.length > MOST_SHOWN;
-  const shown = isLarge ? members.filter(isTold) : members;
-  const rest = isLarge ? members.filter((each) => !isTold(each)) : [];
+  const isLarge = members.length > MAX_SHOWN;
+  const shown = isLarge ? members.filter(isNotable) : members;
+  const rest = isLarge ? members.filter((each) => !isNotable(each)) : [];
   const tile = (member: MemberView) => <Member key={member.name} member={member} onChoose={onChoose} />;
   return (
     <section aria-label="Members">

@@ -2,16 +2,16 @@
 import { render } from 'preact';
 import { useEffect, useState } from 'preact/hooks';
 import type { Subject } from './deed-choices.ts';
-import { DeedDialog } from './deed-dialog.tsx';
+import { ActionDialog } from './deed-dialog.tsx';
 import { LiveCluster, type LiveState } from './live-cluster.ts';
 import { Members } from './members.tsx';
 import { Problems } from './problems.tsx';
 import { Resources } from './resources.tsx';
 import { SidePanels } from './side-panels.tsx';
 import { SignIn } from './sign-in.tsx';
-import { Freshness, Stand } from './stand.tsx';
+import { Freshness, HealthBanner } from './stand.tsx';
 
-function Page({ cluster, state }: { readonly cluster: LiveCluster; readonly state: LiveState }) {
+function Dashboard({ cluster, state }: { readonly cluster: LiveCluster; readonly state: LiveState }) {
   const [subject, setSubject] = useState<Subject>();
   const { key, view, user, entrance, problem } = state;
   useEffect(() => {
@@ -34,12 +34,12 @@ function Page({ cluster, state }: { readonly cluster: LiveCluster; readonly stat
         )}
       </header>
       <main>
-        <Stand state={state} cluster={cluster} />
+        <HealthBanner state={state} cluster={cluster} />
         {view && (
           <>
             <Problems
               problems={view.problems}
-              onChoose={(deed) => setSubject({ about: deed.about, name: deed.name, first: deed })}
+              onChoose={(action) => setSubject({ about: action.about, name: action.name, first: action })}
             />
             <div class="columns">
               <div>
@@ -52,7 +52,7 @@ function Page({ cluster, state }: { readonly cluster: LiveCluster; readonly stat
         )}
       </main>
       {subject && view && (
-        <DeedDialog
+        <ActionDialog
           key={`${subject.about} ${subject.name}`}
           subject={subject}
           view={view}
@@ -64,5 +64,7 @@ function Page({ cluster, state }: { readonly cluster: LiveCluster; readonly stat
   );
 }
 
-const cluster = new LiveCluster((state) => render(<Page cluster={cluster} state={state} />, document.body));
+const cluster = new LiveCluster((state) =>
+  render(<Dashboard cluster={cluster} state={state} />, document.body),
+);
 void cluster.start();

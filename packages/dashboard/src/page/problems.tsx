@@ -1,15 +1,15 @@
-import { type Deed, deedLabel } from '../deeds/deed.ts';
+import { actionLabel, type OperatorAction } from '../deeds/deed.ts';
 import type { ProblemView } from '../view/cluster-view.ts';
 import { Command } from './command.tsx';
 import { plainText, When } from './time.tsx';
 
-const MOST_PROBLEMS = 8;
+const MAX_PROBLEMS = 8;
 const LEVELS = { critical: 'Critical', warning: 'Warning', note: 'Note' } as const;
 
 export interface ProblemsProps {
   readonly problems: readonly ProblemView[];
   /** Called when the user selects a suggested action, before it is run. */
-  readonly onChoose: (deed: Deed) => void;
+  readonly onChoose: (action: OperatorAction) => void;
 }
 
 /** Lists the cluster's problems, most severe first, including early warnings. */
@@ -18,10 +18,10 @@ export function Problems({ problems, onChoose }: ProblemsProps) {
   const line = (problem: ProblemView) => (
     <ProblemLine key={`${problem.level}${problem.text}`} problem={problem} onChoose={onChoose} />
   );
-  const more = problems.slice(MOST_PROBLEMS);
+  const more = problems.slice(MAX_PROBLEMS);
   return (
     <section class="problems" aria-label="Problems">
-      <ul>{problems.slice(0, MOST_PROBLEMS).map(line)}</ul>
+      <ul>{problems.slice(0, MAX_PROBLEMS).map(line)}</ul>
       {more.length > 0 && (
         <details>
           <summary>{more.length} more</summary>
@@ -36,7 +36,7 @@ function ProblemLine({
   problem,
   onChoose,
 }: Pick<ProblemsProps, 'onChoose'> & { readonly problem: ProblemView }) {
-  const { level, text, sinceMs, atMs, cause, help, deed } = problem;
+  const { level, text, sinceMs, atMs, cause, help, deed: action } = problem;
   const timeMs = sinceMs ?? atMs;
   return (
     <li class={level}>
@@ -49,9 +49,9 @@ function ProblemLine({
         {cause !== undefined && <p class="quiet">{plainText(cause)}</p>}
         {help !== undefined && (
           <Command text={help}>
-            {deed && (
-              <button type="button" class="small" onClick={() => onChoose(deed)}>
-                {deedLabel(deed)} …
+            {action && (
+              <button type="button" class="small" onClick={() => onChoose(action)}>
+                {actionLabel(action)} …
               </button>
             )}
           </Command>

@@ -9,7 +9,7 @@ export interface ResourceRow {
 }
 
 /** With more resources than this, the healthy ones are hidden until the user expands the list. */
-const MOST_WELL = 40;
+const MAX_EXPANDED_ROWS = 40;
 
 /** The rows to show, and the number of healthy resources that are hidden. */
 export interface ChosenRows {
@@ -18,14 +18,18 @@ export interface ChosenRows {
 }
 
 /** Filters resources by the search terms. Without terms, hides the healthy ones if the list is long. */
-export function chooseRows(resources: readonly ResourceView[], wanted: string, isWhole: boolean): ChosenRows {
-  const words = wanted.toLowerCase().split(/\s+/).filter(Boolean);
+export function chooseRows(
+  resources: readonly ResourceView[],
+  search: string,
+  isExpanded: boolean,
+): ChosenRows {
+  const words = search.toLowerCase().split(/\s+/).filter(Boolean);
   const isFound = ({ id, parents, agent, state, copies }: ResourceView): boolean => {
     const text = [id, ...parents, agent, state, ...Object.keys(copies)].join(' ').toLowerCase();
     return words.every((word) => text.includes(word));
   };
   const found = words.length > 0 ? resources.filter(isFound) : resources;
-  const isFolding = words.length === 0 && !isWhole && found.length > MOST_WELL;
+  const isFolding = words.length === 0 && !isExpanded && found.length > MAX_EXPANDED_ROWS;
   const shown = isFolding ? found.filter(({ level }) => level !== 'well') : found;
   return { rows: withContainers(shown), folded: found.length - shown.length };
 }

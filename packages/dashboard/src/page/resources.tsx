@@ -1,12 +1,12 @@
 import { useState } from 'preact/hooks';
-import type { ClusterView, CopyMark, ResourceView } from '../view/cluster-view.ts';
+import type { ClusterView, InstanceMark, ResourceView } from '../view/cluster-view.ts';
 import { chooseRows, type ResourceRow } from './resource-rows.ts';
 
 /** With more nodes than this, each row lists its nodes by name instead of having one column per node. */
-const MOST_COLUMNS = 8;
-const SEARCHED_FROM = 12;
+const MAX_COLUMNS = 8;
+const SEARCH_THRESHOLD = 12;
 
-const COPIES: Readonly<Record<CopyMark, string>> = {
+const INSTANCE_LABELS: Readonly<Record<InstanceMark, string>> = {
   P: 'promoted',
   U: 'unpromoted',
   S: 'runs',
@@ -21,23 +21,23 @@ export interface ResourcesProps {
 
 /** Shows a table of resources by node. */
 export function Resources({ view, onChoose }: ResourcesProps) {
-  const [wanted, setWanted] = useState('');
-  const [isWhole, setWhole] = useState(false);
+  const [search, setSearch] = useState('');
+  const [isExpanded, setExpanded] = useState(false);
   const { resources, members } = view;
-  const { rows, folded } = chooseRows(resources, wanted, isWhole);
-  const columns = members.length <= MOST_COLUMNS ? members.map(({ name }) => name) : [];
+  const { rows, folded } = chooseRows(resources, search, isExpanded);
+  const columns = members.length <= MAX_COLUMNS ? members.map(({ name }) => name) : [];
   return (
     <section aria-label="Resources" class={columns.length > 0 ? 'resources' : 'resources named'}>
       <div class="heading">
         <h2>Resources</h2>
-        {resources.length > SEARCHED_FROM && (
+        {resources.length > SEARCH_THRESHOLD && (
           <input
             type="search"
             placeholder="Find"
             title="By name, state or member"
             aria-label="Find resources"
-            value={wanted}
-            onInput={({ currentTarget }) => setWanted(currentTarget.value)}
+            value={search}
+            onInput={({ currentTarget }) => setSearch(currentTarget.value)}
           />
         )}
       </div>
@@ -68,12 +68,12 @@ export function Resources({ view, onChoose }: ResourcesProps) {
       {folded > 0 && (
         <p class="folded">
           {folded} {rows.length > 0 ? 'more ' : ''}run as they should.{' '}
-          <button type="button" class="small" onClick={() => setWhole(true)}>
+          <button type="button" class="small" onClick={() => setExpanded(true)}>
             Show them
           </button>
         </p>
       )}
-      {wanted !== '' && rows.length === 0 && <p class="quiet">Nothing has these words.</p>}
+      {search !== '' && rows.length === 0 && <p class="quiet">Nothing has these words.</p>}
     </section>
   );
 }
@@ -105,27 +105,28 @@ function Row({ row: { id, depth, resource }, columns, onChoose }: RowProps) {
       <td class="state">{resource.state}</td>
       {columns.map((column) => (
         <td key={column} class="place">
-          <Copy mark={resource.copies[column]} />
+          <InstanceBadge mark={resource.copies[column]} />
         </td>
       ))}
-      <td class="where">{placesOf(resource)}</td>
+      <td class="where">{nodeListOf(resource)}</td>
     </tr>
   );
 }
 
-function Copy({ mark }: { readonly mark: CopyMark | undefined }) {
+function InstanceBadge({ mark }: { readonly mark: InstanceMark | undefined }) {
   if (mark === undefined) return null;
   // A started instance is only a dot, so that other states stand out.
-  if (mark === 'S') return <span class="copy dot" role="img" aria-label={COPIES.S} title={COPIES.S} />;
-  return <span class={`copy ${COPIES[mark]}`}>{COPIES[mark]}</span>;
+  if (mark === 'S')
+    return <span class="copy dot" role="img" aria-label={INSTANCE_LABELS.S} title={INSTANCE_LABELS.S} />;
+  return <span class={`copy ${INSTANCE_LABELS[mark]}`}>{INSTANCE_LABELS[mark]}</span>;
 }
 
 /** Lists a resource's nodes, such as `n1, n2 (promoted)`, for when there is no room for columns. */
-function placesOf({ copies }: ResourceView): string {
-  const places = Object.entries(copies).map(([node, mark]) =>
-    mark === 'S' || mark === 'U' ? node : `${node} (${COPIES[mark]})`,
+function nodeListOf({ copies }: ResourceView): string {
+  const labels = Object.entries(copies).map(([node, mark]) =>
+    mark === 'S' || mark === 'U' ? node : `${node} (${INSTANCE_LABELS[mark]})`,
   );
-  return places.length > 6
-    ? `${places.slice(0, 5).join(', ')} and ${places.length - 5} more`
-    : places.join(', ');
+  return labels.length > 6
+    ? `${labels.slice(0, 5).join(', ')} and ${labels.length - 5} more`
+    : labels.join(', ');
 }

@@ -35,7 +35,7 @@ export function SidePanels({ state }: { readonly state: LiveState }) {
 }
 
 /** Only the latest causes of a long incident are shown, because they matter most. */
-const MOST_CAUSES = 3;
+const MAX_CAUSES = 3;
 
 function Stories({ stories }: { readonly stories: readonly StoryView[] }) {
   if (stories.length === 0) return <p class="quiet">Nothing in the last 24 hours that you may see.</p>;
@@ -46,13 +46,13 @@ function Stories({ stories }: { readonly stories: readonly StoryView[] }) {
           <p class="quiet">
             <When atMs={atMs} />
           </p>
-          {causes.slice(-MOST_CAUSES).map((cause) => (
+          {causes.slice(-MAX_CAUSES).map((cause) => (
             <p key={cause}>{plainText(cause)}</p>
           ))}
           {effects.length > 0 && (
             <details>
               <summary>{plainText(effects.at(-1) ?? '')}</summary>
-              {[...causes.slice(0, -MOST_CAUSES), ...effects.slice(0, -1)].map((line) => (
+              {[...causes.slice(0, -MAX_CAUSES), ...effects.slice(0, -1)].map((line) => (
                 <p key={line}>{plainText(line)}</p>
               ))}
               <p class="quiet">holdfast history show {id}</p>

@@ -1,31 +1,31 @@
 import type { LiveCluster, LiveState } from './live-cluster.ts';
 import { clockText, spanText, useNow } from './time.tsx';
-import { trustOf } from './trust.ts';
+import { freshnessOf } from './trust.ts';
 
-export interface StandProps {
+export interface HealthBannerProps {
   readonly state: LiveState;
   readonly cluster: LiveCluster;
 }
 
 /** Shows the cluster's overall health, with a notice if the data is stale or comes from a minority. */
-export function Stand({ state, cluster }: StandProps) {
+export function HealthBanner({ state, cluster }: HealthBannerProps) {
   const now = useNow(1_000);
   const { view, heardMs, problem } = state;
   if (!view) return <Waiting problem={problem} />;
-  const trust = trustOf(state, now);
+  const trust = freshnessOf(state, now);
   const level = trust === 'lost' || trust === 'old' ? 'old' : view.level;
   return (
     <section class={`stand ${level}`} aria-live="polite">
       {trust === 'lost' && (
         <p class="notice" role="alert">
           <b>Not live.</b> No member answers. This is how it was at {clockText(heardMs)}.{' '}
-          <Others state={state} cluster={cluster} />
+          <OtherDashboards state={state} cluster={cluster} />
         </p>
       )}
       {trust === 'minority' && (
         <p class="notice" role="alert">
           <b>A minority answers.</b> {view.answeredBy} is cut off from most of the cluster: the others may
-          know better. <Others state={state} cluster={cluster} />
+          know better. <OtherDashboards state={state} cluster={cluster} />
         </p>
       )}
       {trust === 'old' && (
@@ -41,9 +41,9 @@ export function Stand({ state, cluster }: StandProps) {
 }
 
 /** Shows buttons that switch to the dashboards of the other nodes. */
-function Others({ state: { others = [] }, cluster }: StandProps) {
+function OtherDashboards({ state: { others = [] }, cluster }: HealthBannerProps) {
   return others.map((origin) => (
-    <button type="button" class="small" key={origin} onClick={() => cluster.goOnAt(origin)}>
+    <button type="button" class="small" key={origin} onClick={() => cluster.switchTo(origin)}>
       Go on at {origin.replace('https://', '')}
     </button>
   ));
@@ -63,7 +63,7 @@ export function Freshness({ state }: { readonly state: LiveState }) {
   const now = useNow(1_000);
   const { view, heardMs } = state;
   if (!view) return null;
-  const isLive = trustOf(state, now) !== 'lost';
+  const isLive = freshnessOf(state, now) !== 'lost';
   return (
     <span class={isLive ? 'live' : 'live lost'}>
       {isLive ? `live from ${view.answeredBy}` : `last heard ${spanText(now - heardMs)} ago`}

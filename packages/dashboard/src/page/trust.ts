@@ -1,5 +1,5 @@
 /** The inputs that determine how fresh the dashboard's data is. */
-export interface Heard {
+export interface FreshnessInput {
   readonly view?: { readonly quorate: boolean; readonly ageMs: number | null };
   /** When the last update arrived from a node, by the browser's clock. Epoch milliseconds. */
   readonly heardMs: number;
@@ -11,13 +11,13 @@ export interface Heard {
  * The freshness of the data. `lost`: no node responds; `minority`: the responding node has no quorum; `old`: it has had
  * no recent contact with the leader.
  */
-export type Trust = 'live' | 'old' | 'minority' | 'lost';
+export type DataFreshness = 'live' | 'old' | 'minority' | 'lost';
 
 /** Data older than this is stale. A node reports its status at least every 5 s. Milliseconds. */
-const OLD_MS = 7_000;
+const STALE_MS = 7_000;
 
-export function trustOf({ view, heardMs, problem }: Heard, nowMs: number): Trust {
-  if (problem !== undefined || nowMs - heardMs > OLD_MS) return 'lost';
+export function freshnessOf({ view, heardMs, problem }: FreshnessInput, nowMs: number): DataFreshness {
+  if (problem !== undefined || nowMs - heardMs > STALE_MS) return 'lost';
   if (view && !view.quorate) return 'minority';
-  return (view?.ageMs ?? 0) > OLD_MS ? 'old' : 'live';
+  return (view?.ageMs ?? 0) > STALE_MS ? 'old' : 'live';
 }

@@ -1,7 +1,7 @@
 import { type ControlClient, type ErrorCode, HoldfastError } from '@holdfast/client';
 import type { ClusterView, StoryView } from '../view/cluster-view.ts';
 import { viewCluster } from '../view/view-cluster.ts';
-import { viewStories } from '../view/view-stories.ts';
+import { viewIncidents } from '../view/view-stories.ts';
 
 /** An update for the dashboard clients. Each `kind` is the name of a server-sent event. */
 export type FeedItem =
@@ -24,14 +24,14 @@ export interface ClusterFeedOptions {
 
 const RETRY_MS = 500;
 /** Polling interval for users who are not permitted to watch the event stream. */
-const ASK_EVERY_MS = 2_000;
+const POLL_MS = 2_000;
 /** The stream is reopened after this time, so that revoked permissions take effect. */
 const RENEW_MS = 60_000;
 const DAY_MS = 86_400_000;
 /** Debounce delay before the history is read, because events come in bursts. */
-const SETTLED_MS = 1_500;
+const DEBOUNCE_MS = 1_500;
 /** Minimum interval between history queries, each of which makes every node scan a day of history. */
-const STORIES_APART_MS = 5_000;
+const MIN_HISTORY_INTERVAL_MS = 5_000;
 const REFUSALS: ReadonlySet<ErrorCode> = new Set(['ACCESS_DENIED', 'SIGN_IN_REFUSED']);
 
 /** A live view of the cluster, shared by all clients with the same permissions. Idle without subscribers. */
@@ -40,10 +40,10 @@ export class ClusterFeed {
   readonly #listeners = new Set<FeedListener>();
   readonly #last = new Map<FeedItem['kind'], FeedItem>();
   #running: AbortController | undefined;
-  #shape = '';
+  #viewFingerprint = '';
   #storiesTimer: NodeJS.Timeout | undefined;
   #storiesAtMs = Number.NEGATIVE_INFINITY;
-  #at = 0;
+  #socketIndex = 0;
 
   constructor(options: ClusterFeedOptions) {
     this.#options = options;
@@ -59,7 +59,7 @@ export class ClusterFeed {
     }
     return () => {
       this.#listeners.delete(listener);
-      if (this.#listeners.size === 0) this.#end();
+      if (this.#listeners.size === 0) this.#stop();
     };
   }
 
@@ -69,85 +69,85 @@ export class ClusterFeed {
 
   /** The socket of the node currently in use. */
   get socket(): string {
-    return this.#options.sockets[this.#at % this.#options.sockets.length] ?? '';
+    return this.#options.sockets[this.#socketIndex % this.#options.sockets.length] ?? '';
   }
 
-  #end(): void {
+  #stop(): void {
     this.#running?.abort();
     this.#running = undefined;
     clearTimeout(this.#storiesTimer);
     this.#storiesTimer = undefined;
     this.#storiesAtMs = Number.NEGATIVE_INFINITY;
     this.#last.clear();
-    this.#shape = '';
+    this.#viewFingerprint = '';
   }
 
-  async #run(ended: AbortSignal): Promise<void> {
-    for (let misses = 0; !ended.aborted; ) {
+  async #run(stopped: AbortSignal): Promise<void> {
+    for (let misses = 0; !stopped.aborted; ) {
       const client = this.#options.clientFor(this.socket);
       try {
-        await this.#follow(client, ended);
+        await this.#follow(client, stopped);
         misses = 0;
       } catch (error) {
-        if (ended.aborted) return;
+        if (stopped.aborted) return;
         if (error instanceof HoldfastError && REFUSALS.has(error.code)) {
           this.#send({ kind: 'refused', value: { message: `${error.message}: ${error.why}` } });
-          this.#end();
+          this.#stop();
           return;
         }
-        this.#at += 1;
+        this.#socketIndex += 1;
         misses += 1;
         const problem = error instanceof Error ? error.message : String(error);
         if (misses >= this.#options.sockets.length) {
-          this.#tell({ kind: 'silent', value: { problem } });
-          await pause(RETRY_MS, ended);
+          this.#publish({ kind: 'silent', value: { problem } });
+          await pause(RETRY_MS, stopped);
         }
       }
     }
   }
 
   /** Follows one node until permissions are due to be rechecked. @throws any error from the node */
-  async #follow(client: ControlClient, ended: AbortSignal): Promise<void> {
-    const renewed = AbortSignal.any([ended, AbortSignal.timeout(RENEW_MS)]);
+  async #follow(client: ControlClient, stopped: AbortSignal): Promise<void> {
+    const renewed = AbortSignal.any([stopped, AbortSignal.timeout(RENEW_MS)]);
     try {
       for await (const item of client.watch({ signal: renewed })) {
         if (item.kind === 'event') this.#readStoriesSoon(client);
-        else this.#tellStatus(viewCluster(item.status), client);
+        else this.#publishStatus(viewCluster(item.status), client);
       }
     } catch (error) {
       if (!(error instanceof HoldfastError) || error.code !== 'ACCESS_DENIED') throw error;
       while (!renewed.aborted) {
-        this.#tellStatus(viewCluster(await client.status({ signal: ended })), client);
-        await pause(ASK_EVERY_MS, ended);
+        this.#publishStatus(viewCluster(await client.status({ signal: stopped })), client);
+        await pause(POLL_MS, stopped);
       }
     }
   }
 
-  #tellStatus(view: ClusterView, client: ControlClient): void {
+  #publishStatus(view: ClusterView, client: ControlClient): void {
     if (!this.#last.has('stories')) this.#readStoriesSoon(client, 0);
-    const shape = JSON.stringify({ ...view, ageMs: null });
-    const isSame = shape === this.#shape && !this.#last.has('silent');
-    this.#shape = shape;
+    const fingerprint = JSON.stringify({ ...view, ageMs: null });
+    const isSame = fingerprint === this.#viewFingerprint && !this.#last.has('silent');
+    this.#viewFingerprint = fingerprint;
     this.#last.delete('silent');
     this.#last.set('view', { kind: 'view', value: view });
     this.#send(isSame ? { kind: 'age', value: { ageMs: view.ageMs } } : { kind: 'view', value: view });
   }
 
-  #readStoriesSoon(client: ControlClient, settledMs = SETTLED_MS): void {
-    const waitMs = Math.max(settledMs, this.#storiesAtMs + STORIES_APART_MS - performance.now());
+  #readStoriesSoon(client: ControlClient, debounceMs = DEBOUNCE_MS): void {
+    const waitMs = Math.max(debounceMs, this.#storiesAtMs + MIN_HISTORY_INTERVAL_MS - performance.now());
     this.#storiesTimer ??= setTimeout(() => {
       this.#storiesTimer = undefined;
       this.#storiesAtMs = performance.now();
       const untilMs = Date.now();
       client.history({ sinceMs: untilMs - DAY_MS, untilMs }).then(
-        ({ events }) => this.#tell({ kind: 'stories', value: viewStories(events) }),
+        ({ events }) => this.#publish({ kind: 'stories', value: viewIncidents(events) }),
         // The history may be denied or unavailable. The rest of the dashboard works without it.
-        () => this.#tell({ kind: 'stories', value: [] }),
+        () => this.#publish({ kind: 'stories', value: [] }),
       );
     }, waitMs);
   }
 
-  #tell(item: FeedItem): void {
+  #publish(item: FeedItem): void {
     if (this.#running === undefined) return;
     this.#last.set(item.kind, item);
     this.#send(item);
@@ -158,13 +158,13 @@ export class ClusterFeed {
   }
 }
 
-function pause(ms: number, ended: AbortSignal): Promise<void> {
+function pause(ms: number, stopped: AbortSignal): Promise<void> {
   return new Promise((resolve) => {
     const timer = setTimeout(done, ms);
-    ended.addEventListener('abort', done, { once: true });
+    stopped.addEventListener('abort', done, { once: true });
     function done(): void {
       clearTimeout(timer);
-      ended.removeEventListener('abort', done);
+      stopped.removeEventListener('abort', done);
       resolve();
     }
   });

@@ -15,9 +15,9 @@ export interface CommandResult {
 }
 
 /** Limits on concurrent commands, in total and per user, so that one user cannot keep others from fencing. */
-const MOST_COMMANDS = 8;
-const MOST_OF_ONE = 4;
-const MOST_CHARS = 64 * 1024;
+const MAX_COMMANDS = 8;
+const MAX_COMMANDS_PER_USER = 4;
+const MAX_CHARS = 64 * 1024;
 /** Long enough for fencing, which may try several slow devices in sequence. */
 const TIMEOUT_MS = 20 * 60_000;
 
@@ -35,21 +35,21 @@ export class CommandRunner {
   }
 
   /** @param environment selects the node's socket and the user's token @throws HoldfastError TOO_MANY_REQUESTS */
-  run(words: readonly string[], environment: Readonly<Record<string, string>>): Promise<CommandResult> {
-    const visitor = environment.HOLDFAST_TOKEN;
-    if (this.#running.length >= MOST_COMMANDS)
-      throw new HoldfastError('TOO_MANY_REQUESTS', { limit: MOST_COMMANDS });
-    if (this.#running.filter((each) => each === visitor).length >= MOST_OF_ONE)
-      throw new HoldfastError('TOO_MANY_REQUESTS', { limit: MOST_OF_ONE });
-    this.#running.push(visitor);
-    return this.#spawn(words, environment).finally(() => {
-      this.#running.splice(this.#running.indexOf(visitor), 1);
+  run(args: readonly string[], environment: Readonly<Record<string, string>>): Promise<CommandResult> {
+    const userToken = environment.HOLDFAST_TOKEN;
+    if (this.#running.length >= MAX_COMMANDS)
+      throw new HoldfastError('TOO_MANY_REQUESTS', { limit: MAX_COMMANDS });
+    if (this.#running.filter((each) => each === userToken).length >= MAX_COMMANDS_PER_USER)
+      throw new HoldfastError('TOO_MANY_REQUESTS', { limit: MAX_COMMANDS_PER_USER });
+    this.#running.push(userToken);
+    return this.#spawn(args, environment).finally(() => {
+      this.#running.splice(this.#running.indexOf(userToken), 1);
     });
   }
 
-  #spawn(words: readonly string[], environment: Readonly<Record<string, string>>): Promise<CommandResult> {
+  #spawn(args: readonly string[], environment: Readonly<Record<string, string>>): Promise<CommandResult> {
     return new Promise((resolve, reject) => {
-      const child = spawn(this.#options.program, [...words], {
+      const child = spawn(this.#options.program, [...args], {
         stdio: ['ignore', 'pipe', 'pipe'],
         env: { ...process.env, ...environment, NO_COLOR: '1' },
         timeout: TIMEOUT_MS,
@@ -58,7 +58,7 @@ export class CommandRunner {
       const texts = { stdout: '', stderr: '' };
       for (const name of ['stdout', 'stderr'] as const)
         child[name].setEncoding('utf8').on('data', (part: string) => {
-          if (texts[name].length < MOST_CHARS) texts[name] += part;
+          if (texts[name].length < MAX_CHARS) texts[name] += part;
         });
       child.once('error', reject);
       child.once('close', (code) =>

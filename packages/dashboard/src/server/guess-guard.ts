@@ -1,13 +1,13 @@
 /** Number of failed attempts that an address may make without delay, to allow for typos. */
-const FREE_GUESSES = 5;
+const FAILURE_BURST = 5;
 /** Time after which one more attempt is allowed. */
-const FORGET_MS = 20_000;
-const MOST_ADDRESSES = 1_000;
+const REFILL_MS = 20_000;
+const MAX_ADDRESSES = 1_000;
 
 /** Rate-limits failed sign-in attempts per client address, using bounded memory. */
-export class GuessGuard {
+export class SignInRateLimiter {
   /** Maps an address to the time at which all its failures expire, ordered by least recent failure. */
-  readonly #guesses = new Map<string, number>();
+  readonly #failuresExpireAt = new Map<string, number>();
   readonly #nowMs: () => number;
 
   constructor(nowMs: () => number) {
@@ -15,18 +15,19 @@ export class GuessGuard {
   }
 
   mayTry(address: string): boolean {
-    return this.#debtMs(address) < FREE_GUESSES * FORGET_MS;
+    return this.#debtMs(address) < FAILURE_BURST * REFILL_MS;
   }
 
-  wrong(address: string): void {
-    const untilMs = this.#nowMs() + this.#debtMs(address) + FORGET_MS;
-    this.#guesses.delete(address);
-    this.#guesses.set(address, untilMs);
-    const [oldest] = this.#guesses.keys();
-    if (this.#guesses.size > MOST_ADDRESSES && oldest !== undefined) this.#guesses.delete(oldest);
+  recordFailure(address: string): void {
+    const untilMs = this.#nowMs() + this.#debtMs(address) + REFILL_MS;
+    this.#failuresExpireAt.delete(address);
+    this.#failuresExpireAt.set(address, untilMs);
+    const [oldest] = this.#failuresExpireAt.keys();
+    if (this.#failuresExpireAt.size > MAX_ADDRESSES && oldest !== undefined)
+      this.#failuresExpireAt.delete(oldest);
   }
 
   #debtMs(address: string): number {
-    return Math.max(0, (this.#guesses.get(address) ?? 0) - this.#nowMs());
+    return Math.max(0, (this.#failuresExpireAt.get(address) ?? 0) - this.#nowMs());
   }
 }

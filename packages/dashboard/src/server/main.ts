@@ -8,10 +8,10 @@ import { parseArgs } from 'node:util';
 import { ControlClient } from '@holdfast/client';
 import { ClusterFeed } from './cluster-feed.ts';
 import { CommandRunner } from './command-runner.ts';
-import { guardServer } from './connection-limits.ts';
-import { readPageFiles } from './page-files.ts';
-import { PageServer } from './page-server.ts';
-import { OneTimeAddresses } from './visitors.ts';
+import { limitConnections } from './connection-limits.ts';
+import { readStaticFiles } from './page-files.ts';
+import { DashboardServer } from './page-server.ts';
+import { OneTimeUrlAuthenticator } from './visitors.ts';
 
 const HOST = '127.0.0.1';
 
@@ -25,9 +25,9 @@ const feed = new ClusterFeed({
   sockets: values.socket,
   clientFor: (socketPath) => new ControlClient({ socketPath, origin: 'dashboard' }),
 });
-const server = createServer((request, response) => void page?.answer(request, response));
-let page: PageServer | undefined;
-guardServer(server);
+const server = createServer((request, response) => void dashboard?.handleRequest(request, response));
+let dashboard: DashboardServer | undefined;
+limitConnections(server);
 server.once('error', (error) => {
   process.stderr.write(`${error.message}\n`);
   process.exit(1);
@@ -35,9 +35,9 @@ server.once('error', (error) => {
 server.listen(Number(values.port), HOST, () => {
   const { port } = server.address() as AddressInfo;
   const hosts = [`${HOST}:${port}`, `localhost:${port}`];
-  page = new PageServer({
-    files: readPageFiles(new URL('./page/', import.meta.url)),
-    doorkeeper: new OneTimeAddresses(userInfo().username, (secret) =>
+  dashboard = new DashboardServer({
+    files: readStaticFiles(new URL('./page/', import.meta.url)),
+    authenticator: new OneTimeUrlAuthenticator(userInfo().username, (secret) =>
       process.stdout.write(`http://${HOST}:${port}/#key=${secret}\n`),
     ),
     runner: new CommandRunner({

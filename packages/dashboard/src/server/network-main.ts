@@ -7,14 +7,14 @@ import { fileURLToPath } from 'node:url';
 import { ControlClient } from '@holdfast/client';
 import { ClusterFeed } from './cluster-feed.ts';
 import { CommandRunner } from './command-runner.ts';
-import { guardServer } from './connection-limits.ts';
-import { ownCertificate } from './own-certificate.ts';
-import { ownHosts } from './own-hosts.ts';
-import { readPageFiles } from './page-files.ts';
-import { PageServer } from './page-server.ts';
+import { limitConnections } from './connection-limits.ts';
+import { nodeCertificate } from './own-certificate.ts';
+import { hostHeaderMatcher } from './own-hosts.ts';
+import { readStaticFiles } from './page-files.ts';
+import { DashboardServer } from './page-server.ts';
 import { ServedCertificate, TLS } from './served-certificate.ts';
-import { TokenVisitors } from './token-visitors.ts';
-import type { Visitor } from './visitors.ts';
+import { TokenAuthenticator } from './token-visitors.ts';
+import type { DashboardUser } from './visitors.ts';
 
 /** The first message from the daemon. */
 interface Settings {
@@ -26,12 +26,12 @@ interface Settings {
 }
 
 /** Delay before exiting on an error, during which newly handed-over connections are closed. */
-const LAST_WORD_MS = 500;
+const EXIT_DELAY_MS = 500;
 const IDLE_MS = 120_000;
-const OTHERS_EVERY_MS = 30_000;
+const PEER_REFRESH_MS = 30_000;
 /** Interval between checks for a renewed certificate. */
-const RENEWED_EVERY_MS = 30_000;
-const MOST_FEEDS = 60;
+const RENEWAL_CHECK_MS = 30_000;
+const MAX_FEEDS = 60;
 
 let server: Promise<Server> | undefined;
 let taken = 0;
@@ -44,16 +44,16 @@ process.on('message', (message: unknown, socket: Socket | undefined) => {
     server.catch((error: Error) => {
       // The message goes to the daemon's log. The next connection starts the server again.
       process.stderr.write(`the page cannot be served: ${error.message}\n`);
-      setTimeout(() => process.exit(1), LAST_WORD_MS);
+      setTimeout(() => process.exit(1), EXIT_DELAY_MS);
     });
   } else {
     taken += 1;
-    if (socket) take(socket);
+    if (socket) acceptConnection(socket);
   }
 });
 process.once('disconnect', () => process.exit(0));
 
-function take(socket: Socket): void {
+function acceptConnection(socket: Socket): void {
   clearTimeout(idle);
   connections += 1;
   socket.once('close', () => {
@@ -72,10 +72,10 @@ async function serve(settings: Settings): Promise<Server> {
   const clientFor = (token?: string): ControlClient =>
     new ControlClient({ socketPath, token, origin: 'dashboard' });
   const feeds = new Map<string, ClusterFeed>();
-  const feedOf = ({ token = '' }: Visitor): ClusterFeed => {
+  const feedOf = ({ token = '' }: DashboardUser): ClusterFeed => {
     const feed =
       feeds.get(token) ?? new ClusterFeed({ sockets: [socketPath], clientFor: () => clientFor(token) });
-    for (const [key, each] of feeds) if (feeds.size >= MOST_FEEDS && !each.isWatched) feeds.delete(key);
+    for (const [key, each] of feeds) if (feeds.size >= MAX_FEEDS && !each.isWatched) feeds.delete(key);
     feeds.set(token, feed);
     return feed;
   };
@@ -86,16 +86,16 @@ async function serve(settings: Settings): Promise<Server> {
       dashboard === undefined || dashboard === address ? [] : [`https://${dashboard}`],
     );
   };
-  const isFound = findOthers().catch(() => undefined);
-  setInterval(() => void findOthers().catch(() => undefined), OTHERS_EVERY_MS);
-  const page = new PageServer({
-    files: readPageFiles(new URL('./page/', import.meta.url)),
-    doorkeeper: new TokenVisitors(clientFor),
+  const peersLoaded = findOthers().catch(() => undefined);
+  setInterval(() => void findOthers().catch(() => undefined), PEER_REFRESH_MS);
+  const dashboardServer = new DashboardServer({
+    files: readStaticFiles(new URL('./page/', import.meta.url)),
+    authenticator: new TokenAuthenticator(clientFor),
     runner: new CommandRunner({
       program: fileURLToPath(new URL('../../../cli/dist/bundle/holdfast', import.meta.url)),
     }),
     feedOf,
-    isOwnHost: ownHosts(address),
+    isOwnHost: hostHeaderMatcher(address),
     others: () => others,
     entrance: 'token',
   });
@@ -104,26 +104,26 @@ async function serve(settings: Settings): Promise<Server> {
       const { certificate: files } = settings;
       if (files)
         return { cert: readFileSync(files.certificate, 'utf8'), key: readFileSync(files.key, 'utf8') };
-      return ownCertificate(clientFor(), settings.ownCertificate, {
+      return nodeCertificate(clientFor(), settings.ownCertificate, {
         name: own,
         present,
         others: async () => {
-          await isFound;
+          await peersLoaded;
           return others.map(hostOf);
         },
       });
     },
-    complain: (problem) => process.stderr.write(`the new certificate cannot be served: ${problem}\n`),
+    onError: (problem) => process.stderr.write(`the new certificate cannot be served: ${problem}\n`),
   });
   const created = createServer(
     { ...(await served.first()), ...TLS, handshakeTimeout: 10_000, connectionsCheckingInterval: 5_000 },
     (request, response) => {
-      void isFound.then(() => page.answer(request, response));
+      void peersLoaded.then(() => dashboardServer.handleRequest(request, response));
     },
   );
   created.on('tlsClientError', (_, socket) => socket.destroy());
-  guardServer(created);
-  setInterval(() => void served.renew(created), RENEWED_EVERY_MS);
+  limitConnections(created);
+  setInterval(() => void served.renew(created), RENEWAL_CHECK_MS);
   return created;
 }
 

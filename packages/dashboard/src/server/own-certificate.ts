@@ -10,7 +10,7 @@ const DAY_MS = 86_400_000;
 /** Browsers reject certificates with a longer validity period. */
 const VALID_DAYS = 390;
 /** A certificate is renewed this many days before it expires. */
-const RENEWED_DAYS = 30;
+const RENEW_BEFORE_DAYS = 30;
 const AUTHORITY_DAYS = 3650;
 /** File beside the node's certificate that holds the CA certificate for browsers, without its key. */
 const AUTHORITY_FILE = 'dashboard-authority.pem';
@@ -18,7 +18,7 @@ const AUTHORITY_FILE = 'dashboard-authority.pem';
 /** Timeout for fetching the CA, which is ample if the cluster has a leader. Milliseconds. */
 const AUTHORITY_MS = 4_000;
 
-export interface OwnCertificateOptions {
+export interface NodeCertificateOptions {
   /** The host name or IP address at which browsers reach the dashboard. */
   readonly name: string;
   /** Returns the host names or IP addresses of the other nodes' dashboards. */
@@ -32,27 +32,27 @@ export interface OwnCertificateOptions {
  * by the cluster's CA if that covers the name, and is self-signed otherwise. The certificate is reissued when the CA
  * changes.
  */
-export async function ownCertificate(
+export async function nodeCertificate(
   client: Pick<ControlClient, 'pageAuthority'>,
   path: string,
-  { name, others, present }: OwnCertificateOptions,
+  { name, others, present }: NodeCertificateOptions,
 ): Promise<ServerCertificate> {
   const authorityPath = join(dirname(path), AUTHORITY_FILE);
-  const found = readKept(path);
-  const kept = found && isUsable(found, name) ? found : undefined;
+  const found = readSavedCertificate(path);
+  const saved = found && isUsable(found, name) ? found : undefined;
   const known = readText(authorityPath);
   // Keep a certificate from a version without a CA, because browsers may have been set up to trust it.
-  if (kept && known === undefined) return kept;
+  if (saved && known === undefined) return saved;
   const proposed = newAuthority([name, ...(await others())]);
   const authority = await client.pageAuthority(proposed, { timeoutMs: AUTHORITY_MS }).catch((error) => error);
-  const isAnswered = 'key' in authority;
-  const stays = isAnswered && authority.certificate !== known ? undefined : kept;
+  const hasAuthority = 'key' in authority;
+  const stays = hasAuthority && authority.certificate !== known ? undefined : saved;
   if (stays) return stays;
-  if (!isAnswered && present) return present;
-  const made = newCertificate(name, isAnswered ? authority : undefined);
+  if (!hasAuthority && present) return present;
+  const made = newCertificate(name, hasAuthority ? authority : undefined);
   // Without a leader the certificate is not saved, so the next one gets signed. An older daemon signs none.
-  if (isAnswered || authority.code === 'REQUEST_INVALID') keep(path, made);
-  if (isAnswered) writeFileSync(authorityPath, authority.certificate);
+  if (hasAuthority || authority.code === 'REQUEST_INVALID') saveCertificate(path, made);
+  if (hasAuthority) writeFileSync(authorityPath, authority.certificate);
   return made;
 }
 
@@ -64,7 +64,7 @@ function newCertificate(name: string, authority?: PageAuthority): ServerCertific
   return { key, cert: cert + certificate };
 }
 
-function keep(path: string, { key, cert }: ServerCertificate): void {
+function saveCertificate(path: string, { key, cert }: ServerCertificate): void {
   writeFileSync(`${path}.new`, key + cert, { mode: 0o600 });
   chmodSync(`${path}.new`, 0o600);
   renameSync(`${path}.new`, path);
@@ -83,7 +83,7 @@ function validFor(days: number): { readonly notBeforeMs: number; readonly notAft
   return { notBeforeMs: nowMs - DAY_MS, notAfterMs: nowMs + days * DAY_MS };
 }
 
-function readKept(path: string): ServerCertificate | undefined {
+function readSavedCertificate(path: string): ServerCertificate | undefined {
   const text = readText(path);
   if (text === undefined) return undefined;
   const at = text.indexOf('-----BEGIN CERTIFICATE-----');
@@ -101,8 +101,10 @@ function readText(path: string): string | undefined {
 function isUsable({ cert }: ServerCertificate, name: string): boolean {
   try {
     const certificate = new X509Certificate(cert);
-    const isMeant = isIP(name) ? certificate.checkIP(name) : certificate.checkHost(name);
-    return isMeant !== undefined && Date.parse(certificate.validTo) - Date.now() > RENEWED_DAYS * DAY_MS;
+    const matchedName = isIP(name) ? certificate.checkIP(name) : certificate.checkHost(name);
+    return (
+      matchedName !== undefined && Date.parse(certificate.validTo) - Date.now() > RENEW_BEFORE_DAYS * DAY_MS
+    );
   } catch {
     // A truncated or edited file is simply replaced.
     return false;

@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 
 /** A static file of the dashboard, with its content type and ETag. */
-export interface PageFile {
+export interface StaticFile {
   readonly type: string;
   readonly body: Buffer;
   readonly tag: string;
@@ -15,11 +15,11 @@ const FILES: Readonly<Record<string, readonly [file: string, type: string]>> = {
   '/icon.svg': ['icon.svg', 'image/svg+xml'],
 };
 
-/** Loads the dashboard's static files into memory. @param folder the build output directory */
-export function readPageFiles(folder: URL): ReadonlyMap<string, PageFile> {
+/** Loads the dashboard's static files into memory. @param directory the build output directory */
+export function readStaticFiles(directory: URL): ReadonlyMap<string, StaticFile> {
   return new Map(
     Object.entries(FILES).map(([path, [file, type]]) => {
-      const body = readFileSync(new URL(file, folder));
+      const body = readFileSync(new URL(file, directory));
       const tag = `"${createHash('sha256').update(body).digest('base64url').slice(0, 16)}"`;
       return [path, { type, body, tag }];
     }),

@@ -1,18 +1,18 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { HoldfastError } from '@holdfast/client';
-import { commandText, deedWords, readDeed } from '../deeds/deed.ts';
+import { actionArguments, commandText, parseAction } from '../deeds/deed.ts';
 import type { ClusterFeed, FeedItem } from './cluster-feed.ts';
 import type { CommandRunner } from './command-runner.ts';
-import { GuessGuard } from './guess-guard.ts';
-import type { PageFile } from './page-files.ts';
-import { readSmallBody } from './small-body.ts';
-import type { Doorkeeper, Visitor } from './visitors.ts';
+import { SignInRateLimiter } from './guess-guard.ts';
+import type { StaticFile } from './page-files.ts';
+import { readJsonBody } from './small-body.ts';
+import type { Authenticator, DashboardUser } from './visitors.ts';
 
-export interface PageServerOptions {
-  readonly files: ReadonlyMap<string, PageFile>;
-  readonly doorkeeper: Doorkeeper;
+export interface DashboardServerOptions {
+  readonly files: ReadonlyMap<string, StaticFile>;
+  readonly authenticator: Authenticator;
   readonly runner: CommandRunner;
-  readonly feedOf: (visitor: Visitor) => ClusterFeed;
+  readonly feedOf: (dashboardUser: DashboardUser) => ClusterFeed;
   /** Returns true for an allowed `Host` header. Any other value may be a DNS rebinding attack. */
   readonly isOwnHost: (host: string) => boolean;
   /** Returns the origins of the other nodes' dashboards, to which the browser fails over. */
@@ -21,8 +21,8 @@ export interface PageServerOptions {
   readonly entrance: 'open' | 'token';
 }
 
-const MOST_STREAMS = 60;
-const MOST_PROVEN = 500;
+const MAX_STREAMS = 60;
+const MAX_KNOWN_KEYS = 500;
 const BACKLOG_LIMIT_BYTES = 4 * 1024 * 1024;
 /** Interval between keep-alive comments on an event stream. */
 const KEEP_ALIVE_MS = 5_000;
@@ -31,45 +31,47 @@ const KEEP_ALIVE_MS = 5_000;
  * Serves the dashboard's files and API. Requests authenticate with a bearer key, which another site cannot make a
  * browser send, so there is no cookie to abuse for CSRF.
  */
-export class PageServer {
-  readonly #options: PageServerOptions;
-  readonly #guard = new GuessGuard(() => performance.now());
+export class DashboardServer {
+  readonly #options: DashboardServerOptions;
+  readonly #rateLimiter = new SignInRateLimiter(() => performance.now());
   readonly #streams = new Set<ServerResponse>();
   /** The keys that were valid when last used. */
-  readonly #proven = new Set<string>();
+  readonly #knownKeys = new Set<string>();
 
-  constructor(options: PageServerOptions) {
+  constructor(options: DashboardServerOptions) {
     this.#options = options;
   }
 
-  async answer(request: IncomingMessage, response: ServerResponse): Promise<void> {
+  async handleRequest(request: IncomingMessage, response: ServerResponse): Promise<void> {
     const { isOwnHost } = this.#options;
     const [path = '/'] = (request.url ?? '/').split('?', 1);
-    this.#writeGuards(response);
+    this.#setSecurityHeaders(response);
     try {
       if (!isOwnHost(request.headers.host ?? '')) return sendText(response, 421, 'This is not that host.');
       const file = this.#options.files.get(path);
       if (file) return this.#sendFile(request, response, file);
-      if (!this.#isFromPage(request)) return sendText(response, 403, 'Only the page itself may ask this.');
-      await this.#answerPage(`${request.method} ${path}`, request, response);
+      if (!this.#isSameOrigin(request)) return sendText(response, 403, 'Only the page itself may ask this.');
+      await this.#handleApi(`${request.method} ${path}`, request, response);
     } catch (error) {
       sendError(response, error);
     }
   }
 
-  #answerPage(route: string, request: IncomingMessage, response: ServerResponse): Promise<void> {
+  #handleApi(route: string, request: IncomingMessage, response: ServerResponse): Promise<void> {
     switch (route) {
       case 'GET /api/entrance':
         return sendJson(response, 200, { entrance: this.#options.entrance });
       case 'POST /api/session':
         return this.#signIn(request, response);
       case 'GET /api/live':
-        return this.#withVisitor(request, response, (visitor) => this.#stream(visitor, response));
+        return this.#withUser(request, response, (dashboardUser) => this.#stream(dashboardUser, response));
       case 'POST /api/forecast':
-        return this.#withVisitor(request, response, (visitor) => this.#run(visitor, request, response, true));
+        return this.#withUser(request, response, (dashboardUser) =>
+          this.#run(dashboardUser, request, response, true),
+        );
       case 'POST /api/deed':
-        return this.#withVisitor(request, response, (visitor) =>
-          this.#run(visitor, request, response, false),
+        return this.#withUser(request, response, (dashboardUser) =>
+          this.#run(dashboardUser, request, response, false),
         );
       default:
         request.resume();
@@ -78,74 +80,74 @@ export class PageServer {
   }
 
   async #signIn(request: IncomingMessage, response: ServerResponse): Promise<void> {
-    const { secret } = (await readSmallBody(request)) as { secret?: unknown };
+    const { secret } = (await readJsonBody(request)) as { secret?: unknown };
     const from = request.socket.remoteAddress ?? '';
     if (!this.#mayTry(from)) return sendJson(response, 429, { message: TOO_MANY_GUESSES });
-    const key = typeof secret === 'string' ? await this.#options.doorkeeper.admit(secret) : undefined;
+    const key = typeof secret === 'string' ? await this.#options.authenticator.signIn(secret) : undefined;
     if (key !== undefined) {
-      this.#prove(key);
+      this.#rememberKey(key);
       return sendJson(response, 200, { key });
     }
-    this.#guard.wrong(from);
+    this.#rateLimiter.recordFailure(from);
     return sendError(response, new HoldfastError('SIGN_IN_REFUSED'));
   }
 
-  async #withVisitor(
+  async #withUser(
     request: IncomingMessage,
     response: ServerResponse,
-    serve: (visitor: Visitor) => Promise<void>,
+    serve: (dashboardUser: DashboardUser) => Promise<void>,
   ): Promise<void> {
     const from = request.socket.remoteAddress ?? '';
     const [, key] = /^Bearer (\S{1,200})$/.exec(request.headers.authorization ?? '') ?? [];
     // Known keys bypass the rate limit, so that an attacker cannot lock out signed-in users.
-    if (!this.#proven.has(key ?? '') && !this.#mayTry(from))
+    if (!this.#knownKeys.has(key ?? '') && !this.#mayTry(from))
       return sendJson(response, 429, { message: TOO_MANY_GUESSES });
-    const visitor = key === undefined ? undefined : await this.#options.doorkeeper.visitorOf(key);
-    if (visitor && key !== undefined) {
-      this.#prove(key);
-      return serve(visitor);
+    const dashboardUser = key === undefined ? undefined : await this.#options.authenticator.userOf(key);
+    if (dashboardUser && key !== undefined) {
+      this.#rememberKey(key);
+      return serve(dashboardUser);
     }
-    this.#proven.delete(key ?? '');
+    this.#knownKeys.delete(key ?? '');
     request.resume();
-    if (key !== undefined) this.#guard.wrong(from);
+    if (key !== undefined) this.#rateLimiter.recordFailure(from);
     return sendError(response, new HoldfastError('SIGN_IN_REFUSED'));
   }
 
   /** Applies the rate limit, except on loopback, where all clients share an address and no daemon is queried. */
   #mayTry(from: string): boolean {
-    return this.#options.entrance === 'open' || this.#guard.mayTry(from);
+    return this.#options.entrance === 'open' || this.#rateLimiter.mayTry(from);
   }
 
-  #prove(key: string): void {
-    this.#proven.add(key);
-    const [oldest] = this.#proven;
-    if (this.#proven.size > MOST_PROVEN && oldest !== undefined) this.#proven.delete(oldest);
+  #rememberKey(key: string): void {
+    this.#knownKeys.add(key);
+    const [oldest] = this.#knownKeys;
+    if (this.#knownKeys.size > MAX_KNOWN_KEYS && oldest !== undefined) this.#knownKeys.delete(oldest);
   }
 
   async #run(
-    visitor: Visitor,
+    dashboardUser: DashboardUser,
     request: IncomingMessage,
     response: ServerResponse,
     isForecast: boolean,
   ): Promise<void> {
-    const words = deedWords(readDeed(await readSmallBody(request)));
-    const feed = this.#options.feedOf(visitor);
+    const args = actionArguments(parseAction(await readJsonBody(request)));
+    const feed = this.#options.feedOf(dashboardUser);
     const environment = {
       HOLDFAST_SOCKET: feed.socket,
-      ...(visitor.token === undefined ? {} : { HOLDFAST_TOKEN: visitor.token }),
+      ...(dashboardUser.token === undefined ? {} : { HOLDFAST_TOKEN: dashboardUser.token }),
     };
-    const result = await this.#options.runner.run(isForecast ? [...words, '--dry-run'] : words, environment);
-    return sendJson(response, 200, { command: commandText(words), ...result });
+    const result = await this.#options.runner.run(isForecast ? [...args, '--dry-run'] : args, environment);
+    return sendJson(response, 200, { command: commandText(args), ...result });
   }
 
-  async #stream(visitor: Visitor, response: ServerResponse): Promise<void> {
-    if (this.#streams.size >= MOST_STREAMS) this.#slowest()?.destroy();
+  async #stream(dashboardUser: DashboardUser, response: ServerResponse): Promise<void> {
+    if (this.#streams.size >= MAX_STREAMS) this.#slowest()?.destroy();
     response.writeHead(200, { 'content-type': 'text/event-stream' });
     this.#streams.add(response);
     const keepAlive = setInterval(() => this.#write(response, ': here\n\n'), KEEP_ALIVE_MS);
-    const user = JSON.stringify({ user: visitor.user, others: this.#options.others() });
+    const user = JSON.stringify({ user: dashboardUser.user, others: this.#options.others() });
     this.#write(response, `event: visitor\ndata: ${user}\n\n`);
-    const unsubscribe = this.#options.feedOf(visitor).subscribe(({ kind, value }: FeedItem) => {
+    const unsubscribe = this.#options.feedOf(dashboardUser).subscribe(({ kind, value }: FeedItem) => {
       this.#write(response, `event: ${kind}\ndata: ${JSON.stringify(value)}\n\n`);
       if (kind === 'refused') response.end();
     });
@@ -168,7 +170,7 @@ export class PageServer {
     return streams.find(({ writableLength }) => writableLength === most);
   }
 
-  #sendFile(request: IncomingMessage, response: ServerResponse, { type, body, tag }: PageFile): void {
+  #sendFile(request: IncomingMessage, response: ServerResponse, { type, body, tag }: StaticFile): void {
     request.resume();
     if (request.method !== 'GET' && request.method !== 'HEAD') {
       sendText(response, 405, 'Only GET.');
@@ -182,20 +184,20 @@ export class PageServer {
   }
 
   /** Returns false for a cross-origin browser request. Other clients send no origin and are not open to CSRF. */
-  #isFromPage({ headers }: IncomingMessage): boolean {
+  #isSameOrigin({ headers }: IncomingMessage): boolean {
     const { origin } = headers;
     if (origin === undefined) return ['same-origin', undefined].includes(headers['sec-fetch-site'] as never);
     return origin.replace(/^https?:\/\//, '') === headers.host;
   }
 
-  #writeGuards(response: ServerResponse): void {
+  #setSecurityHeaders(response: ServerResponse): void {
     response.setHeader('content-security-policy', contentPolicy(this.#options.others()));
-    for (const [name, value] of GUARDS) response.setHeader(name, value);
+    for (const [name, value] of SECURITY_HEADERS) response.setHeader(name, value);
   }
 }
 
 const TOO_MANY_GUESSES = 'Too many wrong keys came from this address. Wait a minute.';
-const GUARDS = [
+const SECURITY_HEADERS = [
   ['cache-control', 'no-store'],
   ['x-content-type-options', 'nosniff'],
   ['x-frame-options', 'DENY'],

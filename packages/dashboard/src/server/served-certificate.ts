@@ -8,13 +8,13 @@ export interface ServedCertificateOptions {
   /** Returns the certificate to serve from now on. @param present the certificate currently served */
   readonly read: (present?: ServerCertificate) => Promise<ServerCertificate>;
   /** Called once per distinct error that prevents a renewal. */
-  readonly complain: (problem: string) => void;
+  readonly onError: (problem: string) => void;
 }
 
 /** Keeps the certificate of a long-running server up to date without dropping its connections. */
 export class ServedCertificate {
   readonly #options: ServedCertificateOptions;
-  #present: ServerCertificate | undefined;
+  #current: ServerCertificate | undefined;
   #problem = '';
 
   constructor(options: ServedCertificateOptions) {
@@ -23,21 +23,21 @@ export class ServedCertificate {
 
   /** Loads the initial certificate. @throws any error from `read` */
   async first(): Promise<ServerCertificate> {
-    this.#present = await this.#options.read();
-    return this.#present;
+    this.#current = await this.#options.read();
+    return this.#current;
   }
 
   /** Serves the latest certificate to new connections. A mismatched pair, perhaps half copied, is retried later. */
   async renew(server: Pick<Server, 'setSecureContext'>): Promise<void> {
     try {
-      const next = await this.#options.read(this.#present);
-      if (next.cert !== this.#present?.cert || next.key !== this.#present.key)
+      const next = await this.#options.read(this.#current);
+      if (next.cert !== this.#current?.cert || next.key !== this.#current.key)
         server.setSecureContext({ ...next, ...TLS });
-      this.#present = next;
+      this.#current = next;
       this.#problem = '';
     } catch (error) {
       const { message } = error as Error;
-      if (message !== this.#problem) this.#options.complain(message);
+      if (message !== this.#problem) this.#options.onError(message);
       this.#problem = message;
     }
   }

@@ -5,7 +5,7 @@ import { HoldfastError } from '@holdfast/client';
 const LIMIT_BYTES = 8 * 1024;
 
 /** Reads a short JSON body. @throws HoldfastError REQUEST_TOO_LARGE, REQUEST_INVALID */
-export async function readSmallBody(request: IncomingMessage): Promise<unknown> {
+export async function readJsonBody(request: IncomingMessage): Promise<unknown> {
   const chunks: Buffer[] = [];
   let size = 0;
   for await (const chunk of request as AsyncIterable<Buffer>) {

@@ -1,7 +1,7 @@
 import { createHash, randomBytes, timingSafeEqual } from 'node:crypto';
 
 /** A signed-in dashboard user and the credentials to present to the cluster. */
-export interface Visitor {
+export interface DashboardUser {
   /** The display name. */
   readonly user: string;
   /** The token presented to the cluster. If absent, requests have this process's own permissions. */
@@ -9,21 +9,21 @@ export interface Visitor {
 }
 
 /** Authenticates dashboard users. */
-export interface Doorkeeper {
+export interface Authenticator {
   /** Exchanges a sign-in secret for a session key. Returns undefined if the secret is invalid. */
-  admit(secret: string): Promise<string | undefined>;
+  signIn(secret: string): Promise<string | undefined>;
   /** Returns the user of a session key, or undefined if the key is unknown or no longer valid. */
-  visitorOf(key: string): Promise<Visitor | undefined>;
+  userOf(key: string): Promise<DashboardUser | undefined>;
 }
 
 const KEY_BYTES = 32;
-const MOST_KEYS = 100;
+const MAX_KEYS = 100;
 
 /**
  * Authenticates users of the loopback dashboard. Whoever has the URL printed on a terminal counts as that terminal's
  * user. Each URL works once and is then replaced by a new one.
  */
-export class OneTimeAddresses implements Doorkeeper {
+export class OneTimeUrlAuthenticator implements Authenticator {
   readonly #user: string;
   readonly #onNext: (secret: string) => void;
   readonly #keys = new Set<string>();
@@ -36,12 +36,12 @@ export class OneTimeAddresses implements Doorkeeper {
     onNext(this.#secret);
   }
 
-  async admit(secret: string): Promise<string | undefined> {
+  async signIn(secret: string): Promise<string | undefined> {
     if (!isSame(secret, this.#secret)) return undefined;
     const key = newKey();
     this.#keys.add(digest(key));
     for (const oldest of this.#keys) {
-      if (this.#keys.size <= MOST_KEYS) break;
+      if (this.#keys.size <= MAX_KEYS) break;
       this.#keys.delete(oldest);
     }
     this.#secret = newKey();
@@ -49,7 +49,7 @@ export class OneTimeAddresses implements Doorkeeper {
     return key;
   }
 
-  async visitorOf(key: string): Promise<Visitor | undefined> {
+  async userOf(key: string): Promise<DashboardUser | undefined> {
     return this.#keys.has(digest(key)) ? { user: this.#user } : undefined;
   }
 }

@@ -1,5 +1,5 @@
 import type { ProblemLevel } from '@holdfast/client';
-import type { Deed } from '../deeds/deed.ts';
+import type { OperatorAction } from '../deeds/deed.ts';
 
 /** The cluster state that the dashboard displays, as one node sees it. */
 export interface ClusterView {
@@ -31,7 +31,7 @@ export interface ProblemView {
   /** A suggested command that addresses the problem. */
   readonly help?: string;
   /** The dashboard action equivalent to `help`, if there is one. */
-  readonly deed?: Deed;
+  readonly deed?: OperatorAction;
 }
 
 export interface MemberView {
@@ -50,7 +50,7 @@ export interface MemberView {
 }
 
 /** The state of an instance: `P` promoted, `U` unpromoted, `S` started, `!` failed, `~` in transition. */
-export type CopyMark = 'P' | 'U' | 'S' | '!' | '~';
+export type InstanceMark = 'P' | 'U' | 'S' | '!' | '~';
 
 export interface ResourceView {
   readonly id: string;
@@ -62,7 +62,7 @@ export interface ResourceView {
   readonly state: string;
   readonly reason?: string;
   /** The state of the instance on each node, by node name. */
-  readonly copies: Readonly<Record<string, CopyMark>>;
+  readonly copies: Readonly<Record<string, InstanceMark>>;
   readonly disabled: boolean;
   readonly maintenance: boolean;
 }

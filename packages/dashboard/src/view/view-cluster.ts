@@ -10,11 +10,11 @@ import {
   type ResourceReport,
   type StatusReport,
 } from '@holdfast/client';
-import { deedOf } from '../deeds/deed.ts';
+import { actionForCommand } from '../deeds/deed.ts';
 import type {
   ClusterView,
-  CopyMark,
   FencingView,
+  InstanceMark,
   MemberView,
   ProblemView,
   ResourceView,
@@ -54,7 +54,7 @@ export function viewCluster(status: StatusReport): ClusterView {
 
 function viewProblem({ level, subjects, text, manyText, sinceMs, atMs, cause, help }: Problem): ProblemView {
   const what = subjects.length > 1 ? (manyText ?? text) : text;
-  const deed = help === undefined ? undefined : deedOf(help, subjects);
+  const deed = help === undefined ? undefined : actionForCommand(help, subjects);
   return {
     level,
     text: subjects.length === 0 ? text : `${listed(subjects)} ${what}`,
@@ -110,7 +110,7 @@ function viewResource(
     level,
     state,
     ...(reason === null || !isKnown ? {} : { reason }),
-    copies: copiesOf(resource),
+    copies: instanceMarksOf(resource),
     disabled,
     maintenance,
   };
@@ -138,15 +138,15 @@ function stateOf(
   return managed ? ['runs', 'well'] : ['not managed', 'note'];
 }
 
-function copiesOf({ nodes, copies, role }: ResourceReport): Record<string, CopyMark> {
-  const marks: Record<string, CopyMark> = {};
+function instanceMarksOf({ nodes, copies, role }: ResourceReport): Record<string, InstanceMark> {
+  const marks: Record<string, InstanceMark> = {};
   for (const node of nodes) marks[node] = markOf(role);
   for (const { node, role: own, failed, blocked } of copies ?? [])
     marks[node] = failed || blocked ? '!' : markOf(own);
   return marks;
 }
 
-function markOf(role: string): CopyMark {
+function markOf(role: string): InstanceMark {
   if (role === 'Promoted') return 'P';
   if (role === 'Unpromoted') return 'U';
   return /ing$/.test(role) ? '~' : 'S';

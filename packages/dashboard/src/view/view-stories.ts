@@ -1,13 +1,13 @@
 import { type HistoryEvent, storiesOf } from '@holdfast/client';
 import type { StoryView } from './cluster-view.ts';
 
-const MOST_STORIES = 12;
+const MAX_STORIES = 12;
 
 /** Returns the latest incidents, newest first, omitting those of level `note`. */
-export function viewStories(events: readonly HistoryEvent[]): StoryView[] {
+export function viewIncidents(events: readonly HistoryEvent[]): StoryView[] {
   return storiesOf(events)
     .filter(({ level }) => level !== 'note')
-    .slice(-MOST_STORIES)
+    .slice(-MAX_STORIES)
     .reverse()
     .map(({ id, atMs, level, causes, effects }) => ({ id, atMs, level, causes, effects }));
 }

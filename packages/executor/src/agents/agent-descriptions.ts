@@ -24,7 +24,7 @@ export interface AgentDescriptionsOptions {
   readonly fenceFolders: readonly string[];
 }
 
-interface Kept {
+interface CacheEntry {
   /** Path, size and mtime of the agent file, so that an upgrade invalidates the cache entry. */
   readonly version: string;
   readonly answer: Promise<InstalledAgent>;
@@ -40,7 +40,7 @@ const MAX_PROGRAM_BYTES = 1024 * 1024;
 /** Fetches the metadata of this host's agents and caches it until the agent file changes. */
 export class AgentDescriptions {
   readonly #options: AgentDescriptionsOptions;
-  readonly #kept = new Map<string, Kept>();
+  readonly #cache = new Map<string, CacheEntry>();
   readonly #waiting: (() => void)[] = [];
   #running = 0;
 
@@ -54,7 +54,7 @@ export class AgentDescriptions {
       const file = this.#fileOf(agent);
       // A package upgrade can remove the file at any moment.
       const stats = file === undefined ? undefined : statSync(file, { throwIfNoEntry: false });
-      return file === undefined || stats === undefined ? [] : [this.#one(agent, file, stats)];
+      return file === undefined || stats === undefined ? [] : [this.#describeCached(agent, file, stats)];
     });
     return Promise.all(known);
   }
@@ -62,8 +62,8 @@ export class AgentDescriptions {
   /** Returns the names of all OCF agents and fence agents installed on this host. */
   names(): string[] {
     const { locator, fenceFolders } = this.#options;
-    const fenceAgents = fenceFolders.flatMap((folder) =>
-      visibleEntries(folder).filter((name) => name.startsWith('fence_')),
+    const fenceAgents = fenceFolders.flatMap((directory) =>
+      visibleEntries(directory).filter((name) => name.startsWith('fence_')),
     );
     return [
       ...locator.listOcf().map((name) => `ocf:${name}`),
@@ -76,27 +76,27 @@ export class AgentDescriptions {
     const [first = '', second = ''] = names;
     if (agentClass === 'ocf' && names.length === 2) return this.#options.locator.ocf(first, second);
     if (agentClass !== 'stonith' || names.length !== 1 || !/^[\w.-]+$/.test(first)) return undefined;
-    return this.#options.fenceFolders.map((folder) => join(folder, first)).find(isExecutable);
+    return this.#options.fenceFolders.map((directory) => join(directory, first)).find(isExecutable);
   }
 
-  #one(agent: string, file: string, { mtimeMs, size }: Stats): Promise<InstalledAgent> {
+  #describeCached(agent: string, file: string, { mtimeMs, size }: Stats): Promise<InstalledAgent> {
     const version = `${file} ${size} ${mtimeMs}`;
-    const kept = this.#kept.get(agent);
-    if (kept?.version === version) return kept.answer;
-    const answer = this.#ask(agent, file);
-    this.#kept.set(agent, { version, answer });
+    const cached = this.#cache.get(agent);
+    if (cached?.version === version) return cached.answer;
+    const answer = this.#load(agent, file);
+    this.#cache.set(agent, { version, answer });
     // Do not cache a failure, which may have been a timeout.
-    void answer.then(({ metadata }) => metadata === null && this.#kept.delete(agent));
+    void answer.then(({ metadata }) => metadata === null && this.#cache.delete(agent));
     return answer;
   }
 
-  async #ask(agent: string, file: string): Promise<InstalledAgent> {
+  async #load(agent: string, file: string): Promise<InstalledAgent> {
     if (this.#running >= PARALLEL) await new Promise<void>((resolve) => this.#waiting.push(resolve));
     this.#running++;
     try {
       const isFenceAgent = agent.startsWith('stonith:');
-      const metadata = await (isFenceAgent ? this.#askFenceAgent(file) : this.#askOcfAgent(agent, file));
-      const reads = isFenceAgent ? [] : namesRead(file, this.#options.ocfRoot);
+      const metadata = await (isFenceAgent ? this.#fenceMetadata(file) : this.#ocfMetadata(agent, file));
+      const reads = isFenceAgent ? [] : scanUsedNames(file, this.#options.ocfRoot);
       return { agent, metadata, reads };
     } finally {
       this.#running--;
@@ -104,7 +104,7 @@ export class AgentDescriptions {
     }
   }
 
-  #askOcfAgent(agent: string, file: string): Promise<string | null> {
+  #ocfMetadata(agent: string, file: string): Promise<string | null> {
     const [, provider = '', type = ''] = agent.split(':');
     const run = {
       runId: 0,
@@ -120,7 +120,7 @@ export class AgentDescriptions {
     return this.#run({ file, args: ['meta-data'], env: ocfEnvironment(run), input: '' });
   }
 
-  async #askFenceAgent(file: string): Promise<string | null> {
+  async #fenceMetadata(file: string): Promise<string | null> {
     const byArgument = await this.#run({ file, args: ['-o', 'metadata'], env: {}, input: '' });
     return byArgument ?? this.#run({ file, args: [], env: {}, input: 'action=metadata\n' });
   }
@@ -138,12 +138,12 @@ export class AgentDescriptions {
       maxOutputBytes: MAX_OUTPUT_BYTES,
     };
     return new Promise((resolve) => {
-      this.#options.spawner.run({ ...program, ...limits }, (report) => resolve(documentIn(report)));
+      this.#options.spawner.run({ ...program, ...limits }, (report) => resolve(metadataFrom(report)));
     });
   }
 }
 
-function documentIn({ code, stdout }: SpawnReport): string | null {
+function metadataFrom({ code, stdout }: SpawnReport): string | null {
   return code === 0 && stdout.includes('<resource-agent') ? stdout : null;
 }
 
@@ -165,7 +165,7 @@ const LIBRARY_READ = /^\s*\.\s+\S*\/([\w.-]+)\s*$/gm;
  * Scans a shell agent and the libraries it sources for parameter and action names, because many agents support some
  * that their metadata omits.
  */
-function namesRead(file: string, ocfRoot: string): string[] {
+function scanUsedNames(file: string, ocfRoot: string): string[] {
   const found = new Set<string>();
   const texts = [readProgram(file)];
   for (const [, library = ''] of texts[0]?.matchAll(LIBRARY_READ) ?? [])

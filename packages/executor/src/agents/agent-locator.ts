@@ -2,7 +2,7 @@ import { accessSync, constants, readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 
 /** Directories that contain this host's agents. */
-export interface AgentFolders {
+export interface AgentDirectories {
   /** OCF_ROOT. Agents are under `resource.d/PROVIDER/`. */
   readonly ocfRoot: string;
   /** Additional PROVIDER/TYPE directories, searched first. They hold the agents that Holdfast ships. */
@@ -13,34 +13,34 @@ export interface AgentFolders {
 
 /** Finds agent files by class, provider and type. */
 export class AgentLocator {
-  readonly #ocfFolders: readonly string[];
-  readonly #lsbFolder: string;
+  readonly #ocfDirectories: readonly string[];
+  readonly #lsbDirectory: string;
 
-  constructor(folders: AgentFolders) {
-    this.#ocfFolders = [...(folders.ocfFolders ?? []), join(folders.ocfRoot, 'resource.d')];
-    this.#lsbFolder = folders.lsbFolder ?? '/etc/init.d';
+  constructor(directories: AgentDirectories) {
+    this.#ocfDirectories = [...(directories.ocfFolders ?? []), join(directories.ocfRoot, 'resource.d')];
+    this.#lsbDirectory = directories.lsbFolder ?? '/etc/init.d';
   }
 
   /** Returns the path of an executable OCF agent, or undefined. */
   ocf(provider: string, type: string): string | undefined {
     if (!isPlainName(provider) || !isPlainName(type)) return undefined;
-    return this.#ocfFolders.map((folder) => join(folder, provider, type)).find(isExecutable);
+    return this.#ocfDirectories.map((directory) => join(directory, provider, type)).find(isExecutable);
   }
 
   /** Returns the path of an executable init script, or undefined. */
   lsb(type: string): string | undefined {
     if (!isPlainName(type)) return undefined;
-    const path = join(this.#lsbFolder, type);
+    const path = join(this.#lsbDirectory, type);
     return isExecutable(path) ? path : undefined;
   }
 
   /** Lists this host's OCF agents as `PROVIDER:TYPE`, sorted. Names with a leading dot are skipped. */
   listOcf(): string[] {
     const found = new Set<string>();
-    for (const folder of this.#ocfFolders) {
-      for (const provider of visibleEntries(folder)) {
-        for (const type of visibleEntries(join(folder, provider))) {
-          if (isExecutable(join(folder, provider, type))) found.add(`${provider}:${type}`);
+    for (const directory of this.#ocfDirectories) {
+      for (const provider of visibleEntries(directory)) {
+        for (const type of visibleEntries(join(directory, provider))) {
+          if (isExecutable(join(directory, provider, type))) found.add(`${provider}:${type}`);
         }
       }
     }
@@ -54,9 +54,9 @@ function isPlainName(name: string): boolean {
 }
 
 /** Lists the entries of a directory except hidden ones. Returns none if it is unreadable. */
-export function visibleEntries(folder: string): string[] {
+export function visibleEntries(directory: string): string[] {
   try {
-    return readdirSync(folder).filter((name) => !name.startsWith('.'));
+    return readdirSync(directory).filter((name) => !name.startsWith('.'));
   } catch {
     return [];
   }

@@ -3,9 +3,9 @@ import { type AgentResult, type AgentRun, type AgentRunner, assert, type Logger 
 import type { SpawnReport } from '../spawner/spawn-protocol.ts';
 import type { SpawnerClient } from '../spawner/spawner-client.ts';
 import { type Invocation, type InvocationHost, invocationFor } from './invocation.ts';
-import type { KnownMetadata } from './known-metadata.ts';
-import { ProcessWatch } from './process-watch.ts';
-import { prepareRunFolder } from './run-folder.ts';
+import type { MetadataCache } from './known-metadata.ts';
+import { ResourceExitTracker } from './process-watch.ts';
+import { prepareRunDirectory } from './run-folder.ts';
 import { type QueuedRun, RunQueue } from './run-queue.ts';
 import { tooLongReason } from './too-long-reason.ts';
 
@@ -16,7 +16,7 @@ export interface HostAgentRunnerOptions {
   /** HA_RSCTMP. Created at startup if missing, and emptied if the host has rebooted since its last use. */
   readonly runFolder: string;
   /** Agent metadata, which declares whether an agent can be hosted and where its pid file is. */
-  readonly metadata: KnownMetadata;
+  readonly metadata: MetadataCache;
   /** Maximum number of concurrent runs. Raising it speeds up mass starts until the CPUs are busy. @default 32 */
   readonly maxParallel?: number;
   /** Delay from SIGTERM to SIGKILL on timeout or cancellation. It adds to recovery time. @default 2000 */
@@ -33,7 +33,7 @@ interface Entry extends QueuedRun {
   startedAtMs: number;
   spawnId: number | undefined;
   /** Whether the run is idempotent and not cancelled, so that it is retried once if the spawner dies. */
-  mayRepeat: boolean;
+  mayRetry: boolean;
 }
 
 /** Output limit for `meta-data`, which in large agents exceeds the limit for other operations. */
@@ -42,7 +42,7 @@ const METADATA_MAX_BYTES = 1024 * 1024;
 const LOGGED_ERROR_LENGTH = 4096;
 const PRESTARTED_OPERATIONS: readonly string[] = ['monitor', 'start', 'stop', 'promote', 'demote', 'notify'];
 /** Idempotent operations, which are safe to retry at any time. */
-const REPEATABLE = new Set(['monitor', 'stop']);
+const IDEMPOTENT = new Set(['monitor', 'stop']);
 /** Operations without side effects, which need not wait for other operations on the same resource. */
 const STATELESS = new Set(['meta-data', 'validate-all']);
 
@@ -53,7 +53,7 @@ export class HostAgentRunner implements AgentRunner {
   readonly #running = new Map<number, Entry>();
   #onResult: ((result: AgentResult) => void) | undefined;
   #idle: (() => void) | undefined;
-  #watch: ProcessWatch | undefined;
+  #watch: ResourceExitTracker | undefined;
 
   constructor(options: HostAgentRunnerOptions) {
     this.#options = options;
@@ -66,8 +66,8 @@ export class HostAgentRunner implements AgentRunner {
   ): Promise<void> {
     this.#onResult = onResult;
     const { metadata, spawner } = this.#options;
-    if (onProcessEnded) this.#watch = new ProcessWatch({ spawner, metadata, onEnded: onProcessEnded });
-    await prepareRunFolder(this.#options.runFolder).catch((error: Error) =>
+    if (onProcessEnded) this.#watch = new ResourceExitTracker({ spawner, metadata, onEnded: onProcessEnded });
+    await prepareRunDirectory(this.#options.runFolder).catch((error: Error) =>
       this.#options.logger.log({
         level: 'warn',
         event: 'run-folder-missing',
@@ -89,7 +89,7 @@ export class HostAgentRunner implements AgentRunner {
       queuedAtMs: now,
       startedAtMs: now,
       spawnId: undefined,
-      mayRepeat: REPEATABLE.has(run.operation),
+      mayRetry: IDEMPOTENT.has(run.operation),
     });
     this.#pump();
   }
@@ -97,18 +97,18 @@ export class HostAgentRunner implements AgentRunner {
   cancel(runId: number): void {
     const waiting = this.#queue.remove((entry) => entry.run.runId === runId);
     if (waiting !== undefined) {
-      setImmediate(() => this.#answer(waiting, cancelled()));
+      setImmediate(() => this.#reportResult(waiting, cancelled()));
       return;
     }
     const running = this.#running.get(runId);
     if (running?.spawnId === undefined) return;
-    running.mayRepeat = false;
+    running.mayRetry = false;
     this.#options.spawner.cancel(running.spawnId);
   }
 
   /** Cancels all runs, waits for their results and releases the spawner. */
   async stop(): Promise<void> {
-    for (const entry of this.#queue.drain()) this.#answer(entry, cancelled());
+    for (const entry of this.#queue.drain()) this.#reportResult(entry, cancelled());
     for (const runId of this.#running.keys()) this.cancel(runId);
     if (this.#running.size > 0) {
       await new Promise<void>((resolve) => {
@@ -119,25 +119,27 @@ export class HostAgentRunner implements AgentRunner {
   }
 
   #pump(): void {
-    for (let entry = this.#queue.take(); entry !== undefined; entry = this.#queue.take()) this.#begin(entry);
+    for (let entry = this.#queue.take(); entry !== undefined; entry = this.#queue.take()) this.#launch(entry);
   }
 
-  #begin(entry: Entry): void {
+  #launch(entry: Entry): void {
     const { run } = entry;
     entry.startedAtMs = performance.now();
     this.#running.set(run.runId, entry);
-    const gone = entry.key === undefined ? undefined : this.#watch?.began(run);
-    if (gone !== undefined && this.#isTheService(run)) {
-      const ending = { rcCode: OCF.notRunning, opStatus: OP_STATUS.done, execTimeMs: 0 };
-      setImmediate(() => this.#end(entry, { ...ending, exitReason: `its process ${gone} has ended` }));
+    const exitedPid = entry.key === undefined ? undefined : this.#watch?.operationStarted(run);
+    if (exitedPid !== undefined && this.#exitMeansStopped(run)) {
+      const outcome = { rcCode: OCF.notRunning, opStatus: OP_STATUS.done, execTimeMs: 0 };
+      setImmediate(() =>
+        this.#finish(entry, { ...outcome, exitReason: `its process ${exitedPid} has ended` }),
+      );
       return;
     }
     const invocation = invocationFor(run, this.#options.host);
     if (!('file' in invocation)) {
       const status = invocation.rcCode === OCF.notInstalled ? OP_STATUS.notInstalled : OP_STATUS.done;
       const { rcCode, reason } = invocation;
-      const ending = { rcCode, opStatus: status, exitReason: reason, execTimeMs: 0, notExecuted: true };
-      setImmediate(() => this.#end(entry, ending));
+      const outcome = { rcCode, opStatus: status, exitReason: reason, execTimeMs: 0, notExecuted: true };
+      setImmediate(() => this.#finish(entry, outcome));
       return;
     }
     const { file, args, env } = invocation;
@@ -148,16 +150,16 @@ export class HostAgentRunner implements AgentRunner {
     entry.spawnId = this.#options.spawner.run(
       { file, args, env, timeoutMs: run.timeoutMs, ...limits, maxOutputBytes, ...reuse },
       (report) => {
-        if (report.cutShort && entry.mayRepeat) {
+        if (report.cutShort && entry.mayRetry) {
           // The lost run shows nothing about the service, and a failure would cause a restart or, for a stop, fencing.
-          entry.mayRepeat = false;
-          this.#begin(entry);
+          entry.mayRetry = false;
+          this.#launch(entry);
           return;
         }
         this.#logOutput(run, report);
         const errorOutput = report.stderr.slice(-LOGGED_ERROR_LENGTH).trimEnd();
-        const ending = endingOf(run, invocation, report);
-        this.#end(entry, errorOutput === '' ? ending : { ...ending, errorOutput });
+        const outcome = outcomeOf(run, invocation, report);
+        this.#finish(entry, errorOutput === '' ? outcome : { ...outcome, errorOutput });
       },
     );
   }
@@ -178,22 +180,22 @@ export class HostAgentRunner implements AgentRunner {
    * Returns true if the exit of the main process implies "not running", so that the monitor can be skipped. That holds
    * if the agent declares a pid file and its monitors have no side effects.
    */
-  #isTheService(run: AgentRun): boolean {
+  #exitMeansStopped(run: AgentRun): boolean {
     return this.#isHosted(run) && this.#options.metadata.of(run)?.holdfast?.pidFile !== undefined;
   }
 
-  #end(entry: Entry, ending: Ending): void {
+  #finish(entry: Entry, outcome: Outcome): void {
     this.#running.delete(entry.run.runId);
     this.#queue.release(entry);
-    if (entry.key !== undefined) this.#watch?.ended(entry.run, ending);
-    this.#answer(entry, ending);
+    if (entry.key !== undefined) this.#watch?.operationFinished(entry.run, outcome);
+    this.#reportResult(entry, outcome);
     this.#pump();
     if (this.#running.size === 0) this.#idle?.();
   }
 
-  #answer(entry: Entry, ending: Ending): void {
+  #reportResult(entry: Entry, outcome: Outcome): void {
     const queueTimeMs = Math.round(entry.startedAtMs - entry.queuedAtMs);
-    this.#onResult!({ runId: entry.run.runId, queueTimeMs, ...ending });
+    this.#onResult!({ runId: entry.run.runId, queueTimeMs, ...outcome });
   }
 
   #logOutput(run: AgentRun, report: SpawnReport): void {
@@ -207,13 +209,13 @@ export class HostAgentRunner implements AgentRunner {
   }
 }
 
-type Ending = Omit<AgentResult, 'runId' | 'queueTimeMs'>;
+type Outcome = Omit<AgentResult, 'runId' | 'queueTimeMs'>;
 
-function cancelled(): Ending {
+function cancelled(): Outcome {
   return { rcCode: OCF.error, opStatus: OP_STATUS.cancelled, execTimeMs: 0 };
 }
 
-function endingOf(run: AgentRun, invocation: Invocation, report: SpawnReport): Ending {
+function outcomeOf(run: AgentRun, invocation: Invocation, report: SpawnReport): Outcome {
   const { execTimeMs } = report;
   const unknown = report.unknown ? { unknown: true } : {};
   const failed = { rcCode: OCF.error, execTimeMs, ...unknown };
@@ -237,11 +239,11 @@ function endingOf(run: AgentRun, invocation: Invocation, report: SpawnReport): E
 }
 
 function timeoutReason(run: AgentRun, report: SpawnReport): string {
-  const fate = report.unknown ? '; it could not be killed' : report.killed ? '; it was killed' : '';
-  return `${run.operation} did not finish within ${run.timeoutMs} ms${fate}`;
+  const killSuffix = report.unknown ? '; it could not be killed' : report.killed ? '; it was killed' : '';
+  return `${run.operation} did not finish within ${run.timeoutMs} ms${killSuffix}`;
 }
 
-type SpawnFailure = Pick<Ending, 'rcCode' | 'opStatus' | 'exitReason' | 'notExecuted'>;
+type SpawnFailure = Pick<Outcome, 'rcCode' | 'opStatus' | 'exitReason' | 'notExecuted'>;
 
 function spawnFailure({ file, env }: Invocation, report: SpawnReport): SpawnFailure {
   switch (report.error) {

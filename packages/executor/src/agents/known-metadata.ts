@@ -3,16 +3,19 @@ import type { AgentRun } from '@holdfast/ports';
 import type { AgentDescriptions } from './agent-descriptions.ts';
 
 /** Milliseconds before retrying an agent that returned no metadata, since each attempt runs the agent. */
-const ASK_AGAIN_MS = 10 * 60_000;
+const RETRY_MS = 10 * 60_000;
 
 type Agent = Pick<AgentRun, 'class' | 'provider' | 'type'>;
 
 /** Caches the parsed metadata of the OCF agents used on this node, once per agent version. */
-export class KnownMetadata {
+export class MetadataCache {
   readonly #descriptions: AgentDescriptions;
-  readonly #read = new Map<string, { readonly text: string; readonly metadata: AgentMetadata | undefined }>();
+  readonly #parsed = new Map<
+    string,
+    { readonly text: string; readonly metadata: AgentMetadata | undefined }
+  >();
   /** Agents that returned no metadata, with the earliest time of the next attempt. */
-  readonly #mute = new Map<string, number>();
+  readonly #retryAtMs = new Map<string, number>();
 
   constructor(descriptions: AgentDescriptions) {
     this.#descriptions = descriptions;
@@ -20,25 +23,25 @@ export class KnownMetadata {
 
   /** Returns the cached metadata; undefined if it has not been read yet or the agent has none. */
   of(agent: Agent): AgentMetadata | undefined {
-    return this.#read.get(nameOf(agent))?.metadata;
+    return this.#parsed.get(nameOf(agent))?.metadata;
   }
 
   /** Returns the current metadata, reading it again if the agent has changed. */
   async read(agent: Agent): Promise<AgentMetadata | undefined> {
     if (agent.class !== 'ocf') return undefined;
     const name = nameOf(agent);
-    if ((this.#mute.get(name) ?? 0) > performance.now()) return undefined;
+    if ((this.#retryAtMs.get(name) ?? 0) > performance.now()) return undefined;
     const [described] = await this.#descriptions.describe([name]);
     const text = described?.metadata;
     if (!text) {
-      this.#mute.set(name, performance.now() + ASK_AGAIN_MS);
+      this.#retryAtMs.set(name, performance.now() + RETRY_MS);
       return undefined;
     }
-    const known = this.#read.get(name);
+    const known = this.#parsed.get(name);
     if (known?.text === text) return known.metadata;
     const result = parseAgentMetadata(text);
     const metadata = result.ok ? result.metadata : undefined;
-    this.#read.set(name, { text, metadata });
+    this.#parsed.set(name, { text, metadata });
     return metadata;
   }
 }

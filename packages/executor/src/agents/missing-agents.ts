@@ -1,9 +1,9 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { type AgentFolders, AgentLocator, isExecutable } from './agent-locator.ts';
+import { type AgentDirectories, AgentLocator, isExecutable } from './agent-locator.ts';
 
 /** Directories searched for agents of every class. */
-export interface InstalledAgentFolders extends AgentFolders {
+export interface InstalledAgentDirectories extends AgentDirectories {
   /** Directories of fence agents. @default /usr/sbin, /usr/local/sbin */
   readonly fenceFolders?: readonly string[];
   /** Directories of systemd units. @default those listed in systemd.unit(5) */
@@ -11,8 +11,8 @@ export interface InstalledAgentFolders extends AgentFolders {
 }
 
 /** Default directories of fence agents; the daemon's configuration can override them. */
-export const FENCE_FOLDERS: readonly string[] = ['/usr/sbin', '/usr/local/sbin'];
-const UNIT_FOLDERS = [
+export const FENCE_DIRECTORIES: readonly string[] = ['/usr/sbin', '/usr/local/sbin'];
+const UNIT_DIRECTORIES = [
   '/etc/systemd/system',
   '/run/systemd/system',
   '/usr/local/lib/systemd/system',
@@ -24,8 +24,8 @@ const UNIT_FOLDERS = [
  * Returns the given agents (`ocf:PROVIDER:TYPE`, `systemd:UNIT`, `service:NAME`, `lsb:NAME`, `stonith:TYPE`) that are
  * not installed on this host. Agents of other classes are never reported as missing.
  */
-export function missingAgents(agents: readonly string[], folders: InstalledAgentFolders): string[] {
-  const locator = new AgentLocator(folders);
+export function missingAgents(agents: readonly string[], directories: InstalledAgentDirectories): string[] {
+  const locator = new AgentLocator(directories);
   return agents.filter((agent) => {
     const [agentClass = '', ...rest] = agent.split(':');
     const name = rest.join(':');
@@ -35,11 +35,13 @@ export function missingAgents(agents: readonly string[], folders: InstalledAgent
       case 'lsb':
         return locator.lsb(name) === undefined;
       case 'systemd':
-        return !hasUnit(name, folders);
+        return !hasUnit(name, directories);
       case 'service':
-        return locator.lsb(name) === undefined && !hasUnit(name, folders);
+        return locator.lsb(name) === undefined && !hasUnit(name, directories);
       case 'stonith':
-        return !(folders.fenceFolders ?? FENCE_FOLDERS).some((folder) => isExecutable(join(folder, name)));
+        return !(directories.fenceFolders ?? FENCE_DIRECTORIES).some((directory) =>
+          isExecutable(join(directory, name)),
+        );
       default:
         return false;
     }
@@ -47,9 +49,9 @@ export function missingAgents(agents: readonly string[], folders: InstalledAgent
 }
 
 /** Checks for a unit file. An instance unit `a@b` is also matched by its template `a@`. */
-function hasUnit(name: string, { unitFolders = UNIT_FOLDERS }: InstalledAgentFolders): boolean {
+function hasUnit(name: string, { unitFolders = UNIT_DIRECTORIES }: InstalledAgentDirectories): boolean {
   if (name.includes('/')) return false;
   const whole = /\.[a-z]+$/.test(name) ? name : `${name}.service`;
   const files = [whole, whole.replace(/@.*(\.[a-z]+)$/, '@$1')];
-  return unitFolders.some((folder) => files.some((file) => existsSync(join(folder, file))));
+  return unitFolders.some((directory) => files.some((file) => existsSync(join(directory, file))));
 }

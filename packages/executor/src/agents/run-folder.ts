@@ -9,15 +9,16 @@ const BOOT_ID_FILE = '/proc/sys/kernel/random/boot_id';
  * expect it to be cleared at boot like /run: a stale state file would make a probe report a stopped resource as
  * running. @throws Error if the directory cannot be created
  */
-export async function prepareRunFolder(folder: string, bootIdFile = BOOT_ID_FILE): Promise<void> {
-  await mkdir(folder, { recursive: true, mode: 0o755 });
+export async function prepareRunDirectory(directory: string, bootIdFile = BOOT_ID_FILE): Promise<void> {
+  await mkdir(directory, { recursive: true, mode: 0o755 });
   const bootId = await readFile(bootIdFile, 'utf8').catch(() => undefined);
   // Without a boot id a reboot cannot be detected, so the system itself must clear the directory at boot.
   if (bootId === undefined) return;
-  const stamp = await readFile(join(folder, STAMP), 'utf8').catch(() => undefined);
+  const stamp = await readFile(join(directory, STAMP), 'utf8').catch(() => undefined);
   if (stamp === bootId) return;
   if (stamp !== undefined) {
-    for (const name of await readdir(folder)) await rm(join(folder, name), { recursive: true, force: true });
+    for (const name of await readdir(directory))
+      await rm(join(directory, name), { recursive: true, force: true });
   }
-  await writeFile(join(folder, STAMP), bootId);
+  await writeFile(join(directory, STAMP), bootId);
 }

@@ -10,7 +10,7 @@ const ACTIONS: Readonly<Record<string, readonly string[]>> = {
 };
 
 /** systemd's runtime unit directory, which is cleared at boot. */
-const UNIT_FOLDER = '/run/systemd/system';
+const UNIT_DIRECTORY = '/run/systemd/system';
 const DROP_IN = '50-holdfast.conf';
 /** Exit code of systemctl for an unknown unit, as defined by the LSB. */
 const NO_SUCH_UNIT = 5;
@@ -32,7 +32,7 @@ exit $code`;
 
 /** Builds the command line for an action on a systemd unit. */
 export function systemdInvocation(run: AgentRun, host: InvocationHost): Invocation | NoInvocation {
-  const { systemctl, unitFolder = UNIT_FOLDER } = host;
+  const { systemctl, unitFolder = UNIT_DIRECTORY } = host;
   if (systemctl === undefined)
     return { rcCode: OCF.notInstalled, reason: 'systemd is not running on this host' };
   const unit = /\.(service|socket|mount|timer|path|target|slice|automount)$/.test(run.type)

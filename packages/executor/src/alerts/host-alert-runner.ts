@@ -68,7 +68,7 @@ function problemOf(report: SpawnReport, timeoutMs: number): string | undefined {
   if (timedOut) return `it did not finish within ${timeoutMs / 1000} s`;
   if (cancelled) return 'the daemon was stopped';
   if (error !== undefined) return `it could not be run: ${report.exitReason ?? error}`;
-  const said = (stderr.trim() || stdout.trim()).replace(/\s+/g, ' ').slice(-MAX_REASON_CHARS);
+  const outputTail = (stderr.trim() || stdout.trim()).replace(/\s+/g, ' ').slice(-MAX_REASON_CHARS);
   const how = code === undefined ? `ended by ${signal}` : `exit code ${code}`;
-  return said === '' ? how : `${said} (${how})`;
+  return outputTail === '' ? how : `${outputTail} (${how})`;
 }

@@ -1,7 +1,7 @@
 import type { AgentMetadata } from '@holdfast/formats';
 
 /** The parts of a fence agent's metadata that determine how it is invoked. */
-export interface FenceAgentFacts {
+export interface FenceAgentCapabilities {
   /** Names of the parameters that identify the target; empty if the agent takes none. */
   readonly targetArguments: readonly string[];
   /** Whether the agent supports the `list` action. */
@@ -15,7 +15,7 @@ const HOSTS_BY_NODENAME = 'fence_pve';
  * Derives the target parameters as Pacemaker's pcmk_host_argument default does: `port`, else `plug`, plus `nodename` if
  * the agent accepts it.
  */
-export function factsOf({ name: agent, parameters, actions }: AgentMetadata): FenceAgentFacts {
+export function capabilitiesOf({ name: agent, parameters, actions }: AgentMetadata): FenceAgentCapabilities {
   const names = new Set(parameters.map(({ name }) => name));
   const main = names.has('port') ? ['port'] : names.has('plug') ? ['plug'] : [];
   return {

@@ -4,7 +4,7 @@ import { assert, type FenceResult, type FenceRun, type FenceRunner, type Logger 
 import { isExecutable } from '../agents/agent-locator.ts';
 import type { SpawnReport } from '../spawner/spawn-protocol.ts';
 import type { SpawnerClient } from '../spawner/spawner-client.ts';
-import { type FenceAgentFacts, factsOf, listsTarget } from './agent-facts.ts';
+import { capabilitiesOf, type FenceAgentCapabilities, listsTarget } from './agent-facts.ts';
 import { fenceInput } from './fence-input.ts';
 
 export interface HostFenceRunnerOptions {
@@ -39,21 +39,21 @@ const OUTPUT_MAX_BYTES = 256 * 1024;
 const METADATA_TIMEOUT_MS = 10_000;
 
 /** Arguments and stdin of one call to a fence agent. */
-interface Question {
+interface AgentCall {
   readonly args: readonly string[];
   readonly input: string;
 }
 
 /** Tried first, because an agent that starts slowly may handle this form without fully starting. */
-const ASK_BY_ARGUMENT: Question = { args: ['-o', 'metadata'], input: '' };
-const ASK_BY_INPUT: Question = { args: [], input: 'action=metadata\n' };
+const METADATA_BY_ARGUMENT: AgentCall = { args: ['-o', 'metadata'], input: '' };
+const METADATA_BY_STDIN: AgentCall = { args: [], input: 'action=metadata\n' };
 
 /** Runs fence agents as local processes. Each run gets exactly one result, and a timeout is a failure. */
 export class HostFenceRunner implements FenceRunner {
   readonly #options: HostFenceRunnerOptions;
   readonly #running = new Map<number, Entry>();
   /** Cached capabilities by agent path. Failures are not cached, so a repaired agent is queried again. */
-  readonly #facts = new Map<string, FenceAgentFacts>();
+  readonly #capabilities = new Map<string, FenceAgentCapabilities>();
   #onResult: ((result: FenceResult) => void) | undefined;
   #idle: (() => void) | undefined;
 
@@ -79,16 +79,16 @@ export class HostFenceRunner implements FenceRunner {
     const file = this.#find(run.agent);
     if (file === undefined) {
       setImmediate(() =>
-        this.#end(entry, { timedOut: false, output: '', reason: `there is no agent ${run.agent}` }),
+        this.#finish(entry, { timedOut: false, output: '', reason: `there is no agent ${run.agent}` }),
       );
       return;
     }
-    const known = this.#facts.get(file);
+    const known = this.#capabilities.get(file);
     const needsFacts =
       run.target !== undefined && (run.targetArgument === undefined || run.targetCheck !== undefined);
-    if (!needsFacts) this.#act(entry, file, givenArguments(run));
+    if (!needsFacts) this.#runAction(entry, file, givenArguments(run));
     else if (known !== undefined) this.#check(entry, file, known);
-    else this.#learn(entry, file);
+    else this.#loadMetadataAndRun(entry, file);
   }
 
   cancel(runId: number): void {
@@ -110,29 +110,29 @@ export class HostFenceRunner implements FenceRunner {
 
   #find(agent: string): string | undefined {
     if (!/^[A-Za-z0-9_][A-Za-z0-9_.-]*$/.test(agent)) return undefined;
-    const folders = this.#options.folders ?? ['/usr/sbin', '/usr/local/sbin'];
-    return folders.map((folder) => join(folder, agent)).find(isExecutable);
+    const directories = this.#options.folders ?? ['/usr/sbin', '/usr/local/sbin'];
+    return directories.map((directory) => join(directory, agent)).find(isExecutable);
   }
 
   /** Fetches the agent's metadata to find its target parameters and actions, then runs the action. */
-  #learn(entry: Entry, file: string): void {
+  #loadMetadataAndRun(entry: Entry, file: string): void {
     const timeoutMs = () => Math.min(METADATA_TIMEOUT_MS, remainingMs(entry));
-    entry.spawnId = this.#askMetadata(file, timeoutMs(), ASK_BY_ARGUMENT, (first) => {
-      const facts = this.#learned(file, first);
+    entry.spawnId = this.#fetchMetadata(file, timeoutMs(), METADATA_BY_ARGUMENT, (first) => {
+      const facts = this.#cacheCapabilities(file, first);
       if (facts !== undefined || first.timedOut || entry.cancelled) {
-        this.#actAsLearned(entry, file, { facts, report: first });
+        this.#onMetadata(entry, file, { facts, report: first });
         return;
       }
-      entry.spawnId = this.#askMetadata(file, timeoutMs(), ASK_BY_INPUT, (second) => {
-        this.#actAsLearned(entry, file, { facts: this.#learned(file, second), report: second });
+      entry.spawnId = this.#fetchMetadata(file, timeoutMs(), METADATA_BY_STDIN, (second) => {
+        this.#onMetadata(entry, file, { facts: this.#cacheCapabilities(file, second), report: second });
       });
     });
   }
 
-  #actAsLearned(
+  #onMetadata(
     entry: Entry,
     file: string,
-    answer: { facts: FenceAgentFacts | undefined; report: SpawnReport },
+    answer: { facts: FenceAgentCapabilities | undefined; report: SpawnReport },
   ): void {
     const { facts, report } = answer;
     if (facts !== undefined) {
@@ -140,83 +140,85 @@ export class HostFenceRunner implements FenceRunner {
       return;
     }
     const reason = `no usable metadata: ${describe(report)}`;
-    this.#end(entry, { timedOut: report.timedOut === true, output: report.stderr, reason });
+    this.#finish(entry, { timedOut: report.timedOut === true, output: report.stderr, reason });
   }
 
-  #askMetadata(
+  #fetchMetadata(
     file: string,
     timeoutMs: number,
-    question: Question,
+    call: AgentCall,
     onDone: (report: SpawnReport) => void,
   ): number {
-    return this.#spawn({ file, timeoutMs, ...question }, onDone);
+    return this.#spawn({ file, timeoutMs, ...call }, onDone);
   }
 
-  #learned(file: string, report: SpawnReport): FenceAgentFacts | undefined {
+  #cacheCapabilities(file: string, report: SpawnReport): FenceAgentCapabilities | undefined {
     const parsed = report.code === 0 ? parseAgentMetadata(report.stdout) : undefined;
     if (!parsed?.ok) return undefined;
-    const facts = factsOf(parsed.metadata);
-    this.#facts.set(file, facts);
+    const facts = capabilitiesOf(parsed.metadata);
+    this.#capabilities.set(file, facts);
     return facts;
   }
 
   /** Runs the action, first checking that the agent knows the target if the configuration does not list it. */
-  #check(entry: Entry, file: string, facts: FenceAgentFacts): void {
+  #check(entry: Entry, file: string, facts: FenceAgentCapabilities): void {
     const { run } = entry;
     const targetArguments = run.targetArgument === undefined ? facts.targetArguments : givenArguments(run);
     if (run.targetCheck === undefined) {
-      this.#act(entry, file, targetArguments);
+      this.#runAction(entry, file, targetArguments);
     } else if (run.targetCheck === 'list' && !facts.lists) {
       const reason = `${run.agent} cannot list its targets and no pcmk_host_list names this one`;
-      setImmediate(() => this.#end(entry, { timedOut: false, output: '', reason }));
+      setImmediate(() => this.#finish(entry, { timedOut: false, output: '', reason }));
     } else {
-      const question = {
+      const call = {
         action: run.checkAction ?? run.targetCheck,
         names: run.targetCheck === 'list' ? [] : targetArguments,
       };
-      this.#ask(entry, file, question, (report) => {
+      this.#invoke(entry, file, call, (report) => {
         const reason = targetProblem(run, report);
-        if (reason === undefined) this.#act(entry, file, targetArguments);
-        else this.#end(entry, { timedOut: report.timedOut === true, output: report.stderr, reason });
+        if (reason === undefined) this.#runAction(entry, file, targetArguments);
+        else this.#finish(entry, { timedOut: report.timedOut === true, output: report.stderr, reason });
       });
     }
   }
 
   /** Prefetches the metadata of a device monitored on this node, so that fencing does not wait for it. */
-  #learnAhead(file: string): void {
-    if (this.#facts.has(file)) return;
-    this.#askMetadata(file, METADATA_TIMEOUT_MS, ASK_BY_ARGUMENT, (report) => this.#learned(file, report));
+  #prefetchMetadata(file: string): void {
+    if (this.#capabilities.has(file)) return;
+    this.#fetchMetadata(file, METADATA_TIMEOUT_MS, METADATA_BY_ARGUMENT, (report) =>
+      this.#cacheCapabilities(file, report),
+    );
   }
 
-  #act(entry: Entry, file: string, names: readonly string[]): void {
+  #runAction(entry: Entry, file: string, names: readonly string[]): void {
     entry.runs++;
     const { action, attempts = 1 } = entry.run;
-    this.#ask(entry, file, { action, names }, (report) => {
+    this.#invoke(entry, file, { action, names }, (report) => {
       // Many devices allow only one session at a time and briefly refuse others, so retry.
       const again = entry.runs < attempts && report.code !== 0 && !report.timedOut && !report.cancelled;
       if (again && remainingMs(entry) > RETRY_MS) {
-        setTimeout(() => this.#act(entry, file, names), RETRY_MS);
+        setTimeout(() => this.#runAction(entry, file, names), RETRY_MS);
         return;
       }
-      this.#end(entry, resultOf(report));
-      if (action === 'monitor' && report.code === 0) this.#learnAhead(file);
+      this.#finish(entry, resultOf(report));
+      if (action === 'monitor' && report.code === 0) this.#prefetchMetadata(file);
     });
   }
 
   /** Runs the agent with the device's options and an action, passing the target as the parameters `names`. */
-  #ask(
+  #invoke(
     entry: Entry,
     file: string,
     { action, names }: { action: string; names: readonly string[] },
     onDone: (report: SpawnReport) => void,
   ): void {
     if (entry.cancelled) {
-      this.#end(entry, { timedOut: false, output: '', reason: 'cancelled' });
+      this.#finish(entry, { timedOut: false, output: '', reason: 'cancelled' });
       return;
     }
     const input = fenceInput({ ...entry.run, action }, names);
     if (typeof input !== 'string') {
-      setImmediate(() => this.#end(entry, { timedOut: false, output: '', reason: input.refused }));
+      setImmediate(() => this.#finish(entry, { timedOut: false, output: '', reason: input.refused }));
       return;
     }
     const timeoutMs = remainingMs(entry);
@@ -224,7 +226,7 @@ export class HostFenceRunner implements FenceRunner {
   }
 
   #spawn(
-    program: Question & { file: string; timeoutMs: number },
+    program: AgentCall & { file: string; timeoutMs: number },
     onDone: (report: SpawnReport) => void,
   ): number {
     const { graceMs = 1000, killWaitMs = 3000 } = this.#options;
@@ -232,7 +234,7 @@ export class HostFenceRunner implements FenceRunner {
     return this.#options.spawner.run(run, onDone);
   }
 
-  #end(entry: Entry, result: Omit<FenceResult, 'runId' | 'execTimeMs'>): void {
+  #finish(entry: Entry, result: Omit<FenceResult, 'runId' | 'execTimeMs'>): void {
     const { run } = entry;
     this.#running.delete(run.runId);
     this.#options.logger.log({

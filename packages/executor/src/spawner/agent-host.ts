@@ -1,10 +1,10 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import type { Readable } from 'node:stream';
-import { HOST_ACTION, type HostedAnswer, type HostedQuestion } from '@holdfast/model';
+import { HOST_ACTION, type HostedRequest, type HostedResponse } from '@holdfast/model';
 import { LineSplitter } from './line-splitter.ts';
 import { killMarked } from './process-control.ts';
 
-const MAX_ANSWER_LENGTH = 4 * 1024 * 1024;
+const MAX_RESPONSE_LENGTH = 4 * 1024 * 1024;
 /** Idle time after which the process is killed. Monitor intervals are rarely longer. */
 const IDLE_MS = 5 * 60_000;
 
@@ -12,23 +12,23 @@ const IDLE_MS = 5 * 60_000;
 export class AgentHost {
   /** The process; undefined if it could not be spawned. */
   readonly #child: ChildProcess | undefined;
-  readonly #waiting = new Map<number, (answer: HostedAnswer | undefined) => void>();
+  readonly #waiting = new Map<number, (response: HostedResponse | undefined) => void>();
   /** Marks of abandoned requests. Processes that they started are killed together with this process. */
   readonly #abandoned: string[] = [];
   readonly #idle: NodeJS.Timeout;
   #state: 'starting' | 'open' | 'retired' | 'ended' = 'starting';
 
   constructor(file: string, environment: Readonly<Record<string, string>>) {
-    this.#idle = setTimeout(() => this.end(), IDLE_MS);
+    this.#idle = setTimeout(() => this.kill(), IDLE_MS);
     try {
-      this.#child = this.#begin(file, environment);
+      this.#child = this.#spawn(file, environment);
     } catch {
       // The host is out of memory or file descriptors. Monitors fall back to one process each.
-      this.end();
+      this.kill();
     }
   }
 
-  #begin(file: string, environment: Readonly<Record<string, string>>): ChildProcess {
+  #spawn(file: string, environment: Readonly<Record<string, string>>): ChildProcess {
     const child = spawn(file, [HOST_ACTION], {
       detached: true,
       // Redirect the agent's stdout to stderr, because the spawner's stdout carries its protocol.
@@ -36,23 +36,23 @@ export class AgentHost {
       env: environment,
       cwd: '/',
     });
-    child.on('error', () => this.end());
-    child.on('exit', () => this.end());
-    child.stdin!.on('error', () => this.end());
+    child.on('error', () => this.kill());
+    child.on('exit', () => this.kill());
+    child.stdin!.on('error', () => this.kill());
     const lines: string[] = [];
     const splitter = new LineSplitter({
-      maxLineLength: MAX_ANSWER_LENGTH,
+      maxLineLength: MAX_RESPONSE_LENGTH,
       onLine: (line) => lines.push(line),
     });
-    const answers = child.stdio[3] as Readable;
-    answers.on('error', () => this.end());
-    answers.setEncoding('utf8').on('data', (text: string) => {
+    const responses = child.stdio[3] as Readable;
+    responses.on('error', () => this.kill());
+    responses.setEncoding('utf8').on('data', (text: string) => {
       try {
         splitter.push(text);
       } catch {
-        this.end();
+        this.kill();
       }
-      for (const line of lines.splice(0)) this.#answered(line);
+      for (const line of lines.splice(0)) this.#handleResponse(line);
     });
     return child;
   }
@@ -63,9 +63,9 @@ export class AgentHost {
   }
 
   /** Sends a request. The callback gets undefined if the process exits before responding. */
-  ask(question: HostedQuestion, onAnswer: (answer: HostedAnswer | undefined) => void): void {
-    this.#waiting.set(question.id, onAnswer);
-    this.#child?.stdin?.write(`${JSON.stringify(question)}\n`);
+  send(request: HostedRequest, onResponse: (response: HostedResponse | undefined) => void): void {
+    this.#waiting.set(request.id, onResponse);
+    this.#child?.stdin?.write(`${JSON.stringify(request)}\n`);
     this.#idle.refresh();
   }
 
@@ -79,10 +79,10 @@ export class AgentHost {
   /** Stops accepting requests, and kills the process once the pending ones have completed. */
   retire(): void {
     if (this.#state !== 'ended') this.#state = 'retired';
-    if (this.#waiting.size === 0) this.end();
+    if (this.#waiting.size === 0) this.kill();
   }
 
-  end(): void {
+  kill(): void {
     if (this.#state === 'ended') return;
     this.#state = 'ended';
     clearTimeout(this.#idle);
@@ -93,31 +93,31 @@ export class AgentHost {
       // The process has already exited.
     }
     if (this.#abandoned.length > 0) killMarked(this.#abandoned);
-    for (const onAnswer of this.#waiting.values()) onAnswer(undefined);
+    for (const onResponse of this.#waiting.values()) onResponse(undefined);
     this.#waiting.clear();
   }
 
-  #answered(line: string): void {
-    const answer = readAnswer(line);
-    if (answer === undefined) {
-      this.end();
+  #handleResponse(line: string): void {
+    const response = parseResponse(line);
+    if (response === undefined) {
+      this.kill();
       return;
     }
     // The first response only signals that the process is ready.
     if (this.#state === 'starting') this.#state = 'open';
-    const onAnswer = this.#waiting.get(answer.id);
-    this.#waiting.delete(answer.id);
-    onAnswer?.(answer);
-    if (this.#state === 'retired' && this.#waiting.size === 0) this.end();
+    const onResponse = this.#waiting.get(response.id);
+    this.#waiting.delete(response.id);
+    onResponse?.(response);
+    if (this.#state === 'retired' && this.#waiting.size === 0) this.kill();
   }
 }
 
 /** Parses a response. Returns undefined if the line is other output written to the descriptor. */
-function readAnswer(line: string): HostedAnswer | undefined {
+function parseResponse(line: string): HostedResponse | undefined {
   try {
-    const answer = JSON.parse(line) as Partial<HostedAnswer> | null;
-    const isAnswer = typeof answer?.code === 'number' && typeof answer.errorOutput === 'string';
-    return isAnswer ? (answer as HostedAnswer) : undefined;
+    const response = JSON.parse(line) as Partial<HostedResponse> | null;
+    const isResponse = typeof response?.code === 'number' && typeof response.errorOutput === 'string';
+    return isResponse ? (response as HostedResponse) : undefined;
   } catch {
     return undefined;
   }

@@ -1,5 +1,5 @@
 import { statSync } from 'node:fs';
-import type { HostedAnswer } from '@holdfast/model';
+import type { HostedResponse } from '@holdfast/model';
 import { AgentHost } from './agent-host.ts';
 import { BoundedOutput } from './bounded-output.ts';
 import {
@@ -11,12 +11,12 @@ import {
 } from './spawn-protocol.ts';
 
 /** Response timeout in milliseconds. A fifth of the operation's timeout is used if that is shorter. */
-const ANSWER_MS = 1000;
+const RESPONSE_TIMEOUT_MS = 1000;
 /** Monitors per minute of one agent at which a long-lived process (about 50 MiB) starts to pay off. */
-const WORTHWHILE = 60;
+const MIN_MONITOR_RATE = 60;
 const MINUTE_MS = 60_000;
 /** Milliseconds after which a host process is replaced, to bound memory leaks in the agent. */
-const LIFE_MS = 60 * MINUTE_MS;
+const MAX_AGE_MS = 60 * MINUTE_MS;
 /** Minimum milliseconds between starts of an agent's host process, in case it keeps crashing. */
 const RESTART_MS = 1000;
 
@@ -48,7 +48,7 @@ export class HostedAgents {
   readonly #options: HostedAgentsOptions;
   readonly #hosts = new Map<string, Host>();
   /** Resources whose last monitor was slow or had no result. They use separate processes until it is fast. */
-  readonly #apart = new Set<string>();
+  readonly #slowResources = new Set<string>();
   /** Monitors per minute of each agent, as of its latest monitor. */
   readonly #rates = new Map<string, { readonly perMinute: number; readonly atMs: number }>();
 
@@ -58,37 +58,37 @@ export class HostedAgents {
 
   run(request: SpawnRequest, onDone: (report: SpawnReport) => void): RunningOperation {
     const resource = `${request.file} ${request.env.OCF_RESOURCE_INSTANCE}`;
-    const answerMs = Math.min(ANSWER_MS, request.timeoutMs / 5);
+    const responseMs = Math.min(RESPONSE_TIMEOUT_MS, request.timeoutMs / 5);
     const fork = (spentMs: number) =>
       this.#options.fork({ ...request, timeoutMs: request.timeoutMs - spentMs }, (report) => {
         const { code, execTimeMs } = report;
-        if (code === undefined || execTimeMs > answerMs) this.#apart.add(resource);
-        else this.#apart.delete(resource);
+        if (code === undefined || execTimeMs > responseMs) this.#slowResources.add(resource);
+        else this.#slowResources.delete(resource);
         onDone({ ...report, execTimeMs: execTimeMs + spentMs });
       });
-    const isHosted = this.#isWorthwhile(request.file) && !this.#apart.has(resource);
+    const isHosted = this.#isWorthwhile(request.file) && !this.#slowResources.has(resource);
     const host = isHosted ? this.#hostOf(request) : undefined;
     if (host === undefined) return fork(0);
 
-    const beganMs = performance.now();
+    const startMs = performance.now();
     const mark = hostedMark(request.mark);
-    let own: RunningOperation | undefined;
-    const settle = (answer: HostedAnswer | undefined) => {
+    let fallback: RunningOperation | undefined;
+    const settle = (response: HostedResponse | undefined) => {
       clearTimeout(timer);
-      const tookMs = Math.round(performance.now() - beganMs);
-      if (answer === undefined) own = fork(tookMs);
-      else onDone(reportOf(request, answer, tookMs));
+      const tookMs = Math.round(performance.now() - startMs);
+      if (response === undefined) fallback = fork(tookMs);
+      else onDone(reportOf(request, response, tookMs));
     };
     const timer = setTimeout(() => {
       host.abandon(request.id, mark);
       settle(undefined);
-    }, answerMs);
+    }, responseMs);
     const environment = { ...request.env, [OPERATION_MARK]: mark };
-    host.ask({ id: request.id, action: request.args[0] ?? '', environment }, settle);
+    host.send({ id: request.id, action: request.args[0] ?? '', environment }, settle);
     return {
       cancel: () => {
-        if (own !== undefined) {
-          own.cancel();
+        if (fallback !== undefined) {
+          fallback.cancel();
           return;
         }
         clearTimeout(timer);
@@ -97,8 +97,8 @@ export class HostedAgents {
       },
       abandon: (signal) => {
         clearTimeout(timer);
-        if (own === undefined) host.abandon(request.id, mark);
-        else own.abandon(signal);
+        if (fallback === undefined) host.abandon(request.id, mark);
+        else fallback.abandon(signal);
       },
     };
   }
@@ -111,9 +111,9 @@ export class HostedAgents {
     const rate = perMinute * Math.exp((atMs - now) / MINUTE_MS) + 1;
     this.#rates.set(file, { perMinute: rate, atMs: now });
     const host = this.#hosts.get(file);
-    if (host === undefined) return rate >= WORTHWHILE;
+    if (host === undefined) return rate >= MIN_MONITOR_RATE;
     // Retire the process only below half the threshold, so that it does not flap.
-    if (rate >= WORTHWHILE / 2) return true;
+    if (rate >= MIN_MONITOR_RATE / 2) return true;
     host.process.retire();
     this.#hosts.delete(file);
     return false;
@@ -123,7 +123,7 @@ export class HostedAgents {
     const version = fileVersion(file);
     const host = this.#hosts.get(file);
     const now = performance.now();
-    if (host?.version === version && now - host.startedAtMs < LIFE_MS) {
+    if (host?.version === version && now - host.startedAtMs < MAX_AGE_MS) {
       if (host.process.state === 'open') return host.process;
       if (host.process.state === 'starting' || now - host.startedAtMs < RESTART_MS) return undefined;
     }
@@ -138,13 +138,13 @@ export class HostedAgents {
 
 const EMPTY = { type: 'done', execTimeMs: 0, stdout: '', stderr: '' } as const;
 
-function reportOf(request: SpawnRequest, answer: HostedAnswer, execTimeMs: number): SpawnReport {
+function reportOf(request: SpawnRequest, response: HostedResponse, execTimeMs: number): SpawnReport {
   const { id, maxOutputBytes: limitBytes } = request;
   const output = new BoundedOutput({ limitBytes, scanReasons: true });
-  output.push(Buffer.from(answer.errorOutput));
+  output.push(Buffer.from(response.errorOutput));
   const { exitReason } = output;
-  const told = exitReason === undefined ? {} : { exitReason };
-  return { ...EMPTY, id, code: answer.code, execTimeMs, stderr: output.text(), ...told };
+  const reason = exitReason === undefined ? {} : { exitReason };
+  return { ...EMPTY, id, code: response.code, execTimeMs, stderr: output.text(), ...reason };
 }
 
 /** Returns a string that changes when the file is replaced or rewritten. */

@@ -11,12 +11,12 @@ const NODES_OWN = /^(anon_inode|pipe):/;
  * parent shell. Must be called before anything is opened or spawned. Returns the /proc link targets of the closed
  * descriptors.
  */
-export function closeInheritedDescriptors(processFolder = '/proc/self'): string[] {
-  const open = listDescriptors(processFolder);
+export function closeInheritedDescriptors(processDirectory = '/proc/self'): string[] {
+  const open = listDescriptors(processDirectory);
   const closed: string[] = [];
-  for (const { descriptor, target, passedOn } of open) {
+  for (const { descriptor, target, inheritable } of open) {
     const ends = open.filter((other) => other.target === target).length;
-    const isOwn = !passedOn && NODES_OWN.test(target) && (ends > 1 || !target.startsWith('pipe:'));
+    const isOwn = !inheritable && NODES_OWN.test(target) && (ends > 1 || !target.startsWith('pipe:'));
     if (isOwn) continue;
     closeSync(descriptor);
     closed.push(target);
@@ -29,20 +29,20 @@ interface OpenDescriptor {
   /** Target of the descriptor: a path, or `socket:[INODE]` and the like. */
   readonly target: string;
   /** Whether a child process would inherit the descriptor (close-on-exec is not set). */
-  readonly passedOn: boolean;
+  readonly inheritable: boolean;
 }
 
 /** Lists this process's open descriptors. Returns none if there is no /proc. */
-function listDescriptors(processFolder: string): OpenDescriptor[] {
+function listDescriptors(processDirectory: string): OpenDescriptor[] {
   const found: OpenDescriptor[] = [];
-  for (const name of namesIn(`${processFolder}/fd`)) {
+  for (const name of namesIn(`${processDirectory}/fd`)) {
     const descriptor = Number(name);
     if (descriptor < FIRST_OWN) continue;
     try {
-      const target = readlinkSync(`${processFolder}/fd/${name}`);
-      const flags = /^flags:\s*(\d+)/m.exec(readFileSync(`${processFolder}/fdinfo/${name}`, 'utf8'));
-      const passedOn = (Number.parseInt(flags?.[1] ?? '0', 8) & CLOSE_ON_EXEC) === 0;
-      found.push({ descriptor, target, passedOn });
+      const target = readlinkSync(`${processDirectory}/fd/${name}`);
+      const flags = /^flags:\s*(\d+)/m.exec(readFileSync(`${processDirectory}/fdinfo/${name}`, 'utf8'));
+      const inheritable = (Number.parseInt(flags?.[1] ?? '0', 8) & CLOSE_ON_EXEC) === 0;
+      found.push({ descriptor, target, inheritable });
     } catch {
       // This was the descriptor used to read the directory, and it is already closed.
     }
@@ -50,9 +50,9 @@ function listDescriptors(processFolder: string): OpenDescriptor[] {
   return found;
 }
 
-function namesIn(folder: string): string[] {
+function namesIn(directory: string): string[] {
   try {
-    return readdirSync(folder);
+    return readdirSync(directory);
   } catch {
     return [];
   }

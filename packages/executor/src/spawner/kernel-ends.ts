@@ -1,6 +1,6 @@
 import { closeSync } from 'node:fs';
 import { createRequire } from 'node:module';
-import type { ProcessEnds } from './process-watcher.ts';
+import type { ExitWatcher } from './process-watcher.ts';
 
 type Call = (...values: readonly unknown[]) => number;
 interface CLibrary {
@@ -16,33 +16,33 @@ const EPOLL_CTL_ADD = 1;
 const EPOLLIN = 1;
 /** struct epoll_event is packed only on x86-64. */
 const [EVENT_BYTES, DATA_OFFSET] = process.arch === 'x64' ? [12, 4] : [16, 8];
-const MOST_EVENTS = 64;
+const MAX_EVENTS = 64;
 /** Milliseconds before retrying a failed epoll_wait, which happens after this process was paused. */
-const AGAIN_MS = 100;
+const RETRY_MS = 100;
 
 /**
  * Creates an exit watcher based on pidfds, which needs no polling. Node has no such API, so it calls libc through koffi
  * and blocks one worker thread. Returns undefined on Linux before 5.3 and on other systems.
  */
-export function kernelEnds(): ProcessEnds | undefined {
+export function createPidfdExitWatcher(): ExitWatcher | undefined {
   if (process.platform !== 'linux') return undefined;
   try {
     const koffi = createRequire(import.meta.url)('koffi') as { load(path: null): CLibrary };
-    const ends = new KernelEnds(koffi.load(null));
-    return ends.works ? ends : undefined;
+    const watcher = new PidfdExitWatcher(koffi.load(null));
+    return watcher.isSupported ? watcher : undefined;
   } catch {
     return undefined;
   }
 }
 
-class KernelEnds implements ProcessEnds {
+class PidfdExitWatcher implements ExitWatcher {
   /** False if the kernel has no pidfds or no descriptor is available. */
-  readonly works: boolean;
+  readonly isSupported: boolean;
   readonly #syscall: Call;
   readonly #control: Call;
   readonly #wait: ReturnType<CLibrary['func']>;
   readonly #epoll: number;
-  readonly #events = Buffer.alloc(MOST_EVENTS * EVENT_BYTES);
+  readonly #events = Buffer.alloc(MAX_EVENTS * EVENT_BYTES);
   /** Exit callbacks by pidfd. */
   readonly #waiting = new Map<number, () => void>();
 
@@ -54,20 +54,20 @@ class KernelEnds implements ProcessEnds {
     const eventfd = library.func('int eventfd(unsigned int, int)');
     const own = this.#open(process.pid);
     if (own >= 0) closeSync(own);
-    this.works = own >= 0 && this.#epoll >= 0;
-    if (!this.works) return;
+    this.isSupported = own >= 0 && this.#epoll >= 0;
+    if (!this.isSupported) return;
     // Node joins its worker threads on exit, so wake the one that is blocked in epoll_wait.
     process.once('exit', () => this.#add(eventfd(1, 0)));
     this.#listen();
   }
 
-  watch(pid: number, onEnd: () => void): () => void {
+  watch(pid: number, onExit: () => void): () => void {
     const pidfd = this.#open(pid);
     if (pidfd < 0) {
-      const soon = setImmediate(onEnd);
+      const soon = setImmediate(onExit);
       return () => clearImmediate(soon);
     }
-    this.#waiting.set(pidfd, onEnd);
+    this.#waiting.set(pidfd, onExit);
     this.#add(pidfd);
     return () => {
       if (this.#waiting.delete(pidfd)) closeSync(pidfd);
@@ -86,16 +86,16 @@ class KernelEnds implements ProcessEnds {
   }
 
   #listen(): void {
-    this.#wait.async(this.#epoll, this.#events, MOST_EVENTS, -1, (_error, count) => {
+    this.#wait.async(this.#epoll, this.#events, MAX_EVENTS, -1, (_error, count) => {
       for (let at = 0; at < count; at++) {
         const pidfd = this.#events.readInt32LE(at * EVENT_BYTES + DATA_OFFSET);
-        const onEnd = this.#waiting.get(pidfd);
+        const onExit = this.#waiting.get(pidfd);
         if (!this.#waiting.delete(pidfd)) continue;
         closeSync(pidfd);
-        onEnd?.();
+        onExit?.();
       }
       if (count >= 0) this.#listen();
-      else setTimeout(() => this.#listen(), AGAIN_MS);
+      else setTimeout(() => this.#listen(), RETRY_MS);
     });
   }
 }

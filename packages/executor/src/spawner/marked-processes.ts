@@ -21,10 +21,10 @@ const PREFIX = `${OPERATION_MARK}=`;
  * Lists all live processes with their group and operation mark, or returns undefined without /proc. Zombies are
  * excluded: they run no code, and in a container they may never be reaped.
  */
-export function listProcesses(procFolder = '/proc'): ProcessEntry[] | undefined {
+export function listProcesses(procDirectory = '/proc'): ProcessEntry[] | undefined {
   let names: string[];
   try {
-    names = readdirSync(procFolder);
+    names = readdirSync(procDirectory);
   } catch {
     return undefined;
   }
@@ -32,20 +32,20 @@ export function listProcesses(procFolder = '/proc'): ProcessEntry[] | undefined 
   for (const name of names) {
     const pid = Number(name);
     if (!Number.isInteger(pid)) continue;
-    const entry = readEntry(procFolder, pid);
+    const entry = readEntry(procDirectory, pid);
     if (entry !== undefined) entries.push(entry);
   }
   return entries;
 }
 
-function readEntry(procFolder: string, pid: number): ProcessEntry | undefined {
+function readEntry(procDirectory: string, pid: number): ProcessEntry | undefined {
   try {
-    const stat = readFileSync(`${procFolder}/${pid}/stat`, 'latin1');
+    const stat = readFileSync(`${procDirectory}/${pid}/stat`, 'latin1');
     // The command name can contain spaces and parentheses, so count fields from the last `)`.
     const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ', 20);
     if (fields[0] === 'Z' || fields[0] === 'X') return undefined;
     const uninterruptible = fields[0] === 'D';
-    const mark = uninterruptible ? undefined : readMark(procFolder, pid);
+    const mark = uninterruptible ? undefined : readMark(procDirectory, pid);
     const [, parentId, groupId, sessionId] = fields.map(Number) as [number, number, number, number];
     return { pid, parentId, groupId, sessionId, startedAt: fields[19] ?? '', mark, uninterruptible };
   } catch {
@@ -53,9 +53,9 @@ function readEntry(procFolder: string, pid: number): ProcessEntry | undefined {
   }
 }
 
-function readMark(procFolder: string, pid: number): string | undefined {
+function readMark(procDirectory: string, pid: number): string | undefined {
   try {
-    const environment = readFileSync(`${procFolder}/${pid}/environ`, 'latin1');
+    const environment = readFileSync(`${procDirectory}/${pid}/environ`, 'latin1');
     const start = environment.startsWith(PREFIX) ? 0 : environment.indexOf(`\0${PREFIX}`) + 1;
     if (start === 0 && !environment.startsWith(PREFIX)) return undefined;
     const end = environment.indexOf('\0', start);

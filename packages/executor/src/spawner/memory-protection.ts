@@ -6,7 +6,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
  * failure.
  * @param scoreFile the process's `oom_score_adj` file. @default that of this process
  */
-export function giveUpMemoryProtection(scoreFile = '/proc/self/oom_score_adj'): string | undefined {
+export function dropOomProtection(scoreFile = '/proc/self/oom_score_adj'): string | undefined {
   try {
     if (Number(readFileSync(scoreFile, 'utf8')) < 0) writeFileSync(scoreFile, '0');
     return undefined;

@@ -1,7 +1,7 @@
 import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { listProcesses } from './marked-processes.ts';
-import { sayTrouble } from './say-trouble.ts';
+import { logWarning } from './say-trouble.ts';
 import { prestartMark } from './spawn-protocol.ts';
 
 /**
@@ -12,59 +12,62 @@ import { prestartMark } from './spawn-protocol.ts';
  * Disk errors are logged but not fatal: no agent can run without the spawner, and a restart would hit the same disk.
  * The daemon exits when its own store fails.
  */
-export class OperationNotes {
-  readonly #folder: string;
+export class OperationJournal {
+  readonly #directory: string;
 
   /** Creates the directory if it is missing. */
-  constructor(folder: string) {
-    this.#folder = folder;
-    told('no operation can be noted', () => mkdirSync(folder, { recursive: true, mode: 0o750 }));
+  constructor(directory: string) {
+    this.#directory = directory;
+    tryOrWarn('no operation can be noted', () => mkdirSync(directory, { recursive: true, mode: 0o750 }));
   }
 
   /** Records an operation before it is spawned, since the spawner may be killed before it can write the pid. */
-  announced(mark: string): void {
+  recordPending(mark: string): void {
     this.#write(mark, '');
   }
 
-  begun(mark: string, pid: number): void {
+  recordStarted(mark: string, pid: number): void {
     this.#write(mark, String(pid));
   }
 
   #write(mark: string, text: string): void {
-    told(`operation ${mark} is not noted`, () => writeFileSync(join(this.#folder, mark), text));
+    tryOrWarn(`operation ${mark} is not noted`, () => writeFileSync(join(this.#directory, mark), text));
   }
 
-  ended(mark: string): void {
-    told(`the note of operation ${mark} stays`, () => rmSync(join(this.#folder, mark), { force: true }));
+  remove(mark: string): void {
+    tryOrWarn(`the note of operation ${mark} stays`, () =>
+      rmSync(join(this.#directory, mark), { force: true }),
+    );
   }
 
   /**
    * Returns the marks of operations whose agent process is still running, and removes the other records: processes left
    * by a finished operation are services. If no pid was recorded, any process with the mark counts as the operation.
    */
-  leftRunning(): string[] {
+  findOrphans(): string[] {
     const all = listProcesses() ?? [];
     const processes = new Map(all.map((entry) => [entry.pid, entry]));
-    const marks = told('operations left running are not known', () => readdirSync(this.#folder)) ?? [];
+    const marks =
+      tryOrWarn('operations left running are not known', () => readdirSync(this.#directory)) ?? [];
     return marks.filter((mark) => {
-      const note = () => readFileSync(join(this.#folder, mark), 'utf8');
-      const pid = told(`the note of operation ${mark} is lost`, note) ?? '';
+      const note = () => readFileSync(join(this.#directory, mark), 'utf8');
+      const pid = tryOrWarn(`the note of operation ${mark} is lost`, note) ?? '';
       const entry = pid === '' ? all.find((each) => each.mark === mark) : processes.get(Number(pid));
       const runs =
         entry !== undefined &&
         (entry.mark === mark || entry.mark === prestartMark(mark) || entry.uninterruptible);
-      if (!runs) this.ended(mark);
+      if (!runs) this.remove(mark);
       return runs;
     });
   }
 }
 
 /** Runs a file operation. On error, logs a warning and returns undefined. */
-function told<T>(loss: string, act: () => T): T | undefined {
+function tryOrWarn<T>(consequence: string, act: () => T): T | undefined {
   try {
     return act();
   } catch (error) {
-    sayTrouble(`${loss}: ${(error as Error).message}`);
+    logWarning(`${consequence}: ${(error as Error).message}`);
     return undefined;
   }
 }

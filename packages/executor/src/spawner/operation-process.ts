@@ -5,7 +5,7 @@ import type { OperationScope, ProcessControl } from './process-control.ts';
 import { OPERATION_MARK, type SpawnReport, type SpawnRequest } from './spawn-protocol.ts';
 
 /** Maximum `setTimeout` delay, about 24 days. A longer one fires immediately. */
-const LONGEST_TIMER_MS = 2 ** 31 - 1;
+const MAX_TIMER_MS = 2 ** 31 - 1;
 
 /** Child processes may still write after the program exits. Output is complete after this much silence. */
 const DRAIN_MS = 20;
@@ -32,7 +32,7 @@ export class OperationProcess {
   #scope: OperationScope | undefined;
   #phase: Phase = 'running';
   #timer: NodeJS.Timeout | undefined;
-  #ended: { code: number | null; signal: string | null; atMs: number } | undefined;
+  #exit: { code: number | null; signal: string | null; atMs: number } | undefined;
   #openStreams = 2;
   #timedOut = false;
   #cancelled = false;
@@ -66,7 +66,7 @@ export class OperationProcess {
 
   /** Terminates the program before it completes. */
   cancel(): void {
-    if (this.#phase !== 'running' || this.#ended !== undefined) return;
+    if (this.#phase !== 'running' || this.#exit !== undefined) return;
     this.#cancelled = true;
     this.#terminate();
   }
@@ -102,7 +102,7 @@ export class OperationProcess {
       child.stdin!.on('error', () => {});
       child.stdin!.end(input);
     }
-    this.#timer = setTimeout(() => this.#timeOut(), Math.min(this.#request.timeoutMs, LONGEST_TIMER_MS));
+    this.#timer = setTimeout(() => this.#timeOut(), Math.min(this.#request.timeoutMs, MAX_TIMER_MS));
   }
 
   #listen(child: ChildProcess): void {
@@ -111,7 +111,7 @@ export class OperationProcess {
     child.stdout!.on('close', () => this.#streamClosed());
     child.stderr!.on('close', () => this.#streamClosed());
     child.on('exit', (code, signal) => {
-      this.#ended = { code, signal, atMs: performance.now() };
+      this.#exit = { code, signal, atMs: performance.now() };
       if (this.#phase === 'running') this.#drain();
       else this.#checkSurvivors();
     });
@@ -119,13 +119,13 @@ export class OperationProcess {
 
   #collect(output: BoundedOutput, chunk: Buffer): void {
     output.push(chunk);
-    if (this.#ended !== undefined && performance.now() < this.#ended.atMs + DRAIN_LIMIT_MS)
+    if (this.#exit !== undefined && performance.now() < this.#exit.atMs + DRAIN_LIMIT_MS)
       this.#timer?.refresh();
   }
 
   #streamClosed(): void {
     this.#openStreams -= 1;
-    if (this.#openStreams === 0 && this.#ended !== undefined && this.#phase === 'running') this.#finish();
+    if (this.#openStreams === 0 && this.#exit !== undefined && this.#phase === 'running') this.#finish();
   }
 
   #drain(): void {
@@ -161,7 +161,7 @@ export class OperationProcess {
   #checkSurvivors(): void {
     if (this.#phase === 'done') return;
     const living = this.#control.members(this.#scope!);
-    if (living.length === 0 && this.#ended !== undefined) {
+    if (living.length === 0 && this.#exit !== undefined) {
       this.#finish();
       return;
     }
@@ -194,8 +194,8 @@ export class OperationProcess {
     clearTimeout(this.#timer);
     this.#child!.stdout!.destroy();
     this.#child!.stderr!.destroy();
-    const unknown = forced && (this.#ended === undefined || this.#control.members(this.#scope!).length > 0);
-    const { code, signal } = this.#ended ?? { code: null, signal: null };
+    const unknown = forced && (this.#exit === undefined || this.#control.members(this.#scope!).length > 0);
+    const { code, signal } = this.#exit ?? { code: null, signal: null };
     this.#report({
       ...(code === null ? {} : { code }),
       ...(signal === null ? {} : { signal }),
@@ -206,13 +206,13 @@ export class OperationProcess {
     });
   }
 
-  #report(ending: Partial<SpawnReport>): void {
+  #report(outcome: Partial<SpawnReport>): void {
     const exitReason = this.#stderr.exitReason;
     this.#onDone({
       type: 'done',
       id: this.#request.id,
-      ...ending,
-      execTimeMs: Math.round((this.#ended?.atMs ?? performance.now()) - this.#startedAt),
+      ...outcome,
+      execTimeMs: Math.round((this.#exit?.atMs ?? performance.now()) - this.#startedAt),
       stdout: this.#stdout.text(),
       stderr: this.#stderr.text(),
       ...(exitReason === undefined ? {} : { exitReason }),

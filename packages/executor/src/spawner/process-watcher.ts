@@ -1,33 +1,33 @@
 import { readFileSync, statSync } from 'node:fs';
-import type { EndedProcess } from './spawn-protocol.ts';
+import type { ProcessExit } from './spawn-protocol.ts';
 
 /** Watches for the exit of processes that are not children of this one. */
-export interface ProcessEnds {
+export interface ExitWatcher {
   /** Calls back once when the process exits, or soon if it already has. Returns a function that cancels. */
-  watch(pid: number, onEnd: () => void): () => void;
+  watch(pid: number, onExit: () => void): () => void;
 }
 
 interface Watched {
   readonly pidFile: string;
   /** Pid and mtime of the pid file. While they are unchanged, the exit is not reported again. */
   readonly version: string;
-  lives: boolean;
+  isAlive: boolean;
   readonly forget: () => void;
 }
 
-export interface ProcessWatcherOptions {
-  readonly ends: () => ProcessEnds;
-  readonly onEnded: (ended: EndedProcess) => void;
+export interface PidFileWatcherOptions {
+  readonly exitWatcher: () => ExitWatcher;
+  readonly onExited: (ended: ProcessExit) => void;
   /** Returns true if reading the file cannot hang, because it is on a local file system. */
-  readonly isAtHand: (pidFile: string) => boolean;
+  readonly isLocalFile: (pidFile: string) => boolean;
 }
 
 /** Watches the main processes of resources through their pid files. */
-export class ProcessWatcher {
-  readonly #options: ProcessWatcherOptions;
+export class PidFileWatcher {
+  readonly #options: PidFileWatcherOptions;
   readonly #watched = new Map<string, Watched>();
 
-  constructor(options: ProcessWatcherOptions) {
+  constructor(options: PidFileWatcherOptions) {
     this.#options = options;
   }
 
@@ -37,19 +37,19 @@ export class ProcessWatcher {
    */
   watch(resource: string, pidFile: string): void {
     const known = this.#watched.get(resource);
-    if (known?.pidFile === pidFile && known.lives) return;
+    if (known?.pidFile === pidFile && known.isAlive) return;
     const named = readPidFile(pidFile);
     if (named !== undefined && known?.version === named.version) return;
     this.forget(resource);
     if (named === undefined) return;
-    const { ends, onEnded, isAtHand } = this.#options;
+    const { exitWatcher, onExited, isLocalFile } = this.#options;
     const { pid, version } = named;
-    const forget = ends().watch(pid, () => {
-      watched.lives = false;
-      const isNamed = isAtHand(pidFile) && readPidFile(pidFile)?.version === version;
-      onEnded({ type: 'processEnded', resource, ...(isNamed ? { pid } : {}) });
+    const forget = exitWatcher().watch(pid, () => {
+      watched.isAlive = false;
+      const isNamed = isLocalFile(pidFile) && readPidFile(pidFile)?.version === version;
+      onExited({ type: 'processEnded', resource, ...(isNamed ? { pid } : {}) });
     });
-    const watched: Watched = { pidFile, version, lives: true, forget };
+    const watched: Watched = { pidFile, version, isAlive: true, forget };
     this.#watched.set(resource, watched);
   }
 

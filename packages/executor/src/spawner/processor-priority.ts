@@ -2,23 +2,23 @@ import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { getPriority, setPriority } from 'node:os';
 
 /** Nice levels gained. A busy service thread then gets about a ninth of the daemon's CPU share. */
-const STEPS = 10;
+const NICE_BOOST = 10;
 const LOWEST_NICE = -20;
 /** Environment variable that passes the daemon's original nice value to its threads and children. */
-const USUAL = 'HOLDFAST_USUAL_NICE';
+const ORIGINAL_NICE_VARIABLE = 'HOLDFAST_USUAL_NICE';
 
 /**
  * Raises this process's CPU priority above that of the services it starts. They share its cgroup, and heartbeats must
  * not wait behind them. Threads and children created later inherit the priority and have to drop it. Does nothing if
  * the system does not permit it.
  */
-export function takePriority(): void {
+export function raisePriority(): void {
   const usual = getPriority();
-  const wanted = Math.max(LOWEST_NICE, usual - STEPS);
+  const wanted = Math.max(LOWEST_NICE, usual - NICE_BOOST);
   try {
     // Include all threads, because the garbage collector waits for its helper threads.
     for (const thread of threadsOf(process.pid)) setPriority(thread, wanted);
-    process.env[USUAL] = String(usual);
+    process.env[ORIGINAL_NICE_VARIABLE] = String(usual);
     if (leadsSession()) writeFileSync('/proc/self/autogroup', String(wanted));
   } catch {
     // The process is not root and lacks CAP_SYS_NICE, or the kernel has no autogroup support.
@@ -38,8 +38,8 @@ function leadsSession(): boolean {
 }
 
 /** Restores the daemon's original priority for a process. @param pid @default the calling thread only */
-export function giveUpPriority(pid?: number): void {
-  const usual = process.env[USUAL];
+export function restorePriority(pid?: number): void {
+  const usual = process.env[ORIGINAL_NICE_VARIABLE];
   if (usual === undefined) return;
   try {
     for (const thread of pid === undefined ? [0] : threadsOf(pid)) setPriority(thread, Number(usual));

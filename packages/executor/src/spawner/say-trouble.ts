@@ -1,7 +1,7 @@
 import { writeSync } from 'node:fs';
 
 /** Writes a warning to stderr. Never throws, since stderr may be a file on the disk that is full. */
-export function sayTrouble(text: string): void {
+export function logWarning(text: string): void {
   try {
     writeSync(2, `${text}\n`);
   } catch {

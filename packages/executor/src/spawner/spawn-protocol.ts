@@ -71,10 +71,10 @@ export type FromSpawner =
   | { readonly type: 'ready' }
   | SpawnReport
   | { readonly type: 'reaped'; readonly survivors: number }
-  | EndedProcess;
+  | ProcessExit;
 
 /** Notification that a watched process has exited. */
-export interface EndedProcess {
+export interface ProcessExit {
   readonly type: 'processEnded';
   readonly resource: string;
   /** The pid, if the pid file still names it. Absent if the process was replaced or the file was not read. */

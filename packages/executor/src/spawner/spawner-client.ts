@@ -4,9 +4,9 @@ import { fileURLToPath } from 'node:url';
 import { assert, type Logger } from '@holdfast/ports';
 import { LineSplitter } from './line-splitter.ts';
 import {
-  type EndedProcess,
   type FromSpawner,
   marksOf,
+  type ProcessExit,
   type SpawnReport,
   type SpawnRequest,
   type ToSpawner,
@@ -61,13 +61,13 @@ const STOP_WAIT_MS = 4000;
 export class SpawnerClient {
   readonly #options: SpawnerClientOptions;
   readonly #inFlight = new Map<number, InFlight>();
-  readonly #marks = randomBytes(6).toString('hex');
+  readonly #markPrefix = randomBytes(6).toString('hex');
   #nextId = 1;
   #child: ChildProcess | undefined;
   #outgoing = '';
   #users = 0;
   #stopping = false;
-  #guard: NodeJS.Timeout | undefined;
+  #overdueTimer: NodeJS.Timeout | undefined;
   #restartTimer: NodeJS.Timeout | undefined;
   #startedAtMs = 0;
   /** Whether the spawner has reported that it accepts runs. */
@@ -77,7 +77,7 @@ export class SpawnerClient {
   /** Watched pid files, by resource. */
   readonly #watched = new Map<string, string>();
   /** Called when a watched process exits. */
-  onProcessEnded: ((ended: EndedProcess) => void) | undefined;
+  onProcessEnded: ((ended: ProcessExit) => void) | undefined;
   /** Runs of a dead spawner, kept until the new spawner has killed their processes. */
   #orphans: InFlight[] = [];
 
@@ -101,15 +101,15 @@ export class SpawnerClient {
     this.#users += 1;
     if (this.#users > 1) return;
     this.#launch();
-    this.#guard = setInterval(() => this.#checkOverdue(), GUARD_INTERVAL_MS);
-    this.#guard.unref();
+    this.#overdueTimer = setInterval(() => this.#checkOverdue(), GUARD_INTERVAL_MS);
+    this.#overdueTimer.unref();
   }
 
   /** Runs a program; `onDone` is called once. Returns the id for cancel(). */
   run(run: ProgramRun, onDone: (report: SpawnReport) => void): number {
     const id = this.#nextId;
     this.#nextId += 1;
-    const request: SpawnRequest = { type: 'run', id, mark: `${this.#marks}-${id}`, ...run };
+    const request: SpawnRequest = { type: 'run', id, mark: `${this.#markPrefix}-${id}`, ...run };
     const margin = this.#options.overdueMarginMs ?? OVERDUE_MARGIN_MS;
     const overdueAtMs = performance.now() + run.timeoutMs + run.graceMs + run.killWaitMs + margin;
     const line = JSON.stringify(request);
@@ -146,7 +146,7 @@ export class SpawnerClient {
     this.#users -= 1;
     if (this.#users > 0) return;
     this.#stopping = true;
-    clearInterval(this.#guard);
+    clearInterval(this.#overdueTimer);
     clearTimeout(this.#restartTimer);
     const child = this.#child;
     if (child?.pid !== undefined && child.exitCode === null && child.signalCode === null) {
@@ -184,9 +184,9 @@ export class SpawnerClient {
     child.stdout!.setEncoding('utf8').on('data', (text: string) => splitter.push(text));
     child.stdin!.on('error', () => {});
     child.on('error', (error) => {
-      if (child.pid === undefined) this.#lost(child, error.message);
+      if (child.pid === undefined) this.#onSpawnerLost(child, error.message);
     });
-    child.on('close', (code, signal) => this.#lost(child, `exit code ${code}, signal ${signal}`));
+    child.on('close', (code, signal) => this.#onSpawnerLost(child, `exit code ${code}, signal ${signal}`));
     this.#outgoing = '';
     const { baseEnvironment: env, notesFolder } = this.#options;
     this.#send({ type: 'base', env, ...(notesFolder === undefined ? {} : { notesFolder }) });
@@ -196,7 +196,7 @@ export class SpawnerClient {
     }
   }
 
-  #lost(child: ChildProcess, how: string): void {
+  #onSpawnerLost(child: ChildProcess, how: string): void {
     if (this.#stopping || this.#child !== child) return;
     this.#child = undefined;
     this.#ready = false;
@@ -228,16 +228,16 @@ export class SpawnerClient {
     } else {
       const orphans = this.#orphans;
       this.#orphans = [];
-      const isOver = frame.survivors === 0;
+      const allKilled = frame.survivors === 0;
       for (const { request, onDone } of orphans) {
-        const report = lost(request.id, 'the process that runs agents died meanwhile', !isOver);
-        onDone(isOver ? { ...report, cutShort: true } : report);
+        const report = lostReport(request.id, 'the process that runs agents died meanwhile', !allKilled);
+        onDone(allKilled ? { ...report, cutShort: true } : report);
       }
     }
   }
 
   #reportLost(entries: readonly InFlight[], reason: string, unknown: boolean): void {
-    for (const entry of entries) entry.onDone(lost(entry.request.id, reason, unknown));
+    for (const entry of entries) entry.onDone(lostReport(entry.request.id, reason, unknown));
   }
 
   #sendRun(entry: InFlight): void {
@@ -291,7 +291,7 @@ function defaultSpawnerPath(): string {
   return fileURLToPath(new URL(`./spawner-main.${ending}`, import.meta.url));
 }
 
-function lost(id: number, reason: string, unknown: boolean): SpawnReport {
+function lostReport(id: number, reason: string, unknown: boolean): SpawnReport {
   return { ...ending(id), error: 'SPAWNER_LOST', exitReason: reason, ...(unknown ? { unknown: true } : {}) };
 }
 

@@ -7,17 +7,17 @@ import { dirname } from 'node:path';
 import { BACKGROUND_EXIT } from '@holdfast/model';
 import { HostedAgents, type RunningOperation } from './hosted-agents.ts';
 import { closeInheritedDescriptors } from './inherited-descriptors.ts';
-import { kernelEnds } from './kernel-ends.ts';
+import { createPidfdExitWatcher } from './kernel-ends.ts';
 import { LineSplitter } from './line-splitter.ts';
-import { giveUpMemoryProtection } from './memory-protection.ts';
-import { OperationNotes } from './operation-notes.ts';
+import { dropOomProtection } from './memory-protection.ts';
+import { OperationJournal } from './operation-notes.ts';
 import { OperationProcess } from './operation-process.ts';
-import { PolledEnds } from './polled-ends.ts';
+import { PollingExitWatcher } from './polled-ends.ts';
 import { PrestartedAgents } from './prestarted-agents.ts';
 import { hostProcesses, killMarked } from './process-control.ts';
-import { type ProcessEnds, ProcessWatcher } from './process-watcher.ts';
-import { giveUpPriority } from './processor-priority.ts';
-import { sayTrouble } from './say-trouble.ts';
+import { type ExitWatcher, PidFileWatcher } from './process-watcher.ts';
+import { restorePriority } from './processor-priority.ts';
+import { logWarning } from './say-trouble.ts';
 import {
   type FromSpawner,
   prestartMark,
@@ -32,16 +32,16 @@ const REAP_ROUNDS = 60;
 const ABANDON_GRACE_MS = 1000;
 
 const running = new Map<number, RunningOperation>();
-let ends: ProcessEnds | undefined;
+let exits: ExitWatcher | undefined;
 let baseEnvironment: Readonly<Record<string, string>> = {};
-const watcher = new ProcessWatcher({
-  ends: () => (ends ??= kernelEnds() ?? new PolledEnds()),
-  onEnded: send,
-  isAtHand: (pidFile) => dirname(pidFile) === baseEnvironment.HA_RSCTMP,
+const watcher = new PidFileWatcher({
+  exitWatcher: () => (exits ??= createPidfdExitWatcher() ?? new PollingExitWatcher()),
+  onExited: send,
+  isLocalFile: (pidFile) => dirname(pidFile) === baseEnvironment.HA_RSCTMP,
 });
 let hosted: HostedAgents | undefined;
 let prestarted: PrestartedAgents | undefined;
-let notes: OperationNotes | undefined;
+let journal: OperationJournal | undefined;
 let pending = '';
 
 function send(frame: FromSpawner): void {
@@ -61,8 +61,8 @@ function handle(frame: ToSpawner): void {
       baseEnvironment = frame.env;
       hosted = new HostedAgents({ baseEnvironment, fork });
       prestarted = new PrestartedAgents(baseEnvironment);
-      if (frame.notesFolder !== undefined) notes = new OperationNotes(frame.notesFolder);
-      endLeftRunning(REAP_ROUNDS);
+      if (frame.notesFolder !== undefined) journal = new OperationJournal(frame.notesFolder);
+      killOrphans(REAP_ROUNDS);
       return;
     case 'cancel':
       running.get(frame.id)?.cancel();
@@ -92,15 +92,15 @@ function handle(frame: ToSpawner): void {
 
 function fork(request: SpawnRequest, onDone: (report: SpawnReport) => void): RunningOperation {
   const { mark } = request;
-  notes?.announced(mark);
+  journal?.recordPending(mark);
   return new OperationProcess({
     request,
     baseEnvironment,
     control: hostProcesses,
     prestarted: request.prestarted ? prestarted?.take(request) : undefined,
-    onStarted: (pid) => notes?.begun(mark, pid),
+    onStarted: (pid) => journal?.recordStarted(mark, pid),
     onDone: (report) => {
-      notes?.ended(mark);
+      journal?.remove(mark);
       onDone(report);
     },
   });
@@ -117,15 +117,15 @@ function notify(request: SpawnRequest, onDone: (report: SpawnReport) => void): R
 }
 
 /** Kills the orphans of an earlier spawner, and reports ready once they are gone or prove unkillable. */
-function endLeftRunning(rounds: number): void {
-  const marks = notes?.leftRunning() ?? [];
+function killOrphans(rounds: number): void {
+  const marks = journal?.findOrphans() ?? [];
   if (marks.length === 0 || rounds === 0) {
-    if (marks.length > 0) sayTrouble(`operations of before cannot be ended: ${marks.join(', ')}`);
+    if (marks.length > 0) logWarning(`operations of before cannot be ended: ${marks.join(', ')}`);
     send({ type: 'ready' });
     return;
   }
   killMarked([...marks, ...marks.map(prestartMark)]);
-  setTimeout(() => endLeftRunning(rounds - 1), REAP_POLL_MS);
+  setTimeout(() => killOrphans(rounds - 1), REAP_POLL_MS);
 }
 
 function reap(marks: readonly string[], rounds: number): void {
@@ -146,9 +146,9 @@ function abandonAll(): void {
 
 closeInheritedDescriptors();
 
-giveUpPriority(process.pid);
-const kept = giveUpMemoryProtection();
-if (kept !== undefined) sayTrouble(kept);
+restorePriority(process.pid);
+const oomError = dropOomProtection();
+if (oomError !== undefined) logWarning(oomError);
 
 // Ignore terminal signals: the daemon decides what happens to operations in flight.
 process.on('SIGINT', () => {});

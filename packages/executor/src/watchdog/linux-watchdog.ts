@@ -2,10 +2,10 @@ import { execFile } from 'node:child_process';
 import { closeSync, openSync, writeSync } from 'node:fs';
 import { promisify } from 'node:util';
 import { assert, type Logger, type Watchdog } from '@holdfast/ports';
-import { type WatchdogFolders, watchdogDriver } from './watchdog-driver.ts';
+import { type WatchdogDirectories, watchdogDriver } from './watchdog-driver.ts';
 
 /** The watchdog device and the sysfs directories that describe it. */
-export interface LinuxWatchdogOptions extends WatchdogFolders {
+export interface LinuxWatchdogOptions extends WatchdogDirectories {
   readonly logger: Logger;
   /** @default /dev/watchdog */
   readonly device?: string;
@@ -46,8 +46,8 @@ export class LinuxWatchdog implements Watchdog {
       this.#log('warn', 'watchdog-unavailable', `${device} cannot be opened: ${(error as Error).message}`);
       return undefined;
     }
-    const { name, timeoutMs: inForceMs, problem, forEver } = watchdogDriver(device, this.#options);
-    this.#unstoppableMs = forEver ? (inForceMs ?? timeoutMs) : undefined;
+    const { name, timeoutMs: inForceMs, problem, isNowayout } = watchdogDriver(device, this.#options);
+    this.#unstoppableMs = isNowayout ? (inForceMs ?? timeoutMs) : undefined;
     if (inForceMs === undefined || problem !== undefined) {
       // Other nodes cannot rely on a watchdog that might not reset this host or whose timeout is unknown.
       const reason = problem ?? 'does not say which timeout is in force';
@@ -55,7 +55,7 @@ export class LinuxWatchdog implements Watchdog {
       await this.disarm();
       return undefined;
     }
-    if (forEver) {
+    if (isNowayout) {
       const text = `${name} cannot be stopped (nowayout): this host resets when the daemon ends, also in good order`;
       this.#log('warn', 'watchdog-for-ever', text);
     }

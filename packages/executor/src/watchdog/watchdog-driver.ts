@@ -9,11 +9,11 @@ export interface WatchdogDriver {
   /** Why the driver would not reset this host when the daemon dies; undefined if it would. */
   readonly problem: string | undefined;
   /** Whether the watchdog cannot be stopped once it is opened (`nowayout`). */
-  readonly forEver: boolean;
+  readonly isNowayout: boolean;
 }
 
 /** The sysfs directories that describe watchdogs and kernel modules. */
-export interface WatchdogFolders {
+export interface WatchdogDirectories {
   /** @default /sys/class/watchdog */
   readonly sysFolder?: string;
   /** @default /sys/module */
@@ -29,30 +29,30 @@ const SOFTDOG = 'Software Watchdog';
  * Inspects the driver of a device. The watchdog must reset the host when the daemon is killed, which closes the device.
  * A driver without magic close stops its timer instead, and some drivers only raise an alarm.
  */
-export function watchdogDriver(device: string, folders: WatchdogFolders = {}): WatchdogDriver {
-  const { sysFolder = '/sys/class/watchdog', moduleFolder = '/sys/module' } = folders;
+export function watchdogDriver(device: string, directories: WatchdogDirectories = {}): WatchdogDriver {
+  const { sysFolder = '/sys/class/watchdog', moduleFolder = '/sys/module' } = directories;
   // /dev/watchdog is either an alias of watchdog0 or a legacy driver that predates the watchdog class.
-  const isOldName = basename(device) === 'watchdog';
-  const folder = join(sysFolder, isOldName ? 'watchdog0' : basename(device));
+  const isLegacyName = basename(device) === 'watchdog';
+  const directory = join(sysFolder, isLegacyName ? 'watchdog0' : basename(device));
   const ipmi = join(moduleFolder, 'ipmi_watchdog', 'parameters');
-  const isIpmi = isOldName && existsSync(ipmi) && read(folder, 'state') !== 'active';
-  return isIpmi ? ipmiDriver(ipmi) : classDriver(folder, moduleFolder);
+  const isIpmi = isLegacyName && existsSync(ipmi) && read(directory, 'state') !== 'active';
+  return isIpmi ? ipmiDriver(ipmi) : classDriver(directory, moduleFolder);
 }
 
-function classDriver(folder: string, moduleFolder: string): WatchdogDriver {
-  const identity = read(folder, 'identity') ?? 'the watchdog';
-  const forEver = read(folder, 'nowayout') === '1';
+function classDriver(directory: string, moduleDirectory: string): WatchdogDriver {
+  const identity = read(directory, 'identity') ?? 'the watchdog';
+  const isNowayout = read(directory, 'nowayout') === '1';
   // Kernels before 5.14 do not expose `options`.
-  const options = Number(read(folder, 'options') ?? MAGIC_CLOSE);
+  const options = Number(read(directory, 'options') ?? MAGIC_CLOSE);
   const isSilent =
-    identity === SOFTDOG && /^[1Y]/.test(read(moduleFolder, 'softdog/parameters/soft_noboot') ?? '');
+    identity === SOFTDOG && /^[1Y]/.test(read(moduleDirectory, 'softdog/parameters/soft_noboot') ?? '');
   const problem =
     (options & ALARM_ONLY) !== 0 || isSilent
       ? 'only raises an alarm'
-      : (options & MAGIC_CLOSE) === 0 && !forEver
+      : (options & MAGIC_CLOSE) === 0 && !isNowayout
         ? 'stops when the daemon is killed (no magic close)'
         : undefined;
-  return { name: identity, timeoutMs: milliseconds(read(folder, 'timeout')), problem, forEver };
+  return { name: identity, timeoutMs: milliseconds(read(directory, 'timeout')), problem, isNowayout };
 }
 
 /** Reads the module parameters of ipmi_watchdog, which is not in the sysfs watchdog class. */
@@ -62,7 +62,7 @@ function ipmiDriver(parameters: string): WatchdogDriver {
     name: 'ipmi_watchdog',
     timeoutMs: milliseconds(read(parameters, 'timeout')),
     problem: action === 'none' ? 'does nothing (its parameter action is none)' : undefined,
-    forEver: /^[1Y]/.test(read(parameters, 'nowayout') ?? ''),
+    isNowayout: /^[1Y]/.test(read(parameters, 'nowayout') ?? ''),
   };
 }
 
@@ -71,9 +71,9 @@ function milliseconds(seconds: string | undefined): number | undefined {
   return value > 0 ? value * 1000 : undefined;
 }
 
-function read(folder: string, name: string): string | undefined {
+function read(directory: string, name: string): string | undefined {
   try {
-    return readFileSync(join(folder, name), 'utf8').trim();
+    return readFileSync(join(directory, name), 'utf8').trim();
   } catch {
     return undefined;
   }

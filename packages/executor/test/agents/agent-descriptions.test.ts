@@ -7,19 +7,19 @@ import type { AgentLocator } from '../../src/agents/agent-locator.ts';
 import { createHostExecutor, type HostExecutor } from '../../src/index.ts';
 import type { SpawnerClient } from '../../src/spawner/spawner-client.ts';
 
-let folder = '';
+let directory = '';
 let executor: HostExecutor;
 
 beforeEach(async () => {
-  folder = mkdtempSync(join(tmpdir(), 'described-'));
+  directory = mkdtempSync(join(tmpdir(), 'described-'));
   for (const each of ['ocf/acme', 'fence', 'root/lib/heartbeat'])
-    mkdirSync(join(folder, each), { recursive: true });
+    mkdirSync(join(directory, each), { recursive: true });
   executor = createHostExecutor({
     logger: { log: () => undefined },
-    ocfRoot: join(folder, 'root'),
-    ocfFolders: [join(folder, 'ocf')],
-    fenceFolders: [join(folder, 'fence')],
-    runFolder: join(folder, 'run'),
+    ocfRoot: join(directory, 'root'),
+    ocfFolders: [join(directory, 'ocf')],
+    fenceFolders: [join(directory, 'fence')],
+    runFolder: join(directory, 'run'),
     systemctl: null,
   });
   await executor.agentRunner.start(() => undefined);
@@ -27,33 +27,33 @@ beforeEach(async () => {
 
 afterEach(async () => {
   await executor.agentRunner.stop();
-  rmSync(folder, { recursive: true, force: true });
+  rmSync(directory, { recursive: true, force: true });
 });
 
 function program(path: string, text: string): void {
-  writeFileSync(join(folder, path), `#!/bin/sh\n${text}\n`, { mode: 0o755 });
+  writeFileSync(join(directory, path), `#!/bin/sh\n${text}\n`, { mode: 0o755 });
 }
 
 const DOCUMENT = '<resource-agent name="web"></resource-agent>';
 
 test('caches the metadata of an agent until its file changes', async () => {
-  program('ocf/acme/web', `echo asked >> ${folder}/asked; echo '${DOCUMENT}'`);
+  program('ocf/acme/web', `echo asked >> ${directory}/asked; echo '${DOCUMENT}'`);
   const { descriptions } = executor;
-  const told = {
+  const expected = {
     agent: 'ocf:acme:web',
     metadata: `${DOCUMENT}\n`,
     reads: [],
   };
-  expect(await descriptions.describe(['ocf:acme:web', 'ocf:acme:none', 'systemd:nginx'])).toEqual([told]);
-  expect(await descriptions.describe(['ocf:acme:web'])).toEqual([told]);
-  expect(readFileSync(join(folder, 'asked'), 'utf8')).toBe('asked\n');
-  utimesSync(join(folder, 'ocf/acme/web'), 1, 1);
+  expect(await descriptions.describe(['ocf:acme:web', 'ocf:acme:none', 'systemd:nginx'])).toEqual([expected]);
+  expect(await descriptions.describe(['ocf:acme:web'])).toEqual([expected]);
+  expect(readFileSync(join(directory, 'asked'), 'utf8')).toBe('asked\n');
+  utimesSync(join(directory, 'ocf/acme/web'), 1, 1);
   await descriptions.describe(['ocf:acme:web']);
-  expect(readFileSync(join(folder, 'asked'), 'utf8')).toBe('asked\nasked\n');
+  expect(readFileSync(join(directory, 'asked'), 'utf8')).toBe('asked\nasked\n');
 });
 
 test('lists the parameters and actions that an agent or its library uses without declaring them', async () => {
-  writeFileSync(join(folder, 'root/lib/heartbeat/db.sh'), ': ${OCF_RESKEY_socket=/run/db}\n');
+  writeFileSync(join(directory, 'root/lib/heartbeat/db.sh'), ': ${OCF_RESKEY_socket=/run/db}\n');
   program(
     'ocf/acme/db',
     `[ "$1" = meta-data ] && { echo '${DOCUMENT}'; exit; }
@@ -80,8 +80,8 @@ test('gets the metadata of a fence agent that reads its action only from standar
 });
 
 test('treats an agent whose file disappears during an upgrade as not installed', async () => {
-  const locator = { ocf: () => join(folder, 'gone') } as unknown as AgentLocator;
+  const locator = { ocf: () => join(directory, 'gone') } as unknown as AgentLocator;
   const spawner = {} as SpawnerClient;
-  const descriptions = new AgentDescriptions({ spawner, locator, ocfRoot: folder, fenceFolders: [] });
+  const descriptions = new AgentDescriptions({ spawner, locator, ocfRoot: directory, fenceFolders: [] });
   expect(await descriptions.describe(['ocf:acme:web'])).toEqual([]);
 });

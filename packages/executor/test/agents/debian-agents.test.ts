@@ -60,7 +60,7 @@ describe.skipIf(missing.length > 0)("Debian's agents", () => {
   });
 
   /** Runs start, monitor and stop repeatedly and expects the results of an idempotent agent. */
-  async function lifeCycle(
+  async function checkLifecycle(
     agent: string,
     attributes: Record<string, string>,
     whileRunning: () => void | Promise<void>,
@@ -83,8 +83,8 @@ describe.skipIf(missing.length > 0)("Debian's agents", () => {
   }
 
   test('Dummy', async () => {
-    await lifeCycle('ocf:heartbeat:Dummy', {}, () => {});
-    await lifeCycle('ocf:pacemaker:Dummy', {}, () => {});
+    await checkLifecycle('ocf:heartbeat:Dummy', {}, () => {});
+    await checkLifecycle('ocf:pacemaker:Dummy', {}, () => {});
   });
 
   test('Dummy returns its metadata', async () => {
@@ -97,7 +97,7 @@ describe.skipIf(missing.length > 0)("Debian's agents", () => {
   });
 
   test('IPaddr2 adds a virtual IP to the interface and removes it', async () => {
-    await lifeCycle(
+    await checkLifecycle(
       'ocf:netns:IPaddr2',
       { ip: '10.9.0.50', cidr_netmask: '24', nic: 'eth0', arp_count: '1' },
       () => {
@@ -123,7 +123,7 @@ describe.skipIf(missing.length > 0)("Debian's agents", () => {
       const device = sh(`losetup --find --show ${image}`).trim();
       try {
         // A mount inside `ip netns exec` would be private to that command, so this agent runs outside it.
-        await lifeCycle('ocf:heartbeat:Filesystem', { device, directory, fstype: 'ext4' }, () => {
+        await checkLifecycle('ocf:heartbeat:Filesystem', { device, directory, fstype: 'ext4' }, () => {
           expect(sh('cat /proc/mounts')).toContain(directory);
           sh(`cd ${directory} && (sleep 60 >/dev/null 2>&1 &)`);
         });
@@ -150,7 +150,7 @@ describe.skipIf(missing.length > 0)("Debian's agents", () => {
         port: '8088',
         status10url: 'http://10.9.0.1:8088/',
       };
-      await lifeCycle('ocf:netns:nginx', attributes, () => {
+      await checkLifecycle('ocf:netns:nginx', attributes, () => {
         expect(inside('curl -s http://10.9.0.1:8088/')).toBe('served');
       });
     },
@@ -174,7 +174,7 @@ describe.skipIf(missing.length > 0)("Debian's agents", () => {
         logfile: `${pgdata}/startup.log`,
         start_opt: `-p 5499 -h 127.0.0.1 -k ${pgdata}`,
       };
-      await lifeCycle('ocf:netns:pgsql', attributes, () => {
+      await checkLifecycle('ocf:netns:pgsql', attributes, () => {
         expect(inside('psql -h 127.0.0.1 -p 5499 -U postgres -Atc "select 40+2"')).toBe('42\n');
       });
     },

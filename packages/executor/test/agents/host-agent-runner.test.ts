@@ -13,15 +13,15 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
 import { TestExecutor } from './run-agents.ts';
 
-let folder = '';
+let directory = '';
 let host: TestExecutor;
 
 beforeEach(async () => {
-  folder = mkdtempSync(join(tmpdir(), 'agents-'));
-  mkdirSync(join(folder, 'ocf', 'test'), { recursive: true });
+  directory = mkdtempSync(join(tmpdir(), 'agents-'));
+  mkdirSync(join(directory, 'ocf', 'test'), { recursive: true });
   host = new TestExecutor({
-    ocfFolders: [join(folder, 'ocf')],
-    runFolder: join(folder, 'run'),
+    ocfFolders: [join(directory, 'ocf')],
+    runFolder: join(directory, 'run'),
     environment: { HOLDFAST_DEV_NODE: 'n1' },
     graceMs: 200,
     systemctl: null,
@@ -31,18 +31,18 @@ beforeEach(async () => {
 
 afterEach(async () => {
   await host.stop();
-  rmSync(folder, { recursive: true, force: true });
+  rmSync(directory, { recursive: true, force: true });
 });
 
 function agent(name: string, script: string, mode = 0o755): void {
-  const path = join(folder, 'ocf', 'test', name);
+  const path = join(directory, 'ocf', 'test', name);
   writeFileSync(path, `#!/bin/sh\n${script}\n`);
   chmodSync(path, mode);
 }
 
 describe('the environment of an OCF agent', () => {
   test('is complete', async () => {
-    agent('env', `env > ${folder}/env; exit 0`);
+    agent('env', `env > ${directory}/env; exit 0`);
     await host.run('ocf:test:env', 'monitor', {
       intervalMs: 10_000,
       attributes: {
@@ -57,7 +57,7 @@ describe('the environment of an OCF agent', () => {
       },
     });
     const env = Object.fromEntries(
-      readFileSync(join(folder, 'env'), 'utf8')
+      readFileSync(join(directory, 'env'), 'utf8')
         .trim()
         .split('\n')
         .map((line) => [line.slice(0, line.indexOf('=')), line.slice(line.indexOf('=') + 1)]),
@@ -79,7 +79,7 @@ describe('the environment of an OCF agent', () => {
       OCF_RESKEY_CRM_meta_notify_start_uname: 'n1 n2',
       OCF_RESKEY_crm_feature_set: '3.20.5',
       OCF_TRACE_RA: '0',
-      HA_RSCTMP: join(folder, 'run'),
+      HA_RSCTMP: join(directory, 'run'),
       HA_LOGFACILITY: 'none',
       PCMK_service: 'holdfast-executor',
       LC_ALL: 'C',
@@ -91,10 +91,10 @@ describe('the environment of an OCF agent', () => {
   });
 
   test('gives each operation a unique marker', async () => {
-    agent('mark', `echo $HOLDFAST_OPERATION >> ${folder}/marks`);
+    agent('mark', `echo $HOLDFAST_OPERATION >> ${directory}/marks`);
     await host.run('ocf:test:mark', 'start');
     await host.run('ocf:test:mark', 'stop');
-    const marks = readFileSync(join(folder, 'marks'), 'utf8').trim().split('\n');
+    const marks = readFileSync(join(directory, 'marks'), 'utf8').trim().split('\n');
     expect(new Set(marks).size).toBe(2);
   });
 });
@@ -127,7 +127,7 @@ describe('a result', () => {
 
   test('of a missing, non-executable or broken agent is "not installed"', async () => {
     agent('plain', 'exit 0', 0o644);
-    writeFileSync(join(folder, 'ocf', 'test', 'broken'), '#!/no/such/interpreter\n', { mode: 0o755 });
+    writeFileSync(join(directory, 'ocf', 'test', 'broken'), '#!/no/such/interpreter\n', { mode: 0o755 });
     for (const name of ['missing', 'plain', 'broken', '../../../../bin/true']) {
       expect(await host.run(`ocf:test:${name}`, 'monitor'), name).toMatchObject({ rcCode: 5, opStatus: 7 });
     }
@@ -152,8 +152,8 @@ describe('a result', () => {
 
   test('of a cancelled operation has status 1, whether it was queued or running', async () => {
     agent('slow', 'sleep 20');
-    const first = host.begin('ocf:test:slow', 'monitor', { intervalMs: 1000 });
-    const second = host.begin('ocf:test:slow', 'monitor', { intervalMs: 1000 });
+    const first = host.submit('ocf:test:slow', 'monitor', { intervalMs: 1000 });
+    const second = host.submit('ocf:test:slow', 'monitor', { intervalMs: 1000 });
     host.executor.agentRunner.cancel(second.runId);
     expect(await second.result).toMatchObject({ opStatus: 1 });
     await new Promise((resolve) => setTimeout(resolve, 200));
@@ -164,7 +164,7 @@ describe('a result', () => {
   test('is delivered for every running or queued operation when the runner stops', async () => {
     agent('slow', 'sleep 20');
     const runs = Array.from({ length: 40 }, (_, index) =>
-      host.begin('ocf:test:slow', 'start', { resource: `r${index}` }),
+      host.submit('ocf:test:slow', 'start', { resource: `r${index}` }),
     );
     await new Promise((resolve) => setTimeout(resolve, 300));
     await host.stop();
@@ -177,15 +177,15 @@ describe('a result', () => {
 
 describe('operations of one resource', () => {
   test('run sequentially, while those of other resources run in parallel', async () => {
-    const note = (word: string) => `echo "$OCF_RESOURCE_INSTANCE $1 ${word}" >> ${folder}/note`;
-    const awaitOther = `until grep -q "b start begin" ${folder}/note; do sleep 0.05; done`;
+    const note = (word: string) => `echo "$OCF_RESOURCE_INSTANCE $1 ${word}" >> ${directory}/note`;
+    const awaitOther = `until grep -q "b start begin" ${directory}/note; do sleep 0.05; done`;
     agent('note', `${note('begin')}; ${awaitOther}; sleep 0.2; ${note('end')}`);
     const results = await Promise.all([
       host.run('ocf:test:note', 'start', { resource: 'a' }),
       host.run('ocf:test:note', 'stop', { resource: 'a' }),
       host.run('ocf:test:note', 'start', { resource: 'b' }),
     ]);
-    const lines = readFileSync(join(folder, 'note'), 'utf8').trim().split('\n');
+    const lines = readFileSync(join(directory, 'note'), 'utf8').trim().split('\n');
     const ofA = lines.filter((line) => line.startsWith('a'));
     expect(ofA).toEqual(['a start begin', 'a start end', 'a stop begin', 'a stop end']);
     expect(lines.indexOf('b start begin')).toBeLessThan(lines.indexOf('a start end'));
@@ -201,15 +201,15 @@ describe('other resource classes', () => {
   });
 
   test('a systemd resource is controlled through systemctl and monitored by its unit state', async () => {
-    const systemctl = join(folder, 'systemctl');
+    const systemctl = join(directory, 'systemctl');
     writeFileSync(
       systemctl,
       `#!/bin/sh
-state=${folder}/state
+state=${directory}/state
 case "$1" in
   start) [ "$3" = web.service ] || exit 5; echo active > $state;;
   stop) [ "$3" = web.service ] || exit 5; echo inactive > $state;;
-  daemon-reload) echo reload >> ${folder}/reloads;;
+  daemon-reload) echo reload >> ${directory}/reloads;;
   show) for unit; do :; done
         [ "$unit" = web.service ] && load=loaded || load=not-found
         echo "LoadState=$load"; echo "ActiveState=$(cat $state 2>/dev/null || echo inactive)";;
@@ -217,7 +217,7 @@ esac
 `,
       { mode: 0o755 },
     );
-    const unitFolder = join(folder, 'units');
+    const unitFolder = join(directory, 'units');
     mkdirSync(unitFolder);
     const systemd = new TestExecutor({ systemctl, unitFolder });
     await systemd.start();
@@ -227,22 +227,22 @@ esac
     // The drop-in keeps systemd from restarting the unit, or stopping it before the cluster has moved it.
     const dropIn = readFileSync(join(unitFolder, 'web.service.d/50-holdfast.conf'), 'utf8');
     expect(dropIn).toMatch(/^\[Unit\]\n.*\nBefore=holdfastd\.service\n\n\[Service\]\nRestart=no\n$/);
-    writeFileSync(join(folder, 'state'), 'failed');
+    writeFileSync(join(directory, 'state'), 'failed');
     expect((await systemd.run('systemd:web.service', 'monitor')).rcCode).toBe(7);
-    writeFileSync(join(folder, 'state'), 'activating\nSubState=auto-restart');
+    writeFileSync(join(directory, 'state'), 'activating\nSubState=auto-restart');
     expect((await systemd.run('systemd:web', 'monitor')).rcCode).toBe(1);
-    writeFileSync(join(folder, 'state'), 'activating\nSubState=start');
+    writeFileSync(join(directory, 'state'), 'activating\nSubState=start');
     expect((await systemd.run('systemd:web', 'monitor')).rcCode).toBe(0);
     // A unit whose file was removed while it was active still counts as running.
     expect((await systemd.run('systemd:other', 'monitor')).rcCode).toBe(0);
-    writeFileSync(join(folder, 'state'), 'inactive');
+    writeFileSync(join(directory, 'state'), 'inactive');
     expect((await systemd.run('systemd:other', 'monitor')).rcCode).toBe(5);
     expect((await systemd.run('systemd:other', 'start')).rcCode).toBe(5);
     expect((await systemd.run('systemd:web', 'promote')).rcCode).toBe(3);
     expect((await systemd.run('systemd:other', 'stop')).rcCode).toBe(0);
     expect((await systemd.run('systemd:web', 'stop')).rcCode).toBe(0);
     expect(readdirSync(unitFolder)).toEqual([]);
-    expect(readFileSync(join(folder, 'reloads'), 'utf8')).toBe('reload\n'.repeat(4));
+    expect(readFileSync(join(directory, 'reloads'), 'utf8')).toBe('reload\n'.repeat(4));
     await systemd.stop();
   });
 
@@ -258,11 +258,12 @@ esac
 });
 
 test('an operation interrupted by a spawner crash is retried, except for a start, which fails', async () => {
-  agent('slow', `echo "$1" >> ${folder}/calls; while [ ! -e ${folder}/go ]; do sleep 0.05; done`);
-  const calls = () => (existsSync(join(folder, 'calls')) ? readFileSync(join(folder, 'calls'), 'utf8') : '');
+  agent('slow', `echo "$1" >> ${directory}/calls; while [ ! -e ${directory}/go ]; do sleep 0.05; done`);
+  const calls = () =>
+    existsSync(join(directory, 'calls')) ? readFileSync(join(directory, 'calls'), 'utf8') : '';
   const cutShort = async (operation: string) => {
-    for (const name of ['calls', 'go']) rmSync(join(folder, name), { force: true });
-    const { result } = host.begin('ocf:test:slow', operation);
+    for (const name of ['calls', 'go']) rmSync(join(directory, name), { force: true });
+    const { result } = host.submit('ocf:test:slow', operation);
     await vi.waitFor(() => expect(calls()).toBe(`${operation}\n`), 20_000);
     // Wait, because a spawner that dies within half a second is treated as having failed to start.
     await new Promise((resolve) => setTimeout(resolve, 600));
@@ -275,7 +276,7 @@ test('an operation interrupted by a spawner crash is retried, except for a start
   for (const operation of ['monitor', 'stop']) {
     const { result } = await cutShort(operation);
     await vi.waitFor(() => expect(calls()).toBe(`${operation}\n${operation}\n`), 20_000);
-    writeFileSync(join(folder, 'go'), '');
+    writeFileSync(join(directory, 'go'), '');
     expect(await result).toMatchObject({ rcCode: 0 });
   }
 });

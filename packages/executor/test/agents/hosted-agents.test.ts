@@ -38,20 +38,20 @@ else if (action === 'host') {
 } else process.exit(await monitor(process.env, false));
 `;
 
-let folder = '';
+let directory = '';
 let host: TestExecutor;
 
 beforeEach(async () => {
-  folder = mkdtempSync(join(tmpdir(), 'hosted-'));
-  mkdirSync(join(folder, 'ocf', 'test'), { recursive: true });
-  writeFileSync(join(folder, 'agent.mjs'), PROGRAM);
-  const path = join(folder, 'ocf', 'test', 'h');
+  directory = mkdtempSync(join(tmpdir(), 'hosted-'));
+  mkdirSync(join(directory, 'ocf', 'test'), { recursive: true });
+  writeFileSync(join(directory, 'agent.mjs'), PROGRAM);
+  const path = join(directory, 'ocf', 'test', 'h');
   const quick = 'case "$OCF_RESOURCE_INSTANCE" in quick*) exit 0 ;; esac';
-  writeFileSync(path, `#!/bin/sh\n${quick}\nexec ${process.execPath} ${folder}/agent.mjs "$@"\n`);
+  writeFileSync(path, `#!/bin/sh\n${quick}\nexec ${process.execPath} ${directory}/agent.mjs "$@"\n`);
   chmodSync(path, 0o755);
   host = new TestExecutor({
-    ocfFolders: [join(folder, 'ocf')],
-    runFolder: join(folder, 'run'),
+    ocfFolders: [join(directory, 'ocf')],
+    runFolder: join(directory, 'run'),
     graceMs: 200,
   });
   await host.start({ asks: true });
@@ -70,7 +70,7 @@ beforeEach(async () => {
 
 afterEach(async () => {
   await host.stop();
-  rmSync(folder, { recursive: true, force: true });
+  rmSync(directory, { recursive: true, force: true });
 });
 
 function monitor(resource: string, action = '', timeoutMs = 20_000): Promise<AgentResult> {
@@ -79,7 +79,7 @@ function monitor(resource: string, action = '', timeoutMs = 20_000): Promise<Age
 }
 
 function runsOf(resource: string): string[] {
-  return readFileSync(join(folder, 'run', resource), 'utf8')
+  return readFileSync(join(directory, 'run', resource), 'utf8')
     .trim()
     .split('\n');
 }
@@ -133,10 +133,10 @@ describe('monitors of an agent that supports hosting', () => {
 
   test('that spin forever leave no host process behind if the spawner dies', async () => {
     const spinning = monitor('spinner', 'spin', 2500);
-    await expect.poll(() => existsSync(join(folder, 'run', 'spinner')), { interval: 5 }).toBe(true);
+    await expect.poll(() => existsSync(join(directory, 'run', 'spinner')), { interval: 5 }).toBe(true);
     process.kill(host.spawner, 'SIGKILL');
     await spinning;
-    const living = () => host.processes(`${process.execPath} ${folder}/agent.mjs host`);
+    const living = () => host.processes(`${process.execPath} ${directory}/agent.mjs host`);
     await expect.poll(living).toEqual([]);
   });
 });

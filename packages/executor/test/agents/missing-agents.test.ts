@@ -19,7 +19,7 @@ test('agents of every class are looked up in the directories for that class', ()
   file('units/nginx.service', 0o644);
   file('units/pg@.service', 0o644);
   file('units/data.mount', 0o644);
-  const folders = {
+  const directories = {
     ocfRoot: join(root, 'ocf'),
     lsbFolder: join(root, 'init.d'),
     fenceFolders: [join(root, 'fence')],
@@ -47,5 +47,5 @@ test('agents of every class are looked up in the directories for that class', ()
     'systemd:../units/nginx',
     'stonith:fence_acne',
   ];
-  expect(missingAgents([...installed, ...missing], folders)).toEqual(missing);
+  expect(missingAgents([...installed, ...missing], directories)).toEqual(missing);
 });

@@ -31,15 +31,15 @@ function survivors(mark: string): string[] {
 }
 
 test('every operation gets exactly one result and leaves no process, despite agent faults, cancellations and spawner crashes', async () => {
-  const folder = mkdtempSync(join(tmpdir(), 'one-result-'));
-  mkdirSync(join(folder, 'ocf/test'), { recursive: true });
-  writeFileSync(join(folder, 'ocf/test/agent'), AGENT, { mode: 0o755 });
-  const mark = `TEST_RUN=${process.pid}-${folder}`;
+  const directory = mkdtempSync(join(tmpdir(), 'one-result-'));
+  mkdirSync(join(directory, 'ocf/test'), { recursive: true });
+  writeFileSync(join(directory, 'ocf/test/agent'), AGENT, { mode: 0o755 });
+  const mark = `TEST_RUN=${process.pid}-${directory}`;
   const { agentRunner } = createHostExecutor({
     logger: { log: () => {} },
-    ocfFolders: [join(folder, 'ocf')],
-    runFolder: join(folder, 'run'),
-    environment: { TEST_RUN: `${process.pid}-${folder}` },
+    ocfFolders: [join(directory, 'ocf')],
+    runFolder: join(directory, 'run'),
+    environment: { TEST_RUN: `${process.pid}-${directory}` },
     graceMs: 50,
   });
   const results = new Map<number, AgentResult[]>();
@@ -89,5 +89,5 @@ test('every operation gets exactly one result and leaves no process, despite age
   expect(new Set(all.map((result) => result.opStatus))).toEqual(new Set([0, 1, 2, 4, 7]));
   expect(all.some(isCutShort)).toBe(true);
   await expect.poll(() => survivors(mark)).toEqual([]);
-  rmSync(folder, { recursive: true, force: true });
+  rmSync(directory, { recursive: true, force: true });
 }, 90_000);

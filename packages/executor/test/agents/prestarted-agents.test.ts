@@ -37,21 +37,25 @@ interface Run {
   readonly secret?: string;
 }
 
-let folder = '';
+let directory = '';
 let host: TestExecutor;
-const launcher = () => join(folder, 'ocf', 'test', 'p');
-const command = () => `${process.execPath} --conditions=source ${folder}/agent.mjs`;
+const launcher = () => join(directory, 'ocf', 'test', 'p');
+const command = () => `${process.execPath} --conditions=source ${directory}/agent.mjs`;
 const waiting = () => host.processes(`${command()} prestart`);
 const isAlive = (pid: number) => listProcesses()?.some((each) => each.pid === pid);
-const options = () => ({ ocfFolders: [join(folder, 'ocf')], runFolder: join(folder, 'run'), graceMs: 200 });
+const options = () => ({
+  ocfFolders: [join(directory, 'ocf')],
+  runFolder: join(directory, 'run'),
+  graceMs: 200,
+});
 
 beforeEach(async () => {
-  folder = mkdtempSync(join(tmpdir(), 'prestarted-'));
-  mkdirSync(join(folder, 'ocf', 'test'), { recursive: true });
-  writeFileSync(join(folder, 'agent.mjs'), PROGRAM);
+  directory = mkdtempSync(join(tmpdir(), 'prestarted-'));
+  mkdirSync(join(directory, 'ocf', 'test'), { recursive: true });
+  writeFileSync(join(directory, 'agent.mjs'), PROGRAM);
   const defers = '[ "$OCF_RESKEY_defer" != yes ] || exit "$HOLDFAST_BACKGROUND_EXIT"';
   writeFileSync(launcher(), `#!/bin/sh\n${defers}\nexec ${command()} "$@"\n`, { mode: 0o755 });
-  host = new TestExecutor({ ...options(), notesFolder: join(folder, 'notes') });
+  host = new TestExecutor({ ...options(), notesFolder: join(directory, 'notes') });
   await host.start({ asks: true });
   const startedAs = async () => (await run('monitor', 'first')) && runsOf('first').at(-1)?.startedAs;
   await expect.poll(startedAs, { interval: 1500, timeout: 40_000 }).toBe('prestart');
@@ -60,7 +64,7 @@ beforeEach(async () => {
 afterEach(async () => {
   await host.stop();
   await expect.poll(waiting, { timeout: 10_000 }).toEqual([]);
-  rmSync(folder, { recursive: true, force: true });
+  rmSync(directory, { recursive: true, force: true });
 });
 
 function run(operation: string, resource: string, attributes = {}, timeoutMs = 20_000): Promise<AgentResult> {
@@ -68,7 +72,7 @@ function run(operation: string, resource: string, attributes = {}, timeoutMs = 2
 }
 
 function runsOf(resource: string): Run[] {
-  const lines = readFileSync(join(folder, 'run', resource), 'utf8').trim();
+  const lines = readFileSync(join(directory, 'run', resource), 'utf8').trim();
   return lines.split('\n').map((line) => JSON.parse(line) as Run);
 }
 
@@ -140,7 +144,7 @@ describe('prestarted processes of an agent', { timeout: 60_000 }, () => {
     const env = { HOLDFAST_OPERATION: 'old-prestarted' };
     const left = spawn(launcher(), ['prestart'], { detached: true, env });
     await once(left.stdout, 'data');
-    const notesFolder = join(folder, 'old-notes');
+    const notesFolder = join(directory, 'old-notes');
     mkdirSync(notesFolder);
     writeFileSync(join(notesFolder, 'old-7'), String(left.pid));
     const exited = once(left, 'exit');

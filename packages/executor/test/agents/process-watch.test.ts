@@ -5,13 +5,13 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { TestExecutor } from './run-agents.ts';
 
-const folder = mkdtempSync(join(tmpdir(), 'process-watch-'));
-const pidFile = join(folder, 'run', 'sleeper-web.pid');
+const directory = mkdtempSync(join(tmpdir(), 'process-watch-'));
+const pidFile = join(directory, 'run', 'sleeper-web.pid');
 let host: TestExecutor;
 
 /** Writes an agent that runs `sleep` and declares its pid file by a processing instruction or a parameter. */
 function agent(name: string, note: string, parameter = ''): void {
-  const path = join(folder, 'ocf', 'test', name);
+  const path = join(directory, 'ocf', 'test', name);
   const file = '${OCF_RESKEY_pidfile:-$HA_RSCTMP/sleeper-$OCF_RESOURCE_INSTANCE.pid}';
   const text = `#!/bin/sh
 file="${file}"
@@ -41,10 +41,10 @@ function holdMonitors(): () => void {
 }
 
 beforeEach(async () => {
-  mkdirSync(join(folder, 'ocf', 'test'), { recursive: true });
+  mkdirSync(join(directory, 'ocf', 'test'), { recursive: true });
   host = new TestExecutor({
-    ocfFolders: [join(folder, 'ocf')],
-    runFolder: join(folder, 'run'),
+    ocfFolders: [join(directory, 'ocf')],
+    runFolder: join(directory, 'run'),
     systemctl: null,
   });
   await host.start({ asks: true });
@@ -52,7 +52,7 @@ beforeEach(async () => {
 
 afterEach(async () => {
   await host.stop();
-  rmSync(folder, { recursive: true, force: true });
+  rmSync(directory, { recursive: true, force: true });
 });
 
 const NOTE = '<?holdfast pid-file="${HA_RSCTMP}/sleeper-${OCF_RESOURCE_INSTANCE}.pid"?>';
@@ -64,15 +64,15 @@ describe('the process of a service', () => {
     agent('noted', NOTE);
     await host.run('ocf:test:noted', 'start', web);
     await sleep(200);
-    expect(host.endedProcesses).toEqual([]);
+    expect(host.exitedProcesses).toEqual([]);
     kill();
-    await expect.poll(() => host.endedProcesses, { interval: 5 }).toHaveLength(1);
-    expect(host.endedProcesses[0]?.resource).toBe('web');
+    await expect.poll(() => host.exitedProcesses, { interval: 5 }).toHaveLength(1);
+    expect(host.exitedProcesses[0]?.resource).toBe('web');
     expect(existsSync(`${pidFile}.monitors`)).toBe(false);
     // The pid file still names the dead process, which must not be reported again.
     await host.run('ocf:test:noted', 'monitor', { ...web, intervalMs: 10_000 });
     await sleep(200);
-    expect(host.endedProcesses).toHaveLength(1);
+    expect(host.exitedProcesses).toHaveLength(1);
   });
 
   test('is found through a conventional pid file parameter', async () => {
@@ -81,7 +81,7 @@ describe('the process of a service', () => {
     await host.run('ocf:test:usual', 'start', { ...web, attributes });
     await sleep(200);
     kill();
-    await expect.poll(() => host.endedProcesses).toHaveLength(1);
+    await expect.poll(() => host.exitedProcesses).toHaveLength(1);
   });
 
   test('is not reported when it exits because of a stop', async () => {
@@ -90,7 +90,7 @@ describe('the process of a service', () => {
     await sleep(200);
     await host.run('ocf:test:noted', 'stop', web);
     await sleep(200);
-    expect(host.endedProcesses).toEqual([]);
+    expect(host.exitedProcesses).toEqual([]);
   });
 
   test('that exits during a monitor is reported after the monitor finishes', async () => {
@@ -102,10 +102,10 @@ describe('the process of a service', () => {
     await expect.poll(() => existsSync(`${pidFile}.monitors`)).toBe(true);
     kill();
     await sleep(100);
-    expect(host.endedProcesses).toEqual([]);
+    expect(host.exitedProcesses).toEqual([]);
     release();
     await monitor;
-    await expect.poll(() => host.endedProcesses).toHaveLength(1);
+    await expect.poll(() => host.exitedProcesses).toHaveLength(1);
   });
 
   test('is still watched after the spawner has died', async () => {
@@ -117,7 +117,7 @@ describe('the process of a service', () => {
     await host.run('ocf:test:noted', 'meta-data');
     await sleep(200);
     kill();
-    await expect.poll(() => host.endedProcesses).toHaveLength(1);
+    await expect.poll(() => host.exitedProcesses).toHaveLength(1);
   });
 
   test.each(['monitor', 'notify'])(
@@ -127,13 +127,13 @@ describe('the process of a service', () => {
       await host.run('ocf:test:noted', 'start', web);
       await sleep(200);
       holdMonitors();
-      const run = host.begin('ocf:test:noted', operation, web);
+      const run = host.submit('ocf:test:noted', operation, web);
       await sleep(100);
       host.executor.agentRunner.cancel(run.runId);
       await run.result;
       await sleep(200);
       kill();
-      await expect.poll(() => host.endedProcesses).toHaveLength(1);
+      await expect.poll(() => host.exitedProcesses).toHaveLength(1);
     },
   );
 
@@ -142,12 +142,12 @@ describe('the process of a service', () => {
     await host.run('ocf:test:noted', 'start', web);
     await sleep(200);
     holdMonitors();
-    const run = host.begin('ocf:test:noted', 'monitor', web);
+    const run = host.submit('ocf:test:noted', 'monitor', web);
     await sleep(100);
     kill();
     host.executor.agentRunner.cancel(run.runId);
     await run.result;
-    await expect.poll(() => host.endedProcesses).toHaveLength(1);
+    await expect.poll(() => host.exitedProcesses).toHaveLength(1);
   });
 });
 
@@ -155,17 +155,17 @@ describe('the monitor that follows a process exit', () => {
   const monitor = { ...web, intervalMs: 10_000 };
   const monitors = () => readFileSync(`${pidFile}.monitors`, 'utf8').length;
 
-  async function endOf(note: string): Promise<void> {
+  async function startAndKill(note: string): Promise<void> {
     agent('noted', note);
     await host.run('ocf:test:noted', 'start', web);
     expect((await host.run('ocf:test:noted', 'monitor', monitor)).rcCode).toBe(0);
     await sleep(200);
     kill();
-    await expect.poll(() => host.endedProcesses, { interval: 5 }).toHaveLength(1);
+    await expect.poll(() => host.exitedProcesses, { interval: 5 }).toHaveLength(1);
   }
 
   test('does not run a hosted agent, whose monitors are read-only and whose process is the service', async () => {
-    await endOf(HOSTED_NOTE);
+    await startAndKill(HOSTED_NOTE);
     const { rcCode, exitReason } = await host.run('ocf:test:noted', 'monitor', monitor);
     expect({ rcCode, exitReason }).toEqual({
       rcCode: 7,
@@ -178,7 +178,7 @@ describe('the monitor that follows a process exit', () => {
   });
 
   test('runs the agent if that does not declare hosting', async () => {
-    await endOf(NOTE);
+    await startAndKill(NOTE);
     const { exitReason } = await host.run('ocf:test:noted', 'monitor', monitor);
     expect(exitReason).toBeUndefined();
     expect(monitors()).toBe(2);

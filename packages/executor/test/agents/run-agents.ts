@@ -7,7 +7,7 @@ export class TestExecutor {
   readonly executor: HostExecutor;
   readonly log: LogRecord[] = [];
   /** The resources whose process has exited. */
-  readonly endedProcesses: { readonly resource: string }[] = [];
+  readonly exitedProcesses: { readonly resource: string }[] = [];
   readonly #waiting = new Map<number, (result: AgentResult) => void>();
   #nextRunId = 1;
 
@@ -20,10 +20,10 @@ export class TestExecutor {
 
   /** Starts the executor. With `asks`, it fetches each agent's metadata after the first run, as in a daemon. */
   async start({ asks = false } = {}): Promise<void> {
-    const onEnded = (resource: string) => this.endedProcesses.push({ resource });
+    const onExit = (resource: string) => this.exitedProcesses.push({ resource });
     await this.executor.agentRunner.start(
       (result) => this.#waiting.get(result.runId)?.(result),
-      asks ? onEnded : undefined,
+      asks ? onExit : undefined,
     );
   }
 
@@ -56,10 +56,10 @@ export class TestExecutor {
 
   /** Runs an operation of the agent `class:provider:type` or `class:type`. */
   run(agent: string, operation: string, more: Partial<AgentRun> = {}): Promise<AgentResult> {
-    return this.begin(agent, operation, more).result;
+    return this.submit(agent, operation, more).result;
   }
 
-  begin(
+  submit(
     agent: string,
     operation: string,
     more: Partial<AgentRun> = {},

@@ -6,7 +6,7 @@ import { HostAlertRunner } from '../../src/alerts/host-alert-runner.ts';
 import { SpawnerClient } from '../../src/spawner/spawner-client.ts';
 
 describe('an alert agent', () => {
-  const folder = mkdtempSync(join(tmpdir(), "holdfast 'alerts'-"));
+  const directory = mkdtempSync(join(tmpdir(), "holdfast 'alerts'-"));
   const spawner = new SpawnerClient({
     baseEnvironment: { PATH: '/usr/bin:/bin', TZ: 'UTC' },
     logger: { log: () => {} },
@@ -17,12 +17,12 @@ describe('an alert agent', () => {
   beforeAll(() => runner.start());
   afterAll(async () => {
     await runner.stop();
-    rmSync(folder, { recursive: true, force: true });
+    rmSync(directory, { recursive: true, force: true });
   });
 
   /** Runs a script as an alert agent and returns its error message, or undefined on success. */
   function run(script: string, timestampFormat?: string, timeoutMs = 20_000): Promise<string | undefined> {
-    const file = join(folder, 'my agent');
+    const file = join(directory, 'my agent');
     writeFileSync(file, `#!/bin/sh\n${script}\n`);
     chmodSync(file, 0o755);
     const format = timestampFormat === undefined ? {} : { timestampFormat };
@@ -30,17 +30,17 @@ describe('an alert agent', () => {
   }
 
   test('receives the event timestamp in the configured format, or no timestamp', async () => {
-    const say = 'echo "<$CRM_alert_timestamp>"; exit 3';
-    expect(await run(say, '%H:%M:%S.%06N')).toBe('<22:13:20.042000> (exit code 3)');
-    expect(await run(say, '%A, %e %b "$(id)"')).toBe('<Tuesday, 14 Nov "$(id)"> (exit code 3)');
+    const printTimestamp = 'echo "<$CRM_alert_timestamp>"; exit 3';
+    expect(await run(printTimestamp, '%H:%M:%S.%06N')).toBe('<22:13:20.042000> (exit code 3)');
+    expect(await run(printTimestamp, '%A, %e %b "$(id)"')).toBe('<Tuesday, 14 Nov "$(id)"> (exit code 3)');
     expect(await run('env | grep -q CRM_alert_timestamp= || exit 4', '')).toBe('exit code 4');
-    expect(await run(say)).toBe('<> (exit code 3)');
+    expect(await run(printTimestamp)).toBe('<> (exit code 3)');
     expect(await run('true', '%s')).toBeUndefined();
   });
 
   test('is killed if it hangs, and reported if it is missing', async () => {
     expect(await run('sleep 1000', '%s', 500)).toBe('it did not finish within 0.5 s');
-    const gone = { file: join(folder, 'gone'), environment, timeoutMs: 20_000 };
+    const gone = { file: join(directory, 'gone'), environment, timeoutMs: 20_000 };
     expect(await runner.run({ ...gone, timestampFormat: '%s' })).toMatch(
       /gone: not found \(exit code 127\)$/,
     );

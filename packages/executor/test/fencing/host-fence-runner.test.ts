@@ -7,23 +7,23 @@ import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { fenceInput } from '../../src/fencing/fence-input.ts';
 import { createHostExecutor, type HostExecutor } from '../../src/index.ts';
 
-let folder = '';
+let directory = '';
 let executor: HostExecutor;
 let nextRunId = 1;
 const waiting = new Map<number, (result: FenceResult) => void>();
 
 beforeEach(async () => {
-  folder = mkdtempSync(join(tmpdir(), 'fence-'));
-  executor = createHostExecutor({ logger: { log: () => {} }, fenceFolders: [folder, '/usr/sbin'] });
+  directory = mkdtempSync(join(tmpdir(), 'fence-'));
+  executor = createHostExecutor({ logger: { log: () => {} }, fenceFolders: [directory, '/usr/sbin'] });
   await executor.fenceRunner.start((result) => waiting.get(result.runId)?.(result));
 });
 
 afterEach(async () => {
   await executor.fenceRunner.stop();
-  rmSync(folder, { recursive: true, force: true });
+  rmSync(directory, { recursive: true, force: true });
 });
 
-function begin(more: Partial<FenceRun> & { agent: string; action: string }): {
+function submit(more: Partial<FenceRun> & { agent: string; action: string }): {
   runId: number;
   result: Promise<FenceResult>;
 } {
@@ -34,7 +34,7 @@ function begin(more: Partial<FenceRun> & { agent: string; action: string }): {
   return { runId, result };
 }
 
-const run = (more: Partial<FenceRun> & { agent: string; action: string }) => begin(more).result;
+const run = (more: Partial<FenceRun> & { agent: string; action: string }) => submit(more).result;
 
 /** Writes a fence agent that declares the given parameters and saves its standard input to a file. */
 function agent(
@@ -48,23 +48,23 @@ function agent(
   const metadata =
     `<resource-agent name='${name}'><parameters>${elements}</parameters>` +
     `<actions>${known}</actions></resource-agent>`;
-  const describeItself = `echo "${metadata}"; echo metadata >> ${folder}/asked; exit 0`;
+  const describeItself = `echo "${metadata}"; echo metadata >> ${directory}/asked; exit 0`;
   writeFileSync(
-    join(folder, name),
+    join(directory, name),
     `#!/bin/sh
 input=$(cat)
 case "$*$input" in
   "-o metadata"*) ${byArgument ? describeItself : 'exit 1'};;
   *action=metadata*) ${describeItself};;
 esac
-echo "$input" > ${folder}/input
+echo "$input" > ${directory}/input
 ${act}
 `,
     { mode: 0o755 },
   );
 }
 
-const input = () => readFileSync(join(folder, 'input'), 'utf8').trim().split('\n');
+const input = () => readFileSync(join(directory, 'input'), 'utf8').trim().split('\n');
 
 describe('a fence agent', () => {
   test('receives the action, the options, and the target in the parameter that its metadata declares', async () => {
@@ -113,9 +113,9 @@ describe('a fence agent', () => {
       `echo "$PCMK_service" >> ${'$'}{0%/*}/runs; test $(wc -l < ${'$'}{0%/*}/runs) = 2`,
     );
     expect(await run({ agent: 'fence_busy', action: 'monitor' })).toMatchObject({ rcCode: 1 });
-    rmSync(join(folder, 'runs'));
+    rmSync(join(directory, 'runs'));
     expect(await run({ agent: 'fence_busy', action: 'monitor', attempts: 2 })).toMatchObject({ rcCode: 0 });
-    expect(readFileSync(join(folder, 'runs'), 'utf8')).toBe('pacemaker-fenced\npacemaker-fenced\n');
+    expect(readFileSync(join(directory, 'runs'), 'utf8')).toBe('pacemaker-fenced\npacemaker-fenced\n');
   });
 
   test('is queried for its metadata once, and never if the target argument is configured', async () => {
@@ -124,19 +124,19 @@ describe('a fence agent', () => {
     expect(input()).toEqual(['action=off', 'host=n1']);
     await run({ agent: 'fence_port', action: 'off', target: 'n1', targetArgument: 'none' });
     expect(input()).toEqual(['action=off']);
-    expect(existsSync(join(folder, 'asked'))).toBe(false);
+    expect(existsSync(join(directory, 'asked'))).toBe(false);
     await run({ agent: 'fence_port', action: 'off', target: 'n1' });
     await run({ agent: 'fence_port', action: 'off', target: 'n2' });
-    expect(readFileSync(join(folder, 'asked'), 'utf8')).toBe('metadata\n');
+    expect(readFileSync(join(directory, 'asked'), 'utf8')).toBe('metadata\n');
   });
 
   test('has its metadata prefetched by a monitor, so that fencing does not wait for it', async () => {
     agent('fence_port', ['port']);
     await run({ agent: 'fence_port', action: 'monitor' });
-    await expect.poll(() => existsSync(join(folder, 'asked'))).toBe(true);
+    await expect.poll(() => existsSync(join(directory, 'asked'))).toBe(true);
     await run({ agent: 'fence_port', action: 'off', target: 'n1' });
     expect(input()).toEqual(['action=off', 'port=n1']);
-    expect(readFileSync(join(folder, 'asked'), 'utf8')).toBe('metadata\n');
+    expect(readFileSync(join(directory, 'asked'), 'utf8')).toBe('metadata\n');
   });
 
   test('that accepts no arguments is queried for metadata on standard input', async () => {
@@ -152,7 +152,7 @@ case "$input" in
   *action=status*port=n2*) exit 2;;
   *action=status*) exit 1;;
 esac`;
-    const acts = () => readFileSync(join(folder, 'acts'), 'utf8').trim().split('\n');
+    const acts = () => readFileSync(join(directory, 'acts'), 'utf8').trim().split('\n');
 
     test('acts only if its list action includes the target', async () => {
       agent('fence_lists', ['port'], act, { actions: ['off', 'list'] });
@@ -170,7 +170,7 @@ esac`;
       const result = await run({ agent: 'fence_one', action: 'off', target: 'n2', targetCheck: 'list' });
       expect(result.rcCode).toBeUndefined();
       expect(result.reason).toMatch(/cannot list its targets and no pcmk_host_list/);
-      expect(existsSync(join(folder, 'acts'))).toBe(false);
+      expect(existsSync(join(directory, 'acts'))).toBe(false);
     });
 
     test('with a status check acts only if it can report the status of the target', async () => {
@@ -220,7 +220,7 @@ esac`;
       expect(result.rcCode).toBeUndefined();
       expect(result.reason).toMatch(/there is no agent/);
     }
-    writeFileSync(join(folder, 'fence_mute'), '#!/bin/sh\nexit 0\n', { mode: 0o755 });
+    writeFileSync(join(directory, 'fence_mute'), '#!/bin/sh\nexit 0\n', { mode: 0o755 });
     const mute = await run({ agent: 'fence_mute', action: 'off', target: 'n1' });
     expect(mute.rcCode).toBeUndefined();
     expect(mute.reason).toMatch(/no usable metadata/);
@@ -228,7 +228,7 @@ esac`;
 
   test('can be cancelled', async () => {
     agent('fence_slow', ['port'], 'sleep 20');
-    const { runId, result } = begin({
+    const { runId, result } = submit({
       agent: 'fence_slow',
       action: 'off',
       target: 'n1',
@@ -260,7 +260,7 @@ describe.skipIf(!existsSync('/usr/sbin/fence_dummy'))("Debian's fence agents", (
   }, 60_000);
 
   test('fence_dummy powers off and reports its status', async () => {
-    const parameters = { type: 'file', status_file: join(folder, 'status') };
+    const parameters = { type: 'file', status_file: join(directory, 'status') };
     const common = { agent: 'fence_dummy', target: 'n1', parameters, timeoutMs: 20_000 };
     expect(await run({ ...common, action: 'on' })).toMatchObject({ rcCode: 0 });
     expect(await run({ ...common, action: 'status' })).toMatchObject({ rcCode: 0 });

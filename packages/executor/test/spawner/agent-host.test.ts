@@ -4,12 +4,12 @@ import { join } from 'node:path';
 import { afterAll, describe, expect, test } from 'vitest';
 import { AgentHost } from '../../src/spawner/agent-host.ts';
 
-const folder = mkdtempSync(join(tmpdir(), 'agent-host-'));
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
+const directory = mkdtempSync(join(tmpdir(), 'agent-host-'));
+afterAll(() => rmSync(directory, { recursive: true, force: true }));
 
 /** Starts an agent host that reports ready and then runs the shell command `answer` on the first request. */
 function hostWith(answer: string): AgentHost {
-  const path = join(folder, 'agent');
+  const path = join(directory, 'agent');
   const ready = `echo '{"id":0,"code":0,"errorOutput":""}' >&3`;
   writeFileSync(path, `#!/bin/sh\n${ready}\nread question\n${answer}\nsleep 50\n`);
   chmodSync(path, 0o755);
@@ -25,7 +25,7 @@ describe('an agent host process', () => {
     const host = hostWith(answer);
     await expect.poll(() => host.state).toBe('open');
     const answered = await new Promise((resolve) =>
-      host.ask({ id: 1, action: 'monitor', environment: {} }, resolve),
+      host.send({ id: 1, action: 'monitor', environment: {} }, resolve),
     );
     expect([answered, host.state]).toEqual([undefined, 'ended']);
   });

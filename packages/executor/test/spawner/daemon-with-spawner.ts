@@ -2,17 +2,17 @@
 import { writeFileSync } from 'node:fs';
 import { SpawnerClient } from '../../src/spawner/spawner-client.ts';
 
-const folder = process.argv[2]!;
+const directory = process.argv[2]!;
 const timeoutMs = Number(process.argv[3] ?? 60_000);
 const client = new SpawnerClient({
   baseEnvironment: { PATH: process.env.PATH ?? '/bin:/usr/bin' },
   logger: { log: () => {} },
-  notesFolder: `${folder}/notes`,
+  notesFolder: `${directory}/notes`,
 });
 client.start();
-writeFileSync(`${folder}/spawner`, String(client.pid));
+writeFileSync(`${directory}/spawner`, String(client.pid));
 const run = { file: '/bin/sh', env: {}, timeoutMs, graceMs: 200, killWaitMs: 1000, maxOutputBytes: 1000 };
-const service = `setsid sleep 60 >/dev/null 2>&1 & echo $! > ${folder}/service`;
+const service = `setsid sleep 60 >/dev/null 2>&1 & echo $! > ${directory}/service`;
 client.run({ ...run, args: ['-c', service] }, () => {
-  client.run({ ...run, args: ['-c', `echo $$ > ${folder}/agent; exec sleep 60`] }, () => {});
+  client.run({ ...run, args: ['-c', `echo $$ > ${directory}/agent; exec sleep 60`] }, () => {});
 });

@@ -5,11 +5,11 @@ import { afterAll, expect, test, vi } from 'vitest';
 import { HostedAgents } from '../../src/spawner/hosted-agents.ts';
 import type { SpawnReport } from '../../src/spawner/spawn-protocol.ts';
 
-const folder = mkdtempSync(join(tmpdir(), 'hosted-life-'));
-const file = join(folder, 'agent');
+const directory = mkdtempSync(join(tmpdir(), 'hosted-life-'));
+const file = join(directory, 'agent');
 afterAll(() => {
   vi.restoreAllMocks();
-  rmSync(folder, { recursive: true, force: true });
+  rmSync(directory, { recursive: true, force: true });
 });
 
 /** An agent host that includes its pid in each response. */
@@ -40,27 +40,27 @@ test('a long-lived agent host process is replaced after an hour', async () => {
       agents.run({ type: 'run', id: ++id, mark: `m${id}`, file, args: ['monitor'], env, ...limits }, resolve);
     });
   /** Runs monitors until a host process serves one, and returns its pid. */
-  const answering = async (): Promise<string> => {
+  const hostPid = async (): Promise<string> => {
     for (;;) {
       const { stderr } = await monitor();
       if (stderr !== '') return stderr;
       await new Promise((resolve) => setTimeout(resolve, 5));
     }
   };
-  const first = await answering();
+  const first = await hostPid();
   const now = performance.now.bind(performance);
   let aheadMs = 0;
   vi.spyOn(performance, 'now').mockImplementation(() => now() + aheadMs);
   // Advances the clock with 40 monitors per minute, because no host process is kept for infrequent monitors.
-  const pass = async (minutes: number) => {
+  const advance = async (minutes: number) => {
     for (let quarter = 0; quarter < 4 * minutes; quarter++) {
       aheadMs += 15_000;
       for (let each = 0; each < 10; each++) await monitor();
     }
-    return answering();
+    return hostPid();
   };
-  expect(await pass(50)).toBe(first);
-  const second = await pass(11);
+  expect(await advance(50)).toBe(first);
+  const second = await advance(11);
   expect(second).not.toBe(first);
   await expect.poll(() => isAlive(first)).toBe(false);
   process.kill(-Number(second), 'SIGKILL');

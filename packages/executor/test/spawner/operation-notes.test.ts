@@ -3,7 +3,7 @@ import { closeSync, mkdirSync, mkdtempSync, openSync, readdirSync, rmSync, write
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, test } from 'vitest';
-import { OperationNotes } from '../../src/spawner/operation-notes.ts';
+import { OperationJournal } from '../../src/spawner/operation-notes.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'holdfast-notes-'));
 afterAll(() => rmSync(directory, { recursive: true }));
@@ -12,20 +12,20 @@ describe('the operation journal does not keep agents from running when', () => {
   test('one entry can be neither read nor removed', () => {
     const folder = join(directory, 'damaged');
     mkdirSync(join(folder, 'unreadable/x'), { recursive: true });
-    const notes = new OperationNotes(folder);
-    notes.begun('ended', 999_999_999);
-    expect(notes.leftRunning()).toEqual([]);
-    notes.ended('unreadable');
+    const notes = new OperationJournal(folder);
+    notes.recordStarted('ended', 999_999_999);
+    expect(notes.findOrphans()).toEqual([]);
+    notes.remove('unreadable');
     expect(readdirSync(folder)).toEqual(['unreadable']);
   });
 
   test('its directory cannot be created', () => {
     const folder = join(directory, 'file');
     writeFileSync(folder, '');
-    const notes = new OperationNotes(folder);
-    notes.announced('a');
-    notes.ended('a');
-    expect(notes.leftRunning()).toEqual([]);
+    const notes = new OperationJournal(folder);
+    notes.recordPending('a');
+    notes.remove('a');
+    expect(notes.findOrphans()).toEqual([]);
   });
 
   test('the disk is full, including the file that receives standard error', () => {
@@ -33,8 +33,8 @@ describe('the operation journal does not keep agents from running when', () => {
     writeFileSync(folder, '');
     const module = new URL('../../src/spawner/operation-notes.ts', import.meta.url).href;
     const script = `
-      const { OperationNotes } = await import(${JSON.stringify(module)});
-      const notes = new OperationNotes(${JSON.stringify(folder)});
+      const { OperationJournal } = await import(${JSON.stringify(module)});
+      const notes = new OperationJournal(${JSON.stringify(folder)});
       for (const mark of ['a', 'b']) notes.announced(mark);
       setTimeout(() => console.log('it goes on'), 50);`;
     const full = openSync('/dev/full', 'w');

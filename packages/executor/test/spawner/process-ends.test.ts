@@ -2,8 +2,8 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { readdirSync } from 'node:fs';
 import { release } from 'node:os';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
-import { kernelEnds } from '../../src/spawner/kernel-ends.ts';
-import { PolledEnds } from '../../src/spawner/polled-ends.ts';
+import { createPidfdExitWatcher } from '../../src/spawner/kernel-ends.ts';
+import { PollingExitWatcher } from '../../src/spawner/polled-ends.ts';
 
 const children: ChildProcess[] = [];
 
@@ -19,11 +19,11 @@ function sleeper(): { readonly pid: number; end(): void } {
 
 const [major = 0, minor = 0] = release().split('.').map(Number);
 const hasPidfds = process.platform === 'linux' && (major > 5 || (major === 5 && minor >= 3));
-const kernel = kernelEnds();
+const kernel = createPidfdExitWatcher();
 
 describe.each([
   { how: 'told by the kernel', ends: kernel, isSupported: hasPidfds },
-  { how: 'looked for', ends: new PolledEnds(), isSupported: true },
+  { how: 'looked for', ends: new PollingExitWatcher(), isSupported: true },
 ])('process exits that are $how', ({ ends: created, isSupported }) => {
   beforeEach(({ skip }) => skip(!isSupported, 'pidfd_open(2) needs Linux 5.3'));
 
@@ -34,18 +34,18 @@ describe.each([
 
   test('are reported once, and only for processes that are still watched', async () => {
     const ends = watcher();
-    const ended: string[] = [];
+    const exited: string[] = [];
     const [first, second, third] = [sleeper(), sleeper(), sleeper()];
-    ends.watch(first.pid, () => ended.push('first'));
-    ends.watch(second.pid, () => ended.push('second'));
-    ends.watch(third.pid, () => ended.push('third'))();
+    ends.watch(first.pid, () => exited.push('first'));
+    ends.watch(second.pid, () => exited.push('second'));
+    ends.watch(third.pid, () => exited.push('third'))();
     await new Promise((resolve) => setTimeout(resolve, 100));
-    expect(ended).toEqual([]);
+    expect(exited).toEqual([]);
     third.end();
     first.end();
-    await expect.poll(() => ended, { interval: 5 }).toEqual(['first']);
+    await expect.poll(() => exited, { interval: 5 }).toEqual(['first']);
     second.end();
-    await expect.poll(() => ended, { interval: 5 }).toEqual(['first', 'second']);
+    await expect.poll(() => exited, { interval: 5 }).toEqual(['first', 'second']);
   });
 
   test('are reported even if they precede the watch', async () => {
@@ -53,9 +53,9 @@ describe.each([
     const gone = sleeper();
     gone.end();
     await expect.poll(() => readdirSync('/proc').includes(String(gone.pid))).toBe(false);
-    let ended = 0;
-    ends.watch(gone.pid, () => ended++);
-    await expect.poll(() => ended).toBe(1);
+    let exited = 0;
+    ends.watch(gone.pid, () => exited++);
+    await expect.poll(() => exited).toBe(1);
   });
 });
 

@@ -3,34 +3,34 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { ProcessWatcher } from '../../src/spawner/process-watcher.ts';
+import { PidFileWatcher } from '../../src/spawner/process-watcher.ts';
 
-let folder = '';
+let directory = '';
 let pidFile = '';
 /** The watched processes, each with the callback that reports its exit. */
 const watched: { readonly pid: number; readonly end: () => void }[] = [];
 const ended: string[] = [];
 let isAtHand = true;
-const watcher = new ProcessWatcher({
-  ends: () => ({
+const watcher = new PidFileWatcher({
+  exitWatcher: () => ({
     watch: (pid, end) => {
       watched.push({ pid, end });
       return () => undefined;
     },
   }),
-  onEnded: ({ resource, pid }) => ended.push(`${resource} ${pid}`),
-  isAtHand: () => isAtHand,
+  onExited: ({ resource, pid }) => ended.push(`${resource} ${pid}`),
+  isLocalFile: () => isAtHand,
 });
 
 beforeEach(() => {
-  folder = mkdtempSync(join(tmpdir(), 'watcher-'));
-  pidFile = join(folder, 'pid');
+  directory = mkdtempSync(join(tmpdir(), 'watcher-'));
+  pidFile = join(directory, 'pid');
   watched.length = 0;
   ended.length = 0;
 });
 afterEach(() => {
   watcher.forget('db');
-  rmSync(folder, { recursive: true, force: true });
+  rmSync(directory, { recursive: true, force: true });
 });
 
 test('a pid file is not read again while its process is alive, because its disk may hang', () => {

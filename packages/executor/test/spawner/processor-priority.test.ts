@@ -11,15 +11,15 @@ const SCRIPT = `
 const { spawn } = await import('node:child_process');
 const { readdirSync } = await import('node:fs');
 const { getPriority, setPriority } = await import('node:os');
-const { giveUpPriority, takePriority } = await import(${JSON.stringify(MODULE)});
+const { restorePriority, raisePriority } = await import(${JSON.stringify(MODULE)});
 const of = (pid) => [...new Set(readdirSync('/proc/' + pid + '/task').map((thread) => getPriority(Number(thread))))];
 for (const thread of readdirSync('/proc/self/task')) setPriority(Number(thread), 5);
-takePriority();
+raisePriority();
 const child = spawn('sleep', ['60']);
 const told = [of(process.pid), of(child.pid)];
-giveUpPriority(child.pid);
+restorePriority(child.pid);
 told.push(of(child.pid));
-giveUpPriority();
+restorePriority();
 told.push(getPriority());
 child.kill('SIGKILL');
 console.log(JSON.stringify(told));
@@ -29,30 +29,30 @@ test.runIf(process.getuid?.() === 0)(
   'the daemon raises its CPU priority, and its children return to the original priority',
   () => {
     const flags = ['--no-warnings', '--input-type=module', '--eval', SCRIPT];
-    const told = execFileSync(process.execPath, flags, { encoding: 'utf8' });
-    expect(JSON.parse(told)).toEqual([[-5], [-5], [5], 5]);
+    const output = execFileSync(process.execPath, flags, { encoding: 'utf8' });
+    expect(JSON.parse(output)).toEqual([[-5], [-5], [5], 5]);
   },
 );
 
 /** Prints the session's autogroup before and after raising the priority. Some sessions have no autogroup. */
 const GROUP_SCRIPT = `
 const { readFileSync } = await import('node:fs');
-const { takePriority } = await import(${JSON.stringify(MODULE)});
+const { raisePriority } = await import(${JSON.stringify(MODULE)});
 const group = () => readFileSync('/proc/self/autogroup', 'utf8').trim();
 const before = group();
-takePriority();
+raisePriority();
 console.log(JSON.stringify({ before, after: group() }));
 `;
 
 async function sessionOf({ detached }: { readonly detached: boolean }) {
   const flags = ['--no-warnings', '--input-type=module', '--eval', GROUP_SCRIPT];
   const child = spawn(process.execPath, flags, { detached, stdio: ['ignore', 'pipe', 'inherit'] });
-  let told = '';
+  let output = '';
   child.stdout.on('data', (chunk) => {
-    told += chunk;
+    output += chunk;
   });
   await once(child, 'close');
-  return JSON.parse(told) as { before: string; after: string };
+  return JSON.parse(output) as { before: string; after: string };
 }
 
 describe.runIf(process.getuid?.() === 0 && existsSync('/proc/self/autogroup'))(

@@ -25,12 +25,12 @@ const BASE: ProgramRun = {
   maxOutputBytes: 65_536,
 };
 
-let folder = '';
+let directory = '';
 let client: SpawnerClient;
 let log: LogRecord[] = [];
 
 beforeEach(() => {
-  folder = mkdtempSync(join(tmpdir(), 'spawner-'));
+  directory = mkdtempSync(join(tmpdir(), 'spawner-'));
   log = [];
   client = new SpawnerClient({
     baseEnvironment: { PATH: process.env.PATH ?? '/bin:/usr/bin', BASE: 'yes' },
@@ -41,7 +41,7 @@ beforeEach(() => {
 
 afterEach(async () => {
   await client.stop();
-  rmSync(folder, { recursive: true, force: true });
+  rmSync(directory, { recursive: true, force: true });
 });
 
 function sh(script: string, more: Partial<ProgramRun> = {}): Promise<SpawnReport> {
@@ -59,7 +59,7 @@ function isAlive(pid: number): boolean {
 }
 
 async function pidFrom(name: string): Promise<number> {
-  const path = join(folder, name);
+  const path = join(directory, name);
   await expect.poll(() => existsSync(path) && readFileSync(path, 'utf8').trim() !== '').toBe(true);
   return Number(readFileSync(path, 'utf8'));
 }
@@ -107,12 +107,12 @@ describe('a program that exits on its own', () => {
 
   test('because it cannot be executed is reported with the error code', async () => {
     expect(await sh('', { file: '/nowhere/agent' })).toMatchObject({ error: 'ENOENT' });
-    writeFileSync(join(folder, 'plain'), 'no program', { mode: 0o644 });
-    expect(await sh('', { file: join(folder, 'plain') })).toMatchObject({ error: 'EACCES' });
+    writeFileSync(join(directory, 'plain'), 'no program', { mode: 0o644 });
+    expect(await sh('', { file: join(directory, 'plain') })).toMatchObject({ error: 'EACCES' });
   });
 
   test('is reported immediately even if it leaves a service that holds its output open, and the service survives', async () => {
-    const report = await sh(`sleep 30 & echo $! > ${folder}/service`);
+    const report = await sh(`sleep 30 & echo $! > ${directory}/service`);
     const service = await pidFrom('service');
     expect(report.code).toBe(0);
     expect(report.timedOut).toBeUndefined();
@@ -129,7 +129,7 @@ describe('a program that exceeds its timeout', () => {
   });
 
   test('is killed together with its child in another process group if both ignore SIGTERM', async () => {
-    const child = `trap '' TERM; echo \\$\\$ > ${folder}/child; while :; do sleep 0.1; done`;
+    const child = `trap '' TERM; echo \\$\\$ > ${directory}/child; while :; do sleep 0.1; done`;
     const report = await sh(`trap "" TERM; setsid sh -c "${child}" & while :; do sleep 0.1; done`, {
       timeoutMs: 1000,
     });
@@ -140,7 +140,7 @@ describe('a program that exceeds its timeout', () => {
   });
 
   test('is killed if it honours SIGTERM but its child in another process group does not', async () => {
-    const child = `trap '' TERM; echo \\$\\$ > ${folder}/child; while :; do sleep 0.1; done`;
+    const child = `trap '' TERM; echo \\$\\$ > ${directory}/child; while :; do sleep 0.1; done`;
     const report = await sh(`setsid sh -c "${child}" & sleep 30`, { timeoutMs: 1000 });
     const pid = await pidFrom('child');
     expect(report).toMatchObject({ timedOut: true, killed: true });
@@ -154,7 +154,7 @@ describe('a program that exceeds its timeout', () => {
   });
 
   test('is killed without affecting a service started by an earlier operation', async () => {
-    await sh(`setsid sleep 30 >/dev/null 2>&1 & echo $! > ${folder}/service`);
+    await sh(`setsid sleep 30 >/dev/null 2>&1 & echo $! > ${directory}/service`);
     const service = await pidFrom('service');
     await sh('sleep 30', { timeoutMs: 200 });
     expect(isAlive(service)).toBe(true);
@@ -174,7 +174,7 @@ describe('a program that exceeds its timeout', () => {
 describe('the spawner', () => {
   test('is restarted after being killed, and its operations are killed and reported as interrupted', async () => {
     const first = client.pid!;
-    const hanging = sh(`echo $$ > ${folder}/agent; exec sleep 30`);
+    const hanging = sh(`echo $$ > ${directory}/agent; exec sleep 30`);
     const agent = await pidFrom('agent');
     await new Promise((resolve) => setTimeout(resolve, 600));
     process.kill(first, 'SIGKILL');
@@ -188,7 +188,7 @@ describe('the spawner', () => {
   });
 
   test('that cannot start fails waiting runs at their timeout, and serves the others once it starts', async () => {
-    const broken = join(folder, 'spawner-main.ts');
+    const broken = join(directory, 'spawner-main.ts');
     writeFileSync(broken, 'process.exit(1);');
     const failing = new SpawnerClient({
       baseEnvironment: { PATH: process.env.PATH ?? '/bin:/usr/bin' },
@@ -218,38 +218,40 @@ describe('the spawner', () => {
   });
 
   test('is killed and restarted if it hangs, and its overdue operations are killed', async () => {
-    const impatient = new SpawnerClient({
+    const shortMarginClient = new SpawnerClient({
       baseEnvironment: { PATH: process.env.PATH ?? '/bin:/usr/bin' },
       logger: { log: () => {} },
       overdueMarginMs: 500,
     });
-    impatient.start();
+    shortMarginClient.start();
     // Warm up first, because the timeout of the first run includes the startup of the spawner.
-    await new Promise<SpawnReport>((resolve) => impatient.run({ ...BASE, args: ['-c', 'true'] }, resolve));
-    const hung = impatient.pid!;
+    await new Promise<SpawnReport>((resolve) =>
+      shortMarginClient.run({ ...BASE, args: ['-c', 'true'] }, resolve),
+    );
+    const hung = shortMarginClient.pid!;
     const run = {
       ...BASE,
-      args: ['-c', `echo $$ > ${folder}/agent; kill -STOP ${hung}; exec sleep 30`],
+      args: ['-c', `echo $$ > ${directory}/agent; kill -STOP ${hung}; exec sleep 30`],
       timeoutMs: 600,
       killWaitMs: 100,
     };
-    const done = new Promise<SpawnReport>((resolve) => impatient.run(run, resolve));
+    const done = new Promise<SpawnReport>((resolve) => shortMarginClient.run(run, resolve));
     const agent = await pidFrom('agent');
     expect(await done).toMatchObject({ cutShort: true, error: 'SPAWNER_LOST' });
     expect(isAlive(agent)).toBe(false);
-    expect(impatient.pid).not.toBe(hung);
-    await impatient.stop();
+    expect(shortMarginClient.pid).not.toBe(hung);
+    await shortMarginClient.stop();
   });
 
   test('kills in-flight operations but not services when the daemon is killed', async () => {
     const script = new URL('./daemon-with-spawner.ts', import.meta.url).pathname;
-    const daemon = spawn(process.execPath, ['--conditions=source', script, folder], { stdio: 'ignore' });
+    const daemon = spawn(process.execPath, ['--conditions=source', script, directory], { stdio: 'ignore' });
     const service = await pidFrom('service');
     const agent = await pidFrom('agent');
     expect(isAlive(agent)).toBe(true);
     daemon.kill('SIGKILL');
     await expect.poll(() => isAlive(agent)).toBe(false);
-    const spawner = Number(readFileSync(join(folder, 'spawner'), 'utf8'));
+    const spawner = Number(readFileSync(join(directory, 'spawner'), 'utf8'));
     await expect.poll(() => isAlive(spawner)).toBe(false);
     expect(isAlive(service)).toBe(true);
     process.kill(service, 'SIGKILL');
@@ -258,17 +260,17 @@ describe('the spawner', () => {
   // Otherwise an in-flight start could finish after the next daemon's probe.
   test('kills operations but not services left by a spawner that was killed together with its daemon', async () => {
     const script = new URL('./daemon-with-spawner.ts', import.meta.url).pathname;
-    const daemon = spawn(process.execPath, ['--conditions=source', script, folder], { stdio: 'ignore' });
+    const daemon = spawn(process.execPath, ['--conditions=source', script, directory], { stdio: 'ignore' });
     const service = await pidFrom('service');
     const agent = await pidFrom('agent');
     daemon.kill('SIGSTOP');
-    process.kill(Number(readFileSync(join(folder, 'spawner'), 'utf8')), 'SIGKILL');
+    process.kill(Number(readFileSync(join(directory, 'spawner'), 'utf8')), 'SIGKILL');
     daemon.kill('SIGKILL');
     expect(isAlive(agent)).toBe(true);
     const next = new SpawnerClient({
       baseEnvironment: {},
       logger: { log: (record) => void log.push(record) },
-      notesFolder: join(folder, 'notes'),
+      notesFolder: join(directory, 'notes'),
     });
     next.start();
     await new Promise<SpawnReport>((resolve) => {
@@ -277,12 +279,12 @@ describe('the spawner', () => {
     expect(isAlive(agent)).toBe(false);
     expect(isAlive(service)).toBe(true);
     await next.stop();
-    expect(readdirSync(join(folder, 'notes'))).toEqual([]);
+    expect(readdirSync(join(directory, 'notes'))).toEqual([]);
     process.kill(service, 'SIGKILL');
   });
 
   test('kills an operation whose pid the previous spawner had not yet recorded', async () => {
-    const notesFolder = join(folder, 'notes');
+    const notesFolder = join(directory, 'notes');
     mkdirSync(notesFolder);
     writeFileSync(join(notesFolder, 'm1'), '');
     const env = { PATH: '/bin:/usr/bin', HOLDFAST_OPERATION: 'm1' };
@@ -299,7 +301,7 @@ describe('the spawner', () => {
 
   test('enforces timeouts while the daemon is suspended', async () => {
     const script = new URL('./daemon-with-spawner.ts', import.meta.url).pathname;
-    const daemon = spawn(process.execPath, ['--conditions=source', script, folder, '1500'], {
+    const daemon = spawn(process.execPath, ['--conditions=source', script, directory, '1500'], {
       stdio: 'ignore',
     });
     const service = await pidFrom('service');

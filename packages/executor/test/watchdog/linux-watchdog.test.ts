@@ -5,28 +5,28 @@ import type { LogRecord } from '@holdfast/ports';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { LinuxWatchdog, NoWatchdog } from '../../src/index.ts';
 
-let folder = '';
+let directory = '';
 let log: LogRecord[] = [];
 
 beforeEach(() => {
   log = [];
-  folder = mkdtempSync(join(tmpdir(), 'watchdog-'));
-  mkdirSync(join(folder, 'sys', 'watchdog0'), { recursive: true });
-  writeFileSync(join(folder, 'sys', 'watchdog0', 'timeout'), '60\n');
-  writeFileSync(join(folder, 'watchdog'), '');
+  directory = mkdtempSync(join(tmpdir(), 'watchdog-'));
+  mkdirSync(join(directory, 'sys', 'watchdog0'), { recursive: true });
+  writeFileSync(join(directory, 'sys', 'watchdog0', 'timeout'), '60\n');
+  writeFileSync(join(directory, 'watchdog'), '');
   // Fake wdctl: it sets the timeout that sysfs then shows, for a device that supports only even values.
-  const script = `#!/bin/sh\necho $(( ($2 + 1) / 2 * 2 )) > ${folder}/sys/watchdog0/timeout\n`;
-  writeFileSync(join(folder, 'wdctl'), script, { mode: 0o755 });
+  const script = `#!/bin/sh\necho $(( ($2 + 1) / 2 * 2 )) > ${directory}/sys/watchdog0/timeout\n`;
+  writeFileSync(join(directory, 'wdctl'), script, { mode: 0o755 });
 });
 
-afterEach(() => rmSync(folder, { recursive: true, force: true }));
+afterEach(() => rmSync(directory, { recursive: true, force: true }));
 
-const watchdog = (more: { device?: string; sysFolder?: string; moduleFolder?: string } = {}) =>
+const watchdog = (more: { device?: string; sysFolder?: string; moduleDirectory?: string } = {}) =>
   new LinuxWatchdog({
     logger: { log: (record) => void log.push(record) },
-    device: join(folder, 'watchdog'),
-    sysFolder: join(folder, 'sys'),
-    wdctl: join(folder, 'wdctl'),
+    device: join(directory, 'watchdog'),
+    sysFolder: join(directory, 'sys'),
+    wdctl: join(directory, 'wdctl'),
     ...more,
   });
 
@@ -37,13 +37,13 @@ test('arm returns the effective timeout, pet writes to the device, and disarm se
   device.pet();
   await device.disarm();
   device.pet();
-  expect(readFileSync(join(folder, 'watchdog'), 'latin1')).toBe('\0\0\0V');
+  expect(readFileSync(join(directory, 'watchdog'), 'latin1')).toBe('\0\0\0V');
 });
 
 test('arming fails if the device is missing or its timeout is unknown', async () => {
-  expect(await watchdog({ device: join(folder, 'none', 'watchdog') }).arm(5000)).toBeUndefined();
-  expect(await watchdog({ sysFolder: join(folder, 'nothing') }).arm(5000)).toBeUndefined();
-  expect(readFileSync(join(folder, 'watchdog'), 'latin1')).toBe('V');
+  expect(await watchdog({ device: join(directory, 'none', 'watchdog') }).arm(5000)).toBeUndefined();
+  expect(await watchdog({ sysFolder: join(directory, 'nothing') }).arm(5000)).toBeUndefined();
+  expect(readFileSync(join(directory, 'watchdog'), 'latin1')).toBe('V');
   expect(log.filter((record) => record.event === 'watchdog-unavailable')).toHaveLength(2);
 });
 
@@ -52,9 +52,9 @@ const MAGICCLOSE = 0x100;
 const ALARMONLY = 0x400;
 
 /** Writes the fake sysfs attributes of watchdog0. */
-function kernelShows(files: Record<string, string>): void {
+function writeSysfs(files: Record<string, string>): void {
   for (const [name, text] of Object.entries(files))
-    writeFileSync(join(folder, 'sys/watchdog0', name), `${text}\n`);
+    writeFileSync(join(directory, 'sys/watchdog0', name), `${text}\n`);
 }
 
 test.each([
@@ -62,26 +62,26 @@ test.each([
   ['stops when its device is closed', { options: SETTIMEOUT }, /no magic close/],
   ['was told not to reset', { identity: 'Software Watchdog', options: MAGICCLOSE }, /only raises an alarm/],
 ])('a driver that %s is unfit for fencing and is released', async (_what, shown, reason) => {
-  const moduleFolder = join(folder, 'module');
-  mkdirSync(join(moduleFolder, 'softdog/parameters'), { recursive: true });
-  writeFileSync(join(moduleFolder, 'softdog/parameters/soft_noboot'), '1\n');
-  kernelShows({ identity: 'iTCO_wdt', ...shown, options: `0x${shown.options.toString(16)}` });
-  expect(await watchdog({ moduleFolder }).arm(5000)).toBeUndefined();
-  expect(readFileSync(join(folder, 'watchdog'), 'latin1')).toBe('V');
+  const moduleDirectory = join(directory, 'module');
+  mkdirSync(join(moduleDirectory, 'softdog/parameters'), { recursive: true });
+  writeFileSync(join(moduleDirectory, 'softdog/parameters/soft_noboot'), '1\n');
+  writeSysfs({ identity: 'iTCO_wdt', ...shown, options: `0x${shown.options.toString(16)}` });
+  expect(await watchdog({ moduleDirectory }).arm(5000)).toBeUndefined();
+  expect(readFileSync(join(directory, 'watchdog'), 'latin1')).toBe('V');
   expect(log.at(-2)?.message).toMatch(reason);
 });
 
 test('a driver with magic close or nowayout is accepted', async () => {
-  kernelShows({ identity: 'iTCO_wdt', options: '0x8180' });
+  writeSysfs({ identity: 'iTCO_wdt', options: '0x8180' });
   expect(await watchdog().arm(5000)).toBe(6000);
-  kernelShows({ options: '0x8080', nowayout: '1' });
+  writeSysfs({ options: '0x8080', nowayout: '1' });
   expect(await watchdog().arm(5000)).toBe(6000);
   expect(log.map(({ event }) => event)).toContain('watchdog-for-ever');
 });
 
 test('a nowayout device keeps being petted while disarmed, and can be armed again', async () => {
-  kernelShows({ nowayout: '1' });
-  const device = join(folder, 'watchdog');
+  writeSysfs({ nowayout: '1' });
+  const device = join(directory, 'watchdog');
   const unstoppable = watchdog();
   await unstoppable.arm(1000);
   await unstoppable.disarm();
@@ -92,19 +92,19 @@ test('a nowayout device keeps being petted while disarmed, and can be armed agai
 });
 
 test('reads the timeout of ipmi_watchdog from its module parameters, with or without another device', async () => {
-  const moduleFolder = join(folder, 'module');
-  const parameters = join(moduleFolder, 'ipmi_watchdog/parameters');
+  const moduleDirectory = join(directory, 'module');
+  const parameters = join(moduleDirectory, 'ipmi_watchdog/parameters');
   mkdirSync(parameters, { recursive: true });
   writeFileSync(join(parameters, 'timeout'), '8\n');
   writeFileSync(join(parameters, 'action'), 'reset\n');
-  expect(await watchdog({ sysFolder: join(folder, 'nothing'), moduleFolder }).arm(5000)).toBe(8000);
-  kernelShows({ state: 'inactive' });
-  expect(await watchdog({ moduleFolder }).arm(5000)).toBe(8000);
-  kernelShows({ state: 'active' });
-  expect(await watchdog({ moduleFolder }).arm(5000)).toBe(6000);
+  expect(await watchdog({ sysFolder: join(directory, 'nothing'), moduleDirectory }).arm(5000)).toBe(8000);
+  writeSysfs({ state: 'inactive' });
+  expect(await watchdog({ moduleDirectory }).arm(5000)).toBe(8000);
+  writeSysfs({ state: 'active' });
+  expect(await watchdog({ moduleDirectory }).arm(5000)).toBe(6000);
   writeFileSync(join(parameters, 'action'), 'none\n');
-  kernelShows({ state: 'inactive' });
-  expect(await watchdog({ moduleFolder }).arm(5000)).toBeUndefined();
+  writeSysfs({ state: 'inactive' });
+  expect(await watchdog({ moduleDirectory }).arm(5000)).toBeUndefined();
 });
 
 test('NoWatchdog is never armed', async () => {

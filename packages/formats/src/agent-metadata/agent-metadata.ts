@@ -47,14 +47,14 @@ export interface AgentMetadata {
   readonly parameters: readonly AgentParameter[];
   readonly actions: readonly AgentAction[];
   /** Holdfast-specific extensions, if the agent declares any. */
-  readonly holdfast?: HoldfastNote;
+  readonly holdfast?: HoldfastExtensions;
 }
 
 /**
  * Holdfast's extensions to OCF metadata, declared in an XML processing instruction that other tools ignore: `<?holdfast
  * pid-file="${HA_RSCTMP}/web-${OCF_RESOURCE_INSTANCE}.pid" hosted="1"?>`.
  */
-export interface HoldfastNote {
+export interface HoldfastExtensions {
   /** File that starts with the PID of the main process while the resource runs. Shell variables are expanded. */
   readonly pidFile?: string;
   /** Whether monitors may be served by a long-lived agent process. */

@@ -18,16 +18,16 @@ import {
 } from '@holdfast/model';
 import { findInBlocks } from '../edit/edit-attributes.ts';
 import type { AgentParameter } from './agent-metadata.ts';
-import { checkAdvice } from './check-advice.ts';
+import { checkTimeouts } from './check-advice.ts';
 import { genericParameters, isGenericParameter, TARGET_ARGUMENTS } from './generic-parameters.ts';
 import { type KnownAgent, type KnownAgents, parameterProblem } from './known-agent.ts';
 import { type Named, suggestName } from './suggest-name.ts';
 
 type Agent = Primitive | Template;
-type Tell = (level: Finding['level'], problem: string) => void;
+type ReportProblem = (level: Finding['level'], problem: string) => void;
 
 /** One configured parameter. */
-interface Given {
+interface ConfiguredParameter {
   readonly name: string;
   readonly value: string | undefined;
 }
@@ -47,18 +47,18 @@ export function checkAgents(configuration: Configuration, known: KnownAgents): F
     const named = template ?? agent;
     const found = known.get(agentName(named));
     if (!found) return;
-    const tell: Tell = (level, problem) =>
+    const report: ReportProblem = (level, problem) =>
       findings.push({ level, entity: entityKey(entity), id: agent.id, problem: `${agent.id}: ${problem}` });
     const own = parametersOf(agent.params, blockById);
-    checkNames(own, named, found, tell);
+    checkNames(own, named, found, report);
     if (agent.kind === 'primitive') {
       const all = [...own, ...parametersOf([...(template?.params ?? []), ...outer], blockById)];
-      checkRequired(all, named, found, tell);
-      checkOwn(agentName(named), all, tell);
-      if (agentName(named) === 'ocf:holdfast:pool-member') checkPoolName(all, configuration, tell);
-      checkAdvice({ agent, template, defaults: configuration.operationDefaults }, found, tell);
+      checkRequired(all, named, found, report);
+      checkHoldfastAgent(agentName(named), all, report);
+      if (agentName(named) === 'ocf:holdfast:pool-member') checkPoolName(all, configuration, report);
+      checkTimeouts({ agent, template, defaults: configuration.operationDefaults }, found, report);
     }
-    checkActions(agent, named, found, tell);
+    checkActions(agent, named, found, report);
   };
   for (const value of configuration.templates) check({ kind: 'template', value }, value, []);
   for (const value of configuration.resources)
@@ -82,30 +82,38 @@ export function checkAgents(configuration: Configuration, known: KnownAgents): F
  * Reports values that Holdfast's agents reject on every node. Metadata cannot express these rules, and applying such a
  * value would stop a running resource.
  */
-function checkOwn(agent: string, given: readonly Given[], tell: Tell): void {
+function checkHoldfastAgent(
+  agent: string,
+  given: readonly ConfiguredParameter[],
+  report: ReportProblem,
+): void {
   // An empty value counts as unset.
   const values = new Map(given.flatMap(({ name, value }) => (value ? [[name, value] as const] : [])));
   // With rules a parameter can have several values, and the effective combination depends on the node.
   const names = new Set(given.map(({ name }) => name));
-  const isPlain = names.size === given.length && !names.has(ANYTHING);
+  const isPlain = names.size === given.length && !names.has(ANY_NAME);
   if (!agent.startsWith('ocf:holdfast:') || !isPlain) return;
   const isPool = agent === 'ocf:holdfast:pool' && values.has('ip') && values.has('port');
   const problem = isPool ? poolProblem((name) => values.get(name)) : addressProblem(values.get('ip'));
-  if (problem !== undefined) tell('error', problem);
+  if (problem !== undefined) report('error', problem);
 }
 
 /** Warns if a pool member names an unknown pool, such as the pool's clone. It would silently receive no traffic. */
-function checkPoolName(given: readonly Given[], { resources, templates }: Configuration, tell: Tell): void {
+function checkPoolName(
+  given: readonly ConfiguredParameter[],
+  { resources, templates }: Configuration,
+  report: ReportProblem,
+): void {
   const named = given.find(({ name }) => name === 'pool')?.value;
   if (!named) return;
-  const made = new Map(templates.map((each) => [each.id, each]));
+  const templatesById = new Map(templates.map((each) => [each.id, each]));
   const pools = resources
     .flatMap(primitivesOf)
-    .filter((each) => agentName(made.get(each.template ?? '') ?? each) === 'ocf:holdfast:pool')
+    .filter((each) => agentName(templatesById.get(each.template ?? '') ?? each) === 'ocf:holdfast:pool')
     .map(({ id }) => id);
   if (pools.includes(named)) return;
   const others = pools.length > 0 ? `, only ${pools.join(', ')}` : '';
-  tell('warning', `parameter pool: there is no ocf:holdfast:pool named ${named}${others}`);
+  report('warning', `parameter pool: there is no ocf:holdfast:pool named ${named}${others}`);
 }
 
 /** Returns the full agent name, such as `ocf:heartbeat:IPaddr2` or `stonith:fence_ipmilan`. */
@@ -134,79 +142,89 @@ function outerParams(resource: Resource): readonly AttributeBlock[] {
   return resource.kind === 'clone' ? [...resource.params, ...outerParams(resource.child)] : resource.params;
 }
 
-function parametersOf(blocks: readonly AttributeBlock[], blockById: BlockById): Given[] {
+function parametersOf(blocks: readonly AttributeBlock[], blockById: BlockById): ConfiguredParameter[] {
   return blocks.flatMap((written) => {
     const block = written.idRef === undefined ? written : blockById(written.idRef);
     return (block?.pairs ?? []).flatMap(({ name, value, idRef }) => [
       // A pair given by `id-ref` could have any name, so no parameter can be reported as missing.
-      { name: name ?? (idRef === undefined ? '' : ANYTHING), value },
+      { name: name ?? (idRef === undefined ? '' : ANY_NAME), value },
     ]);
   });
 }
 
-const ANYTHING = '*';
+const ANY_NAME = '*';
 
-function checkNames(given: readonly Given[], agent: Agent, known: KnownAgent, tell: Tell): void {
+function checkNames(
+  given: readonly ConfiguredParameter[],
+  agent: Agent,
+  known: KnownAgent,
+  report: ReportProblem,
+): void {
   const { parameters } = known.metadata;
   const agentClass = agent.class ?? '';
-  const byName = new Map(parameters.map((each) => [spelling(agentClass, each.name), each]));
+  const byName = new Map(parameters.map((each) => [normalizeName(agentClass, each.name), each]));
   for (const { name, value } of given) {
-    if (name === ANYTHING || name === '' || isGenericParameter(agentClass, name)) continue;
-    const parameter = byName.get(spelling(agentClass, name));
-    if (parameter === undefined) tellUnknown(name, given, agent, known, tell);
+    if (name === ANY_NAME || name === '' || isGenericParameter(agentClass, name)) continue;
+    const parameter = byName.get(normalizeName(agentClass, name));
+    if (parameter === undefined) reportUnknownParameter(name, given, agent, known, report);
     else if (value) {
       const problem = parameterProblem(parameter, value);
       if (problem)
-        tell(known.typed ? 'error' : 'warning', `parameter ${name} "${value.slice(0, 60)}" ${problem}`);
+        report(known.typed ? 'error' : 'warning', `parameter ${name} "${value.slice(0, 60)}" ${problem}`);
     }
   }
 }
 
-function tellUnknown(
+function reportUnknownParameter(
   name: string,
-  given: readonly Given[],
+  given: readonly ConfiguredParameter[],
   agent: Agent,
   { metadata, reads }: KnownAgent,
-  tell: Tell,
+  report: ReportProblem,
 ): void {
   if (reads.has(name)) {
-    tell('warning', `${name}: the agent reads this parameter, but does not describe it`);
+    report('warning', `${name}: the agent reads this parameter, but does not describe it`);
     return;
   }
   if (RESOURCE_META.has(name.replaceAll('_', '-'))) {
-    tell('error', `${name}: no such parameter; as a meta attribute it is written after meta`);
+    report('error', `${name}: no such parameter; as a meta attribute it is written after meta`);
     return;
   }
   const names = metadata.parameters.filter((each) => !each.deprecated);
   const missing = missingParameters(given, agent, metadata.parameters);
-  const meant = suggestName(name, [...names, ...genericParameters(agent.class ?? '')], missing);
-  tell(
+  const suggestion = suggestName(name, [...names, ...genericParameters(agent.class ?? '')], missing);
+  report(
     'error',
-    meant === undefined
+    suggestion === undefined
       ? `${name}: no such parameter of ${agentName(agent)}`
-      : `${name}: no such parameter, did you mean ${meant}?`,
+      : `${name}: no such parameter, did you mean ${suggestion}?`,
   );
 }
 
-function checkRequired(given: readonly Given[], agent: Agent, known: KnownAgent, tell: Tell): void {
+function checkRequired(
+  given: readonly ConfiguredParameter[],
+  agent: Agent,
+  known: KnownAgent,
+  report: ReportProblem,
+): void {
   for (const name of missingParameters(given, agent, known.metadata.parameters))
-    tell('error', `parameter ${name} is required`);
+    report('error', `parameter ${name} is required`);
 }
 
 function missingParameters(
-  given: readonly Given[],
+  given: readonly ConfiguredParameter[],
   agent: Agent,
   parameters: readonly AgentParameter[],
 ): string[] {
   const agentClass = agent.class ?? '';
   const set = new Set(
-    given.filter(({ value }) => value !== '').map(({ name }) => spelling(agentClass, name)),
+    given.filter(({ value }) => value !== '').map(({ name }) => normalizeName(agentClass, name)),
   );
-  if (set.has(ANYTHING)) return [];
+  if (set.has(ANY_NAME)) return [];
   const isSet = ({ name, obsoletes }: AgentParameter): boolean =>
-    set.has(spelling(agentClass, name)) ||
-    (obsoletes !== undefined && set.has(spelling(agentClass, obsoletes))) ||
-    parameters.some((each) => each.replacedWith === name && set.has(spelling(agentClass, each.name)));
+    set.has(normalizeName(agentClass, name)) ||
+    (obsoletes !== undefined && set.has(normalizeName(agentClass, obsoletes))) ||
+    parameters.some((each) => each.replacedWith === name && set.has(normalizeName(agentClass, each.name)));
   return parameters
     .filter((each) => each.required && !each.deprecated && !each.default && !isSet(each))
     .map(({ name }) => name)
@@ -214,7 +232,7 @@ function missingParameters(
 }
 
 /** Normalizes a parameter name. Fence agents treat hyphens and underscores as equivalent. */
-function spelling(agentClass: string, name: string): string {
+function normalizeName(agentClass: string, name: string): string {
   return agentClass === 'stonith' ? name.replaceAll('-', '_') : name;
 }
 
@@ -227,7 +245,7 @@ const ALWAYS = new Set(['start', 'stop', 'monitor']);
  * Reports operations that the agent lacks. A recurring one would run anyway, so it is an error; a standard
  * non-recurring one only sets an unused timeout, so it is a warning.
  */
-function checkActions({ operations }: Agent, agent: Agent, known: KnownAgent, tell: Tell): void {
+function checkActions({ operations }: Agent, agent: Agent, known: KnownAgent, report: ReportProblem): void {
   if (agent.class === 'stonith') return;
   const names = known.metadata.actions.map(({ name }) => name);
   const offered = new Set([...names, ...known.reads]);
@@ -235,9 +253,12 @@ function checkActions({ operations }: Agent, agent: Agent, known: KnownAgent, te
     if (name === undefined || ALWAYS.has(name) || offered.has(name)) continue;
     const isKnown = [...ACTIONS, ...OTHER_ACTIONS].includes(name);
     const repeats = (parseDurationMs(attributes.interval ?? '0') ?? 0) > 0;
-    const meant = isKnown ? undefined : suggestName(name, [...ACTIONS, ...names].map(withoutText));
+    const suggestion = isKnown ? undefined : suggestName(name, [...ACTIONS, ...names].map(withoutText));
     const problem = `${agentName(agent)} has no operation ${name}`;
-    tell(isKnown && !repeats ? 'warning' : 'error', meant ? `${problem}, did you mean ${meant}?` : problem);
+    report(
+      isKnown && !repeats ? 'warning' : 'error',
+      suggestion ? `${problem}, did you mean ${suggestion}?` : problem,
+    );
   }
 }
 

@@ -20,7 +20,7 @@ const FENCE_OPTIONS: readonly Named[] = [
 ].map((name) => ({ name, shortText: '' }));
 
 /** Fence device options from other Pacemaker versions. Some have no effect, but none is reported as an error. */
-const FENCE_OLD = new Set([
+const LEGACY_FENCE_OPTIONS = new Set([
   'pcmk_arg_map',
   'pcmk_poweroff_action',
   'pcmk_list_cmd',
@@ -37,7 +37,7 @@ export const TARGET_ARGUMENTS: ReadonlySet<string> = new Set(['port', 'plug', 'n
 /** Returns whether a parameter is valid for every agent of a class, regardless of its metadata. */
 export function isGenericParameter(agentClass: string, name: string): boolean {
   if (agentClass !== 'stonith') return OCF_PARAMETERS.has(name) || name.startsWith('CRM_meta_');
-  return FENCE_OLD.has(name) || FENCE_OPTIONS.some((each) => each.name === name);
+  return LEGACY_FENCE_OPTIONS.has(name) || FENCE_OPTIONS.some((each) => each.name === name);
 }
 
 /** Returns the parameters that all agents of a class accept, for suggestions. */

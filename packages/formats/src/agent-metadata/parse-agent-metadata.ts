@@ -1,6 +1,6 @@
 import { HoldfastError, parseBoolean, parseDurationMs } from '@holdfast/model';
 import { readXml, type XmlElement } from '../cib-xml/xml-element.ts';
-import type { AgentAction, AgentMetadata, AgentParameter, HoldfastNote } from './agent-metadata.ts';
+import type { AgentAction, AgentMetadata, AgentParameter, HoldfastExtensions } from './agent-metadata.ts';
 
 /** Limits on the metadata document, because it is the output of third-party programs. */
 const LIMITS = { maxSize: 1024 * 1024, maxDepth: 32, maxElements: 20_000 };
@@ -18,10 +18,10 @@ const CURRENT_ROLES: Readonly<Record<string, string>> = { master: 'Promoted', sl
  */
 export function parseAgentMetadata(xml: string): AgentMetadataResult {
   let root: XmlElement;
-  let holdfast: HoldfastNote | undefined;
+  let holdfast: HoldfastExtensions | undefined;
   try {
     root = readXml(documentOf(xml), LIMITS);
-    holdfast = readNote(xml);
+    holdfast = readHoldfastExtensions(xml);
   } catch (error) {
     if (error instanceof HoldfastError) return { ok: false, problem: error.message };
     throw error;
@@ -44,7 +44,7 @@ function documentOf(output: string): string {
 }
 
 /** Parses the `<?holdfast ...?>` instruction from the raw XML, because the XML parser drops instructions. */
-function readNote(xml: string): HoldfastNote | undefined {
+function readHoldfastExtensions(xml: string): HoldfastExtensions | undefined {
   const instruction = /<\?holdfast\s([^<>]*?)\?>/.exec(xml)?.[1];
   if (instruction === undefined) return undefined;
   const { attributes } = readXml(`<holdfast ${instruction}/>`, LIMITS);

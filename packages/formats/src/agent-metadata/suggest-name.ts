@@ -15,23 +15,23 @@ export function suggestName(
   names: readonly Named[],
   wanted: readonly string[] = [],
 ): string | undefined {
-  const word = plain(wrong);
+  const word = normalize(wrong);
   const limit = Math.min(2, Math.floor(word.length / 3));
   const near = names
-    .filter(({ name }) => Math.abs(plain(name).length - word.length) <= limit)
-    .map(({ name }) => ({ name, distance: editDistance(word, plain(name)) }))
+    .filter(({ name }) => Math.abs(normalize(name).length - word.length) <= limit)
+    .map(({ name }) => ({ name, distance: editDistance(word, normalize(name)) }))
     .filter((each) => each.distance <= limit)
     .sort((a, b) => a.distance - b.distance)[0];
   if (near) return near.name;
   if (word.length < 3) return only(wanted);
-  const told = names.filter(
+  const related = names.filter(
     ({ name, shortText }) =>
       (word.length > 4 && words(shortText).includes(word)) ||
-      isPart(plain(name), word) ||
-      isPart(word, plain(name)),
+      isPart(normalize(name), word) ||
+      isPart(word, normalize(name)),
   );
-  const needed = told.filter(({ name }) => wanted.includes(name));
-  return only(needed.map(({ name }) => name)) ?? only(told.map(({ name }) => name)) ?? only(wanted);
+  const needed = related.filter(({ name }) => wanted.includes(name));
+  return only(needed.map(({ name }) => name)) ?? only(related.map(({ name }) => name)) ?? only(wanted);
 }
 
 /** Suggests the installed agent that was probably meant by `wrong`, among the agents of the same class. */
@@ -54,7 +54,7 @@ function isPart(part: string, whole: string): boolean {
   return part.length > 2 && whole.includes(part);
 }
 
-function plain(name: string): string {
+function normalize(name: string): string {
   return name.toLowerCase().replace(/[-_]/g, '');
 }
 

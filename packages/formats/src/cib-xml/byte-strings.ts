@@ -5,11 +5,11 @@ import { decodeText } from './xml-text.ts';
 const MAX_LENGTH = 128;
 const MAX_STRINGS = 200_000;
 const MAX_PROBES = 16;
-const FIRST_SLOTS = 4096;
+const INITIAL_SLOTS = 4096;
 const QUOTES = /["']/;
 
 /** A prediction context, such as the first attribute of a tag. Holds the index of the string last seen there. */
-export interface StringPlace {
+export interface PredictionContext {
   last: number;
 }
 
@@ -19,7 +19,7 @@ export interface StringPlace {
  * interned if it is long, the table is full, or it needs too many probes (crafted collisions). The status of each node
  * resembles that of the previous one, so the string that followed last time in the same context is tried first.
  */
-export class ByteStrings {
+export class StringInterner {
   readonly #document: XmlDocument;
   readonly #bytes: Uint8Array;
   readonly #view: DataView;
@@ -30,11 +30,11 @@ export class ByteStrings {
   readonly #ends: number[] = [0];
   readonly #hashes: number[] = [0];
   /** For each string, the index of the string that last followed it. */
-  readonly #followers: number[] = [0];
+  readonly #successors: number[] = [0];
   /** Indexes of strings that contain quotes. They are never predicted, as a match could run past the closing quote. */
   readonly #quoted = new Set<number>();
   /** The hash table. Each slot holds a string index, or 0 if it is free. */
-  #slots = new Int32Array(FIRST_SLOTS);
+  #slots = new Int32Array(INITIAL_SLOTS);
 
   constructor(document: XmlDocument) {
     this.#document = document;
@@ -48,24 +48,24 @@ export class ByteStrings {
    *
    * @param quote the byte that terminates the value
    */
-  expect(place: StringPlace, from: number, quote: number): number {
-    const expected = this.#followers[place.last] as number;
+  matchPredicted(context: PredictionContext, from: number, quote: number): number {
+    const expected = this.#successors[context.last] as number;
     const to = from + (this.#ends[expected] as number) - (this.#starts[expected] as number);
     if (this.#bytes[to] !== quote || !this.#isSame(expected, from, to)) return 0;
-    place.last = expected;
+    context.last = expected;
     return to;
   }
 
   /** Returns the string last seen in a context. */
-  lastOf(place: StringPlace): string {
-    return this.#strings[place.last] as string;
+  lastOf(context: PredictionContext): string {
+    return this.#strings[context.last] as string;
   }
 
   /**
    * Returns the interned string between two offsets, and updates the prediction context if one is given.
    * @throws HoldfastError XML_SYNTAX if it is not UTF-8
    */
-  take(from: number, to: number, place?: StringPlace): string {
+  intern(from: number, to: number, context?: PredictionContext): string {
     if (from === to) return '';
     if (to - from > MAX_LENGTH) return this.decode(from, to);
     const hash = this.#hash(from, to);
@@ -74,9 +74,9 @@ export class ByteStrings {
     let slot = hash & mask;
     for (let probe = 0; probe < MAX_PROBES; probe++) {
       const known = slots[slot] as number;
-      if (known === 0) return this.#add(from, to, hash, slot, place);
+      if (known === 0) return this.#add(from, to, hash, slot, context);
       if (this.#hashes[known] === hash && this.#isSame(known, from, to)) {
-        if (place !== undefined) this.#follow(place, known);
+        if (context !== undefined) this.#recordSuccessor(context, known);
         return this.#strings[known] as string;
       }
       slot = (slot + 1) & mask;
@@ -124,13 +124,13 @@ export class ByteStrings {
     return true;
   }
 
-  #follow(place: StringPlace, known: number): void {
+  #recordSuccessor(context: PredictionContext, known: number): void {
     if (this.#quoted.size > 0 && this.#quoted.has(known)) return;
-    this.#followers[place.last] = known;
-    place.last = known;
+    this.#successors[context.last] = known;
+    context.last = known;
   }
 
-  #add(from: number, to: number, hash: number, slot: number, place: StringPlace | undefined): string {
+  #add(from: number, to: number, hash: number, slot: number, context: PredictionContext | undefined): string {
     const text = this.decode(from, to);
     const count = this.#strings.length;
     if (count >= MAX_STRINGS) return text;
@@ -138,9 +138,9 @@ export class ByteStrings {
     this.#starts.push(from);
     this.#ends.push(to);
     this.#hashes.push(hash);
-    this.#followers.push(count);
+    this.#successors.push(count);
     if (QUOTES.test(text)) this.#quoted.add(count);
-    if (place !== undefined) this.#follow(place, count);
+    if (context !== undefined) this.#recordSuccessor(context, count);
     this.#slots[slot] = count;
     if (count * 2 > this.#slots.length) this.#grow();
     return text;

@@ -26,18 +26,18 @@ const KNOWN_SCHEMA = /^(none|pacemaker-next|pacemaker-[1-4]\.\d+)$/;
  * (usually typos, which have no effect), invalid values, and missing or duplicate items. Pacemaker rejects such
  * documents.
  */
-export function checkStructure(root: XmlElement, configuration: XmlElement, tell: Report): void {
-  let told = 0;
+export function checkStructure(root: XmlElement, configuration: XmlElement, onProblem: Report): void {
+  let problemCount = 0;
   // Computing positions in a large document is slow, so stop at the reporting limit.
   const report: Report = (element, problem) => {
-    if (told++ < LIMITS.reportedProblems) tell(element, problem);
+    if (problemCount++ < LIMITS.reportedProblems) onProblem(element, problem);
   };
   const schema = root.attributes['validate-with'];
   if (schema !== undefined && !KNOWN_SCHEMA.test(schema)) report(root, `there is no schema "${schema}"`);
   const ids = new Set<string>();
   const pending = [configuration];
   for (let element = pending.pop(); element !== undefined; element = pending.pop()) {
-    if (told >= LIMITS.reportedProblems) return;
+    if (problemCount >= LIMITS.reportedProblems) return;
     const rule = SCHEMA.get(element.name);
     if (rule === undefined) continue;
     checkAttributes(element, report);
@@ -62,7 +62,7 @@ function checkAttributes(element: XmlElement, report: Report): void {
       report(element, `a ${name} has no attribute ${attribute}`);
     }
   }
-  const refers = rule.mayRefer && attributes['id-ref'] !== undefined;
+  const refers = rule.allowsIdRef && attributes['id-ref'] !== undefined;
   for (const attribute of refers ? [] : rule.required) {
     if (attributes[attribute] === undefined) report(element, `the ${name} has no ${attribute}`);
   }
@@ -89,11 +89,12 @@ function checkId(element: XmlElement, ids: Set<string>, report: Report): void {
 function checkContent(element: XmlElement, report: Report): void {
   const { name, children, attributes } = element;
   const rule = SCHEMA.get(name);
-  if (rule === undefined || (rule.mayRefer && attributes['id-ref'] !== undefined)) return;
+  if (rule === undefined || (rule.allowsIdRef && attributes['id-ref'] !== undefined)) return;
   const count = (names: readonly string[]): number =>
     children.filter((each) => names.includes(each.name)).length;
-  if (rule.filled && children.length === 0) report(element, `the ${name} is empty`);
-  for (const each of rule.needed) if (count([each]) === 0) report(element, `the ${name} has no ${each}`);
+  if (rule.mustHaveChildren && children.length === 0) report(element, `the ${name} is empty`);
+  for (const each of rule.requiredChildren)
+    if (count([each]) === 0) report(element, `the ${name} has no ${each}`);
   const seen = new Set<string>();
   for (const child of children) {
     if (rule.single.has(child.name) && seen.has(child.name))

@@ -33,8 +33,8 @@ function print(element: XmlOutput, indent: string, lines: string[]): void {
   }
   const text = element.text ?? '';
   if (element.children.length === 0) {
-    const isAsItIs = 'isCharacterData' in element && !text.includes(']]>');
-    const printed = isAsItIs ? `<![CDATA[${text}]]>` : escapeText(text);
+    const useCdata = 'isCharacterData' in element && !text.includes(']]>');
+    const printed = useCdata ? `<![CDATA[${text}]]>` : escapeText(text);
     lines.push(text === '' ? `${tag}/>` : `${tag}>${printed}</${element.name}>`);
     return;
   }

@@ -1,7 +1,7 @@
 import type { OperationRecord, ResourceHistory } from '@holdfast/model';
 import { invalid, type ReadContext } from './element-reader.ts';
 import { OPERATION_FIELDS, readOperation } from './read-operation.ts';
-import { Plans } from './tag-plan.ts';
+import { FieldMapCache } from './tag-plan.ts';
 import type { XmlEvents } from './xml-scanner.ts';
 import type { XmlTag } from './xml-tag.ts';
 
@@ -17,8 +17,8 @@ type Writable<T> = { -readonly [K in keyof T]: T[K] };
 
 const NO_OPERATIONS: readonly OperationRecord[] = [];
 
-/** A parsed resource history. It is a class for speed and memory use; see `ReadOperation`. */
-class ReadHistory implements Writable<ResourceHistory> {
+/** A parsed resource history. It is a class for speed and memory use; see `ParsedOperation`. */
+class ParsedHistory implements Writable<ResourceHistory> {
   id: string;
   class: string;
   type: string;
@@ -37,8 +37,8 @@ class ReadHistory implements Writable<ResourceHistory> {
 /** Reads `lrm_resource` elements with their operations into histories. */
 export class HistoryReader implements XmlEvents {
   readonly #context: ReadContext;
-  readonly #resources = new Plans(RESOURCE);
-  readonly #operations = new Plans(OPERATION_FIELDS);
+  readonly #resources = new FieldMapCache(RESOURCE);
+  readonly #operations = new FieldMapCache(OPERATION_FIELDS);
   #histories: ResourceHistory[] = [];
   /** The history at hand and its records so far. */
   #history: Writable<ResourceHistory> | undefined;
@@ -61,17 +61,17 @@ export class HistoryReader implements XmlEvents {
   /** Starts a history for an `lrm_resource` tag. Its contents arrive as XML events. */
   begin(tag: XmlTag): void {
     const { values } = tag;
-    const plan = this.#resources.of(tag.shape);
-    const { id, class: standard, type, provider, container } = plan.places;
+    const fieldMap = this.#resources.of(tag.shape);
+    const { id, class: standard, type, provider, container } = fieldMap.places;
     if (id < 0) throw invalid(this.#context, tag, 'lrm_resource has no id');
-    const history = new ReadHistory(
+    const history = new ParsedHistory(
       values[id] as string,
       standard < 0 ? '' : (values[standard] as string),
       type < 0 ? '' : (values[type] as string),
     );
     if (provider >= 0) history.provider = values[provider] as string;
     if (container >= 0) history.container = values[container] as string;
-    const extra = plan.extra(values);
+    const extra = fieldMap.extra(values);
     if (extra !== undefined) history.extra = extra;
     this.#histories.push(history);
     this.#history = history;
@@ -96,8 +96,8 @@ export class HistoryReader implements XmlEvents {
   }
 
   #operation(tag: XmlTag): OperationRecord {
-    const plan = this.#operations.of(tag.shape);
-    if (plan.places.operation < 0) throw invalid(this.#context, tag, 'lrm_rsc_op has no operation');
-    return readOperation(plan, tag.values, (this.#history as ResourceHistory).id);
+    const fieldMap = this.#operations.of(tag.shape);
+    if (fieldMap.places.operation < 0) throw invalid(this.#context, tag, 'lrm_rsc_op has no operation');
+    return readOperation(fieldMap, tag.values, (this.#history as ResourceHistory).id);
   }
 }

@@ -1,5 +1,5 @@
 import type { OperationRecord } from '@holdfast/model';
-import type { Places, Plan } from './tag-plan.ts';
+import type { FieldIndexes, FieldMap } from './tag-plan.ts';
 
 const TEXTS = {
   transitionKey: 'transition-key',
@@ -39,20 +39,20 @@ export const OPERATION_FIELDS: Readonly<Record<OperationField, string>> = {
   ...NUMBERS,
 };
 
-type OperationPlan = Plan<OperationField>;
-type OperationPlaces = Places<OperationField>;
+type OperationFieldMap = FieldMap<OperationField>;
+type OperationFieldIndexes = FieldIndexes<OperationField>;
 type Extra = Readonly<Record<string, string>> | undefined;
 type Writable<T> = { -readonly [K in keyof T]: T[K] };
 
 /** Builds an operation record from the attribute values of a tag, which must have an `operation`. */
 export function readOperation(
-  plan: OperationPlan,
+  fieldMap: OperationFieldMap,
   values: readonly string[],
   resource: string,
 ): OperationRecord {
-  const { places } = plan;
-  const record = new ReadOperation(places, values, resource);
-  const extra = withoutNumbers(record, places, values, plan.extra(values));
+  const { places } = fieldMap;
+  const record = new ParsedOperation(places, values, resource);
+  const extra = withInvalidNumbers(record, places, values, fieldMap.extra(values));
   if (extra !== undefined) record.extra = extra;
   return record;
 }
@@ -61,7 +61,7 @@ export function readOperation(
  * A parsed operation record. There can be hundreds of thousands, so this is a class that assigns field by field:
  * objects that grow after creation take several times the time and memory.
  */
-class ReadOperation implements Writable<OperationRecord> {
+class ParsedOperation implements Writable<OperationRecord> {
   id: string;
   operation: string;
   operationKey: string;
@@ -86,7 +86,7 @@ class ReadOperation implements Writable<OperationRecord> {
   declare migrateTarget?: string;
   declare extra?: Readonly<Record<string, string>>;
 
-  constructor(at: OperationPlaces, values: readonly string[], resource: string) {
+  constructor(at: OperationFieldIndexes, values: readonly string[], resource: string) {
     this.id = at.id < 0 ? '' : (values[at.id] as string);
     this.operation = values[at.operation] as string;
     this.intervalMs = integerAt(values, at.intervalMs) ?? 0;
@@ -122,17 +122,17 @@ class ReadOperation implements Writable<OperationRecord> {
 const NUMBER_FIELDS = Object.keys(NUMBERS) as (keyof typeof NUMBERS)[];
 
 /** Adds numeric attributes whose values are not valid numbers to the extra attributes. */
-function withoutNumbers(
+function withInvalidNumbers(
   record: OperationRecord,
-  places: OperationPlaces,
+  places: OperationFieldIndexes,
   values: readonly string[],
   rest: Extra,
 ): Extra {
   let extra = rest;
   for (const field of NUMBER_FIELDS) {
-    const place = places[field];
-    if (place < 0 || record[field] !== undefined) continue;
-    extra = { ...extra, [NUMBERS[field]]: values[place] as string };
+    const index = places[field];
+    if (index < 0 || record[field] !== undefined) continue;
+    extra = { ...extra, [NUMBERS[field]]: values[index] as string };
   }
   return extra;
 }
@@ -140,8 +140,8 @@ function withoutNumbers(
 const HYPHEN = 45;
 const ZERO = 48;
 
-function integerAt(values: readonly string[], place: number): number | undefined {
-  return place < 0 ? undefined : integerOf(values[place] as string);
+function integerAt(values: readonly string[], index: number): number | undefined {
+  return index < 0 ? undefined : integerOf(values[index] as string);
 }
 
 /** Parses an integer of up to 15 digits, which a number holds exactly. Returns undefined for anything else. */

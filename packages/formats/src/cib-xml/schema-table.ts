@@ -5,11 +5,11 @@ export interface ElementRule {
   readonly children: ReadonlySet<string>;
   /** Children that may occur at most once, and those of them that are required. */
   readonly single: ReadonlySet<string>;
-  readonly needed: readonly string[];
+  readonly requiredChildren: readonly string[];
   /** Whether the element must have at least one child. */
-  readonly filled: boolean;
+  readonly mustHaveChildren: boolean;
   /** Whether an `id-ref` may replace all required content. */
-  readonly mayRefer: boolean;
+  readonly allowsIdRef: boolean;
 }
 
 const BLOCK = 'id! id-ref score > rule nvpair attributes';
@@ -118,8 +118,8 @@ function readRule(line: string): ElementRule {
     attributes: new Set(names.map((each) => each.replace('!', ''))),
     children: new Set(children.map((each) => each.replace(/[?!]/, ''))),
     single: new Set(children.filter((each) => /[?!]/.test(each)).map((each) => each.slice(0, -1))),
-    needed: children.filter((each) => each.endsWith('!')).map((each) => each.slice(0, -1)),
-    filled: content.startsWith('+'),
-    mayRefer: names.includes('id-ref'),
+    requiredChildren: children.filter((each) => each.endsWith('!')).map((each) => each.slice(0, -1)),
+    mustHaveChildren: content.startsWith('+'),
+    allowsIdRef: names.includes('id-ref'),
   };
 }

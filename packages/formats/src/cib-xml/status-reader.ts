@@ -2,19 +2,19 @@ import type { NodeState } from '@holdfast/model';
 import { childOf, type ReadContext } from './element-reader.ts';
 import { HistoryReader } from './read-history.ts';
 import { readNodeState } from './read-status.ts';
-import type { PartReaders, XmlElement } from './xml-element.ts';
+import type { StreamingHooks, XmlElement } from './xml-element.ts';
 import type { XmlEvents } from './xml-scanner.ts';
 import type { XmlTag } from './xml-tag.ts';
 
 /** The ancestors of an `lrm_resource` element, outermost first. */
-const AROUND_HISTORY = ['cib', 'status', 'node_state', 'lrm', 'lrm_resources'];
+const HISTORY_ANCESTORS = ['cib', 'status', 'node_state', 'lrm', 'lrm_resources'];
 
 /**
  * Parses the node states of the status section as a stream, without building elements, because they make up most of a
  * large CIB. Histories are converted tag by tag, and the rest of a node at its closing tag. If a section occurs twice,
  * the first one is used.
  */
-export class StatusReader implements PartReaders {
+export class StatusReader implements StreamingHooks {
   readonly nodes: NodeState[] = [];
   readonly #context: ReadContext;
   readonly #history: HistoryReader;
@@ -42,7 +42,7 @@ export class StatusReader implements PartReaders {
 function isWithin(ancestors: readonly XmlElement[], depth: number): boolean {
   if (ancestors.length !== depth) return false;
   for (let i = 0; i < depth; i++) {
-    const name = AROUND_HISTORY[i] as string;
+    const name = HISTORY_ANCESTORS[i] as string;
     if (ancestors[i]?.name !== name) return false;
     // Reject a duplicate section. `node_state` is exempt: it is not kept in the tree, and its histories are collected
     // at its closing tag.

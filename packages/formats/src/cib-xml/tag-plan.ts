@@ -1,11 +1,11 @@
 import type { XmlShape } from './xml-tag.ts';
 
 /** The index of each field's attribute in a tag, or -1 if it is absent. */
-export type Places<Field extends string> = Readonly<Record<Field, number>>;
+export type FieldIndexes<Field extends string> = Readonly<Record<Field, number>>;
 
 /** Maps the attribute positions of one tag shape to the fields of a record. */
-export class Plan<Field extends string> {
-  readonly places: Places<Field>;
+export class FieldMap<Field extends string> {
+  readonly places: FieldIndexes<Field>;
   readonly #rest: readonly { readonly name: string; readonly place: number }[];
   #last: { readonly values: readonly string[]; readonly extra: Readonly<Record<string, string>> } | undefined;
 
@@ -39,25 +39,25 @@ export class Plan<Field extends string> {
 }
 
 /** A cache of field maps by tag shape, filled on demand. */
-export class Plans<Field extends string> {
+export class FieldMapCache<Field extends string> {
   readonly #fields: Readonly<Record<Field, string>>;
-  readonly #known = new WeakMap<XmlShape, Plan<Field>>();
+  readonly #known = new WeakMap<XmlShape, FieldMap<Field>>();
   #shape: XmlShape | undefined;
-  #plan: Plan<Field> | undefined;
+  #fieldMap: FieldMap<Field> | undefined;
 
   constructor(fields: Readonly<Record<Field, string>>) {
     this.#fields = fields;
   }
 
-  of(shape: XmlShape): Plan<Field> {
-    if (shape === this.#shape) return this.#plan as Plan<Field>;
-    let plan = this.#known.get(shape);
-    if (plan === undefined) {
-      plan = new Plan(shape, this.#fields);
-      this.#known.set(shape, plan);
+  of(shape: XmlShape): FieldMap<Field> {
+    if (shape === this.#shape) return this.#fieldMap as FieldMap<Field>;
+    let fieldMap = this.#known.get(shape);
+    if (fieldMap === undefined) {
+      fieldMap = new FieldMap(shape, this.#fields);
+      this.#known.set(shape, fieldMap);
     }
     this.#shape = shape;
-    this.#plan = plan;
-    return plan;
+    this.#fieldMap = fieldMap;
+    return fieldMap;
   }
 }

@@ -1,5 +1,5 @@
 import { HoldfastError } from '@holdfast/model';
-import type { ByteStrings, StringPlace } from './byte-strings.ts';
+import type { PredictionContext, StringInterner } from './byte-strings.ts';
 import { CHARACTERS, isForbidden, nameEnd, spaceEnd } from './characters.ts';
 import type { XmlDocument } from './xml-document.ts';
 import { XmlShape, type XmlTag } from './xml-tag.ts';
@@ -7,7 +7,7 @@ import { XmlShape, type XmlTag } from './xml-tag.ts';
 const { greater, slash, equals, quote, apostrophe, less, ampersand } = CHARACTERS;
 
 /** A parsed start tag with its byte offsets. Reused for later tags of the same name. */
-class ReadTag implements XmlTag {
+class ParsedTag implements XmlTag {
   readonly name: string;
   shape: XmlShape;
   readonly values: string[] = [];
@@ -27,11 +27,11 @@ class ReadTag implements XmlTag {
   }
 
   get line(): number {
-    return this.#document.placeOf(this.at).line;
+    return this.#document.lineColumnOf(this.at).line;
   }
 
   get column(): number {
-    return this.#document.placeOf(this.at).column;
+    return this.#document.lineColumnOf(this.at).column;
   }
 
   /** Returns the offset at which the first `count` attributes end. */
@@ -41,17 +41,17 @@ class ReadTag implements XmlTag {
 }
 
 /** Two alternating buffers for the tags of one name: the previous tag and the next one. */
-class Turns {
-  last: ReadTag;
-  next: ReadTag;
+class TagBuffers {
+  last: ParsedTag;
+  next: ParsedTag;
   /** The string prediction context for each attribute index. */
-  readonly places: StringPlace[] = [];
+  readonly contexts: PredictionContext[] = [];
   /** The tag name that followed this one last time, and is predicted to follow it again. */
-  follower: Turns | undefined;
+  successor: TagBuffers | undefined;
 
   constructor(name: string, shape: XmlShape, document: XmlDocument) {
-    this.last = new ReadTag(name, shape, document);
-    this.next = new ReadTag(name, shape, document);
+    this.last = new ParsedTag(name, shape, document);
+    this.next = new ParsedTag(name, shape, document);
   }
 }
 
@@ -66,20 +66,20 @@ export const INCOMPLETE = -1;
 export class TagReader {
   readonly #document: XmlDocument;
   readonly #bytes: Uint8Array;
-  readonly #strings: ByteStrings;
+  readonly #strings: StringInterner;
   readonly #empty = XmlShape.empty();
-  readonly #byName = new Map<string, Turns>();
-  #turns: Turns | undefined;
+  readonly #byName = new Map<string, TagBuffers>();
+  #buffers: TagBuffers | undefined;
   readonly #maxAttributes: number;
   /** The most recently parsed tag. */
   tag: XmlTag;
 
-  constructor(document: XmlDocument, strings: ByteStrings, maxAttributes: number) {
+  constructor(document: XmlDocument, strings: StringInterner, maxAttributes: number) {
     this.#document = document;
     this.#bytes = document.bytes;
     this.#strings = strings;
     this.#maxAttributes = maxAttributes;
-    this.tag = new ReadTag('', this.#empty, document);
+    this.tag = new ParsedTag('', this.#empty, document);
   }
 
   /**
@@ -90,42 +90,42 @@ export class TagReader {
   read(at: number): number {
     const bytes = this.#bytes;
     const end = nameEnd(bytes, at + 1);
-    const turns = this.#turnsOf(at + 1, end);
+    const buffers = this.#buffersOf(at + 1, end);
     if (end >= bytes.length) return INCOMPLETE;
     if (end === at + 1) this.#document.fail('a tag has no name', at);
-    const { last, next } = turns;
-    turns.last = next;
-    turns.next = last;
+    const { last, next } = buffers;
+    buffers.last = next;
+    buffers.next = last;
     next.at = at;
     next.nameEnd = end;
     this.tag = next;
     return this.#attributes(last, next);
   }
 
-  #turnsOf(from: number, to: number): Turns {
-    const expected = this.#turns?.follower;
-    if (expected !== undefined && this.#isCalled(expected.last.name, from, to)) {
-      this.#turns = expected;
+  #buffersOf(from: number, to: number): TagBuffers {
+    const expected = this.#buffers?.successor;
+    if (expected !== undefined && this.#hasName(expected.last.name, from, to)) {
+      this.#buffers = expected;
       return expected;
     }
-    const name = this.#strings.take(from, to);
-    let turns = this.#byName.get(name);
-    if (turns === undefined) {
-      turns = new Turns(name, this.#empty, this.#document);
-      this.#byName.set(name, turns);
+    const name = this.#strings.intern(from, to);
+    let buffers = this.#byName.get(name);
+    if (buffers === undefined) {
+      buffers = new TagBuffers(name, this.#empty, this.#document);
+      this.#byName.set(name, buffers);
     }
-    if (this.#turns !== undefined) this.#turns.follower = turns;
-    this.#turns = turns;
-    return turns;
+    if (this.#buffers !== undefined) this.#buffers.successor = buffers;
+    this.#buffers = buffers;
+    return buffers;
   }
 
-  #isCalled(name: string, from: number, to: number): boolean {
+  #hasName(name: string, from: number, to: number): boolean {
     if (name.length !== to - from) return false;
     for (let i = 0; i < name.length; i++) if (name.charCodeAt(i) !== this.#bytes[from + i]) return false;
     return true;
   }
 
-  #attributes(last: ReadTag, tag: ReadTag): number {
+  #attributes(last: ParsedTag, tag: ParsedTag): number {
     const bytes = this.#bytes;
     const known = last.shape.names;
     const lastEnd = last.endOf(known.length);
@@ -170,7 +170,7 @@ export class TagReader {
     }
   }
 
-  #finish(tag: ReadTag, shape: XmlShape, at: number): number {
+  #finish(tag: ParsedTag, shape: XmlShape, at: number): number {
     tag.shape = shape;
     const { repeated } = shape;
     if (repeated < 0) return at;
@@ -179,13 +179,13 @@ export class TagReader {
   }
 
   /** Reads an attribute name and the `=` after it. Returns undefined if the document ends first. */
-  #name(tag: ReadTag, index: number, start: number): string | undefined {
+  #name(tag: ParsedTag, index: number, start: number): string | undefined {
     const bytes = this.#bytes;
     const end = nameEnd(bytes, start);
     let at = spaceEnd(bytes, end);
     if (at >= bytes.length) return undefined;
     if (end === start) this.#document.fail('an attribute has no name', start);
-    const name = this.#strings.take(start, end);
+    const name = this.#strings.intern(start, end);
     if (bytes[at] !== equals) this.#document.fail(`the attribute ${name} has no value`, at);
     at = spaceEnd(bytes, at + 1);
     if (at >= bytes.length) return undefined;
@@ -194,15 +194,15 @@ export class TagReader {
   }
 
   /** Reads a quoted value. Returns false if the document ends first. */
-  #value(tag: ReadTag, index: number, name: string): boolean {
+  #value(tag: ParsedTag, index: number, name: string): boolean {
     const bytes = this.#bytes;
     const start = tag.starts[index] as number;
     const open = bytes[start];
     if (open !== quote && open !== apostrophe) {
       this.#document.fail(`the value of ${name} is not quoted`, start);
     }
-    const place = this.#placeOf(index);
-    const end = this.#strings.expect(place, start + 1, open);
+    const place = this.#contextOf(index);
+    const end = this.#strings.matchPredicted(place, start + 1, open);
     if (end > 0) {
       tag.values[index] = this.#strings.lastOf(place);
       tag.ends[index] = end + 1;
@@ -219,23 +219,23 @@ export class TagReader {
       }
     }
     tag.values[index] = plain
-      ? this.#strings.take(start + 1, at, place)
+      ? this.#strings.intern(start + 1, at, place)
       : this.#strings.resolve(start + 1, at, true);
     tag.ends[index] = at + 1;
     return true;
   }
 
-  #placeOf(index: number): StringPlace {
-    const places = (this.#turns as Turns).places;
-    let place = places[index];
+  #contextOf(index: number): PredictionContext {
+    const contexts = (this.#buffers as TagBuffers).contexts;
+    let place = contexts[index];
     if (place === undefined) {
       place = { last: 0 };
-      places[index] = place;
+      contexts[index] = place;
     }
     return place;
   }
 
-  #tooMany(tag: ReadTag): never {
+  #tooMany(tag: ParsedTag): never {
     const details = { limit: this.#maxAttributes, what: 'attributes in one element' };
     throw new HoldfastError('XML_LIMIT', details, this.#document.position(tag.at));
   }

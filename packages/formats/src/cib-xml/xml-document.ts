@@ -1,7 +1,7 @@
 import { HoldfastError } from '@holdfast/model';
 
 /** A line and column in a document. Both start at 1, and columns count UTF-16 code units. */
-export interface Place {
+export interface LineColumn {
   readonly line: number;
   readonly column: number;
 }
@@ -46,7 +46,7 @@ export class XmlDocument {
   }
 
   /** Returns the line and column of a byte offset. */
-  placeOf(at: number): Place {
+  lineColumnOf(at: number): LineColumn {
     if (this.#lines === undefined) this.#index();
     const block = Math.floor(at / BLOCK_BYTES);
     const from = Math.max(block * BLOCK_BYTES, this.start);
@@ -59,15 +59,17 @@ export class XmlDocument {
   }
 
   /** Returns the source position of a byte offset, for an error. */
-  position(at: number): Place & { source?: string } {
-    return this.#source === undefined ? this.placeOf(at) : { source: this.#source, ...this.placeOf(at) };
+  position(at: number): LineColumn & { source?: string } {
+    return this.#source === undefined
+      ? this.lineColumnOf(at)
+      : { source: this.#source, ...this.lineColumnOf(at) };
   }
 
   #index(): void {
     const blocks = Math.floor(this.bytes.length / BLOCK_BYTES) + 1;
     this.#lines = new Uint32Array(blocks);
     this.#columns = new Uint32Array(blocks);
-    let place: Place = { line: 1, column: 1 };
+    let place: LineColumn = { line: 1, column: 1 };
     for (let block = 0; block < blocks; block++) {
       this.#lines[block] = place.line;
       this.#columns[block] = place.column;
@@ -76,7 +78,7 @@ export class XmlDocument {
     }
   }
 
-  #count(from: number, to: number, line: number, column: number): Place {
+  #count(from: number, to: number, line: number, column: number): LineColumn {
     const { bytes } = this;
     const end = Math.min(to, bytes.length);
     for (let at = from; at < end; at++) {

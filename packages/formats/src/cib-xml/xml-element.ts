@@ -57,7 +57,7 @@ export function positionOf(
 }
 
 /** Streaming hooks that consume parts of a document during parsing, so that these are not kept in the tree. */
-export interface PartReaders {
+export interface StreamingHooks {
   /** Called at the end of each element, innermost first. Returns true to leave the element out of the tree. */
   readonly consume?: (element: XmlElement, ancestors: readonly XmlElement[]) => boolean;
   /** Called for each start tag. A returned handler receives all events inside the element, and its `close`. */
@@ -73,7 +73,7 @@ export function readXml(
   input: string | Uint8Array,
   limits: XmlLimits = {},
   source?: string,
-  readers: PartReaders = {},
+  readers: StreamingHooks = {},
 ): XmlElement {
   const bounds = { ...DEFAULT_LIMITS, ...limits };
   if (input.length > bounds.maxSize) {
@@ -97,7 +97,7 @@ export function attributesOf(tag: XmlTag): Attributes {
   return attributes;
 }
 
-class ReadElement implements XmlElement {
+class ParsedElement implements XmlElement {
   name: string;
   attributes: Attributes;
   children: XmlElement[] = [];
@@ -113,18 +113,18 @@ class ReadElement implements XmlElement {
   }
 
   get line(): number {
-    return this.#document.placeOf(this.#at).line;
+    return this.#document.lineColumnOf(this.#at).line;
   }
 
   get column(): number {
-    return this.#document.placeOf(this.#at).column;
+    return this.#document.lineColumnOf(this.#at).column;
   }
 }
 
 class TreeBuilder implements XmlEvents {
   readonly #document: XmlDocument;
   readonly #limits: Required<XmlLimits>;
-  readonly #readers: PartReaders;
+  readonly #readers: StreamingHooks;
   readonly #open: XmlElement[] = [];
   #root: XmlElement | undefined;
   #elements = 0;
@@ -133,7 +133,7 @@ class TreeBuilder implements XmlEvents {
   #reader: XmlEvents | undefined;
   #depth = 0;
 
-  constructor(document: XmlDocument, limits: Required<XmlLimits>, readers: PartReaders) {
+  constructor(document: XmlDocument, limits: Required<XmlLimits>, readers: StreamingHooks) {
     this.#document = document;
     this.#limits = limits;
     this.#readers = readers;
@@ -145,10 +145,10 @@ class TreeBuilder implements XmlEvents {
   }
 
   open(tag: XmlTag): void {
-    this.#bound('elements', ++this.#elements, this.#limits.maxElements, tag.at);
+    this.#checkLimit('elements', ++this.#elements, this.#limits.maxElements, tag.at);
     this.#attributes += tag.shape.size;
-    this.#bound('attributes', this.#attributes, this.#limits.maxAttributes, tag.at);
-    this.#bound('levels', this.#open.length + this.#depth + 1, this.#limits.maxDepth, tag.at);
+    this.#checkLimit('attributes', this.#attributes, this.#limits.maxAttributes, tag.at);
+    this.#checkLimit('levels', this.#open.length + this.#depth + 1, this.#limits.maxDepth, tag.at);
     if (this.#reader !== undefined) {
       this.#depth++;
       this.#reader.open(tag);
@@ -159,7 +159,7 @@ class TreeBuilder implements XmlEvents {
       this.#depth = 1;
       return;
     }
-    const element = new ReadElement(tag, this.#document);
+    const element = new ParsedElement(tag, this.#document);
     this.#root ??= element;
     this.#open.push(element);
   }
@@ -184,7 +184,7 @@ class TreeBuilder implements XmlEvents {
     if (element !== undefined && text.trim() !== '') element.text += text;
   }
 
-  #bound(what: 'elements' | 'levels' | 'attributes', count: number, limit: number, at: number): void {
+  #checkLimit(what: 'elements' | 'levels' | 'attributes', count: number, limit: number, at: number): void {
     if (count > limit) throw new HoldfastError('XML_LIMIT', { limit, what }, this.#document.position(at));
   }
 }

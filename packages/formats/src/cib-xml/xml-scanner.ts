@@ -1,4 +1,4 @@
-import { ByteStrings } from './byte-strings.ts';
+import { StringInterner } from './byte-strings.ts';
 import { CHARACTERS, isForbidden, nameEnd, spaceEnd } from './characters.ts';
 import { INCOMPLETE, TagReader } from './tag-reader.ts';
 import type { XmlDocument } from './xml-document.ts';
@@ -24,7 +24,7 @@ export class XmlScanner {
   readonly #document: XmlDocument;
   readonly #bytes: Uint8Array;
   readonly #events: XmlEvents;
-  readonly #strings: ByteStrings;
+  readonly #strings: StringInterner;
   readonly #tags: TagReader;
   /** Offsets of the names of the open elements. */
   readonly #open: number[] = [];
@@ -34,7 +34,7 @@ export class XmlScanner {
     this.#document = document;
     this.#bytes = document.bytes;
     this.#events = events;
-    this.#strings = new ByteStrings(document);
+    this.#strings = new StringInterner(document);
     this.#tags = new TagReader(document, this.#strings, maxAttributes);
   }
 
@@ -82,7 +82,7 @@ export class XmlScanner {
     }
     if (this.#open.length === 0) this.#document.fail('there is text outside of the root element', at);
     this.#events.text(
-      plain && at === start ? this.#strings.take(at, end) : this.#strings.resolve(at, end, false),
+      plain && at === start ? this.#strings.intern(at, end) : this.#strings.resolve(at, end, false),
     );
     return end;
   }
@@ -132,7 +132,7 @@ export class XmlScanner {
     if (close >= bytes.length) return INCOMPLETE;
     if (bytes[close] !== greater) this.#document.fail('a closing tag has more than a name', close);
     if (open === undefined || !this.#isSame(open, start, end)) {
-      const found = this.#strings.take(start, end);
+      const found = this.#strings.intern(start, end);
       const expected = open === undefined ? 'nothing' : this.#nameOf(open);
       this.#document.fail(`unexpected closing tag of ${found}: ${expected} is open`, at);
     }
@@ -148,7 +148,7 @@ export class XmlScanner {
   }
 
   #nameOf(open: number): string {
-    return this.#strings.take(open, nameEnd(this.#bytes, open));
+    return this.#strings.intern(open, nameEnd(this.#bytes, open));
   }
 
   #openTag(start: number): number {

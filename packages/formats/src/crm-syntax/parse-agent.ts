@@ -113,7 +113,7 @@ class AgentParts {
           this.#operationsHeader();
           break;
         case 'op':
-          this.#note('operations');
+          this.#recordSection('operations');
           this.#operations.push(parseOperation(cursor));
           break;
         default:
@@ -137,12 +137,12 @@ class AgentParts {
   }
 
   #block(section: Section, into: AttributeBlock[]): void {
-    this.#note(section);
+    this.#recordSection(section);
     into.push(parseBlock(this.#cursor, SECTIONS));
   }
 
   #operationsHeader(): void {
-    this.#note('operations');
+    this.#recordSection('operations');
     const id = this.#cursor.takeNamed('$id');
     const idRef = this.#cursor.takeNamed('$id-ref');
     if (id === undefined && idRef === undefined)
@@ -150,7 +150,7 @@ class AgentParts {
     this.#container = { ...(id === undefined ? {} : { id }), ...(idRef === undefined ? {} : { idRef }) };
   }
 
-  #note(section: Section): void {
+  #recordSection(section: Section): void {
     if (section !== 'operations' || !this.#order.includes('operations')) this.#order.push(section);
   }
 }
@@ -201,19 +201,19 @@ function operationFrom(
       attributes.push([pair.name, pair.value]);
     } else {
       // A miscapitalized name such as `Interval` would become an agent parameter, and the monitor would never recur.
-      const meant = pair.name?.toLowerCase() ?? '';
-      if (OPERATION_ATTRIBUTES.has(meant))
-        throw cursor.error(`operation ${name}: "${pair.name}" is written ${meant}`);
+      const lowercaseName = pair.name?.toLowerCase() ?? '';
+      if (OPERATION_ATTRIBUTES.has(lowercaseName))
+        throw cursor.error(`operation ${name}: "${pair.name}" is written ${lowercaseName}`);
       params.push(pair);
     }
   }
-  const isRepeated = attributes.some(([each]) => each === 'interval');
+  const hasInterval = attributes.some(([each]) => each === 'interval');
   const loose: AttributeBlock[] = params.length > 0 ? [{ rules: [], pairs: params }] : [];
   return {
     ...(id === undefined ? {} : { id }),
     name,
     // The CIB requires an explicit interval of 0 for a non-recurring operation.
-    attributes: { ...Object.fromEntries(attributes), ...(isRepeated ? {} : { interval: '0s' }) },
+    attributes: { ...Object.fromEntries(attributes), ...(hasInterval ? {} : { interval: '0s' }) },
     params: [...loose, ...blocks.params],
     meta: blocks.meta,
     ...writtenOrder([...loose.map((): Section => 'params'), ...blocks.order]),

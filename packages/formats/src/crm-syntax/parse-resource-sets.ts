@@ -36,12 +36,12 @@ interface OpenSet {
   qualifier: string | undefined;
 }
 
-type Switches = Readonly<Record<'sequential' | 'require-all', boolean>>;
+type SetFlags = Readonly<Record<'sequential' | 'require-all', boolean>>;
 
 const SET_ATTRIBUTE = /^(sequential|require-all|ordering|action|role)=/i;
 
 /** The default flags of a set. */
-const PLAIN: Switches = { sequential: true, 'require-all': true };
+const DEFAULT_FLAGS: SetFlags = { sequential: true, 'require-all': true };
 
 /**
  * Parses resources and sets: `A B` in sequence, `( A B )` in any order, `[ A B ]` any one of them. A different role or
@@ -58,9 +58,9 @@ class SetParser {
   readonly #sets: OpenSet[] = [];
   #open: OpenSet | undefined;
   /** The flags of the current set, or of the next one if none is open. */
-  #switches = PLAIN;
+  #flags = DEFAULT_FLAGS;
   /** Whether a set marker or set attribute was seen, which rules out the simple form. */
-  #isMarked = false;
+  #forcesSets = false;
 
   constructor(cursor: TokenCursor, syntax: SetSyntax) {
     this.#cursor = cursor;
@@ -68,9 +68,9 @@ class SetParser {
   }
 
   parse(): WrittenSets {
-    this.#isMarked = this.#cursor.takeKeyword(SET_MARK) !== undefined;
+    this.#forcesSets = this.#cursor.takeKeyword(SET_MARK) !== undefined;
     // As in crmsh, if the token count fits the simple form, brackets attached to a token are not split off.
-    if (this.#wordCount() !== this.#syntax.simpleCount) this.#cursor.separateBrackets();
+    if (this.#tokenCount() !== this.#syntax.simpleCount) this.#cursor.separateBrackets();
     const begin = this.#cursor.peek();
     for (let token = this.#cursor.peek(); token; token = this.#cursor.peek()) {
       if (this.#syntax.close !== undefined && token.text === this.#syntax.close) break;
@@ -83,7 +83,7 @@ class SetParser {
   }
 
   /** Counts the tokens before the first one that does not belong to the sets. */
-  #wordCount(): number {
+  #tokenCount(): number {
     let count = 0;
     for (let next = this.#cursor.peek(); next; next = this.#cursor.peek(count)) {
       if (next.text.includes('=') && !SET_ATTRIBUTE.test(next.text)) break;
@@ -107,7 +107,7 @@ class SetParser {
     if (this.#open && this.#open.opener !== '') throw this.#cursor.error('sets cannot be nested', token);
     this.#cursor.take('a set');
     this.#finish();
-    this.#switches = { 'require-all': opener === '(' && this.#switches['require-all'], sequential: false };
+    this.#flags = { 'require-all': opener === '(' && this.#flags['require-all'], sequential: false };
     this.#begin(opener, undefined);
   }
 
@@ -121,7 +121,7 @@ class SetParser {
   /** Closes the current set and applies the current flags to it. */
   #finish(): void {
     for (const name of ['sequential', 'require-all'] as const)
-      if (!this.#switches[name]) this.#open?.attributes.set(name, 'false');
+      if (!this.#flags[name]) this.#open?.attributes.set(name, 'false');
     this.#open = undefined;
   }
 
@@ -133,18 +133,18 @@ class SetParser {
     if (this.#open?.members.length === 0) throw this.#cursor.error('the set is empty', token);
     this.#cursor.take('the end of the set');
     this.#finish();
-    this.#switches = PLAIN;
+    this.#flags = DEFAULT_FLAGS;
   }
 
   #attribute(token: Token): void {
     this.#cursor.take('an attribute');
-    this.#isMarked = true;
+    this.#forcesSets = true;
     const equals = token.text.indexOf('=');
     const [name, value] = [token.text.slice(0, equals).toLowerCase(), token.text.slice(equals + 1)];
     if (name === 'sequential' || name === 'require-all') {
       const is = parseBoolean(value);
       if (is === undefined) throw this.#cursor.error(`${name} is true or false, not "${value}"`, token);
-      this.#switches = { ...this.#switches, [name]: is };
+      this.#flags = { ...this.#flags, [name]: is };
       return;
     }
     const set = this.#open ?? this.#sets.at(-1);
@@ -187,14 +187,14 @@ class SetParser {
     );
     if (members.length === 0) throw this.#cursor.error('a resource is missing', begin);
     const plain = this.#sets.every((set) => set.opener === '' && set.attributes.size === 0);
-    if (plain && !this.#isMarked && members.length === this.#syntax.simpleCount)
+    if (plain && !this.#forcesSets && members.length === this.#syntax.simpleCount)
       return { kind: 'simple', members };
     const instance = members.find(({ id }) => id.includes(':'));
     if (instance) throw this.#cursor.error(`"${instance.id}" is no resource that a set can have`, begin);
-    return { kind: 'sets', sets: this.#sets.map((set) => this.#written(set)) };
+    return { kind: 'sets', sets: this.#sets.map((set) => this.#toResourceSet(set)) };
   }
 
-  #written({ members, attributes, qualifier }: OpenSet): ResourceSet {
+  #toResourceSet({ members, attributes, qualifier }: OpenSet): ResourceSet {
     const { sequential, 'require-all': requireAll, ...others } = Object.fromEntries(attributes);
     return {
       members,

@@ -7,7 +7,7 @@ import {
   type RuleExpression,
 } from '@holdfast/model';
 import { printScore } from './parse-score.ts';
-import { assignment, assignments, joined, quote, word } from './print-values.ts';
+import { assignment, assignments, joined, quote, quoteId } from './print-values.ts';
 
 /** Thrown for a construct that crm syntax cannot express. The whole object is then printed as XML. */
 export class NotPrintable extends Error {
@@ -26,10 +26,10 @@ export interface PrintContext {
 
 /** Prints a block with its keyword: `params $id=x 3: rule ... name=value`. */
 export function printBlock(keyword: string, block: AttributeBlock, context: PrintContext): string {
-  if (block.idRef !== undefined) return `${keyword} $id-ref=${word(block.idRef)}`;
+  if (block.idRef !== undefined) return `${keyword} $id-ref=${quoteId(block.idRef)}`;
   return joined(
     keyword,
-    block.id !== undefined && context.isReferenced(block.id) ? `$id=${word(block.id)}` : '',
+    block.id !== undefined && context.isReferenced(block.id) ? `$id=${quoteId(block.id)}` : '',
     block.score === undefined ? '' : `${printScore(block.score)}:`,
     ...block.rules.map((each) => printRule(each, context)),
     ...block.pairs.map((each) => printPair(each, context)),
@@ -39,22 +39,22 @@ export function printBlock(keyword: string, block: AttributeBlock, context: Prin
 /** Prints one name-value pair. */
 export function printPair(pair: NameValue, context: PrintContext): string {
   if (pair.idRef !== undefined)
-    return `@${word(pair.idRef)}${pair.name === undefined ? '' : `:${word(pair.name)}`}`;
+    return `@${quoteId(pair.idRef)}${pair.name === undefined ? '' : `:${quoteId(pair.name)}`}`;
   const name = pair.name ?? '';
-  if (pair.value === undefined) return word(name);
-  const prefix = pair.id !== undefined && context.isReferenced(pair.id) ? `$${word(pair.id)}:` : '';
+  if (pair.value === undefined) return quoteId(name);
+  const prefix = pair.id !== undefined && context.isReferenced(pair.id) ? `$${quoteId(pair.id)}:` : '';
   return prefix + assignment(name, context.isSecret(name) ? HIDDEN_VALUE : pair.value);
 }
 
 /** Prints a rule with its keyword. @throws NotPrintable for nested rules and resource or operation expressions */
 export function printRule(rule: Rule, context: PrintContext): string {
-  if (rule.idRef !== undefined) return `rule $id-ref=${word(rule.idRef)}`;
+  if (rule.idRef !== undefined) return `rule $id-ref=${quoteId(rule.idRef)}`;
   if (rule.expressions.length === 0) throw new NotPrintable('a rule without conditions');
   const score = rule.scoreAttribute ?? (rule.score === undefined ? '' : printScore(rule.score));
   return joined(
     'rule',
-    rule.id !== undefined && context.isReferenced(rule.id) ? `$id=${word(rule.id)}` : '',
-    rule.role === undefined ? '' : `$role=${word(rule.role)}`,
+    rule.id !== undefined && context.isReferenced(rule.id) ? `$id=${quoteId(rule.id)}` : '',
+    rule.role === undefined ? '' : `$role=${quoteId(rule.role)}`,
     score === '' || score === 'inf' ? '' : `${score}:`,
     rule.expressions.map(printExpression).join(` ${rule.booleanOp ?? 'and'} `),
   );
@@ -64,13 +64,13 @@ function printExpression(expression: RuleExpression): string {
   switch (expression.kind) {
     case 'attribute': {
       const { attribute, operation, value, type, valueSource } = expression;
-      if (operation === 'defined' || operation === 'not_defined') return `${operation} ${word(attribute)}`;
+      if (operation === 'defined' || operation === 'not_defined') return `${operation} ${quoteId(attribute)}`;
       if (value === undefined) throw new NotPrintable('a comparison without value');
       const operator =
         type === undefined || isAssumedType(type, operation, value) ? operation : `${type}:${operation}`;
       const sourced = valueSource === undefined ? quote(value) : `${valueSource}{${value}}`;
       // An attribute named `date` is quoted so that it is not parsed as the start of a date expression.
-      const name = attribute === 'date' ? '"date"' : word(attribute);
+      const name = attribute === 'date' ? '"date"' : quoteId(attribute);
       return `${name} ${operator} ${sourced}`;
     }
     case 'date':

@@ -2,7 +2,7 @@ import type { AttributeBlock, FencingLevel, RawElement, Tag } from '@holdfast/mo
 import { inWrittenOrder } from '@holdfast/model';
 import { xpathToShortcut } from './acl-shortcuts.ts';
 import { NotPrintable, type PrintContext, printBlock, printPair, printRule } from './print-attributes.ts';
-import { assignment, joined, quote, word } from './print-values.ts';
+import { assignment, joined, quote, quoteId } from './print-values.ts';
 import type { PrintedStatement } from './printed-statement.ts';
 import { elementPairs } from './raw-element.ts';
 import type { WrittenNode } from './statement.ts';
@@ -10,10 +10,10 @@ import type { WrittenNode } from './statement.ts';
 /** Prints a node as a statement. */
 export function printNode(node: WrittenNode, context: PrintContext): PrintedStatement {
   if (node.score !== undefined) throw new NotPrintable('the score of a node');
-  const id = node.id !== undefined && node.id !== node.name ? `${word(node.id)}:` : '';
+  const id = node.id !== undefined && node.id !== node.name ? `${quoteId(node.id)}:` : '';
   const name = node.type === undefined ? node.name : `${node.name}:${node.type}`;
   return {
-    head: joined('node', id, word(name)),
+    head: joined('node', id, quoteId(name)),
     parts: [
       ...(node.description === undefined ? [] : [assignment('description', node.description)]),
       ...inWrittenOrder(node.sectionOrder, {
@@ -30,12 +30,12 @@ export function printOptionSet(
   block: AttributeBlock,
   context: PrintContext,
 ): PrintedStatement {
-  if (block.idRef !== undefined) return { head: `${keyword} $id-ref=${word(block.idRef)}`, parts: [] };
+  if (block.idRef !== undefined) return { head: `${keyword} $id-ref=${quoteId(block.idRef)}`, parts: [] };
   return {
     head: joined(
       keyword,
-      block.id === undefined ? '' : `${word(block.id)}:`,
-      block.score === undefined ? '' : `$score=${word(block.score)}`,
+      block.id === undefined ? '' : `${quoteId(block.id)}:`,
+      block.score === undefined ? '' : `$score=${quoteId(block.score)}`,
     ),
     parts: [
       ...block.rules.map((each) => printRule(each, context)),
@@ -61,7 +61,7 @@ export function printFencingTopology(
     const sorted = [...own].sort((a, b) => Number(a.index) - Number(b.index));
     if (sorted.some((each, index) => Number(each.index) !== index + 1))
       throw new NotPrintable('levels that are not numbered from 1');
-    return { target, devices: joined(...sorted.map((each) => word(each.devices))) };
+    return { target, devices: joined(...sorted.map((each) => quoteId(each.devices))) };
   });
   const [first] = printed;
   const isSame = first && printed.every(({ devices }) => devices === first.devices);
@@ -73,15 +73,15 @@ export function printFencingTopology(
 }
 
 function printTarget(level: FencingLevel): string {
-  if (level.targetPattern !== undefined) return word(`pattern:${level.targetPattern}`);
+  if (level.targetPattern !== undefined) return quoteId(`pattern:${level.targetPattern}`);
   if (level.targetAttribute !== undefined)
-    return word(`attr:${level.targetAttribute}=${level.targetValue ?? ''}`);
-  return level.target === undefined ? '' : `${word(level.target)}:`;
+    return quoteId(`attr:${level.targetAttribute}=${level.targetValue ?? ''}`);
+  return level.target === undefined ? '' : `${quoteId(level.target)}:`;
 }
 
 /** Prints a tag as a statement. */
 export function printTag(tag: Tag): PrintedStatement {
-  return { head: joined('tag', word(tag.id), ...tag.members.map(word)), parts: [] };
+  return { head: joined('tag', quoteId(tag.id), ...tag.members.map(quoteId)), parts: [] };
 }
 
 /** Prints an alert as a statement. */
@@ -95,7 +95,7 @@ export function printAlert(alert: RawElement, context: PrintContext): PrintedSta
     else if (child.name === 'select') parts.push(joined('select', ...child.children.map(printSelected)));
     else parts.push(printSection(child, context));
   }
-  return { head: joined('alert', word(id), quote(path)), parts };
+  return { head: joined('alert', quoteId(id), quote(path)), parts };
 }
 
 function printSection(section: RawElement, context: PrintContext): string {
@@ -117,17 +117,20 @@ function printRecipient(recipient: RawElement, sectionFollows: boolean, context:
 
 function printSelected(selected: RawElement): string {
   const kind = selected.name.replace(/^select_/, '');
-  const names = selected.children.map((each) => word(each.attributes.name ?? ''));
+  const names = selected.children.map((each) => quoteId(each.attributes.name ?? ''));
   return names.length === 0 ? kind : `${kind} { ${names.join(' ')} }`;
 }
 
 /** Prints an ACL role, user or group as a statement. */
 export function printAcl(acl: RawElement): PrintedStatement {
-  const id = word(acl.attributes.id ?? '');
+  const id = quoteId(acl.attributes.id ?? '');
   if (acl.name !== 'acl_role') {
     if (acl.children.length === 0) throw new NotPrintable('somebody without a role');
     const keyword = acl.name === 'acl_group' ? 'acl_group' : 'acl_target';
-    return { head: joined(keyword, id), parts: acl.children.map((each) => word(each.attributes.id ?? '')) };
+    return {
+      head: joined(keyword, id),
+      parts: acl.children.map((each) => quoteId(each.attributes.id ?? '')),
+    };
   }
   const { description } = acl.attributes;
   return {
@@ -146,7 +149,7 @@ function printPermission({ attributes }: RawElement): string {
     const shortcut = xpathToShortcut(xpath);
     return shortcut === undefined ? `${kind} xpath:${quote(xpath)}` : `${kind} ${shortcut}`;
   }
-  if (reference !== undefined) return `${kind} ref:${word(reference)}`;
+  if (reference !== undefined) return `${kind} ref:${quoteId(reference)}`;
   if (type === undefined) throw new NotPrintable('a permission about nothing');
-  return joined(kind, attribute === undefined ? '' : `attr:${word(attribute)}`, `type:${word(type)}`);
+  return joined(kind, attribute === undefined ? '' : `attr:${quoteId(attribute)}`, `type:${quoteId(type)}`);
 }

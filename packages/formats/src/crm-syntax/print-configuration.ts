@@ -130,14 +130,14 @@ function inOrder(shown: readonly ShownObject[], order: readonly string[]): Shown
 
 function sortShown(shown: readonly ShownObject[], sorted: 'by-id' | 'by-kind'): ShownObject[] {
   return [...shown].sort((a, b) => {
-    const byRank = RANK[a.statement.kind] - RANK[b.statement.kind] || laterRank(a) - laterRank(b);
+    const byRank = RANK[a.statement.kind] - RANK[b.statement.kind] || secondaryRank(a) - secondaryRank(b);
     if (byRank !== 0 || sorted === 'by-kind') return byRank;
     return a.id < b.id ? -1 : a.id > b.id ? 1 : 0;
   });
 }
 
 /** Sorts ticket constraints after other constraints, and ACL users and groups after roles. */
-function laterRank({ statement }: ShownObject): number {
+function secondaryRank({ statement }: ShownObject): number {
   if (statement.kind === 'constraint') return statement.constraint.kind === 'ticket' ? 1 : 0;
   return statement.kind === 'acl' && statement.acl.name !== 'acl_role' ? 1 : 0;
 }
@@ -149,7 +149,7 @@ function laterRank({ statement }: ShownObject): number {
 export function printObject(shown: ShownObject, options: PrintOptions = {}): string {
   try {
     const text = printStatement(shown.statement, options);
-    if (shown.statement.kind !== 'constraint' || isReadBack(text, shown.statement)) return text;
+    if (shown.statement.kind !== 'constraint' || roundTrips(text, shown.statement)) return text;
   } catch (error) {
     if (!(error instanceof NotPrintable)) throw error;
   }
@@ -157,7 +157,7 @@ export function printObject(shown: ShownObject, options: PrintOptions = {}): str
 }
 
 /** Returns whether the printed text parses back to the statement. Only constraints with sets can fail this. */
-function isReadBack(text: string, statement: Statement): boolean {
+function roundTrips(text: string, statement: Statement): boolean {
   try {
     return canonicalStatement(parseStatement(text).statement) === canonicalStatement(statement);
   } catch {

@@ -9,7 +9,7 @@ import type {
 import { SET_MARK } from './parse-resource-sets.ts';
 import { printScore } from './parse-score.ts';
 import { NotPrintable, type PrintContext, printRule } from './print-attributes.ts';
-import { assignments, joined, word } from './print-values.ts';
+import { assignments, joined, quoteId } from './print-values.ts';
 import type { PrintedStatement } from './printed-statement.ts';
 
 /** Prints a constraint as a statement. @throws NotPrintable if crm syntax cannot express it */
@@ -31,19 +31,19 @@ function printLocation(location: LocationConstraint, context: PrintContext): Pri
   const { id, resource, pattern, node, score, role, resourceDiscovery } = location;
   const where =
     resource !== undefined
-      ? word(resource)
+      ? quoteId(resource)
       : pattern !== undefined
-        ? word(`/${pattern}/`)
+        ? quoteId(`/${pattern}/`)
         : `{ ${printSets(location.sets, 'role')} }`;
   const head = joined(
     'location',
-    word(id),
+    quoteId(id),
     where,
     assignments({ role, 'resource-discovery': resourceDiscovery }),
   );
   if (node === undefined) return { head, parts: location.rules.map((each) => printRule(each, context)) };
   if (location.rules.length > 0) throw new NotPrintable('a node and rules');
-  return { head: `${head} ${printScore(score ?? '0')}: ${word(node)}`, parts: [] };
+  return { head: `${head} ${printScore(score ?? '0')}: ${quoteId(node)}`, parts: [] };
 }
 
 function printColocation(colocation: ColocationConstraint): string {
@@ -54,7 +54,7 @@ function printColocation(colocation: ColocationConstraint): string {
       : joined(member(resource, role), member(withResource, withRole));
   return joined(
     'colocation',
-    word(id),
+    quoteId(id),
     `${printScore(score ?? '0')}:`,
     resources,
     assignments({ 'node-attribute': nodeAttribute, influence }),
@@ -68,7 +68,7 @@ function printOrder(order: OrderConstraint): string {
     orderKind ?? (score === undefined ? undefined : Number(score) === 0 ? 'Optional' : 'Mandatory');
   return joined(
     'order',
-    word(id),
+    quoteId(id),
     kind === undefined ? '' : `${kind}:`,
     order.sets.length > 0
       ? printSets(order.sets, 'action', 2)
@@ -81,8 +81,8 @@ function printTicket(ticket: TicketConstraint): string {
   const { id, resource, role, lossPolicy } = ticket;
   return joined(
     'rsc_ticket',
-    word(id),
-    `${word(ticket.ticket)}:`,
+    quoteId(id),
+    `${quoteId(ticket.ticket)}:`,
     ticket.sets.length > 0 ? printSets(ticket.sets, 'role', 1) : member(resource, role),
     assignments({ 'loss-policy': lossPolicy }),
   );
@@ -90,7 +90,7 @@ function printTicket(ticket: TicketConstraint): string {
 
 function member(id: string | undefined, qualifier: string | undefined): string {
   if (id === undefined) throw new NotPrintable('a resource is missing');
-  return word(qualifier === undefined ? id : `${id}:${qualifier}`);
+  return quoteId(qualifier === undefined ? id : `${id}:${qualifier}`);
 }
 
 /** @param simpleCount number of plain resources that would be parsed as the simple form instead of as sets */

@@ -1,7 +1,7 @@
 import type { OperationDefinition, Primitive, Template } from '@holdfast/model';
 import { inWrittenOrder } from '@holdfast/model';
 import { NotPrintable, type PrintContext, printBlock } from './print-attributes.ts';
-import { assignment, assignments, joined, word } from './print-values.ts';
+import { assignment, assignments, joined, quoteId } from './print-values.ts';
 import type { PrintedStatement } from './printed-statement.ts';
 import type { WrittenBundle, WrittenClone, WrittenGroup } from './statement.ts';
 
@@ -13,13 +13,13 @@ export function printAgent(agent: Primitive | Template, context: PrintContext): 
     ? [
         joined(
           'operations',
-          operationsContainer.id === undefined ? '' : `$id=${word(operationsContainer.id)}`,
-          operationsContainer.idRef === undefined ? '' : `$id-ref=${word(operationsContainer.idRef)}`,
+          operationsContainer.id === undefined ? '' : `$id=${quoteId(operationsContainer.id)}`,
+          operationsContainer.idRef === undefined ? '' : `$id-ref=${quoteId(operationsContainer.idRef)}`,
         ),
       ]
     : [];
   return {
-    head: joined(keyword, word(agent.id), agentName(agent)),
+    head: joined(keyword, quoteId(agent.id), agentName(agent)),
     parts: [
       ...description(agent.description),
       ...inWrittenOrder(agent.sectionOrder, {
@@ -33,23 +33,23 @@ export function printAgent(agent: Primitive | Template, context: PrintContext): 
 }
 
 function agentName(agent: Primitive | Template): string {
-  if (agent.kind === 'primitive' && agent.template !== undefined) return `@${word(agent.template)}`;
+  if (agent.kind === 'primitive' && agent.template !== undefined) return `@${quoteId(agent.template)}`;
   if (agent.class === undefined || agent.type === undefined) throw new NotPrintable('no agent');
   if (agent.class === 'ocf' && agent.provider === 'heartbeat' && !agent.type.includes(':'))
-    return word(agent.type);
+    return quoteId(agent.type);
   return [agent.class, agent.provider, agent.type]
     .filter((each) => each !== undefined)
-    .map(word)
+    .map(quoteId)
     .join(':');
 }
 
 function printOperation(operation: OperationDefinition, context: PrintContext): string[] {
-  if (operation.idRef !== undefined) return [`op $id-ref=${word(operation.idRef)}`];
+  if (operation.idRef !== undefined) return [`op $id-ref=${quoteId(operation.idRef)}`];
   if (operation.name === undefined) throw new NotPrintable('an operation without name');
   const id =
-    operation.id !== undefined && context.isReferenced(operation.id) ? `$id=${word(operation.id)}` : '';
+    operation.id !== undefined && context.isReferenced(operation.id) ? `$id=${quoteId(operation.id)}` : '';
   return [
-    joined('op', word(operation.name), id, assignments(operation.attributes)),
+    joined('op', quoteId(operation.name), id, assignments(operation.attributes)),
     ...inWrittenOrder(operation.sectionOrder, {
       params: operation.params.map((each) => printBlock('op_params', each, context)),
       meta: operation.meta.map((each) => printBlock('op_meta', each, context)),
@@ -60,7 +60,7 @@ function printOperation(operation: OperationDefinition, context: PrintContext): 
 /** Prints a group as a statement. */
 export function printGroup(group: WrittenGroup, context: PrintContext): PrintedStatement {
   return {
-    head: joined('group', word(group.id), ...group.members.map(word)),
+    head: joined('group', quoteId(group.id), ...group.members.map(quoteId)),
     parts: [...description(group.description), ...paramsAndMeta(group, context)],
   };
 }
@@ -68,7 +68,7 @@ export function printGroup(group: WrittenGroup, context: PrintContext): PrintedS
 /** Prints a clone as a statement. */
 export function printClone(clone: WrittenClone, context: PrintContext): PrintedStatement {
   return {
-    head: joined(clone.legacyMaster ? 'ms' : 'clone', word(clone.id), word(clone.child)),
+    head: joined(clone.legacyMaster ? 'ms' : 'clone', quoteId(clone.id), quoteId(clone.child)),
     parts: [...description(clone.description), ...paramsAndMeta(clone, context)],
   };
 }
@@ -87,8 +87,8 @@ export function printBundle(bundle: WrittenBundle, context: PrintContext): Print
   if (storage.length > 0)
     parts.push(joined('storage', ...storage.map((each) => joined('storage-mapping', assignments(each)))));
   parts.push(...paramsAndMeta(bundle, context));
-  if (child !== undefined) parts.push(`primitive ${word(child)}`);
-  return { head: joined('bundle', word(bundle.id)), parts };
+  if (child !== undefined) parts.push(`primitive ${quoteId(child)}`);
+  return { head: joined('bundle', quoteId(bundle.id)), parts };
 }
 
 function paramsAndMeta(

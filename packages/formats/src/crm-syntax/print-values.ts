@@ -1,4 +1,4 @@
-import { findOddCharacter } from '../text/odd-characters.ts';
+import { findConfusable } from '../text/odd-characters.ts';
 
 /**
  * Quotes a value for crm syntax, unless it consists only of letters, digits, `.`, `_` and `-`. A backslash is doubled
@@ -10,13 +10,13 @@ export function quote(value: string): string {
 }
 
 /** Quotes an id, name or reference, but only if it would otherwise be parsed incorrectly. */
-export function word(text: string): string {
-  return text === '' || /[\s"'\\]/.test(text) || findOddCharacter(text) ? quote(text) : text;
+export function quoteId(text: string): string {
+  return text === '' || /[\s"'\\]/.test(text) || findConfusable(text) ? quote(text) : text;
 }
 
 /** Formats `name=value`. */
 export function assignment(name: string, value: string): string {
-  return `${word(name)}=${quote(value)}`;
+  return `${quoteId(name)}=${quote(value)}`;
 }
 
 /** Formats space-separated `name=value` pairs, omitting undefined values. */

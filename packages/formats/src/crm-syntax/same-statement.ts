@@ -32,14 +32,14 @@ function strip(value: unknown, field: string): unknown {
     const each = source[name];
     if (each === undefined || name === 'comments' || name === 'sectionOrder') continue;
     if (name === 'id' && !TOP_LEVEL.has(field)) continue;
-    if (isAssumed(source, name, each)) continue;
+    if (isDefaultValue(source, name, each)) continue;
     entries.push([name, strip(each, name)]);
   }
   return Object.fromEntries(entries);
 }
 
 /** Returns whether a field has its default value and can be omitted. */
-function isAssumed(owner: Readonly<Record<string, unknown>>, name: string, value: unknown): boolean {
+function isDefaultValue(owner: Readonly<Record<string, unknown>>, name: string, value: unknown): boolean {
   if (owner.kind === 'rule' && name === 'score') return value === 'INFINITY';
   if (owner.kind === 'rule' && name === 'booleanOp') return value === 'and';
   if (owner.kind === 'attribute' && name === 'type')

@@ -79,7 +79,7 @@ export class TokenCursor {
 
   /** Splits leading and trailing brackets, as in `(a b)`, off the remaining tokens. */
   separateBrackets(): void {
-    this.#tokens = this.#tokens.flatMap((each, at) => (at < this.#index ? [each] : withoutBrackets(each)));
+    this.#tokens = this.#tokens.flatMap((each, at) => (at < this.#index ? [each] : splitBrackets(each)));
   }
 
   /** Creates a syntax error at the given token, or else at the next token or the end of the statement. */
@@ -100,7 +100,7 @@ export class TokenCursor {
   }
 }
 
-function withoutBrackets(token: Token): readonly Token[] {
+function splitBrackets(token: Token): readonly Token[] {
   const [, open = '', word = '', close = ''] = /^([([]?)(.*?)([)\]]?)$/s.exec(token.text) ?? [];
   if (token.quoted || word === '' || (open === '' && close === '')) return [token];
   let { column } = token;

@@ -1,5 +1,5 @@
 import { HoldfastError, LIMITS } from '@holdfast/model';
-import { findOddCharacter } from '../text/odd-characters.ts';
+import { findConfusable } from '../text/odd-characters.ts';
 
 /** One token of a statement. Lines and columns start at 1. */
 export interface Token {
@@ -47,12 +47,12 @@ class Tokenizer {
   #line = 1;
   #lineStart = 0;
   /** Whether the source has characters outside printable ASCII. Only then is the lookalike check needed. */
-  readonly #mayBeOdd: boolean;
+  readonly #hasNonAscii: boolean;
 
   constructor(source: string, sourceName: string | undefined) {
     this.#source = source;
     this.#sourceName = sourceName;
-    this.#mayBeOdd = /[^\t\n\r -~]/.test(source);
+    this.#hasNonAscii = /[^\t\n\r -~]/.test(source);
   }
 
   statements(): TokenizedStatement[] {
@@ -79,7 +79,7 @@ class Tokenizer {
   #statement(comments: readonly string[]): TokenizedStatement {
     const tokens: Token[] = [];
     let rest = '';
-    let end = this.#place();
+    let end = this.#position();
     while (this.#at < this.#source.length) {
       this.#skipBlanks();
       if (this.#atNewline()) {
@@ -91,7 +91,7 @@ class Tokenizer {
       if (token.text === '#' && !token.quoted)
         throw this.#error('a comment stands in a line of its own, above the statement', token);
       tokens.push(token);
-      end = this.#place();
+      end = this.#position();
       if (tokens.length === 1 && tokens[0]?.text.toLowerCase() === 'xml') {
         rest = this.#continuedLine();
         break;
@@ -102,11 +102,11 @@ class Tokenizer {
 
   #token(): Token {
     const from = this.#at;
-    const place = this.#place();
+    const place = this.#position();
     const quoted = this.#peek() === '"' || this.#peek() === "'";
     let text = '';
     for (;;) {
-      text += this.#run(PLAIN);
+      text += this.#consumeMatch(PLAIN);
       const char = this.#peek();
       if (char === undefined || /\s/.test(char)) break;
       if (char === '\\' && this.#isContinuation()) break;
@@ -117,25 +117,25 @@ class Tokenizer {
       }
       text += char === '"' || char === "'" ? this.#quotedPart(char) : this.#take();
     }
-    if (this.#mayBeOdd) this.#refuseOddCharacter(from, place);
+    if (this.#hasNonAscii) this.#rejectConfusable(from, place);
     return { text, ...place, quoted };
   }
 
-  #refuseOddCharacter(from: number, { line, column }: { line: number; column: number }): void {
+  #rejectConfusable(from: number, { line, column }: { line: number; column: number }): void {
     const word = this.#source.slice(from, this.#at);
-    const odd = findOddCharacter(word);
-    if (!odd) return;
-    const lines = word.slice(0, odd.at).split('\n');
+    const confusable = findConfusable(word);
+    if (!confusable) return;
+    const lines = word.slice(0, confusable.at).split('\n');
     const last = lines.at(-1) ?? '';
     const place = {
       line: line + lines.length - 1,
-      column: lines.length > 1 ? last.length + 1 : column + odd.at,
+      column: lines.length > 1 ? last.length + 1 : column + confusable.at,
     };
-    throw this.#error(odd.problem, place);
+    throw this.#error(confusable.problem, place);
   }
 
   /** Consumes and returns the match of a sticky regular expression at the current position. */
-  #run(expression: RegExp): string {
+  #consumeMatch(expression: RegExp): string {
     expression.lastIndex = this.#at;
     const text = expression.exec(this.#source)?.[0] ?? '';
     this.#at += text.length;
@@ -143,11 +143,11 @@ class Tokenizer {
   }
 
   #quotedPart(quote: string): string {
-    const opened = this.#place();
+    const opened = this.#position();
     this.#take();
     let text = '';
     for (;;) {
-      text += this.#run(quote === '"' ? IN_DOUBLE : IN_SINGLE);
+      text += this.#consumeMatch(quote === '"' ? IN_DOUBLE : IN_SINGLE);
       const char = this.#peek();
       if (char === undefined) throw this.#error('the quote opened here is not closed', opened);
       if (char === '\n') {
@@ -171,10 +171,10 @@ class Tokenizer {
   /** Skips whitespace and line continuations, but not the end of a line. */
   #skipBlanks(): void {
     for (;;) {
-      this.#run(BLANKS);
+      this.#consumeMatch(BLANKS);
       if (this.#peek() !== '\\' || !this.#isContinuation()) return;
       this.#take();
-      this.#run(BLANKS);
+      this.#consumeMatch(BLANKS);
       if (this.#at < this.#source.length) this.#newline();
     }
   }
@@ -208,7 +208,7 @@ class Tokenizer {
     }
   }
 
-  #place(): { line: number; column: number } {
+  #position(): { line: number; column: number } {
     return { line: this.#line, column: this.#at - this.#lineStart + 1 };
   }
 

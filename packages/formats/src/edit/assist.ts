@@ -35,7 +35,7 @@ export function shareTemplate(draft: ConfigurationDraft, ids: readonly string[])
  * depending on each other. Returns the ids of the constraint and the dummy. @throws HoldfastError NO_SUCH_OBJECT,
  * CONFIG_INVALID
  */
-export function bondWeakly(draft: ConfigurationDraft, ids: readonly string[]): readonly string[] {
+export function addWeakBond(draft: ConfigurationDraft, ids: readonly string[]): readonly string[] {
   if (ids.length < 2)
     throw new HoldfastError('USAGE', { problem: 'weak-bond RESOURCE RESOURCE...: two resources or more' });
   for (const id of ids)

@@ -18,7 +18,7 @@ import type { Statement, WrittenBundle } from '../crm-syntax/statement.ts';
  */
 export function completeIds<T extends Statement>(statement: T, isTaken: (id: string) => boolean): T {
   const completer = new IdCompleter(isTaken);
-  completer.note(statement);
+  completer.reserveIds(statement);
   return completer.statement(statement) as T;
 }
 
@@ -40,7 +40,7 @@ class IdCompleter {
     this.#isTaken = isTaken;
   }
 
-  note(value: unknown): void {
+  reserveIds(value: unknown): void {
     idsIn(value, this.#own);
   }
 
@@ -93,7 +93,7 @@ class IdCompleter {
     return id;
   }
 
-  /** Returns an unused id of the form `OWNER-NUMBER`, for parts that have no name. */
+  /** Returns an unused id of the form `OWNER_PRIORITY-NUMBER`, for parts that have no name. */
   #numbered(owner: string, first = 0): string {
     let number = first;
     while (this.#own.has(`${owner}-${number}`) || this.#isTaken(`${owner}-${number}`)) number++;

@@ -3,7 +3,7 @@ import { showObjects } from '../crm-syntax/print-configuration.ts';
 import { type ParsedStatement, type Statement, statementId } from '../crm-syntax/statement.ts';
 import { buildConfiguration } from './build-configuration.ts';
 import { idsIn } from './complete-ids.ts';
-import { deleteObject, refuseWithoutTemplate } from './delete-object.ts';
+import { deleteObject, rejectDanglingTemplates } from './delete-object.ts';
 import {
   type ContainerStatement,
   emptied,
@@ -14,11 +14,11 @@ import {
   withReference,
 } from './draft-object.ts';
 import { isSet } from './moved-options.ts';
-import { NamedObjects } from './named-objects.ts';
+import { DraftObjects } from './named-objects.ts';
 import { noSuchObject } from './no-such-object.ts';
-import { type PutMode, type Putting, putStatement, setIdOf } from './put-statement.ts';
-import { refuseOddId } from './refuse-odd-id.ts';
-import { refuseTwice } from './refuse-twice.ts';
+import { type PutContext, type PutMode, putStatement, setIdOf } from './put-statement.ts';
+import { rejectInvalidId } from './refuse-odd-id.ts';
+import { rejectDuplicates } from './refuse-twice.ts';
 
 /**
  * An editable configuration, modeled as in crmsh: a flat set of named objects in which groups, clones and bundles refer
@@ -26,16 +26,16 @@ import { refuseTwice } from './refuse-twice.ts';
  * computes the change, and `notes` lists the side effects of the edits.
  */
 export class ConfigurationDraft {
-  readonly #objects = new NamedObjects();
+  readonly #objects = new DraftObjects();
   /** Original values of unmodified resources, so that the result shares them with the initial configuration. */
   readonly #origins = new Map<Statement, Resource>();
 
   constructor(configuration: Configuration = EMPTY_CONFIGURATION) {
-    this.become(configuration);
+    this.resetTo(configuration);
   }
 
   /** Replaces the entire content of the draft with the given configuration. */
-  become(configuration: Configuration): void {
+  resetTo(configuration: Configuration): void {
     const { byKey, ids } = this.#objects;
     for (const known of [byKey, this.#origins, ids]) known.clear();
     for (const { statement, entity } of showObjects(configuration)) {
@@ -110,11 +110,12 @@ export class ConfigurationDraft {
    */
   delete(ids: readonly string[]): void {
     this.#deleteAll(ids, new Set(ids));
-    refuseWithoutTemplate(this.#objects);
+    rejectDanglingTemplates(this.#objects);
   }
 
-  #deleteAll(ids: readonly string[], doomed: ReadonlySet<string>): void {
-    for (const statement of ids.map((id) => this.get(id))) deleteObject(this.#objects, statement, doomed);
+  #deleteAll(ids: readonly string[], deletedTogether: ReadonlySet<string>): void {
+    for (const statement of ids.map((id) => this.get(id)))
+      deleteObject(this.#objects, statement, deletedTogether);
   }
 
   /**
@@ -123,9 +124,9 @@ export class ConfigurationDraft {
    * @throws HoldfastError as `put`, or if an object is defined twice
    */
   update(statements: readonly ParsedStatement[], mode: 'create' | 'update' = 'update'): void {
-    refuseTwice(statements);
+    rejectDuplicates(statements);
     this.#putAll(statements, mode, mode === 'update' ? this.#emptyContainers(statements) : new Map());
-    refuseWithoutTemplate(this.#objects);
+    rejectDanglingTemplates(this.#objects);
   }
 
   /**
@@ -139,7 +140,7 @@ export class ConfigurationDraft {
     statements: readonly ParsedStatement[],
     { keepsOptions = false }: { readonly keepsOptions?: boolean } = {},
   ): void {
-    refuseTwice(statements);
+    rejectDuplicates(statements);
     const wanted = new Set(
       statements.map(({ statement }) =>
         isSet(statement) ? setIdOf(this.#objects, statement) : keyOf(statement),
@@ -151,7 +152,7 @@ export class ConfigurationDraft {
     this.#deleteAll(vanished, new Set([...vanished, ...wanted]));
     const kept = keepsOptions ? this.objects().filter(isSet).map(keyOf) : [];
     this.#putAll(statements, 'replace', before, kept);
-    refuseWithoutTemplate(this.#objects);
+    rejectDanglingTemplates(this.#objects);
   }
 
   /** Deletes either all nodes or everything except the nodes. */
@@ -175,7 +176,7 @@ export class ConfigurationDraft {
         id: from,
       });
     if (this.find(to)) throw new HoldfastError('CONFIG_EXISTS', { id: to });
-    refuseOddId(statement, to);
+    rejectInvalidId(statement, to);
     const renamed = this.#objects
       .all()
       .map((each) => (each === statement ? withId(statement, to) : withReference(each, from, to)));
@@ -203,10 +204,10 @@ export class ConfigurationDraft {
     replaced: ReadonlyMap<string, ContainerStatement>,
     written: readonly string[] = [],
   ): void {
-    const how: Putting = { mode, written: new Set(written), replaced };
+    const context: PutContext = { mode, written: new Set(written), replaced };
     this.#objects.rewritten = new Set(statements.map(({ statement }) => keyOf(statement)));
     for (const each of [...statements].sort((a, b) => putRank(a.statement) - putRank(b.statement)))
-      putStatement(this.#objects, each, how);
+      putStatement(this.#objects, each, context);
     this.#objects.rewritten = new Set();
   }
 }

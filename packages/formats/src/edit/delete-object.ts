@@ -3,42 +3,48 @@ import { type Statement, statementId } from '../crm-syntax/statement.ts';
 import { idsIn } from './complete-ids.ts';
 import {
   type ContainerStatement,
+  isAclUserOrGroup,
   isContainer,
   isResource,
-  isRoleHolder,
   keyOf,
   membersOf,
 } from './draft-object.ts';
-import type { NamedObjects } from './named-objects.ts';
+import type { DraftObjects } from './named-objects.ts';
 import { withoutResource } from './without-resource.ts';
 
 /**
  * Deletes an object and updates the objects that refer to it.
- * @param doomed keys or ids of all objects being deleted, to which no constraints are transferred
+ * @param deletedTogether keys or ids of all objects being deleted, to which no constraints are transferred
  */
-export function deleteObject(objects: NamedObjects, statement: Statement, doomed: ReadonlySet<string>): void {
+export function deleteObject(
+  objects: DraftObjects,
+  statement: Statement,
+  deletedTogether: ReadonlySet<string>,
+): void {
   const id = statementId(statement) ?? '';
   if (!objects.byKey.delete(keyOf(statement))) return;
-  if (statement.kind === 'template') objects.goneTemplates.add(id);
+  if (statement.kind === 'template') objects.deletedTemplates.add(id);
   for (const each of idsIn(statement)) objects.ids.delete(each);
   if (!isResource(statement) && statement.kind !== 'template') {
-    if (!isRoleHolder(statement)) forget(objects, id, doomed);
+    if (!isAclUserOrGroup(statement)) removeReferences(objects, id, deletedTogether);
     return;
   }
-  const heir = isContainer(statement) ? membersOf(statement).find((each) => !doomed.has(each)) : undefined;
+  const successor = isContainer(statement)
+    ? membersOf(statement).find((each) => !deletedTogether.has(each))
+    : undefined;
   const parent = objects.parentOf(id);
-  if (heir !== undefined) objects.redirect(id, heir);
-  if (parent) leave(objects, parent, id, heir, doomed);
-  forget(objects, id, doomed);
+  if (successor !== undefined) objects.redirect(id, successor);
+  if (parent) removeFromParent(objects, parent, id, successor, deletedTogether);
+  removeReferences(objects, id, deletedTogether);
 }
 
-/** Removes a member from its parent. A clone or empty group is deleted, and its constraints move to `heir`. */
-function leave(
-  objects: NamedObjects,
+/** Removes a member from its parent. A clone or empty group is deleted, and its constraints move to `successor`. */
+function removeFromParent(
+  objects: DraftObjects,
   parent: ContainerStatement,
   id: string,
-  heir: string | undefined,
-  doomed: ReadonlySet<string>,
+  successor: string | undefined,
+  deletedTogether: ReadonlySet<string>,
 ): void {
   const rest = membersOf(parent).filter((each) => each !== id);
   if (parent.kind === 'group' && rest.length > 0)
@@ -47,13 +53,13 @@ function leave(
     const { child: _, ...bundle } = parent.bundle;
     objects.byKey.set(bundle.id, { kind: 'bundle', bundle });
   } else {
-    if (heir !== undefined) objects.redirect(statementId(parent) ?? '', heir);
-    deleteObject(objects, parent, doomed);
+    if (successor !== undefined) objects.redirect(statementId(parent) ?? '', successor);
+    deleteObject(objects, parent, deletedTogether);
   }
 }
 
 /** Removes all references to a deleted object from constraints, tags and fencing levels. */
-function forget(objects: NamedObjects, id: string, doomed: ReadonlySet<string>): void {
+function removeReferences(objects: DraftObjects, id: string, deletedTogether: ReadonlySet<string>): void {
   for (const [key, each] of [...objects.byKey]) {
     if (each.kind === 'constraint') {
       const constraint = withoutResource(each.constraint, id);
@@ -61,7 +67,7 @@ function forget(objects: NamedObjects, id: string, doomed: ReadonlySet<string>):
       if (constraint) objects.byKey.set(key, { ...each, constraint });
       else {
         objects.byKey.delete(key);
-        if (!doomed.has(each.constraint.id))
+        if (!deletedTogether.has(each.constraint.id))
           objects.notes.push(`${each.constraint.id} is removed with ${id}`);
         for (const inner of idsIn(each)) objects.ids.delete(inner);
       }
@@ -86,10 +92,10 @@ function forget(objects: NamedObjects, id: string, doomed: ReadonlySet<string>):
 }
 
 /** Throws if a deleted template is still in use. Runs last, so a template and its users can be deleted in any order. */
-export function refuseWithoutTemplate(objects: NamedObjects): void {
+export function rejectDanglingTemplates(objects: DraftObjects): void {
   for (const each of objects.byKey.values()) {
     const template = each.kind === 'primitive' ? each.primitive.template : undefined;
-    if (template === undefined || !objects.goneTemplates.has(template) || objects.byKey.has(template))
+    if (template === undefined || !objects.deletedTemplates.has(template) || objects.byKey.has(template))
       continue;
     const problem = `${statementId(each) ?? ''} is made from ${template}`;
     throw new HoldfastError('CONFIG_INVALID', { problem, id: template });

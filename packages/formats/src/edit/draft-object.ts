@@ -10,13 +10,13 @@ export type ContainerStatement = Extract<Statement, { kind: 'group' | 'clone' | 
 export type ResourceStatement = ContainerStatement | Extract<Statement, { kind: 'primitive' }>;
 
 /** Returns whether a statement defines an ACL user or group. Their names may equal the ids of other objects. */
-export function isRoleHolder(statement: Statement): boolean {
+export function isAclUserOrGroup(statement: Statement): boolean {
   return statement.kind === 'acl' && statement.acl.name !== 'acl_role';
 }
 
 /** Returns an object's key in a draft. Nodes are keyed by name; they and ACL users have their own namespaces. */
 export function keyOf(statement: Statement): string {
-  if (isRoleHolder(statement)) return `acl ${statementId(statement) ?? ''}`;
+  if (isAclUserOrGroup(statement)) return `acl ${statementId(statement) ?? ''}`;
   return statement.kind === 'node' ? `node ${statement.node.name}` : (statementId(statement) ?? '');
 }
 
@@ -55,7 +55,7 @@ export function emptied(container: ContainerStatement): ContainerStatement {
 }
 
 /** The entity kinds that other statements can refer to. */
-const NAMED: ReadonlySet<string> = new Set(['node', 'template', 'resource']);
+const REFERENCED_KINDS: ReadonlySet<string> = new Set(['node', 'template', 'resource']);
 
 /** Returns the rank by which statements are applied, so that objects exist before they are referenced. */
 export function putRank(statement: Statement): number {
@@ -71,7 +71,8 @@ export function putRank(statement: Statement): number {
     'options',
   ];
   // A constraint given as XML must be applied after the groups and clones that it refers to, like any other.
-  const isNamed = statement.kind !== 'xml' || statement.entities.some(({ kind }) => NAMED.has(kind));
+  const isNamed =
+    statement.kind !== 'xml' || statement.entities.some(({ kind }) => REFERENCED_KINDS.has(kind));
   const rank = order.indexOf(statement.kind);
   return rank < 0 || !isNamed ? order.length : rank;
 }

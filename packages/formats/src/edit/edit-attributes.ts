@@ -22,11 +22,11 @@ export function setInBlocks(
   if (value === null)
     return blocks.flatMap((each) => {
       if (each !== found?.block) return [each];
-      const rest = { ...each, pairs: each.pairs.filter((pair) => !isMeant(pair, name, ids)) };
+      const rest = { ...each, pairs: each.pairs.filter((pair) => !isSelectedPair(pair, name, ids)) };
       const isNeeded = rest.pairs.length > 0 || (rest.id !== undefined && isReferredTo(rest.id));
       return isNeeded ? [rest] : [];
     });
-  const target = found?.block ?? blocks.find((each) => isOpen(each, ids));
+  const target = found?.block ?? blocks.find((each) => isSelectedBlock(each, ids));
   const set = ids.set === undefined ? {} : { id: ids.set };
   if (!target) return [...blocks, assigned({ ...set, rules: [], pairs: [] }, name, value, ids)];
   return blocks.map((each) => (each === target ? assigned(each, name, value, ids) : each));
@@ -39,7 +39,9 @@ export function findPair(
   ids: PairIds = {},
 ): { readonly block: AttributeBlock; readonly pair: NameValue } | undefined {
   for (const block of blocks) {
-    const pair = isOpen(block, ids) ? block.pairs.find((each) => isMeant(each, name, ids)) : undefined;
+    const pair = isSelectedBlock(block, ids)
+      ? block.pairs.find((each) => isSelectedPair(each, name, ids))
+      : undefined;
     if (pair) return { block, pair };
   }
   return undefined;
@@ -72,23 +74,23 @@ export function mergeBlocks(
   return from.comments ? { ...merged, comments: from.comments } : merged;
 }
 
-function isPlain(block: AttributeBlock): boolean {
+function isUnconditional(block: AttributeBlock): boolean {
   return block.rules.length === 0 && block.idRef === undefined;
 }
 
 /** Returns whether to search a block. A block selected by id is searched even if it has rules. */
-function isOpen(block: AttributeBlock, { set }: PairIds): boolean {
-  return set === undefined ? isPlain(block) : block.id === set;
+function isSelectedBlock(block: AttributeBlock, { set }: PairIds): boolean {
+  return set === undefined ? isUnconditional(block) : block.id === set;
 }
 
-function isMeant(each: NameValue, name: string | undefined, { pair }: PairIds): boolean {
+function isSelectedPair(each: NameValue, name: string | undefined, { pair }: PairIds): boolean {
   return (name === undefined || each.name === name) && (pair === undefined || each.id === pair);
 }
 
 function assigned(block: AttributeBlock, name: string, value: string, ids: PairIds = {}): AttributeBlock {
   const id = ids.pair === undefined ? {} : { id: ids.pair };
-  const pairs = block.pairs.some((each) => isMeant(each, name, ids))
-    ? block.pairs.map((each) => (isMeant(each, name, ids) ? { ...each, value } : each))
+  const pairs = block.pairs.some((each) => isSelectedPair(each, name, ids))
+    ? block.pairs.map((each) => (isSelectedPair(each, name, ids) ? { ...each, value } : each))
     : [...block.pairs, { ...id, name, value }];
   return { ...block, pairs };
 }

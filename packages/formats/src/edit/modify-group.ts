@@ -2,7 +2,7 @@ import { HoldfastError } from '@holdfast/model';
 import type { ConfigurationDraft } from './configuration-draft.ts';
 
 /** A position in a group, relative to a member. */
-export interface GroupPlace {
+export interface GroupPosition {
   readonly where: 'before' | 'after';
   /** A member of the group. */
   readonly member: string;
@@ -17,7 +17,7 @@ export function modifyGroup(
   groupId: string,
   action: 'add' | 'remove',
   member: string,
-  place?: GroupPlace,
+  place?: GroupPosition,
 ): void {
   const statement = draft.get(groupId);
   if (statement.kind !== 'group') throw new HoldfastError('NO_SUCH_OBJECT', { kind: 'group', id: groupId });
@@ -35,7 +35,7 @@ export function modifyGroup(
   draft.put({ statement: { kind: 'group', group: { ...group, members } }, position }, 'replace');
 }
 
-function indexOf(members: readonly string[], place: GroupPlace | undefined): number {
+function indexOf(members: readonly string[], place: GroupPosition | undefined): number {
   if (!place) return members.length;
   const index = members.indexOf(place.member);
   if (index < 0) throw new HoldfastError('NO_SUCH_OBJECT', { kind: 'member', id: place.member });

@@ -13,7 +13,7 @@ const ELEMENTS: Partial<Record<Statement['kind'], string>> = {
  * Corrects the element name in a role's XPaths. ACL shortcuts such as `meta:web` expand to `//primitive`, which would
  * match nothing if the id belongs to a group, clone, bundle or template.
  */
-export function nameElements(role: RawElement, find: (id: string) => Statement | undefined): RawElement {
+export function resolveAclXpaths(role: RawElement, find: (id: string) => Statement | undefined): RawElement {
   const named = (xpath: string): string =>
     xpath.replace(/^\/\/primitive\[@id='([^']+)'\](?=\/)/, (written, id: string) => {
       const element = ELEMENTS[find(id)?.kind ?? 'primitive'];

@@ -1,17 +1,17 @@
 import type { Statement } from '../crm-syntax/statement.ts';
 import { completeIds, idsIn } from './complete-ids.ts';
 import { type ContainerStatement, isContainer, keyOf, membersOf } from './draft-object.ts';
-import { nameElements } from './name-elements.ts';
+import { resolveAclXpaths } from './name-elements.ts';
 import { resolveReferences } from './resolve-references.ts';
 import { resourcesOf, withResourceReplaced } from './without-resource.ts';
 
 /** The storage of a draft: its objects by key, all ids in use, and a record of side effects and deleted templates. */
-export class NamedObjects {
+export class DraftObjects {
   readonly byKey = new Map<string, Statement>();
   readonly ids = new Set<string>();
   /** Messages that describe the side effects of the edits. */
   readonly notes: string[] = [];
-  readonly goneTemplates = new Set<string>();
+  readonly deletedTemplates = new Set<string>();
   /** Keys of the objects that the current input redefines. Side effects on their old versions are not reported. */
   rewritten: ReadonlySet<string> = new Set();
 
@@ -43,7 +43,7 @@ export class NamedObjects {
     for (const id of idsIn(this.byKey.get(key))) this.ids.delete(id);
     const find = (id: string): Statement | undefined => this.byKey.get(id);
     const named =
-      statement.kind === 'acl' ? { ...statement, acl: nameElements(statement.acl, find) } : statement;
+      statement.kind === 'acl' ? { ...statement, acl: resolveAclXpaths(statement.acl, find) } : statement;
     const resolved = resolveReferences(named, find);
     const complete = completeIds(resolved, (id) => this.ids.has(id));
     this.byKey.set(key, complete);

@@ -21,10 +21,10 @@ import { mergeBlocks } from './edit-attributes.ts';
 import { extendNode } from './extend-node.ts';
 import { mergeLevels } from './merge-levels.ts';
 import { type SetStatement, withoutMovedOptions } from './moved-options.ts';
-import type { NamedObjects } from './named-objects.ts';
-import { refuseAttributeOfSets } from './refuse-attribute-of-sets.ts';
-import { refuseEmpty } from './refuse-empty.ts';
-import { refuseOddId } from './refuse-odd-id.ts';
+import type { DraftObjects } from './named-objects.ts';
+import { rejectNodeAttributeWithSets } from './refuse-attribute-of-sets.ts';
+import { rejectEmptyValues } from './refuse-empty.ts';
+import { rejectInvalidId } from './refuse-odd-id.ts';
 import { resourcesOf, withResourceReplaced } from './without-resource.ts';
 
 /** How to handle a statement for an object that already exists. */
@@ -37,7 +37,7 @@ export type PutMode =
   | 'replace';
 
 /** State shared while the statements of one input are applied. */
-export interface Putting {
+export interface PutContext {
   readonly mode: PutMode;
   /** The option sets and fencing targets that this input has already written. Later statements add to them. */
   readonly written: Set<string>;
@@ -49,17 +49,18 @@ type ConstraintStatement = Extract<Statement, { kind: 'constraint' }>;
 
 /** Applies one statement to a draft. @throws HoldfastError CONFIG_EXISTS, NO_SUCH_OBJECT, CONFIG_SYNTAX */
 export function putStatement(
-  objects: NamedObjects,
+  objects: DraftObjects,
   { statement, position }: ParsedStatement,
-  how: Putting,
+  context: PutContext,
 ): void {
-  const { mode } = how;
+  const { mode } = context;
   switch (statement.kind) {
     case 'options':
     case 'resource-defaults':
     case 'operation-defaults':
-      if (mode === 'create') refuseEmpty(statement.block, position);
-      for (const each of withoutMovedOptions(statement, objects.notes)) putSet(objects, each, how, position);
+      if (mode === 'create') rejectEmptyValues(statement.block, position);
+      for (const each of withoutMovedOptions(statement, objects.notes))
+        putSet(objects, each, context, position);
       return;
     case 'monitor':
       putMonitor(objects, statement, position);
@@ -69,16 +70,16 @@ export function putStatement(
         putObject(objects, shown.statement, mode, position);
       return;
     case 'fencing-topology':
-      putLevels(objects, statement.levels, how);
+      putLevels(objects, statement.levels, context);
       return;
     default:
-      putObject(objects, statement, mode, position, how.replaced?.get(keyOf(statement)));
+      putObject(objects, statement, mode, position, context.replaced?.get(keyOf(statement)));
       return;
   }
 }
 
 function putObject(
-  objects: NamedObjects,
+  objects: DraftObjects,
   statement: Statement,
   mode: PutMode,
   position: TextPosition,
@@ -92,20 +93,22 @@ function putObject(
     return;
   }
   if (before && mode === 'create') throw new HoldfastError('CONFIG_EXISTS', { id }, position);
-  if (mode === 'create') refuseOddId(statement, id, position);
-  if (mode === 'create') refuseAttributeOfSets(statement, position);
+  if (mode === 'create') rejectInvalidId(statement, id, position);
+  if (mode === 'create') rejectNodeAttributeWithSets(statement, position);
   const isOther =
     before && before.kind !== statement.kind && !(isContainer(before) && isContainer(statement));
   if (isOther && mode !== 'replace') throw new HoldfastError('CONFIG_EXISTS', { id }, position);
   const current = statement.kind === 'clone' ? promotableClone(statement) : statement;
   if (current.kind === 'group' && current.group.members.length === 0)
     throw new HoldfastError('CONFIG_INVALID', { problem: `${id} has no members`, id }, position);
-  if (isContainer(current)) adopt(objects, current, replaced ?? before, position);
-  objects.store(mode === 'create' && current.kind === 'constraint' ? onClones(objects, current) : current);
+  if (isContainer(current)) adoptMembers(objects, current, replaced ?? before, position);
+  objects.store(
+    mode === 'create' && current.kind === 'constraint' ? redirectToClones(objects, current) : current,
+  );
 }
 
 /** Redirects a constraint on a cloned resource to its clone, because instances are placed through the clone. */
-function onClones(objects: NamedObjects, statement: ConstraintStatement): ConstraintStatement {
+function redirectToClones(objects: DraftObjects, statement: ConstraintStatement): ConstraintStatement {
   let { constraint } = statement;
   const named = resourcesOf(constraint);
   if (named.length === 1 && ['order', 'colocation'].includes(constraint.kind))
@@ -120,8 +123,8 @@ function onClones(objects: NamedObjects, statement: ConstraintStatement): Constr
 }
 
 /** Checks that the new members of a group, clone or bundle are available, and moves their constraints to it. */
-function adopt(
-  objects: NamedObjects,
+function adoptMembers(
+  objects: DraftObjects,
   container: ContainerStatement,
   before: Statement | undefined,
   position: TextPosition,
@@ -143,15 +146,15 @@ function adopt(
 }
 
 /** Returns the id of an option or default set: the explicit one, or else the default. */
-export function setIdOf(objects: NamedObjects, statement: SetStatement): string {
+export function setIdOf(objects: DraftObjects, statement: SetStatement): string {
   const isTaken = (id: string): boolean => objects.ids.has(id);
   return statement.block.id ?? defaultSetId(statement, objects.all(), isTaken);
 }
 
 function putSet(
-  objects: NamedObjects,
+  objects: DraftObjects,
   statement: SetStatement,
-  { mode, written }: Putting,
+  { mode, written }: PutContext,
   position: TextPosition,
 ): void {
   const { kind, block } = statement;
@@ -172,7 +175,7 @@ function putSet(
 }
 
 function putMonitor(
-  objects: NamedObjects,
+  objects: DraftObjects,
   statement: Extract<Statement, { kind: 'monitor' }>,
   position: TextPosition,
 ): void {
@@ -195,7 +198,11 @@ function putMonitor(
 }
 
 /** Replaces the fencing levels of the named targets. Levels without a target apply to every node not named before. */
-function putLevels(objects: NamedObjects, levels: readonly FencingLevel[], { mode, written }: Putting): void {
+function putLevels(
+  objects: DraftObjects,
+  levels: readonly FencingLevel[],
+  { mode, written }: PutContext,
+): void {
   const before = objects.byKey.get('fencing_topology');
   const isFirst = mode === 'replace' && !written.has('fencing_topology');
   written.add('fencing_topology');

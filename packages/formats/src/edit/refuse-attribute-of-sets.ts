@@ -5,7 +5,7 @@ import type { Statement } from '../crm-syntax/statement.ts';
  * Rejects `node-attribute` in a colocation with sets, because sets are always colocated by node.
  * @throws HoldfastError CONFIG_SYNTAX
  */
-export function refuseAttributeOfSets(statement: Statement, position: TextPosition): void {
+export function rejectNodeAttributeWithSets(statement: Statement, position: TextPosition): void {
   if (statement.kind !== 'constraint' || statement.constraint.kind !== 'colocation') return;
   const { nodeAttribute, sets } = statement.constraint;
   if (nodeAttribute === undefined || sets.length === 0) return;

@@ -4,7 +4,7 @@ import { type AttributeBlock, HoldfastError, type TextPosition } from '@holdfast
  * Rejects options and defaults without a value, because an empty value would be invalid.
  * @throws HoldfastError CONFIG_SYNTAX
  */
-export function refuseEmpty({ pairs }: AttributeBlock, position: TextPosition): void {
+export function rejectEmptyValues({ pairs }: AttributeBlock, position: TextPosition): void {
   const empty = pairs.find(({ idRef, value }) => idRef === undefined && (value ?? '') === '');
   if (empty === undefined) return;
   const name = empty.name ?? '';

@@ -3,7 +3,7 @@ import type { ParsedStatement, Statement } from '../crm-syntax/statement.ts';
 import { keyOf } from './draft-object.ts';
 
 /** Statement kinds that may be repeated, because each occurrence adds to the previous ones. */
-const ADDING: ReadonlySet<Statement['kind']> = new Set([
+const CUMULATIVE_KINDS: ReadonlySet<Statement['kind']> = new Set([
   'options',
   'resource-defaults',
   'operation-defaults',
@@ -15,7 +15,7 @@ const ADDING: ReadonlySet<Statement['kind']> = new Set([
  * Rejects conflicting definitions of one object in an input, since one would be lost. Identical ones are allowed.
  * @throws HoldfastError CONFIG_SYNTAX at the second definition
  */
-export function refuseTwice(statements: readonly ParsedStatement[]): void {
+export function rejectDuplicates(statements: readonly ParsedStatement[]): void {
   const seen = new Map<string, { readonly text: string; readonly line: number }>();
   for (const { statement, position } of statements)
     for (const { key, value } of objectsOf(statement)) {
@@ -32,7 +32,7 @@ export function refuseTwice(statements: readonly ParsedStatement[]): void {
 /** Returns the top-level objects that a statement defines. Members nested in XML may also have their own statements. */
 function objectsOf(statement: Statement): readonly { readonly key: string; readonly value: unknown }[] {
   if (statement.kind !== 'xml')
-    return ADDING.has(statement.kind) ? [] : [{ key: keyOf(statement), value: statement }];
+    return CUMULATIVE_KINDS.has(statement.kind) ? [] : [{ key: keyOf(statement), value: statement }];
   return statement.entities.map((entity) => {
     const key = entity.kind === 'node' ? `node ${entity.value.name}` : entityId(entity);
     return { key, value: entity };

@@ -6,7 +6,7 @@ import { isContainer, isResource, membersOf } from './draft-object.ts';
 import { findInBlocks, type PairIds, setInBlocks } from './edit-attributes.ts';
 import { refersTo } from './resolve-references.ts';
 import { blocksOf, changeBlocks, type ResourceSection, resourceOf } from './resource-blocks.ts';
-import { endStop } from './timed-stop.ts';
+import { clearTimedStop } from './timed-stop.ts';
 
 /**
  * Sets a meta attribute, parameter or utilization value of a resource; null removes it.
@@ -68,7 +68,7 @@ export function setTargetRole(
   options: MemberOptions = {},
 ): void {
   for (const each of resourcesNamed(draft, id)) {
-    endStop(draft, commandTarget(draft, each));
+    clearTimedStop(draft, commandTarget(draft, each));
     setAndClearMembers(draft, each, 'target-role', role, options);
   }
 }

@@ -47,27 +47,31 @@ export interface SelectOptions {
  */
 export function selectObjects(
   objects: readonly Statement[],
-  words: readonly string[],
+  selectors: readonly string[],
   options: SelectOptions = {},
 ): Statement[] {
-  if (words.length === 0) return [...objects];
+  if (selectors.length === 0) return [...objects];
   let selected = new Set<Statement>();
   let narrowing = false;
-  for (const word of words) {
-    if (word === 'and' || word === 'or') {
-      narrowing = word === 'and';
+  for (const selector of selectors) {
+    if (selector === 'and' || selector === 'or') {
+      narrowing = selector === 'and';
       continue;
     }
-    const found = matching(objects, word, options);
+    const found = matching(objects, selector, options);
     selected = new Set(narrowing ? found.filter((each) => selected.has(each)) : [...selected, ...found]);
     narrowing = false;
   }
   return objects.filter((each) => selected.has(each));
 }
 
-function matching(objects: readonly Statement[], word: string, options: SelectOptions): readonly Statement[] {
-  if (word === 'changed') return changedSince(objects, options.before ?? []);
-  const [, kind, name = ''] = /^(type|tag|related|stonith|resource):(.*)$/.exec(word) ?? [];
+function matching(
+  objects: readonly Statement[],
+  selector: string,
+  options: SelectOptions,
+): readonly Statement[] {
+  if (selector === 'changed') return changedSince(objects, options.before ?? []);
+  const [, kind, name = ''] = /^(type|tag|related|stonith|resource):(.*)$/.exec(selector) ?? [];
   switch (kind) {
     case 'type':
       return ofType(objects, name);
@@ -77,21 +81,23 @@ function matching(objects: readonly Statement[], word: string, options: SelectOp
       return objects.filter((each) => members.includes(statementId(each) ?? ''));
     }
     case 'related': {
-      const isNamed = meant(name);
+      const isNamed = globMatcher(name);
       const isItself = (each: Statement): boolean =>
         isNamed(statementId(each) ?? '') || isNode(each, isNamed);
-      return objects.filter((each) => isItself(each) || mentions(each, name) || isMadeOf(each, name));
+      return objects.filter((each) => isItself(each) || mentions(each, name) || usesAgent(each, name));
     }
     case 'stonith':
     case 'resource':
       return wholeResource(ofType(objects, kind), kind, name);
     default: {
-      const isMeant = meant(word);
-      const found = objects.filter((each) => isMeant(statementId(each) ?? '') || isNode(each, isMeant));
+      const matchesName = globMatcher(selector);
+      const found = objects.filter(
+        (each) => matchesName(statementId(each) ?? '') || isNode(each, matchesName),
+      );
       if (found.length === 0)
         throw noSuchObject(
           'object',
-          word,
+          selector,
           objects.map((each) => statementId(each) ?? ''),
         );
       return found;
@@ -144,14 +150,14 @@ function isFenceDevice(statement: Statement): boolean {
   return statement.kind === 'primitive' && statement.primitive.class === 'stonith';
 }
 
-function isNode(statement: Statement, isMeant: (name: string) => boolean): boolean {
-  return statement.kind === 'node' && isMeant(statement.node.name);
+function isNode(statement: Statement, matchesName: (name: string) => boolean): boolean {
+  return statement.kind === 'node' && matchesName(statement.node.name);
 }
 
 /** Returns a matcher for a glob pattern, in which `*` matches any characters and `?` matches one. */
-function meant(word: string): (id: string) => boolean {
-  if (!/[*?]/.test(word)) return (id) => id === word;
-  const parts = word
+function globMatcher(selector: string): (id: string) => boolean {
+  if (!/[*?]/.test(selector)) return (id) => id === selector;
+  const parts = selector
     .split(/([*?])/)
     .map((part) => (part === '*' ? '.*' : part === '?' ? '.' : part.replace(/[\\^$.+()[\]{}|]/g, '\\$&')));
   const expression = new RegExp(`^${parts.join('')}$`, 's');
@@ -159,7 +165,7 @@ function meant(word: string): (id: string) => boolean {
 }
 
 /** Returns whether a primitive or template uses the agent, given by its type or its full name. */
-function isMadeOf(statement: Statement, agent: string): boolean {
+function usesAgent(statement: Statement, agent: string): boolean {
   if (statement.kind !== 'primitive' && statement.kind !== 'template') return false;
   const {
     class: standard = '',

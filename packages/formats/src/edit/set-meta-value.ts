@@ -9,12 +9,13 @@ import { commandTarget, resourceValue, setResourceValue, setTargetRole } from '.
  * its own value. Members that have their own value are updated too. @throws HoldfastError NO_SUCH_OBJECT
  */
 export function setMetaValue(draft: ConfigurationDraft, id: string, name: string, value: string): void {
-  const saysIt = (resource: string): boolean => resourceValue(draft, resource, 'meta', name) !== undefined;
-  const target = saysIt(id) ? id : commandTarget(draft, id);
+  const hasOwnValue = (resource: string): boolean =>
+    resourceValue(draft, resource, 'meta', name) !== undefined;
+  const target = hasOwnValue(id) ? id : commandTarget(draft, id);
   setResourceValue(draft, target, 'meta', name, value);
   const statement = draft.get(target);
   const members = isContainer(statement) ? membersOf(statement) : [];
-  for (const member of members) if (saysIt(member)) setResourceValue(draft, member, 'meta', name, value);
+  for (const member of members) if (hasOwnValue(member)) setResourceValue(draft, member, 'meta', name, value);
 }
 
 /**

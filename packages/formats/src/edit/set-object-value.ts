@@ -69,14 +69,14 @@ function withOperationValue(
   const [operation] = steps;
   const name = steps.at(-1) ?? '';
   const wantedMs = steps.length > 2 ? parseDurationMs(steps.slice(1, -1).join('.')) : undefined;
-  const meant = operations.filter(
+  const matches = operations.filter(
     (each) =>
       each.name === operation &&
       (steps.length === 2 || parseDurationMs(each.attributes.interval ?? '0') === wantedMs),
   );
-  const [only] = meant;
+  const [only] = matches;
   if (only === undefined) throw missing(path);
-  if (meant.length > 1)
+  if (matches.length > 1)
     throw new HoldfastError('USAGE', {
       problem: `there are several: name the interval, as in ${id}.${operation}.10s.${name}`,
     });

@@ -27,7 +27,7 @@ export function stopUntil(draft: ConfigurationDraft, id: string, until: string):
 }
 
 /** Removes the block added by `stopUntil`, whether or not it has expired. @throws HoldfastError NO_SUCH_OBJECT */
-export function endStop(draft: ConfigurationDraft, id: string): void {
+export function clearTimedStop(draft: ConfigurationDraft, id: string): void {
   const set = setOf(id);
   if (blocksOf(draft, id, 'meta').some((each) => each.id === set))
     changeBlocks(draft, id, 'meta', (blocks) => blocks.filter((each) => each.id !== set));

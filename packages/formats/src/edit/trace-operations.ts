@@ -5,7 +5,7 @@ import { findInBlocks, setInBlocks } from './edit-attributes.ts';
 import { refersTo } from './resolve-references.ts';
 
 /** The default directory in which the OCF shell library writes agent traces. */
-const DEFAULT_TRACE_FOLDER = '/var/lib/heartbeat/trace_ra';
+const DEFAULT_TRACE_DIRECTORY = '/var/lib/heartbeat/trace_ra';
 
 /** Selects the operations of a resource to trace. */
 export interface TraceOptions {
@@ -23,12 +23,12 @@ export interface TraceOptions {
  */
 export function traceOperations(draft: ConfigurationDraft, id: string, options: TraceOptions = {}): void {
   const primitive = primitiveOf(draft, id);
-  const folder = options.folder ?? DEFAULT_TRACE_FOLDER;
+  const directory = options.folder ?? DEFAULT_TRACE_DIRECTORY;
   const wanted = matcher(options);
-  const needed = options.operation === undefined ? alwaysDone(draft, id) : [options.operation];
-  const isRepeated =
+  const needed = options.operation === undefined ? implicitOperations(draft, id) : [options.operation];
+  const isRecurring =
     options.interval === undefined ? options.operation === 'monitor' : intervalMs(options) !== 0;
-  if (isRepeated && !primitive.operations.some(wanted)) throw notConfigured(id, options);
+  if (isRecurring && !primitive.operations.some(wanted)) throw notConfigured(id, options);
   const added = needed
     .filter((name) => !primitive.operations.some(matcher({ ...options, operation: name })))
     .map(
@@ -41,7 +41,7 @@ export function traceOperations(draft: ConfigurationDraft, id: string, options: 
     );
   const operations = [...primitive.operations, ...added].map((each) =>
     wanted(each)
-      ? { ...each, params: setInBlocks(setInBlocks(each.params, 'trace_ra', '1'), 'trace_dir', folder) }
+      ? { ...each, params: setInBlocks(setInBlocks(each.params, 'trace_ra', '1'), 'trace_dir', directory) }
       : each,
   );
   draft.replace({ kind: 'primitive', primitive: { ...primitive, operations } });
@@ -60,13 +60,13 @@ export function untraceOperations(draft: ConfigurationDraft, id: string, options
     const without = (blocks: readonly AttributeBlock[], name: string): readonly AttributeBlock[] =>
       setInBlocks(blocks, name, null, (block) => refersTo(draft.objects(), block));
     const params = without(without(each.params, 'trace_ra'), 'trace_dir');
-    return saysNothing({ ...each, params }) ? [] : [{ ...each, params }];
+    return isRedundant({ ...each, params }) ? [] : [{ ...each, params }];
   });
   draft.replace({ kind: 'primitive', primitive: { ...primitive, operations } });
 }
 
 /** Returns the operations that run for every instance even if they are not configured. */
-function alwaysDone(draft: ConfigurationDraft, id: string): string[] {
+function implicitOperations(draft: ConfigurationDraft, id: string): string[] {
   const clone = draft.parentOf(id);
   const isPromotable = clone?.kind === 'clone' && findInBlocks(clone.clone.meta, 'promotable') === 'true';
   return ['start', 'stop', ...(isPromotable ? ['promote', 'demote'] : [])];
@@ -103,7 +103,7 @@ function matcher(options: TraceOptions): (each: OperationDefinition) => boolean 
 }
 
 /** Returns whether an operation is non-recurring and has no settings, so that removing it changes nothing. */
-function saysNothing({ attributes, params, meta }: OperationDefinition): boolean {
+function isRedundant({ attributes, params, meta }: OperationDefinition): boolean {
   const { interval = '0', ...others } = attributes;
   return (
     parseDurationMs(interval) === 0 && Object.keys(others).length === 0 && params.length + meta.length === 0

@@ -88,11 +88,11 @@ function simpleColocation(
   sets: readonly ResourceSet[],
 ): ColocationConstraint {
   const flat = flatten(sets);
-  const [dependent, leader] = sets.length === 1 ? [flat[1], flat[0]] : [flat[0], flat[1]];
+  const [dependent, primary] = sets.length === 1 ? [flat[1], flat[0]] : [flat[0], flat[1]];
   return {
     ...colocation,
     ...(dependent ? { resource: dependent.id, ...(dependent.role ? { role: dependent.role } : {}) } : {}),
-    ...(leader ? { withResource: leader.id, ...(leader.role ? { withRole: leader.role } : {}) } : {}),
+    ...(primary ? { withResource: primary.id, ...(primary.role ? { withRole: primary.role } : {}) } : {}),
     sets: [],
   };
 }

@@ -93,11 +93,11 @@ function formatAction(action: GraphAction): XmlOutput {
 /** Converts parameters to XML attributes. A name that starts with a digit is invalid there and becomes a `param`. */
 function formatParameters(parameters: Readonly<Record<string, string>>): XmlOutput {
   const names = Object.keys(parameters).sort();
-  const odd = names.filter((name) => /^\d/.test(name));
+  const digitNames = names.filter((name) => /^\d/.test(name));
   const plain = names.filter((name) => !/^\d/.test(name));
   return xml(
     'attributes',
     Object.fromEntries(plain.map((name) => [name, parameters[name]])),
-    odd.map((name) => xml('param', { name, value: parameters[name] })),
+    digitNames.map((name) => xml('param', { name, value: parameters[name] })),
   );
 }

@@ -5,7 +5,7 @@ const XML_DECLARATION = /^<\?xml\s[^>]*?\bencoding\s*=\s*["']([A-Za-z][A-Za-z0-9
 /** Number of leading bytes that are searched for an XML declaration. */
 const DECLARATION_LENGTH = 200;
 /** Magic numbers of compressed files and the program that unpacks each. Pacemaker compresses its scheduler inputs. */
-const PACKED: readonly (readonly [bytes: readonly number[], program: string])[] = [
+const COMPRESSED_FORMATS: readonly (readonly [bytes: readonly number[], program: string])[] = [
   [[0x42, 0x5a, 0x68], 'bunzip2'],
   [[0x1f, 0x8b], 'gunzip'],
   [[0xfd, 0x37, 0x7a], 'unxz'],
@@ -30,7 +30,7 @@ export function decodeText(bytes: Uint8Array, source?: string): string {
 }
 
 function decode(bytes: Uint8Array, source: string | undefined): string {
-  const packed = PACKED.find(([first]) => first.every((byte, at) => bytes[at] === byte));
+  const packed = COMPRESSED_FORMATS.find(([first]) => first.every((byte, at) => bytes[at] === byte));
   if (packed) throw unreadable(`it is packed: unpack it with ${packed[1]} first`, START, source);
   const wide = utf16(bytes);
   if (wide !== undefined) return decodeAs(wide, bytes, source);

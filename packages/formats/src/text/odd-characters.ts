@@ -18,7 +18,7 @@ const NAMES: Readonly<Record<string, string>> = {
 };
 
 /** An invisible or lookalike character. */
-export interface OddCharacter {
+export interface ConfusableCharacter {
   /** Offset in the token that was checked. */
   readonly at: number;
   readonly problem: string;
@@ -30,13 +30,13 @@ const QUOTED = /"(?:\\.|[^"\\])*"|'[^']*'/gs;
  * Finds the first invisible or lookalike character in a token. Characters inside quotes are not checked.
  * @param word the token as written, including its quotes
  */
-export function findOddCharacter(word: string): OddCharacter | undefined {
-  const plain = word.replace(QUOTED, (part) => '_'.repeat(part.length));
+export function findConfusable(token: string): ConfusableCharacter | undefined {
+  const plain = token.replace(QUOTED, (part) => '_'.repeat(part.length));
   return findInvisible(plain) ?? findTypographic(plain);
 }
 
-function findInvisible(word: string): OddCharacter | undefined {
-  const found = INVISIBLE.exec(word);
+function findInvisible(token: string): ConfusableCharacter | undefined {
+  const found = INVISIBLE.exec(token);
   if (!found) return undefined;
   const [character] = found;
   const code = `U+${(character.codePointAt(0) ?? 0).toString(16).toUpperCase().padStart(4, '0')}`;
@@ -45,9 +45,9 @@ function findInvisible(word: string): OddCharacter | undefined {
   return { at: found.index, problem: `${name} (${code}) stands here unseen: take it out` };
 }
 
-function findTypographic(word: string): OddCharacter | undefined {
-  const quote = QUOTES.exec(word);
+function findTypographic(token: string): ConfusableCharacter | undefined {
+  const quote = QUOTES.exec(token);
   if (quote) return { at: quote.index, problem: `${quote[0]} is no quote here: write " or '` };
-  const dash = DASHES.exec(word);
+  const dash = DASHES.exec(token);
   return dash ? { at: dash.index, problem: `${dash[0]} is no hyphen here: write -` } : undefined;
 }

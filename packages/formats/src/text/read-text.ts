@@ -36,11 +36,11 @@ export function readConfiguration(text: string, options: ReadTextOptions = {}): 
   const { source, onStructure, onNote } = options;
   const named = source === undefined ? {} : { source };
   if (isXml(text)) {
-    const tell = onStructure && {
+    const structureOption = onStructure && {
       onStructure: ({ problem, position }: CibWarning) =>
         onStructure(`${problem} (${formatPosition(position)})`),
     };
-    return parseCib(text, { ...named, ...tell }).configuration;
+    return parseCib(text, { ...named, ...structureOption }).configuration;
   }
   const draft = new ConfigurationDraft();
   draft.replaceSelection([], readStatements(text, options));

@@ -19,7 +19,7 @@ const FENCE = `<resource-agent name="fence_box"><parameters>
   <parameter name="plug" required="1" obsoletes="port"><content type="string"/></parameter>
   <parameter name="power_wait"><content type="second" default="0"/></parameter>
 </parameters><actions><action name="off"/></actions></resource-agent>`;
-const LIAR = `<resource-agent name="liar"><parameters>
+const WRONG_TYPES = `<resource-agent name="liar"><parameters>
   <parameter name="port"><content type="boolean" default="5672"/></parameter>
   <parameter name="host"><content type="boolean"/></parameter>
 </parameters><actions/></resource-agent>`;
@@ -27,7 +27,7 @@ const LIAR = `<resource-agent name="liar"><parameters>
 const KNOWN = knownAgents([
   { agent: 'ocf:acme:vip', metadata: ADDRESS, reads: ['netmask', 'notify'] },
   { agent: 'stonith:fence_box', metadata: FENCE, reads: [] },
-  { agent: 'ocf:acme:liar', metadata: LIAR, reads: [] },
+  { agent: 'ocf:acme:liar', metadata: WRONG_TYPES, reads: [] },
   { agent: 'ocf:acme:mute', metadata: null, reads: [] },
 ]);
 

@@ -17,7 +17,7 @@ export interface CorosyncMember {
 }
 
 /** Maximum number of Corosync links; knet supports eight. */
-const LINKS = 8;
+const MAX_LINKS = 8;
 
 /**
  * Returns the nodes listed in a `corosync.conf` or, if it lists none (multicast), those in Pacemaker's configuration. A
@@ -26,14 +26,16 @@ const LINKS = 8;
 export function corosyncMembers(root: CorosyncSection, nodes: readonly NamedNode[]): CorosyncMember[] {
   const listed = sectionsOf(root, 'nodelist.node');
   const clearHighBit = isOn(entryOf(root, 'totem.clear_node_high_bit')?.value);
-  const nameOfNumber = (addresses: readonly string[], id = numberOf(addresses[0] ?? '', clearHighBit)) =>
+  const nameOfNodeId = (addresses: readonly string[], id = nodeIdOf(addresses[0] ?? '', clearHighBit)) =>
     nodes.find((each) => each.id === id)?.name;
   if (listed.length > 0)
     return listed.map((node) => {
       const own = (key: string): string | undefined => entryOf(node, key)?.value || undefined;
-      const addresses = Array.from({ length: LINKS }, (_, link) => own(`ring${link}_addr`)).filter(isThere);
+      const addresses = Array.from({ length: MAX_LINKS }, (_, link) => own(`ring${link}_addr`)).filter(
+        isDefined,
+      );
       const [first = ''] = addresses;
-      const name = own('name') ?? nameOfNumber(addresses, own('nodeid')) ?? nameOfNumber(addresses) ?? first;
+      const name = own('name') ?? nameOfNodeId(addresses, own('nodeid')) ?? nameOfNodeId(addresses) ?? first;
       return { name, addresses, line: node.line };
     });
   const rings = sectionsOf(root, 'totem.interface')
@@ -45,8 +47,8 @@ export function corosyncMembers(root: CorosyncSection, nodes: readonly NamedNode
   const [first] = rings;
   if (first && first.members.length > 0)
     return first.members.map(({ value, line }, at) => {
-      const addresses = rings.map(({ members }) => members[at]?.value).filter(isThere);
-      return { name: nameOfNumber([value]) ?? value, addresses, line };
+      const addresses = rings.map(({ members }) => members[at]?.value).filter(isDefined);
+      return { name: nameOfNodeId([value]) ?? value, addresses, line };
     });
   const network = entryOf(root, 'totem.interface.bindnetaddr');
   return nodes.map(({ id, name }) => {
@@ -56,7 +58,7 @@ export function corosyncMembers(root: CorosyncSection, nodes: readonly NamedNode
 }
 
 /** Returns Corosync's automatic node id: the IPv4 address as a number, optionally with the high bit cleared. */
-function numberOf(address: string, clearHighBit: boolean): string | undefined {
+function nodeIdOf(address: string, clearHighBit: boolean): string | undefined {
   const octets = /^(\d+)\.(\d+)\.(\d+)\.(\d+)$/.exec(address)?.slice(1).map(Number);
   if (!octets) return undefined;
   const number = octets.reduce((sum, octet) => sum * 256 + octet, 0);
@@ -73,6 +75,6 @@ function addressOf(id: string, network: string, clearHighBit: boolean): string |
 
 const HIGH_BIT = 2 ** 31;
 
-function isThere(value: string | undefined): value is string {
+function isDefined(value: string | undefined): value is string {
   return value !== undefined;
 }

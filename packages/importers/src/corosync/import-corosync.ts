@@ -1,7 +1,7 @@
 import { HoldfastError, isSecretName } from '@holdfast/model';
-import type { Fate, ForeignFile, ImportList, MachineSettings } from '../import-result.ts';
+import type { ForeignFile, ImportReport, MachineSettings, Outcome } from '../import-result.ts';
 import { type CorosyncMember, corosyncMembers, type NamedNode } from './corosync-members.ts';
-import { fateOf, unreadLines } from './option-fates.ts';
+import { ignoredLines, outcomeOf } from './option-fates.ts';
 import { type CorosyncSection, entriesOf, entryOf, parseCorosync } from './parse-corosync.ts';
 
 /** Context for importing a `corosync.conf`. */
@@ -24,7 +24,7 @@ const TOKEN_COEFFICIENT_MS = 650;
 export function importCorosync(
   { name: file, text }: ForeignFile,
   { nodes, resolve }: CorosyncContext,
-  list: ImportList,
+  list: ImportReport,
 ): readonly MachineSettings[] {
   const root = parseCorosync(text, file);
   if (!root.sections.some(({ name }) => SECTIONS.includes(name)))
@@ -41,10 +41,10 @@ export function importCorosync(
     if (/^nodelist\.node\.ring\d_addr$/.test(path)) continue;
     // `key` is the cluster's encryption key, so its value is omitted like other secrets.
     const subject = key === 'key' || isSecretName(key) ? path : `${path}: ${value}`;
-    const fate = timing?.fates.get(path) ?? fateOf(entry, members.length);
-    list.add(fate[0], file, line, subject, fate[1]);
+    const result = timing?.fates.get(path) ?? outcomeOf(entry, members.length);
+    list.add(result[0], file, line, subject, result[1]);
   }
-  for (const line of unreadLines(root))
+  for (const line of ignoredLines(root))
     list.add('dropped', file, line, 'this line', 'corosync cannot read it either');
   return members.map((member) => ({
     name: member.name,
@@ -74,7 +74,7 @@ function timingOf(root: CorosyncSection, members: number) {
       detectionTimeoutMs,
       ...(heartbeatIntervalMs === HEARTBEAT_MS ? {} : { heartbeatIntervalMs }),
     },
-    fates: new Map<string, Fate>([
+    fates: new Map<string, Outcome>([
       ['totem.token', [isSame ? 'kept' : 'changed', `detectionTimeoutMs is ${detectionTimeoutMs}${why}`]],
       ['totem.token_coefficient', ['kept', 'is in detectionTimeoutMs']],
     ]),
@@ -84,11 +84,11 @@ function timingOf(root: CorosyncSection, members: number) {
 function linksOf(
   { name, addresses }: CorosyncMember,
   resolve: (name: string) => string | undefined,
-  tell: (outcome: 'kept' | 'changed', subject: string, reason: string) => void,
+  report: (outcome: 'kept' | 'changed', subject: string, reason: string) => void,
 ): Pick<MachineSettings, 'links'> {
   const subject = `addresses of ${name}`;
   if (addresses.length === 0) {
-    tell(
+    report(
       'changed',
       subject,
       'its address is not in the file: say it with --address IP to cluster init or join there',
@@ -98,8 +98,12 @@ function linksOf(
   const links = addresses.map((address) => (isAddress(address) ? address : (resolve(address) ?? address)));
   const unknown = links.filter((each) => !isAddress(each));
   if (unknown.length > 0)
-    tell('changed', subject, `nobody here knows the address of ${unknown.join(', ')}: write it into "links"`);
-  else tell('kept', subject, `${links.length === 1 ? 'link' : 'links'} ${links.join(', ')}`);
+    report(
+      'changed',
+      subject,
+      `nobody here knows the address of ${unknown.join(', ')}: write it into "links"`,
+    );
+  else report('kept', subject, `${links.length === 1 ? 'link' : 'links'} ${links.join(', ')}`);
   return { links };
 }
 

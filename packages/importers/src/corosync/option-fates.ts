@@ -1,23 +1,23 @@
-import type { Fate } from '../import-result.ts';
+import type { Outcome } from '../import-result.ts';
 import type { CorosyncEntry, CorosyncSection } from './parse-corosync.ts';
 
-const PROTOCOL: Fate = [
+const PROTOCOL: Outcome = [
   'dropped',
   'belongs to the totem protocol; here a leader is elected and replicates a log',
 ];
-const NETWORK: Fate = ['dropped', 'links are TCP connections, which need no such setting'];
-const ENCRYPTED: Fate = ['changed', 'links are always encrypted, and each member has a key of its own'];
-const LOGGING: Fate = [
+const NETWORK: Outcome = ['dropped', 'links are TCP connections, which need no such setting'];
+const ENCRYPTED: Outcome = ['changed', 'links are always encrypted, and each member has a key of its own'];
+const LOGGING: Outcome = [
   'dropped',
   'the log is JSON on standard output; logLevel and logFile in holdfast.json change that',
 ];
-const PROCESS: Fate = ['dropped', 'is about the process of corosync'];
-const CONTACT: Fate = ['dropped', 'every link is used at once, and is watched by its own heartbeats'];
-const OLD_SERVICE: Fate = ['dropped', 'is about a service of openais or corosync 1'];
-const QNETD: Fate = ['dropped', 'is about the connection to qnetd, which a witness replaces'];
+const PROCESS: Outcome = ['dropped', 'is about the process of corosync'];
+const CONTACT: Outcome = ['dropped', 'every link is used at once, and is watched by its own heartbeats'];
+const OLD_SERVICE: Outcome = ['dropped', 'is about a service of openais or corosync 1'];
+const QNETD: Outcome = ['dropped', 'is about the connection to qnetd, which a witness replaces'];
 
 /** Import outcomes by option path. `SECTION.*` covers all other options of a section. */
-const FATES: Readonly<Record<string, Fate>> = {
+const OUTCOMES: Readonly<Record<string, Outcome>> = {
   'totem.version': ['kept', 'no meaning but that of the file'],
   'totem.cluster_name': ['kept', 'say it to the first machine: holdfast cluster init --name'],
   'totem.config_version': ['dropped', 'every change of the members is in the replicated log'],
@@ -64,7 +64,7 @@ const FATES: Readonly<Record<string, Fate>> = {
 };
 
 /** Options whose import outcome depends on their value. */
-const BY_VALUE: Readonly<Record<string, (value: string, members: number) => Fate>> = {
+const BY_VALUE: Readonly<Record<string, (value: string, members: number) => Outcome>> = {
   'quorum.two_node': (value) =>
     isOn(value)
       ? [
@@ -105,13 +105,13 @@ const BY_VALUE: Readonly<Record<string, (value: string, members: number) => Fate
 };
 
 /** Returns the import outcome of an entry that the importer does not translate itself. */
-export function fateOf(entry: CorosyncEntry & { readonly path: string }, members: number): Fate {
+export function outcomeOf(entry: CorosyncEntry & { readonly path: string }, members: number): Outcome {
   const { path, value } = entry;
   const byValue = Object.hasOwn(BY_VALUE, path) ? BY_VALUE[path] : undefined;
   if (byValue) return byValue(value, members);
   const parts = path.split('.');
   const candidates = [path, ...parts.map((_, at) => `${parts.slice(0, parts.length - 1 - at).join('.')}.*`)];
-  for (const each of candidates) if (Object.hasOwn(FATES, each)) return FATES[each] as Fate;
+  for (const each of candidates) if (Object.hasOwn(OUTCOMES, each)) return OUTCOMES[each] as Outcome;
   return ['dropped', 'corosync has no such option, or one that is unknown here'];
 }
 
@@ -120,7 +120,7 @@ export function isOn(value: string | undefined): boolean {
   return /^(1|yes|on|true)$/i.test(value ?? '');
 }
 
-function oneVote(value: string): Fate {
+function oneVote(value: string): Outcome {
   if (Number(value) === 1) return ['kept', 'each member has one vote'];
   if (Number(value) === 0)
     return ['changed', 'have it join without a vote: holdfast cluster token --no-vote'];
@@ -128,6 +128,6 @@ function oneVote(value: string): Fate {
 }
 
 /** Returns the numbers of the lines that Corosync itself ignores. */
-export function unreadLines(section: CorosyncSection): number[] {
-  return [...section.unread, ...section.sections.flatMap(unreadLines)];
+export function ignoredLines(section: CorosyncSection): number[] {
+  return [...section.unread, ...section.sections.flatMap(ignoredLines)];
 }

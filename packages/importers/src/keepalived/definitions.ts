@@ -6,10 +6,10 @@ export interface Repetition {
 }
 
 /** A sequence with more iterations than this is assumed to be a mistake. */
-const MOST_ROUNDS = 65_536;
+const MAX_ROUNDS = 65_536;
 
 /** Implements keepalived's configuration parameters: `$NAME=VALUE`, `~SEQ` and `~LST`. */
-export class Definitions {
+export class ParameterDefinitions {
   /** Directory of the file being read (`_PWD`). */
   directory = '.';
   readonly #host: string;
@@ -105,7 +105,7 @@ function sequenceRounds(inside: string, isHex: boolean): Round[] | undefined {
   const start = numbers.length > 1 ? (numbers[0] ?? 0) : end > 0 ? 1 : -1;
   const step = numbers.length > 2 ? (numbers[1] ?? 0) : end >= start ? 1 : -1;
   const count = step === 0 ? 0 : Math.floor((end - start) / step) + 1;
-  if (count < 1 || count > MOST_ROUNDS) return undefined;
+  if (count < 1 || count > MAX_ROUNDS) return undefined;
   return Array.from({ length: count }, (_, at) => [
     [name, (start + at * step).toString(isHex ? 16 : 10)] as const,
   ]);

@@ -1,7 +1,7 @@
 import { assignments } from '@holdfast/formats';
-import { shellWord } from '@holdfast/model';
+import { quoteForShell } from '@holdfast/model';
 import type { KeepalivedStatement } from './parse-keepalived.ts';
-import type { ReadHost } from './shared-instances.ts';
+import type { ParsedHost } from './shared-instances.ts';
 import { keywordOf } from './statement-fates.ts';
 import type { VrrpTrack } from './vrrp-instance.ts';
 
@@ -27,12 +27,12 @@ interface Command {
 }
 
 /** Translates a tracked script, process or interface to a health check. Undefined if no host defines it. */
-export function healthCheck(track: VrrpTrack, hosts: readonly ReadHost[]): HealthCheck | undefined {
+export function healthCheck(track: VrrpTrack, hosts: readonly ParsedHost[]): HealthCheck | undefined {
   const { kind, name } = track;
   const id = `check-${KINDS[kind]}${name.replace(/[^\w.-]+/g, '-')}`;
   if (kind === 'interface') {
-    const command = `test "$(cat ${shellWord(`/sys/class/net/${name}/carrier`)})" = 1`;
-    return clone(id, { ...EVERY_SECOND, command }, { weight: 0, isReverse: false });
+    const command = `test "$(cat ${quoteForShell(`/sys/class/net/${name}/carrier`)})" = 1`;
+    return checkClone(id, { ...EVERY_SECOND, command }, { weight: 0, isReverse: false });
   }
   const keyword = kind === 'script' ? 'vrrp_script' : 'track_process';
   const definition = hosts
@@ -40,13 +40,13 @@ export function healthCheck(track: VrrpTrack, hosts: readonly ReadHost[]): Healt
     .find(({ words }) => keywordOf(words[0] ?? '') === keyword && words[1] === name);
   if (!definition) return undefined;
   const value = (word: string): string | undefined => argumentsOf(definition, word)?.[0];
-  const counts = {
+  const weighting = {
     weight: Number(value('weight') ?? (kind === 'process' ? 1 : 0)) || 0,
     isReverse: argumentsOf(definition, 'weight')?.[1] === 'reverse',
   };
   if (kind === 'process') {
     const command = processCommand(value('process') ?? name, value('quorum'), value('quorum_max'));
-    return clone(id, { ...EVERY_SECOND, command }, counts);
+    return checkClone(id, { ...EVERY_SECOND, command }, weighting);
   }
   const intervalS = Number(value('interval') ?? 1) || 1;
   const own = value('user') ?? hosts.flatMap(({ statements }) => scriptUser(statements) ?? [])[0];
@@ -57,7 +57,7 @@ export function healthCheck(track: VrrpTrack, hosts: readonly ReadHost[]): Healt
     fall: Math.max(1, Math.floor(Number(value('fall') ?? 1)) || 1),
     user: own,
   };
-  return clone(id, check, counts);
+  return checkClone(id, check, weighting);
 }
 
 /** Id prefixes by kind, because a script and an interface may have the same name. */
@@ -65,12 +65,12 @@ const KINDS = { script: '', process: 'process-', interface: 'link-' } as const;
 
 const EVERY_SECOND = { intervalS: 1, timeoutS: 1, fall: 1, user: undefined };
 /** The kernel truncates process names to this length. */
-const LONGEST_NAME = 15;
+const MAX_PROCESS_NAME_LENGTH = 15;
 
 /** Returns a command that succeeds while the number of processes of a program is within the given range. */
 function processCommand(program: string, quorum: string | undefined, most: string | undefined): string {
-  const name = program.replace(/^.*\//, '').slice(0, LONGEST_NAME);
-  const count = `$(pgrep -c -x ${shellWord(name.replace(/[.+*?^$()|[\]{}\\]/g, '\\$&'))})`;
+  const name = program.replace(/^.*\//, '').slice(0, MAX_PROCESS_NAME_LENGTH);
+  const count = `$(pgrep -c -x ${quoteForShell(name.replace(/[.+*?^$()|[\]{}\\]/g, '\\$&'))})`;
   const least = Number(quorum ?? (most === '0' ? 0 : 1)) || 0;
   const atLeast = `test "${count}" -ge ${least}`;
   return most === undefined ? atLeast : `${atLeast} && test "${count}" -le ${Number(most) || 0}`;
@@ -94,10 +94,10 @@ function argumentsOf({ block = [] }: KeepalivedStatement, keyword: string): read
  * Builds a clone of an idle process whose readiness command is the check. A failing instance is stopped and retried
  * after ten seconds, and resources colocated with it move accordingly.
  */
-function clone(
+function checkClone(
   id: string,
   { command, intervalS, timeoutS, fall, user }: Command,
-  counts: Pick<HealthCheck, 'weight' | 'isReverse'>,
+  weighting: Pick<HealthCheck, 'weight' | 'isReverse'>,
 ): HealthCheck {
   const wholeS = Math.ceil(fall * timeoutS + (fall - 1) * intervalS);
   const repeated =
@@ -114,7 +114,7 @@ function clone(
   const name = id.replace(/^check-/, 'run-');
   return {
     id,
-    ...counts,
+    ...weighting,
     statements: [
       `primitive ${name} ocf:holdfast:service params ${params} meta migration-threshold=1 failure-timeout=10s ` +
         `op monitor interval=${Math.max(1, Math.ceil(intervalS))}s timeout=${wholeS + 5}s op start interval=0 timeout=${wholeS + 10}s`,

@@ -1,20 +1,20 @@
 import { assignments, quote, readConfiguration } from '@holdfast/formats';
 import { isSecretName } from '@holdfast/model';
-import { type Fate, ImportList, type ImportResult } from '../import-result.ts';
+import { ImportReport, type ImportResult, type Outcome } from '../import-result.ts';
 import type { HealthCheck } from './health-checks.ts';
 import { type KeepalivedStatement, parseKeepalived } from './parse-keepalived.ts';
 import { poolStatements } from './pool-statements.ts';
 import { type KeepalivedHost, refuse } from './read-lines.ts';
 import { serviceStatements } from './service-statements.ts';
-import { findServices, type ReadHost } from './shared-instances.ts';
+import { findServices, type ParsedHost } from './shared-instances.ts';
 import {
-  fateIn,
-  GLOBAL_FATES,
-  INSTANCE_FATES,
+  GLOBAL_OUTCOMES,
+  INSTANCE_OUTCOMES,
   keywordOf,
+  lookUpOutcome,
   MAIL,
   NO_MAIL,
-  TOP_FATES,
+  TOP_LEVEL_OUTCOMES,
 } from './statement-fates.ts';
 
 const MAIL_ALERT = 'keepalived-mail';
@@ -28,44 +28,45 @@ const TAKE_OVER =
  * @throws HoldfastError CONFIG_SYNTAX with the position, if a file is not a valid keepalived configuration
  */
 export function importKeepalived(files: readonly KeepalivedHost[]): ImportResult {
-  const hosts = files.map((file): ReadHost => ({ name: file.name, statements: parseKeepalived(file) }));
+  const hosts = files.map((file): ParsedHost => ({ name: file.name, statements: parseKeepalived(file) }));
   for (const { statements } of hosts) {
     const [first] = statements;
     if (first && !statements.some(isKnown))
       refuse(first.file, 1, 'this is no configuration of keepalived: it has none of its blocks');
   }
-  const told = new Map<KeepalivedStatement, Fate>();
+  const outcomes = new Map<KeepalivedStatement, Outcome>();
   const checks = new Map<string, HealthCheck>();
   const ids = new Set<string>();
   const addresses = new Map<string, string>();
-  const tell = (statement: KeepalivedStatement, fate: Fate): void => void told.set(statement, fate);
+  const report = (statement: KeepalivedStatement, outcome: Outcome): void =>
+    void outcomes.set(statement, outcome);
   const lines = findServices(hosts).flatMap((service) => {
     const id = uniqueId(service.name, ids);
-    const said = serviceStatements(service, id, { hosts, checks, tell });
+    const translated = serviceStatements(service, id, { hosts, checks, report });
     const parts = [...service.groups, ...service.instances.flatMap((each) => each.parts)];
-    const hasMaster = parts.some(({ instance }) => instance.isFirst);
+    const hasMaster = parts.some(({ instance }) => instance.startsAsMaster);
     const having = new Set(parts.map(({ host }) => host));
     const place =
       having.size < hosts.length ? `, only on ${[...having].join(', ')}: no other file has it` : '';
     for (const { instance } of parts) {
-      told.set(
+      outcomes.set(
         instance.statement,
-        said.length > 0 ? ['kept', `is ${id}${place}`] : ['dropped', 'it has no address'],
+        translated.length > 0 ? ['kept', `is ${id}${place}`] : ['dropped', 'it has no address'],
       );
       for (const inner of instance.statement.block ?? []) {
         const keyword = keywordOf(inner.words[0] ?? '');
-        if (keyword === 'priority') told.set(inner, ['kept', `is a score of ${id} for this machine`]);
-        if (keyword === 'group') told.set(inner, ['kept', `they are together in ${id}`]);
+        if (keyword === 'priority') outcomes.set(inner, ['kept', `is a score of ${id} for this machine`]);
+        if (keyword === 'group') outcomes.set(inner, ['kept', `they are together in ${id}`]);
         for (const { ip } of instance.addresses) addresses.set(ip, id);
         if (keyword === 'preempt_delay')
-          told.set(
+          outcomes.set(
             inner,
             instance.preemptDelayS > 0 && !instance.noPreempt
               ? ['kept', `${id} moves back only to a machine that was well for so long (move-back-after)`]
               : ['dropped', 'keepalived takes no notice of it with state MASTER, nopreempt or 0'],
           );
         if (keyword === 'nopreempt')
-          told.set(
+          outcomes.set(
             inner,
             hasMaster
               ? ['dropped', 'keepalived takes no notice of it where a host has state MASTER']
@@ -73,50 +74,54 @@ export function importKeepalived(files: readonly KeepalivedHost[]): ImportResult
           );
       }
     }
-    return said;
+    return translated;
   });
-  const pools = poolStatements({ hosts, addresses, tell, newId: (name) => uniqueId(name, ids) });
+  const pools = poolStatements({ hosts, addresses, report, newId: (name) => uniqueId(name, ids) });
   const mail = mailAlert(hosts);
   const ofChecks = [...checks.values()].flatMap(({ statements }) => statements);
   const text = [...ofChecks, ...lines, ...pools, ...mail];
-  const list = new ImportList();
+  const list = new ImportReport();
   for (const [at, { statements }] of hosts.entries()) {
     const file = files[at]?.main.name ?? '';
     if (at === 0) list.add('changed', file, 1, 'keepalived', TAKE_OVER);
     for (const statement of statements)
-      tellAll(statement, [], { told, checks, list, hasMail: mail.length > 0 });
+      addNotes(statement, [], { outcomes, checks, list, hasMail: mail.length > 0 });
   }
   return { configuration: readConfiguration(`${text.join('\n')}\n`), machines: [], notes: list.notes() };
 }
 
 function isKnown({ words: [word = ''] }: KeepalivedStatement): boolean {
-  return /^(global_defs|vrrp_\w+)$/.test(word) || Object.hasOwn(TOP_FATES, word);
+  return /^(global_defs|vrrp_\w+)$/.test(word) || Object.hasOwn(TOP_LEVEL_OUTCOMES, word);
 }
 
-interface Telling {
-  readonly told: ReadonlyMap<KeepalivedStatement, Fate>;
+interface NoteContext {
+  readonly outcomes: ReadonlyMap<KeepalivedStatement, Outcome>;
   readonly checks: ReadonlyMap<string, HealthCheck>;
-  readonly list: ImportList;
+  readonly list: ImportReport;
   readonly hasMail: boolean;
 }
 
 /** Blocks that get one note as a whole, without notes for their lines. */
-const WHOLE = new Set(['authentication', 'unicast_peer', 'notification_email', 'virtual_rules']);
+const SINGLE_NOTE_BLOCKS = new Set(['authentication', 'unicast_peer', 'notification_email', 'virtual_rules']);
 
 /** Blocks whose lines get their outcomes during translation to pools. */
 const POOLS = new Set(['virtual_server', 'virtual_server_group']);
 
-function tellAll(statement: KeepalivedStatement, around: readonly string[], telling: Telling): void {
-  const { told, list } = telling;
+function addNotes(statement: KeepalivedStatement, ancestors: readonly string[], context: NoteContext): void {
+  const { outcomes, list } = context;
   const keyword = keywordOf(statement.words[0] ?? '');
   const inner = statement.block ?? [];
-  const found = told.get(statement) ?? fateOf(statement, around, telling);
-  const fate = found === MAIL && !telling.hasMail ? NO_MAIL : found;
+  const found = outcomes.get(statement) ?? defaultOutcome(statement, ancestors, context);
+  const outcome = found === MAIL && !context.hasMail ? NO_MAIL : found;
   // A block that only groups other statements has no outcome of its own.
-  if (fate) list.add(fate[0], statement.file, statement.line, subjectOf(statement), fate[1]);
+  if (outcome) list.add(outcome[0], statement.file, statement.line, subjectOf(statement), outcome[1]);
   const isPool = POOLS.has(keyword);
-  if (WHOLE.has(keyword) || (around.length === 0 && Object.hasOwn(TOP_FATES, keyword) && !isPool)) return;
-  for (const each of inner) tellAll(each, [...around, keyword], telling);
+  if (
+    SINGLE_NOTE_BLOCKS.has(keyword) ||
+    (ancestors.length === 0 && Object.hasOwn(TOP_LEVEL_OUTCOMES, keyword) && !isPool)
+  )
+    return;
+  for (const each of inner) addNotes(each, [...ancestors, keyword], context);
 }
 
 /** The keywords of `vrrp_script` and `track_process` that are translated into the health check. */
@@ -133,22 +138,23 @@ const IN_CHECK = [
 ];
 
 /** Returns the default import outcome of a statement, or undefined if it needs no note. */
-function fateOf(
+function defaultOutcome(
   { words, block }: KeepalivedStatement,
-  around: readonly string[],
-  { checks }: Telling,
-): Fate | undefined {
+  ancestors: readonly string[],
+  { checks }: NoteContext,
+): Outcome | undefined {
   const keyword = keywordOf(words[0] ?? '');
-  const [top = '', second = ''] = around;
+  const [top = '', second = ''] = ancestors;
   if (top === '') {
     if (keyword === 'global_defs') return undefined;
-    if (keyword !== 'vrrp_script' && keyword !== 'track_process') return fateIn(TOP_FATES, keyword);
+    if (keyword !== 'vrrp_script' && keyword !== 'track_process')
+      return lookUpOutcome(TOP_LEVEL_OUTCOMES, keyword);
     const kind = keyword === 'vrrp_script' ? 'script' : 'process';
     const check = checks.get(`${kind} ${words[1]}`);
     return check ? ['kept', `is ${check.id}`] : ['dropped', 'nothing tracks it, so it never ran'];
   }
   if (POOLS.has(top)) return undefined;
-  if (top === 'global_defs') return fateIn(GLOBAL_FATES, keyword);
+  if (top === 'global_defs') return lookUpOutcome(GLOBAL_OUTCOMES, keyword);
   if (top === 'vrrp_script' || top === 'track_process') {
     if (keyword === 'rise') return ['changed', 'one success is enough, ten seconds after the failure'];
     if (keyword === 'init_fail')
@@ -164,7 +170,7 @@ function fateOf(
     /^(virtual_ipaddress(_excluded)?|virtual_routes|track_(script|interface|process))$/.test(keyword)
   )
     return undefined;
-  return fateIn(INSTANCE_FATES, keyword);
+  return lookUpOutcome(INSTANCE_OUTCOMES, keyword);
 }
 
 /** Returns a line for the report without secrets. Command arguments are omitted because they may contain some. */
@@ -176,7 +182,7 @@ function subjectOf({ words }: KeepalivedStatement): string {
 }
 
 /** Returns a mail alert for keepalived's notification recipients, if it was configured to send mail. */
-function mailAlert(hosts: readonly ReadHost[]): string[] {
+function mailAlert(hosts: readonly ParsedHost[]): string[] {
   const all = hosts.flatMap(({ statements }) => statements);
   const globals = all.filter(({ words }) => words[0] === 'global_defs').flatMap(({ block = [] }) => block);
   const value = (keyword: string): readonly string[] =>

@@ -26,9 +26,9 @@ export function parseKeepalived(host: KeepalivedHost): readonly KeepalivedStatem
         open.pop();
         if (open.length === 0) refuse(line.file, line.line, 'a block is closed here, and none is open');
       } else if (part !== '{') {
-        const words = wordsOf(part);
-        const isClose = parts.length > 1 && within !== root && !LISTS.test(within.words[0] ?? '');
-        for (const each of isClose ? keywordsApart(words) : [words])
+        const words = tokenizeLine(part);
+        const isInlineBlock = parts.length > 1 && within !== root && !LISTS.test(within.words[0] ?? '');
+        for (const each of isInlineBlock ? splitAtKeywords(words) : [words])
           within.block?.push({ words: each, file: line.file, line: line.line, block: undefined });
       } else if (last === undefined || last.block !== undefined)
         refuse(line.file, line.line, 'no word stands before this brace');
@@ -71,7 +71,7 @@ const KEYWORDS = new RegExp(
 );
 
 /** Splits tokens into statements at known keywords, for a block that is written on one line. */
-function keywordsApart(words: readonly string[]): string[][] {
+function splitAtKeywords(words: readonly string[]): string[][] {
   const found: string[][] = [];
   for (const word of words) {
     if (found.length === 0 || KEYWORDS.test(word)) found.push([word]);
@@ -94,7 +94,7 @@ const ESCAPES: Readonly<Record<string, string>> = {
 /**
  * Splits a line into tokens at whitespace. Single or double quotes, even within a token, allow spaces and C escapes.
  */
-export function wordsOf(text: string): string[] {
+export function tokenizeLine(text: string): string[] {
   const words = text.match(/(?:"(?:\\.|[^"\\])*(?:"|$)|'(?:\\.|[^'\\])*(?:'|$)|\\.|[^\s"'])+/gs) ?? [];
   return words.map((word) =>
     word.replace(

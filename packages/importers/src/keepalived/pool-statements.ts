@@ -1,10 +1,10 @@
 import { assignments } from '@holdfast/formats';
 import { POOL_COUNTS } from '@holdfast/model';
 import type { KeepalivedStatement } from './parse-keepalived.ts';
-import { poolFate } from './pool-fates.ts';
+import { poolOutcome } from './pool-fates.ts';
 import { checkOf, commonCheck, isCheck, type PoolCheck } from './server-check.ts';
-import type { TellLine } from './service-statements.ts';
-import type { ReadHost } from './shared-instances.ts';
+import type { ReportOutcome } from './service-statements.ts';
+import type { ParsedHost } from './shared-instances.ts';
 import { keywordOf } from './statement-fates.ts';
 
 /** A `virtual_server` for one address and port. Several hosts may define the same one. */
@@ -18,7 +18,7 @@ interface VirtualServer {
 interface RealServer {
   readonly ip: string;
   /** Address and port. */
-  readonly place: string;
+  readonly endpoint: string;
   /** The entry for the pool's `servers` parameter, including the weight. */
   readonly text: string;
   readonly check: PoolCheck;
@@ -27,18 +27,18 @@ interface RealServer {
 
 /** Context for translating virtual servers to pools. */
 export interface PoolContext {
-  readonly hosts: readonly ReadHost[];
+  readonly hosts: readonly ParsedHost[];
   /** Maps each virtual IP to the id of its resource. */
   readonly addresses: ReadonlyMap<string, string>;
   readonly newId: (name: string) => string;
-  readonly tell: TellLine;
+  readonly report: ReportOutcome;
 }
 
 /** keepalived's default `delay_loop`, in seconds. */
 const DELAY_LOOP = '60';
 const STICKY_S = 360;
 const CONNECT_TIMEOUT = '5';
-const MOST_ADDRESSES = 256;
+const MAX_ADDRESSES = 256;
 
 /**
  * Translates each `virtual_server` to a pool cloned on every node, with the virtual IP colocated with one instance. A
@@ -49,7 +49,7 @@ export function poolStatements(context: PoolContext): string[] {
   for (const { statements } of context.hosts)
     for (const statement of statements) {
       if (statement.words[0] !== 'virtual_server') continue;
-      for (const each of addressesOf(statement, statements, context.tell)) {
+      for (const each of addressesOf(statement, statements, context.report)) {
         const key = `${each.ip} ${each.port} ${protocolOf(statement)}`;
         found.set(key, [...(found.get(key) ?? []), each]);
       }
@@ -61,11 +61,11 @@ export function poolStatements(context: PoolContext): string[] {
 function addressesOf(
   statement: KeepalivedStatement,
   all: readonly KeepalivedStatement[],
-  tell: TellLine,
+  report: ReportOutcome,
 ): VirtualServer[] {
   const [, first = '', second = ''] = statement.words;
   const drop = (reason: string): [] => {
-    tell(statement, ['dropped', reason]);
+    report(statement, ['dropped', reason]);
     return [];
   };
   if (first === 'fwmark') return drop('a pool has an address and ports, no mark of a firewall');
@@ -77,13 +77,16 @@ function addressesOf(
   const group = all.find(({ words }) => words[0] === 'virtual_server_group' && words[1] === second);
   if (group === undefined) return drop(`there is no virtual_server_group ${second}`);
   const found = (group.block ?? []).flatMap((line): VirtualServer[] => {
-    const [place = '', port = ''] = line.words;
-    const ips = place === 'fwmark' ? [] : rangeOf(place);
+    const [endpoint = '', port = ''] = line.words;
+    const ips = endpoint === 'fwmark' ? [] : rangeOf(endpoint);
     const isGood = ips.length > 0 && /^[1-9]\d*$/.test(port);
-    tell(line, isGood ? ['kept', 'has its pool'] : ['dropped', 'a pool has an address and ports by number']);
+    report(
+      line,
+      isGood ? ['kept', 'has its pool'] : ['dropped', 'a pool has an address and ports by number'],
+    );
     return isGood ? ips.map((ip) => ({ ip, port, statement })) : [];
   });
-  tell(
+  report(
     group,
     found.length > 0 ? ['kept', 'each address has its pool'] : ['dropped', 'it has no address with a port'],
   );
@@ -96,7 +99,7 @@ function rangeOf(text: string): string[] {
   if (head === '') return [text];
   const base = text.includes(':') ? 16 : 10;
   const [first, last] = [Number.parseInt(from, base), Number.parseInt(to, base)];
-  if (!(last >= first && last - first < MOST_ADDRESSES)) return [];
+  if (!(last >= first && last - first < MAX_ADDRESSES)) return [];
   return Array.from({ length: last - first + 1 }, (_, at) => head + (first + at).toString(base));
 }
 
@@ -115,7 +118,7 @@ function valueIn({ block = [] }: KeepalivedStatement, keyword: string): string |
 
 function poolOf(parts: readonly VirtualServer[], context: PoolContext): string[] {
   const [{ ip, port, statement }] = parts as [VirtualServer];
-  const { tell, addresses, newId } = context;
+  const { report, addresses, newId } = context;
   const protocol = protocolOf(statement);
   const id = newId(
     `pool-${ip.replace(/:+/g, '.').replace(/^\.|\.$/g, '')}-${port}${protocol === 'udp' ? '-udp' : ''}`,
@@ -124,14 +127,14 @@ function poolOf(parts: readonly VirtualServer[], context: PoolContext): string[]
   for (const part of parts)
     for (const real of part.statement.block ?? []) {
       if (real.words[0] !== 'real_server') continue;
-      const server = realServer(real, part.statement, tell);
+      const server = realServer(real, part.statement, report);
       // A real server is listed once, even if the hosts give it different weights.
-      servers.set(server.place, server);
+      servers.set(server.endpoint, server);
     }
-  for (const part of parts) tellLines(part.statement, tell);
+  for (const part of parts) reportLines(part.statement, report);
   const all = [...servers.values()];
   if (all.length === 0) {
-    for (const part of parts) tell(part.statement, ['dropped', 'it has no real_server']);
+    for (const part of parts) report(part.statement, ['dropped', 'it has no real_server']);
     return [];
   }
   const common = commonCheck(all);
@@ -140,14 +143,14 @@ function poolOf(parts: readonly VirtualServer[], context: PoolContext): string[]
   if (common === undefined)
     for (const each of all)
       if (JSON.stringify(each.check) !== JSON.stringify(check))
-        tell(each.statement, [
+        report(each.statement, [
           'changed',
           `all servers of a pool have one check: theirs differ, so it is ${protocol === 'udp' ? 'none' : 'a connection'}`,
         ]);
   const clone = `${id}-everywhere`;
   const address = addresses.get(ip);
   for (const part of parts)
-    tell(part.statement, [
+    report(part.statement, [
       'kept',
       address === undefined
         ? `is ${clone}; no vrrp_instance has its address, so it stays with the machines that have it`
@@ -174,28 +177,32 @@ function poolOf(parts: readonly VirtualServer[], context: PoolContext): string[]
   ];
 }
 
-function realServer(real: KeepalivedStatement, virtual: KeepalivedStatement, tell: TellLine): RealServer {
+function realServer(
+  real: KeepalivedStatement,
+  virtual: KeepalivedStatement,
+  report: ReportOutcome,
+): RealServer {
   const [, ip = '', port = ''] = real.words;
   const weight = valueIn(real, 'weight') ?? '1';
-  const place = ip.includes(':') && port !== '' ? `[${ip}]:${port}` : [ip, port].filter(Boolean).join(':');
+  const endpoint = ip.includes(':') && port !== '' ? `[${ip}]:${port}` : [ip, port].filter(Boolean).join(':');
   const site = valueIn(real, 'virtualhost') ?? valueIn(virtual, 'virtualhost');
-  tell(real, ['kept', 'is in "servers"']);
-  for (const line of real.block ?? []) if (!isCheck(line.words[0] ?? '')) tell(line, poolFate(line));
+  report(real, ['kept', 'is in "servers"']);
+  for (const line of real.block ?? []) if (!isCheck(line.words[0] ?? '')) report(line, poolOutcome(line));
   const checks = (real.block ?? []).filter(({ words }) => isCheck(words[0] ?? ''));
   return {
     ip,
-    place,
-    text: weight === '1' ? place : `${place}*${Math.min(1000, Number(weight) || 0)}`,
-    check: checkOf(checks, { ip, port, site }, tell),
+    endpoint,
+    text: weight === '1' ? endpoint : `${endpoint}*${Math.min(1000, Number(weight) || 0)}`,
+    check: checkOf(checks, { ip, port, site }, report),
     statement: real,
   };
 }
 
-function tellLines({ block = [] }: KeepalivedStatement, tell: TellLine): void {
-  for (const line of block) if (line.words[0] !== 'real_server') tell(line, poolFate(line));
+function reportLines({ block = [] }: KeepalivedStatement, report: ReportOutcome): void {
+  for (const line of block) if (line.words[0] !== 'real_server') report(line, poolOutcome(line));
 }
 
-/** Returns the pool's load balancing parameters. `poolFate` reports where the behavior differs from keepalived's. */
+/** Returns the pool's load balancing parameters. `poolOutcome` reports where the behavior differs from keepalived's. */
 function balancing(statement: KeepalivedStatement): Record<string, string | undefined> {
   const lines = statement.block ?? [];
   const sticky = lines.find(({ words }) => words[0] === 'persistence_timeout');

@@ -1,6 +1,6 @@
 import { HoldfastError } from '@holdfast/model';
 import type { ForeignFile } from '../import-result.ts';
-import { Definitions } from './definitions.ts';
+import { ParameterDefinitions } from './definitions.ts';
 
 /** A preprocessed keepalived line, with comments removed and parameters substituted. */
 export interface KeepalivedLine {
@@ -20,11 +20,11 @@ export interface KeepalivedHost {
 }
 
 /** Limit on preprocessing steps, to catch runaway nested sequences and circular includes. */
-const MOST_STEPS = 1_000_000;
+const MAX_STEPS = 1_000_000;
 /** Maximum nesting of includes, sequences and definitions. */
-const DEEPEST = 64;
+const MAX_DEPTH = 64;
 /** Maximum line length after parameter substitution. keepalived itself allows 1024 characters. */
-const LONGEST_LINE = 4096;
+const MAX_LINE_LENGTH = 4096;
 
 const INCLUDE = /^include[rmwba]?\s+(\S+)$/;
 const CONFLICT = /^(<{7}|={7}|>{7}|\|{7})( |$)/;
@@ -39,12 +39,12 @@ export function readLines(host: KeepalivedHost): KeepalivedLine[] {
 class LineReader {
   readonly lines: KeepalivedLine[] = [];
   readonly #host: KeepalivedHost;
-  readonly #definitions: Definitions;
+  readonly #definitions: ParameterDefinitions;
   #steps = 0;
 
   constructor(host: KeepalivedHost) {
     this.#host = host;
-    this.#definitions = new Definitions(host.name);
+    this.#definitions = new ParameterDefinitions(host.name);
   }
 
   readFile({ name: file, text }: ForeignFile, depth: number): void {
@@ -54,7 +54,8 @@ class LineReader {
       const raw = written[at] ?? '';
       const line = at + 1;
       this.#step({ file, line });
-      if (raw.length > LONGEST_LINE) refuse(file, line, `the line is longer than ${LONGEST_LINE} characters`);
+      if (raw.length > MAX_LINE_LENGTH)
+        refuse(file, line, `the line is longer than ${MAX_LINE_LENGTH} characters`);
       if (CONFLICT.test(raw)) refuse(file, line, 'two versions were merged here, and nobody has chosen one');
       let plain = withoutComment(raw);
       // A definition may continue over several lines, which all get the line number of the first.
@@ -67,7 +68,7 @@ class LineReader {
       const included = INCLUDE.exec(plain)?.[1];
       if (included === undefined) this.#expand(plain, { file, line }, depth);
       else {
-        if (depth >= DEEPEST) refuse(file, line, 'the files include each other');
+        if (depth >= MAX_DEPTH) refuse(file, line, 'the files include each other');
         const { directory } = this.#definitions;
         for (const each of this.#host.include?.(included, file) ?? []) this.readFile(each, depth + 1);
         this.#definitions.directory = directory;
@@ -77,16 +78,16 @@ class LineReader {
 
   #step({ file, line }: { readonly file: string; readonly line: number }): void {
     this.#steps += 1;
-    if (this.#steps > MOST_STEPS) refuse(file, line, 'this makes more lines than a million');
+    if (this.#steps > MAX_STEPS) refuse(file, line, 'this makes more lines than a million');
   }
 
-  #expand(written: string, place: { readonly file: string; readonly line: number }, depth: number): void {
-    if (depth > DEEPEST) refuse(place.file, place.line, 'a definition contains itself');
+  #expand(written: string, position: { readonly file: string; readonly line: number }, depth: number): void {
+    if (depth > MAX_DEPTH) refuse(position.file, position.line, 'a definition contains itself');
     let text = written.trim();
     for (let replacements = 0; ; replacements += 1) {
-      this.#step(place);
-      if (replacements > DEEPEST || text.length > LONGEST_LINE)
-        refuse(place.file, place.line, 'a definition contains itself');
+      this.#step(position);
+      if (replacements > MAX_DEPTH || text.length > MAX_LINE_LENGTH)
+        refuse(position.file, position.line, 'a definition contains itself');
       const condition = /^@(\^?)(\S+)\s+(.*)$/s.exec(text);
       if (condition) {
         const isSame = condition[2] === this.#host.name;
@@ -99,21 +100,21 @@ class LineReader {
       if (repeated) {
         for (const assign of repeated.rounds) {
           assign();
-          this.#expand(repeated.rest, place, depth + 1);
+          this.#expand(repeated.rest, position, depth + 1);
         }
         return;
       }
-      if (/^~(SEQx?|LST)\b/.test(text)) refuse(place.file, place.line, `this is no sequence: ${text}`);
+      if (/^~(SEQx?|LST)\b/.test(text)) refuse(position.file, position.line, `this is no sequence: ${text}`);
       const replaced = this.#definitions.replace(text);
       if (replaced === undefined) break;
       const [first = '', ...more] = replaced.split('\n');
       if (more.length > 0) {
-        for (const each of [first, ...more]) this.#expand(each, place, depth + 1);
+        for (const each of [first, ...more]) this.#expand(each, position, depth + 1);
         return;
       }
       text = first.trim();
     }
-    this.lines.push({ text, ...place });
+    this.lines.push({ text, ...position });
   }
 }
 

@@ -1,5 +1,5 @@
-import { shellWord } from '@holdfast/model';
-import type { Fate } from '../import-result.ts';
+import { quoteForShell } from '@holdfast/model';
+import type { Outcome } from '../import-result.ts';
 import type { KeepalivedStatement } from './parse-keepalived.ts';
 
 /** The health check parameters of `ocf:holdfast:pool`. */
@@ -11,7 +11,7 @@ export interface PoolCheck {
 }
 
 /** Callback that records the import outcome of a line of a check. */
-export type TellCheck = (statement: KeepalivedStatement, fate: Fate) => void;
+export type ReportCheckOutcome = (statement: KeepalivedStatement, outcome: Outcome) => void;
 
 /** The properties of a real server that its checks need. */
 export interface CheckedServer {
@@ -32,9 +32,12 @@ const KINDS = [
   'PING_CHECK',
   'UDP_CHECK',
 ];
-const KEPT: Fate = ['kept', 'is in the check of the pool'];
-const ONE: Fate = ['dropped', 'a server has one check: another one that looks closer is kept'];
-const PLAIN: Fate = ['dropped', 'checks of a pool come from the balancer itself, and go to the server'];
+const KEPT: Outcome = ['kept', 'is in the check of the pool'];
+const EXTRA_CHECK: Outcome = ['dropped', 'a server has one check: another one that looks closer is kept'];
+const CUSTOM_ENDPOINT: Outcome = [
+  'dropped',
+  'checks of a pool come from the balancer itself, and go to the server',
+];
 
 export function isCheck(keyword: string): boolean {
   return /^[A-Z]+_(CHECK|GET)$/.test(keyword);
@@ -44,15 +47,15 @@ export function isCheck(keyword: string): boolean {
 export function checkOf(
   checks: readonly KeepalivedStatement[],
   server: CheckedServer,
-  tell: TellCheck,
+  report: ReportCheckOutcome,
 ): PoolCheck {
   const ranked = [...checks].sort((a, b) => rank(a) - rank(b));
   const [chosen, ...others] = ranked.filter((each) => rank(each) < KINDS.length);
-  for (const each of others) tell(each, ONE);
+  for (const each of others) report(each, EXTRA_CHECK);
   for (const each of ranked.filter((one) => rank(one) === KINDS.length))
-    tell(each, ['dropped', 'a pool has no such check: a command can do it (check=command)']);
+    report(each, ['dropped', 'a pool has no such check: a command can do it (check=command)']);
   if (chosen === undefined) return { check: 'none' };
-  return translate(chosen, server, tell);
+  return translate(chosen, server, report);
 }
 
 function rank({ words: [keyword = ''] }: KeepalivedStatement): number {
@@ -60,7 +63,11 @@ function rank({ words: [keyword = ''] }: KeepalivedStatement): number {
   return at < 0 ? KINDS.length : at;
 }
 
-function translate(statement: KeepalivedStatement, server: CheckedServer, tell: TellCheck): PoolCheck {
+function translate(
+  statement: KeepalivedStatement,
+  server: CheckedServer,
+  report: ReportCheckOutcome,
+): PoolCheck {
   const [kind = ''] = statement.words;
   const inner = statement.block ?? [];
   const value = (keyword: string) => inner.find(({ words }) => words[0] === keyword)?.words[1];
@@ -69,37 +76,38 @@ function translate(statement: KeepalivedStatement, server: CheckedServer, tell: 
   const isElsewhere = (port !== undefined && port !== server.port) || address !== undefined;
   for (const each of inner) {
     const [keyword = ''] = each.words;
-    if (/^(connect_(ip|port)|bindto|bind_port|bind_if|fwmark)$/.test(keyword)) tell(each, PLAIN);
+    if (/^(connect_(ip|port)|bindto|bind_port|bind_if|fwmark)$/.test(keyword)) report(each, CUSTOM_ENDPOINT);
   }
   switch (kind) {
     case 'HTTP_GET':
     case 'SSL_GET':
-      return pageCheck(kind === 'SSL_GET' ? 'https' : 'http', statement, server, tell);
+      return httpCheck(kind === 'SSL_GET' ? 'https' : 'http', statement, server, report);
     case 'MISC_CHECK':
-      tell(statement, KEPT);
+      report(statement, KEPT);
       for (const each of inner) {
         const [keyword = ''] = each.words;
         if (keyword === 'misc_dynamic')
-          tell(each, ['dropped', 'a check says well or not: weights are those of the server']);
-        if (keyword === 'user') tell(each, ['dropped', 'a check of a pool runs as root']);
+          report(each, ['dropped', 'a check says well or not: weights are those of the server']);
+        if (keyword === 'user') report(each, ['dropped', 'a check of a pool runs as root']);
       }
       return { check: 'command', check_ask: forAnyServer(value('misc_path') ?? 'true', server) };
     case 'DNS_CHECK':
-      tell(statement, KEPT);
+      report(statement, KEPT);
       for (const each of inner)
-        if (each.words[0] === 'type') tell(each, ['changed', 'a name server is asked for the SOA of a name']);
+        if (each.words[0] === 'type')
+          report(each, ['changed', 'a name server is asked for the SOA of a name']);
       return { check: 'dns', check_ask: value('name') ?? '.' };
     case 'PING_CHECK':
-      tell(statement, KEPT);
+      report(statement, KEPT);
       return { check: 'command', check_ask: 'ping -c 1 "$POOL_SERVER"' };
     case 'UDP_CHECK':
-      tell(statement, [
+      report(statement, [
         'dropped',
         'nothing can be told from silence: a command can ask better (check=command)',
       ]);
       return { check: 'none' };
     default:
-      tell(
+      report(
         statement,
         kind === 'SMTP_CHECK' || isElsewhere
           ? ['changed', 'is a connection to the port of the server']
@@ -109,21 +117,24 @@ function translate(statement: KeepalivedStatement, server: CheckedServer, tell: 
   }
 }
 
-function pageCheck(
+function httpCheck(
   check: 'http' | 'https',
   statement: KeepalivedStatement,
   { site }: CheckedServer,
-  tell: TellCheck,
+  report: ReportCheckOutcome,
 ): PoolCheck {
   const urls = (statement.block ?? []).filter(({ words }) => words[0] === 'url');
   const [url, ...others] = urls;
-  for (const each of others) tell(each, ['dropped', 'one page is asked for, the first']);
-  tell(statement, KEPT);
+  for (const each of others) report(each, ['dropped', 'one page is asked for, the first']);
+  report(statement, KEPT);
   const lines = url?.block ?? [];
   const value = (keyword: string) => lines.find(({ words }) => words[0] === keyword)?.words.slice(1);
   for (const each of lines)
     if (/^(digest|regex)/.test(each.words[0] ?? ''))
-      tell(each, ['dropped', 'the status of the page counts, not its text: check=command can look at that']);
+      report(each, [
+        'dropped',
+        'the status of the page counts, not its text: check=command can look at that',
+      ]);
   const host = value('virtualhost')?.[0] ?? site;
   return {
     check,
@@ -155,6 +166,6 @@ export function commonCheck(
   const texts = new Set(servers.map(({ check }) => JSON.stringify(check)));
   if (texts.size === 1) return first.check;
   if (servers.some(({ check }) => check.check !== 'command')) return undefined;
-  const cases = servers.map(({ ip, check }) => `${shellWord(ip)}) ${check.check_ask};;`);
+  const cases = servers.map(({ ip, check }) => `${quoteForShell(ip)}) ${check.check_ask};;`);
   return { check: 'command', check_ask: `case $POOL_SERVER in ${[...new Set(cases)].join(' ')} esac` };
 }

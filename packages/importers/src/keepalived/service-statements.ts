@@ -1,19 +1,19 @@
 import { assignments } from '@holdfast/formats';
-import { shellWord } from '@holdfast/model';
-import type { Fate } from '../import-result.ts';
+import { quoteForShell } from '@holdfast/model';
+import type { Outcome } from '../import-result.ts';
 import { type HealthCheck, healthCheck, scriptUser } from './health-checks.ts';
 import type { KeepalivedStatement } from './parse-keepalived.ts';
-import type { HostPart, ReadHost, Service } from './shared-instances.ts';
-import { type VrrpAddress, type VrrpTrack, wordAfter } from './vrrp-instance.ts';
+import type { HostPart, ParsedHost, Service } from './shared-instances.ts';
+import { tokenAfter, type VrrpAddress, type VrrpTrack } from './vrrp-instance.ts';
 
 /** Callback that records the import outcome of a line. */
-export type TellLine = (statement: KeepalivedStatement, fate: Fate) => void;
+export type ReportOutcome = (statement: KeepalivedStatement, outcome: Outcome) => void;
 
 /** The hosts being imported, and the state shared while their services are translated. */
 export interface ServiceContext {
-  readonly hosts: readonly ReadHost[];
+  readonly hosts: readonly ParsedHost[];
   readonly checks: Map<string, HealthCheck>;
-  readonly tell: TellLine;
+  readonly report: ReportOutcome;
 }
 
 /** Translates a service's VRRP instances to a group of virtual IPs, routes and scripts, with its constraints. */
@@ -28,7 +28,8 @@ export function serviceStatements(service: Service, id: string, context: Service
   if (members.length === 0) return [];
   // `nopreempt` takes effect only if no host has `state MASTER`.
   const stays =
-    parts.some(({ instance }) => instance.noPreempt) && !parts.some(({ instance }) => instance.isFirst);
+    parts.some(({ instance }) => instance.noPreempt) &&
+    !parts.some(({ instance }) => instance.startsAsMaster);
   const waitS = stays ? 0 : Math.max(...parts.map(({ instance }) => instance.preemptDelayS));
   const meta = `meta resource-stickiness=${stays ? 'INFINITY' : 0}${waitS > 0 ? ` move-back-after=${waitS}s` : ''}`;
   const [only] = members;
@@ -53,7 +54,7 @@ interface Member {
   readonly statement: string;
 }
 
-function addressStatements({ instances }: Service, id: string, { tell }: ServiceContext): Member[] {
+function addressStatements({ instances }: Service, id: string, { report }: ServiceContext): Member[] {
   const found: Member[] = [];
   for (const { parts } of instances) {
     const byIp = new Map<string, { address: VrrpAddress; nic: string | undefined; part: HostPart }[]>();
@@ -74,12 +75,12 @@ function addressStatements({ instances }: Service, id: string, { tell }: Service
         statement: `primitive ${member} ocf:holdfast:vip params ${params} op monitor interval=10s timeout=20s`,
       });
       for (const { address, part } of places)
-        tell(
+        report(
           address.statement,
-          part.instance.priority === OWNER
+          part.instance.priority === OWNER_PRIORITY
             ? [
                 'changed',
-                `${OWNER} means that ${part.host} has this address by itself: take it out of its network configuration first`,
+                `${OWNER_PRIORITY} means that ${part.host} has this address by itself: take it out of its network configuration first`,
               ]
             : nics.size === 1
               ? ['kept', `is in ${id}`]
@@ -94,45 +95,49 @@ function addressStatements({ instances }: Service, id: string, { tell }: Service
 }
 
 /** The VRRP priority of the address owner, which has the address configured statically. */
-const OWNER = 255;
+const OWNER_PRIORITY = 255;
 
-function routeStatements(parts: readonly HostPart[], id: string, { tell }: ServiceContext): Member[] {
+function routeStatements(parts: readonly HostPart[], id: string, { report }: ServiceContext): Member[] {
   const found = new Map<string, Member>();
   for (const { instance } of parts)
     for (const route of instance.routes) {
       const { words } = route;
-      const target = wordAfter(words, 'to') ?? words.find((each) => /^[\da-f.:]+(\/\d+)?$/i.test(each));
-      const gateway = wordAfter(words, 'via') ?? wordAfter(words, 'gw');
+      const target = tokenAfter(words, 'to') ?? words.find((each) => /^[\da-f.:]+(\/\d+)?$/i.test(each));
+      const gateway = tokenAfter(words, 'via') ?? tokenAfter(words, 'gw');
       if (
         target === undefined ||
         words.includes('or') ||
         /^(blackhole|unreachable|prohibit|throw)$/.test(words[0] ?? '')
       ) {
-        tell(route, ['dropped', 'ocf:heartbeat:Route sets routes with one gateway or interface only']);
+        report(route, ['dropped', 'ocf:heartbeat:Route sets routes with one gateway or interface only']);
         continue;
       }
       const destination = /^(0\.0\.0\.0\/0|::\/0)$/.test(target) ? 'default' : target;
       const params = assignments({
         destination,
         gateway,
-        device: wordAfter(words, 'dev') ?? (gateway === undefined ? instance.nic : undefined),
-        source: wordAfter(words, 'src'),
-        table: wordAfter(words, 'table'),
+        device: tokenAfter(words, 'dev') ?? (gateway === undefined ? instance.nic : undefined),
+        source: tokenAfter(words, 'src'),
+        table: tokenAfter(words, 'table'),
       });
       const member = found.get(params)?.id ?? `${id}-route-${found.size + 1}`;
       found.set(params, {
         id: member,
         statement: `primitive ${member} ocf:heartbeat:Route params ${params} op monitor interval=10s timeout=20s`,
       });
-      tell(route, ['kept', `is in ${id}`]);
+      report(route, ['kept', `is in ${id}`]);
     }
   return [...found.values()];
 }
 
 /** Translates notify scripts to a service in the group, which runs one script on start and another on stop. */
-function scriptStatements(parts: readonly HostPart[], id: string, { hosts, tell }: ServiceContext): Member[] {
-  const coming = new Set<string>();
-  const going = new Set<string>();
+function scriptStatements(
+  parts: readonly HostPart[],
+  id: string,
+  { hosts, report }: ServiceContext,
+): Member[] {
+  const onStart = new Set<string>();
+  const onStop = new Set<string>();
   for (const { instance } of parts) {
     const { scripts, statement, priority } = instance;
     const kind = statement.words[0] === 'vrrp_sync_group' ? 'GROUP' : 'INSTANCE';
@@ -140,15 +145,16 @@ function scriptStatements(parts: readonly HostPart[], id: string, { hosts, tell 
     const onLoss = ['notify_backup', 'notify_fault', 'notify_stop'].flatMap(
       (each) => scripts.get(each) ?? [],
     )[0];
-    const told = (state: string) =>
-      all === undefined ? [] : [`${all} ${kind} ${shellWord(instance.name)} ${state} ${priority}`];
-    for (const each of [scripts.get('notify_master') ?? [], told('MASTER')].flat()) coming.add(each);
-    for (const each of [onLoss ?? [], told('BACKUP')].flat()) going.add(each);
+    const notifyCommand = (state: string) =>
+      all === undefined ? [] : [`${all} ${kind} ${quoteForShell(instance.name)} ${state} ${priority}`];
+    for (const each of [scripts.get('notify_master') ?? [], notifyCommand('MASTER')].flat())
+      onStart.add(each);
+    for (const each of [onLoss ?? [], notifyCommand('BACKUP')].flat()) onStop.add(each);
     for (const line of statement.block ?? []) {
       const [keyword = ''] = line.words;
       if (!scripts.has(keyword)) continue;
       const isUsed = keyword === 'notify' || keyword === 'notify_master' || scripts.get(keyword) === onLoss;
-      tell(
+      report(
         line,
         isUsed
           ? [
@@ -159,12 +165,12 @@ function scriptStatements(parts: readonly HostPart[], id: string, { hosts, tell 
       );
     }
   }
-  if (coming.size + going.size === 0) return [];
-  const lost = [...going, 'exit'].join('; ');
+  if (onStart.size + onStop.size === 0) return [];
+  const lost = [...onStop, 'exit'].join('; ');
   const command = [
     `lost() { ${lost}; }`,
     'trap lost TERM',
-    ...coming,
+    ...onStart,
     'while :; do sleep 3600 & wait $!; done',
   ].join('; ');
   const user = [
@@ -185,14 +191,14 @@ function scriptStatements(parts: readonly HostPart[], id: string, { hosts, tell 
 function trackStatements(
   parts: readonly HostPart[],
   id: string,
-  { hosts, checks, tell }: ServiceContext,
+  { hosts, checks, report }: ServiceContext,
 ): string[] {
   const found = new Map<string, readonly string[]>();
   for (const { instance } of parts)
     for (const track of instance.tracks) {
       const check = checks.get(keyOf(track)) ?? healthCheck(track, hosts);
       if (!check) {
-        tell(track.statement, ['dropped', `no file defines ${track.name}`]);
+        report(track.statement, ['dropped', `no file defines ${track.name}`]);
         continue;
       }
       checks.set(keyOf(track), check);
@@ -204,7 +210,7 @@ function trackStatements(
         // Without the ordering, a service that starts with its check would be placed before the result is known.
         ...(isReverse ? [] : [`order ${id}-after-${check.id} Optional: ${check.id} ${id}`]),
       ]);
-      tell(track.statement, [
+      report(track.statement, [
         'kept',
         weight === 0
           ? `${id} runs only where ${check.id} does${isReverse ? ' not' : ''}`

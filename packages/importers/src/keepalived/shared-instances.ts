@@ -21,7 +21,7 @@ export interface Service {
 }
 
 /** A host with its parsed configuration. */
-export interface ReadHost {
+export interface ParsedHost {
   readonly name: string;
   readonly statements: readonly KeepalivedStatement[];
 }
@@ -30,7 +30,7 @@ export interface ReadHost {
  * Matches VRRP instances across hosts and groups them into services. Instances match if they have the same name and
  * router id, or share an address, which two separate resources would duplicate.
  */
-export function findServices(hosts: readonly ReadHost[]): Service[] {
+export function findServices(hosts: readonly ParsedHost[]): Service[] {
   const shared: { parts: HostPart[] }[] = [];
   const groups = new Map<string, HostPart[]>();
   for (const { name: host, statements } of hosts)

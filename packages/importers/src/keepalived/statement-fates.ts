@@ -1,32 +1,32 @@
-import type { Fate } from '../import-result.ts';
+import type { Outcome } from '../import-result.ts';
 
-const ELECTION: Fate = [
+const ELECTION: Outcome = [
   'dropped',
   'belongs to VRRP: who holds an address is decided by a majority of the members',
 ];
-const ANNOUNCED: Fate = ['dropped', 'ocf:holdfast:vip announces an address when it comes (arp_count)'];
-const MEMBERS: Fate = ['dropped', 'members know each other from holdfast cluster join'];
-const VIRTUAL_MAC: Fate = [
+const ANNOUNCED: Outcome = ['dropped', 'ocf:holdfast:vip announces an address when it comes (arp_count)'];
+const MEMBERS: Outcome = ['dropped', 'members know each other from holdfast cluster join'];
+const VIRTUAL_MAC: Outcome = [
   'dropped',
   'the address answers with the hardware address of its machine, and is announced',
 ];
-const DAEMON: Fate = ['dropped', 'is about the process of keepalived'];
+const DAEMON: Outcome = ['dropped', 'is about the process of keepalived'];
 /** The import outcome of mail settings. */
-export const MAIL: Fate = ['kept', 'is in the alert for mail'];
+export const MAIL: Outcome = ['kept', 'is in the alert for mail'];
 /** The import outcome of mail settings if keepalived would not have sent any mail. */
-export const NO_MAIL: Fate = [
+export const NO_MAIL: Outcome = [
   'dropped',
   'no mail was sent: that takes both notification_email and smtp_alert',
 ];
-const FIXED: Fate = [
+const FIXED: Outcome = [
   'dropped',
   'is the same on this machine all the time: have its network configuration do it',
 ];
-const IPVS: Fate = ['dropped', 'is about IPVS: the kernel balances by a table of nftables here'];
-const SCRIPT_CHECK: Fate = ['dropped', 'who may change a script is up to its owner and mode'];
+const IPVS: Outcome = ['dropped', 'is about IPVS: the kernel balances by a table of nftables here'];
+const SCRIPT_CHECK: Outcome = ['dropped', 'who may change a script is up to its owner and mode'];
 
 /** Import outcomes of top-level blocks that are not translated. */
-export const TOP_FATES: Readonly<Record<string, Fate>> = {
+export const TOP_LEVEL_OUTCOMES: Readonly<Record<string, Outcome>> = {
   virtual_server: ['dropped', 'it has no address'],
   virtual_server_group: ['dropped', 'no virtual_server uses it'],
   SSL: ['dropped', 'checks of a pool show no certificate'],
@@ -44,7 +44,7 @@ export const TOP_FATES: Readonly<Record<string, Fate>> = {
 };
 
 /** Import outcomes of the keywords in `global_defs`. */
-export const GLOBAL_FATES: Readonly<Record<string, Fate>> = {
+export const GLOBAL_OUTCOMES: Readonly<Record<string, Outcome>> = {
   notification_email: MAIL,
   notification_email_from: MAIL,
   smtp_server: MAIL,
@@ -59,7 +59,7 @@ export const GLOBAL_FATES: Readonly<Record<string, Fate>> = {
 };
 
 /** Import outcomes of the keywords in a `vrrp_instance` or `vrrp_sync_group`. */
-export const INSTANCE_FATES: Readonly<Record<string, Fate>> = {
+export const INSTANCE_OUTCOMES: Readonly<Record<string, Outcome>> = {
   state: ['dropped', 'only says who begins; priorities decide here too'],
   interface: ['kept', 'is "nic" of the address'],
   virtual_router_id: ELECTION,
@@ -115,8 +115,8 @@ export function keywordOf(word: string): string {
 }
 
 /** Returns a keyword's import outcome from the table, or else by its prefix, or else as an unknown keyword. */
-export function fateIn(table: Readonly<Record<string, Fate>>, keyword: string): Fate {
-  if (Object.hasOwn(table, keyword)) return table[keyword] as Fate;
+export function lookUpOutcome(table: Readonly<Record<string, Outcome>>, keyword: string): Outcome {
+  if (Object.hasOwn(table, keyword)) return table[keyword] as Outcome;
   if (/garp|^gna_/.test(keyword)) return ANNOUNCED;
   if (/^(lvs_|checker_)/.test(keyword)) return IPVS;
   if (

@@ -29,7 +29,7 @@ export interface VrrpInstance {
   readonly routerId: string;
   readonly nic: string | undefined;
   readonly priority: number;
-  readonly isFirst: boolean;
+  readonly startsAsMaster: boolean;
   readonly noPreempt: boolean;
   /** Seconds to wait before preempting another host. 0 if the delay is not set or has no effect. */
   readonly preemptDelayS: number;
@@ -55,16 +55,16 @@ export function readInstance(statement: KeepalivedStatement): VrrpInstance {
     /^notify(_master|_backup|_fault|_stop)?$/.test(words[0] ?? ''),
   );
   const priority = Number(value('priority') ?? DEFAULT_PRIORITY);
-  const isFirst = value('state')?.toUpperCase() === 'MASTER';
+  const startsAsMaster = value('state')?.toUpperCase() === 'MASTER';
   return {
     name: statement.words[1] ?? '',
     statement,
     routerId: value('virtual_router_id') ?? '',
     nic: value('interface'),
     priority: Number.isInteger(priority) && priority > 0 ? priority : DEFAULT_PRIORITY,
-    isFirst,
+    startsAsMaster,
     noPreempt: all('nopreempt').length > 0,
-    preemptDelayS: isFirst ? 0 : Math.ceil(Number(value('preempt_delay') ?? 0)) || 0,
+    preemptDelayS: startsAsMaster ? 0 : Math.ceil(Number(value('preempt_delay') ?? 0)) || 0,
     addresses: [...lines('virtual_ipaddress'), ...lines('virtual_ipaddress_excluded')].map(readAddress),
     routes: lines('virtual_routes'),
     tracks: Object.entries(TRACKS).flatMap(([keyword, kind]) =>
@@ -85,11 +85,11 @@ function linesOf(statement: KeepalivedStatement): readonly KeepalivedStatement[]
 function readAddress(statement: KeepalivedStatement): VrrpAddress {
   const [written = ''] = statement.words;
   const [ip = '', prefix] = written.split('/');
-  return { ip, prefix, nic: wordAfter(statement.words, 'dev'), statement };
+  return { ip, prefix, nic: tokenAfter(statement.words, 'dev'), statement };
 }
 
 function readTrack(kind: VrrpTrack['kind'], statement: KeepalivedStatement): VrrpTrack {
-  const weight = wordAfter(statement.words, 'weight');
+  const weight = tokenAfter(statement.words, 'weight');
   const reversing = statement.words.find((each) => /^(no_?)?reverse$/.test(each));
   return {
     kind,
@@ -101,7 +101,7 @@ function readTrack(kind: VrrpTrack['kind'], statement: KeepalivedStatement): Vrr
 }
 
 /** Returns the token that follows a keyword, such as `eth0` in `dev eth0`. */
-export function wordAfter(words: readonly string[], word: string): string | undefined {
+export function tokenAfter(words: readonly string[], word: string): string | undefined {
   const at = words.indexOf(word);
   return at < 0 ? undefined : words[at + 1];
 }

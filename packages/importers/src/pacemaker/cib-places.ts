@@ -2,7 +2,7 @@ import type { XmlEvents } from '@holdfast/formats';
 import { childOf, readXml, type XmlElement } from '@holdfast/formats';
 
 /** A CIB object as written, before any schema upgrade, with its source position. */
-export interface WrittenObject {
+export interface SourceObject {
   /** Name of the section, such as `constraints`. */
   readonly section: string;
   readonly element: XmlElement;
@@ -18,7 +18,7 @@ const PAIRS = new Set(['crm_config', 'rsc_defaults', 'op_defaults']);
 const IGNORED: XmlEvents = { open: () => undefined, close: () => undefined, text: () => undefined };
 
 /** Returns the objects of a CIB of any schema, in document order and without upgrading them. */
-export function writtenObjects(text: string, source: string): WrittenObject[] {
+export function sourceObjects(text: string, source: string): SourceObject[] {
   const root = readXml(text, {}, source, {
     takeOver: ({ name }) => (name === 'node_state' ? IGNORED : undefined),
   });
@@ -30,7 +30,7 @@ export function writtenObjects(text: string, source: string): WrittenObject[] {
   ];
 }
 
-function objectsIn(element: XmlElement, section: string): WrittenObject[] {
+function objectsIn(element: XmlElement, section: string): SourceObject[] {
   if (PAIRS.has(section))
     return element.children
       .filter(({ name }) => name === 'nvpair')

@@ -6,7 +6,7 @@ import {
   OPTIONS_WITHOUT_EFFECT,
   parseBoolean,
 } from '@holdfast/model';
-import type { Fate } from '../import-result.ts';
+import type { Outcome } from '../import-result.ts';
 
 /** The option that keeps the new cluster from acting until an operator turns it off. */
 const MAINTENANCE = 'maintenance-mode';
@@ -19,7 +19,7 @@ const DEFAULT_WATCHDOG_TIMEOUT = '5s';
 const FIRST_SET = 'cib-bootstrap-options';
 
 /** Informational options that Pacemaker and its tools maintain for themselves. */
-const NOTED: readonly string[] = [
+const INFORMATIONAL_OPTIONS: readonly string[] = [
   'dc-version',
   'cluster-infrastructure',
   'last-lrm-refresh',
@@ -35,18 +35,18 @@ export interface Watchdogs {
 }
 
 /** Converts the cluster options: drops those that Holdfast ignores, and turns maintenance mode on. */
-export function ownOptions(
+export function convertOptions(
   options: readonly AttributeBlock[],
   watchdogs: Watchdogs,
 ): readonly AttributeBlock[] {
   const old = [OLD_WATCHDOG_TIMEOUT, WATCHDOG_TIMEOUT].flatMap((name) => findInBlocks(options, name) ?? []);
-  const isWatched = watchdogs.replaceDisk || old.some((value) => !/^0*[a-z]*$/i.test(value.trim()));
+  const usesWatchdog = watchdogs.replaceDisk || old.some((value) => !/^0*[a-z]*$/i.test(value.trim()));
   const kept = options.map((block) => ({
     ...block,
-    pairs: block.pairs.filter(({ name = '' }) => !isLeftOut(name)),
+    pairs: block.pairs.filter(({ name = '' }) => !isDropped(name)),
   }));
   const timeout = watchdogs.timeout ?? DEFAULT_WATCHDOG_TIMEOUT;
-  const timed = isWatched
+  const timed = usesWatchdog
     ? withOption(setInBlocks(kept, OLD_WATCHDOG_TIMEOUT, null), FIRST_SET, WATCHDOG_TIMEOUT, timeout)
     : kept;
   return withOption(timed, FIRST_SET, MAINTENANCE, 'true').filter(
@@ -65,20 +65,22 @@ export function withOption(
   return setInBlocks(isThere ? blocks : [...blocks, { id, rules: [], pairs: [] }], name, value);
 }
 
-function isLeftOut(name: string): boolean {
+function isDropped(name: string): boolean {
   return (
-    NOTED.includes(name) || name === 'cluster-name' || OPTIONS_WITHOUT_EFFECT.has(currentOptionName(name))
+    INFORMATIONAL_OPTIONS.includes(name) ||
+    name === 'cluster-name' ||
+    OPTIONS_WITHOUT_EFFECT.has(currentOptionName(name))
   );
 }
 
 /** Returns a cluster option's import outcome. @param isOld whether the CIB's schema is older than 3.0 */
-export function optionFate(written: string, value: string, isOld: boolean): Fate {
+export function optionOutcome(written: string, value: string, isOld: boolean): Outcome {
   const name = currentOptionName(isOld ? written.replaceAll('_', '-') : written);
   const moved = isOld && Object.hasOwn(MOVED_OPTIONS, name) ? MOVED_OPTIONS[name] : undefined;
   if (moved) return ['changed', `is ${moved.name} in ${moved.section}`];
-  if (NOTED.includes(name)) return ['dropped', 'a note that Pacemaker keeps for itself'];
+  if (INFORMATIONAL_OPTIONS.includes(name)) return ['dropped', 'a note that Pacemaker keeps for itself'];
   if (name === 'cluster-name') return ['kept', 'say it to the first machine: holdfast cluster init --name'];
-  if (isLeftOut(name)) return ['dropped', 'has no effect here (docs/cluster-options.md)'];
+  if (isDropped(name)) return ['dropped', 'has no effect here (docs/cluster-options.md)'];
   if (name === MAINTENANCE) return ['changed', 'is true until you end it: holdfast maintenance off'];
   if (name === WATCHDOG_TIMEOUT && !/^0*[a-z]*$/i.test(value))
     return [

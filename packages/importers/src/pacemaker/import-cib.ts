@@ -7,12 +7,12 @@ import {
   validateConfiguration,
 } from '@holdfast/model';
 import type { NamedNode } from '../corosync/corosync-members.ts';
-import type { Fate, ForeignFile, ImportList, NodeAttribute } from '../import-result.ts';
-import { type WrittenObject, writtenObjects } from './cib-places.ts';
-import { optionFate, ownOptions, shownPair, withOption } from './cluster-options.ts';
-import { ownResource } from './own-resources.ts';
+import type { ForeignFile, ImportReport, NodeAttribute, Outcome } from '../import-result.ts';
+import { type SourceObject, sourceObjects } from './cib-places.ts';
+import { convertOptions, optionOutcome, shownPair, withOption } from './cluster-options.ts';
+import { convertResource } from './own-resources.ts';
 import { transientAttributes } from './transient-attributes.ts';
-import { isDisk, type LeftOut, withoutCounterpart } from './without-counterpart.ts';
+import { type DroppedObject, findUnsupportedResources, isSbdDevice } from './without-counterpart.ts';
 
 /** The result of importing a CIB, as input to the rest of the import. */
 export interface CibFacts {
@@ -22,7 +22,7 @@ export interface CibFacts {
   readonly attributes: readonly NodeAttribute[];
 }
 
-const AS_IT_IS: Fate = ['kept', 'as it is'];
+const UNCHANGED: Outcome = ['kept', 'as it is'];
 /** Without stickiness, healthy services placed by past failures would move when maintenance is turned off. */
 const STICKINESS = 'resource-stickiness';
 const NO_REMOTE = 'members without a vote take the place of remote nodes: holdfast cluster token --no-vote';
@@ -36,17 +36,17 @@ const NO_REMOTE = 'members without a vote take the place of remote nodes: holdfa
 export function importCib(
   { name: file, text }: ForeignFile,
   watchdogTimeout: string | undefined,
-  list: ImportList,
+  list: ImportReport,
 ): CibFacts {
-  const tell = ({ problem, position }: { problem: string; position: { line: number } }): void =>
+  const reportProblem = ({ problem, position }: { problem: string; position: { line: number } }): void =>
     list.add('dropped', file, position.line, 'in this element', problem);
   const { configuration: whole, status } = parseCib(text, {
     source: file,
-    onWarning: tell,
-    onStructure: tell,
+    onWarning: reportProblem,
+    onStructure: reportProblem,
   });
-  const fates = new Map<string, Fate>();
-  const resources = withoutCounterpart(whole);
+  const outcomes = new Map<string, Outcome>();
+  const resources = findUnsupportedResources(whole);
   const isSticky = findInBlocks(whole.resourceDefaults, STICKINESS) !== undefined;
   if (!isSticky)
     list.add(
@@ -59,36 +59,39 @@ export function importCib(
   const draft = new ConfigurationDraft({
     ...whole,
     nodes: whole.nodes
-      .filter((node) => isMember(node) && saysSomething(node))
+      .filter((node) => isMember(node) && hasSettings(node))
       .map((node) => ({ ...node, id: node.name })),
-    options: ownOptions(whole.options, { timeout: watchdogTimeout, replaceDisk: resources.some(isDisk) }),
+    options: convertOptions(whole.options, {
+      timeout: watchdogTimeout,
+      replaceDisk: resources.some(isSbdDevice),
+    }),
     resources: whole.resources.map((each) =>
-      ownResource(each, (id, reason) => fates.set(id, ['changed', reason])),
+      convertResource(each, (id, reason) => outcomes.set(id, ['changed', reason])),
     ),
     resourceDefaults: isSticky
       ? whole.resourceDefaults
       : withOption(whole.resourceDefaults, 'rsc-options', STICKINESS, '1'),
   });
   const before = new Set(draft.objects());
-  const leftOut = [...resources, ...constraintsOnNothing(whole, draft)];
-  for (const { id, reason } of leftOut) fates.set(id, ['dropped', reason]);
+  const leftOut = [...resources, ...danglingConstraints(whole, draft)];
+  for (const { id, reason } of leftOut) outcomes.set(id, ['dropped', reason]);
   draft.delete(leftOut.map(({ id }) => id));
   const configuration = draft.configuration();
 
   const lines = new Map<string, number>();
-  const context: FateContext = {
+  const context: OutcomeContext = {
     isOld: !/^pacemaker-[34]\./.test(schemaOf(text)),
-    gone: nodesGone(whole),
+    gone: remoteNodeNames(whole),
     lost: (id) => {
       const found = draft.find(id);
       if (!found) return ['dropped', 'all that it is about is left out'];
       return before.has(found) ? undefined : ['changed', 'without what is left out'];
     },
   };
-  for (const written of writtenObjects(text, file)) {
+  for (const written of sourceObjects(text, file)) {
     const { id = '' } = written.element.attributes;
     if (!lines.has(id)) lines.set(id, written.element.line);
-    const [outcome, reason] = fates.get(id) ?? fateOf(written, context);
+    const [outcome, reason] = outcomes.get(id) ?? outcomeOf(written, context);
     list.add(outcome, file, written.element.line, subjectOf(written), reason);
   }
   for (const { id, problem } of validateConfiguration(configuration).errors)
@@ -101,7 +104,7 @@ export function importCib(
 }
 
 /** Finds constraints on missing resources, which old schemas allowed. Pacemaker ignores them entirely. */
-function constraintsOnNothing({ constraints }: Configuration, draft: ConfigurationDraft): LeftOut[] {
+function danglingConstraints({ constraints }: Configuration, draft: ConfigurationDraft): DroppedObject[] {
   return constraints.flatMap((constraint) => {
     const missing = resourcesOf(constraint).find((id) => !draft.find(id));
     if (missing === undefined) return [];
@@ -119,31 +122,31 @@ function isMember({ type }: Pick<ConfiguredNode, 'type'>): boolean {
 }
 
 /** Returns whether a node entry has any settings. A node needs no entry to belong to the cluster. */
-function saysSomething({ attributes, utilization, description }: ConfiguredNode): boolean {
+function hasSettings({ attributes, utilization, description }: ConfiguredNode): boolean {
   return attributes.length > 0 || utilization.length > 0 || description !== undefined;
 }
 
 /** Returns the names of remote and guest nodes, which the import drops. */
-function nodesGone({ nodes, resources }: Configuration): ReadonlySet<string> {
+function remoteNodeNames({ nodes, resources }: Configuration): ReadonlySet<string> {
   const guests = resources
     .flatMap((each: Resource) => primitivesOf(each))
     .flatMap(({ meta }) => findInBlocks(meta, 'remote-node') ?? []);
   return new Set([...guests, ...nodes.filter((node) => !isMember(node)).map(({ name }) => name)]);
 }
 
-interface FateContext {
+interface OutcomeContext {
   readonly isOld: boolean;
   readonly gone: ReadonlySet<string>;
   /** Returns the outcome of an object affected by dropping other objects, or undefined if it is unchanged. */
-  readonly lost: (id: string) => Fate | undefined;
+  readonly lost: (id: string) => Outcome | undefined;
 }
 
-function fateOf({ section, element }: WrittenObject, { isOld, gone, lost }: FateContext): Fate {
+function outcomeOf({ section, element }: SourceObject, { isOld, gone, lost }: OutcomeContext): Outcome {
   const { id = '', name = '', value = '', node = '', type, rsc, ticket = 'NAME' } = element.attributes;
   const { granted = 'false' } = element.attributes;
   switch (section) {
     case 'crm_config':
-      return optionFate(name, value, isOld);
+      return optionOutcome(name, value, isOld);
     case 'nodes':
       return isMember(type === undefined ? {} : { type })
         ? ['kept', 'its machine joins under this name']
@@ -152,15 +155,15 @@ function fateOf({ section, element }: WrittenObject, { isOld, gone, lost }: Fate
       return ['dropped', `tickets are granted anew here; granted was ${granted}`];
     case 'rsc_defaults':
     case 'op_defaults':
-      return AS_IT_IS;
+      return UNCHANGED;
     case 'fencing-topology':
-      return lost('fencing_topology') ?? AS_IT_IS;
+      return lost('fencing_topology') ?? UNCHANGED;
     default:
   }
   const missing = lost(id);
   if (missing) return missing;
   if (gone.has(node)) return ['changed', `has no effect before ${node} has joined: ${NO_REMOTE}`];
-  if (element.name !== 'rsc_ticket') return AS_IT_IS;
+  if (element.name !== 'rsc_ticket') return UNCHANGED;
   return [
     'changed',
     `${rsc ?? 'what it names'} stops when maintenance ends, unless the ticket is granted here. Only if no other site has ` +
@@ -168,7 +171,7 @@ function fateOf({ section, element }: WrittenObject, { isOld, gone, lost }: Fate
   ];
 }
 
-function subjectOf({ element }: WrittenObject): string {
+function subjectOf({ element }: SourceObject): string {
   const { name, attributes } = element;
   if (name === 'nvpair') return shownPair(attributes['name'] ?? '', attributes['value'] ?? '');
   const agent =

@@ -1,6 +1,6 @@
 import { isMemberName } from '@holdfast/model';
 import { importCorosync } from '../corosync/import-corosync.ts';
-import { type ForeignFile, ImportList, type ImportResult, type MachineSettings } from '../import-result.ts';
+import { type ForeignFile, ImportReport, type ImportResult, type MachineSettings } from '../import-result.ts';
 import { importBooth } from './import-booth.ts';
 import { importCib } from './import-cib.ts';
 import { importSbd } from './import-sbd.ts';
@@ -22,7 +22,7 @@ export interface PacemakerFiles {
  * @throws HoldfastError XML_SYNTAX, XML_LIMIT, CIB_INVALID, CONFIG_SYNTAX with file and line
  */
 export function importPacemaker({ cib, corosync, sbd, booth = [], resolve }: PacemakerFiles): ImportResult {
-  const list = new ImportList();
+  const list = new ImportReport();
   const watchdogs = sbd && importSbd(sbd, list);
   const { configuration, nodes, attributes } = importCib(cib, watchdogs?.watchdogTimeout, list);
   for (const file of booth) importBooth(file, list);

@@ -1,4 +1,4 @@
-import type { Fate, ForeignFile, ImportList } from '../import-result.ts';
+import type { ForeignFile, ImportReport, Outcome } from '../import-result.ts';
 
 /** The watchdog settings read from sbd's configuration. */
 export interface SbdFacts {
@@ -11,7 +11,7 @@ export interface SbdFacts {
 /** sbd's own defaults. */
 const DEFAULTS = { device: '/dev/watchdog', seconds: '5' };
 
-const FATES: Readonly<Record<string, Fate>> = {
+const OUTCOMES: Readonly<Record<string, Outcome>> = {
   SBD_PACEMAKER: ['kept', 'the daemon feeds the watchdog as long as the machine may act'],
   SBD_WATCHDOG_TIMEOUT: ['kept', 'is fencing-watchdog-timeout, where the CIB asks for watchdogs'],
   SBD_DEVICE: [
@@ -28,7 +28,7 @@ const FATES: Readonly<Record<string, Fate>> = {
 };
 
 /** Imports `/etc/default/sbd` or `/etc/sysconfig/sbd`. These are shell assignments, so the last one wins. */
-export function importSbd({ name: file, text }: ForeignFile, list: ImportList): SbdFacts {
+export function importSbd({ name: file, text }: ForeignFile, list: ImportReport): SbdFacts {
   const values = new Map<string, string>();
   for (const [at, line] of text.split(/\r\n?|\n/).entries()) {
     const [, key = '', written = ''] = /^\s*(?:export\s+)?(\w+)=(.*)$/.exec(line) ?? [];
@@ -38,7 +38,7 @@ export function importSbd({ name: file, text }: ForeignFile, list: ImportList): 
     values.delete(key);
     if (value === '') continue;
     values.set(key, value);
-    const [outcome, reason] = fateOf(key, value);
+    const [outcome, reason] = outcomeOf(key, value);
     list.add(outcome, file, at + 1, `${key}=${value}`, reason);
   }
   const device = values.get('SBD_WATCHDOG_DEV') ?? DEFAULTS.device;
@@ -48,12 +48,12 @@ export function importSbd({ name: file, text }: ForeignFile, list: ImportList): 
   };
 }
 
-function fateOf(key: string, value: string): Fate {
+function outcomeOf(key: string, value: string): Outcome {
   if (key === 'SBD_WATCHDOG_DEV')
     return value === '/dev/null'
       ? ['kept', 'no watchdog is used']
       : ['kept', 'is "watchdog" in holdfast.json. sbd holds it until it ends: restart holdfastd after that'];
-  return (Object.hasOwn(FATES, key) && FATES[key]) || ['dropped', 'is about the process of sbd'];
+  return (Object.hasOwn(OUTCOMES, key) && OUTCOMES[key]) || ['dropped', 'is about the process of sbd'];
 }
 
 /** Returns the value of a shell assignment, without its quotes or any text after it. */

@@ -8,7 +8,7 @@ import {
 } from '@holdfast/model';
 
 /** Callback that records how a resource was changed. */
-type Tell = (id: string, reason: string) => void;
+type ReportChange = (id: string, reason: string) => void;
 
 /** Meta attributes that make a virtual machine a guest node. */
 const GUEST_META = [
@@ -20,24 +20,24 @@ const GUEST_META = [
 ];
 
 /** Adapts a resource and its members to what Holdfast supports. */
-export function ownResource(resource: Resource, tell: Tell): Resource {
+export function convertResource(resource: Resource, report: ReportChange): Resource {
   switch (resource.kind) {
     case 'primitive':
-      return ownPrimitive(resource, tell);
+      return convertPrimitive(resource, report);
     case 'group':
-      return { ...resource, members: resource.members.map((each) => ownPrimitive(each, tell)) };
+      return { ...resource, members: resource.members.map((each) => convertPrimitive(each, report)) };
     case 'clone':
-      return { ...resource, child: ownResource(resource.child, tell) as typeof resource.child };
+      return { ...resource, child: convertResource(resource.child, report) as typeof resource.child };
     case 'bundle':
       return resource;
   }
 }
 
-function ownPrimitive(primitive: Primitive, tell: Tell): Primitive {
-  const operations = distinctOperations(primitive, tell);
+function convertPrimitive(primitive: Primitive, report: ReportChange): Primitive {
+  const operations = distinctOperations(primitive, report);
   const guest = findInBlocks(primitive.meta, 'remote-node');
   if (guest === undefined) return { ...primitive, operations };
-  tell(
+  report(
     primitive.id,
     `${guest} is no node any more: install Holdfast in this guest, and join it by holdfast cluster token --no-vote`,
   );
@@ -46,7 +46,10 @@ function ownPrimitive(primitive: Primitive, tell: Tell): Primitive {
 }
 
 /** Makes recurring operations unique by adding a second to a duplicate, as results are keyed by name and interval. */
-function distinctOperations({ id, operations }: Primitive, tell: Tell): readonly OperationDefinition[] {
+function distinctOperations(
+  { id, operations }: Primitive,
+  report: ReportChange,
+): readonly OperationDefinition[] {
   const seen = new Set<string>();
   return operations.map((operation) => {
     const { name = '', attributes, idRef } = operation;
@@ -57,7 +60,7 @@ function distinctOperations({ id, operations }: Primitive, tell: Tell): readonly
     seen.add(`${name} ${intervalMs}`);
     if (intervalMs === writtenMs) return operation;
     const interval = formatDuration(intervalMs);
-    tell(
+    report(
       id,
       `its second ${name} of the same interval has ${interval}: results are known by name and interval`,
     );

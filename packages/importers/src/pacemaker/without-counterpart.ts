@@ -37,35 +37,39 @@ const INSIDE =
   'what runs inside of a bundle is managed by a Pacemaker in its containers: let the image start its service, and clone an ocf:heartbeat:podman';
 
 /** An object that the import drops. */
-export interface LeftOut {
+export interface DroppedObject {
   readonly id: string;
   readonly reason: string;
 }
 
 /** Returns whether a dropped resource is a shared-disk (sbd) fence device, which a watchdog can replace. */
-export function isDisk({ reason }: LeftOut): boolean {
+export function isSbdDevice({ reason }: DroppedObject): boolean {
   return reason === SBD;
 }
 
 /** Returns the resources that Holdfast cannot run, with the reasons. A bundle is dropped with its primitive. */
-export function withoutCounterpart({ resources, templates }: Configuration): LeftOut[] {
+export function findUnsupportedResources({ resources, templates }: Configuration): DroppedObject[] {
   const agentOf = (each: Primitive): Primitive | Template =>
     templates.find(({ id }) => id === each.template) ?? each;
-  return resources.flatMap((resource): LeftOut[] => {
+  return resources.flatMap((resource): DroppedObject[] => {
     const bundle = resource.kind === 'bundle' ? bundleWithService(resource) : [];
     if (bundle.length > 0) return bundle;
     return primitivesOf(resource).flatMap((each) => {
-      const reason = whyNot(agentOf(each));
+      const reason = unsupportedReason(agentOf(each));
       return reason === undefined ? [] : [{ id: each.id, reason }];
     });
   });
 }
 
-function bundleWithService({ id, child }: Bundle): LeftOut[] {
+function bundleWithService({ id, child }: Bundle): DroppedObject[] {
   return child ? [id, child.id].map((each) => ({ id: each, reason: INSIDE })) : [];
 }
 
-function whyNot({ class: agentClass = '', provider, type = '' }: Primitive | Template): string | undefined {
+function unsupportedReason({
+  class: agentClass = '',
+  provider,
+  type = '',
+}: Primitive | Template): string | undefined {
   const agent = [agentClass, provider, type].filter((each) => each !== undefined).join(':');
   if (Object.hasOwn(OLD_CLASSES, agentClass)) return OLD_CLASSES[agentClass];
   if (Object.hasOwn(TIED_AGENTS, agent)) return TIED_AGENTS[agent];

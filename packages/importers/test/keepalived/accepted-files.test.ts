@@ -16,20 +16,23 @@ for file in "$@"; do timeout 20 ${KEEPALIVED} -t -f "$file" >&2; echo "$? $file"
 test.skipIf(!canRun)(
   'keepalived itself accepts the load balancer samples',
   () => {
-    const folder = mkdtempSync(join(tmpdir(), 'keepalived-'));
+    const directory = mkdtempSync(join(tmpdir(), 'keepalived-'));
     try {
       const files = BALANCERS.flatMap(({ hosts }, at) =>
         Object.entries(hosts).map(([name, text]) => {
-          const file = join(folder, `${at + 1}-${name}.conf`);
+          const file = join(directory, `${at + 1}-${name}.conf`);
           writeFileSync(file, text);
           return file;
         }),
       );
       const args = ['-n', 'sh', '-c', SCRIPT, 'sh', ...files];
-      const said = execFileSync('unshare', args, { encoding: 'utf8', stdio: ['ignore', 'pipe', 'inherit'] });
-      expect(said.trim().split('\n')).toEqual(files.map((file) => `0 ${file}`));
+      const output = execFileSync('unshare', args, {
+        encoding: 'utf8',
+        stdio: ['ignore', 'pipe', 'inherit'],
+      });
+      expect(output.trim().split('\n')).toEqual(files.map((file) => `0 ${file}`));
     } finally {
-      rmSync(folder, { recursive: true, force: true });
+      rmSync(directory, { recursive: true, force: true });
     }
   },
   60_000,

@@ -49,7 +49,7 @@ exec chroot . sh -c 'umount -l /mnt/before; exec "$@"' sh "$@" < /dev/null`;
 const LOGIN_PATH = '/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin';
 
 /** Script that removes this host's enabled units and any previous cluster state from the image. */
-const FRESH = `
+const RESET_IMAGE = `
 forget() {
   rm -rf /etc/systemd/system/*.wants /etc/systemd/system/default.target /etc/holdfast /var/lib/holdfast /root/.cache
 }
@@ -75,7 +75,7 @@ export interface Disks {
 }
 
 /** A container with its own root file system and systemd, which stands in for a freshly installed host. */
-export class InstalledMachine {
+export class SystemdContainer {
   readonly name: string;
   readonly #disks: Disks;
   #init: ChildProcess | undefined;
@@ -100,22 +100,22 @@ export class InstalledMachine {
    * Boots the container. @param plugIn connects the network once the init process exists; its argument resolves when
    * that process exits for any reason
    */
-  async powerOn(plugIn: (ended: Promise<void>) => Promise<void>): Promise<void> {
+  async powerOn(plugIn: (exited: Promise<void>) => Promise<void>): Promise<void> {
     const { directory } = this.#disks;
-    mkdirSync(this.#group, { recursive: true });
+    mkdirSync(this.#cgroup, { recursive: true });
     const init = spawn(
       'sh',
       [
         '-c',
         'echo $$ > "$0/cgroup.procs" && exec "$@"',
-        this.#group,
+        this.#cgroup,
         ...unshared(`${join(directory, 'image/upper')}:${this.#disks.base}`, this.name, this.#disks),
         '/lib/systemd/systemd',
       ],
       { stdio: 'ignore', env: { PATH: LOGIN_PATH, container: 'holdfast' } },
     );
     this.#init = init;
-    const ended = new Promise<void>((resolve) => init.once('exit', () => resolve()));
+    const exited = new Promise<void>((resolve) => init.once('exit', () => resolve()));
     init.once('exit', () => {
       if (this.#init === init) this.#pid = undefined;
     });
@@ -129,7 +129,7 @@ export class InstalledMachine {
       await this.exec('test', '-d', '/run/systemd/system');
       return true;
     });
-    await plugIn(ended);
+    await plugIn(exited);
     await waitUntil({ operation: `boot ${this.name}`, timeoutMs: 60_000 }, () =>
       this.exec('systemctl', 'is-active', 'multi-user.target'),
     );
@@ -139,12 +139,12 @@ export class InstalledMachine {
   async powerOff(): Promise<void> {
     const init = this.#init;
     if (!init || this.#pid === undefined) return;
-    const ended = new Promise<void>((resolve) => init.once('exit', () => resolve()));
+    const exited = new Promise<void>((resolve) => init.once('exit', () => resolve()));
     process.kill(this.#pid, 'SIGKILL');
-    await ended;
+    await exited;
     this.#pid = undefined;
     await waitUntil({ operation: `the end of ${this.name}`, timeoutMs: 10_000 }, () =>
-      removeGroup(this.#group),
+      removeCgroup(this.#cgroup),
     );
   }
 
@@ -161,31 +161,31 @@ export class InstalledMachine {
     return this.exec('sh', '-c', `cd /root; export HOME=/root; { ${line}\n} 2>&1`);
   }
 
-  get #group(): string {
-    return groupOf(this.#disks, this.name);
+  get #cgroup(): string {
+    return cgroupOf(this.#disks, this.name);
   }
 }
 
 /** Returns the path of a container's cgroup, which exists while the container is running. */
-export function groupOf({ directory }: Pick<Disks, 'directory'>, name: string): string {
+export function cgroupOf({ directory }: Pick<Disks, 'directory'>, name: string): string {
   const mark = createHash('sha256').update(directory).digest('hex').slice(0, 8);
-  return join(ownGroup() ?? '', `holdfast-${mark}-${name}`);
+  return join(ownCgroup() ?? '', `holdfast-${mark}-${name}`);
 }
 
 /** Removes the cgroup of a container that was killed instead of powered off. @throws HoldfastError TIMEOUT */
-export async function removeMachineGroup(disks: Pick<Disks, 'directory'>, name: string): Promise<void> {
-  const group = groupOf(disks, name);
+export async function removeContainerCgroup(disks: Pick<Disks, 'directory'>, name: string): Promise<void> {
+  const group = cgroupOf(disks, name);
   // Retry, because the container's last processes may still be exiting.
   await waitUntil(
     { operation: `the end of ${name}`, timeoutMs: 10_000 },
-    () => !existsSync(group) || removeGroup(group),
+    () => !existsSync(group) || removeCgroup(group),
   );
 }
 
 /** Runs a script in the image that all containers boot from, after resetting it. Extra arguments start at `$0`. */
 export function changeImage(disks: Disks, script: string, ...words: string[]): Promise<string> {
   const [command = '', ...args] = unshared(disks.base, 'image', disks);
-  return runProgram(command, [...args, 'sh', '-c', `set -e\n${FRESH}\n${script}`, ...words], 120_000);
+  return runProgram(command, [...args, 'sh', '-c', `set -e\n${RESET_IMAGE}\n${script}`, ...words], 120_000);
 }
 
 function unshared(layers: string, name: string, disks: Disks): string[] {
@@ -196,18 +196,18 @@ function unshared(layers: string, name: string, disks: Disks): string[] {
 }
 
 /** Returns why systemd containers cannot run on this host, or undefined if they can. */
-export function noInstalledMachines(): string | undefined {
+export function whyNoContainers(): string | undefined {
   if (process.getuid?.() !== 0) return 'root is needed';
   for (const program of ['/lib/systemd/systemd', '/usr/bin/nsenter'])
     if (!existsSync(program)) return `${program} is missing`;
-  if (ownGroup() === undefined) return 'there is no cgroup2 that could be written to';
+  if (ownCgroup() === undefined) return 'there is no cgroup2 that could be written to';
   return spawnSync('unshare', ['-n', '-m', '-p', '-u', '-i', '-C', '--fork', 'true']).status === 0
     ? undefined
     : 'this root may not make namespaces';
 }
 
 /** Returns this process's cgroup v2 directory, if writable. The containers' cgroups are created below it. */
-function ownGroup(): string | undefined {
+function ownCgroup(): string | undefined {
   const [, mount] =
     /^(?:\S+ ){4}(\S+) .* - cgroup2 /m.exec(readFileSync('/proc/self/mountinfo', 'utf8')) ?? [];
   const [, own = ''] = /^0::(.*)$/m.exec(readFileSync('/proc/self/cgroup', 'utf8')) ?? [];
@@ -223,9 +223,9 @@ function ownGroup(): string | undefined {
 }
 
 /** Removes a cgroup tree from the leaves upwards. Throws while a cgroup still has processes. */
-function removeGroup(path: string): boolean {
+function removeCgroup(path: string): boolean {
   for (const entry of readdirSync(path, { withFileTypes: true }))
-    if (entry.isDirectory()) removeGroup(join(path, entry.name));
+    if (entry.isDirectory()) removeCgroup(join(path, entry.name));
   rmdirSync(path);
   return true;
 }

@@ -65,10 +65,10 @@ ln -sf ${join(root, 'packages/cli/dist/bundle/holdfast')} /usr/local/bin/holdfas
 }
 
 /** Returns the host directories to bind-mount, because the overlay includes only the root file system. */
-export function neededFolders({ directory, root }: ImageOptions): string[] {
+export function neededDirectories({ directory, root }: ImageOptions): string[] {
   const base = statSync('/').dev;
-  const isElsewhere = (folder: string): boolean =>
-    statSync(folder).dev !== base || /^\/(?:tmp|run|dev)\//.test(folder);
+  const isElsewhere = (directory: string): boolean =>
+    statSync(directory).dev !== base || /^\/(?:tmp|run|dev)\//.test(directory);
   const elsewhere = [root, dirname(process.execPath)].filter(isElsewhere);
   return [...elsewhere, directory];
 }

@@ -2,7 +2,7 @@ import type { DevRecord } from '@holdfast/admin';
 import type { StatusReport } from '@holdfast/client';
 import { HoldfastError } from '@holdfast/model';
 import { clientOf } from '../dev-faults.ts';
-import type { Trial } from './read-trial.ts';
+import type { DevScenario } from './read-trial.ts';
 
 /** Returns the status from the first node that responds and has quorum. */
 export async function statusOf({ members }: DevRecord): Promise<StatusReport> {
@@ -26,7 +26,7 @@ export function isSettled({ nodes, resources, transition }: StatusReport, count:
 }
 
 /** Returns the node that runs the client-facing service, or undefined if it is not started. */
-export function activeMachine({ resources }: StatusReport, { active }: Trial): string | undefined {
+export function activeMachine({ resources }: StatusReport, { active }: DevScenario): string | undefined {
   const service = resources.find(({ id }) => id === active);
   return service?.role === 'Started' ? service.nodes[0] : undefined;
 }
@@ -35,7 +35,11 @@ export function activeMachine({ resources }: StatusReport, { active }: Trial): s
  * Returns true if the forecast shows that the service would fail over from a node. A database that has just started has
  * no promotable replica yet.
  */
-export function canBeLost({ forecast = [] }: StatusReport, machine: string, { active }: Trial): boolean {
+export function canBeLost(
+  { forecast = [] }: StatusReport,
+  machine: string,
+  { active }: DevScenario,
+): boolean {
   const loss = forecast.find(({ member }) => member === machine);
   return loss?.stops.every(({ resource }) => resource !== active) ?? false;
 }

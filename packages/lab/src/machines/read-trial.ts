@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { HoldfastError } from '@holdfast/model';
 
 /** How to run and test an example on this host, as declared in the `dev.sh` in its directory. */
-export interface Trial {
+export interface DevScenario {
   readonly file: string;
   /** Values for the placeholders of the example's configuration. */
   readonly values: ReadonlyMap<string, string>;
@@ -12,7 +12,7 @@ export interface Trial {
   /** The resource whose node counts as the active node (`active`). */
   readonly active: string;
   /** The client command that probes the service (`ask`). It exits with 0 if the service responded. */
-  readonly question: string;
+  readonly probeCommand: string;
   /** The number of nodes (`machines`). @default three, or fewer if the example allows no more */
   readonly machines?: number;
   /** Size in MiB of the disk that all nodes have as /dev/shared-disk (`disk`). @default 0, for no disk */
@@ -20,13 +20,13 @@ export interface Trial {
 }
 
 const FILE = 'dev.sh';
-const FACTS = ['needs', 'active', 'ask', 'machines', 'disk'];
+const RESERVED_VARIABLES = ['needs', 'active', 'ask', 'machines', 'disk'];
 /** Matches a shell variable assignment at the start of a line. */
 const ASSIGNMENT = /^(\w+)=(?:'([^']*)'|"([^"]*)"|(\S*))$/gm;
 
 /** Reads an example's `dev.sh`. @throws HoldfastError NO_MACHINES if the example has none */
-export function readTrial(folder: string): Trial {
-  const file = join(folder, FILE);
+export function readDevScenario(directory: string): DevScenario {
+  const file = join(directory, FILE);
   if (!existsSync(file))
     throw new HoldfastError('NO_MACHINES', {
       problem: `it needs what machines in namespaces have not (no ${file})`,
@@ -41,10 +41,10 @@ export function readTrial(folder: string): Trial {
   const machines = all.get('machines');
   return {
     file,
-    values: new Map([...all].filter(([name]) => !FACTS.includes(name))),
+    values: new Map([...all].filter(([name]) => !RESERVED_VARIABLES.includes(name))),
     needs: (all.get('needs') ?? '').split(' ').filter((each) => each !== ''),
     active: all.get('active') ?? '',
-    question: all.get('ask') ?? '',
+    probeCommand: all.get('ask') ?? '',
     ...(machines === undefined ? {} : { machines: Number(machines) }),
     diskMib: Number(all.get('disk') ?? 0),
   };
@@ -55,11 +55,11 @@ export function readTrial(folder: string): Trial {
  * web server's command; `prepare` runs on each node with its number; `begin` runs on the active node once the service
  * has started.
  */
-export function trialCall(
-  { file }: Trial,
+export function hookCommand(
+  { file }: DevScenario,
   name: 'around' | 'prepare' | 'begin',
-  ...words: readonly string[]
+  ...args: readonly string[]
 ): string[] {
   const script = '. "$1"; shift; ! command -v "$1" > /dev/null || "$@"';
-  return ['sh', '-ec', script, 'sh', file, name, ...words];
+  return ['sh', '-ec', script, 'sh', file, name, ...args];
 }

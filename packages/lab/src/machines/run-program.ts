@@ -4,14 +4,14 @@ import { execFile } from 'node:child_process';
 export function runProgram(command: string, args: readonly string[], timeoutMs = 20_000): Promise<string> {
   return new Promise((resolve, reject) => {
     execFile(command, args, { timeout: timeoutMs, maxBuffer: 16 * 1024 * 1024 }, (error, stdout, stderr) => {
-      const told = (stderr || stdout).trim();
-      if (error) reject(new Error(`${command}: ${told || `ended with ${error.code ?? error.signal}`}`));
+      const output = (stderr || stdout).trim();
+      if (error) reject(new Error(`${command}: ${output || `ended with ${error.code ?? error.signal}`}`));
       else resolve(stdout);
     });
   });
 }
 
 /** Runs a command given as one array, typically with an `nsenter` prefix, and returns its standard output. */
-export function runPlaced([program = '', ...words]: readonly string[], timeoutMs?: number): Promise<string> {
-  return runProgram(program, words, timeoutMs);
+export function runArgv([program = '', ...args]: readonly string[], timeoutMs?: number): Promise<string> {
+  return runProgram(program, args, timeoutMs);
 }

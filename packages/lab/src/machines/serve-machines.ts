@@ -1,9 +1,9 @@
 import { mkdirSync, openSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { createServer, Socket } from 'node:net';
 import { join } from 'node:path';
-import { changeImage, type Disks, InstalledMachine } from './installed-machine.ts';
+import { changeImage, type Disks, SystemdContainer } from './installed-machine.ts';
 import { runProgram } from './run-program.ts';
-import { addressOf, CLIENT_ADDRESS, NETWORKS, Switch } from './switch.ts';
+import { addressOf, CLIENT_ADDRESS, NETWORKS, VirtualSwitch } from './switch.ts';
 
 /** The description of a development cluster's containers, passed to the process that runs them. */
 export interface MachinesPlan {
@@ -19,10 +19,10 @@ export interface MachinesPlan {
 }
 
 /** File descriptor of a pipe from the parent process. It closes when the parent exits. */
-export const LIFELINE = 3;
+export const PARENT_PIPE_FD = 3;
 
 /** Returns the path of the socket through which fence_dev and `holdfast dev` control power and network. */
-export function switchboardOf(directory: string): string {
+export function powerSocketOf(directory: string): string {
   return join(directory, 'switchboard.sock');
 }
 
@@ -40,46 +40,46 @@ export function pidFileOf(directory: string, name: string): string {
  * Runs the containers in this process's namespaces until the parent process exits. Their disks, networks and processes
  * disappear with this process, however it exits.
  */
-export async function serveMachines(plan: MachinesPlan): Promise<void> {
-  const ended = new Promise<void>((resolve) => {
-    const lifeline = new Socket({ fd: LIFELINE });
-    lifeline.on('error', () => undefined).once('close', () => resolve());
-    lifeline.resume();
+export async function serveContainers(plan: MachinesPlan): Promise<void> {
+  const exited = new Promise<void>((resolve) => {
+    const parentPipe = new Socket({ fd: PARENT_PIPE_FD });
+    parentPipe.on('error', () => undefined).once('close', () => resolve());
+    parentPipe.resume();
   });
   for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) process.on(signal, () => undefined);
   const machines = new Machines(plan);
   // The parent may have exited already, so ignore write errors.
   process.stdout.on('error', () => undefined);
-  await Promise.race([machines.open().then(() => process.stdout.write('ready\n')), ended]);
-  await ended;
+  await Promise.race([machines.open().then(() => process.stdout.write('ready\n')), exited]);
+  await exited;
   await machines.close();
 }
 
 class Machines {
   readonly #plan: MachinesPlan;
-  readonly #network = new Switch();
-  readonly #machines = new Map<string, InstalledMachine>();
+  readonly #network = new VirtualSwitch();
+  readonly #machines = new Map<string, SystemdContainer>();
   readonly #boots = new Map<string, Promise<void>>();
   /** Creation time of the cluster's directory, to distinguish it from a later one with the same name. */
-  readonly #birth: number | undefined;
+  readonly #directoryBirthtimeMs: number | undefined;
 
   constructor(plan: MachinesPlan) {
     this.#plan = plan;
-    this.#birth = birthOf(plan.directory);
+    this.#directoryBirthtimeMs = birthtimeOf(plan.directory);
   }
 
   async open(): Promise<void> {
     const { directory, folders, names, image, diskMib } = this.#plan;
-    const place = disksOf(directory);
-    const shared = join(place, 'shared');
-    mkdirSync(place, { recursive: true });
-    await runProgram('mount', ['-t', 'tmpfs', 'tmpfs', place]);
+    const disksDirectory = disksOf(directory);
+    const shared = join(disksDirectory, 'shared');
+    mkdirSync(disksDirectory, { recursive: true });
+    await runProgram('mount', ['-t', 'tmpfs', 'tmpfs', disksDirectory]);
     mkdirSync(shared);
-    const loopDevice = diskMib > 0 ? await this.#makeDisk(join(place, 'disk'), diskMib) : undefined;
-    const disks: Disks = { directory: place, base: '/', shared, folders, loopDevice };
-    await this.#network.lay();
+    const loopDevice = diskMib > 0 ? await this.#makeDisk(join(disksDirectory, 'disk'), diskMib) : undefined;
+    const disks: Disks = { directory: disksDirectory, base: '/', shared, folders, loopDevice };
+    await this.#network.createBridges();
     await changeImage(disks, image);
-    for (const name of names) this.#machines.set(name, new InstalledMachine(name, disks));
+    for (const name of names) this.#machines.set(name, new SystemdContainer(name, disks));
     await this.#listen();
     await Promise.all([...this.#machines.values()].map((machine) => this.#boot(machine)));
   }
@@ -87,10 +87,11 @@ class Machines {
   /** Removes the containers and their files, even if the parent was killed and cannot clean up. */
   async close(): Promise<void> {
     const { directory, names } = this.#plan;
-    await Promise.allSettled(names.map((name) => this.#obey('off', name)));
+    await Promise.allSettled(names.map((name) => this.#handleAction('off', name)));
     await runProgram('umount', ['--lazy', disksOf(directory)]).catch(() => undefined);
     // Another cluster may have been created in the same directory meanwhile.
-    if (birthOf(directory) === this.#birth) rmSync(directory, { recursive: true, force: true });
+    if (birthtimeOf(directory) === this.#directoryBirthtimeMs)
+      rmSync(directory, { recursive: true, force: true });
   }
 
   /** Creates a loop device that disappears with its last user. Returns the device number. */
@@ -104,13 +105,13 @@ class Machines {
   }
 
   #listen(): Promise<void> {
-    const path = switchboardOf(this.#plan.directory);
+    const path = powerSocketOf(this.#plan.directory);
     rmSync(path, { force: true });
     const server = createServer((socket) => {
       socket.on('error', () => undefined);
       socket.once('data', (data) => {
         const [action = '', name = ''] = data.toString().trim().split(' ');
-        this.#obey(action, name).then(
+        this.#handleAction(action, name).then(
           (answer) => socket.end(answer),
           (error: Error) => socket.end(`failed: ${error.message}`),
         );
@@ -122,7 +123,7 @@ class Machines {
     });
   }
 
-  async #obey(action: string, name: string): Promise<string> {
+  async #handleAction(action: string, name: string): Promise<string> {
     const machine = this.#machines.get(name);
     if (!machine) return `there is no machine ${name}`;
     switch (action) {
@@ -152,17 +153,17 @@ class Machines {
   }
 
   /** Powers a container on. A no-op if it is already running or booting. */
-  async #boot(machine: InstalledMachine): Promise<void> {
+  async #boot(machine: SystemdContainer): Promise<void> {
     const { directory, names } = this.#plan;
     const { name } = machine;
     const current = this.#boots.get(name);
     if (current || machine.poweredOn) return current;
     const file = pidFileOf(directory, name);
     const boot = machine
-      .powerOn(async (ended) => {
+      .powerOn(async (exited) => {
         writeFileSync(file, `${machine.pid}\n`);
         // Remove the PID file on exit, because the PID could be reused by a process with access to the host's files.
-        void ended.then(() => rmSync(file, { force: true }));
+        void exited.then(() => rmSync(file, { force: true }));
         const index = names.indexOf(name) + 1;
         await this.#network.connect(machine, index);
         // Declare the addresses in networkd, as on a real host, so that no resource may remove them.
@@ -179,6 +180,6 @@ class Machines {
   }
 }
 
-function birthOf(path: string): number | undefined {
+function birthtimeOf(path: string): number | undefined {
   return statSync(path, { throwIfNoEntry: false })?.birthtimeMs;
 }

@@ -1,11 +1,11 @@
-import { runPlaced } from './run-program.ts';
+import { runArgv } from './run-program.ts';
 
 /** The networks between the containers: two cluster links and one client network. */
 export const NETWORKS = ['link0', 'link1', 'public'] as const;
 export type Network = (typeof NETWORKS)[number];
 
 /** A container that can be attached to the switch: its name, its init PID, and a way to run programs in it. */
-export interface Plugged {
+export interface NetworkHost {
   readonly name: string;
   readonly pid: number;
   exec(command: string, ...args: string[]): Promise<string>;
@@ -23,9 +23,9 @@ export const CLIENT_ADDRESS = addressOf('public', 254);
  * The network between the containers: a namespace with one bridge per network, which also hosts the client. Links are
  * cut without loss of carrier, as when a switch fails.
  */
-export class Switch {
+export class VirtualSwitch {
   /** Creates the bridges in a namespace that has no network yet. */
-  async lay(): Promise<void> {
+  async createBridges(): Promise<void> {
     await this.#ip('link', 'set', 'lo', 'up');
     for (const network of NETWORKS) {
       await this.#ip('link', 'add', network, 'type', 'bridge', 'forward_delay', '0', 'mcast_snooping', '0');
@@ -37,7 +37,7 @@ export class Switch {
   }
 
   /** Creates the interfaces of a container that has just been powered on, and attaches them to the bridges. */
-  async connect(machine: Plugged, index: number): Promise<void> {
+  async connect(machine: NetworkHost, index: number): Promise<void> {
     for (const [number, network] of NETWORKS.entries()) {
       const port = portOf(machine, network);
       const card = `eth${number}`;
@@ -51,25 +51,25 @@ export class Switch {
   }
 
   /** Deletes a container's network interfaces. */
-  async disconnect(machine: Plugged): Promise<void> {
+  async disconnect(machine: NetworkHost): Promise<void> {
     for (const network of NETWORKS)
       await this.#ip('link', 'delete', portOf(machine, network)).catch(() => undefined);
   }
 
   /** Detaches a container from the given networks. */
-  async cut(machine: Plugged, networks: readonly Network[]): Promise<void> {
+  async cut(machine: NetworkHost, networks: readonly Network[]): Promise<void> {
     for (const network of networks) await this.#ip('link', 'set', portOf(machine, network), 'nomaster');
   }
 
   /** Reattaches a container to the given networks. A no-op if it is powered off and has no interfaces. */
-  async heal(machine: Plugged, networks: readonly Network[]): Promise<void> {
+  async heal(machine: NetworkHost, networks: readonly Network[]): Promise<void> {
     for (const network of networks)
       await this.#ip('link', 'set', portOf(machine, network), 'master', network).catch(() => undefined);
   }
 
   /** Runs a program in the client's namespace and returns its output. */
   run(command: string, ...args: string[]): Promise<string> {
-    return runPlaced([...this.enter(), command, ...args]);
+    return runArgv([...this.enter(), command, ...args]);
   }
 
   /** Returns the command prefix that enters the client's namespace; empty if this process is already in it. */
@@ -82,6 +82,6 @@ export class Switch {
   }
 }
 
-function portOf(machine: Plugged, network: Network): string {
+function portOf(machine: NetworkHost, network: Network): string {
   return `${machine.name}-${network}`;
 }

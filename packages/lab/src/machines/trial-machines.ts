@@ -4,27 +4,27 @@ import {
   clearDirectory,
   type DevRecord,
   layOutMembers,
+  processStartTime,
   refuseSecondCluster,
-  startOf,
   writeDevRecord,
-  writeFirstDefaults,
+  writeInitialDefaults,
   writeMemberConfiguration,
 } from '@holdfast/admin';
 import { HoldfastError } from '@holdfast/model';
 import { clientOf } from '../dev-faults.ts';
-import { answering, formCluster } from '../form-cluster.ts';
+import { formCluster, waitForDaemons } from '../form-cluster.ts';
 import { loadConfiguration } from '../load-configuration.ts';
 import { waitUntil } from '../wait-until.ts';
-import { machineImage, neededFolders, writeHello } from './machine-image.ts';
+import { machineImage, neededDirectories, writeHello } from './machine-image.ts';
 import { statusOf } from './machine-status.ts';
-import { runPlaced } from './run-program.ts';
-import { switchboardOf } from './serve-machines.ts';
-import { machinePlace, startMachines } from './start-machines.ts';
+import { runArgv } from './run-program.ts';
+import { powerSocketOf } from './serve-machines.ts';
+import { containerPrefix, startContainers } from './start-machines.ts';
 
 /** Timeout of a setup step in a container, which may include initializing a database. */
 export const PREPARE_MS = 120_000;
 
-export interface TrialMachinesOptions {
+export interface ContainerClusterOptions {
   /** Directory that the containers share with this host. It is emptied first. */
   readonly directory: string;
   /** Root of the installation. */
@@ -39,10 +39,10 @@ export interface TrialMachinesOptions {
 }
 
 /** Id of the fence device, which is the only resource until an example is loaded. */
-export const POWER = 'power';
+export const FENCE_DEVICE_ID = 'power';
 
 /** A cluster of containers on this host, with fencing configured and no services yet. */
-export interface TrialMachines {
+export interface ContainerCluster {
   readonly record: DevRecord & { readonly machinesPid: number };
   readonly directory: string;
   readonly names: readonly string[];
@@ -56,7 +56,7 @@ export interface TrialMachines {
  * Boots containers and forms a cluster from them with the usual init and join steps.
  * @throws HoldfastError NO_MACHINES, USAGE, TIMEOUT; nothing is left running in that case
  */
-export async function startTrialMachines(options: TrialMachinesOptions): Promise<TrialMachines> {
+export async function startContainerCluster(options: ContainerClusterOptions): Promise<ContainerCluster> {
   const { directory, root, signal, diskMib, progress = () => undefined } = options;
   const members = layOutMembers({
     directory,
@@ -81,10 +81,10 @@ export async function startTrialMachines(options: TrialMachinesOptions): Promise
   const hello = writeHello(directory);
   const image = { directory, root, names, hello };
   progress(`Booting ${names.join(', ')}: machines with systemd, in namespaces of this one.`);
-  const plan = { directory, names, folders: neededFolders(image), image: machineImage(image), diskMib };
+  const plan = { directory, names, folders: neededDirectories(image), image: machineImage(image), diskMib };
   const program = join(root, 'packages/cli/dist/bundle/holdfast-dev.mjs');
   const remove = (): void => rmSync(directory, { recursive: true, force: true });
-  const machines = await startMachines(program, plan, signal).catch((error) => {
+  const machines = await startContainers(program, plan, signal).catch((error) => {
     remove();
     throw error;
   });
@@ -93,18 +93,19 @@ export async function startTrialMachines(options: TrialMachinesOptions): Promise
   };
   const record = {
     supervisorPid: process.pid,
-    supervisorStart: startOf(process.pid),
+    supervisorStart: processStartTime(process.pid),
     members,
     machinesPid: machines.pid,
   };
   try {
     writeDevRecord(directory, record);
-    await answering(record, signal);
+    await waitForDaemons(record, signal);
     await formCluster({ ...record, clusterName: options.clusterName }, { progress, signal });
     const [first] = members;
-    if (first) await writeFirstDefaults(clientOf(first));
-    if (first) await loadConfiguration(clientOf(first), powerOf(directory, names), 'power control');
-    if (names.length === 2) await testPower(record, options);
+    if (first) await writeInitialDefaults(clientOf(first));
+    if (first)
+      await loadConfiguration(clientOf(first), fenceDeviceStatement(directory, names), 'power control');
+    if (names.length === 2) await fenceEachNode(record, options);
     return { record, directory, names, hello, stop };
   } catch (error) {
     await stop();
@@ -112,17 +113,17 @@ export async function startTrialMachines(options: TrialMachinesOptions): Promise
   }
 }
 
-function powerOf(directory: string, names: readonly string[]): string {
+function fenceDeviceStatement(directory: string, names: readonly string[]): string {
   return (
-    `primitive ${POWER} stonith:fence_dev params directory="${directory}" switchboard="${switchboardOf(directory)}" ` +
+    `primitive ${FENCE_DEVICE_ID} stonith:fence_dev params directory="${directory}" switchboard="${powerSocketOf(directory)}" ` +
     `pcmk_host_list="${names.join(' ')}" op monitor interval=60s timeout=20s`
   );
 }
 
 /** Fences each of two nodes once, as docs/two-machines.md requires, so the cluster learns how long it takes. */
-async function testPower(
-  record: TrialMachines['record'],
-  { directory, signal, progress }: TrialMachinesOptions,
+async function fenceEachNode(
+  record: ContainerCluster['record'],
+  { directory, signal, progress }: ContainerClusterOptions,
 ): Promise<void> {
   const [first = '', second = ''] = record.members.map(({ name }) => name);
   for (const [from, target] of [
@@ -131,7 +132,7 @@ async function testPower(
   ] as const) {
     progress?.(`${from}: holdfast node fence ${target}`);
     /** Waits until all nodes are online and the target's incarnation exceeds `after`, and returns it. */
-    const life = (after: number) =>
+    const waitForIncarnation = (after: number) =>
       waitUntil({ operation: `the return of ${target}`, timeoutMs: PREPARE_MS, signal }, async () => {
         const { nodes } = await statusOf(record);
         const incarnation = nodes.find(({ name }) => name === target)?.incarnation ?? 0;
@@ -139,13 +140,13 @@ async function testPower(
           ? incarnation
           : undefined;
       });
-    const before = await life(0);
+    const before = await waitForIncarnation(0);
     const command = ['holdfast', 'node', 'fence', target, '--yes'];
-    const place = machinePlace(record.machinesPid, directory, from);
+    const prefix = containerPrefix(record.machinesPid, directory, from);
     // The response is lost if the node that should send it is the one being reset.
-    const answer = runPlaced([...place, ...command], PREPARE_MS);
-    const problem = await answer.then(() => undefined).catch((error: unknown) => error);
-    await life(before).catch((error) => {
+    const response = runArgv([...prefix, ...command], PREPARE_MS);
+    const problem = await response.then(() => undefined).catch((error: unknown) => error);
+    await waitForIncarnation(before).catch((error) => {
       throw problem ?? error;
     });
   }

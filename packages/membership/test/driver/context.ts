@@ -12,7 +12,7 @@ export class Context {
     return this.#current;
   }
 
-  begin(names: readonly string[], links: readonly string[]): void {
+  createWorld(names: readonly string[], links: readonly string[]): void {
     this.#current = new World(names, links);
   }
 
@@ -31,12 +31,12 @@ export interface Command {
   readonly name: string;
   /** Usage line and description. */
   readonly help: string;
-  run(context: Context, words: readonly string[]): void;
+  run(context: Context, args: readonly string[]): void;
 }
 
 /** Returns the argument at index `at`, or throws an error that names the missing argument. */
-export function word(words: readonly string[], at: number, what: string): string {
-  const found = words[at];
+export function argumentAt(args: readonly string[], at: number, what: string): string {
+  const found = args[at];
   if (found === undefined) throw new Error(`${what} is missing`);
   return found;
 }

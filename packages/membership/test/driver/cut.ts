@@ -1,4 +1,4 @@
-import { type Command, word } from './context.ts';
+import { argumentAt, type Command } from './context.ts';
 
 export const cut: Command = {
   name: 'cut',
@@ -6,7 +6,7 @@ export const cut: Command = {
   run(context, words) {
     const { world } = context;
     const on = words.indexOf('on');
-    const link = on < 0 ? undefined : word(words, on + 1, 'a link');
+    const link = on < 0 ? undefined : argumentAt(words, on + 1, 'a link');
     const [from = '', ...rest] = on < 0 ? words : words.slice(0, on);
     const oneWay = rest[0] === '>';
     const others = oneWay ? rest.slice(1) : rest;

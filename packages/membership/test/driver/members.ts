@@ -5,6 +5,6 @@ export const members: Command = {
   help: 'members a b c over l1 l2 : starts members that watch each other over these links',
   run(context, words) {
     const at = words.indexOf('over');
-    context.begin(words.slice(0, at < 0 ? undefined : at), at < 0 ? ['l1'] : words.slice(at + 1));
+    context.createWorld(words.slice(0, at < 0 ? undefined : at), at < 0 ? ['l1'] : words.slice(at + 1));
   },
 };

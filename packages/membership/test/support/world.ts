@@ -7,7 +7,7 @@ import {
   type PeerDefinition,
 } from '../../src/index.ts';
 
-interface Flight {
+interface InFlightMessage {
   readonly atMs: number;
   readonly from: string;
   readonly to: string;
@@ -16,7 +16,7 @@ interface Flight {
 }
 
 /** An event, with the node that emitted it and the time. */
-export interface Seen {
+export interface RecordedEvent {
   readonly atMs: number;
   readonly by: string;
   readonly event: MembershipEvent;
@@ -37,7 +37,7 @@ export interface Machine {
 export class World {
   nowMs = 0;
   readonly machines = new Map<string, Machine>();
-  readonly seen: Seen[] = [];
+  readonly seen: RecordedEvent[] = [];
   /** Probability that a message is lost. */
   loss: (from: string, to: string, link: string) => number = () => 0;
   /** One-way cuts of a link, in the form `a>b/link`. */
@@ -46,7 +46,7 @@ export class World {
   readonly #options: Omit<MembershipOptions, 'self' | 'incarnation'>;
   readonly #links: readonly string[];
   readonly #draw: () => number;
-  #flights: Flight[] = [];
+  #flights: InFlightMessage[] = [];
 
   constructor(
     names: readonly string[],
@@ -136,8 +136,8 @@ export class World {
   }
 
   #deliver(): void {
-    const due: Flight[] = [];
-    const later: Flight[] = [];
+    const due: InFlightMessage[] = [];
+    const later: InFlightMessage[] = [];
     for (const flight of this.#flights) {
       if (flight.atMs <= this.nowMs && !this.machine(flight.to).paused) due.push(flight);
       else later.push(flight);

@@ -3,7 +3,7 @@ import { HoldfastError } from '../errors/holdfast-error.ts';
 import { LIMITS } from '../limits.ts';
 import { type EntityDifference, updateIndexInSlices } from '../validate/configuration-index.ts';
 import type { Finding } from '../validate/finding.ts';
-import { ownErrors } from '../validate/own-errors.ts';
+import { entityErrors } from '../validate/own-errors.ts';
 import type { ChangeOperation, ConfigurationChange, EntityPosition } from './configuration-change.ts';
 import {
   ENTITY_LISTS,
@@ -14,7 +14,7 @@ import {
   entityId,
 } from './entity.ts';
 import type { RevisionedConfiguration } from './revisioned-configuration.ts';
-import { finish, SliceCounter } from './slices.ts';
+import { runToCompletion, SliceCounter } from './slices.ts';
 
 /**
  * Applies a change atomically. Deterministic: the same state and change give the same result on every node. Returns the
@@ -25,7 +25,7 @@ export function applyChange(
   state: RevisionedConfiguration,
   change: ConfigurationChange,
 ): RevisionedConfiguration | HoldfastError {
-  return finish(applyChangeInSlices(state, change));
+  return runToCompletion(applyChangeInSlices(state, change));
 }
 
 /** Runs `applyChange` incrementally for large changes, yielding every few milliseconds. */
@@ -79,7 +79,8 @@ class ChangeApplication {
     );
     const errors = findings.filter((each) => each.level === 'error');
     for (const { key, after } of differences)
-      if (after) for (const error of ownErrors(after)) errors.push({ level: 'error', entity: key, ...error });
+      if (after)
+        for (const error of entityErrors(after)) errors.push({ level: 'error', entity: key, ...error });
     if (index.bytes > LIMITS.configurationBytes)
       throw new HoldfastError('CONFIG_TOO_LARGE', { size: index.bytes, limit: LIMITS.configurationBytes });
     if (errors.length > 0) throw findingsError(errors);

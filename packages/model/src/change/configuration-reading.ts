@@ -8,7 +8,7 @@ import {
  * A configuration to be sent in a response. Serializes like `revisionedConfigurationToJson`, but a large one can be
  * written in chunks so that it does not block the event loop.
  */
-export class ConfigurationReading {
+export class StreamableConfiguration {
   readonly state: RevisionedConfiguration;
 
   constructor(state: RevisionedConfiguration) {

@@ -46,17 +46,17 @@ function diffKind(
     revisions ? { expectedRevision: revisions(key) } : {};
   for (const [id, entity] of old)
     if (!kept.has(id)) deletes.push({ kind: 'delete', entityKind: kind, id, ...expect(entityKey(entity)) });
-  const steady = longestSteadyRun(
+  const unmoved = longestOrderedSubsequence(
     [...old.keys()].filter((id) => kept.has(id)),
     wanted.map(entityId),
   );
-  const append = lastSteadyIndex(wanted, steady);
+  const append = lastUnmovedIndex(wanted, unmoved);
   wanted.forEach((entity, index) => {
     const id = entityId(entity);
     const known = old.get(id);
-    const moved = !steady.has(id) && (known !== undefined || index < append);
+    const moved = !unmoved.has(id) && (known !== undefined || index < append);
     if (known && !moved && same(known, entity)) return;
-    const position = moved ? { position: place(wanted, index) } : {};
+    const position = moved ? { position: positionAt(wanted, index) } : {};
     puts.push({ kind: 'put', entity, ...expect(entityKey(entity)), ...position });
   });
 }
@@ -71,21 +71,21 @@ function same(a: Entity, b: Entity): boolean {
   );
 }
 
-function place(wanted: readonly Entity[], index: number): EntityPosition {
+function positionAt(wanted: readonly Entity[], index: number): EntityPosition {
   const previous = wanted[index - 1];
   return previous ? { at: 'after', id: entityId(previous) } : { at: 'first' };
 }
 
 /** Returns the index in `wanted` of the last entity that keeps its position. New ones after it are appended. */
-function lastSteadyIndex(wanted: readonly Entity[], steady: ReadonlySet<string>): number {
-  return wanted.findLastIndex((each) => steady.has(entityId(each)));
+function lastUnmovedIndex(wanted: readonly Entity[], unmoved: ReadonlySet<string>): number {
+  return wanted.findLastIndex((each) => unmoved.has(entityId(each)));
 }
 
 /**
  * Returns a largest set of ids that are already in the wanted order, so that only the others have to move. This is the
  * longest increasing subsequence of the old positions, found by patience sorting in O(n log n).
  */
-function longestSteadyRun(old: readonly string[], wanted: readonly string[]): Set<string> {
+function longestOrderedSubsequence(old: readonly string[], wanted: readonly string[]): Set<string> {
   const oldIndex = new Map(old.map((id, index) => [id, index]));
   const common = wanted.filter((id) => oldIndex.has(id));
   const positions = common.map((id) => oldIndex.get(id) ?? 0);
@@ -102,8 +102,8 @@ function longestSteadyRun(old: readonly string[], wanted: readonly string[]): Se
     previous[index] = low > 0 ? (tails[low - 1] ?? -1) : -1;
     tails[low] = index;
   });
-  const steady = new Set<string>();
+  const unmoved = new Set<string>();
   for (let index = tails.at(-1) ?? -1; index >= 0; index = previous[index] ?? -1)
-    steady.add(common[index] ?? '');
-  return steady;
+    unmoved.add(common[index] ?? '');
+  return unmoved;
 }

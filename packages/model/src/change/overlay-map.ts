@@ -1,4 +1,4 @@
-import { finish } from './slices.ts';
+import { runToCompletion } from './slices.ts';
 
 /** Number of entries copied between two yields, which takes a few milliseconds. */
 const ENTRIES_PER_SLICE = 10_000;
@@ -36,7 +36,7 @@ export class OverlayMap<K, V> {
 
   /** Returns a map in which the given keys have new values; `undefined` removes a key. */
   with(changes: ReadonlyMap<K, V | undefined>): OverlayMap<K, V> {
-    return finish(this.withInSlices(changes));
+    return runToCompletion(this.withInSlices(changes));
   }
 
   /** Runs `with` incrementally, yielding every few milliseconds. */

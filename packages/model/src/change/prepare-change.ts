@@ -1,6 +1,6 @@
 import { changeFromJson, operationCodec } from '../json/change-codec.ts';
 import { LIMITS } from '../limits.ts';
-import { ownErrors } from '../validate/own-errors.ts';
+import { entityErrors } from '../validate/own-errors.ts';
 import type { ChangeOperation, ConfigurationChange } from './configuration-change.ts';
 import { OPERATIONS_PER_SLICE } from './slices.ts';
 
@@ -26,7 +26,7 @@ export function* prepareChange(json: unknown): Generator<void, ConfigurationChan
       // Decode the whole change so that the error contains the full path.
       return changeFromJson(json);
     }
-    if (operation.kind === 'put') ownErrors(operation.entity);
+    if (operation.kind === 'put') entityErrors(operation.entity);
     operations.push(operation);
   }
   return { operations };

@@ -12,7 +12,7 @@ import {
 import { SliceCounter } from './slices.ts';
 
 /** JSON up to this length is parsed in one call, which takes less than a millisecond. */
-const AT_ONCE_CHARS = 64 * 1024;
+const MAX_SINGLE_PARSE_CHARS = 64 * 1024;
 
 /**
  * Runs `JSON.parse` incrementally on JSON that contains the output of `revisionedConfigurationText`, where a line that
@@ -21,7 +21,7 @@ const AT_ONCE_CHARS = 64 * 1024;
  * @throws SyntaxError if the input is not valid JSON
  */
 export function* parseInSlices(text: string): Generator<void, unknown> {
-  if (text.length <= AT_ONCE_CHARS) return JSON.parse(text);
+  if (text.length <= MAX_SINGLE_PARSE_CHARS) return JSON.parse(text);
   const outline: string[] = [];
   const groups: (readonly unknown[])[] = [];
   for (const [at, line] of text.split('\n').entries()) {
@@ -34,16 +34,18 @@ export function* parseInSlices(text: string): Generator<void, unknown> {
     groups.push(JSON.parse(`[${line}]`) as readonly unknown[]);
     yield;
   }
-  return groups.length === 0 ? JSON.parse(text) : fillIn(JSON.parse(outline.join('')), groups);
+  return groups.length === 0 ? JSON.parse(text) : expandPlaceholders(JSON.parse(outline.join('')), groups);
 }
 
 /** Replaces the placeholder indexes with their groups. Placeholders occur only in configuration lists. */
-function fillIn(json: unknown, groups: readonly (readonly unknown[])[]): unknown {
+function expandPlaceholders(json: unknown, groups: readonly (readonly unknown[])[]): unknown {
   if (typeof json !== 'object' || json === null || Array.isArray(json)) return json;
   const filled: Record<string, unknown> = {};
   for (const [name, value] of Object.entries(json)) {
     const isList = Array.isArray(value) && KIND_OF_LIST.has(name);
-    filled[name] = isList ? value.flatMap((each) => groups[each as number] ?? [each]) : fillIn(value, groups);
+    filled[name] = isList
+      ? value.flatMap((each) => groups[each as number] ?? [each])
+      : expandPlaceholders(value, groups);
   }
   return filled;
 }
@@ -54,7 +56,7 @@ function fillIn(json: unknown, groups: readonly (readonly unknown[])[]): unknown
  * @throws HoldfastError JSON_INVALID if the JSON is not a revisioned configuration
  */
 export function* readConfigurationInSlices(json: unknown): Generator<void, RevisionedConfiguration> {
-  const plain = plainOf(json);
+  const plain = checkSnapshotShape(json);
   // The top-level shape is unexpected, so let the non-incremental decoder report it.
   if (!plain) return revisionedConfigurationFromJson(json);
   const lists: Record<string, unknown[]> = {};
@@ -90,7 +92,7 @@ interface PlainSnapshot {
 }
 
 /** Checks only the top-level shape of a revisioned configuration. Returns undefined if it does not match. */
-function plainOf(json: unknown): PlainSnapshot | undefined {
+function checkSnapshotShape(json: unknown): PlainSnapshot | undefined {
   const { configuration, counter, revisions, ...others } = (json ?? {}) as Record<string, unknown>;
   if (Object.keys(others).length > 0 || !isCount(counter)) return undefined;
   if (!Array.isArray(revisions) || !revisions.every(isCount)) return undefined;

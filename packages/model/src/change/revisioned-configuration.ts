@@ -1,9 +1,9 @@
 import { type Configuration, EMPTY_CONFIGURATION } from '../configuration/configuration.ts';
 import { HoldfastError } from '../errors/holdfast-error.ts';
-import { decodeOrExplain } from '../json/change-codec.ts';
+import { decodeOrThrow } from '../json/change-codec.ts';
 import { type Codec, count, object } from '../json/codec.ts';
 import { CONFIGURATION_LISTS, configurationCodec } from '../json/configuration-codec.ts';
-import { entityText } from '../json/entity-text.ts';
+import { serializeEntity } from '../json/entity-text.ts';
 import { type ConfigurationIndex, EMPTY_INDEX, updateIndex } from '../validate/configuration-index.ts';
 import {
   ENTITY_KINDS,
@@ -105,7 +105,7 @@ export function* revisionedConfigurationPieces(state: RevisionedConfiguration): 
     for (let from = 0; from < values.length; from += OPERATIONS_PER_SLICE) {
       const texts = values
         .slice(from, from + OPERATIONS_PER_SLICE)
-        .map((value) => entityText({ kind, value } as Entity));
+        .map((value) => serializeEntity({ kind, value } as Entity));
       yield `${from === 0 ? '' : ','}\n${texts.join()}\n`;
     }
     yield ']';
@@ -116,7 +116,7 @@ export function* revisionedConfigurationPieces(state: RevisionedConfiguration): 
 
 /** Decodes the output of `revisionedConfigurationToJson`. @throws HoldfastError JSON_INVALID for any other value */
 export function revisionedConfigurationFromJson(json: unknown): RevisionedConfiguration {
-  const { configuration, counter, revisions } = decodeOrExplain(snapshotCodec, json, 'configuration');
+  const { configuration, counter, revisions } = decodeOrThrow(snapshotCodec, json, 'configuration');
   const keys = entitiesOf(configuration).map(entityKey);
   if (keys.length !== revisions.length)
     throw new HoldfastError('JSON_INVALID', {

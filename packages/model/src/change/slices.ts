@@ -12,7 +12,7 @@ export class SliceCounter {
 }
 
 /** Runs an incremental computation to completion without yielding, and returns its result. */
-export function finish<T>(work: Generator<void, T>): T {
+export function runToCompletion<T>(work: Generator<void, T>): T {
   for (;;) {
     const { done, value } = work.next();
     if (done) return value;

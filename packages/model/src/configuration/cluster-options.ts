@@ -68,7 +68,7 @@ const ORIGINAL = {
   'last-lrm-refresh': ['text', null, "Recorded by Pacemaker's tools"],
 } as const satisfies Record<string, Definition>;
 
-/** Options added after version 0.3.0, whose nodes accept any value for them: see `findErrorsOfProposals`. */
+/** Options added after version 0.3.0, whose nodes accept any value for them: see `findProposalErrors`. */
 const LATER = {
   'early-warning-health': ['boolean', 'false', 'Count early warnings as node health'],
   'witness-object': ['text', null, 'Location of the witness object (safety rule 19)'],
@@ -158,7 +158,7 @@ export const CLUSTER_OPTIONS: ReadonlyMap<string, ValueType> = new Map([
 ]);
 
 /** The types that are checked only when a change is proposed. */
-export const LATER_OPTIONS = new Map([...CLUSTER_OPTIONS].filter(([name]) => name in LATER));
+export const PROPOSAL_CHECKED_OPTIONS = new Map([...CLUSTER_OPTIONS].filter(([name]) => name in LATER));
 
 /** The types that are checked when a change is applied. */
 export const APPLIED_OPTIONS: ReadonlyMap<string, ValueType> = new Map(

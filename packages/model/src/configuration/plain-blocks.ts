@@ -6,8 +6,8 @@ import type { Resource } from './resource.ts';
 /** Looks up a block by id, to resolve `id-ref` references. */
 export type BlockById = (id: string) => AttributeBlock | undefined;
 
-/** Options for `plainBlocks`. */
-export interface PlainBlocksOptions {
+/** Options for `unconditionalBlocks`. */
+export interface UnconditionalBlocksOptions {
   /** Id of a block that takes precedence regardless of its score (`cib-bootstrap-options`). */
   readonly firstId?: string;
   /** Resolves `id-ref` blocks. If absent, such blocks are skipped. */
@@ -19,9 +19,9 @@ export interface PlainBlocksOptions {
  * precedence as in the policy engine: highest score first, and the later block first on a tie. For each name, the first
  * value wins.
  */
-export function plainBlocks(
+export function unconditionalBlocks(
   blocks: readonly AttributeBlock[],
-  { firstId, blockById }: PlainBlocksOptions = {},
+  { firstId, blockById }: UnconditionalBlocksOptions = {},
 ): AttributeBlock[] {
   const found: AttributeBlock[] = [];
   for (const written of blocks) {

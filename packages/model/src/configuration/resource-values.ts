@@ -1,6 +1,6 @@
 import type { AttributeBlock } from './attributes.ts';
 import type { Configuration } from './configuration.ts';
-import { plainBlocks, resourceBlocks } from './plain-blocks.ts';
+import { resourceBlocks, unconditionalBlocks } from './plain-blocks.ts';
 import type { Resource } from './resource.ts';
 
 /** Returns the value of a resource's attribute, or undefined if it is not set. */
@@ -43,7 +43,7 @@ function readerOf(configuration: Configuration, section: Section): ResourceValue
   for (const resource of resources) visit(resource, []);
   return (resource, name) => {
     for (const blocks of ownersOf.get(resource) ?? []) {
-      for (const { pairs } of plainBlocks(blocks, { blockById })) {
+      for (const { pairs } of unconditionalBlocks(blocks, { blockById })) {
         const pair = pairs.find((each) => each.name === name);
         if (pair?.value !== undefined) return pair.value;
       }

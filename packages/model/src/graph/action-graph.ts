@@ -1,4 +1,4 @@
-import type { CopyOptions } from '../status/cluster-status.ts';
+import type { InstanceOperationOptions } from '../status/cluster-status.ts';
 
 /** The XML element that represents an action in the graph: `rsc_op`, `crm_event` or `pseudo_event`. */
 export type GraphActionKind = 'resource' | 'cluster' | 'pseudo';
@@ -29,7 +29,7 @@ export interface GraphAction {
   /** Names of the parameters set on the operation rather than on the resource. Set only in a live cluster. */
   readonly ownParameters?: readonly string[];
   /** Operation options to record for the instance being started or probed. Set only in a live cluster. */
-  readonly copyOptions?: CopyOptions;
+  readonly copyOptions?: InstanceOperationOptions;
   /** Time since which the resource has been locked to its node (`shutdown-lock`), in epoch seconds. */
   readonly shutdownLock?: string;
   /** For `maintenance_nodes`: ids of the nodes, and whether they enter (`1`) or leave (`0`) maintenance. */

@@ -2,7 +2,7 @@ import type { ChangeOperation, ConfigurationChange, EntityPosition } from '../ch
 import { ENTITY_KINDS, type Entity } from '../change/entity.ts';
 import { HoldfastError } from '../errors/holdfast-error.ts';
 import { LIMITS } from '../limits.ts';
-import { byKind, type Codec, count, DecodeProblem, list, object, oneOf, optional, text } from './codec.ts';
+import { byKind, type Codec, count, DecodeError, list, object, oneOf, optional, text } from './codec.ts';
 import {
   attributeBlockCodec,
   constraintCodec,
@@ -29,14 +29,17 @@ export const entityCodec: Codec<Entity> = byKind<Entity>({
   acl: object({ kind: oneOf('acl'), value: rawElementCodec }),
 });
 
-const end = object<{ at: 'first' | 'last' }>({ at: oneOf('first', 'last') });
-const beside = object<{ at: 'before' | 'after'; id: string }>({ at: oneOf('before', 'after'), id: text });
+const absolutePosition = object<{ at: 'first' | 'last' }>({ at: oneOf('first', 'last') });
+const relativePosition = object<{ at: 'before' | 'after'; id: string }>({
+  at: oneOf('before', 'after'),
+  id: text,
+});
 const position: Codec<EntityPosition> = {
-  encode: (value) => ('id' in value ? beside.encode(value) : end.encode(value)),
+  encode: (value) => ('id' in value ? relativePosition.encode(value) : absolutePosition.encode(value)),
   decode: (json, depth) =>
     typeof json === 'object' && json !== null && 'id' in json
-      ? beside.decode(json, depth)
-      : (end.decode(json, depth) as EntityPosition),
+      ? relativePosition.decode(json, depth)
+      : (absolutePosition.decode(json, depth) as EntityPosition),
 };
 
 /** Codec for a put or delete operation. */
@@ -64,9 +67,9 @@ export function changeToJson(change: ConfigurationChange): unknown {
   return changeCodec.encode(change);
 }
 
-const READ = new WeakMap<object, ConfigurationChange>();
+const DECODED_CHANGES = new WeakMap<object, ConfigurationChange>();
 /** Decoded changes with more operations than this are not cached, to save memory. */
-const KEPT_OPERATIONS = 20;
+const MAX_CACHED_OPERATIONS = 20;
 
 /**
  * Validates and decodes a change. Small changes are cached, because the leader decodes each one both to respond and to
@@ -76,19 +79,19 @@ const KEPT_OPERATIONS = 20;
  */
 export function changeFromJson(json: unknown): ConfigurationChange {
   const isObject = typeof json === 'object' && json !== null;
-  const known = isObject ? READ.get(json) : undefined;
+  const known = isObject ? DECODED_CHANGES.get(json) : undefined;
   if (known) return known;
-  const change = decodeOrExplain(changeCodec, json, 'change');
-  if (isObject && change.operations.length <= KEPT_OPERATIONS) READ.set(json, change);
+  const change = decodeOrThrow(changeCodec, json, 'change');
+  if (isObject && change.operations.length <= MAX_CACHED_OPERATIONS) DECODED_CHANGES.set(json, change);
   return change;
 }
 
 /** Decodes `json`. On a shape mismatch, throws a HoldfastError that names `what` and the path within it. */
-export function decodeOrExplain<T>(codec: Codec<T>, json: unknown, what: string): T {
+export function decodeOrThrow<T>(codec: Codec<T>, json: unknown, what: string): T {
   try {
     return codec.decode(json, 0);
   } catch (error) {
-    if (!(error instanceof DecodeProblem)) throw error;
+    if (!(error instanceof DecodeError)) throw error;
     throw new HoldfastError('JSON_INVALID', { what, problem: `${what}${error.path} ${error.problem}` });
   }
 }

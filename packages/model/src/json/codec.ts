@@ -1,7 +1,7 @@
 import { LIMITS } from '../limits.ts';
 
 /** Thrown when a JSON value has the wrong shape. `path` is built up as the error propagates. */
-export class DecodeProblem extends Error {
+export class DecodeError extends Error {
   override readonly name = 'DecodeProblem';
   readonly problem: string;
   path = '';
@@ -44,7 +44,7 @@ export function scalar<T>(problem: string, test: (json: unknown) => boolean): Co
   return {
     encode: identity,
     decode(json) {
-      if (!test(json)) throw new DecodeProblem(problem);
+      if (!test(json)) throw new DecodeError(problem);
       return json as T;
     },
   };
@@ -56,7 +56,7 @@ export function where<T>(codec: Codec<T>, test: (value: T) => boolean, problem =
     encode: codec.encode,
     decode(json, depth) {
       const value = codec.decode(json, depth);
-      if (!test(value)) throw new DecodeProblem(problem);
+      if (!test(value)) throw new DecodeError(problem);
       return value;
     },
   };
@@ -67,8 +67,8 @@ export function string(min: number, max: number): Codec<string> {
   return {
     encode: identity,
     decode(json) {
-      if (typeof json !== 'string' || json.length < min) throw new DecodeProblem('must be text');
-      if (json.length > max) throw new DecodeProblem(`is longer than ${max} characters`);
+      if (typeof json !== 'string' || json.length < min) throw new DecodeError('must be text');
+      if (json.length > max) throw new DecodeError(`is longer than ${max} characters`);
       return json;
     },
   };
@@ -115,8 +115,8 @@ export function list<T>(codec: Codec<T>, limit: number = LIMITS.listLength): Cod
   return {
     encode: (value) => value.map((each) => codec.encode(each)),
     decode(json, depth) {
-      if (!Array.isArray(json)) throw new DecodeProblem('must be a list');
-      if (json.length > limit) throw new DecodeProblem(`has more than ${limit} entries`);
+      if (!Array.isArray(json)) throw new DecodeError('must be a list');
+      if (json.length > limit) throw new DecodeError(`has more than ${limit} entries`);
       return json.map((each: unknown, index) => stepInto(codec, each, depth, index));
     },
   };
@@ -132,7 +132,7 @@ export function record<T>(
     decode(json, depth) {
       const source = plainObject(json);
       const names = Object.keys(source);
-      if (names.length > limit) throw new DecodeProblem(`has more than ${limit} entries`);
+      if (names.length > limit) throw new DecodeError(`has more than ${limit} entries`);
       for (const name of names) stepInto(codec, source[name], depth, name);
       return source as Readonly<Record<string, T>>;
     },
@@ -166,7 +166,7 @@ export function lenient<F extends Record<string, Codec<unknown>>>(
       for (const { name, codec, isOptional } of entries) {
         const each = source[name];
         if (each !== undefined) stepInto(codec, each, depth + 1, name);
-        else if (!isOptional) throw new DecodeProblem('is missing').within(name);
+        else if (!isOptional) throw new DecodeError('is missing').within(name);
       }
       return source as never;
     },
@@ -189,16 +189,16 @@ export function object<T extends object>(fields: Fields<T>): Codec<T> {
       return json;
     },
     decode(json, depth) {
-      if (depth > LIMITS.nesting * 3) throw new DecodeProblem('is nested too deeply');
+      if (depth > LIMITS.nesting * 3) throw new DecodeError('is nested too deeply');
       const source = plainObject(json);
       for (const name of Object.keys(source))
-        if (!known.has(name)) throw new DecodeProblem('is not known').within(name);
+        if (!known.has(name)) throw new DecodeError('is not known').within(name);
       const result: Record<string, unknown> = {};
       for (const name of names) {
         const codec = fields[name] as Codec<unknown> & { optional?: true };
         const each = source[name];
         if (each !== undefined) result[name] = stepInto(codec, each, depth + 1, name);
-        else if (!codec.optional) throw new DecodeProblem('is missing').within(name);
+        else if (!codec.optional) throw new DecodeError('is missing').within(name);
       }
       return result as T;
     },
@@ -217,7 +217,7 @@ export function byField(name: string, variants: Readonly<Record<string, Codec<un
   const table = new Map(Object.entries(variants));
   const find = (value: unknown): Codec<unknown> => {
     const codec = table.get(plainObject(value)[name] as string);
-    if (!codec) throw new DecodeProblem(`must be one of ${[...table.keys()].join(', ')}`).within(name);
+    if (!codec) throw new DecodeError(`must be one of ${[...table.keys()].join(', ')}`).within(name);
     return codec;
   };
   return {
@@ -232,7 +232,7 @@ export function accepts<T>(codec: Codec<T>, json: unknown): json is T {
     codec.decode(json, 0);
     return true;
   } catch (error) {
-    if (error instanceof DecodeProblem) return false;
+    if (error instanceof DecodeError) return false;
     throw error;
   }
 }
@@ -246,12 +246,12 @@ function stepInto<T>(codec: Codec<T>, json: unknown, depth: number, step: string
   try {
     return codec.decode(json, depth);
   } catch (error) {
-    throw error instanceof DecodeProblem ? error.within(step) : error;
+    throw error instanceof DecodeError ? error.within(step) : error;
   }
 }
 
 function plainObject(json: unknown): Readonly<Record<string, unknown>> {
   if (typeof json !== 'object' || json === null || Array.isArray(json))
-    throw new DecodeProblem('must be an object');
+    throw new DecodeError('must be an object');
   return json as Readonly<Record<string, unknown>>;
 }

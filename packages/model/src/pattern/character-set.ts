@@ -76,7 +76,7 @@ export function parseBracket(
   for (let first = true; first || text[at] !== ']'; first = false) {
     if (text[at] === undefined) throw new PatternError('a [ is not closed');
     if (text[at] === '[' && text[at + 1] === ':') {
-      const { name, end } = named(text, at, ':');
+      const { name, end } = parseDelimitedName(text, at, ':');
       const found = Object.hasOwn(CLASSES, name) ? CLASSES[name] : undefined;
       if (found === undefined) throw new PatternError(`there is no class of characters ${name}`);
       ranges.push(...found);
@@ -84,13 +84,13 @@ export function parseBracket(
       if (text[at] === '-' && text[at + 1] !== ']') throw new PatternError('a range is wrong');
       continue;
     }
-    const low = element(text, at);
+    const low = parseElement(text, at);
     at = low.end;
     if (text[at] !== '-' || text[at + 1] === ']' || text[at + 1] === undefined) {
       ranges.push([low.code, low.code]);
       continue;
     }
-    const high = element(text, at + 1);
+    const high = parseElement(text, at + 1);
     if (low.isClass || high.isClass || high.code < low.code) throw new PatternError('a range is wrong');
     ranges.push([low.code, high.code]);
     at = high.end;
@@ -98,19 +98,23 @@ export function parseBracket(
   return { set: { negated, ranges }, end: at + 1 };
 }
 
-function element(text: readonly string[], at: number): { code: number; end: number; isClass: boolean } {
+function parseElement(text: readonly string[], at: number): { code: number; end: number; isClass: boolean } {
   const mark = text[at + 1];
   if (text[at] !== '[' || (mark !== '.' && mark !== '=')) {
     if (text[at] === '[' && mark === ':') throw new PatternError('a range is wrong');
     return { code: codeOf(text[at] as string), end: at + 1, isClass: false };
   }
-  const { name, end } = named(text, at, mark);
+  const { name, end } = parseDelimitedName(text, at, mark);
   if ([...name].length !== 1) throw new PatternError(`there is no character ${name}`);
   return { code: codeOf(name), end, isClass: mark === '=' };
 }
 
 /** Parses `[:name:]`, `[=name=]` or `[.name.]`. */
-function named(text: readonly string[], at: number, mark: string): { name: string; end: number } {
+function parseDelimitedName(
+  text: readonly string[],
+  at: number,
+  mark: string,
+): { name: string; end: number } {
   let end = at + 2;
   while (end < text.length && !(text[end] === mark && text[end + 1] === ']')) end++;
   if (end >= text.length) throw new PatternError('a [ is not closed');

@@ -1,6 +1,6 @@
 import { contains } from './character-set.ts';
 import { PatternError } from './pattern-error.ts';
-import { PossibleMatch } from './possible-match.ts';
+import { LazyDfa } from './possible-match.ts';
 import { compileProgram, GROUPS, type Step } from './program.ts';
 import { type Assertion, parsePattern } from './syntax.ts';
 
@@ -9,10 +9,10 @@ type Slots = readonly number[];
 
 const NO_SLOTS: Slots = new Array<number>(GROUPS * 2).fill(-1);
 /** How often a better thread may replace another at the same step and input position. Bounds the run time. */
-const MAX_BETTER = 4;
+const MAX_THREAD_REPLACEMENTS = 4;
 
 /** The NFA threads that are active at one input position, at most one per step. */
-interface Ways {
+interface Threads {
   readonly steps: number[];
   readonly slots: (Slots | undefined)[];
   readonly tries: Uint8Array;
@@ -26,11 +26,11 @@ interface Ways {
  */
 export class Pattern {
   readonly #steps: readonly Step[];
-  readonly #possible: PossibleMatch;
+  readonly #dfa: LazyDfa;
 
   private constructor(steps: readonly Step[]) {
     this.#steps = steps;
-    this.#possible = new PossibleMatch(steps);
+    this.#dfa = new LazyDfa(steps);
   }
 
   /** Compiles a pattern, or returns the reason why it is invalid. */
@@ -45,7 +45,7 @@ export class Pattern {
 
   /** Returns whether the pattern matches anywhere in `text`. */
   test(text: string): boolean {
-    return this.#possible.in(text);
+    return this.#dfa.matches(text);
   }
 
   /** Returns the first match and its first nine groups. A group that did not participate is empty. */
@@ -53,10 +53,10 @@ export class Pattern {
     if (!this.test(text)) return undefined;
     const chars = [...text];
     let best: Slots | undefined;
-    let now = this.#noWays();
-    let next = this.#noWays();
+    let now = this.#emptyThreads();
+    let next = this.#emptyThreads();
     for (let at = 0; at <= chars.length; at++) {
-      if (best === undefined) this.#follow(now, 0, NO_SLOTS, chars, at);
+      if (best === undefined) this.#addThread(now, 0, NO_SLOTS, chars, at);
       if (now.steps.length === 0) break;
       const code = chars[at]?.codePointAt(0) ?? -1;
       for (const number of now.steps) {
@@ -65,7 +65,7 @@ export class Pattern {
         if (step.kind === 'accept') {
           if (best === undefined || isBetter(slots, best)) best = slots;
         } else if (step.kind === 'set' && code >= 0 && contains(step.set, code)) {
-          this.#follow(next, number + 1, slots, chars, at + 1);
+          this.#addThread(next, number + 1, slots, chars, at + 1);
         }
       }
       [now, next] = [next, now];
@@ -81,22 +81,22 @@ export class Pattern {
     });
   }
 
-  #noWays(): Ways {
+  #emptyThreads(): Threads {
     const count = this.#steps.length;
     return { steps: [], slots: new Array<undefined>(count).fill(undefined), tries: new Uint8Array(count) };
   }
 
   /** Adds a thread at step `first`, and at every step reachable from it without consuming a character. */
-  #follow(ways: Ways, first: number, start: Slots, chars: readonly string[], at: number): void {
+  #addThread(threads: Threads, first: number, start: Slots, chars: readonly string[], at: number): void {
     const pending: { number: number; slots: Slots }[] = [{ number: first, slots: start }];
-    for (let way = pending.pop(); way !== undefined; way = pending.pop()) {
-      const { number, slots } = way;
-      const known = ways.slots[number];
+    for (let thread = pending.pop(); thread !== undefined; thread = pending.pop()) {
+      const { number, slots } = thread;
+      const known = threads.slots[number];
       if (known !== undefined && !isBetter(slots, known)) continue;
-      if ((ways.tries[number] as number) > MAX_BETTER) continue;
-      ways.tries[number] = (ways.tries[number] as number) + 1;
-      if (known === undefined) ways.steps.push(number);
-      ways.slots[number] = slots;
+      if ((threads.tries[number] as number) > MAX_THREAD_REPLACEMENTS) continue;
+      threads.tries[number] = (threads.tries[number] as number) + 1;
+      if (known === undefined) threads.steps.push(number);
+      threads.slots[number] = slots;
       const step = this.#steps[number] as Step;
       switch (step.kind) {
         case 'save':

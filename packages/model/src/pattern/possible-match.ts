@@ -6,70 +6,70 @@ import type { Assertion } from './syntax.ts';
 type Neighbour = 'none' | 'word' | 'other';
 
 /** A DFA state: the set of active NFA steps, with the transitions computed from it so far. */
-interface Standing {
+interface DfaState {
   /** The active steps, before following transitions that consume no character. */
   readonly steps: readonly number[];
   readonly before: Neighbour;
-  readonly next: Map<number, Standing | typeof FOUND>;
+  readonly next: Map<number, DfaState | typeof FOUND>;
 }
 
 const FOUND = 'found';
 const END = -1;
 /** Maximum number of cached DFA states. The cache is cleared when it is full, which bounds memory use. */
-const MAX_STANDINGS = 500;
+const MAX_CACHED_STATES = 500;
 
 /**
  * A lazily built DFA that tests whether a pattern matches, without finding where. Transitions are cached, so later
  * inputs cost one lookup per character. This matters because most resources match none of the patterns in a
  * configuration.
  */
-export class PossibleMatch {
+export class LazyDfa {
   readonly #steps: readonly Step[];
-  readonly #known = new Map<string, Standing>();
-  #start: Standing;
+  readonly #states = new Map<string, DfaState>();
+  #start: DfaState;
 
   constructor(steps: readonly Step[]) {
     this.#steps = steps;
-    this.#start = this.#standing([], 'none');
+    this.#start = this.#internState([], 'none');
   }
 
-  in(text: string): boolean {
+  matches(text: string): boolean {
     let now = this.#start;
     for (let at = 0; at < text.length; ) {
       const code = text.codePointAt(at) as number;
-      const next = now.next.get(code) ?? this.#read(now, code);
+      const next = now.next.get(code) ?? this.#computeTransition(now, code);
       if (next === FOUND) return true;
       now = next;
       at += code > 0xffff ? 2 : 1;
     }
-    return (now.next.get(END) ?? this.#read(now, END)) === FOUND;
+    return (now.next.get(END) ?? this.#computeTransition(now, END)) === FOUND;
   }
 
-  #standing(steps: readonly number[], before: Neighbour): Standing {
+  #internState(steps: readonly number[], before: Neighbour): DfaState {
     const key = `${before} ${steps.join(' ')}`;
-    let known = this.#known.get(key);
+    let known = this.#states.get(key);
     if (known === undefined) {
-      if (this.#known.size >= MAX_STANDINGS) {
-        this.#known.clear();
+      if (this.#states.size >= MAX_CACHED_STATES) {
+        this.#states.clear();
         this.#start = { ...this.#start, next: new Map() };
       }
       known = { steps, before, next: new Map() };
-      this.#known.set(key, known);
+      this.#states.set(key, known);
     }
     return known;
   }
 
-  #read(from: Standing, code: number): Standing | typeof FOUND {
+  #computeTransition(from: DfaState, code: number): DfaState | typeof FOUND {
     const after = neighbour(code);
-    const reached = this.#reach(from, after);
-    let next: Standing | typeof FOUND = FOUND;
+    const reached = this.#epsilonClosure(from, after);
+    let next: DfaState | typeof FOUND = FOUND;
     if (reached !== FOUND) {
       const steps = new Set<number>();
       for (const number of reached) {
         const step = this.#steps[number] as Step;
         if (step.kind === 'set' && code !== END && contains(step.set, code)) steps.add(number + 1);
       }
-      next = this.#standing(
+      next = this.#internState(
         [...steps].sort((a, b) => a - b),
         after,
       );
@@ -79,7 +79,7 @@ export class PossibleMatch {
   }
 
   /** Computes the epsilon closure of a state. Step 0 is included because a match may start at any position. */
-  #reach({ steps, before }: Standing, after: Neighbour): ReadonlySet<number> | typeof FOUND {
+  #epsilonClosure({ steps, before }: DfaState, after: Neighbour): ReadonlySet<number> | typeof FOUND {
     const reached = new Set<number>([0, ...steps]);
     for (const number of reached) {
       const step = this.#steps[number] as Step;

@@ -60,7 +60,7 @@ class ProgramWriter {
     return this.emit({ kind: 'fork', to: [] });
   }
 
-  #lead(fork: number, to: readonly number[]): void {
+  #patchFork(fork: number, to: readonly number[]): void {
     this.steps[fork] = { kind: 'fork', to };
   }
 
@@ -72,8 +72,8 @@ class ProgramWriter {
       this.write(item);
       return this.#fork();
     });
-    this.#lead(start, begins);
-    for (const end of ends) this.#lead(end, [this.steps.length]);
+    this.#patchFork(start, begins);
+    for (const end of ends) this.#patchFork(end, [this.steps.length]);
   }
 
   #repeat(inner: PatternNode, min: number, max: number): void {
@@ -81,8 +81,8 @@ class ProgramWriter {
     if (max === Number.POSITIVE_INFINITY) {
       const loop = this.#fork();
       this.write(inner);
-      this.#lead(this.#fork(), [loop]);
-      this.#lead(loop, [loop + 1, this.steps.length]);
+      this.#patchFork(this.#fork(), [loop]);
+      this.#patchFork(loop, [loop + 1, this.steps.length]);
       return;
     }
     const skips: number[] = [];
@@ -90,6 +90,6 @@ class ProgramWriter {
       skips.push(this.#fork());
       this.write(inner);
     }
-    for (const skip of skips) this.#lead(skip, [skip + 1, this.steps.length]);
+    for (const skip of skips) this.#patchFork(skip, [skip + 1, this.steps.length]);
   }
 }

@@ -1,6 +1,6 @@
 import { parseDurationMs } from '../values/duration.ts';
 import { ipVersion, shortestIpv6 } from '../values/ip-address.ts';
-import { type PoolServer, placeText, readServer } from './pool-server.ts';
+import { formatEndpoint, type PoolServer, readServer } from './pool-server.ts';
 import { poolStateToText } from './pool-state.ts';
 
 /** Returns the value of a parameter of `ocf:holdfast:pool`, or undefined if it is not set. */
@@ -15,35 +15,35 @@ export const POOL_COUNTS = {
 } as const;
 
 /** The pool state is passed as one command argument. Linux allows 128 KiB, and failure reasons need part of that. */
-const LONGEST_STATE = 110_000;
+const MAX_STATE_LENGTH = 110_000;
 /** An arbitrary timestamp whose encoding is as long as that of the current time. */
-const SOME_TIME_MS = 1_700_000_000_000;
+const SAMPLE_TIME_MS = 1_700_000_000_000;
 
 /** Parses ports separated by commas or spaces. Returns undefined if there are none or one is invalid. */
 export function readPoolPorts(text: string): number[] | undefined {
-  const ports = wordsOf(text);
+  const ports = splitListItems(text);
   const isPort = (each: string) => /^\d{1,5}$/.test(each) && Number(each) > 0 && Number(each) < 65_536;
   return ports.length > 0 && ports.every(isPort) ? [...new Set(ports.map(Number))] : undefined;
 }
 
 /** Splits a list that is separated by commas or whitespace. */
-export function wordsOf(list: string): string[] {
+export function splitListItems(list: string): string[] {
   return list.split(/[\s,]+/).filter((each) => each !== '');
 }
 
 /** Returns whether an HTTP status is in a list such as `200-299 401`. */
 export function isGoodStatus(statuses: string, status: number): boolean {
-  return wordsOf(statuses).some((range) => {
+  return splitListItems(statuses).some((range) => {
     const [from = '', to = from] = range.split('-');
     return status >= Number(from) && status <= Number(to);
   });
 }
 
 /** Returns why the agent cannot start a pool with these parameters on any node, or undefined if it can. */
-export function poolRefusal(parameter: PoolParameter): string | undefined {
+export function fatalPoolProblem(parameter: PoolParameter): string | undefined {
   const ip = parameter('ip') ?? '';
   const port = parameter('port') ?? '';
-  const servers = wordsOf(parameter('servers') ?? '');
+  const servers = splitListItems(parameter('servers') ?? '');
   const sorry = parameter('sorry_server');
   return (
     addressProblem(ip) ??
@@ -51,8 +51,8 @@ export function poolRefusal(parameter: PoolParameter): string | undefined {
     backendProblem(parameter) ??
     firstOf(servers, (each) => serverProblem('servers', each, ip)) ??
     (sorry === undefined ? undefined : serverProblem('sorry_server', sorry.trim(), ip)) ??
-    numberProblem(servers) ??
-    firstOf(['cookie', 'scheduler', 'sync_interface'], (name) => wordProblem(name, parameter(name)))
+    serverCountProblem(servers) ??
+    firstOf(['cookie', 'scheduler', 'sync_interface'], (name) => unsafeNameProblem(name, parameter(name)))
   );
 }
 
@@ -62,26 +62,26 @@ export function poolRefusal(parameter: PoolParameter): string | undefined {
  */
 export function poolProblem(parameter: PoolParameter): string | undefined {
   return (
-    poolRefusal(parameter) ??
-    twiceProblem(parameter) ??
-    checkProblem(parameter) ??
+    fatalPoolProblem(parameter) ??
+    duplicateServerProblem(parameter) ??
+    healthCheckProblem(parameter) ??
     firstOf(Object.entries(POOL_COUNTS), ([name, { min, max }]) => {
       const text = parameter(name)?.trim() ?? `${min}`;
-      const isRight = /^\+?\d+$/.test(text) && Number(text) >= min && Number(text) <= max;
-      return isRight ? undefined : `parameter ${name}: "${text}" is not a whole number from ${min} to ${max}`;
+      const isValid = /^\+?\d+$/.test(text) && Number(text) >= min && Number(text) <= max;
+      return isValid ? undefined : `parameter ${name}: "${text}" is not a whole number from ${min} to ${max}`;
     })
   );
 }
 
 /** Returns an error message if the virtual IP is set but is not a valid IP address. */
 export function addressProblem(ip: string | undefined): string | undefined {
-  const isRight = ip === undefined || ipVersion(ip) !== 0;
-  return isRight ? undefined : `parameter ip: "${ip}" is not an IP address`;
+  const isValid = ip === undefined || ipVersion(ip) !== 0;
+  return isValid ? undefined : `parameter ip: "${ip}" is not an IP address`;
 }
 
 function portProblem(port: string): string | undefined {
-  const isRight = readPoolPorts(port) !== undefined;
-  return isRight ? undefined : `parameter port: "${port}" is not a port, or several with commas`;
+  const isValid = readPoolPorts(port) !== undefined;
+  return isValid ? undefined : `parameter port: "${port}" is not a port, or several with commas`;
 }
 
 function firstOf<T>(all: readonly T[], problemOf: (each: T) => string | undefined): string | undefined {
@@ -100,52 +100,55 @@ function serverProblem(name: string, text: string, ip: string): string | undefin
 }
 
 /** Rejects a server list whose state would be too large to report to the cluster. */
-function numberProblem(texts: readonly string[]): string | undefined {
+function serverCountProblem(texts: readonly string[]): string | undefined {
   const servers = texts.map((each) => readServer(each) as PoolServer);
-  const told = servers.map((server) => ({
+  const sampleStates = servers.map((server) => ({
     name: server.name,
-    place: placeText(server),
+    place: formatEndpoint(server),
     weight: server.weight,
     state: 'down' as const,
-    sinceMs: SOME_TIME_MS,
+    sinceMs: SAMPLE_TIME_MS,
     connections: 10_000,
     problem: '',
   }));
-  const { length } = poolStateToText({ service: '', servers: told });
-  if (length <= LONGEST_STATE) return undefined;
-  const most = Math.floor((servers.length * LONGEST_STATE) / length / 100) * 100;
+  const { length } = poolStateToText({ service: '', servers: sampleStates });
+  if (length <= MAX_STATE_LENGTH) return undefined;
+  const most = Math.floor((servers.length * MAX_STATE_LENGTH) / length / 100) * 100;
   return `parameter servers: ${servers.length} servers are too many for one pool, which can have about ${most} like these`;
 }
 
 /** Rejects options that the backend does not support and would otherwise silently handle differently. */
 function backendProblem(parameter: PoolParameter): string | undefined {
   const [backend = 'nftables', method, cookie] = ['backend', 'method', 'cookie'].map(parameter);
-  const not = (what: string, instead: string) => `${what} does not go with backend=${backend}: ${instead}`;
+  const unsupported = (what: string, instead: string) =>
+    `${what} does not go with backend=${backend}: ${instead}`;
   if (backend === 'nftables' && method === 'least-connections')
-    return not('method=least-connections', 'use haproxy or ipvs');
-  if (backend === 'haproxy' && method === 'flow-hash') return not('method=flow-hash', 'use source-hash');
+    return unsupported('method=least-connections', 'use haproxy or ipvs');
+  if (backend === 'haproxy' && method === 'flow-hash')
+    return unsupported('method=flow-hash', 'use source-hash');
   if (backend === 'haproxy' && parameter('protocol') === 'udp')
-    return not('protocol=udp', 'use nftables or ipvs');
-  if (backend !== 'haproxy' && cookie !== undefined) return not('parameter cookie', 'use haproxy, or sticky');
-  if (backend !== 'haproxy' && parameter('mode') === 'http') return not('mode=http', 'use haproxy');
+    return unsupported('protocol=udp', 'use nftables or ipvs');
+  if (backend !== 'haproxy' && cookie !== undefined)
+    return unsupported('parameter cookie', 'use haproxy, or sticky');
+  if (backend !== 'haproxy' && parameter('mode') === 'http') return unsupported('mode=http', 'use haproxy');
   if (cookie !== undefined && parameter('mode') === 'tcp')
     return 'parameter cookie needs mode=http: in mode=tcp nobody reads cookies';
   return undefined;
 }
 
 /** Validates a name that is inserted into a configuration file or a command line. */
-function wordProblem(name: string, text: string | undefined): string | undefined {
+function unsafeNameProblem(name: string, text: string | undefined): string | undefined {
   if (text === undefined || (/^[\w.:@-]+$/.test(text) && !text.startsWith('-'))) return undefined;
   return `parameter ${name}: "${text}" is not one word of letters and digits`;
 }
 
-function twiceProblem(parameter: PoolParameter): string | undefined {
+function duplicateServerProblem(parameter: PoolParameter): string | undefined {
   const ports = readPoolPorts(parameter('port') ?? '') ?? [];
   const found = new Set<string>();
-  return firstOf(wordsOf(parameter('servers') ?? ''), (text) => {
+  return firstOf(splitListItems(parameter('servers') ?? ''), (text) => {
     const server = readServer(text) as PoolServer;
     const address = shortestIpv6(server.address) ?? server.address;
-    const place = placeText({ port: ports.join(','), ...server, address });
+    const place = formatEndpoint({ port: ports.join(','), ...server, address });
     if (found.has(place))
       return `parameter servers: ${place} is there twice; *2 gives a server a double share`;
     found.add(place);
@@ -153,19 +156,23 @@ function twiceProblem(parameter: PoolParameter): string | undefined {
   });
 }
 
-function checkProblem(parameter: PoolParameter): string | undefined {
-  const [check = '', ask = '/', statuses = '200'] = ['check', 'check_ask', 'check_status'].map(parameter);
-  if (check === 'command' && ask === '/') return 'check=command needs the command: parameter check_ask';
-  if (check === 'dns' && ask.startsWith('/')) return 'check=dns needs a name to ask for: parameter check_ask';
+function healthCheckProblem(parameter: PoolParameter): string | undefined {
+  const [check = '', checkRequest = '/', statuses = '200'] = ['check', 'check_ask', 'check_status'].map(
+    parameter,
+  );
+  if (check === 'command' && checkRequest === '/')
+    return 'check=command needs the command: parameter check_ask';
+  if (check === 'dns' && checkRequest.startsWith('/'))
+    return 'check=dns needs a name to ask for: parameter check_ask';
   const isRange = (each: string) =>
     /^\d{3}(-\d{3})?$/.test(each) && isGoodStatus(each, Number(each.slice(0, 3)));
-  if (!wordsOf(statuses).every(isRange) || wordsOf(statuses).length === 0)
+  if (!splitListItems(statuses).every(isRange) || splitListItems(statuses).length === 0)
     return `parameter check_status: "${statuses}" is not like 200-299 401`;
   return firstOf(['check_interval', 'check_timeout', 'sticky'], (name) => {
     const text = parameter(name) ?? '1s';
     // `sticky=0` deliberately disables stickiness, whereas `0.5h` is truncated to 0 by accident.
-    const isAskedFor = name === 'sticky' && !/[1-9]/.test(text);
-    return parseDurationMs(text) === 0 && !isAskedFor
+    const isIntentionalZero = name === 'sticky' && !/[1-9]/.test(text);
+    return parseDurationMs(text) === 0 && !isIntentionalZero
       ? `parameter ${name}: "${text}" counts as no time at all; half a second is 500ms, half an hour 30min`
       : undefined;
   });

@@ -11,24 +11,24 @@ export interface PoolServer {
   readonly weight: number;
 }
 
-const MOST_WEIGHT = 1000;
+const MAX_WEIGHT = 1000;
 
 /**
  * Parses `10.0.0.1`, `10.0.0.1:8000`, `web1=10.0.0.1:8000*3` or `[fd00::1]:8000`. Returns an error message if the input
  * is invalid. The weight is an integer up to 1000. @default 1
  */
 export function readServer(text: string): PoolServer | string {
-  const [, name, place = '', weight = '1'] = /^(?:([^=\s]+)=)?(.+?)(?:\*(\d+))?$/.exec(text.trim()) ?? [];
-  const [, bracketed, plain, port] = /^(?:\[([^\]]+)\]|([^[\]]*?))(?::(\d+))?$/.exec(place) ?? [];
+  const [, name, endpoint = '', weight = '1'] = /^(?:([^=\s]+)=)?(.+?)(?:\*(\d+))?$/.exec(text.trim()) ?? [];
+  const [, bracketed, plain, port] = /^(?:\[([^\]]+)\]|([^[\]]*?))(?::(\d+))?$/.exec(endpoint) ?? [];
   // The colons in a bare IPv6 address must not be taken for a port separator.
-  const address = ipVersion(place) === 6 ? place : (bracketed ?? plain ?? '');
+  const address = ipVersion(endpoint) === 6 ? endpoint : (bracketed ?? plain ?? '');
   if (!ipVersion(address)) return `"${text}" does not name an IP address, as in web1=10.0.0.1:8000*3`;
-  const number = ipVersion(place) === 6 ? undefined : port;
+  const number = ipVersion(endpoint) === 6 ? undefined : port;
   if (number !== undefined && (Number(number) < 1 || Number(number) > 65_535))
     return `"${text}" has no valid port`;
-  if (Number(weight) > MOST_WEIGHT) return `the weight of "${text}" is above ${MOST_WEIGHT}`;
+  if (Number(weight) > MAX_WEIGHT) return `the weight of "${text}" is above ${MAX_WEIGHT}`;
   return {
-    name: name ?? place,
+    name: name ?? endpoint,
     address,
     ...(number === undefined ? {} : { port: Number(number) }),
     weight: Number(weight),
@@ -37,11 +37,11 @@ export function readServer(text: string): PoolServer | string {
 
 /** Formats a server in the syntax that `readServer` parses. */
 export function serverText(server: PoolServer): string {
-  return `${server.name}=${placeText(server)}*${server.weight}`;
+  return `${server.name}=${formatEndpoint(server)}*${server.weight}`;
 }
 
 /** Formats an endpoint as `ADDRESS:PORT`, or as the address alone if there is no port. */
-export function placeText({
+export function formatEndpoint({
   address,
   port,
 }: {
@@ -57,6 +57,6 @@ export function serverKey({ address, port }: PoolServer): string {
 }
 
 /** Returns the port to use for health checks: the server's own, or else the first port of the service. */
-export function checkedPort({ port }: PoolServer, ports: readonly number[]): number {
+export function healthCheckPort({ port }: PoolServer, ports: readonly number[]): number {
   return port ?? ports[0]!;
 }

@@ -1,6 +1,6 @@
 import { privateAttribute } from '../values/node-attribute.ts';
 import type { PoolState } from './pool-state-types.ts';
-import { fromShortText, SHORT, toShortText } from './short-pool-text.ts';
+import { COMPACT_PREFIX, decodeCompactPoolState, encodeCompactPoolState } from './short-pool-text.ts';
 
 /** Returns the name of the node attribute in which a load balancer publishes the state of its pool. */
 export function poolStateName(pool: string): string {
@@ -13,7 +13,7 @@ export function isPoolState(attribute: string): boolean {
 }
 
 /** A state longer than this is written in the compact encoding, which version 0.3 cannot parse. */
-const LONGEST_PLAIN = 60_000;
+const MAX_JSON_ENCODING_LENGTH = 60_000;
 
 /**
  * Encodes a pool state as an attribute value. It contains no quotes, which the attribute commands do not print
@@ -21,14 +21,16 @@ const LONGEST_PLAIN = 60_000;
  */
 export function poolStateToText(state: PoolState): string {
   const plain = encodeURIComponent(JSON.stringify(state));
-  return plain.length <= LONGEST_PLAIN ? plain : toShortText(state);
+  return plain.length <= MAX_JSON_ENCODING_LENGTH ? plain : encodeCompactPoolState(state);
 }
 
 /** Decodes a pool state. Returns undefined if the string is not one. */
 export function poolStateFromText(text: string): PoolState | undefined {
   try {
-    const isShort = text.startsWith(SHORT);
-    const state = isShort ? fromShortText(text) : (JSON.parse(decodeURIComponent(text)) as PoolState);
+    const isCompact = text.startsWith(COMPACT_PREFIX);
+    const state = isCompact
+      ? decodeCompactPoolState(text)
+      : (JSON.parse(decodeURIComponent(text)) as PoolState);
     return typeof state.service === 'string' && Array.isArray(state.servers) ? state : undefined;
   } catch {
     return undefined;

@@ -1,21 +1,21 @@
 import type { PoolServerState, PoolState } from './pool-state-types.ts';
 
 /** Prefix that identifies the compact encoding. */
-export const SHORT = '2;';
+export const COMPACT_PREFIX = '2;';
 
 const STATES = ['up', 'down', 'off', 'sorry'] as const;
 /** Limits on the number and length of distinct failure reasons. Servers usually fail for the same few. */
-const MOST_PROBLEMS = 100;
-const LONGEST_PROBLEM = 60;
+const MAX_PROBLEMS = 100;
+const MAX_PROBLEM_LENGTH = 60;
 
 /**
  * Encodes a pool state in about 40 bytes per server: `2;SERVICE;BACKEND;REASONS;SERVERS`, with `|` between list
- * entries. A server is `NAME,PLACE,WEIGHT,STATE,SINCE,CONNECTIONS,REASON`. The name is empty if it equals the endpoint
+ * entries. A server is `NAME,PLACE,WEIGHT,STATUS_ELEMENTS,SINCE,CONNECTIONS,REASON`. The name is empty if it equals the endpoint
  * (PLACE), the time is in base 36, and state and reason are indexes.
  */
-export function toShortText({ service, backend = '', servers }: PoolState): string {
-  const told = servers.flatMap(({ problem }) => (problem === undefined ? [] : shortened(problem)));
-  const problems = [...new Set(told)].slice(0, MOST_PROBLEMS);
+export function encodeCompactPoolState({ service, backend = '', servers }: PoolState): string {
+  const allProblems = servers.flatMap(({ problem }) => (problem === undefined ? [] : shortened(problem)));
+  const problems = [...new Set(allProblems)].slice(0, MAX_PROBLEMS);
   const rows = servers.map(({ name, place, weight, state, sinceMs, connections = '', problem }) => {
     const reason = problem === undefined ? '' : problems.indexOf(shortened(problem));
     const shownName = name === place ? '' : escaped(name);
@@ -23,11 +23,11 @@ export function toShortText({ service, backend = '', servers }: PoolState): stri
     return [shownName, escaped(place), weight, STATES.indexOf(state), since, connections, reason].join();
   });
   const parts = [escaped(service), escaped(backend), problems.map(escaped).join('|'), rows.join('|')];
-  return `${SHORT}${parts.join(';')}`;
+  return `${COMPACT_PREFIX}${parts.join(';')}`;
 }
 
 /** Parses the compact pool state. @throws Error if the string is truncated or has invalid escapes */
-export function fromShortText(text: string): PoolState {
+export function decodeCompactPoolState(text: string): PoolState {
   const [, service, backend = '', problems = '', rows] = text.split(';');
   if (service === undefined || rows === undefined) throw new Error('the text ends too soon');
   const reasons = problems.split('|').map(decodeURIComponent);
@@ -56,7 +56,7 @@ function serverOf(fields: readonly string[], reasons: readonly string[]): PoolSe
 }
 
 function shortened(problem: string): string {
-  return problem.slice(0, LONGEST_PROBLEM);
+  return problem.slice(0, MAX_PROBLEM_LENGTH);
 }
 
 /** Percent-encodes everything except letters, digits and the punctuation used in addresses. */

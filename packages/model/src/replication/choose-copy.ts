@@ -60,40 +60,48 @@ export function chooseCopy(choice: CopyChoice): ChosenCopy {
   if (writers.length > 0) return refuse('primary-lives', writers);
   const withData = reports.filter(({ position }) => position !== undefined);
   const last = withData.find(({ node }) => node === record?.primary);
-  const own = withData.filter((each) => !isStray(each, record) && !hasLeft(each, last));
-  if (own.length === 0)
-    return withData.length > 0 ? refuse('diverged', withData) : missing(choice, reports, 'no-data');
-  const best = own.filter((each) => own.every((other) => relation(each, other) !== 'behind'));
+  const candidates = withData.filter(
+    (each) => !divergedBeforePromotion(each, record) && !divergedFromLastPrimary(each, last),
+  );
+  if (candidates.length === 0)
+    return withData.length > 0
+      ? refuse('diverged', withData)
+      : refuseForMissingReports(choice, reports, 'no-data');
+  const best = candidates.filter((each) => candidates.every((other) => relation(each, other) !== 'behind'));
   const [first] = best;
-  const odd = best.filter((each) => first && relation(first, each) !== 'same');
-  if (!first || odd.length > 0) return refuse('diverged', best);
-  const isCovered = haveLastCommit(choice, own, best);
-  if (!isCovered && !acceptsLoss) return missing(choice, own, 'too-few');
+  const conflicting = best.filter((each) => first && relation(first, each) !== 'same');
+  if (!first || conflicting.length > 0) return refuse('diverged', best);
+  const isCovered = haveLastCommit(choice, candidates, best);
+  if (!isCovered && !acceptsLoss) return refuseForMissingReports(choice, candidates, 'too-few');
   // Any reporting replica within the lag limit is enough, because the chosen one has at least its data.
-  const isNear = ({ node, incomplete }: CopyReport) => !incomplete && record?.withinLagLimit?.includes(node);
-  if (!isCovered && record && acceptsLoss === 'within-lag-limit' && !own.some(isNear))
-    return missing(choice, own, 'lagging');
-  const able = own.filter(({ stalled }) => !stalled).map((each) => each.node);
-  if (able.length === 0) return refuse('stalled', own);
+  const isWithinLagLimit = ({ node, incomplete }: CopyReport) =>
+    !incomplete && record?.withinLagLimit?.includes(node);
+  if (!isCovered && record && acceptsLoss === 'within-lag-limit' && !candidates.some(isWithinLagLimit))
+    return refuseForMissingReports(choice, candidates, 'lagging');
+  const promotable = candidates.filter(({ stalled }) => !stalled).map((each) => each.node);
+  if (promotable.length === 0) return refuse('stalled', candidates);
   const order = [...preferred, ...best.map(({ node }) => node).sort()];
   const node =
-    order.find((name) => able.includes(name) && best.some((each) => each.node === name)) ?? first.node;
-  const followers = able.filter((name) => name !== node);
+    order.find((name) => promotable.includes(name) && best.some((each) => each.node === name)) ?? first.node;
+  const followers = promotable.filter((name) => name !== node);
   return { kind: 'chosen', node, followers, mayLose: !isCovered };
 }
 
 /** Returns whether a replica's history diverged from the current primary's before the last promotion. */
-function isStray({ position = {} }: CopyReport, record: ReplicationRecord | undefined): boolean {
+function divergedBeforePromotion(
+  { position = {} }: CopyReport,
+  record: ReplicationRecord | undefined,
+): boolean {
   return record?.since !== undefined && compareData(position, record.since) === 'diverged';
 }
 
 /**
  * Returns whether a replica has diverged from the last primary, in which case its extra commits were never
- * acknowledged. `isStray` can miss this, because `since` is recorded only after a promotion, which may have been
+ * acknowledged. `divergedBeforePromotion` can miss this, because `since` is recorded only after a promotion, which may have been
  * interrupted.
  */
-function hasLeft(copy: CopyReport, last: CopyReport | undefined): boolean {
-  return last !== undefined && relation(copy, last) === 'diverged';
+function divergedFromLastPrimary(replica: CopyReport, last: CopyReport | undefined): boolean {
+  return last !== undefined && relation(replica, last) === 'diverged';
 }
 
 function relation(one: CopyReport, other: CopyReport): ReturnType<typeof compareData> {
@@ -103,28 +111,35 @@ function relation(one: CopyReport, other: CopyReport): ReturnType<typeof compare
 /** Returns whether every set of replicas that may have acknowledged the last commit includes one that reported. */
 function haveLastCommit(
   { record, expected, reports }: CopyChoice,
-  own: readonly CopyReport[],
+  candidates: readonly CopyReport[],
   best: readonly CopyReport[],
 ): boolean {
   // A replica that has data but has not reported its position yet may be the most advanced.
-  const hasTold = ({ role, position }: CopyReport) => role === 'empty' || position !== undefined;
-  if (!record) return expected.every((node) => reports.some((each) => each.node === node && hasTold(each)));
+  const hasKnownPosition = ({ role, position }: CopyReport) => role === 'empty' || position !== undefined;
+  if (!record)
+    return expected.every((node) => reports.some((each) => each.node === node && hasKnownPosition(each)));
   const { count, among } = record.acknowledgement;
   // The last primary has every commit, unless its data was replaced with older data. Without synchronous replicas,
   // another replica that is ahead does not prove such a replacement: it was already ahead before an interrupted
   // promotion.
-  const witnesses = count === 0 ? own : best;
+  const witnesses = count === 0 ? candidates : best;
   if (witnesses.some(({ node }) => node === record.primary)) return true;
-  return among.filter((node) => !own.some((each) => each.node === node && !each.incomplete)).length < count;
+  return (
+    among.filter((node) => !candidates.some((each) => each.node === node && !each.incomplete)).length < count
+  );
 }
 
 function refuse(why: ChoiceRefusal, reports: readonly CopyReport[]): ChosenCopy {
   return { kind: 'refused', why, nodes: reports.map(({ node }) => node).sort() };
 }
 
-function missing(choice: CopyChoice, answered: readonly CopyReport[], why: ChoiceRefusal): ChosenCopy {
+function refuseForMissingReports(
+  choice: CopyChoice,
+  received: readonly CopyReport[],
+  why: ChoiceRefusal,
+): ChosenCopy {
   const { record, expected } = choice;
-  const asked = record ? [record.primary, ...record.acknowledgement.among] : expected;
-  const nodes = [...new Set(asked)].filter((node) => !answered.some((each) => each.node === node));
+  const required = record ? [record.primary, ...record.acknowledgement.among] : expected;
+  const nodes = [...new Set(required)].filter((node) => !received.some((each) => each.node === node));
   return { kind: 'refused', why, nodes: nodes.sort() };
 }

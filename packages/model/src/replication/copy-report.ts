@@ -1,20 +1,20 @@
 import { type DataPosition, dataPositionFromText, dataPositionToText } from './data-position.ts';
 import { type MemberView, memberViewFromText, memberViewToText } from './member-view.ts';
-import { fromWords, toWords } from './words.ts';
+import { decodeKeyValues, encodeKeyValues } from './words.ts';
 
 /**
  * Role of a database instance: `primary` accepts writes; `replica` replicates or is ready to; `building` is being
  * cloned from another instance; `stopped` has data but no running server, so it acknowledges nothing; `empty` has no
  * data.
  */
-export type CopyRole = 'primary' | 'replica' | 'building' | 'stopped' | 'empty';
-const ROLES: readonly CopyRole[] = ['primary', 'replica', 'building', 'stopped', 'empty'];
+export type ReplicaRole = 'primary' | 'replica' | 'building' | 'stopped' | 'empty';
+const ROLES: readonly ReplicaRole[] = ['primary', 'replica', 'building', 'stopped', 'empty'];
 
 /** The state that one instance of a replicated database reports about itself. */
 export interface CopyReport {
   /** Name of the cluster node that hosts the instance. */
   readonly node: string;
-  readonly role: CopyRole;
+  readonly role: ReplicaRole;
   /** Absent if the instance has no data or its position is unknown. */
   readonly position?: DataPosition;
   /** The position as the database's own tools print it. */
@@ -59,9 +59,9 @@ export interface CopyReport {
 }
 
 /** Encodes a report as a node attribute value. */
-export function copyReportToText(report: CopyReport): string {
+export function replicaReportToText(report: CopyReport): string {
   const { role, position, shown, unit, address, upstream, lag, lagMs, sync, atMs, cutAt, trouble } = report;
-  return toWords({
+  return encodeKeyValues({
     role,
     position: position && dataPositionToText(position),
     shown,
@@ -86,13 +86,13 @@ export function copyReportToText(report: CopyReport): string {
 }
 
 /** Decodes a report. Returns undefined if the string is not one. */
-export function copyReportFromText(node: string, text: string): CopyReport | undefined {
-  const { position, shown, unit, address, upstream, lag, lagMs, sync, atMs, cutAt, trouble, ...words } =
-    fromWords(text);
-  const role = ROLES.find((each) => each === words.role);
+export function replicaReportFromText(node: string, text: string): CopyReport | undefined {
+  const { position, shown, unit, address, upstream, lag, lagMs, sync, atMs, cutAt, trouble, ...fields } =
+    decodeKeyValues(text);
+  const role = ROLES.find((each) => each === fields.role);
   if (!role || !isCount(atMs)) return undefined;
   const read = position === undefined ? undefined : dataPositionFromText(position);
-  const replicaSet = memberViewFromText(words.replicaSet ?? '');
+  const replicaSet = memberViewFromText(fields.replicaSet ?? '');
   return {
     node,
     role,
@@ -106,13 +106,13 @@ export function copyReportFromText(node: string, text: string): CopyReport | und
     ...(isCount(lagMs) ? { lagMs: Number(lagMs) } : {}),
     ...(sync === 'waits' || sync === 'follows' ? { sync } : {}),
     ...(isCount(cutAt) ? { cutAt: Number(cutAt) } : {}),
-    ...(words.incomplete === '1' ? { incomplete: true } : {}),
-    ...(words.stalled === '1' ? { stalled: true } : {}),
-    ...(words.session === undefined ? {} : { session: words.session }),
-    ...(words.pendingRestart ? { pendingRestart: words.pendingRestart.split('\n') } : {}),
-    ...(words.primaryFirst === '1' ? { primaryFirst: true } : {}),
-    ...(words.slots ? { slots: words.slots.split(',') } : {}),
-    ...(words.failoverSlots ? { failoverSlots: words.failoverSlots.split(',') } : {}),
+    ...(fields.incomplete === '1' ? { incomplete: true } : {}),
+    ...(fields.stalled === '1' ? { stalled: true } : {}),
+    ...(fields.session === undefined ? {} : { session: fields.session }),
+    ...(fields.pendingRestart ? { pendingRestart: fields.pendingRestart.split('\n') } : {}),
+    ...(fields.primaryFirst === '1' ? { primaryFirst: true } : {}),
+    ...(fields.slots ? { slots: fields.slots.split(',') } : {}),
+    ...(fields.failoverSlots ? { failoverSlots: fields.failoverSlots.split(',') } : {}),
     ...(replicaSet ? { replicaSet } : {}),
     ...(trouble === undefined ? {} : { trouble }),
   };

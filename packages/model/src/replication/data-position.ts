@@ -24,8 +24,8 @@ export type DataPosition = Readonly<Record<string, StreamPosition>>;
 export type Relation = 'same' | 'ahead' | 'behind' | 'diverged';
 
 /** Number of branches kept when a position is encoded. A replica that is further behind counts as diverged. */
-const BRANCHES_IN_TEXT = 8;
-const NOTHING: StreamPosition = { at: 0n, branches: [] };
+const MAX_ENCODED_BRANCHES = 8;
+const EMPTY_STREAM: StreamPosition = { at: 0n, branches: [] };
 
 /** Compares `one` with `other`: by history first, and by offset only if both are on the same branch. */
 export function compareData(one: DataPosition, other: DataPosition): Relation {
@@ -38,8 +38,8 @@ export function compareData(one: DataPosition, other: DataPosition): Relation {
 /** Returns how much data `one` has that `other` lacks, summed over all streams, in the streams' unit. */
 export function dataBeyond(one: DataPosition, other: DataPosition): bigint {
   const amounts = streamsOf(one, other).map((name) => {
-    const own = one[name] ?? NOTHING;
-    const shared = sharedEnd(own, other[name] ?? NOTHING);
+    const own = one[name] ?? EMPTY_STREAM;
+    const shared = sharedEnd(own, other[name] ?? EMPTY_STREAM);
     return own.at > shared ? own.at - shared : 0n;
   });
   return amounts.reduce((sum, each) => sum + each, 0n);
@@ -48,7 +48,7 @@ export function dataBeyond(one: DataPosition, other: DataPosition): bigint {
 /** Encodes a position as `NAME/AT/BRANCH@FROM,BRANCH@FROM` for each stream, joined by `:`. */
 export function dataPositionToText(position: DataPosition): string {
   const streams = Object.entries(position).map(([name, { at, branches }]) => {
-    const kept = branches.slice(-BRANCHES_IN_TEXT).map((each) => `${each.name}@${each.from}`);
+    const kept = branches.slice(-MAX_ENCODED_BRANCHES).map((each) => `${each.name}@${each.from}`);
     return `${name}/${at}/${kept.join(',')}`;
   });
   return streams.join(':');
@@ -73,9 +73,9 @@ function streamsOf(one: DataPosition, other: DataPosition): string[] {
   return [...new Set([...Object.keys(one), ...Object.keys(other)])];
 }
 
-function compareStreams(one = NOTHING, other = NOTHING): Relation {
+function compareStreams(one = EMPTY_STREAM, other = EMPTY_STREAM): Relation {
   const fork = forkOf(one, other);
-  if (!fork) return compareStrangers(one.at, other.at);
+  if (!fork) return compareUnrelated(one.at, other.at);
   const { ownNext, otherNext } = fork;
   if (ownNext && otherNext) return 'diverged';
   if (ownNext) return other.at <= ownNext.from ? 'ahead' : 'diverged';
@@ -84,7 +84,7 @@ function compareStreams(one = NOTHING, other = NOTHING): Relation {
 }
 
 /** Compares streams with no common branch. Equal offsets are a coincidence, so only an empty stream is behind. */
-function compareStrangers(one: bigint, other: bigint): Relation {
+function compareUnrelated(one: bigint, other: bigint): Relation {
   if (one === 0n) return other === 0n ? 'same' : 'behind';
   return other === 0n ? 'ahead' : 'diverged';
 }

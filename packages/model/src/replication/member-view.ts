@@ -1,4 +1,4 @@
-import { fromWords, toWords } from './words.ts';
+import { decodeKeyValues, encodeKeyValues } from './words.ts';
 
 /** One member in the configuration of a replica set, as the reporting server sees it. */
 export interface SetMember {
@@ -37,12 +37,12 @@ export function memberViewToText({ name, state, id, self, term, members }: Membe
     const flags = [votes && 'v', arbiter && 'a', delayed && 'd', electable && 'e', healthy && 'h'];
     return [host, node, flags.filter(Boolean).join('')].join(',');
   });
-  return toWords({ name, state, id, self, term: String(term), members: encoded.join('/') });
+  return encodeKeyValues({ name, state, id, self, term: String(term), members: encoded.join('/') });
 }
 
 /** Decodes a view. Returns undefined if the string is not one. */
 export function memberViewFromText(text: string): MemberView | undefined {
-  const { name, state, id, self, term = '', members = '' } = fromWords(text);
+  const { name, state, id, self, term = '', members = '' } = decodeKeyValues(text);
   if (name === undefined || state === undefined || !/^-?\d+$/.test(term)) return undefined;
   return {
     name,

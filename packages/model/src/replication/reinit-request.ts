@@ -11,7 +11,7 @@ export function reinitRequestName(resource: string): string {
 }
 
 /** The agent's possible responses to a reinit request. */
-export const REINIT_ANSWER = { accepted: 'accepted', declined: 'declined' } as const;
+export const REINIT_RESPONSE = { accepted: 'accepted', declined: 'declined' } as const;
 
 /** Returns whether an attribute holds a reinit request. Although private, it must be readable by the command. */
 export function isReinitRequest(name: string): boolean {

@@ -1,6 +1,6 @@
 import type { CopyReport } from './copy-report.ts';
 import type { MemberView, SetMember } from './member-view.ts';
-import { isSilent, replicaProblem } from './safe-to-lose.ts';
+import { isStaleReport, replicaProblem } from './safe-to-lose.ts';
 
 /** The state of a replica set that elects its own primary, derived from the reports of its members. */
 export interface ReplicaSetState {
@@ -34,10 +34,10 @@ export function replicaSetState(
   nowMs: number,
   leaving: readonly string[] = [],
 ): ReplicaSetState | undefined {
-  const reference = referenceView(reports, nowMs);
-  if (!reference) return undefined;
-  const inSet = reports.filter(({ replicaSet }) => replicaSet?.id === reference.id);
-  const members = reference.members.map((member) => {
+  const bestView = authoritativeView(reports, nowMs);
+  if (!bestView) return undefined;
+  const inSet = reports.filter(({ replicaSet }) => replicaSet?.id === bestView.id);
+  const members = bestView.members.map((member) => {
     const own = inSet.find(({ replicaSet }) => replicaSet?.self === member.host);
     const node = own?.node ?? member.node;
     // Heartbeats reveal a lost node only after a timeout, so a managed member must also report itself healthy.
@@ -64,10 +64,10 @@ export function replicaSetState(
   const problems = [
     ...(hasPrimary ? [] : ['the replica set has no primary']),
     ...(hasMajority ? [] : ['too few members are healthy to acknowledge majority writes']),
-    ...memberProblems(reference, members, reports, nowMs),
+    ...memberProblems(bestView, members, reports, nowMs),
   ];
   return {
-    name: reference.name,
+    name: bestView.name,
     voters: voters.length,
     majority,
     available: without(leaving).length,
@@ -76,19 +76,19 @@ export function replicaSetState(
     safeToLose,
     needed: nodes.filter((node) => !safeToLose.includes(node)),
     // If the set has no configuration yet, each member's own report already gives the reason.
-    problems: reference.id === undefined ? [] : problems,
+    problems: bestView.id === undefined ? [] : problems,
   };
 }
 
 /** Picks the most authoritative view, preferring a member's, then a recent one, the highest term, the primary's. */
-function referenceView(reports: readonly CopyReport[], nowMs: number): MemberView | undefined {
+function authoritativeView(reports: readonly CopyReport[], nowMs: number): MemberView | undefined {
   const ranked = reports.flatMap((report) => {
     const view = report.replicaSet;
     if (!view) return [];
     const isMember = view.self !== undefined;
     return {
       view,
-      rank: [isMember, !isSilent(report, nowMs), view.term, report.role === 'primary'].map(Number),
+      rank: [isMember, !isStaleReport(report, nowMs), view.term, report.role === 'primary'].map(Number),
     };
   });
   ranked.sort((a, b) => b.rank.map((each, at) => each - (a.rank[at] ?? 0)).find((each) => each !== 0) ?? 0);

@@ -1,7 +1,7 @@
 import { privateAttribute } from '../values/node-attribute.ts';
 import { type Acknowledgement, PRIMARY_ALONE } from './acknowledgement.ts';
 import { type DataPosition, dataPositionFromText, dataPositionToText } from './data-position.ts';
-import { fromWords, toWords } from './words.ts';
+import { decodeKeyValues, encodeKeyValues } from './words.ts';
 
 /** One past promotion and the data loss that it caused. */
 export interface PromotionNote {
@@ -88,7 +88,7 @@ export function replicationRecordToText(record: ReplicationRecord): string {
     `promotion-${number}`,
     [node, atMs, lost ?? '', encodeURIComponent(keptIn ?? '')].join(','),
   ]);
-  return toWords({
+  return encodeKeyValues({
     revision: String(revision),
     term: String(term),
     primary,
@@ -103,20 +103,20 @@ export function replicationRecordToText(record: ReplicationRecord): string {
 
 /** Decodes a record. Returns undefined if the string is not one. */
 export function replicationRecordFromText(text: string): ReplicationRecord | undefined {
-  const words = fromWords(text);
-  const { revision, term, wait, primary, among = '' } = words;
+  const fields = decodeKeyValues(text);
+  const { revision, term, wait, primary, among = '' } = fields;
   const [number, termNumber, count] = [revision, term, wait].map((each) => Number(each || Number.NaN));
   if (!primary || !isCount(number) || !isCount(termNumber) || !isCount(count)) return undefined;
-  const since = words.since === undefined ? undefined : dataPositionFromText(words.since);
+  const since = fields.since === undefined ? undefined : dataPositionFromText(fields.since);
   return {
     revision: number,
     term: termNumber,
     primary,
     ...(since ? { since } : {}),
     acknowledgement: { count, among: among.split(',').filter((each) => each !== '') },
-    ...(words.shutdown === undefined ? {} : { shutdown: words.shutdown }),
-    ...(words.withinLagLimit ? { withinLagLimit: words.withinLagLimit.split(',') } : {}),
-    promotions: Object.entries(words).flatMap(([name, value]) => promotionFromText(name, value)),
+    ...(fields.shutdown === undefined ? {} : { shutdown: fields.shutdown }),
+    ...(fields.withinLagLimit ? { withinLagLimit: fields.withinLagLimit.split(',') } : {}),
+    promotions: Object.entries(fields).flatMap(([name, value]) => promotionFromText(name, value)),
   };
 }
 

@@ -4,11 +4,11 @@ import { compareData } from './data-position.ts';
 import type { ReplicationRecord } from './replication-record.ts';
 
 /** A report older than this many milliseconds is stale: the replica may be in any state. */
-const SILENT_MS = 120_000;
+const STALE_REPORT_MS = 120_000;
 
 /** Returns whether a report is too old to count. Reports without a timestamp (agents with no record) never are. */
-export function isSilent({ atMs }: CopyReport, nowMs: number): boolean {
-  return atMs > 0 && nowMs - atMs > SILENT_MS;
+export function isStaleReport({ atMs }: CopyReport, nowMs: number): boolean {
+  return atMs > 0 && nowMs - atMs > STALE_REPORT_MS;
 }
 
 /**
@@ -25,14 +25,14 @@ export function choiceWithoutPrimary(
   if (!record || !primary) return undefined;
   // Simulate each replica repeating its report after replication has stopped.
   const cut = reports
-    .filter((each) => each !== primary && !isSilent(each, nowMs))
+    .filter((each) => each !== primary && !isStaleReport(each, nowMs))
     .map((each) => ({ ...each, cutAt: record.revision }))
-    .map((each) => (hasEndedSession(each, record) ? { ...each, incomplete: true as const } : each));
+    .map((each) => (hasStaleSession(each, record) ? { ...each, incomplete: true as const } : each));
   return chooseCopy({ record, reports: cut, expected: [], acceptsLoss });
 }
 
 /** Returns whether a report predates the last promotion, which restarts every replica's replication session. */
-function hasEndedSession({ session, position = {} }: CopyReport, { since }: ReplicationRecord): boolean {
+function hasStaleSession({ session, position = {} }: CopyReport, { since }: ReplicationRecord): boolean {
   return session !== undefined && since !== undefined && compareData(position, since) === 'behind';
 }
 
@@ -51,7 +51,7 @@ export function safeToLose(
   const primary = reports.find(({ node }) => node === record?.primary);
   if (!choice || !primary) return [];
   const others = reports.filter((each) => each !== primary).map(({ node }) => node);
-  return choice.kind === 'chosen' && !isSilent(primary, nowMs) ? [primary.node, ...others] : others;
+  return choice.kind === 'chosen' && !isStaleReport(primary, nowMs) ? [primary.node, ...others] : others;
 }
 
 /**
@@ -80,5 +80,5 @@ export function replicaProblem(report: CopyReport, nowMs: number): string | unde
   if (report.trouble !== undefined) return report.trouble;
   if (report.stalled) return 'it does not apply the changes that it receives';
   if (report.incomplete) return 'it has not caught up with a primary since its replication was restarted';
-  return isSilent(report, nowMs) ? 'it has not reported for more than two minutes' : undefined;
+  return isStaleReport(report, nowMs) ? 'it has not reported for more than two minutes' : undefined;
 }

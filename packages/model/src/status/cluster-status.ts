@@ -5,7 +5,7 @@ import type { OperationRecord } from './operation-record.ts';
  * Operation options that stay with a running instance even if the configuration changes, by operation name: `stop` -> {
  * timeout: '60000', 'on-fail': 'block' }. Times are in milliseconds; default values are omitted.
  */
-export type CopyOptions = Readonly<Record<string, Readonly<Record<string, string>>>>;
+export type InstanceOperationOptions = Readonly<Record<string, Readonly<Record<string, string>>>>;
 
 /** History of one resource on one node (`lrm_resource`). */
 export interface ResourceHistory {
@@ -17,7 +17,7 @@ export interface ResourceHistory {
   readonly operations: readonly OperationRecord[];
   readonly extra?: Readonly<Record<string, string>>;
   /** Set if an instance was started or found on the node and is not confirmed stopped. Not part of the CIB. */
-  readonly copy?: { readonly options?: CopyOptions };
+  readonly copy?: { readonly options?: InstanceOperationOptions };
   /** Digest of the parameters of the last attempt. Set if an operation failed and no instance is known. */
   readonly triedWith?: string;
   /** Set if the node was never granted the resource and no instance was ever found there. Not part of the CIB. */

@@ -8,7 +8,7 @@ import { ROLE_VALUES } from './known-names.ts';
 import { valueProblem } from './value-syntax.ts';
 
 /** The known attribute names of a block. Not used for free-form blocks (parameters, node attributes). */
-export interface BlockMeaning {
+export interface BlockSchema {
   readonly table: NameTable;
   /** What error messages call a name in this table, such as `meta attribute` or `cluster option`. */
   readonly noun: string;
@@ -20,18 +20,13 @@ export function checkBlocks(
   blocks: readonly AttributeBlock[],
   owner: string,
   report: Report,
-  meaning?: BlockMeaning,
+  schema?: BlockSchema,
 ): void {
-  for (const block of blocks) checkBlock(block, owner, report, meaning);
+  for (const block of blocks) checkBlock(block, owner, report, schema);
 }
 
 /** Checks one block; see `checkBlocks`. */
-export function checkBlock(
-  block: AttributeBlock,
-  owner: string,
-  report: Report,
-  meaning?: BlockMeaning,
-): void {
+export function checkBlock(block: AttributeBlock, owner: string, report: Report, schema?: BlockSchema): void {
   if (block.score !== undefined) expectValue(block.score, 'score', `${owner}: the score`, owner, report);
   checkRules(block.rules, owner, report);
   const seen = new Set<string>();
@@ -42,7 +37,7 @@ export function checkBlock(
     if (seen.has(name))
       report('warning', owner, `${owner}: ${name} is set twice in one block; the first wins`);
     seen.add(name);
-    if (meaning) checkNamed(name, value, owner, report, meaning);
+    if (schema) checkNamed(name, value, owner, report, schema);
   }
 }
 
@@ -51,7 +46,7 @@ function checkNamed(
   value: string | undefined,
   owner: string,
   report: Report,
-  { table, noun, rename }: BlockMeaning,
+  { table, noun, rename }: BlockSchema,
 ): void {
   const type = table.get(rename?.(name) ?? name);
   if (type === undefined) {

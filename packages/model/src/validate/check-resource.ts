@@ -6,12 +6,12 @@ import type {
   Template,
 } from '../configuration/resource.ts';
 import { parseDurationMs } from '../values/duration.ts';
-import { type BlockMeaning, checkBlocks, expectValue } from './check-attributes.ts';
+import { type BlockSchema, checkBlocks, expectValue } from './check-attributes.ts';
 import type { Report } from './finding.ts';
 import { OPERATION_META, RESOURCE_META } from './known-names.ts';
 
-const META: BlockMeaning = { table: RESOURCE_META, noun: 'meta attribute' };
-const OPERATION: BlockMeaning = { table: OPERATION_META, noun: 'operation attribute' };
+const META: BlockSchema = { table: RESOURCE_META, noun: 'meta attribute' };
+const OPERATION: BlockSchema = { table: OPERATION_META, noun: 'operation attribute' };
 const CLASSES = new Set(['ocf', 'systemd', 'service', 'lsb', 'stonith', 'heartbeat', 'upstart', 'nagios']);
 const RUNNABLE = new Set(['ocf', 'systemd', 'service', 'lsb', 'stonith']);
 

@@ -1,6 +1,6 @@
 import { type Entity, type EntityKey, entityKey } from '../change/entity.ts';
 import { OverlayMap } from '../change/overlay-map.ts';
-import { finish, OPERATIONS_PER_SLICE, SliceCounter } from '../change/slices.ts';
+import { OPERATIONS_PER_SLICE, runToCompletion, SliceCounter } from '../change/slices.ts';
 import { LIMITS } from '../limits.ts';
 import { type EntityFacts, factsOf, type IdRole, idKey, type Reference } from './entity-facts.ts';
 import type { Finding } from './finding.ts';
@@ -45,7 +45,7 @@ export function updateIndex(
   differences: readonly EntityDifference[],
   all: () => Iterable<Entity>,
 ): UpdatedIndex {
-  return finish(updateIndexInSlices(index, differences, all));
+  return runToCompletion(updateIndexInSlices(index, differences, all));
 }
 
 /** Result of `updateIndex`. */
@@ -67,9 +67,9 @@ export function* updateIndexInSlices(
   if (differences.length > OPERATIONS_PER_SLICE) yield;
   const referenced = yield* index.referenced.withInSlices(positiveOnly(counts));
   const next: ConfigurationIndex = { ids: nextIds, referenced, bytes, objects };
-  const somethingLost = changedIds(index, ids, counts);
+  const mayHaveDanglingReferences = losesReferencedId(index, ids, counts);
   // Scan all entities only if a referenced id was lost, so that a typical change stays cheap.
-  const checked = somethingLost ? [...all()] : afterOnly(differences);
+  const checked = mayHaveDanglingReferences ? [...all()] : afterOnly(differences);
   const slice = new SliceCounter();
   for (const entity of checked) {
     if (slice.isFull()) yield;
@@ -102,8 +102,8 @@ function* recount(
         counts.set(each, (counts.get(each) ?? index.referenced.get(each) ?? 0) + by);
     }
   };
-  const current = (place: string): IdOwner | undefined =>
-    ids.has(place) ? ids.get(place) : index.ids.get(place);
+  const current = (indexKey: string): IdOwner | undefined =>
+    ids.has(indexKey) ? ids.get(indexKey) : index.ids.get(indexKey);
   const slice = new SliceCounter();
   for (const { before, after } of differences) {
     if (!before) continue;
@@ -111,7 +111,7 @@ function* recount(
     const facts = factsOf(before);
     bytes -= facts.bytes;
     objects -= 1;
-    if (after && meansTheSame(facts, factsOf(after))) continue;
+    if (after && isIndexUnaffected(facts, factsOf(after))) continue;
     for (const { id, role } of facts.ids) {
       const known = current(idKey(id, role));
       ids.set(idKey(id, role), known && known.count > 1 ? { ...known, count: known.count - 1 } : undefined);
@@ -124,18 +124,18 @@ function* recount(
     const facts = factsOf(after);
     bytes += facts.bytes;
     objects += 1;
-    if (before && meansTheSame(factsOf(before), facts)) continue;
+    if (before && isIndexUnaffected(factsOf(before), facts)) continue;
     for (const { id, role } of facts.ids) {
-      const place = idKey(id, role);
-      const taken = current(place);
+      const indexKey = idKey(id, role);
+      const taken = current(indexKey);
       if (taken && role !== 'guest')
         findings.push({
           level: 'error',
           entity: key,
           id,
-          problem: `the id ${id} is used twice${also(taken, key)}`,
+          problem: `the id ${id} is used twice${otherOwnerSuffix(taken, key)}`,
         });
-      ids.set(place, { role, owner: key, count: role === 'guest' ? (taken?.count ?? 0) + 1 : 1 });
+      ids.set(indexKey, { role, owner: key, count: role === 'guest' ? (taken?.count ?? 0) + 1 : 1 });
     }
     tally(facts.references, 1);
   }
@@ -143,7 +143,7 @@ function* recount(
 }
 
 /** Returns whether both versions define the same ids in the same order and have no references (the common case). */
-function meansTheSame(before: EntityFacts, after: EntityFacts): boolean {
+function isIndexUnaffected(before: EntityFacts, after: EntityFacts): boolean {
   if (before.references.length > 0 || after.references.length > 0) return false;
   if (before.ids.length !== after.ids.length) return false;
   return before.ids.every(({ id, role }, at) => id === after.ids[at]?.id && role === after.ids[at]?.role);
@@ -161,15 +161,15 @@ function isDefined(index: ConfigurationIndex, reference: Reference): boolean {
 }
 
 /** Returns whether an id that is still referenced was removed or changed its role. */
-function changedIds(
+function losesReferencedId(
   before: ConfigurationIndex,
   ids: ReadonlyMap<string, IdOwner | undefined>,
   counts: ReadonlyMap<string, number>,
 ): boolean {
-  for (const [place, now] of ids) {
-    const old = before.ids.get(place);
+  for (const [indexKey, now] of ids) {
+    const old = before.ids.get(indexKey);
     if (!old || old.role === now?.role) continue;
-    const id = place.replace(/^(node|guest) /, '');
+    const id = indexKey.replace(/^(node|guest) /, '');
     if ((counts.get(id) ?? before.referenced.get(id) ?? 0) > 0) return true;
   }
   return false;
@@ -199,19 +199,19 @@ function checkSize(
 ): void {
   const last = differences.at(-1);
   if (!last) return;
-  const tell = (problem: string): void => {
+  const reportError = (problem: string): void => {
     findings.push({ level: 'error', entity: last.key, id: last.key, problem });
   };
   if (index.objects > LIMITS.objects)
-    tell(`there are ${index.objects} objects; the limit is ${LIMITS.objects}`);
+    reportError(`there are ${index.objects} objects; the limit is ${LIMITS.objects}`);
   if (index.bytes > LIMITS.configurationBytes)
-    tell(`the configuration has ${index.bytes} bytes; the limit is ${LIMITS.configurationBytes}`);
+    reportError(`the configuration has ${index.bytes} bytes; the limit is ${LIMITS.configurationBytes}`);
 }
 
 function positiveOnly(counts: ReadonlyMap<string, number>): Map<string, number | undefined> {
   return new Map([...counts].map(([id, count]) => [id, count > 0 ? count : undefined]));
 }
 
-function also(taken: IdOwner, key: EntityKey): string {
+function otherOwnerSuffix(taken: IdOwner, key: EntityKey): string {
   return taken.owner === key ? '' : `: also in ${taken.owner}`;
 }

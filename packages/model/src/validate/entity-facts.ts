@@ -4,7 +4,7 @@ import type { RawElement } from '../configuration/configuration.ts';
 import type { Constraint, ResourceSet } from '../configuration/constraint.ts';
 import type { OperationDefinition, Primitive, Resource, Template } from '../configuration/resource.ts';
 import type { Rule } from '../configuration/rule.ts';
-import { entityText } from '../json/entity-text.ts';
+import { serializeEntity } from '../json/entity-text.ts';
 
 /** The kind of object that an id identifies. Each reference accepts only some kinds. */
 export type IdRole =
@@ -51,7 +51,7 @@ export function factsOf(entity: Entity): EntityFacts {
   if (known) return known;
   const collector = new FactCollector(entityId(entity));
   collector.entity(entity);
-  const bytes = entityText(entity).length + `{"kind":"${entity.kind}","value":}`.length;
+  const bytes = serializeEntity(entity).length + `{"kind":"${entity.kind}","value":}`.length;
   const facts: EntityFacts = { ids: collector.ids, references: collector.references, bytes };
   CACHE.set(entity.value, facts);
   return facts;

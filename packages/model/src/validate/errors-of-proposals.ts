@@ -1,10 +1,10 @@
 import { type Entity, entityKey } from '../change/entity.ts';
 import type { AttributeBlock } from '../configuration/attributes.ts';
-import { currentOptionName, LATER_OPTIONS } from '../configuration/cluster-options.ts';
+import { currentOptionName, PROPOSAL_CHECKED_OPTIONS } from '../configuration/cluster-options.ts';
 import { resourceParts } from '../configuration/primitives-of.ts';
 import { expectValue } from './check-attributes.ts';
 import type { Finding } from './finding.ts';
-import { LATER_META } from './known-names.ts';
+import { PROPOSAL_CHECKED_META } from './known-names.ts';
 import { findLongParameters } from './long-parameters.ts';
 import type { ValueType } from './value-syntax.ts';
 
@@ -12,23 +12,28 @@ import type { ValueType } from './value-syntax.ts';
  * Runs the checks that are made when a change is proposed, but not when it is applied. Nodes of older versions lack
  * these checks, and the configurations would diverge if one node rejected a change that another accepted.
  */
-export function findErrorsOfProposals(entities: readonly Entity[]): Finding[] {
+export function findProposalErrors(entities: readonly Entity[]): Finding[] {
   return [...findLongParameters(entities), ...entities.flatMap(wrongOptions), ...entities.flatMap(wrongMeta)];
 }
 
 function wrongOptions(entity: Entity): Finding[] {
   if (entity.kind !== 'options') return [];
   return wrongValues(entity, entity.value.id ?? 'property', [entity.value], (name) =>
-    LATER_OPTIONS.get(currentOptionName(name)),
+    PROPOSAL_CHECKED_OPTIONS.get(currentOptionName(name)),
   );
 }
 
 function wrongMeta(entity: Entity): Finding[] {
   if (entity.kind === 'resource-defaults')
-    return wrongValues(entity, entity.value.id ?? 'rsc_defaults', [entity.value], (name) => LATER_META[name]);
+    return wrongValues(
+      entity,
+      entity.value.id ?? 'rsc_defaults',
+      [entity.value],
+      (name) => PROPOSAL_CHECKED_META[name],
+    );
   if (entity.kind !== 'resource' && entity.kind !== 'template') return [];
   return resourceParts(entity.value).flatMap(({ id, meta }) =>
-    wrongValues(entity, id, meta, (name) => LATER_META[name]),
+    wrongValues(entity, id, meta, (name) => PROPOSAL_CHECKED_META[name]),
   );
 }
 

@@ -27,8 +27,8 @@ export function findLoops(configuration: Configuration): Finding[] {
 function addOrder(order: OrderConstraint, graph: Map<string, Edge[]>): void {
   if ((order.orderKind ?? 'Mandatory').toLowerCase() !== 'mandatory' || order.score === '0') return;
   if (order.first !== undefined && order.then !== undefined) {
-    const verb = order.firstAction ?? 'start';
-    connect(graph, `${order.first} ${verb}`, `${order.then} ${order.thenAction ?? verb}`, order);
+    const action = order.firstAction ?? 'start';
+    connect(graph, `${order.first} ${action}`, `${order.then} ${order.thenAction ?? action}`, order);
   }
   addSets(order.sets, order, graph, (set) => set.attributes.action ?? 'start');
 }
@@ -52,11 +52,11 @@ function addSets(
   sets: readonly ResourceSet[],
   constraint: OrderConstraint,
   graph: Map<string, Edge[]>,
-  verb: (set: ResourceSet) => string,
+  action: (set: ResourceSet) => string,
 ): void {
   let before: { readonly set: ResourceSet; readonly members: readonly string[] } | undefined;
   for (const set of sets) {
-    const members = set.members.map((each) => `${each} ${verb(set)}`);
+    const members = set.members.map((each) => `${each} ${action(set)}`);
     if (set.attributes.sequential !== 'false')
       for (const [index, from] of members.slice(0, -1).entries())
         connect(graph, from, members[index + 1] ?? '', constraint);

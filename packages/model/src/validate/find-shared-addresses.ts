@@ -1,7 +1,7 @@
 import { entityKey } from '../change/entity.ts';
 import type { AttributeBlock } from '../configuration/attributes.ts';
 import type { Configuration } from '../configuration/configuration.ts';
-import { plainBlocks, resourceBlocks } from '../configuration/plain-blocks.ts';
+import { resourceBlocks, unconditionalBlocks } from '../configuration/plain-blocks.ts';
 import { primitivesOf } from '../configuration/primitives-of.ts';
 import type { Primitive, Resource } from '../configuration/resource.ts';
 import type { Rule } from '../configuration/rule.ts';
@@ -18,7 +18,7 @@ const ADDRESS_AGENTS: ReadonlyMap<string, string> = new Map([
 ]);
 const POOL = 'holdfast:pool';
 /** Configurations are immutable, so each is scanned only once, however often the status is requested. */
-const FOUND = new WeakMap<Configuration, readonly Finding[]>();
+const CACHE = new WeakMap<Configuration, readonly Finding[]>();
 
 /** A virtual IP, or one of its ports, and the resource that uses it. */
 interface Claim {
@@ -37,12 +37,12 @@ interface Owner {
  * use for direct routing, and parameters that depend on rules.
  */
 export function findSharedAddresses(configuration: Configuration): readonly Finding[] {
-  const found = FOUND.get(configuration) ?? look(configuration);
-  FOUND.set(configuration, found);
+  const found = CACHE.get(configuration) ?? scanConfiguration(configuration);
+  CACHE.set(configuration, found);
   return found;
 }
 
-function look(configuration: Configuration): readonly Finding[] {
+function scanConfiguration(configuration: Configuration): readonly Finding[] {
   const owners = new Map<string, Owner[]>();
   for (const { what, by } of claimsOf(configuration)) owners.set(what, [...(owners.get(what) ?? []), by]);
   const findings = new Map<string, Finding>();
@@ -77,7 +77,7 @@ function claimsOf(configuration: Configuration): Claim[] {
       const levels = [primitive.params, template?.params ?? [], ...outerParams(resource)];
       const parameter = (wanted: string): string | undefined =>
         levels
-          .flatMap((blocks) => plainBlocks(blocks, { blockById }))
+          .flatMap((blocks) => unconditionalBlocks(blocks, { blockById }))
           .flatMap(({ pairs }) => pairs)
           .find((pair) => pair.name === wanted)?.value;
       const address = canonicalAddress(parameter(name) ?? '', parameter('nic'));
@@ -114,7 +114,7 @@ function exclusions({ constraints, tags }: Configuration): (a: Owner, b: Owner) 
     for (const { id, members } of tags) if (members.some((each) => names.has(each))) names.add(id);
     return names;
   };
-  const apart = constraints.flatMap((each) => {
+  const antiColocations = constraints.flatMap((each) => {
     if (each.kind !== 'colocation' || parseScore(each.score ?? '') !== -INFINITY_SCORE) return [];
     return [[each.resource, each.withResource, ...each.sets.flatMap(({ members }) => members)]];
   });
@@ -128,7 +128,7 @@ function exclusions({ constraints, tags }: Configuration): (a: Owner, b: Owner) 
       id !== undefined && known.has(id);
     if (timed.some(names(ofA)) && timed.some(names(ofB))) return true;
     // The resources must match different ends of the constraint. One end that contains both does not separate them.
-    return apart.some((ends) =>
+    return antiColocations.some((ends) =>
       ends.some((end, at) => names(ofA)(end) && ends.some((other, to) => to !== at && names(ofB)(other))),
     );
   };

@@ -30,8 +30,8 @@ function pairsBetweenSets(
   tags: ReadonlyMap<string, number>,
 ): number {
   const widths = constraint.sets.map((set) => widthOf(set, tags));
-  const onWayUp = widths.slice(1).reduce((sum, width, index) => sum + width * (widths[index] ?? 0), 0);
-  return constraint.kind === 'order' && constraint.symmetrical !== 'false' ? 2 * onWayUp : onWayUp;
+  const forwardPairs = widths.slice(1).reduce((sum, width, index) => sum + width * (widths[index] ?? 0), 0);
+  return constraint.kind === 'order' && constraint.symmetrical !== 'false' ? 2 * forwardPairs : forwardPairs;
 }
 
 /** Returns how many members of a set are paired with the adjacent set. In a sequential set, only the end member is. */

@@ -68,14 +68,14 @@ const CLONE_META: Readonly<Record<string, ValueType>> = {
   'master-node-max': 'integer',
 };
 
-/** Meta attributes added after version 0.3.0, whose nodes accept any value for them. See `findErrorsOfProposals`. */
-export const LATER_META: Readonly<Record<string, ValueType>> = {
+/** Meta attributes added after version 0.3.0, whose nodes accept any value for them. See `findProposalErrors`. */
+export const PROPOSAL_CHECKED_META: Readonly<Record<string, ValueType>> = {
   /** Holdfast extension: how long a preferred node must be healthy before a resource fails back to it. */
   'move-back-after': 'duration',
 };
 
 /** Resource meta attributes and their value types (Pacemaker Explained, "Resource Meta-Attributes"). */
-export const RESOURCE_META = table({ ...COMMON_META, ...CLONE_META, ...asText(LATER_META) });
+export const RESOURCE_META = table({ ...COMMON_META, ...CLONE_META, ...asText(PROPOSAL_CHECKED_META) });
 
 /** Attributes of an `op` and meta attributes of an operation. */
 export const OPERATION_META = table({

@@ -7,12 +7,12 @@ import type { Finding } from './finding.ts';
  * Maximum size of one environment string in bytes: Linux's MAX_ARG_STRLEN (execve(2)) minus the terminating NUL. Each
  * parameter is passed as one such string, and the agent cannot be executed at all if one is longer.
  */
-const LONGEST_STRING_BYTES = 131_071;
+const MAX_ENV_STRING_BYTES = 131_071;
 /**
  * Maximum total size of a resource's parameters in bytes. Linux allows a quarter of the stack, 2 MiB by default, for
  * environment and arguments, and half of that is reserved for other uses. Every command to a node also carries them.
  */
-const ALL_STRINGS_BYTES = 1_048_576;
+const MAX_TOTAL_PARAMETER_BYTES = 1_048_576;
 const PREFIX = 'OCF_RESKEY_';
 
 /**
@@ -35,20 +35,20 @@ export function findLongParameters(entities: readonly Entity[]): Finding[] {
   });
 }
 
-function problemsOf({ blocks }: Owned): string[] {
+function problemsOf({ blocks }: ResourceParameters): string[] {
   const texts = new Map<string, string>();
   const problems: string[] = [];
   for (const { name = '', value = '' } of blocks.flatMap(({ pairs }) => pairs)) {
     const text = `${PREFIX}${name}=${value}`;
-    if (isLonger(text, LONGEST_STRING_BYTES))
+    if (isLonger(text, MAX_ENV_STRING_BYTES))
       problems.push(
-        `the parameter ${name.slice(0, 60)} is longer than the ${LONGEST_STRING_BYTES} bytes that Linux allows`,
+        `the parameter ${name.slice(0, 60)} is longer than the ${MAX_ENV_STRING_BYTES} bytes that Linux allows`,
       );
     // If rules give one name several values, only one is used, so count the longest.
     if (text.length > (texts.get(name)?.length ?? 0)) texts.set(name, text);
   }
-  if (problems.length === 0 && isLonger([...texts.values()].join('\0'), ALL_STRINGS_BYTES))
-    problems.push(`its parameters are longer together than ${ALL_STRINGS_BYTES} bytes`);
+  if (problems.length === 0 && isLonger([...texts.values()].join('\0'), MAX_TOTAL_PARAMETER_BYTES))
+    problems.push(`its parameters are longer together than ${MAX_TOTAL_PARAMETER_BYTES} bytes`);
   return problems;
 }
 
@@ -58,12 +58,12 @@ function isLonger(text: string, bytes: number): boolean {
   return text.length > bytes || new TextEncoder().encode(text).length > bytes;
 }
 
-interface Owned {
+interface ResourceParameters {
   readonly id: string;
   readonly blocks: readonly AttributeBlock[];
 }
 
-function blocksOf(resource: Resource | Template): Owned[] {
+function blocksOf(resource: Resource | Template): ResourceParameters[] {
   const own = { id: resource.id, blocks: resource.params };
   switch (resource.kind) {
     case 'group':
@@ -77,6 +77,6 @@ function blocksOf(resource: Resource | Template): Owned[] {
   }
 }
 
-function withOperations({ id, params, operations }: Primitive | Template): Owned {
+function withOperations({ id, params, operations }: Primitive | Template): ResourceParameters {
   return { id, blocks: [...params, ...operations.flatMap((each) => each.params)] };
 }

@@ -7,7 +7,7 @@ import { LIMITS } from '../limits.ts';
 import { parseDurationMs } from '../values/duration.ts';
 import { checkEntity } from './check-entity.ts';
 import { EMPTY_INDEX, updateIndex } from './configuration-index.ts';
-import { findErrorsOfProposals } from './errors-of-proposals.ts';
+import { findProposalErrors } from './errors-of-proposals.ts';
 import { findHiddenCharacters } from './find-hidden-characters.ts';
 import { findLoops } from './find-loops.ts';
 import { findSharedAddresses } from './find-shared-addresses.ts';
@@ -46,7 +46,7 @@ export function validateConfiguration(
     ...nodeWarnings(configuration, options.nodes),
     ...fencingWarnings(configuration),
     ...findSharedAddresses(configuration),
-    ...findErrorsOfProposals(entities),
+    ...findProposalErrors(entities),
     ...findHiddenCharacters(entities),
     ...optionWarnings(configuration),
   ];
@@ -78,7 +78,7 @@ function nodeWarnings(configuration: Configuration, nodes: readonly string[] | u
 function monitorWarnings(configuration: Configuration): Finding[] {
   return configuration.resources.flatMap((value) =>
     primitivesOf(value)
-      .filter((each) => each.template === undefined && each.class !== 'stonith' && !isWatched(each))
+      .filter((each) => each.template === undefined && each.class !== 'stonith' && !hasRecurringMonitor(each))
       .map(
         ({ id }): Finding => ({
           level: 'warning',
@@ -90,7 +90,7 @@ function monitorWarnings(configuration: Configuration): Finding[] {
   );
 }
 
-function isWatched({ operations, operationsContainer }: Primitive): boolean {
+function hasRecurringMonitor({ operations, operationsContainer }: Primitive): boolean {
   if (operationsContainer?.idRef !== undefined) return true;
   return operations.some(
     (each) =>

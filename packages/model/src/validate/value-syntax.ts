@@ -1,5 +1,5 @@
 import { parseBoolean } from '../values/boolean.ts';
-import { formatDuration, meantDurationMs } from '../values/duration.ts';
+import { formatDuration, fractionalDurationMs } from '../values/duration.ts';
 import { parseScore } from '../values/score.ts';
 
 /**
@@ -12,7 +12,7 @@ const STORED_ISO = /^P(?=T?\d)(?:\d+Y)?(?:\d+M)?(?:\d+W)?(?:\d+D)?T?(?:\d+H)?(?:
 /** Returns why a string is not a valid duration, suggesting a valid spelling if the intent is clear. */
 function durationProblem(text: string): string | undefined {
   if (STORED_NUMBER.test(text.trim()) || STORED_ISO.test(text.trim())) return undefined;
-  const ms = meantDurationMs(text);
+  const ms = fractionalDurationMs(text);
   return `is not a duration (such as ${ms === undefined ? '30s or 2min' : formatDuration(ms)})`;
 }
 

@@ -27,22 +27,22 @@ const DATE_UNIT_MS: Readonly<Record<string, number>> = {
  * string is invalid. Follows Pacemaker Explained, "Duration", and otherwise `crm_simulate` 2.1.5.
  */
 export function parseDurationMs(text: string): number | undefined {
-  const known = readings.get(text);
+  const known = durationCache.get(text);
   if (known !== undefined) return known;
   const ms = readDuration(text);
-  if (ms !== undefined && readings.size < MAX_READINGS) readings.set(text, ms);
+  if (ms !== undefined && durationCache.size < MAX_CACHED_DURATIONS) durationCache.set(text, ms);
   return ms;
 }
 
 /** Cache of parsed durations. The operations of a configuration repeat the same few values. */
-const readings = new Map<string, number>();
-const MAX_READINGS = 1000;
+const durationCache = new Map<string, number>();
+const MAX_CACHED_DURATIONS = 1000;
 
 /**
  * Parses a duration into milliseconds without truncating its fraction, so `0.5h` is half an hour. Used only for
  * suggestions in messages, because `parseDurationMs` truncates. Returns undefined if the string is invalid.
  */
-export function meantDurationMs(text: string): number | undefined {
+export function fractionalDurationMs(text: string): number | undefined {
   return readDuration(text, true);
 }
 

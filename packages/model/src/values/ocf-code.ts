@@ -36,20 +36,20 @@ export function ocfCodeText(code: number): string | undefined {
 }
 
 /** Like `ocfCodeText`, but for an unexpected result, where "ok" would be misleading. */
-export function foundCodeText(code: number, expected: number): string | undefined {
+export function unexpectedCodeText(code: number, expected: number): string | undefined {
   if (code === OCF.ok && expected === OCF.promoted) return 'not promoted';
   return code === OCF.ok && expected === OCF.notRunning ? 'running' : ocfCodeText(code);
 }
 
 /** The state of a resource according to the exit code of a monitor. */
-export interface Found {
+export interface MonitoredState {
   readonly active: boolean;
   readonly promoted: boolean;
   /** Health of an active resource: `degraded` needs attention soon, `failed` needs it now. */
   readonly condition: 'well' | 'degraded' | 'failed';
 }
 
-const FOUND: ReadonlyMap<number, Found> = new Map([
+const STATE_BY_EXIT_CODE: ReadonlyMap<number, MonitoredState> = new Map([
   [OCF.ok, { active: true, promoted: false, condition: 'well' }],
   [OCF.notRunning, { active: false, promoted: false, condition: 'well' }],
   [OCF.promoted, { active: true, promoted: true, condition: 'well' }],
@@ -65,6 +65,6 @@ export function withoutDegradation(code: number): number {
 }
 
 /** Returns the resource state for a monitor's exit code, or undefined if the code does not determine one. */
-export function foundBy(code: number): Found | undefined {
-  return FOUND.get(code);
+export function stateOfExitCode(code: number): MonitoredState | undefined {
+  return STATE_BY_EXIT_CODE.get(code);
 }

@@ -7,7 +7,7 @@ export const HIDDEN_VALUE = '******';
 export type SecretTest = (name: string) => boolean;
 
 /** Shorter secrets are not redacted, because they occur in too many words and protect nothing. */
-const LEAST_CHARS = 3;
+const MIN_SECRET_LENGTH = 3;
 
 /**
  * Returns a copy of plain data, such as a configuration, with secret values redacted. Handles `{ name, value }` pairs,
@@ -38,16 +38,16 @@ export function withoutSecretValues(
   parameters: Readonly<Record<string, string>>,
   isSecret: SecretTest = isSecretName,
 ): string {
-  return text === '' ? text : withoutTexts(text, secretValuesOf(parameters, isSecret));
+  return text === '' ? text : redactStrings(text, secretValuesOf(parameters, isSecret));
 }
 
 /** Redacts every occurrence of the `hidden` strings, including their JSON-escaped forms. */
-export function withoutTexts(text: string, hidden: ReadonlySet<string>): string {
+export function redactStrings(text: string, hidden: ReadonlySet<string>): string {
   const forms = new Set([...hidden].flatMap((each) => [each, JSON.stringify(each).slice(1, -1)]));
   // Replace the longest first. Otherwise a secret that starts with another one would be only partly redacted.
-  const wanted = [...forms].filter(({ length }) => length >= LEAST_CHARS);
+  const wanted = [...forms].filter(({ length }) => length >= MIN_SECRET_LENGTH);
   wanted.sort((one, other) => other.length - one.length);
-  return wanted.reduce((told, each) => told.replaceAll(each, HIDDEN_VALUE), text);
+  return wanted.reduce((redacted, each) => redacted.replaceAll(each, HIDDEN_VALUE), text);
 }
 
 function collect(data: unknown, isSecret: SecretTest, values: Set<string>): void {
@@ -60,7 +60,7 @@ function collect(data: unknown, isSecret: SecretTest, values: Set<string>): void
 }
 
 /** Shortens an HTTP URL to its host for display, because the rest of the URL often contains a secret. */
-export function shownAddress(address: string): string {
+export function redactUrl(address: string): string {
   const server = /^https?:\/\/(?:[^/@]*@)?([^/?#]+)/i.exec(address)?.[1];
   return server === undefined ? address : `${server}/...`;
 }

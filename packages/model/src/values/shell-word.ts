@@ -1,4 +1,4 @@
 /** Quotes any string as a single argument for a POSIX shell. */
-export function shellWord(text: string): string {
+export function quoteForShell(text: string): string {
   return /^[\w./:@%+=,-]+$/.test(text) ? text : `'${text.replaceAll("'", `'\\''`)}'`;
 }

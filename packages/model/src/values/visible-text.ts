@@ -9,16 +9,18 @@ const CONTROLS = /[\u0000-\u0008\u000b-\u001f\u007f-\u009f\u061c\u200e\u200f\u20
 const NOT_IN_XML = /[\u0000-\u0008\u000b\u000c\u000e-\u001f\ufffe\uffff]|\p{Surrogate}/u;
 
 /** Escapes control characters in the form `\u001b`, so that they are visible and harmless. Also valid in JSON. */
-export function visibleText(text: string): string {
+export function escapeControlCharacters(text: string): string {
   return text.replace(CONTROLS, (character) => `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`);
 }
 
-/** Applies `visibleText` to every string in plain data. */
-export function visibleData<T>(data: T): T {
-  if (typeof data === 'string') return visibleText(data) as T;
-  if (Array.isArray(data)) return data.map(visibleData) as T;
+/** Applies `escapeControlCharacters` to every string in plain data. */
+export function escapeControlCharactersDeep<T>(data: T): T {
+  if (typeof data === 'string') return escapeControlCharacters(data) as T;
+  if (Array.isArray(data)) return data.map(escapeControlCharactersDeep) as T;
   if (typeof data !== 'object' || data === null) return data;
-  return Object.fromEntries(Object.entries(data).map(([key, value]) => [key, visibleData(value)])) as T;
+  return Object.fromEntries(
+    Object.entries(data).map(([key, value]) => [key, escapeControlCharactersDeep(value)]),
+  ) as T;
 }
 
 /** Returns the index of the first character that XML cannot represent, or undefined if there is none. */

@@ -1,13 +1,13 @@
 import type { ApiResponse, ClaimRequest } from '@holdfast/protocol';
-import { isOwner, MOST_CLAIMS } from '../replicated/claims.ts';
+import { isOwner, MAX_CLAIMS } from '../replicated/claims.ts';
 import type { ReplicatedCommand } from '../replicated/command.ts';
 import type { ReplicatedState } from '../replicated/replicated-state.ts';
 import { refusal } from './refusal.ts';
 
 /** Lowest feature level that supports claims. */
-const KNOWS_CLAIMS = 4;
+const CLAIMS_LEVEL = 4;
 /** Maximum length of a claim's name and of its value. */
-const MOST_CHARS = 1000;
+const MAX_CHARS = 1000;
 
 /** Returns an error if the request cannot be forwarded, e.g. because an older leader would not understand it. */
 export function claimProblem(
@@ -15,11 +15,11 @@ export function claimProblem(
   request: ClaimRequest,
 ): ApiResponse | undefined {
   const refuse = (problem: string) => refusal('REQUEST_INVALID', { problem });
-  if (featureLevel < KNOWS_CLAIMS)
+  if (featureLevel < CLAIMS_LEVEL)
     return refuse('some members have an older version, which knows no claims: upgrade them first');
   if (request.name === '') return refuse('a claim has a name');
   const longest = Math.max(request.name.length, request.value?.length ?? 0);
-  if (longest > MOST_CHARS) return refuse(`a claim's name and value have at most ${MOST_CHARS} characters`);
+  if (longest > MAX_CHARS) return refuse(`a claim's name and value have at most ${MAX_CHARS} characters`);
   return undefined;
 }
 
@@ -42,8 +42,8 @@ export function claimCommand(
   { name, copy, value = null, life }: ClaimRequest,
 ): ReplicatedCommand | ApiResponse {
   if (!life) return refusal('REQUEST_INVALID', { problem: 'a claim is made by a member' });
-  if (value !== null && claims.size >= MOST_CLAIMS && !claims.get(name)) {
-    const problem = `${MOST_CLAIMS} claims are in force, and no more are kept`;
+  if (value !== null && claims.size >= MAX_CLAIMS && !claims.get(name)) {
+    const problem = `${MAX_CLAIMS} claims are in force, and no more are kept`;
     return refusal('REQUEST_INVALID', { problem });
   }
   return { kind: 'claim', name, copy, value, ...life };

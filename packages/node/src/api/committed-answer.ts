@@ -9,7 +9,7 @@ export type Respond = (response: ApiResponse) => void;
  * Builds the response to a request from the outcomes of its log commands (null if they are unknown).
  * @param value produces the result on success; defaults to the result of the first command
  */
-export function committedAnswer(
+export function commitResponse(
   outcomes: readonly CommandOutcome[] | null,
   value?: () => unknown,
 ): ApiResponse {

@@ -1,5 +1,5 @@
 import type { ApiRequest, ApiResponse } from '@holdfast/protocol';
-import type { MemberBoard } from '../leader/members/member-board.ts';
+import type { ReportRegistry } from '../leader/members/member-board.ts';
 import { declarer } from '../member/declared-failure.ts';
 import { provesStopped } from '../member/operation-history.ts';
 import type { NodeContext } from '../node-context.ts';
@@ -10,11 +10,11 @@ import { refusal } from './refusal.ts';
 export type FailRequest = Extract<ApiRequest, { kind: 'fail' }>;
 
 /** Lowest feature level at which every node understands the `fail` order. */
-const KNOWS_ORDER = 4;
+const FAIL_ORDER_LEVEL = 4;
 
 /** Returns an error if the feature level is too low to send a `fail` order to another node. */
-export function orderProblem({ replica }: NodeContext, { node }: FailRequest): ApiResponse | undefined {
-  if (replica.state.featureLevel >= KNOWS_ORDER) return undefined;
+export function failOrderProblem({ replica }: NodeContext, { node }: FailRequest): ApiResponse | undefined {
+  if (replica.state.featureLevel >= FAIL_ORDER_LEVEL) return undefined;
   const problem = `some members have an older version: say it on ${node} itself, or upgrade them first`;
   return refusal('REQUEST_INVALID', { problem });
 }
@@ -27,11 +27,11 @@ export function notRunning({ resource, node }: FailRequest): ApiResponse {
 /** Orders a node to mark its instance as failed, if the leader's records show that it may run there. */
 export function orderFailure(
   { replica, outbox }: NodeContext,
-  board: MemberBoard,
+  reports: ReportRegistry,
   request: FailRequest,
 ): ApiResponse {
   const { resource, node } = request;
-  const histories = board.get(node)?.histories;
+  const histories = reports.get(node)?.histories;
   const history = histories?.get(resource) ?? histories?.get(holdingSubject(resource).resource);
   if (!history || provesStopped(history)) return notRunning(request);
   const { term } = replica.consensus;

@@ -2,7 +2,7 @@ import type { ApiRequest } from '@holdfast/protocol';
 import type { Leadership } from '../leader/leadership.ts';
 import type { NodeContext } from '../node-context.ts';
 import type { ReplicatedCommand } from '../replicated/command.ts';
-import { committedAnswer, type Respond } from './committed-answer.ts';
+import { commitResponse, type Respond } from './committed-answer.ts';
 import { refusal } from './refusal.ts';
 import { authorshipOf, recordRequest } from './request-author.ts';
 
@@ -18,10 +18,10 @@ export function fenceOnRequest(
     respond(refusal('NO_SUCH_OBJECT', { kind: 'member', id: node }));
     return;
   }
-  leadership.fencing.desk.forgive(node);
+  leadership.fencing.queue.clearFailures(node);
   recordRequest(context, `fence ${node} (${action})`, request);
   leadership.fencing.order(node, action, origin, 'an operator asked for it', (proven, reason) => {
-    leadership.schedule.renewed(`${node} was fenced on request`);
+    leadership.schedule.invalidateAndRetry(`${node} was fenced on request`);
     if (proven) respond({ ok: true, value: { node, action } });
     else respond(refusal('FENCING_FAILED', { node, problem: reason }));
   });
@@ -69,7 +69,7 @@ export function confirmFenced(
   ];
   replica.propose(commands, (outcomes) => {
     leadership.fencing.confirmed(node);
-    leadership.schedule.renewed(`${operator} confirmed that ${node} is off`);
-    respond(committedAnswer(outcomes));
+    leadership.schedule.invalidateAndRetry(`${operator} confirmed that ${node} is off`);
+    respond(commitResponse(outcomes));
   });
 }

@@ -4,14 +4,14 @@ import type { Leadership } from '../leader/leadership.ts';
 import type { NodeContext } from '../node-context.ts';
 import type { ReplicatedCommand } from '../replicated/command.ts';
 import { mayBeReplaced } from '../replicated/member-record.ts';
-import { committedAnswer, type Respond } from './committed-answer.ts';
+import { commitResponse, type Respond } from './committed-answer.ts';
 import { refusal } from './refusal.ts';
 import { authorshipOf } from './request-author.ts';
 
 type JoinRequest = Extract<ApiRequest, { kind: 'join' }>;
 
 /** Handles invitations and the join requests that use them. */
-export class JoinDesk {
+export class JoinHandler {
   readonly #context: NodeContext;
   /** Per invitation with a join in flight: the queued joins, which must see its remaining uses. */
   readonly #joins = new Map<string, (() => void)[]>();
@@ -40,7 +40,7 @@ export class JoinDesk {
       ...author,
     };
     const answer = (): TokenGrant => ({ ...this.#grant(), expiresAtMs });
-    this.#context.replica.propose([command], (outcomes) => respond(committedAnswer(outcomes, answer)));
+    this.#context.replica.propose([command], (outcomes) => respond(commitResponse(outcomes, answer)));
   }
 
   /** Adds a node to the cluster, possibly replacing a node of the same name that is down. */
@@ -48,11 +48,11 @@ export class JoinDesk {
     // Read barrier: a new leader may not yet have applied the joins that its predecessor committed.
     this.#context.replica.read((index) => {
       if (index === undefined) respond(refusal('NO_LEADER'));
-      else this.#letIn(leadership, request, respond);
+      else this.#admit(leadership, request, respond);
     }, this.#context.nowMs);
   }
 
-  #letIn(leadership: Leadership, request: JoinRequest, respond: Respond): void {
+  #admit(leadership: Leadership, request: JoinRequest, respond: Respond): void {
     const { replica, membership } = this.#context;
     const { name: node, featureLevel: level } = request;
     const { featureLevel: needed } = replica.state;
@@ -100,9 +100,9 @@ export class JoinDesk {
 
   #addMember(request: JoinRequest, respond: Respond): void {
     const { ticketPeerId, peerId, name, addresses } = request;
-    const underWay = this.#joins.get(ticketPeerId);
-    if (underWay) {
-      underWay.push(() => this.#addMember(request, respond));
+    const queued = this.#joins.get(ticketPeerId);
+    if (queued) {
+      queued.push(() => this.#addMember(request, respond));
       return;
     }
     const waiting: (() => void)[] = [];
@@ -126,10 +126,10 @@ export class JoinDesk {
       invitation !== undefined &&
       invitation.expiresAtMs >= wallMs &&
       (invitation.name ?? name) === name;
-    const again: ReplicatedCommand[] =
+    const reissue: ReplicatedCommand[] =
       isUsed && invitation.more ? [{ kind: 'ticket', ...invitation, more: invitation.more - 1 }] : [];
-    replica.propose([command, ...again], (outcomes) => {
-      respond(committedAnswer(outcomes, () => this.#grant()));
+    replica.propose([command, ...reissue], (outcomes) => {
+      respond(commitResponse(outcomes, () => this.#grant()));
       this.#joins.delete(ticketPeerId);
       for (const next of waiting) next();
     });

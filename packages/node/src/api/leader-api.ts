@@ -1,18 +1,18 @@
 import type { ApiRequest, ReadIndexAnswer, ReadIndexRequest, SiteTicketChange } from '@holdfast/protocol';
 import type { Leadership } from '../leader/leadership.ts';
-import { forgetFailures, probeAgain, recordsOf } from '../leader/transitions/forget-failures.ts';
+import { clearFailures, historyIdsOf, orderReprobe } from '../leader/transitions/forget-failures.ts';
 import type { NodeContext } from '../node-context.ts';
 import { claimReport } from '../replicated/claims.ts';
 import type { ReplicatedCommand } from '../replicated/command.ts';
 import { statusReport } from '../status/status-report.ts';
 import { changesNothing, claimCommand } from './claim-requests.ts';
-import { committedAnswer, type Respond } from './committed-answer.ts';
+import { commitResponse, type Respond } from './committed-answer.ts';
 import { orderFailure } from './declared-failures.ts';
 import { confirmFenced, fenceOnRequest } from './fence-requests.ts';
-import { JoinDesk } from './join-desk.ts';
+import { JoinHandler } from './join-desk.ts';
 import { MemberChanges } from './member-changes.ts';
-import { pageTokenCommand } from './page-token-changes.ts';
-import { explainPlan, previewChange, tryChange } from './plan-questions.ts';
+import { dashboardTokenCommand } from './page-token-changes.ts';
+import { dryRunChange, explainTransition, previewChange } from './plan-questions.ts';
 import { proposalError } from './proposal-error.ts';
 import { refusal } from './refusal.ts';
 import { authorshipOf, recordRequest } from './request-author.ts';
@@ -24,23 +24,23 @@ import { unsupportedError } from './unsupported-error.ts';
 /** Handles the requests that need the leader. Every request gets a response; a write gets it after commit. */
 export class LeaderApi {
   readonly #members: MemberChanges;
-  readonly #joins: JoinDesk;
+  readonly #joins: JoinHandler;
   readonly #context: NodeContext;
 
   constructor(context: NodeContext) {
     this.#members = new MemberChanges(context);
-    this.#joins = new JoinDesk(context);
+    this.#joins = new JoinHandler(context);
     this.#context = context;
   }
 
   handle(leadership: Leadership, request: ApiRequest | ReadIndexRequest, respond: Respond): void {
     const operations = operationsOf(request);
-    const wrong =
+    const validationError =
       proposalError(operations) ??
       unsafeRecoveryError(this.#context, operations) ??
       unsupportedError(this.#context.replica.state.configuration.configuration, operations);
-    if (wrong) {
-      respond({ ok: false, error: wrong.toJSON() });
+    if (validationError) {
+      respond({ ok: false, error: validationError.toJSON() });
       return;
     }
     switch (request.kind) {
@@ -51,7 +51,7 @@ export class LeaderApi {
         respond({ ok: true, value: statusReport(this.#context, leadership) });
         return;
       case 'change':
-        if (request.dryRun) respond(tryChange(this.#context.replica.state.configuration, request.change));
+        if (request.dryRun) respond(dryRunChange(this.#context.replica.state.configuration, request.change));
         else
           this.#write(
             {
@@ -74,7 +74,7 @@ export class LeaderApi {
         this.#cleanup(leadership, request, respond);
         return;
       case 'fail':
-        respond(orderFailure(this.#context, leadership.board, request));
+        respond(orderFailure(this.#context, leadership.reports, request));
         return;
       case 'fence':
         fenceOnRequest(this.#context, leadership, request, respond);
@@ -89,7 +89,7 @@ export class LeaderApi {
       case 'revokePageToken':
       case 'pageAuthority':
       case 'endPageAuthority': {
-        const command = pageTokenCommand(this.#context, request, authorshipOf(this.#context, request));
+        const command = dashboardTokenCommand(this.#context, request, authorshipOf(this.#context, request));
         if ('kind' in command) this.#write(command, respond);
         else respond(command);
         return;
@@ -125,7 +125,7 @@ export class LeaderApi {
         return;
       case 'explain':
       case 'transition':
-        respond(explainPlan(leadership.planner, request));
+        respond(explainTransition(leadership.planner, request));
         return;
       default:
         respond(
@@ -162,7 +162,7 @@ export class LeaderApi {
   }
 
   #write(command: ReplicatedCommand, respond: Respond): void {
-    this.#context.replica.propose([command], (outcomes) => respond(committedAnswer(outcomes)));
+    this.#context.replica.propose([command], (outcomes) => respond(commitResponse(outcomes)));
   }
 
   #cleanup(
@@ -176,19 +176,19 @@ export class LeaderApi {
       return;
     }
     const { resource: wanted, operation, node } = request;
-    const targets = wanted === undefined ? [null] : recordsOf(this.#context, leadership.board, wanted);
+    const targets = wanted === undefined ? [null] : historyIdsOf(this.#context, leadership.reports, wanted);
     for (const resource of targets) {
-      forgetFailures(this.#context, { resource, operation, node });
-      if (request.refresh) probeAgain(this.#context, leadership.board, { resource, node });
+      clearFailures(this.#context, { resource, operation, node });
+      if (request.refresh) orderReprobe(this.#context, leadership.reports, { resource, node });
     }
-    for (const name of replica.state.members.keys()) leadership.fencing.desk.forgive(name);
-    leadership.hosts.answers.tryAgain();
+    for (const name of replica.state.members.keys()) leadership.fencing.queue.clearFailures(name);
+    leadership.hosts.health.retryFailed();
     recordRequest(
       this.#context,
       `cleanup of ${request.resource ?? 'everything'} on ${node ?? 'every member'}`,
       request,
     );
-    leadership.schedule.renewed('failures were cleaned up');
+    leadership.schedule.invalidateAndRetry('failures were cleaned up');
     respond({ ok: true, value: null });
   }
 
@@ -199,12 +199,12 @@ export class LeaderApi {
       return;
     }
     // Other ticket attributes only record the owner and expiry, and booth rewrites them periodically.
-    const placesResources = ['granted', 'standby'].some(
+    const affectsPlacement = ['granted', 'standby'].some(
       (name) => name in (request.change ?? { granted: null }),
     );
     this.#context.replica.propose([command], (outcomes) => {
-      if (placesResources) leadership.schedule.renewed(`ticket ${request.id} changed`);
-      respond(committedAnswer(outcomes));
+      if (affectsPlacement) leadership.schedule.invalidateAndRetry(`ticket ${request.id} changed`);
+      respond(commitResponse(outcomes));
     });
   }
 

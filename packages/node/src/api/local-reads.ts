@@ -1,4 +1,4 @@
-import { ConfigurationReading } from '@holdfast/model';
+import { StreamableConfiguration } from '@holdfast/model';
 import type { ApiResponse } from '@holdfast/protocol';
 import type { NodeContext } from '../node-context.ts';
 import { refusal } from './refusal.ts';
@@ -25,7 +25,7 @@ export class LocalReads {
   confirmed(requestId: number, response: ApiResponse, deadlineMs: number): void {
     const index = response.ok ? (response.value as { readonly index?: unknown } | null)?.index : undefined;
     if (Number.isSafeInteger(index)) this.#waiting.push({ requestId, index: index as number, deadlineMs });
-    else this.#answer(requestId, response.ok ? refusal('NO_LEADER') : response);
+    else this.#respond(requestId, response.ok ? refusal('NO_LEADER') : response);
   }
 
   advance(): void {
@@ -35,12 +35,12 @@ export class LocalReads {
     this.#waiting = [];
     for (const read of waiting) {
       if (replica.appliedIndex >= read.index) {
-        const value = new ConfigurationReading(replica.state.configuration);
-        this.#answer(read.requestId, { ok: true, value });
+        const value = new StreamableConfiguration(replica.state.configuration);
+        this.#respond(read.requestId, { ok: true, value });
       } else if (nowMs >= read.deadlineMs) {
         const problem = 'this member has not come so far in the log; ask another one';
         const details = { operation: 'the read', timeoutMs: timing.requestMs, problem };
-        this.#answer(read.requestId, refusal('TIMEOUT', details));
+        this.#respond(read.requestId, refusal('TIMEOUT', details));
       } else this.#waiting.push(read);
     }
   }
@@ -53,7 +53,7 @@ export class LocalReads {
     return Math.min(...this.#waiting.map(({ deadlineMs }) => deadlineMs));
   }
 
-  #answer(requestId: number, response: ApiResponse): void {
+  #respond(requestId: number, response: ApiResponse): void {
     this.#context.outbox.emit({ kind: 'answer', requestId, response });
   }
 }

@@ -1,23 +1,23 @@
 import type { ApiRequest, ApiResponse } from '@holdfast/protocol';
 import type { TieBreak } from '../authority/tie-break.ts';
-import type { Departure } from '../departure.ts';
+import type { ShutdownController } from '../departure.ts';
 import { declarer } from '../member/declared-failure.ts';
 import type { LocalMember } from '../member/local-member.ts';
 import type { NodeContext } from '../node-context.ts';
-import type { StatusBoard } from '../status/status-board.ts';
+import type { StatusPublisher } from '../status/status-board.ts';
 import { claimProblem } from './claim-requests.ts';
-import { type FailRequest, notRunning, orderProblem } from './declared-failures.ts';
+import { type FailRequest, failOrderProblem, notRunning } from './declared-failures.ts';
 import { refusal } from './refusal.ts';
-import type { RequestDesk } from './request-desk.ts';
+import type { RequestForwarder } from './request-desk.ts';
 
 /** The components of a node that serve requests from local clients. */
 export interface LocalRequestParts {
   readonly member: LocalMember;
   readonly tieBreak: TieBreak;
-  readonly departure: Departure;
-  readonly statusBoard: StatusBoard;
+  readonly shutdown: ShutdownController;
+  readonly statusPublisher: StatusPublisher;
   /** Forwards the requests that need the leader. */
-  readonly desk: RequestDesk;
+  readonly forwarder: RequestForwarder;
 }
 
 /** Handles requests from local clients: serves those that concern only this node and forwards the rest. */
@@ -31,38 +31,38 @@ export class LocalRequests {
   }
 
   accept(requestId: number, request: ApiRequest): void {
-    const response = this.#answer(request);
+    const response = this.#handleLocally(request);
     if (response) this.#context.outbox.emit({ kind: 'answer', requestId, response });
-    else this.#parts.desk.accept(requestId, request);
-    if (request.kind === 'leave') this.#parts.departure.begin(request.timeoutMs);
+    else this.#parts.forwarder.accept(requestId, request);
+    if (request.kind === 'leave') this.#parts.shutdown.begin(request.timeoutMs);
   }
 
-  #answer(request: ApiRequest): ApiResponse | undefined {
-    const { member, statusBoard } = this.#parts;
+  #handleLocally(request: ApiRequest): ApiResponse | undefined {
+    const { member, statusPublisher } = this.#parts;
     switch (request.kind) {
       case 'status':
-        if (request.ofLeader && this.#isLed()) return undefined;
-        return { ok: true, value: request.ofSelf ? statusBoard.ofSelf() : statusBoard.now() };
+        if (request.ofLeader && this.#hasRemoteLeader()) return undefined;
+        return { ok: true, value: request.ofSelf ? statusPublisher.ofSelf() : statusPublisher.now() };
       case 'leave':
         return { ok: true, value: { leaving: true } };
       case 'attribute':
         // A transient attribute of this node needs no leader: the next leader receives it with the first report.
         if (request.lifetime !== 'reboot' || request.node !== this.#context.options.name) return undefined;
-        member.sayOfItself(request.name, request.value, request.dampenMs);
+        member.setTransientAttribute(request.name, request.value, request.dampenMs);
         return { ok: true, value: null };
       case 'fail':
         return this.#fail(request);
       case 'claim':
         return claimProblem(this.#context.replica.state, request);
       case 'confirmFenced':
-        return this.#vouch(request);
+        return this.#confirmFenced(request);
       default:
         return undefined;
     }
   }
 
   /** Returns true if another node is the leader. */
-  #isLed(): boolean {
+  #hasRemoteLeader(): boolean {
     const { leader, self } = this.#context.replica.consensus;
     return leader !== undefined && leader !== self;
   }
@@ -70,17 +70,20 @@ export class LocalRequests {
   /** Handles a `fail` request. Marking a local instance as failed needs no leader. */
   #fail(request: FailRequest): ApiResponse | undefined {
     const { options, wallMs } = this.#context;
-    if (request.node !== options.name) return orderProblem(this.#context, request);
-    const isKnown = this.#parts.member.desk.declareFailed(request.resource, declarer(request), wallMs);
+    if (request.node !== options.name) return failOrderProblem(this.#context, request);
+    const isKnown = this.#parts.member.operations.declareFailed(request.resource, declarer(request), wallMs);
     return isKnown ? { ok: true, value: null } : notRunning(request);
   }
 
   /** Without a leader, an operator's confirmation can make this node the leader, which then records it (rule 9). */
-  #vouch({ node, operator }: Extract<ApiRequest, { kind: 'confirmFenced' }>): ApiResponse | undefined {
+  #confirmFenced({
+    node,
+    operator,
+  }: Extract<ApiRequest, { kind: 'confirmFenced' }>): ApiResponse | undefined {
     const { replica, options } = this.#context;
     const { tieBreak } = this.#parts;
-    if (replica.consensus.leader !== undefined || !tieBreak.isWithout(node)) return undefined;
-    const problem = tieBreak.vouched(node, operator);
+    if (replica.consensus.leader !== undefined || !tieBreak.isUnreachablePeer(node)) return undefined;
+    const problem = tieBreak.confirmByOperator(node, operator);
     return problem === undefined
       ? undefined
       : refusal('GO_ON_REFUSED', { node, self: options.name, problem });

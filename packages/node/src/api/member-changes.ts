@@ -9,7 +9,7 @@ import type { Authorship } from './request-author.ts';
 type Request = Extract<ApiRequest, { kind: 'removeMember' | 'memberAddresses' }>;
 
 /** Lowest feature level that supports removing a node and changing its addresses. */
-const CHANGES_MEMBERS = 2;
+const MEMBER_CHANGES_LEVEL = 2;
 
 /** Handles operator requests to remove a node or to change its addresses. */
 export class MemberChanges {
@@ -32,7 +32,7 @@ export class MemberChanges {
       respond(refusal('NO_SUCH_OBJECT', { kind: 'member', id: node }));
       return;
     }
-    if (replica.state.featureLevel < CHANGES_MEMBERS) {
+    if (replica.state.featureLevel < MEMBER_CHANGES_LEVEL) {
       respond(refusal('MEMBER_STAYS', { node, problem: 'other members have an older version' }));
       return;
     }

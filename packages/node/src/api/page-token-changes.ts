@@ -1,17 +1,17 @@
 import type { ApiRequest, ApiResponse } from '@holdfast/protocol';
 import type { NodeContext } from '../node-context.ts';
 import type { ReplicatedCommand } from '../replicated/command.ts';
-import { MOST_TOKENS } from '../replicated/page-tokens.ts';
+import { MAX_TOKENS } from '../replicated/page-tokens.ts';
 import { refusal } from './refusal.ts';
 import type { Authorship } from './request-author.ts';
 
-type PageChange = Extract<
+type DashboardChange = Extract<
   ApiRequest,
   { kind: 'addPageToken' | 'revokePageToken' | 'pageAuthority' | 'endPageAuthority' }
 >;
 
 /** Lowest feature level that supports each kind of request. */
-const LEVELS: Readonly<Record<PageChange['kind'], number>> = {
+const LEVELS: Readonly<Record<DashboardChange['kind'], number>> = {
   addPageToken: 3,
   revokePageToken: 3,
   pageAuthority: 4,
@@ -19,9 +19,9 @@ const LEVELS: Readonly<Record<PageChange['kind'], number>> = {
 };
 
 /** Returns the log command for a change to the dashboard tokens or CA, or a response if no entry is to be written. */
-export function pageTokenCommand(
+export function dashboardTokenCommand(
   { replica }: Pick<NodeContext, 'replica'>,
-  request: PageChange,
+  request: DashboardChange,
   author: Authorship,
 ): ReplicatedCommand | ApiResponse {
   const { featureLevel, pageTokens } = replica.state;
@@ -31,7 +31,7 @@ export function pageTokenCommand(
   }
   if (request.kind === 'addPageToken') {
     if (pageTokens.isFull(author.atMs)) {
-      const problem = `${MOST_TOKENS} tokens are in use, and no more are kept: revoke one that nobody needs`;
+      const problem = `${MAX_TOKENS} tokens are in use, and no more are kept: revoke one that nobody needs`;
       return refusal('REQUEST_INVALID', { problem });
     }
     const token = { ...request.token, madeBy: author.by?.user ?? request.origin };

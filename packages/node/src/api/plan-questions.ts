@@ -1,14 +1,14 @@
 import { applyChange, changeFromJson, HoldfastError, type RevisionedConfiguration } from '@holdfast/model';
 import type { ApiRequest, ApiResponse } from '@holdfast/protocol';
 import type { Leadership } from '../leader/leadership.ts';
-import { previewAnswer } from './preview-answer.ts';
+import { previewResponse } from './preview-answer.ts';
 import { refusal } from './refusal.ts';
 
 type Planner = Leadership['planner'];
 
 /** Handles a dry run: returns the revision that the change would create. */
-export function tryChange(present: RevisionedConfiguration, change: unknown): ApiResponse {
-  return suppose(present, change, (next) => ({ revision: next.counter, dryRun: true }));
+export function dryRunChange(present: RevisionedConfiguration, change: unknown): ApiResponse {
+  return withChangeApplied(present, change, (next) => ({ revision: next.counter, dryRun: true }));
 }
 
 /** Returns the current policy engine input and, if a change is given, the input after that change. */
@@ -18,21 +18,21 @@ export function previewChange(
   change: unknown,
 ): ApiResponse {
   const now = planner.view();
-  if (change === undefined || change === null) return { ok: true, value: previewAnswer(now, null) };
-  return suppose(present, change, (next) => previewAnswer(now, planner.view(next)));
+  if (change === undefined || change === null) return { ok: true, value: previewResponse(now, null) };
+  return withChangeApplied(present, change, (next) => previewResponse(now, planner.view(next)));
 }
 
 /** Applies a change without committing it, and responds with the result or the validation error. */
-function suppose(
+function withChangeApplied(
   present: RevisionedConfiguration,
   change: unknown,
-  tell: (next: RevisionedConfiguration) => unknown,
+  toResult: (next: RevisionedConfiguration) => unknown,
 ): ApiResponse {
   try {
     const next = applyChange(present, changeFromJson(change));
     return next instanceof HoldfastError
       ? { ok: false, error: next.toJSON() }
-      : { ok: true, value: tell(next) };
+      : { ok: true, value: toResult(next) };
   } catch (error) {
     if (!(error instanceof HoldfastError)) throw error;
     return { ok: false, error: error.toJSON() };
@@ -40,7 +40,7 @@ function suppose(
 }
 
 /** Returns a transition that the leader has retained, or the explanation of the latest one. */
-export function explainPlan(
+export function explainTransition(
   planner: Planner,
   request: Extract<ApiRequest, { kind: 'explain' | 'transition' }>,
 ): ApiResponse {

@@ -2,7 +2,7 @@ import type { ClusterInformation, Configuration } from '@holdfast/model';
 import type { PreviewAnswer } from '@holdfast/protocol';
 
 /** Encodes both policy engine inputs, the second as a delta because a configuration may be large. */
-export function previewAnswer(now: ClusterInformation, after: ClusterInformation | null): PreviewAnswer {
+export function previewResponse(now: ClusterInformation, after: ClusterInformation | null): PreviewAnswer {
   if (after === null) return { now, after };
   const names = Object.keys(after.configuration) as (keyof Configuration)[];
   const changed = names.filter((name) => after.configuration[name] !== now.configuration[name]);

@@ -8,7 +8,7 @@ interface Forwarded {
   readonly request: ApiRequest;
   readonly sinceMs: number;
   /** For a fence request, the incarnation of the target. */
-  readonly life: number;
+  readonly targetIncarnation: number;
   readonly deadlineMs: number;
   /** Time by which a leader must be known. */
   readonly leaderDeadlineMs: number;
@@ -24,7 +24,7 @@ const LEADER_WAIT_MS = 5000;
 const READ_INDEX: ReadIndexRequest = { kind: 'readIndex' };
 
 /** Forwards local requests to the leader and relays its responses. Every request completes in bounded time. */
-export class RequestDesk {
+export class RequestForwarder {
   readonly #context: NodeContext;
   readonly #waiting = new Map<number, Forwarded>();
   readonly #reads: LocalReads;
@@ -47,13 +47,13 @@ export class RequestDesk {
     }
     const deadlineMs = nowMs + (request.kind === 'fence' ? 10 * timing.requestMs : timing.requestMs);
     const leaderDeadlineMs = nowMs + LEADER_WAIT_MS;
-    const meant = this.#withLife(request);
-    const life = request.kind === 'fence' ? this.#lifeOf(request.node) : 0;
+    const bound = this.#withIncarnation(request);
+    const targetIncarnation = request.kind === 'fence' ? this.#incarnationOf(request.node) : 0;
     this.#waiting.set(this.#nextId++, {
       requestId,
-      request: meant,
+      request: bound,
       sinceMs: nowMs,
-      life,
+      targetIncarnation,
       deadlineMs,
       leaderDeadlineMs,
       to: undefined,
@@ -63,21 +63,21 @@ export class RequestDesk {
   }
 
   /** Binds a claim or fencing confirmation to the incarnation known now, however late it is delivered (rule 8). */
-  #withLife(request: ApiRequest): ApiRequest {
+  #withIncarnation(request: ApiRequest): ApiRequest {
     if (request.kind === 'claim') {
       const { options, incarnation } = this.#context;
       return { ...request, life: { node: options.name, incarnation } };
     }
     if (request.kind !== 'confirmFenced') return request;
-    return { ...request, incarnation: this.#lifeOf(request.node) };
+    return { ...request, incarnation: this.#incarnationOf(request.node) };
   }
 
-  #lifeOf(node: string): number {
+  #incarnationOf(node: string): number {
     return this.#context.replica.state.members.get(node)?.incarnation ?? 0;
   }
 
-  #isProven(node: string, life: number): boolean {
-    return (this.#context.replica.state.proofs.get(node)?.targetIncarnation ?? -1) >= life;
+  #isProven(node: string, targetIncarnation: number): boolean {
+    return (this.#context.replica.state.proofs.get(node)?.targetIncarnation ?? -1) >= targetIncarnation;
   }
 
   responded(id: number, response: ApiResponse): void {
@@ -118,12 +118,13 @@ export class RequestDesk {
         entry.to = leader;
         this.#unsent--;
         const { request } = entry;
-        const asked = request.kind === 'configuration' ? READ_INDEX : request;
-        outbox.send(leader, { kind: 'request', id, request: asked });
+        const outgoing = request.kind === 'configuration' ? READ_INDEX : request;
+        outbox.send(leader, { kind: 'request', id, request: outgoing });
       }
     }
-    for (const [id, { deadlineMs, leaderDeadlineMs, to, isOrphan, request, life }] of this.#waiting) {
-      if (isOrphan && request.kind === 'fence' && this.#isProven(request.node, life))
+    for (const [id, { deadlineMs, leaderDeadlineMs, to, isOrphan, request, targetIncarnation }] of this
+      .#waiting) {
+      if (isOrphan && request.kind === 'fence' && this.#isProven(request.node, targetIncarnation))
         this.responded(id, { ok: true, value: { node: request.node, action: request.action } });
       else if (to === undefined && nowMs >= leaderDeadlineMs) {
         this.#unsent--;

@@ -14,12 +14,12 @@ import { refusal } from './refusal.ts';
 import type { Authorship } from './request-author.ts';
 
 /** Lowest feature level that supports tickets. */
-const KEEPS_TICKETS = 4;
+const TICKETS_LEVEL = 4;
 /** Maximum number of tickets. A site normally has only a few. */
-const MOST_TICKETS = 500;
-const MOST_ATTRIBUTES = 50;
+const MAX_TICKETS = 500;
+const MAX_ATTRIBUTES = 50;
 /** Maximum length of an attribute's name or value, in characters. */
-const MOST_CHARS = 1000;
+const MAX_CHARS = 1000;
 /** Valid XML attribute names, except `id`, which holds the ticket's name. */
 const ATTRIBUTE_NAME = /^(?!id$)[A-Za-z_][\w.-]*$/;
 
@@ -30,17 +30,17 @@ export function siteTicketCommand(
   author: Authorship,
 ): ReplicatedCommand | ApiResponse {
   const { featureLevel, siteTickets } = replica.state;
-  if (featureLevel < KEEPS_TICKETS) {
+  if (featureLevel < TICKETS_LEVEL) {
     const problem = 'some members have an older version, which cannot keep tickets: upgrade them first';
     return refusal('REQUEST_INVALID', { problem });
   }
   const known = siteTickets.list.find((each) => each.id === id);
   const problem = problemOf(id, change);
   if (problem !== undefined) return refusal('REQUEST_INVALID', { problem });
-  if (!known && change && siteTickets.list.length >= MOST_TICKETS)
-    return refusal('REQUEST_INVALID', { problem: `${MOST_TICKETS} tickets are kept, and no more` });
-  if (known && change && Object.keys({ ...known.extra, ...change }).length > MOST_ATTRIBUTES)
-    return refusal('REQUEST_INVALID', { problem: `a ticket has at most ${MOST_ATTRIBUTES} attributes` });
+  if (!known && change && siteTickets.list.length >= MAX_TICKETS)
+    return refusal('REQUEST_INVALID', { problem: `${MAX_TICKETS} tickets are kept, and no more` });
+  if (known && change && Object.keys({ ...known.extra, ...change }).length > MAX_ATTRIBUTES)
+    return refusal('REQUEST_INVALID', { problem: `a ticket has at most ${MAX_ATTRIBUTES} attributes` });
   if (change?.granted === undefined) return { kind: 'siteTicket', id, change, ...author };
   const decision = withoutStaleAttributes(known ?? { id }, change, author.atMs);
   if (isTrue(change.granted ?? undefined) && hasExpired(changeTicket({ id }, change, 0), author.atMs))
@@ -67,12 +67,12 @@ function problemOf(id: unknown, change: unknown): string | undefined {
   if (change === null) return undefined;
   if (typeof change !== 'object') return 'attributes of a ticket have names and texts';
   const entries = Object.entries(change as object);
-  if (entries.length > MOST_ATTRIBUTES) return `a ticket has at most ${MOST_ATTRIBUTES} attributes`;
+  if (entries.length > MAX_ATTRIBUTES) return `a ticket has at most ${MAX_ATTRIBUTES} attributes`;
   for (const [name, value] of entries) {
-    if (name.length > MOST_CHARS || !ATTRIBUTE_NAME.test(name))
+    if (name.length > MAX_CHARS || !ATTRIBUTE_NAME.test(name))
       return `"${name.slice(0, 80)}" is no name for an attribute of a ticket`;
-    if (value !== null && (typeof value !== 'string' || value.length > MOST_CHARS))
-      return `"${name}" is to be a text of at most ${MOST_CHARS} characters`;
+    if (value !== null && (typeof value !== 'string' || value.length > MAX_CHARS))
+      return `"${name}" is to be a text of at most ${MAX_CHARS} characters`;
     if (name === 'expires' && value !== null && !/^\d+$/.test(value))
       return '"expires" must be a time in seconds since the epoch, or 0 for no expiry';
   }

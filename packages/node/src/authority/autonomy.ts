@@ -1,5 +1,5 @@
 import type { Lifecycle } from '../lifecycle/lifecycle-machine.ts';
-import type { HandsOff } from '../replicated/hands-off.ts';
+import type { MaintenanceScope } from '../replicated/hands-off.ts';
 import type { Replica } from '../replicated/replica.ts';
 
 /**
@@ -9,12 +9,12 @@ import type { Replica } from '../replicated/replica.ts';
 export class Autonomy {
   readonly #replica: Replica;
   readonly #lifecycle: Lifecycle;
-  readonly #handsOff: HandsOff;
+  readonly #maintenance: MaintenanceScope;
 
-  constructor(replica: Replica, lifecycle: Lifecycle, handsOff: HandsOff) {
+  constructor(replica: Replica, lifecycle: Lifecycle, maintenance: MaintenanceScope) {
     this.#replica = replica;
     this.#lifecycle = lifecycle;
-    this.#handsOff = handsOff;
+    this.#maintenance = maintenance;
   }
 
   /** Whether this node may try to become the sole voter. Claiming a witness object does not itself affect services. */
@@ -30,7 +30,7 @@ export class Autonomy {
   /** Whether fencing is suspended because no node could take over a resource, so it would only stop services. */
   get isFencingSuspended(): boolean {
     const hosts = [...this.#replica.state.members.values()].filter(({ witness }) => !witness);
-    return hosts.every(({ name }) => this.#handsOff.coversNode(name));
+    return hosts.every(({ name }) => this.#maintenance.coversNode(name));
   }
 
   /** Whether this node lets its peer win a tie, which it does while shutting down (rule 14). */
@@ -40,7 +40,7 @@ export class Autonomy {
 
   /** True if the watchdog may reset this node. */
   get maySelfFence(): boolean {
-    return !this.#handsOff.coversNode(this.#replica.consensus.self);
+    return !this.#maintenance.coversNode(this.#replica.consensus.self);
   }
 
   /** Whether this node counts as fenced and must stop every exclusive instance at once, even in maintenance. */
@@ -50,11 +50,11 @@ export class Autonomy {
 
   /** True if the leader may clear the failures of an instance on a node in order to start it again. */
   mayRetryStart(instance: string, node: string): boolean {
-    return !this.#handsOff.coversInstance(instance, node);
+    return !this.#maintenance.coversInstance(instance, node);
   }
 
   /** True if this node may stop or demote the instance without a command from a leader. */
   mayStop(instance: string): boolean {
-    return this.mustStopAll || !this.#handsOff.coversInstance(instance, this.#replica.consensus.self);
+    return this.mustStopAll || !this.#maintenance.coversInstance(instance, this.#replica.consensus.self);
   }
 }

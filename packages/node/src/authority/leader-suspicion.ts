@@ -2,7 +2,7 @@ import { NEVER } from '@holdfast/ports';
 import type { NodeContext } from '../node-context.ts';
 
 /** Delay between successive voters' campaigns, in milliseconds. Covers a few round trips and fsyncs. */
-const TURN_MS = 40;
+const STAGGER_MS = 40;
 
 /**
  * Reports a suspected leader to Raft, staggered across the voters in name order so that simultaneous detection does not
@@ -23,8 +23,8 @@ export class LeaderSuspicion {
     if (leader !== peer || this.#suspected === peer) return;
     this.#suspected = peer;
     // The leader lease lasts one detection timeout after the last contact, so the stagger starts there.
-    const loyalUntilMs = (lastLeaderContactMs ?? nowMs) + timing.detectionMs;
-    this.#dueMs = Math.max(nowMs, loyalUntilMs) + placeInLine(this.#context) * TURN_MS;
+    const leaseExpiryMs = (lastLeaderContactMs ?? nowMs) + timing.detectionMs;
+    this.#dueMs = Math.max(nowMs, leaseExpiryMs) + campaignRank(this.#context) * STAGGER_MS;
   }
 
   /** Reports the leader as unreachable to Raft once this node's delay has elapsed. */
@@ -44,12 +44,12 @@ export class LeaderSuspicion {
 }
 
 /** Returns the number of reachable voters that campaign before this node when the leader fails. */
-export function placeInLine({ replica, membership, options }: NodeContext): number {
+export function campaignRank({ replica, membership, options }: NodeContext): number {
   const { leader } = replica.consensus;
-  let place = 0;
+  let rank = 0;
   for (const { name, witness } of replica.consensus.members.members.voters) {
-    if (name === options.name) return place;
-    if (name !== leader && !witness && membership.stateOf(name) === 'alive') place++;
+    if (name === options.name) return rank;
+    if (name !== leader && !witness && membership.stateOf(name) === 'alive') rank++;
   }
-  return place;
+  return rank;
 }

@@ -1,22 +1,22 @@
 import type { LeaseAsk, LeaseGrant } from '@holdfast/protocol';
 
-interface Asked {
+interface ReceivedRequest {
   readonly incarnation: number;
   readonly sentAtMs: number;
   readonly receivedAtMs: number;
 }
 
 /** The leader's side of the authority lease. Keeps each node's latest request; grants go out with heartbeats. */
-export class LeaseDesk {
-  readonly #asks = new Map<string, Asked>();
+export class LeaseGranter {
+  readonly #requests = new Map<string, ReceivedRequest>();
   readonly #granted = new Map<string, number>();
 
-  note(from: string, ask: LeaseAsk, nowMs: number): void {
-    const known = this.#asks.get(from);
-    const { incarnation, sentAtMs } = ask;
+  recordRequest(from: string, request: LeaseAsk, nowMs: number): void {
+    const known = this.#requests.get(from);
+    const { incarnation, sentAtMs } = request;
     if (known && known.incarnation > incarnation) return;
     if (known?.incarnation === incarnation && known.sentAtMs >= sentAtMs) return;
-    this.#asks.set(from, { incarnation, sentAtMs, receivedAtMs: nowMs });
+    this.#requests.set(from, { incarnation, sentAtMs, receivedAtMs: nowMs });
   }
 
   /**
@@ -24,11 +24,11 @@ export class LeaseDesk {
    * @returns the grant for the node, or undefined if it has not requested one or no majority is known
    */
   grant(to: string, term: number, quorumContactMs: number | undefined): LeaseGrant | undefined {
-    const asked = this.#asks.get(to);
-    if (!asked || quorumContactMs === undefined) return undefined;
-    const quorumOffsetMs = quorumContactMs - asked.receivedAtMs;
-    this.#granted.set(to, asked.receivedAtMs);
-    const { incarnation, sentAtMs } = asked;
+    const latest = this.#requests.get(to);
+    if (!latest || quorumContactMs === undefined) return undefined;
+    const quorumOffsetMs = quorumContactMs - latest.receivedAtMs;
+    this.#granted.set(to, latest.receivedAtMs);
+    const { incarnation, sentAtMs } = latest;
     return { kind: 'lease', term, incarnation, sentAtMs, quorumOffsetMs };
   }
 
@@ -39,7 +39,7 @@ export class LeaseDesk {
 
   /** Discards a node's lease request, because its new incarnation has a different clock. */
   forget(member: string): void {
-    this.#asks.delete(member);
+    this.#requests.delete(member);
   }
 }
 

@@ -20,9 +20,9 @@ export function majoritySinceMs({ replica, membership }: NodeContext): number {
  */
 export function majorityContactMs({ replica, membership, nowMs }: NodeContext): number {
   const { self, members, leader, lastLeaderContactMs = Number.NEGATIVE_INFINITY } = replica.consensus;
-  const heardMs = majorityValue(members.members.voters, (name) =>
+  const lastContactMs = majorityValue(members.members.voters, (name) =>
     name === self ? nowMs : membership.contactMs(name),
   );
   // Contact with a leader implies a majority, even if the leader is new and has not granted this node a lease yet.
-  return leader === undefined ? heardMs : Math.max(heardMs, lastLeaderContactMs);
+  return leader === undefined ? lastContactMs : Math.max(lastContactMs, lastLeaderContactMs);
 }

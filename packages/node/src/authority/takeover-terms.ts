@@ -2,7 +2,7 @@ import { canFence } from '@holdfast/fencing';
 import type { NodeContext } from '../node-context.ts';
 
 /** Lowest feature level at which a forced recovery clears the watchdog timeouts recorded in the log. */
-const WATCHDOGS_TAKEN_BACK_LEVEL = 2;
+const RECOVERY_CLEARS_WATCHDOGS_LEVEL = 2;
 /** Lowest feature level at which `unsafe-recovery` is suspended while the cluster is in maintenance. */
 const UNSAFE_SUSPENDED_LEVEL = 7;
 
@@ -11,7 +11,7 @@ const UNSAFE_SUSPENDED_LEVEL = 7;
  * from a power fence device or an operator, stopping resources here gains nothing: it only takes the service away from
  * clients that can still reach it.
  */
-export class TakeoverTerms {
+export class TakeoverConditions {
   readonly #context: NodeContext;
 
   constructor(context: NodeContext) {
@@ -24,14 +24,14 @@ export class TakeoverTerms {
    */
   get watchdogCounts(): boolean {
     const { consensus, state } = this.#context.replica;
-    return !consensus.isIndispensable || state.featureLevel < WATCHDOGS_TAKEN_BACK_LEVEL;
+    return !consensus.isIndispensable || state.featureLevel < RECOVERY_CLEARS_WATCHDOGS_LEVEL;
   }
 
   /** Whether other nodes recover resources as soon as this node's lease has expired (the opt-out of rule 17). */
   get withoutProof(): boolean {
     const { consensus, facts, state } = this.#context.replica;
     if (!facts.value('unsafe-recovery') || consensus.isIndispensable) return false;
-    return facts.unsafeTerms !== null || state.featureLevel < UNSAFE_SUSPENDED_LEVEL;
+    return facts.unsafeRecoverySettings !== null || state.featureLevel < UNSAFE_SUSPENDED_LEVEL;
   }
 
   /** Returns true if other nodes may take over after a timeout, or after fencing that leaves this node running. */

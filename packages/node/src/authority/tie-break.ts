@@ -9,14 +9,14 @@ import type { ReplicatedCommand } from '../replicated/command.ts';
 import { ownFenceBans } from '../status/own-resources.ts';
 import { TieClaim } from './tie-claim.ts';
 import { TieFencing } from './tie-fencing.ts';
-import { tieTurnMs } from './tie-turn.ts';
+import { tieDelayMs } from './tie-turn.ts';
 
 /** The state when this node last had authority together with the other of two voters (rule 9 i). */
-interface Together {
+interface JointAuthority {
   readonly membersIndex: number;
   readonly peer: string;
   readonly peerIncarnation: number;
-  readonly led: boolean;
+  readonly wasLeader: boolean;
 }
 
 type Proof = Omit<NonNullable<SoleVoterFacts['proof']>, 'confirmedAt'>;
@@ -31,8 +31,8 @@ export class TieBreak {
   readonly #fencing: TieFencing;
   readonly #member: LocalMember;
   readonly #claim: TieClaim;
-  readonly #bornMs: number;
-  #together: Together | undefined;
+  readonly #startedAtMs: number;
+  #jointAuthority: JointAuthority | undefined;
   #proof: Extract<ReplicatedCommand, { kind: 'proof' }> | undefined;
   /** Whether fencing of the peer may be in progress. */
   #isFencing = false;
@@ -44,11 +44,11 @@ export class TieBreak {
     this.#context = context;
     this.#member = member;
     this.#fencing = new TieFencing(context, runIds, () => {
-      this.#bans ??= ownFenceBans(context, member.desk);
+      this.#bans ??= ownFenceBans(context, member.operations);
       return this.#bans;
     });
     this.#claim = new TieClaim(context);
-    this.#bornMs = context.nowMs;
+    this.#startedAtMs = context.nowMs;
   }
 
   /** Checks whether there is a tie and takes the next step to break it. */
@@ -58,12 +58,12 @@ export class TieBreak {
       // A shutdown that begins during the tie changes this node's turn.
       this.#yields = autonomy.yieldsInTie;
       this.#fencing.withdrawWaiting();
-      this.#claim.standDown();
+      this.#claim.abandon();
     }
     if (this.#member.startsRefused(nowMs) === null) {
-      this.#standDown();
-      this.#claim.standDown();
-      this.#remember();
+      this.#windDownFencing();
+      this.#claim.abandon();
+      this.#recordJointAuthority();
       this.#bans = undefined;
       const none = {
         sinceMs: undefined,
@@ -76,25 +76,28 @@ export class TieBreak {
     }
     this.#seekProof();
     tie.sinceMs ??= wallMs;
-    tie.mayGoOn = this.#together !== undefined && this.#isListOf(this.#together) && this.#ownsObjects();
+    tie.mayGoOn =
+      this.#jointAuthority !== undefined &&
+      this.#isVoterListCurrent(this.#jointAuthority) &&
+      this.#ownsObjects();
     tie.problem = this.#fencing.problem;
     const { waitsUntilMs } = this.#fencing;
     tie.fencesAtMs = waitsUntilMs === undefined ? undefined : wallMs + waitsUntilMs - nowMs;
   }
 
   /** Advances the claim of the witness objects (rule 19). Returns true if fencing must not be attempted now. */
-  #isObjectOpen(): boolean {
+  #advanceClaim(): boolean {
     const needs = this.#context.replica.consensus.soleVoterNeeds;
     if (needs === undefined || needs.objects.length === 0) return false;
     if (!this.#mayClaim(needs)) {
-      this.#claim.standDown();
+      this.#claim.abandon();
       return true;
     }
-    const led = this.#together?.led ?? false;
-    const attributes = this.#member.desk.attributes.toRecord();
-    if (!this.#claim.advance(needs, { peer: needs.other, led }, attributes)) return true;
+    const wasLeader = this.#jointAuthority?.wasLeader ?? false;
+    const attributes = this.#member.operations.attributes.toRecord();
+    if (!this.#claim.advance(needs, { peer: needs.other, wasLeader }, attributes)) return true;
     if (needs.proof) return false;
-    this.#goOnByObject(needs);
+    this.#winByWitnessObject(needs);
     return true;
   }
 
@@ -104,9 +107,9 @@ export class TieBreak {
     if (replica.consensus.leader !== undefined || !autonomy.mayBreakTie) return false;
     if (membership.ownHealth !== 'good') return false;
     // Without markers, a node that has restarted cannot tell an unclaimed object from one that was won and deleted.
-    if (!this.#together && objects.some(({ voters }) => voters === undefined)) return false;
+    if (!this.#jointAuthority && objects.some(({ voters }) => voters === undefined)) return false;
     if (this.#isGone(other)) return true;
-    return !this.#wasHeard(other) && nowMs >= this.#bornMs + timing.startGraceMs;
+    return !this.#wasSeen(other) && nowMs >= this.#startedAtMs + timing.startGraceMs;
   }
 
   /** Returns true if the peer is lost, or has exited without a log entry, so that its services may still run. */
@@ -116,68 +119,68 @@ export class TieBreak {
     return state === 'lost' || (state === 'left' && replica.state.members.get(other)?.status !== 'left');
   }
 
-  #wasHeard(other: string): boolean {
+  #wasSeen(other: string): boolean {
     return this.#context.membership.peer(other)?.lastHeardMs !== undefined;
   }
 
-  #goOnByObject({ other, objects }: SoleVoterNeeds): void {
+  #winByWitnessObject({ other, objects }: SoleVoterNeeds): void {
     const { replica, incarnation, nowMs, outbox, tie, wonObjects } = this.#context;
     const claims = objects.map(({ name }) => name);
     const answer = replica.consensus.commitSoleVoter({ incarnation, claims }, nowMs);
     if (!answer.ok) return;
     wonObjects.record({ objects, loser: other, index: answer.index });
-    tie.listensSinceMs = this.#wasHeard(other) ? undefined : this.#bornMs;
-    this.#claim.standDown();
-    this.#together = undefined;
+    tie.listensSinceMs = this.#wasSeen(other) ? undefined : this.#startedAtMs;
+    this.#claim.abandon();
+    this.#jointAuthority = undefined;
     const text = `${other} is not heard, and the witness object is this member's: going on alone`;
     outbox.log('warn', 'sole-voter', text, { target: other });
   }
 
   #seekProof(): void {
-    if (this.#isObjectOpen()) return;
-    const together = this.#together;
-    if (!together) return;
-    if (!this.#isTied(together)) {
-      this.#standDown();
+    if (this.#advanceClaim()) return;
+    const joint = this.#jointAuthority;
+    if (!joint) return;
+    if (!this.#isTied(joint)) {
+      this.#windDownFencing();
       return;
     }
-    if (!this.#fencing.isOrdered && this.#isProvenAlready(together)) return;
+    if (!this.#fencing.isInFlight && this.#isProvenAlready(joint)) return;
     this.#isFencing = true;
-    const outcomes = this.#fencing.advance(together.peer, () => this.#orderAbout(together));
-    for (const outcome of outcomes) this.#settle(together, outcome);
+    const outcomes = this.#fencing.advance(joint.peer, () => this.#fenceOrderFor(joint));
+    for (const outcome of outcomes) this.#handleOutcome(joint, outcome);
   }
 
   /**
    * Returns true if a fence agent that ran here for any leader has fenced the peer or is still running. This avoids
    * fencing the peer again only because the result could not be committed.
    */
-  #isProvenAlready(together: Together): boolean {
-    const { fenceNotes } = this.#context;
-    const { peer: target } = together;
-    const targetIncarnation = this.#newestLife(together);
-    const known = fenceNotes.proofOf(target, targetIncarnation);
-    if (!known?.method || !breaksTie(known.method)) return fenceNotes.isBusy(target);
+  #isProvenAlready(joint: JointAuthority): boolean {
+    const { fenceRuns } = this.#context;
+    const { peer: target } = joint;
+    const targetIncarnation = this.#newestIncarnation(joint);
+    const known = fenceRuns.proofOf(target, targetIncarnation);
+    if (!known?.method || !breaksTie(known.method)) return fenceRuns.isBusy(target);
     const { method, device, tookMs } = known;
-    this.#proven(together, { target, targetIncarnation, method, device }, tookMs);
+    this.#proven(joint, { target, targetIncarnation, method, device }, tookMs);
     return true;
   }
 
-  #orderAbout(together: Together): FenceOrder {
+  #fenceOrderFor(joint: JointAuthority): FenceOrder {
     const { fenceSetup, options } = this.#context;
-    const timeoutMs = this.#fencing.longestMs(options.name);
-    const attributes = this.#member.desk.attributes.toRecord();
+    const timeoutMs = this.#fencing.longestTimeoutMs(options.name);
+    const attributes = this.#member.operations.attributes.toRecord();
     return {
-      id: `tie-${together.peer}`,
-      target: together.peer,
-      targetIncarnation: this.#newestLife(together),
+      id: `tie-${joint.peer}`,
+      target: joint.peer,
+      targetIncarnation: this.#newestIncarnation(joint),
       action: fenceSetup.action,
-      delayMs: tieTurnMs(this.#context, together, timeoutMs, attributes),
+      delayMs: tieDelayMs(this.#context, joint, timeoutMs, attributes),
       requestedBy: options.name,
       reason: 'the other one of two voters is lost (rule 9)',
     };
   }
 
-  #newestLife({ peer, peerIncarnation }: Together): number {
+  #newestIncarnation({ peer, peerIncarnation }: JointAuthority): number {
     return Math.max(peerIncarnation, this.#context.membership.peer(peer)?.incarnation ?? 0);
   }
 
@@ -187,7 +190,7 @@ export class TieBreak {
   }
 
   /** Returns true if `node` is the other of two voters and is unreachable, so that this node has no quorum. */
-  isWithout(node: string): boolean {
+  isUnreachablePeer(node: string): boolean {
     const { replica, options, membership } = this.#context;
     const { voters } = replica.consensus.members.members;
     const state = membership.stateOf(node);
@@ -199,18 +202,18 @@ export class TieBreak {
    * Applies rule 9 with an operator's confirmation that the peer is off. Returns the reason if that is not allowed.
    * Otherwise this node becomes the sole voter, and records the confirmation once it is the leader.
    */
-  vouched(node: string, operator: string): string | undefined {
-    const together = this.#together;
+  confirmByOperator(node: string, operator: string): string | undefined {
+    const joint = this.#jointAuthority;
     const { options, outbox } = this.#context;
-    if (together?.peer !== node || !this.#isListOf(together)) {
+    if (joint?.peer !== node || !this.#isVoterListCurrent(joint)) {
       return `${node} may have gone on after ${options.name} ended, with newer data`;
     }
     if (!this.#ownsObjects()) {
       return `${node} may have created the witness object and gone on, with newer data`;
     }
-    const problem = this.#goOnAlone(together, {
+    const problem = this.#becomeSoleVoter(joint, {
       target: node,
-      targetIncarnation: this.#newestLife(together),
+      targetIncarnation: this.#newestIncarnation(joint),
       method: 'operator',
       device: operator,
     });
@@ -246,7 +249,7 @@ export class TieBreak {
     return dueMs > this.#context.nowMs ? dueMs : NEVER;
   }
 
-  #remember(): void {
+  #recordJointAuthority(): void {
     const { replica, options } = this.#context;
     const { voters } = replica.consensus.members.members;
     const { committedMembers, members } = replica.consensus;
@@ -254,25 +257,26 @@ export class TieBreak {
     const two = voters.length === 2 && findVoter(members.members, options.name) !== undefined;
     if (!two || !other || committedMembers.index !== members.index) {
       // After fencing, this node may still continue from a voter list that it has appended but could not commit alone.
-      if (!this.#together || !this.#isListOf(this.#together)) this.#together = undefined;
+      if (!this.#jointAuthority || !this.#isVoterListCurrent(this.#jointAuthority))
+        this.#jointAuthority = undefined;
       return;
     }
     const record = replica.state.members.get(other.name);
     if (record?.status !== 'admitted') return;
-    const led = replica.isLeader;
-    const known = this.#together;
+    const wasLeader = replica.isLeader;
+    const known = this.#jointAuthority;
     if (
       known?.membersIndex === members.index &&
       known.peerIncarnation === record.incarnation &&
-      known.led === led
+      known.wasLeader === wasLeader
     ) {
       return;
     }
-    this.#together = {
+    this.#jointAuthority = {
       membersIndex: members.index,
       peer: other.name,
       peerIncarnation: record.incarnation,
-      led,
+      wasLeader,
     };
   }
 
@@ -280,7 +284,7 @@ export class TieBreak {
    * Returns true if the remembered voter list is still the committed one and no later entry removes this node. If one
    * does, this node yields, because the peer may have committed that entry and continued (rule 13).
    */
-  #isListOf({ membersIndex }: Together): boolean {
+  #isVoterListCurrent({ membersIndex }: JointAuthority): boolean {
     const { consensus } = this.#context.replica;
     const { committedMembers, members } = consensus;
     if (committedMembers.index !== membersIndex) return false;
@@ -293,24 +297,24 @@ export class TieBreak {
   /**
    * Returns true if this node has exactly half of the votes, the peer is silent on every link, and it can be fenced.
    */
-  #isTied(together: Together): boolean {
+  #isTied(joint: JointAuthority): boolean {
     const { replica, membership, fenceSetup, autonomy } = this.#context;
-    if (replica.consensus.leader !== undefined || !this.#isListOf(together)) return false;
+    if (replica.consensus.leader !== undefined || !this.#isVoterListCurrent(joint)) return false;
     if (!fenceSetup.enabled || !autonomy.mayFenceInTie || membership.ownHealth !== 'good') return false;
-    return this.#isGone(together.peer) && this.#fencing.isAble(together.peer);
+    return this.#isGone(joint.peer) && this.#fencing.hasPowerDevice(joint.peer);
   }
 
   /** Winds down fencing because the tie is over. */
-  #standDown(): void {
-    if (this.#isFencing) this.#isFencing = this.#fencing.letEnd();
+  #windDownFencing(): void {
+    if (this.#isFencing) this.#isFencing = this.#fencing.windDown();
   }
 
-  #settle(together: Together, { ok, method, device, order, reason, tookMs }: FenceOutcome): void {
+  #handleOutcome(joint: JointAuthority, { ok, method, device, order, reason, tookMs }: FenceOutcome): void {
     const { target, targetIncarnation } = order;
     // The order dates from an earlier tie, so its result proves nothing about the peer's newer incarnation.
-    if (targetIncarnation < this.#newestLife(together)) return;
+    if (targetIncarnation < this.#newestIncarnation(joint)) return;
     if (ok && breaksTie(method)) {
-      this.#proven(together, { target, targetIncarnation, method, device }, tookMs);
+      this.#proven(joint, { target, targetIncarnation, method, device }, tookMs);
       return;
     }
     this.#context.outbox.log('error', 'tie-unbroken', `${target} is not proven off: ${reason}`, {
@@ -319,10 +323,10 @@ export class TieBreak {
     });
   }
 
-  #proven(together: Together, proof: Proof, tookMs?: number): void {
+  #proven(joint: JointAuthority, proof: Proof, tookMs?: number): void {
     const { outbox, wallMs } = this.#context;
     const { target, device } = proof;
-    const problem = this.#goOnAlone(together, proof);
+    const problem = this.#becomeSoleVoter(joint, proof);
     if (problem !== undefined) {
       outbox.log('error', 'tie-unbroken', `this member may not go on alone: ${problem}`, { target });
       return;
@@ -332,7 +336,7 @@ export class TieBreak {
   }
 
   /** Makes this node the sole voter. Returns the reason if the consensus layer refuses. */
-  #goOnAlone({ membersIndex, peerIncarnation }: Together, proof: Proof): string | undefined {
+  #becomeSoleVoter({ membersIndex, peerIncarnation }: JointAuthority, proof: Proof): string | undefined {
     const { replica, incarnation, wallMs, nowMs, witnessObjects, wonObjects } = this.#context;
     const authority = { incarnation, membersIndex, peerIncarnation };
     const objects = replica.consensus.soleVoterNeeds?.objects ?? [];
@@ -342,8 +346,8 @@ export class TieBreak {
     if (!answer.ok) return answer.reason;
     wonObjects.record({ objects, loser: proof.target, index: answer.index });
     this.#isFencing = false;
-    this.#fencing.giveUp();
-    this.#together = undefined;
+    this.#fencing.cancelAll();
+    this.#jointAuthority = undefined;
     return undefined;
   }
 }

@@ -12,7 +12,7 @@ export class TieClaim {
   readonly #context: NodeContext;
   /** Time at which this node may start its claim; undefined while there is no tie. */
   #turnAtMs: number | undefined;
-  #againAtMs = NEVER;
+  #nextAttemptMs = NEVER;
 
   constructor(context: NodeContext) {
     this.#context = context;
@@ -27,26 +27,26 @@ export class TieClaim {
       const text = `${peer.peer} is not heard: who creates the witness object goes on`;
       outbox.log('warn', 'tie', text, { target: peer.peer, delayMs });
     }
-    this.#againAtMs = this.#turnAtMs;
+    this.#nextAttemptMs = this.#turnAtMs;
     if (nowMs < this.#turnAtMs) return false;
-    this.#againAtMs = NEVER;
+    this.#nextAttemptMs = NEVER;
     for (const object of objects) {
-      const answer = witnessObjects.ask('create', object, nowMs, NEVER);
+      const answer = witnessObjects.query('create', object, nowMs, NEVER);
       if (answer === undefined) continue;
-      if (answer.problem !== undefined) this.#againAtMs = nowMs + RETRY_MS;
+      if (answer.problem !== undefined) this.#nextAttemptMs = nowMs + RETRY_MS;
       tie.claim = answer;
     }
     return objects.every((object) => witnessObjects.isOwn(object));
   }
 
   /** Abandons the claim because the tie is over or cannot be decided now. */
-  standDown(): void {
+  abandon(): void {
     this.#turnAtMs = undefined;
-    this.#againAtMs = NEVER;
+    this.#nextAttemptMs = NEVER;
     this.#context.tie.claim = undefined;
   }
 
   nextDeadlineMs(): number {
-    return this.#againAtMs;
+    return this.#nextAttemptMs;
   }
 }

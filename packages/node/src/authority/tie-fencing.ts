@@ -1,27 +1,27 @@
 import {
   type FenceAttempt,
-  FenceDesk,
   type FenceDevice,
   type FenceOrder,
   type FenceOutcome,
+  FenceScheduler,
 } from '@holdfast/fencing';
 import { type FenceResult, NEVER } from '@holdfast/ports';
 import { fenceCommand, fenceRun } from '../fence-setup.ts';
 import type { FenceBans } from '../leader/fencing/fence-hosts.ts';
-import { tellFenceAgent } from '../member/fence-agent-ending.ts';
+import { logFenceRun } from '../member/fence-agent-ending.ts';
 import type { RunIds } from '../member/run-ids.ts';
 import type { NodeContext } from '../node-context.ts';
 import type { TieProblem } from './tie-standing.ts';
-import { deviceMs } from './tie-turn.ts';
+import { fencingDurationMs } from './tie-turn.ts';
 
 /** Interval between health checks of a fence device after a failed attempt, in milliseconds. */
-const LOOK_PAUSE_MS = 1000;
-const LOOK_TIMEOUT_MS = 20_000;
+const CHECK_INTERVAL_MS = 1000;
+const CHECK_TIMEOUT_MS = 20_000;
 /** How long a fence device may still carry out an abandoned order, in milliseconds. */
-const LATE_MS = 20_000;
+const LATE_EXECUTION_MS = 20_000;
 
 /** State after a failed attempt: the device check in flight, or when the next check or fencing attempt is due. */
-interface Look {
+interface DeviceCheck {
   readonly runId: number | undefined;
   readonly dueMs: number;
   readonly answered: boolean;
@@ -35,11 +35,11 @@ interface Look {
 export class TieFencing {
   readonly #context: NodeContext;
   readonly #runIds: RunIds;
-  readonly #desk: FenceDesk;
+  readonly #queue: FenceScheduler;
   readonly #running = new Map<number, FenceAttempt>();
   readonly #bans: () => FenceBans;
-  #look: Look | undefined;
-  #questions = 0;
+  #deviceCheck: DeviceCheck | undefined;
+  #checkCount = 0;
   /** The node being fenced. */
   #target = '';
   /** While an order is in flight: the time by which a device that received it will have carried it out. */
@@ -55,29 +55,29 @@ export class TieFencing {
     this.#runIds = runIds;
     this.#bans = bans;
     const { name } = context.options;
-    this.#desk = new FenceDesk({
+    this.#queue = new FenceScheduler({
       random: context.random,
       // Device delays prevent a fence race. Here the turns of rule 14 do that, and delays would reorder them.
       deviceDelays: false,
       hostsOf: ({ device }) => (this.#mayRun(device, name) ? [name] : []),
     });
-    this.#desk.backOff.maxAttempts = NEVER;
+    this.#queue.backOff.maxAttempts = NEVER;
   }
 
   /** Returns true if a power fence device is configured for the target. */
-  isAble(target: string): boolean {
+  hasPowerDevice(target: string): boolean {
     return this.#powerDevices(target).length > 0;
   }
 
   /** Returns the longest reboot timeout among the target's power fence devices, in milliseconds. */
-  longestMs(target: string): number {
+  longestTimeoutMs(target: string): number {
     return Math.max(0, ...this.#powerDevices(target).map(({ actions }) => actions.reboot.timeoutMs));
   }
 
   /** The power devices in the fencing levels of the target. */
   #powerDevices(target: string): FenceDevice[] {
     const { fenceSetup } = this.#context;
-    const levels = fenceSetup.levelsOf(this.#desk, target, fenceSetup.action);
+    const levels = fenceSetup.levelsOf(this.#queue, target, fenceSetup.action);
     return levels.flat().filter(({ traits }) => traits.effect === 'power');
   }
 
@@ -88,12 +88,12 @@ export class TieFencing {
   /** Withdraws an order that is still waiting for its turn, so that the delay is computed again. */
   withdrawWaiting(): void {
     if (this.waitsUntilMs === undefined) return;
-    this.#desk.cancel(this.#target);
+    this.#queue.cancel(this.#target);
     this.waitsUntilMs = undefined;
   }
 
   /** Whether an order has been sent to a device and its outcome is still unknown. */
-  get isOrdered(): boolean {
+  get isInFlight(): boolean {
     return this.#orderedUntilMs !== undefined;
   }
 
@@ -101,43 +101,43 @@ export class TieFencing {
   advance(target: string, makeOrder: () => FenceOrder): readonly FenceOutcome[] {
     const { nowMs, outbox, fenceSetup } = this.#context;
     this.#target = target;
-    this.#desk.tick(nowMs);
+    this.#queue.tick(nowMs);
     const ended = this.#takeOutcomes();
     // The caller must handle these outcomes first, or a node that was just fenced would be fenced twice.
     if (ended.length > 0) return ended;
-    if (!this.#desk.isPending(target) && this.#isDue(target)) {
+    if (!this.#queue.isPending(target) && this.#isDue(target)) {
       const order = makeOrder();
-      if (fenceSetup.request(this.#desk, order, nowMs)) {
+      if (fenceSetup.request(this.#queue, order, nowMs)) {
         const { delayMs } = order;
         this.waitsUntilMs = nowMs + delayMs;
-        const problem = this.#context.deafPeers.problem(target, nowMs);
+        const problem = this.#context.oneWayPeers.problem(target, nowMs);
         const why = problem === undefined ? '' : `: ${problem}`;
         outbox.log('warn', 'tie', `fencing ${target} to break the tie${why}`, { target, delayMs });
       }
     }
-    this.#desk.tick(nowMs);
+    this.#queue.tick(nowMs);
     this.#runAgents();
     return this.#takeOutcomes();
   }
 
   #runAgents(): void {
-    const { nowMs, outbox, fenceNotes, replica } = this.#context;
-    for (const attempt of this.#desk.takeAttempts(nowMs)) {
+    const { nowMs, outbox, fenceRuns, replica } = this.#context;
+    for (const attempt of this.#queue.takeAttempts(nowMs)) {
       const runId = this.#runIds.next();
       this.#running.set(runId, attempt);
       this.waitsUntilMs = undefined;
       const { target, targetIncarnation, device, agentAction, timeoutMs } = attempt;
-      this.#orderedUntilMs ??= nowMs + deviceMs(this.#context, target, timeoutMs);
+      this.#orderedUntilMs ??= nowMs + fencingDurationMs(this.#context, target, timeoutMs);
       if (agentAction !== 'on') {
         const note = { target, targetIncarnation, method: attempt.proves ?? null, device: device.id };
-        fenceNotes.begun(runId, { ...note, untilMs: nowMs + timeoutMs });
+        fenceRuns.started(runId, { ...note, untilMs: nowMs + timeoutMs });
       }
       outbox.emit({ kind: 'runFence', run: fenceRun(fenceCommand(attempt, replica.consensus.term), runId) });
     }
   }
 
   #takeOutcomes(): readonly FenceOutcome[] {
-    const outcomes = this.#desk.takeOutcomes();
+    const outcomes = this.#queue.takeOutcomes();
     if (outcomes.length > 0) {
       this.#orderedUntilMs = undefined;
       this.waitsUntilMs = undefined;
@@ -155,57 +155,58 @@ export class TieFencing {
    * healthy node once it does, so it is cancelled. In case it did reach the device, the next order is delayed to let
    * the peer come back.
    */
-  letEnd(): boolean {
+  windDown(): boolean {
     const { nowMs } = this.#context;
     if (this.#orderedUntilMs !== undefined && nowMs < this.#orderedUntilMs) {
-      this.#desk.tick(nowMs);
+      this.#queue.tick(nowMs);
       this.#runAgents();
       if (this.#takeOutcomes().length === 0) return true;
     }
-    const isOut = this.isOrdered;
-    this.giveUp();
-    if (isOut) this.#look = { runId: undefined, dueMs: nowMs + LATE_MS, answered: true };
+    const wasInFlight = this.isInFlight;
+    this.cancelAll();
+    if (wasInFlight)
+      this.#deviceCheck = { runId: undefined, dueMs: nowMs + LATE_EXECUTION_MS, answered: true };
     return false;
   }
 
   /** Cancels all fencing, including agents that are already running. */
-  giveUp(): void {
-    const { outbox, fenceNotes } = this.#context;
-    this.#desk.cancel(this.#target);
-    this.#desk.takeOutcomes();
+  cancelAll(): void {
+    const { outbox, fenceRuns } = this.#context;
+    this.#queue.cancel(this.#target);
+    this.#queue.takeOutcomes();
     for (const runId of this.#running.keys()) {
       outbox.emit({ kind: 'cancelFence', runId });
-      fenceNotes.ended(runId, false, 0);
+      fenceRuns.finished(runId, false, 0);
     }
     this.#running.clear();
-    this.#look = undefined;
+    this.#deviceCheck = undefined;
     this.#orderedUntilMs = undefined;
     this.problem = undefined;
     this.waitsUntilMs = undefined;
-    this.#desk.forgive(this.#target);
+    this.#queue.clearFailures(this.#target);
   }
 
   /** Handles a fence agent's result. Returns false if the run was not started by the tiebreaker. */
   result(result: FenceResult): boolean {
     const ok = result.rcCode === 0 && !result.timedOut;
     const { nowMs } = this.#context;
-    if (this.#look?.runId === result.runId) {
+    if (this.#deviceCheck?.runId === result.runId) {
       // A device often responds again because the network is back, in which case the peer will soon be reachable.
-      const waitMs = ok ? this.#context.timing.linksReturnMs : LOOK_PAUSE_MS;
-      this.#look = { runId: undefined, dueMs: nowMs + waitMs, answered: ok };
+      const waitMs = ok ? this.#context.timing.linksReturnMs : CHECK_INTERVAL_MS;
+      this.#deviceCheck = { runId: undefined, dueMs: nowMs + waitMs, answered: ok };
       return true;
     }
     const attempt = this.#running.get(result.runId);
     if (attempt === undefined) return false;
     this.#running.delete(result.runId);
-    this.#context.fenceNotes.ended(result.runId, ok, result.execTimeMs);
+    this.#context.fenceRuns.finished(result.runId, ok, result.execTimeMs);
     // A retry counts as a new order, with its own deadline.
     if (!ok) this.#orderedUntilMs = undefined;
     const { attemptId, target, device, agentAction: action } = attempt;
     const { id, parameters } = device;
-    tellFenceAgent(this.#context, { target, device: id, action, parameters }, result);
-    const said = result.output.trim().split('\n').at(-1)?.slice(0, 200);
-    this.#desk.answer(attemptId, ok, said || (result.reason ?? 'the fence agent failed'), nowMs);
+    logFenceRun(this.#context, { target, device: id, action, parameters }, result);
+    const lastLine = result.output.trim().split('\n').at(-1)?.slice(0, 200);
+    this.#queue.handleResult(attemptId, ok, lastLine || (result.reason ?? 'the fence agent failed'), nowMs);
     return true;
   }
 
@@ -213,44 +214,44 @@ export class TieFencing {
     const { nowMs } = this.#context;
     const untilMs = this.#orderedUntilMs ?? NEVER;
     const endMs = untilMs > nowMs ? untilMs : NEVER;
-    return Math.min(this.#desk.nextDeadlineMs(), this.#look?.dueMs ?? NEVER, endMs);
+    return Math.min(this.#queue.nextDeadlineMs(), this.#deviceCheck?.dueMs ?? NEVER, endMs);
   }
 
   #failed(reason: string): void {
     const { nowMs, wallMs } = this.#context;
     this.problem = { reason, atMs: wallMs, failures: (this.problem?.failures ?? 0) + 1 };
-    this.#look = { runId: undefined, dueMs: nowMs + LOOK_PAUSE_MS, answered: false };
+    this.#deviceCheck = { runId: undefined, dueMs: nowMs + CHECK_INTERVAL_MS, answered: false };
   }
 
   /**
    * Returns true if an order may be issued. After a failure, the device must respond and the peer get time to return.
    */
   #isDue(target: string): boolean {
-    const look = this.#look;
-    if (!look) return true;
+    const check = this.#deviceCheck;
+    if (!check) return true;
     const { nowMs } = this.#context;
-    if (nowMs < look.dueMs) return false;
-    if (!look.answered) {
-      this.#ask(target);
+    if (nowMs < check.dueMs) return false;
+    if (!check.answered) {
+      this.#checkDevice(target);
       return false;
     }
     // The device responds but failed to fence, so retries back off.
-    const retryAtMs = this.#desk.retryAtMs(target);
-    this.#look = retryAtMs > nowMs ? { ...look, dueMs: retryAtMs } : undefined;
-    return this.#look === undefined;
+    const retryAtMs = this.#queue.retryAtMs(target);
+    this.#deviceCheck = retryAtMs > nowMs ? { ...check, dueMs: retryAtMs } : undefined;
+    return this.#deviceCheck === undefined;
   }
 
-  #ask(target: string): void {
+  #checkDevice(target: string): void {
     const devices = this.#powerDevices(target).filter((each) =>
       this.#mayRun(each, this.#context.options.name),
     );
     // Check the devices round-robin, so that a later fencing level is reached while the first level's device is down.
-    const device = devices[this.#questions++ % devices.length];
+    const device = devices[this.#checkCount++ % devices.length];
     if (!device) return;
     const { agent, parameters } = device;
     const runId = this.#runIds.next();
-    this.#look = { runId, dueMs: NEVER, answered: false };
-    const run = { runId, agent, action: 'monitor', parameters, timeoutMs: LOOK_TIMEOUT_MS };
+    this.#deviceCheck = { runId, dueMs: NEVER, answered: false };
+    const run = { runId, agent, action: 'monitor', parameters, timeoutMs: CHECK_TIMEOUT_MS };
     this.#context.outbox.emit({ kind: 'runFence', run });
   }
 }

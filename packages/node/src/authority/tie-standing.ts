@@ -1,4 +1,4 @@
-import type { ObjectAnswer } from '../io.ts';
+import type { WitnessResponse } from '../io.ts';
 
 /** The most recent failed attempt to fence the peer in a tie of two voters. */
 export interface TieProblem {
@@ -10,14 +10,14 @@ export interface TieProblem {
 }
 
 /** State of a node that has lost quorum. Maintained by `TieBreak` and shown in the status. */
-export interface TieStanding {
+export interface TieState {
   /** Since when the node may not start resources, in epoch milliseconds; undefined while it may. */
   sinceMs: number | undefined;
   /** Whether confirmed fencing of the peer, by a device or an operator, would let this node continue alone (rule 9). */
   mayGoOn: boolean;
   problem: TieProblem | undefined;
   /** The object store's response to this node's claim (rule 19); undefined if there is none or no tie. */
-  claim: ObjectAnswer | undefined;
+  claim: WitnessResponse | undefined;
   /**
    * Set if the node won without ever having seen its peer: when it started listening, on its own clock. As leader it
    * then does not have to wait for the peer a second time.

@@ -4,14 +4,14 @@ import type { NodeContext } from '../node-context.ts';
 import { holdingSubject, plainValue } from '../replicated/configuration-facts.ts';
 
 /** Assumed duration of fencing that has never been measured, capped by the device timeout. Milliseconds. */
-const UNTRIED_MS = 20_000;
+const ASSUMED_FENCING_MS = 20_000;
 /** Two partitioned nodes notice the partition up to this many detection timeouts apart. */
-const DETECTIONS_APART = 1;
+const DETECTION_SKEW = 1;
 
 /** The peer in a tie, and whether this node was the leader while both were in contact. */
 export interface TiePeer {
   readonly peer: string;
-  readonly led: boolean;
+  readonly wasLeader: boolean;
 }
 
 /**
@@ -27,7 +27,7 @@ export interface TiePeer {
  * @param timeoutMs longest timeout of the devices that can fence this node; 0 if there is none, so the peer cannot go
  * first
  */
-export function tieTurnMs(
+export function tieDelayMs(
   context: NodeContext,
   peer: TiePeer,
   timeoutMs: number,
@@ -40,44 +40,48 @@ export function tieTurnMs(
 /** Returns the number of turns that this node waits before it acts in a tie, from 0 (first) to 5. */
 export function tieTurn(
   context: NodeContext,
-  { peer, led }: TiePeer,
+  { peer, wasLeader }: TiePeer,
   ownAttributes: Readonly<Record<string, string>>,
 ): number {
   const { consensus } = context.replica;
-  const isFirst = comparePrecedence(context, peer, led) > 0;
-  const isUnsure = !led && consensus.lastIndex > consensus.commitIndex;
+  const isFirst = comparePrecedence(context, peer, wasLeader) > 0;
+  const hasUncommittedTail = !wasLeader && consensus.lastIndex > consensus.commitIndex;
   // The peer may be unaware of either condition, so the penalty must exceed every turn that the peer can choose.
   const yields = context.autonomy.yieldsInTie || isCutOffFromClients(context, ownAttributes);
-  return (isUnsure ? 2 : isFirst ? 0 : 1) + (yields ? 3 : 0);
+  return (hasUncommittedTail ? 2 : isFirst ? 0 : 1) + (yields ? 3 : 0);
 }
 
 /** Returns the length of a turn: the time needed to fence this node, or `priority-fencing-delay` if longer. */
 function turnLengthMs(context: NodeContext, timeoutMs: number): number {
   const wantedMs = context.replica.facts.value('priority-fencing-delay');
-  return Math.max(wantedMs, deviceMs(context, context.options.name, timeoutMs));
+  return Math.max(wantedMs, fencingDurationMs(context, context.options.name, timeoutMs));
 }
 
 /** Estimates the time to fence the target, with a margin, from its last fencing or else the timeout. Milliseconds. */
-export function deviceMs({ replica, timing }: NodeContext, target: string, timeoutMs: number): number {
-  const tookMs = replica.state.proofs.get(target)?.tookMs ?? Math.min(UNTRIED_MS, timeoutMs);
-  return Math.ceil(tookMs * 1.25) + DETECTIONS_APART * timing.detectionMs;
+export function fencingDurationMs(
+  { replica, timing }: NodeContext,
+  target: string,
+  timeoutMs: number,
+): number {
+  const tookMs = replica.state.proofs.get(target)?.tookMs ?? Math.min(ASSUMED_FENCING_MS, timeoutMs);
+  return Math.ceil(tookMs * 1.25) + DETECTION_SKEW * timing.detectionMs;
 }
 
 /** Returns a positive number if this node goes first. Given the same log, the peer gets the opposite sign. */
 function comparePrecedence(
   { replica, options, fenceSetup }: NodeContext,
   peer: string,
-  led: boolean,
+  wasLeader: boolean,
 ): number {
   const { holders, configuration, members } = replica.state;
   const priorities = prioritiesOf(configuration.configuration);
   const weights = new Map([options.name, peer].map((name) => [name, { importance: 0, count: 0 }]));
-  for (const [holding, lives] of holders) {
+  for (const [holding, owners] of holders) {
     const { resource, promotedRole } = holdingSubject(holding);
     const priority = priorities.get(resource) ?? 0;
     // As in Pacemaker's `priority-fencing-delay`, a promoted instance adds 1 unless its priority is 0.
     const importance = priority + (promotedRole && priority !== 0 ? 1 : 0);
-    for (const { node } of lives) {
+    for (const { node } of owners) {
       const weight = weights.get(node);
       if (!weight) continue;
       weight.importance += importance;
@@ -94,7 +98,7 @@ function comparePrecedence(
     Math.min(1, own.count) - Math.min(1, other.count) ||
     headStartMs(devices, options.name) - headStartMs(devices, peer) ||
     own.count - other.count ||
-    (led ? 1 : -1)
+    (wasLeader ? 1 : -1)
   );
 }
 
@@ -111,8 +115,8 @@ function headStartMs(devices: readonly FenceDevice[], target: string): number {
 /** Returns the `priority` of each primitive, either its own or inherited from its parent. */
 function prioritiesOf({ resources }: Configuration): ReadonlyMap<string, number> {
   const priorities = new Map<string, number>();
-  const visit = (resource: Resource, around: number) => {
-    const priority = parseScore(plainValue(resource.meta, 'priority') ?? '') ?? around;
+  const visit = (resource: Resource, inherited: number) => {
+    const priority = parseScore(plainValue(resource.meta, 'priority') ?? '') ?? inherited;
     if (resource.kind === 'primitive') priorities.set(resource.id, priority);
     else if (resource.kind === 'group') for (const member of resource.members) visit(member, priority);
     else if (resource.child) visit(resource.child, priority);

@@ -1,5 +1,5 @@
 import type { WitnessObject } from '@holdfast/consensus';
-import type { ObjectAnswer, ObjectQuestion } from '../io.ts';
+import type { WitnessRequest, WitnessResponse } from '../io.ts';
 import type { Outbox } from '../outbox.ts';
 import type { Replica } from '../replicated/replica.ts';
 
@@ -8,17 +8,17 @@ export const WITNESS_OBJECT_LEVEL = 6;
 /** Lowest feature level at which a witness object has a marker for each voter. */
 export const WITNESS_MARKER_LEVEL = 7;
 /** Timeout for a response, in milliseconds. The object store adapter times out earlier. */
-const ANSWER_MS = 15_000;
+const RESPONSE_TIMEOUT_MS = 15_000;
 /** Delay before a failed create of a witness object is retried, in milliseconds. */
 export const RETRY_MS = 1000;
 /** Poll interval of an object store that did not respond, while there is no tie. Milliseconds. */
-export const TROUBLE_MS = 10_000;
+export const DEGRADED_POLL_MS = 10_000;
 /** Poll interval of a healthy object store, in milliseconds. Polls read the object, as a create may arrive late. */
-export const LOOK_MS = 60_000;
+export const POLL_MS = 60_000;
 
-interface Known {
+interface CachedResponse {
   readonly store: string;
-  readonly answer: ObjectAnswer;
+  readonly answer: WitnessResponse;
   readonly atMs: number;
 }
 
@@ -26,8 +26,8 @@ interface Known {
 export class WitnessObjects {
   readonly #outbox: Outbox;
   readonly #replica: Replica;
-  readonly #known = new Map<string, Known>();
-  readonly #askedMs = new Map<string, number>();
+  readonly #responses = new Map<string, CachedResponse>();
+  readonly #requestedAtMs = new Map<string, number>();
 
   constructor(outbox: Outbox, replica: Replica) {
     this.#outbox = outbox;
@@ -37,22 +37,23 @@ export class WitnessObjects {
   /**
    * Returns the cached response if it is still fresh. Otherwise sends a request and returns undefined.
    *
-   * @param youngMs how long a response stays fresh; may be Infinity. An error response expires sooner.
+   * @param maxAgeMs how long a response stays fresh; may be Infinity. An error response expires sooner.
    */
-  ask(
-    action: ObjectQuestion['action'],
+  query(
+    action: WitnessRequest['action'],
     object: WitnessObject,
     nowMs: number,
-    youngMs: number,
-  ): ObjectAnswer | undefined {
+    maxAgeMs: number,
+  ): WitnessResponse | undefined {
     const key = keyOf(action, object);
-    const known = this.#known.get(key);
-    const troubleMs = action === 'create' ? RETRY_MS : TROUBLE_MS;
+    const known = this.#responses.get(key);
+    const errorTtlMs = action === 'create' ? RETRY_MS : DEGRADED_POLL_MS;
     const isFinal = known?.answer.problem === undefined || known.answer.unsafe;
-    const countsMs = isFinal ? youngMs : Math.min(youngMs, troubleMs);
-    if (known !== undefined && nowMs - known.atMs < countsMs) return known.answer;
-    if (nowMs - (this.#askedMs.get(key) ?? Number.NEGATIVE_INFINITY) < ANSWER_MS) return undefined;
-    this.#askedMs.set(key, nowMs);
+    const ttlMs = isFinal ? maxAgeMs : Math.min(maxAgeMs, errorTtlMs);
+    if (known !== undefined && nowMs - known.atMs < ttlMs) return known.answer;
+    if (nowMs - (this.#requestedAtMs.get(key) ?? Number.NEGATIVE_INFINITY) < RESPONSE_TIMEOUT_MS)
+      return undefined;
+    this.#requestedAtMs.set(key, nowMs);
     const { facts } = this.#replica;
     const settings = {
       keyId: facts.option('witness-object-key-id') ?? '',
@@ -62,21 +63,21 @@ export class WitnessObjects {
     return undefined;
   }
 
-  answered(
-    action: ObjectQuestion['action'],
+  recordResponse(
+    action: WitnessRequest['action'],
     object: WitnessObject,
-    answer: ObjectAnswer,
+    answer: WitnessResponse,
     nowMs: number,
   ): void {
     const key = keyOf(action, object);
-    this.#askedMs.delete(key);
-    this.#known.set(key, { store: object.store, answer, atMs: nowMs });
+    this.#requestedAtMs.delete(key);
+    this.#responses.set(key, { store: object.store, answer, atMs: nowMs });
   }
 
   /** Returns the error in the most recent response from an object store, if any. */
   problemOf(store: string): string | undefined {
-    let newest: Known | undefined;
-    for (const known of this.#known.values()) {
+    let newest: CachedResponse | undefined;
+    for (const known of this.#responses.values()) {
       if (known.store === store && known.atMs >= (newest?.atMs ?? Number.NEGATIVE_INFINITY)) newest = known;
     }
     return newest?.answer.problem;
@@ -84,10 +85,10 @@ export class WitnessObjects {
 
   /** Returns true if the object store has confirmed that this node created the witness object. */
   isOwn(object: WitnessObject): boolean {
-    return this.#known.get(keyOf('create', object))?.answer.owner === this.#replica.consensus.self;
+    return this.#responses.get(keyOf('create', object))?.answer.owner === this.#replica.consensus.self;
   }
 }
 
-function keyOf(action: ObjectQuestion['action'], object: WitnessObject): string {
+function keyOf(action: WitnessRequest['action'], object: WitnessObject): string {
   return `${action} ${object.store} ${object.name}`;
 }

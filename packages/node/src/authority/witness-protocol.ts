@@ -1,5 +1,5 @@
 import type { WitnessObject } from '@holdfast/consensus';
-import type { ObjectAnswer, ObjectQuestion } from '../io.ts';
+import type { WitnessRequest, WitnessResponse } from '../io.ts';
 
 /**
  * The requests to an object store by which two voters break a tie (rule 19). The daemon sends them over HTTP, the
@@ -11,7 +11,7 @@ import type { ObjectAnswer, ObjectQuestion } from '../io.ts';
  * "open". Two nodes cannot both see that, even if the conditional create is not atomic, and a deleted marker is not
  * "open". `test/simulation/witness-object-model.ts` searches every interleaving of these steps.
  */
-export type WitnessExchange = Generator<readonly StoreRequest[], ObjectAnswer, readonly StoreReply[]>;
+export type WitnessExchange = Generator<readonly StoreRequest[], WitnessResponse, readonly StoreReply[]>;
 
 /** `create` is a PUT that the store must refuse if the object exists. The requests of one step are sent concurrently. */
 export type StoreRequest =
@@ -34,7 +34,7 @@ export interface WitnessClient {
 }
 
 /** Size of the object store test: rounds, and concurrent creates per round. A non-atomic store fails the first race. */
-const TRIAL = { rounds: 4, creates: 8 };
+const STORE_TEST = { rounds: 4, creates: 8 };
 const OPEN = JSON.stringify({ state: 'open' });
 
 type Step<Result> = Generator<readonly StoreRequest[], Result, readonly StoreReply[]>;
@@ -43,11 +43,11 @@ class StoreProblem extends Error {}
 
 /** Runs the request sequence for one witness object action. Store errors are returned, never thrown. */
 export function* witnessExchange(
-  { action, object }: Pick<ObjectQuestion, 'action' | 'object'>,
+  { action, object }: Pick<WitnessRequest, 'action' | 'object'>,
   client: WitnessClient,
 ): WitnessExchange {
   try {
-    return yield* { create: claim, look, keep, prepare, try: trial }[action](object, client);
+    return yield* { create: claim, look, keep, prepare, try: testStore }[action](object, client);
   } catch (error) {
     if (error instanceof StoreProblem) return { problem: error.message };
     throw error;
@@ -104,8 +104,8 @@ function* keep(object: WitnessObject, client: WitnessClient): WitnessExchange {
 const IGNORES_CONDITION = 'it creates what exists: it does not keep to If-None-Match';
 
 /** Tests, with temporary objects, that the object store gives the guarantees needed to break a tie. */
-function* trial({ name }: WitnessObject, { nonce }: WitnessClient): WitnessExchange {
-  const names = Array.from({ length: TRIAL.rounds }, (_, round) => `${name}-${nonce}-${round}`);
+function* testStore({ name }: WitnessObject, { nonce }: WitnessClient): WitnessExchange {
+  const names = Array.from({ length: STORE_TEST.rounds }, (_, round) => `${name}-${nonce}-${round}`);
   const [first = name] = names;
   const deletion = names.map((each) => ({ method: 'delete', name: each }) as const);
   try {
@@ -127,18 +127,18 @@ function* trial({ name }: WitnessObject, { nonce }: WitnessClient): WitnessExcha
 
 /** Returns true if at most one concurrent create succeeds. Losers get 412 or a retryable conflict. */
 function* hasOneWinner(name: string): Step<boolean> {
-  const replies = yield Array.from({ length: TRIAL.creates }, (_, at) => ({
+  const replies = yield Array.from({ length: STORE_TEST.creates }, (_, at) => ({
     method: 'create',
     name,
     body: `${at}`,
   }));
-  if (replies.every(({ status }) => status === 'failed')) demandSuccess(replies);
+  if (replies.every(({ status }) => status === 'failed')) throwOnFailure(replies);
   return replies.filter(({ status }) => status === 'done').length <= 1;
 }
 
 function* send(requests: readonly StoreRequest[]): Step<readonly StoreReply[]> {
   const replies = yield requests;
-  demandSuccess(replies);
+  throwOnFailure(replies);
   return replies;
 }
 
@@ -148,7 +148,7 @@ function* read(names: readonly string[]): Step<(string | undefined)[]> {
   return replies.map((reply) => (reply.status === 'done' ? (reply.body ?? '') : undefined));
 }
 
-function demandSuccess(replies: readonly StoreReply[]): void {
+function throwOnFailure(replies: readonly StoreReply[]): void {
   for (const reply of replies) if (reply.status === 'failed') throw new StoreProblem(reply.problem);
 }
 

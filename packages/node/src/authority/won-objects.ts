@@ -2,7 +2,7 @@ import { findVoter, type WitnessObject } from '@holdfast/consensus';
 import { NEVER, type StoreOperation } from '@holdfast/ports';
 import type { Outbox } from '../outbox.ts';
 import type { Replica } from '../replicated/replica.ts';
-import { TROUBLE_MS, type WitnessObjects } from './witness-objects.ts';
+import { DEGRADED_POLL_MS, type WitnessObjects } from './witness-objects.ts';
 
 const WON_KEY = 'witness-won';
 
@@ -18,11 +18,11 @@ interface WonTie {
  * Keeps the witness objects of a won tie in the object store until the loser is a voter again (rule 19). A loser that
  * boots alone has no other way to learn that it lost. The record is on disk, so it survives a restart of the winner.
  */
-export class WonObjects {
+export class WonWitnessObjects {
   readonly #persist: (batch: readonly StoreOperation[]) => void;
   #won: WonTie | undefined;
   #vanished = false;
-  #againAtMs = NEVER;
+  #nextCheckMs = NEVER;
 
   constructor(records: ReadonlyMap<string, unknown>, persist: (batch: readonly StoreOperation[]) => void) {
     this.#won = records.get(WON_KEY) as WonTie | undefined;
@@ -41,7 +41,7 @@ export class WonObjects {
   }
 
   advance(replica: Replica, witnessObjects: WitnessObjects, outbox: Outbox, nowMs: number): void {
-    this.#againAtMs = NEVER;
+    this.#nextCheckMs = NEVER;
     if (this.#won === undefined || replica.appliedIndex < this.#won.index) return;
     const { objects, loser } = this.#won;
     const votes = findVoter(replica.consensus.committedMembers.members, loser) !== undefined;
@@ -51,9 +51,10 @@ export class WonObjects {
       this.#persist([{ op: 'delete', key: WON_KEY }]);
       return;
     }
-    this.#againAtMs = nowMs + TROUBLE_MS;
+    this.#nextCheckMs = nowMs + DEGRADED_POLL_MS;
     for (const object of objects) {
-      if (!witnessObjects.ask('keep', object, nowMs, TROUBLE_MS)?.vanished || this.#vanished) continue;
+      if (!witnessObjects.query('keep', object, nowMs, DEGRADED_POLL_MS)?.vanished || this.#vanished)
+        continue;
       this.#vanished = true;
       const text = `the witness object ${object.name} vanished from its store, and was written again`;
       outbox.log('warn', 'witness-object-vanished', text, { object: object.name });
@@ -61,6 +62,6 @@ export class WonObjects {
   }
 
   nextDeadlineMs(): number {
-    return this.#againAtMs;
+    return this.#nextCheckMs;
   }
 }

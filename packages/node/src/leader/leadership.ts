@@ -2,59 +2,59 @@ import type { Configuration } from '@holdfast/model';
 import { readCluster } from '@holdfast/policy-engine';
 import { assert } from '@holdfast/ports';
 import type { FenceAnswer, Hello, LeaveWish, MemberReport, StatusReport } from '@holdfast/protocol';
-import type { LeaseDesk } from '../authority/lease-desk.ts';
+import type { LeaseGranter } from '../authority/lease-desk.ts';
 import { declaredFailureIn } from '../member/declared-failure.ts';
 import type { NodeContext } from '../node-context.ts';
 import { LossForecaster } from '../status/loss-forecaster.ts';
-import { ResourceReading } from '../status/resource-reading.ts';
-import { TroubleClock } from '../status/trouble-clock.ts';
+import { ResourceStateCache } from '../status/resource-reading.ts';
+import { DegradedTracker } from '../status/trouble-clock.ts';
 import { usesTicket } from '../tickets/ticket-reports.ts';
 import { TicketRevoker } from '../tickets/ticket-revoker.ts';
 import { soonestMs, type TimedPart } from '../timed-part.ts';
-import { DeviceAnswers } from './fencing/device-answers.ts';
-import { DeviceTrials } from './fencing/device-trials.ts';
+import { DeviceHealth } from './fencing/device-answers.ts';
+import { DeviceHealthChecks } from './fencing/device-trials.ts';
 import { FenceCoordinator } from './fencing/fence-coordinator.ts';
 import { FenceHosts } from './fencing/fence-hosts.ts';
-import { PlannedFencing } from './fencing/planned-fencing.ts';
+import { TransitionFencing } from './fencing/planned-fencing.ts';
 import { Admissions } from './members/admissions.ts';
-import { AttributeDesk } from './members/attribute-desk.ts';
-import { BoardReview } from './members/board-review.ts';
+import { AttributeCoordinator } from './members/attribute-desk.ts';
+import { ReportResync } from './members/board-review.ts';
 import { FeatureLevels } from './members/feature-levels.ts';
-import { MemberBoard } from './members/member-board.ts';
-import { ObjectCare } from './members/object-care.ts';
-import { UnsafeCare } from './members/unsafe-care.ts';
-import { ClaimDesk } from './ownership/claim-desk.ts';
-import { ConnectionHoldings } from './ownership/connection-holdings.ts';
-import { FoundCopies } from './ownership/found-copies.ts';
-import { OwnershipDesk } from './ownership/ownership-desk.ts';
-import { StagedCare } from './staged-care.ts';
-import { placesAlike } from './transitions/placement-attributes.ts';
-import { PlanSchedule } from './transitions/plan-schedule.ts';
+import { ReportRegistry } from './members/member-board.ts';
+import { WitnessObjectRotation } from './members/object-care.ts';
+import { UnsafeRecoveryAcks } from './members/unsafe-care.ts';
+import { ClaimExpiry } from './ownership/claim-desk.ts';
+import { RemoteConnectionCleanup } from './ownership/connection-holdings.ts';
+import { DiscoveredInstances } from './ownership/found-copies.ts';
+import { OwnershipTracker } from './ownership/ownership-desk.ts';
+import { StagedChangeExpiry } from './staged-care.ts';
+import { hasSamePlacement } from './transitions/placement-attributes.ts';
+import { TransitionSchedule } from './transitions/plan-schedule.ts';
 import { TransitionPlanner } from './transitions/transition-planner.ts';
-import { TransitionsUnderWay } from './transitions/transitions-under-way.ts';
+import { ActiveTransitions } from './transitions/transitions-under-way.ts';
 
 /** The leader's state for one term: collects reports, computes and runs transitions, fences, and writes the log. */
 export class Leadership {
   readonly term: number;
-  readonly board = new MemberBoard();
+  readonly reports = new ReportRegistry();
   readonly fencing: FenceCoordinator;
   readonly admissions: Admissions;
   /** Resource states, derived from the reported operation histories. */
-  readonly reading: ResourceReading;
-  readonly current: TransitionsUnderWay;
-  readonly schedule: PlanSchedule;
+  readonly reading: ResourceStateCache;
+  readonly current: ActiveTransitions;
+  readonly schedule: TransitionSchedule;
   readonly planner: TransitionPlanner;
   /** Since when each node and resource has been degraded. */
-  readonly troubles: TroubleClock;
+  readonly degradedSince: DegradedTracker;
   /** Forecast of the effect of losing each node. */
   readonly losses: LossForecaster;
   /** The nodes that can run fence agents, and the devices that they reach. */
   readonly hosts: FenceHosts;
   readonly tickets: TicketRevoker;
-  readonly #trials: DeviceTrials;
-  readonly #ownership: OwnershipDesk;
-  readonly #found: FoundCopies;
-  readonly #attributes: AttributeDesk;
+  readonly #deviceChecks: DeviceHealthChecks;
+  readonly #ownership: OwnershipTracker;
+  readonly #found: DiscoveredInstances;
+  readonly #attributes: AttributeCoordinator;
   readonly #levels: FeatureLevels;
   /** Components that are advanced in this order. Transitions come after the components that they depend on. */
   readonly #parts: readonly TimedPart[];
@@ -65,36 +65,43 @@ export class Leadership {
   #ended = false;
 
   /** @param earlier the newest status report that this node has from before this term */
-  constructor(context: NodeContext, leases: LeaseDesk, earlier?: StatusReport) {
+  constructor(context: NodeContext, leases: LeaseGranter, earlier?: StatusReport) {
     this.#context = context;
-    this.troubles = new TroubleClock(earlier);
+    this.degradedSince = new DegradedTracker(earlier);
     this.term = context.replica.consensus.term;
-    const { board } = this;
-    this.hosts = new FenceHosts(context, board, new DeviceAnswers(earlier?.fencing.unreached));
+    const { reports } = this;
+    this.hosts = new FenceHosts(context, reports, new DeviceHealth(earlier?.fencing.unreached));
     const { hosts } = this;
     this.fencing = new FenceCoordinator(context, hosts, earlier?.fencing.history);
-    this.current = new TransitionsUnderWay(context);
-    this.schedule = new PlanSchedule(context, this.current);
-    this.#ownership = new OwnershipDesk(context, board, this.current);
-    this.#found = new FoundCopies(context, board, this.#ownership);
+    this.current = new ActiveTransitions(context);
+    this.schedule = new TransitionSchedule(context, this.current);
+    this.#ownership = new OwnershipTracker(context, reports, this.current);
+    this.#found = new DiscoveredInstances(context, reports, this.#ownership);
     this.#levels = new FeatureLevels(context);
     const ownership = this.#ownership;
     const levels = this.#levels;
     const { fencing, current, schedule } = this;
-    this.#attributes = new AttributeDesk(context, board, schedule);
-    const planned = new PlannedFencing(context, { fencing, board, schedule });
-    this.planner = new TransitionPlanner(context, { board, fencing, current, schedule, ownership, planned });
+    this.#attributes = new AttributeCoordinator(context, reports, schedule);
+    const planned = new TransitionFencing(context, { fencing, reports, schedule });
+    this.planner = new TransitionPlanner(context, {
+      reports,
+      fencing,
+      current,
+      schedule,
+      ownership,
+      planned,
+    });
     const { planner } = this;
-    this.reading = new ResourceReading(context, board, this.planner);
-    this.admissions = new Admissions(context, { board, leases, fencing, schedule, current, planner });
+    this.reading = new ResourceStateCache(context, reports, this.planner);
+    this.admissions = new Admissions(context, { reports, leases, fencing, schedule, current, planner });
     this.losses = new LossForecaster(context, {
-      board,
+      reports,
       fencing,
       hosts,
       planner,
       foresee: (query) => context.outbox.emit({ kind: 'foresee', ...query }),
     });
-    this.#trials = new DeviceTrials(context, { fencing, hosts, planner });
+    this.#deviceChecks = new DeviceHealthChecks(context, { fencing, hosts, planner });
     this.tickets = new TicketRevoker(context, {
       isInUse: (ticket) =>
         readCluster(planner.view()).instances.some(
@@ -103,29 +110,29 @@ export class Leadership {
             usesTicket(each, ticket) &&
             context.replica.state.members.get(each.node ?? '')?.status === 'admitted',
         ),
-      replan: (reason) => schedule.renewed(reason),
+      replan: (reason) => schedule.invalidateAndRetry(reason),
     });
-    const unsafeCare = new UnsafeCare(context, board);
+    const unsafeAcks = new UnsafeRecoveryAcks(context, reports);
     this.#parts = [
-      new ClaimDesk(context, board),
+      new ClaimExpiry(context, reports),
       this.admissions,
       this.#attributes,
       levels,
-      new ObjectCare(context),
-      new StagedCare(context),
-      new ConnectionHoldings(context),
-      unsafeCare,
+      new WitnessObjectRotation(context),
+      new StagedChangeExpiry(context),
+      new RemoteConnectionCleanup(context),
+      unsafeAcks,
       // Device checks come before fencing, so that they are cancelled before it starts.
-      this.#trials,
+      this.#deviceChecks,
       fencing,
       ownership,
       this.planner,
       this.losses,
-      new BoardReview(context, board, current),
+      new ReportResync(context, reports, current),
     ];
   }
 
-  end(): void {
+  stepDown(): void {
     this.#ended = true;
     this.tickets.end();
     this.current.walks = [];
@@ -136,18 +143,18 @@ export class Leadership {
     if (!this.#levels.refuses(from, hello)) this.admissions.hello(from, hello);
   }
 
-  leave(from: string, wish: LeaveWish): void {
-    this.admissions.leave(from, wish.incarnation, wish.demote);
+  leave(from: string, request: LeaveWish): void {
+    this.admissions.leave(from, request.incarnation, request.demote);
   }
 
   report(from: string, report: MemberReport): void {
     if (report.term !== this.term) return;
     const { replica, outbox } = this.#context;
     const record = replica.state.members.get(from);
-    const first = this.board.get(from) === undefined;
-    const known = this.board.current(from, report.incarnation);
+    const first = this.reports.get(from) === undefined;
+    const known = this.reports.current(from, report.incarnation);
     const before = known?.attributes;
-    const verdict = this.board.take(from, report);
+    const verdict = this.reports.ingest(from, report);
     if (verdict === 'void') return;
     const { term, incarnation, sequence } = report;
     outbox.send(from, { kind: 'reportReceived', term, incarnation, sequence });
@@ -155,8 +162,9 @@ export class Leadership {
     this.#compareHash(from, report);
     if (record?.incarnation !== report.incarnation) return;
     this.tickets.received(from, report);
-    const isNews = report.attributes !== null && this.#attributes.told(from, before, report.dampening);
-    this.fencing.heard(from, report.fencings ?? []);
+    const attributesChanged =
+      report.attributes !== null && this.#attributes.reported(from, before, report.dampening);
+    this.fencing.recordReportedRuns(from, report.fencings ?? []);
     this.#ownership.review(from);
     this.#found.reported(from, report.histories);
     let isLate = false;
@@ -167,25 +175,25 @@ export class Leadership {
     }
     if (first || (report.full && verdict === 'new')) {
       if (known) outbox.log('info', 'records-differed', `${from} has records unknown here`, { node: from });
-      this.schedule.renewed(`${from} reported`);
+      this.schedule.invalidateAndRetry(`${from} reported`);
     } else if (report.unsolicited) {
       const declared = report.histories.flatMap((each) => declaredFailureIn(each, from) ?? []);
-      this.schedule.renewed(declared[0] ?? `news from ${from}`);
+      this.schedule.invalidateAndRetry(declared[0] ?? `news from ${from}`);
     } else if (isLate && report.histories.length + report.removed.length > 0)
-      this.schedule.changed(`${from} has ended what no plan waits for`);
-    else if (isNews) {
+      this.schedule.invalidate(`${from} has ended what no plan waits for`);
+    else if (attributesChanged) {
       // Promotion scores often arrive with a start result. A failure's own fail count must not reset the retry backoff.
-      const news = `attributes of ${from} changed`;
-      if (report.results.length === 0) this.schedule.renewed(news);
-      else this.schedule.changed(news);
+      const cause = `attributes of ${from} changed`;
+      if (report.results.length === 0) this.schedule.invalidateAndRetry(cause);
+      else this.schedule.invalidate(cause);
     }
   }
 
   fenceAnswer(answer: FenceAnswer): void {
     const { term, attempt, ok, problem } = answer;
     if (term !== this.term) return;
-    if (DeviceTrials.has(attempt)) this.#trials.answered(attempt, ok, problem);
-    else this.fencing.answered(attempt, ok, problem);
+    if (DeviceHealthChecks.has(attempt)) this.#deviceChecks.handleResult(attempt, ok, problem);
+    else this.fencing.handleResult(attempt, ok, problem);
   }
 
   /** Advances all components as far as possible. Called in every step that may have changed something. */
@@ -199,7 +207,7 @@ export class Leadership {
       if (this.#configIndex !== state.configIndex) {
         this.#found.reconfigured();
         const { configuration } = state.configuration;
-        if (!this.#planned || !placesAlike(this.#planned, configuration)) this.schedule.reconfigured();
+        if (!this.#planned || !hasSamePlacement(this.#planned, configuration)) this.schedule.reconfigured();
         this.#planned = configuration;
       }
       this.#configIndex = state.configIndex;

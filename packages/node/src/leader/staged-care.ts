@@ -1,7 +1,7 @@
 import type { NodeContext } from '../node-context.ts';
 
 /** Idle time after which a staged change is abandoned, in milliseconds. A part normally takes one commit round. */
-const STAGED_KEPT_MS = 60_000;
+const IDLE_TIMEOUT_MS = 60_000;
 
 interface Seen {
   readonly parts: number;
@@ -9,7 +9,7 @@ interface Seen {
 }
 
 /** Expires staged changes whose client has stopped sending parts, so that all nodes discard them. */
-export class StagedCare {
+export class StagedChangeExpiry {
   readonly #context: NodeContext;
   readonly #seen = new Map<string, Seen>();
 
@@ -25,7 +25,7 @@ export class StagedCare {
     for (const [id, parts] of staged.progress()) {
       const known = this.#seen.get(id);
       if (known?.parts !== parts) this.#seen.set(id, { parts, sinceMs: nowMs });
-      else if (nowMs >= known.sinceMs + STAGED_KEPT_MS) {
+      else if (nowMs >= known.sinceMs + IDLE_TIMEOUT_MS) {
         this.#seen.set(id, { parts, sinceMs: nowMs });
         replica.propose([{ kind: 'unstage', id, parts }]);
       }
@@ -34,7 +34,7 @@ export class StagedCare {
 
   nextDeadlineMs(): number {
     let soonestMs = Number.POSITIVE_INFINITY;
-    for (const { sinceMs } of this.#seen.values()) soonestMs = Math.min(soonestMs, sinceMs + STAGED_KEPT_MS);
+    for (const { sinceMs } of this.#seen.values()) soonestMs = Math.min(soonestMs, sinceMs + IDLE_TIMEOUT_MS);
     return soonestMs;
   }
 }

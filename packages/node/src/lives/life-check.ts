@@ -1,43 +1,43 @@
 import type { Message, Pledge } from '@holdfast/consensus';
 import { NEVER, type StoreOperation } from '@holdfast/ports';
 import type { Envelope, PeerMessage, PledgeNews, RememberedLife } from '@holdfast/protocol';
-import type { LeaseDesk } from '../authority/lease-desk.ts';
-import type { LeaderSeat } from '../leader/leader-seat.ts';
+import type { LeaseGranter } from '../authority/lease-desk.ts';
+import type { LeaderRole } from '../leader/leader-seat.ts';
 import type { MemberList } from '../member-list.ts';
 import type { NodeContext } from '../node-context.ts';
-import type { Lineage } from './lineage.ts';
+import type { IncarnationHistory } from './lineage.ts';
 import { PeerMemory, type RememberedPeer } from './peer-memory.ts';
 
 /** Key of the record that marks this store as older than state that the node has acknowledged, with the reason. */
 export const OUTDATED_KEY = 'outdated';
 /** Maximum number of messages held from an unverified incarnation. Later ones are dropped, as on a lossy link. */
-const HELD_PARTS = 500;
+const MAX_HELD_MESSAGES = 500;
 /** Time that a node with an outdated store spends notifying its peers before it exits, in milliseconds. */
-const FAREWELL_MS = 1000;
+const ANNOUNCE_MS = 1000;
 /** Number of heartbeats that carry the durable state after it changes. Later, every tenth heartbeat does. */
 const FRESH_BEATS = 3;
 const REPEAT_BEATS = 10;
 
 /** The newest incarnation seen of a peer. */
-interface Heard {
+interface SeenIncarnation {
   readonly incarnation: number;
   readonly life: string;
   /** Whether the incarnation is verified to continue the remembered one, and that fact is on disk. */
-  known: boolean;
-  meeting: boolean;
-  askedMs: number;
+  verified: boolean;
+  persisting: boolean;
+  challengedAtMs: number;
   held: (() => void)[];
 }
 
 /** The components that the rollback detector uses. */
-export interface LifeCheckParts {
-  readonly lineage: Lineage;
+export interface RollbackDetectorParts {
+  readonly lineage: IncarnationHistory;
   /** The store's records as of startup. */
   readonly records: ReadonlyMap<string, unknown>;
   readonly persist: (batch: readonly StoreOperation[], done: () => void) => void;
   readonly members: MemberList;
-  readonly leases: LeaseDesk;
-  readonly seat: LeaderSeat;
+  readonly leases: LeaseGranter;
+  readonly leaderRole: LeaderRole;
   /** Exits the daemon. Called once the store is durably marked as outdated and the peers have been notified. */
   readonly outdated: (problem: string) => void;
 }
@@ -48,20 +48,20 @@ export interface LifeCheckParts {
  * acknowledged durable state. A store that lacks any of it is marked, and its node exits permanently. Each pair of
  * nodes checks independently, so one node that remembers is enough. Membership heartbeats continue meanwhile.
  */
-export class LifeCheck {
+export class RollbackDetector {
   readonly memory: PeerMemory;
   /** Whether this node's store is outdated. All incoming messages are then ignored. */
-  ended = false;
+  isOutdated = false;
   readonly #context: NodeContext;
-  readonly #parts: LifeCheckParts;
-  readonly #heard = new Map<string, Heard>();
-  #told: Pledge | undefined;
+  readonly #parts: RollbackDetectorParts;
+  readonly #seen = new Map<string, SeenIncarnation>();
+  #lastPledge: Pledge | undefined;
   #problem = '';
-  #farewellAtMs = NEVER;
-  #endAtMs = NEVER;
+  #announceAtMs = NEVER;
+  #exitAtMs = NEVER;
   #beats = 0;
 
-  constructor(context: NodeContext, parts: LifeCheckParts) {
+  constructor(context: NodeContext, parts: RollbackDetectorParts) {
     this.#context = context;
     this.#parts = parts;
     this.memory = new PeerMemory({ records: parts.records, persist: parts.persist });
@@ -71,47 +71,48 @@ export class LifeCheck {
    * Records an envelope's incarnation and returns which of its messages may be used: all, only membership messages (the
    * others must be held), or none except a notice that the sender is outdated.
    */
-  hears(from: string, { incarnation, life }: Envelope): 'all' | 'membership' | 'none' {
-    if (this.ended) return 'none';
-    const met = this.#heard.get(from);
-    if (met?.known && met.incarnation === incarnation && met.life === life) return 'all';
-    const heard = this.#heardOf(from);
-    if (heard === undefined || incarnation > heard.incarnation) {
-      const fresh = { incarnation, life, known: false, meeting: false, askedMs: -1e9, held: [] };
-      this.#heard.set(from, fresh);
+  screenEnvelope(from: string, { incarnation, life }: Envelope): 'all' | 'membership' | 'none' {
+    if (this.isOutdated) return 'none';
+    const current = this.#seen.get(from);
+    if (current?.verified && current.incarnation === incarnation && current.life === life) return 'all';
+    const seen = this.#newestSeen(from);
+    if (seen === undefined || incarnation > seen.incarnation) {
+      const fresh = { incarnation, life, verified: false, persisting: false, challengedAtMs: -1e9, held: [] };
+      this.#seen.set(from, fresh);
       this.#parts.leases.forget(from);
       this.#compare(from, fresh);
-      return fresh.known ? 'all' : 'membership';
+      return fresh.verified ? 'all' : 'membership';
     }
-    if (incarnation < heard.incarnation || life !== heard.life) {
+    if (incarnation < seen.incarnation || life !== seen.life) {
       // This is a late message from an old incarnation, or a restored store. The sender can determine which.
-      this.#ask(from, heard);
+      this.#challenge(from, seen);
       return 'none';
     }
-    if (!heard.known) this.#compare(from, heard);
-    return heard.known ? 'all' : 'membership';
+    if (!seen.verified) this.#compare(from, seen);
+    return seen.verified ? 'all' : 'membership';
   }
 
   /** Holds a message until the incarnation that sent it is verified. */
   hold(from: string, deliver: () => void): void {
-    const held = this.#heard.get(from)?.held;
-    if (held && held.length < HELD_PARTS) held.push(deliver);
+    const held = this.#seen.get(from)?.held;
+    if (held && held.length < MAX_HELD_MESSAGES) held.push(deliver);
   }
 
   /** Handles a message of the rollback check. Returns false for any other kind. */
   receive(from: string, life: string, part: PeerMessage): boolean {
     switch (part.kind) {
       case 'remembered':
-        this.#remembered(from, part);
+        this.#handleChallenge(from, part);
         return true;
       case 'continues': {
-        const heard = this.#heard.get(from);
-        if (heard?.life === life && this.#expected(from)?.life === part.after) this.#meet(from, heard);
+        const seen = this.#seen.get(from);
+        if (seen?.life === life && this.#expected(from)?.life === part.after)
+          this.#recordIncarnation(from, seen);
         return true;
       }
       case 'outdated':
         if (part.peerId === this.#parts.members.peerIdOf(from))
-          this.#parts.seat.leadership?.admissions.outdated(from, part.peerId, part.problem);
+          this.#parts.leaderRole.leadership?.admissions.outdated(from, part.peerId, part.problem);
         return true;
       default:
         return false;
@@ -120,7 +121,7 @@ export class LifeCheck {
 
   /** Discards what was seen of a name that now belongs to a new node, whose incarnations start over. */
   forget(name: string): void {
-    this.#heard.delete(name);
+    this.#seen.delete(name);
   }
 
   /** Records the durable state that a verified peer acknowledges in an append reply or a vote. */
@@ -140,18 +141,18 @@ export class LifeCheck {
   }
 
   /** Called for each heartbeat. Returns this node's durable state if the peers may not have it yet. */
-  pledgeNews(): PledgeNews | undefined {
+  pledgeUpdate(): PledgeNews | undefined {
     const pledge = this.#context.replica.consensus.pledge();
-    if (pledge === undefined || this.ended) return undefined;
-    const told = this.#told;
+    if (pledge === undefined || this.isOutdated) return undefined;
+    const previous = this.#lastPledge;
     const same =
-      told !== undefined &&
-      told.term === pledge.term &&
-      told.votedFor === pledge.votedFor &&
-      told.index === pledge.index &&
-      told.entryTerm === pledge.entryTerm;
+      previous !== undefined &&
+      previous.term === pledge.term &&
+      previous.votedFor === pledge.votedFor &&
+      previous.index === pledge.index &&
+      previous.entryTerm === pledge.entryTerm;
     this.#beats = same ? this.#beats + 1 : 0;
-    this.#told = pledge;
+    this.#lastPledge = pledge;
     return this.#beats < FRESH_BEATS || this.#beats % REPEAT_BEATS === 0
       ? { kind: 'pledge', pledge }
       : undefined;
@@ -162,18 +163,18 @@ export class LifeCheck {
     const { replica, options } = this.#context;
     const record = replica.state.members.get(options.name);
     if (record?.peerId !== options.peerId) return;
-    if (record.outdated) this.#end('the cluster has found that it forgot what it had acknowledged');
+    if (record.outdated) this.#markOutdated('the cluster has found that it forgot what it had acknowledged');
     if (record.life === null) return;
     const problem = this.#parts.lineage.lacks(record.incarnation, record.life);
-    if (problem) this.#end(problem);
+    if (problem) this.#markOutdated(problem);
   }
 
   /** Notifies the peers that this store is outdated and exits shortly afterwards. The node does nothing else. */
-  bidFarewell(): void {
+  announceOutdated(): void {
     const { nowMs, timing, options, outbox } = this.#context;
-    if (nowMs >= this.#endAtMs) this.#parts.outdated(this.#problem);
-    if (nowMs < this.#farewellAtMs) return;
-    this.#farewellAtMs = nowMs + timing.heartbeatMs;
+    if (nowMs >= this.#exitAtMs) this.#parts.outdated(this.#problem);
+    if (nowMs < this.#announceAtMs) return;
+    this.#announceAtMs = nowMs + timing.heartbeatMs;
     const { peerId } = options;
     const notice = { kind: 'outdated', peerId, problem: this.#problem } as const;
     for (const name of this.#parts.members.otherNames()) outbox.send(name, notice);
@@ -186,17 +187,17 @@ export class LifeCheck {
 
   /** Returns when `advance` is due or, if the store is outdated, the time of the next notice or the exit. */
   nextDeadlineMs(): number {
-    return this.ended ? Math.min(this.#farewellAtMs, this.#endAtMs) : this.memory.nextDeadlineMs();
+    return this.isOutdated ? Math.min(this.#announceAtMs, this.#exitAtMs) : this.memory.nextDeadlineMs();
   }
 
-  #heardOf(from: string): Heard | undefined {
-    const heard = this.#heard.get(from);
+  #newestSeen(from: string): SeenIncarnation | undefined {
+    const seen = this.#seen.get(from);
     const expected = this.#expected(from);
-    if (!expected || (heard && heard.incarnation >= expected.incarnation)) return heard;
+    if (!expected || (seen && seen.incarnation >= expected.incarnation)) return seen;
     // Treat the remembered incarnation as seen, because the peer's running incarnation may be an older one.
     const { incarnation, life } = expected;
-    const fresh = { incarnation, life, known: false, meeting: false, askedMs: -1e9, held: [] };
-    this.#heard.set(from, fresh);
+    const fresh = { incarnation, life, verified: false, persisting: false, challengedAtMs: -1e9, held: [] };
+    this.#seen.set(from, fresh);
     return fresh;
   }
 
@@ -212,72 +213,72 @@ export class LifeCheck {
     return { peerId, incarnation, life, pledge: own?.pledge ?? null };
   }
 
-  #compare(from: string, heard: Heard): void {
-    if (heard.meeting) return;
+  #compare(from: string, seen: SeenIncarnation): void {
+    if (seen.persisting) return;
     const expected = this.#expected(from);
-    if (expected === undefined || expected.life === heard.life) this.#meet(from, heard);
-    else this.#ask(from, heard);
+    if (expected === undefined || expected.life === seen.life) this.#recordIncarnation(from, seen);
+    else this.#challenge(from, seen);
   }
 
   /** Accepts an incarnation as soon as it has been recorded on disk. */
-  #meet(from: string, heard: Heard): void {
+  #recordIncarnation(from: string, seen: SeenIncarnation): void {
     const peerId = this.#parts.members.peerIdOf(from);
-    if (peerId === undefined || heard.meeting || heard.known) return;
-    const { incarnation, life } = heard;
+    if (peerId === undefined || seen.persisting || seen.verified) return;
+    const { incarnation, life } = seen;
     if (this.memory.of(from, peerId)?.life === life) {
-      this.#admit(heard);
+      this.#admit(seen);
       return;
     }
-    heard.meeting = true;
-    this.memory.meet(from, { peerId, incarnation, life }, () => {
-      heard.meeting = false;
-      if (this.#heard.get(from) === heard) this.#admit(heard);
+    seen.persisting = true;
+    this.memory.recordIncarnation(from, { peerId, incarnation, life }, () => {
+      seen.persisting = false;
+      if (this.#seen.get(from) === seen) this.#admit(seen);
     });
   }
 
-  #admit(heard: Heard): void {
-    heard.known = true;
-    this.#context.attention.wanted = true;
-    for (const deliver of heard.held.splice(0)) deliver();
+  #admit(seen: SeenIncarnation): void {
+    seen.verified = true;
+    this.#context.dirtyFlags.dirty = true;
+    for (const deliver of seen.held.splice(0)) deliver();
   }
 
-  #ask(from: string, heard: Heard): void {
+  #challenge(from: string, seen: SeenIncarnation): void {
     const { nowMs, timing, outbox } = this.#context;
     const expected = this.#expected(from) ?? {
       peerId: this.#parts.members.peerIdOf(from),
-      ...heard,
+      ...seen,
       pledge: null,
     };
-    if (nowMs < heard.askedMs + timing.heartbeatMs / 2 || expected.peerId === undefined) return;
-    heard.askedMs = nowMs;
+    if (nowMs < seen.challengedAtMs + timing.heartbeatMs / 2 || expected.peerId === undefined) return;
+    seen.challengedAtMs = nowMs;
     const { peerId, incarnation, life, pledge } = expected;
     outbox.send(from, { kind: 'remembered', peerId, incarnation, life, pledge });
   }
 
   /** Checks this node's store against an earlier incarnation that a peer remembers. */
-  #remembered(from: string, { peerId, incarnation, life, pledge }: RememberedLife): void {
+  #handleChallenge(from: string, { peerId, incarnation, life, pledge }: RememberedLife): void {
     const { options, replica, outbox } = this.#context;
-    if (peerId !== options.peerId || this.ended) return;
+    if (peerId !== options.peerId || this.isOutdated) return;
     // The running incarnation cannot have lost its own state. The peer merely got a late message from an older one.
-    const isPresent = incarnation === this.#context.incarnation && life === options.lifeId;
-    const forgotten = pledge && !isPresent ? replica.consensus.forgotten(pledge) : undefined;
+    const isPresent = incarnation === this.#context.incarnation && life === options.incarnationId;
+    const forgotten = pledge && !isPresent ? replica.consensus.describeRollback(pledge) : undefined;
     const problem = this.#parts.lineage.lacks(incarnation, life) ?? forgotten;
-    if (problem) this.#end(problem);
+    if (problem) this.#markOutdated(problem);
     else outbox.send(from, { kind: 'continues', after: life });
   }
 
-  #end(problem: string): void {
-    if (this.ended) return;
-    this.ended = true;
+  #markOutdated(problem: string): void {
+    if (this.isOutdated) return;
+    this.isOutdated = true;
     this.#problem = problem;
     const { options, outbox } = this.#context;
     const node = options.name;
     const text = `the store is older than what ${node} has promised: ${problem}`;
     outbox.log('error', 'store-outdated', text, { node, code: 'STORE_OUTDATED' });
     this.#parts.persist([{ op: 'put', key: OUTDATED_KEY, value: problem }], () => {
-      this.#farewellAtMs = this.#context.nowMs;
-      this.#endAtMs = this.#context.nowMs + FAREWELL_MS;
-      this.bidFarewell();
+      this.#announceAtMs = this.#context.nowMs;
+      this.#exitAtMs = this.#context.nowMs + ANNOUNCE_MS;
+      this.announceOutdated();
     });
   }
 }

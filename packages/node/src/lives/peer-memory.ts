@@ -1,8 +1,8 @@
-import { joinPledges, type Pledge } from '@holdfast/consensus';
+import { mergePledges, type Pledge } from '@holdfast/consensus';
 import { NEVER, type StoreOperation } from '@holdfast/ports';
 
 /** Key of the record that holds the peers' incarnations and durable state. */
-const PEER_LIVES_KEY = 'peer-lives';
+const PEER_INCARNATIONS_KEY = 'peer-lives';
 /** Delay before received durable state is written, so that updates share one write. Milliseconds. */
 const FLUSH_MS = 1000;
 
@@ -28,7 +28,9 @@ export class PeerMemory {
     records: ReadonlyMap<string, unknown>;
     persist: (batch: readonly StoreOperation[], done: () => void) => void;
   }) {
-    const record = options.records.get(PEER_LIVES_KEY) as readonly [string, RememberedPeer][] | undefined;
+    const record = options.records.get(PEER_INCARNATIONS_KEY) as
+      | readonly [string, RememberedPeer][]
+      | undefined;
     this.#peers = new Map(record ?? []);
     this.#stored = new Map(this.#peers);
     this.#persist = options.persist;
@@ -46,9 +48,9 @@ export class PeerMemory {
   }
 
   /** Records a peer's new incarnation, and calls `done` once it is on disk. */
-  meet(name: string, met: Omit<RememberedPeer, 'pledge'>, done: () => void): void {
-    const before = this.of(name, met.peerId);
-    this.#peers.set(name, { ...met, pledge: before?.pledge ?? null });
+  recordIncarnation(name: string, peer: Omit<RememberedPeer, 'pledge'>, done: () => void): void {
+    const before = this.of(name, peer.peerId);
+    this.#peers.set(name, { ...peer, pledge: before?.pledge ?? null });
     this.#write(done);
   }
 
@@ -56,7 +58,7 @@ export class PeerMemory {
   pledged(name: string, pledge: Pledge, nowMs: number): void {
     const known = this.#peers.get(name);
     if (!known) return;
-    const joined = known.pledge === null ? pledge : joinPledges(known.pledge, pledge);
+    const joined = known.pledge === null ? pledge : mergePledges(known.pledge, pledge);
     if (joined === known.pledge) return;
     this.#peers.set(name, { ...known, pledge: joined });
     this.#flushAtMs = Math.min(this.#flushAtMs, nowMs + FLUSH_MS);
@@ -73,7 +75,7 @@ export class PeerMemory {
   #write(done: () => void): void {
     this.#flushAtMs = NEVER;
     const value = [...this.#peers];
-    this.#persist([{ op: 'put', key: PEER_LIVES_KEY, value }], () => {
+    this.#persist([{ op: 'put', key: PEER_INCARNATIONS_KEY, value }], () => {
       this.#stored = new Map(value);
       done();
     });

@@ -21,11 +21,11 @@ const METADATA_TIMEOUT_MS = 30_000;
  * Caches the metadata of the OCF agents in use on this node. It is read on first use and is not persisted, because
  * agents are upgraded while the daemon is down. A failed read is retried on the next use.
  */
-export class AgentKnowledge {
+export class AgentMetadataCache {
   readonly #outbox: Outbox;
   readonly #runIds: RunIds;
   readonly #known = new Map<string, AgentFacts>();
-  readonly #asking = new Map<number, string>();
+  readonly #inFlight = new Map<number, string>();
 
   constructor(outbox: Outbox, runIds: RunIds) {
     this.#outbox = outbox;
@@ -38,11 +38,11 @@ export class AgentKnowledge {
   }
 
   /** Requests an agent's metadata, unless it is cached or a request is in flight. */
-  want(agent: AgentOf): void {
+  request(agent: AgentOf): void {
     const name = nameOf(agent);
-    if (agent.class !== 'ocf' || this.#known.has(name) || [...this.#asking.values()].includes(name)) return;
+    if (agent.class !== 'ocf' || this.#known.has(name) || [...this.#inFlight.values()].includes(name)) return;
     const runId = this.#runIds.next();
-    this.#asking.set(runId, name);
+    this.#inFlight.set(runId, name);
     this.#outbox.emit({
       kind: 'runAgent',
       run: {
@@ -61,9 +61,9 @@ export class AgentKnowledge {
 
   /** Handles the result of a `meta-data` run and returns the agent's name. Returns false for any other run. */
   result(result: AgentResult): string | false {
-    const name = this.#asking.get(result.runId);
+    const name = this.#inFlight.get(result.runId);
     if (name === undefined) return false;
-    this.#asking.delete(result.runId);
+    this.#inFlight.delete(result.runId);
     if (result.opStatus !== OP_STATUS.done || result.rcCode !== 0) return name;
     const read = parseAgentMetadata(result.output ?? '');
     if (!read.ok) {

@@ -35,7 +35,7 @@ export class CommandIntake {
 
   accept(command: Command, nowMs: number): void {
     const { token } = command;
-    const known = this.answerKnown(command);
+    const known = this.knownResult(command);
     if (known !== undefined) {
       // The leader resent the command, so it may have missed the result. A running command reports when it finishes.
       if (known !== null) this.#changes.results.push(known);
@@ -46,7 +46,7 @@ export class CommandIntake {
       this.refuse(command, refusal);
       return;
     }
-    if (this.guard.raise(token.term, token.transition, token.configIndex)) this.#forget(token.term);
+    if (this.guard.raise(token.term, token.transition, token.configIndex)) this.#prune(token.term);
     if (this.#waiting.length >= MAX_WAITING) {
       this.refuse(command, 'too many commands are waiting');
       return;
@@ -56,9 +56,9 @@ export class CommandIntake {
   }
 
   /** Returns the result of a duplicate command, null if it is still in progress, or undefined if it is new. */
-  answerKnown(command: Command): CommandResult | null | undefined {
-    const isForThisLife = command.token.incarnation === this.#facts.incarnation;
-    return isForThisLife ? this.#known.get(keyOf(command)) : undefined;
+  knownResult(command: Command): CommandResult | null | undefined {
+    const isForThisIncarnation = command.token.incarnation === this.#facts.incarnation;
+    return isForThisIncarnation ? this.#known.get(keyOf(command)) : undefined;
   }
 
   /** Returns the commands whose required log index has been applied and that have not been superseded. */
@@ -122,7 +122,7 @@ export class CommandIntake {
   }
 
   /** Reports the result of the command that a job belongs to, if any. */
-  answerJob(
+  reportJobResult(
     { token, action }: Pick<Job, 'token' | 'action'>,
     outcome: CommandResult['outcome'],
     rcCode: number,
@@ -138,7 +138,7 @@ export class CommandIntake {
   }
 
   /** Prunes the retained commands when a newer transition starts. */
-  #forget(term: number): void {
+  #prune(term: number): void {
     if (term !== this.#knownTerm) this.#known.clear();
     this.#knownTerm = term;
     if (this.#known.size <= MAX_KNOWN) return;

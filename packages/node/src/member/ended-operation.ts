@@ -14,7 +14,7 @@ import type { Job } from './resource-slot.ts';
 const MAX_CHARS = { failed: 2000, done: 500 } as const;
 
 /** A finished operation, with everything needed to log it. */
-export interface EndedOperation {
+export interface FinishedOperation {
   readonly resource: string;
   readonly node: string;
   readonly job: Job;
@@ -29,13 +29,13 @@ export interface EndedOperation {
  * Builds the cluster history event for an operation. Returns undefined for a monitor with the expected result, which is
  * not an event.
  */
-export function endedOperation(ended: EndedOperation): EventFields['operation-ended'] | undefined {
-  const { resource, node, job, result, attributes, privateNames } = ended;
+export function operationEvent(finished: FinishedOperation): EventFields['operation-ended'] | undefined {
+  const { resource, node, job, result, attributes, privateNames } = finished;
   const { operation, intervalMs, targetRc, token } = job;
   const { rcCode, opStatus, exitReason, execTimeMs: tookMs, errorOutput } = result;
   const failed = hasFailed(opStatus, rcCode, targetRc);
   if (operation === 'monitor' && !failed) return undefined;
-  const clean = (text: string) => agentWords(text, attributes, privateNames);
+  const clean = (text: string) => redactAgentOutput(text, attributes, privateNames);
   return {
     resource,
     operation,
@@ -53,7 +53,7 @@ export function endedOperation(ended: EndedOperation): EventFields['operation-en
 }
 
 /** Removes secret parameter values from agent output. Some agents echo them when they are rejected. */
-export function agentWords(
+export function redactAgentOutput(
   text: string,
   attributes: GraphAction['attributes'],
   privateNames: readonly string[],
@@ -62,7 +62,7 @@ export function agentWords(
 }
 
 /** Returns the log message for a finished operation. */
-export function endingText({
+export function operationEventMessage({
   operation,
   resource,
   failed,

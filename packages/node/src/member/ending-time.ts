@@ -4,11 +4,15 @@ import type { NodeContext } from '../node-context.ts';
 import { holdingSubject } from '../replicated/configuration-facts.ts';
 
 /** Returns the timeout that a transition would give a stop or demote of the instance, in milliseconds. */
-export function endingTimeMs(context: NodeContext, instance: string, task: 'stop' | 'demote'): number {
+export function stopOrDemoteTimeoutMs(
+  context: NodeContext,
+  instance: string,
+  task: 'stop' | 'demote',
+): number {
   const { replica, wallMs } = context;
   const { resource } = holdingSubject(instance);
   const nowSeconds = Math.floor(wallMs / 1000);
   const utcOffsetSeconds = utcOffsetOf(context);
-  const question = { resource, task, nowSeconds, utcOffsetSeconds };
-  return endingTimeoutMs(replica.state.configuration.configuration, question);
+  const query = { resource, task, nowSeconds, utcOffsetSeconds };
+  return endingTimeoutMs(replica.state.configuration.configuration, query);
 }

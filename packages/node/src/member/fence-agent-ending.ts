@@ -14,10 +14,10 @@ export interface FenceAgentRun {
 }
 
 /** Logs the result of a fence agent run to the cluster history, with passwords removed from its output. */
-export function tellFenceAgent(context: NodeContext, run: FenceAgentRun, result: FenceResult): void {
+export function logFenceRun(context: NodeContext, run: FenceAgentRun, result: FenceResult): void {
   const { target, device, action, parameters } = run;
   const ok = result.rcCode === 0 && !result.timedOut;
-  const said = result.output.trim() || (result.reason ?? '');
+  const agentOutput = result.output.trim() || (result.reason ?? '');
   context.outbox.log(
     'debug',
     'fence-run-ended',
@@ -29,7 +29,7 @@ export function tellFenceAgent(context: NodeContext, run: FenceAgentRun, result:
       node: context.options.name,
       ok,
       tookMs: result.execTimeMs,
-      output: withoutSecretValues(said, parameters).slice(-MAX_CHARS),
+      output: withoutSecretValues(agentOutput, parameters).slice(-MAX_CHARS),
     },
   );
 }

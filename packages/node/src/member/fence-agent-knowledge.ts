@@ -12,13 +12,13 @@ const METADATA_TIMEOUT_MS = 20_000;
  * must run `on`. Metadata is read when a device is configured, not when it is needed. Until then, or if the agent is
  * not installed, the capabilities are inferred from its name.
  */
-export class FenceAgentKnowledge {
+export class FenceMetadataCache {
   /** Incremented whenever an agent's metadata has been read. */
   version = 0;
   readonly #outbox: Outbox;
   readonly #runIds: RunIds;
   readonly #known = new Map<string, FenceAgentTraits>();
-  readonly #asking = new Map<number, string>();
+  readonly #inFlight = new Map<number, string>();
   #resources: Configuration['resources'] | undefined;
 
   constructor(outbox: Outbox, runIds: RunIds) {
@@ -29,19 +29,19 @@ export class FenceAgentKnowledge {
   readonly traitsOf = (agent: string): FenceAgentTraits => this.#known.get(agent) ?? traitsByName(agent);
 
   /** Requests the metadata of the fence agents in a changed configuration. */
-  follow({ resources, templates }: Configuration): void {
+  loadFor({ resources, templates }: Configuration): void {
     if (this.#resources === resources) return;
     this.#resources = resources;
     const primitives = [...resources.flatMap(primitivesOf), ...templates];
     const agents = primitives.filter((each) => each.class === 'stonith' || each.class === 'fence');
-    for (const agent of new Set(agents.map(({ type }) => type))) if (agent) this.#ask(agent);
+    for (const agent of new Set(agents.map(({ type }) => type))) if (agent) this.#request(agent);
   }
 
   /** Handles the result of a `metadata` run. Returns false for any other run. */
   result({ runId, rcCode, output }: FenceResult): boolean {
-    const agent = this.#asking.get(runId);
+    const agent = this.#inFlight.get(runId);
     if (agent === undefined) return false;
-    this.#asking.delete(runId);
+    this.#inFlight.delete(runId);
     const read = rcCode === 0 ? parseAgentMetadata(output) : undefined;
     if (!read?.ok) return true;
     this.#known.set(agent, traitsByMetadata(agent, read.metadata.actions));
@@ -49,10 +49,10 @@ export class FenceAgentKnowledge {
     return true;
   }
 
-  #ask(agent: string): void {
-    if (this.#known.has(agent) || [...this.#asking.values()].includes(agent)) return;
+  #request(agent: string): void {
+    if (this.#known.has(agent) || [...this.#inFlight.values()].includes(agent)) return;
     const runId = this.#runIds.next();
-    this.#asking.set(runId, agent);
+    this.#inFlight.set(runId, agent);
     const run = { runId, agent, action: 'metadata', parameters: {}, timeoutMs: METADATA_TIMEOUT_MS };
     this.#outbox.emit({ kind: 'runFence', run });
   }

@@ -2,14 +2,14 @@ import type { FenceResult } from '@holdfast/ports';
 import type { FenceAnswer, FenceCommand } from '@holdfast/protocol';
 import { fenceRun } from '../fence-setup.ts';
 import type { NodeContext } from '../node-context.ts';
-import { tellFenceAgent } from './fence-agent-ending.ts';
+import { logFenceRun } from './fence-agent-ending.ts';
 import type { RunIds } from './run-ids.ts';
 
 interface Running {
   readonly leader: string;
   readonly command: FenceCommand;
   /** Set on a device check that has been cancelled. */
-  isOver?: true;
+  isCancelled?: true;
 }
 
 /**
@@ -22,8 +22,8 @@ export class FenceExecutor {
   readonly #hasAuthority: () => boolean;
   readonly #running = new Map<number, Running>();
   /** Results of the newest term, resent if the leader missed one and repeats its command. */
-  readonly #answers = new Map<number, FenceAnswer>();
-  #answersTerm = 0;
+  readonly #results = new Map<number, FenceAnswer>();
+  #resultsTerm = 0;
 
   constructor(context: NodeContext, runIds: RunIds, hasAuthority: () => boolean) {
     this.#context = context;
@@ -34,17 +34,17 @@ export class FenceExecutor {
   /** Cancels the device checks of a deposed leader, because its successor may need the device at once. */
   advance(): void {
     const { leader } = this.#context.replica.consensus;
-    for (const [runId, { command, leader: asker }] of this.#running)
-      if (command.asksOnly && asker !== leader) this.#endQuestion(runId);
+    for (const [runId, { command, leader: requester }] of this.#running)
+      if (command.asksOnly && requester !== leader) this.#cancelCheck(runId);
   }
 
   accept(leader: string, command: FenceCommand): void {
-    const { outbox, replica, fenceNotes, nowMs } = this.#context;
+    const { outbox, replica, fenceRuns, nowMs } = this.#context;
     if (command.asksOnly && command.timeoutMs === 0) {
-      this.#endQuestion(this.#runOf(command));
+      this.#cancelCheck(this.#runOf(command));
       return;
     }
-    if (this.#isKnown(leader, command)) return;
+    if (this.#isDuplicate(leader, command)) return;
     const problem =
       command.term < replica.consensus.term
         ? 'a newer leader exists'
@@ -52,7 +52,7 @@ export class FenceExecutor {
           ? null
           : 'this member has no authority';
     if (problem !== null) {
-      this.#answer(leader, command, false, problem);
+      this.#respond(leader, command, false, problem);
       return;
     }
     const runId = this.#runIds.next();
@@ -60,7 +60,7 @@ export class FenceExecutor {
     const { agent, action, target, timeoutMs, targetIncarnation, proves = null, device = agent } = command;
     if (targetIncarnation !== undefined && action !== 'on') {
       const untilMs = nowMs + timeoutMs;
-      fenceNotes.begun(runId, { target, targetIncarnation, method: proves, device, untilMs });
+      fenceRuns.started(runId, { target, targetIncarnation, method: proves, device, untilMs });
     }
     outbox.emit({ kind: 'runFence', run: fenceRun(command, runId) });
   }
@@ -74,29 +74,29 @@ export class FenceExecutor {
     this.#running.delete(result.runId);
     const ok = result.rcCode === 0 && !result.timedOut;
     const { command } = running;
-    if (!command.asksOnly) tellFenceAgent(this.#context, { device: command.agent, ...command }, result);
+    if (!command.asksOnly) logFenceRun(this.#context, { device: command.agent, ...command }, result);
     const ended = ok && command.target !== this.#context.options.name;
-    this.#context.fenceNotes.ended(result.runId, ended, result.execTimeMs);
+    this.#context.fenceRuns.finished(result.runId, ended, result.execTimeMs);
     const problem = result.timedOut
       ? 'the fence agent timed out'
       : `the fence agent gave ${result.rcCode ?? 'no'}`;
-    this.#answer(running.leader, command, ok, ok ? '' : (result.reason ?? problem));
+    this.#respond(running.leader, command, ok, ok ? '' : (result.reason ?? problem));
     return true;
   }
 
   /** Returns true for a duplicate command and resends its result, so that the agent runs only once. */
-  #isKnown(leader: string, command: FenceCommand): boolean {
+  #isDuplicate(leader: string, command: FenceCommand): boolean {
     const { term, attempt } = command;
-    const answer = term === this.#answersTerm ? this.#answers.get(attempt) : undefined;
+    const answer = term === this.#resultsTerm ? this.#results.get(attempt) : undefined;
     if (answer) this.#context.outbox.send(leader, answer);
     return answer !== undefined || this.#runOf(command) !== undefined;
   }
 
   /** Cancels a device check, because the device may be needed for fencing and allow only one session. */
-  #endQuestion(runId: number | undefined): void {
+  #cancelCheck(runId: number | undefined): void {
     const running = runId === undefined ? undefined : this.#running.get(runId);
-    if (runId === undefined || !running || running.isOver) return;
-    running.isOver = true;
+    if (runId === undefined || !running || running.isCancelled) return;
+    running.isCancelled = true;
     this.#context.outbox.emit({ kind: 'cancelFence', runId });
   }
 
@@ -106,14 +106,14 @@ export class FenceExecutor {
     return undefined;
   }
 
-  #answer(leader: string, { term, attempt, asksOnly }: FenceCommand, ok: boolean, problem: string): void {
+  #respond(leader: string, { term, attempt, asksOnly }: FenceCommand, ok: boolean, problem: string): void {
     const answer: FenceAnswer = { kind: 'fenceAnswer', term, attempt, ok, problem };
-    if (term > this.#answersTerm) {
-      this.#answersTerm = term;
-      this.#answers.clear();
+    if (term > this.#resultsTerm) {
+      this.#resultsTerm = term;
+      this.#results.clear();
     }
     // Results of device checks are not retained, because checks are never resent and their number is unbounded.
-    if (term === this.#answersTerm && !asksOnly) this.#answers.set(attempt, answer);
+    if (term === this.#resultsTerm && !asksOnly) this.#results.set(attempt, answer);
     this.#context.outbox.send(leader, answer);
   }
 }

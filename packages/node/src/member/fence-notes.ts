@@ -19,16 +19,16 @@ interface Run {
  * commits the result, possibly because of that very run. Its successor checks these records before it fences the same
  * incarnation again.
  */
-export class FenceNotes {
+export class LocalFenceRuns {
   /** How often this node has transferred leadership because it was to be fenced. */
-  handOvers = 0;
+  leadershipTransfers = 0;
   readonly #runs = new Map<number, Run>();
 
-  begun(runId: number, run: Omit<Run, 'done' | 'tookMs'>): void {
+  started(runId: number, run: Omit<Run, 'done' | 'tookMs'>): void {
     this.#runs.set(runId, { ...run, done: false, tookMs: 0 });
   }
 
-  ended(runId: number, ok: boolean, tookMs: number): void {
+  finished(runId: number, ok: boolean, tookMs: number): void {
     const run = this.#runs.get(runId);
     if (!run) return;
     run.tookMs = tookMs;
@@ -37,7 +37,7 @@ export class FenceNotes {
   }
 
   /** Drops the finished runs that the log records, or that a newer incarnation of the target has voided. */
-  compare(state: ReplicatedState): void {
+  prune(state: ReplicatedState): void {
     for (const [runId, { target, targetIncarnation, done }] of this.#runs) {
       const member = state.members.get(target);
       const known = (state.proofs.get(target)?.targetIncarnation ?? -1) >= targetIncarnation;

@@ -3,7 +3,7 @@ import type { AgentResult } from '@holdfast/ports';
 import type { Job, Recurring, ResourceSlot } from './resource-slot.ts';
 
 /** The result that replaces "stopped" while a start of the resource could not be killed. */
-const UNENDED = {
+const STUCK_START_RESULT = {
   opStatus: OP_STATUS.error,
   rcCode: OCF.error,
   exitReason: 'a start could not be ended and may still take effect',
@@ -15,22 +15,22 @@ export function isProbe({ operation, intervalMs }: Job): boolean {
 }
 
 /** Returns true if the agent reports the resource as stopped. */
-export function saysStopped({ operation }: Job, { opStatus, rcCode }: AgentResult): boolean {
+export function reportsStopped({ operation }: Job, { opStatus, rcCode }: AgentResult): boolean {
   if (opStatus !== OP_STATUS.done) return false;
   return operation === 'stop' ? rcCode === OCF.ok : operation === 'monitor' && rcCode === OCF.notRunning;
 }
 
 /** Turns a "stopped" result into an error while a start is stuck in the kernel and may still take effect. */
-export function doubted(slot: ResourceSlot, job: Job, result: AgentResult): AgentResult {
-  return slot.unended && saysStopped(job, result) ? { ...result, ...UNENDED } : result;
+export function failIfStartStuck(slot: ResourceSlot, job: Job, result: AgentResult): AgentResult {
+  return slot.hasStuckStart && reportsStopped(job, result) ? { ...result, ...STUCK_START_RESULT } : result;
 }
 
 /** Returns true if the leader is waiting for the first result of a recurring operation. */
-export function isUnanswered(job: Job, recurring: Recurring): boolean {
+export function awaitsFirstResult(job: Job, recurring: Recurring): boolean {
   return job.token !== null && recurring.reported === undefined;
 }
 
 /** Returns true if the result of a recurring operation differs from the last reported one. */
-export function isNews({ reported }: Recurring, { rcCode, opStatus }: AgentResult): boolean {
+export function hasResultChanged({ reported }: Recurring, { rcCode, opStatus }: AgentResult): boolean {
   return reported?.rcCode !== rcCode || reported.opStatus !== opStatus;
 }

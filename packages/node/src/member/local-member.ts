@@ -4,39 +4,39 @@ import { type AgentResult, type FenceResult, NEVER } from '@holdfast/ports';
 import type { Barrier, Command, FenceCommand, LeaseGrant, RecordsOrder } from '@holdfast/protocol';
 import { AuthorityLease } from '../authority/authority-lease.ts';
 import { leaseBaseMs } from '../authority/lease-desk.ts';
-import { TakeoverTerms } from '../authority/takeover-terms.ts';
+import { TakeoverConditions } from '../authority/takeover-terms.ts';
 import type { NodeContext } from '../node-context.ts';
-import { HOLDS_SINGLE_INSTANCES, holdingSubject } from '../replicated/configuration-facts.ts';
+import { holdingSubject, SINGLE_INSTANCE_OWNERS_LEVEL } from '../replicated/configuration-facts.ts';
 import type { MemberRecord } from '../replicated/member-record.ts';
 import { OutageTracker } from '../tickets/outage-tracker.ts';
-import { endingTimeMs } from './ending-time.ts';
+import { stopOrDemoteTimeoutMs } from './ending-time.ts';
 import { FenceExecutor } from './fence-executor.ts';
 import type { MemberFacts } from './member-facts.ts';
-import type { MemberMemory } from './member-memory.ts';
-import { OperationDesk } from './operation-desk.ts';
+import type { PersistedNodeState } from './member-memory.ts';
+import { OperationExecutor } from './operation-desk.ts';
 import { mustNotRunTwice, QuorumLoss } from './quorum-loss.ts';
 import { Reporter } from './reporter.ts';
 import type { RunIds } from './run-ids.ts';
-import { WatchdogKeeper } from './watchdog-keeper.ts';
+import { WatchdogController } from './watchdog-keeper.ts';
 
 /** The dependencies of `LocalMember` beyond the node context. */
 export interface LocalMemberParts {
   readonly runIds: RunIds;
-  readonly memory: MemberMemory;
+  readonly memory: PersistedNodeState;
   /** The first incarnation on this boot of the host; 0 if unknown. */
   readonly bootSince: number;
 }
 
 /** The member role of a node: executes the leader's commands, reports to it, and handles loss of quorum. */
 export class LocalMember implements MemberFacts {
-  readonly desk: OperationDesk;
+  readonly operations: OperationExecutor;
   readonly lease: AuthorityLease;
   readonly #context: NodeContext;
   readonly #reporter: Reporter;
   readonly #quorumLoss: QuorumLoss;
   readonly #fences: FenceExecutor;
-  readonly #memory: MemberMemory;
-  readonly #keeper: WatchdogKeeper;
+  readonly #memory: PersistedNodeState;
+  readonly #watchdog: WatchdogController;
   readonly #bootSince: number;
   readonly #outages = new OutageTracker();
   /** Instances that may arrive here by live migration, with the log index of their grant. */
@@ -46,7 +46,7 @@ export class LocalMember implements MemberFacts {
   /** Log index of the newest claim that this node has seen. */
   #claimIndex = 0;
   /** The configuration index and probe state at the last scan for orphaned instances. */
-  #lookedAt = '';
+  #orphanScanKey = '';
   #helloAtMs = 0;
   /** Time at which the request to leave is sent again. */
   #leaveAtMs = 0;
@@ -59,19 +59,19 @@ export class LocalMember implements MemberFacts {
     this.#memory = memory;
     this.#bootSince = bootSince;
     this.lease = new AuthorityLease(context.timing.leaseMs);
-    this.desk = new OperationDesk(this, { outbox: context.outbox, runIds, memory });
-    this.#reporter = new Reporter(this.desk, context.timing.repeatMs);
-    const terms = new TakeoverTerms(context);
-    this.#quorumLoss = new QuorumLoss(context, this.desk, this.lease, {
-      withoutProof: () => terms.withoutProof,
-      needsStop: () => terms.needsStop(this.#keeper.mayCount),
+    this.operations = new OperationExecutor(this, { outbox: context.outbox, runIds, memory });
+    this.#reporter = new Reporter(this.operations, context.timing.repeatMs);
+    const takeover = new TakeoverConditions(context);
+    this.#quorumLoss = new QuorumLoss(context, this.operations, this.lease, {
+      withoutProof: () => takeover.withoutProof,
+      needsStop: () => takeover.needsStop(this.#watchdog.mayBeReliedOn),
     });
     const leaseHolds = () => this.lease.holds(context.nowMs);
     this.#fences = new FenceExecutor(context, runIds, leaseHolds);
-    this.#keeper = new WatchdogKeeper(context, {
+    this.#watchdog = new WatchdogController(context, {
       record: () => this.record,
       admitted: () => this.admitted,
-      mayRunOn: () => leaseHolds() || !terms.watchdogCounts,
+      mayRunOn: () => leaseHolds() || !takeover.watchdogCounts,
       hostsExclusive: () => this.#hostsExclusive(),
       selfFence: () => this.#quorumLoss.selfFence,
     });
@@ -112,12 +112,12 @@ export class LocalMember implements MemberFacts {
     if (role === undefined && !facts.isExclusive(own)) return null;
     // A leader of an earlier version starts such an instance without an ownership record.
     const isSingle = role === undefined && facts.primitives.get(holdingSubject(own).resource)?.single;
-    if (isSingle && state.featureLevel < HOLDS_SINGLE_INSTANCES) return null;
-    const place = operation === 'migrate_to' ? (attributes.CRM_meta_migrate_target ?? this.name) : this.name;
+    if (isSingle && state.featureLevel < SINGLE_INSTANCE_OWNERS_LEVEL) return null;
+    const owner = operation === 'migrate_to' ? (attributes.CRM_meta_migrate_target ?? this.name) : this.name;
     const granted = (state.holders.get(instance) ?? []).some(
-      ({ node, incarnation }) => node === place && (place !== this.name || incarnation === this.incarnation),
+      ({ node, incarnation }) => node === owner && (owner !== this.name || incarnation === this.incarnation),
     );
-    return granted ? null : `by the log ${place} may not have it`;
+    return granted ? null : `by the log ${owner} may not have it`;
   }
 
   mayHold(resource: string): boolean {
@@ -149,7 +149,7 @@ export class LocalMember implements MemberFacts {
   }
 
   command(from: string, command: Command): void {
-    this.desk.intake.accept(command, this.#context.nowMs);
+    this.operations.intake.accept(command, this.#context.nowMs);
     const { term, transition } = command.token;
     const known = this.#received.find((each) => each.to === from && each.transition === transition);
     if (known) known.actions.push(command.action.id);
@@ -157,26 +157,27 @@ export class LocalMember implements MemberFacts {
   }
 
   barrier({ term, transition }: Barrier): void {
-    this.desk.intake.guard.raise(term, transition);
-    this.desk.changes.forced = true;
+    this.operations.intake.guard.raise(term, transition);
+    this.operations.changes.forced = true;
   }
 
   records(order: RecordsOrder): void {
     if (order.term < this.#context.replica.consensus.term) return;
     const resource = order.resource ?? undefined;
-    if (order.order === 'cleanup') this.desk.slots.cleanupByOperator(resource, order.operation ?? undefined);
-    else if (order.order === 'reprobe') this.desk.slots.forget(resource);
+    if (order.order === 'cleanup')
+      this.operations.slots.cleanupByOperator(resource, order.operation ?? undefined);
+    else if (order.order === 'reprobe') this.operations.slots.forget(resource);
     else if (order.order === 'fail')
-      this.desk.declareFailed(resource ?? '', order.name ?? '', this.#context.wallMs);
-    else if (order.name !== null) this.sayOfItself(order.name, order.value, order.dampenMs);
-    if (order.order !== 'attribute') this.desk.changes.unsolicited = true;
+      this.operations.declareFailed(resource ?? '', order.name ?? '', this.#context.wallMs);
+    else if (order.name !== null) this.setTransientAttribute(order.name, order.value, order.dampenMs);
+    if (order.order !== 'attribute') this.operations.changes.unsolicited = true;
   }
 
   /** Sets a transient attribute of this node for an agent or operator. Null removes it. */
-  sayOfItself(name: string, value: string | null, dampenMs?: number): void {
-    const { attributes } = this.desk;
+  setTransientAttribute(name: string, value: string | null, dampenMs?: number): void {
+    const { attributes } = this.operations;
     if (dampenMs !== undefined) attributes.dampen(name, dampenMs);
-    attributes.say(name, value);
+    attributes.update(name, value);
   }
 
   acknowledged(term: number, sequence: number): void {
@@ -188,29 +189,29 @@ export class LocalMember implements MemberFacts {
   }
 
   agentResult(result: AgentResult): void {
-    this.desk.result(result, this.#context.nowMs, this.#context.wallMs);
+    this.operations.result(result, this.#context.nowMs, this.#context.wallMs);
   }
 
   fenceResult(result: FenceResult): void {
     if (this.#fences.result(result)) {
       // The leader that ordered the run may be gone, so send the result to the current one in a report.
-      this.desk.changes.forced = true;
+      this.operations.changes.forced = true;
       return;
     }
-    this.desk.deviceResult(result, this.#context.nowMs, this.#context.wallMs);
+    this.operations.deviceResult(result, this.#context.nowMs, this.#context.wallMs);
   }
 
   watchdog(armedTimeoutMs: number | null): void {
-    this.#keeper.answered(armedTimeoutMs);
+    this.#watchdog.deviceResponded(armedTimeoutMs);
   }
 
   /**
    * Handles a log entry that records this incarnation as fenced while it still runs, as after fabric fencing. Returns
    * true once the exclusive instances have stopped, or at once if `reset` leaves that to an armed watchdog.
    */
-  endFenced(reset: boolean): boolean {
-    if (reset && this.#keeper.isArmed) return true;
-    return this.#quorumLoss.hasEnded;
+  mayExitAfterFencing(reset: boolean): boolean {
+    if (reset && this.#watchdog.isArmed) return true;
+    return this.#quorumLoss.hasFinished;
   }
 
   advance(): void {
@@ -218,28 +219,28 @@ export class LocalMember implements MemberFacts {
     const { leader, term } = replica.consensus;
     this.#outages.observe(nowMs, this.lease.untilMs);
     this.#expectArrivals();
-    this.#followUnsafeTerms();
+    this.#acknowledgeUnsafeRecovery();
     this.#fences.advance();
     this.#followClaims();
     this.#quorumLoss.advance();
-    this.#lookForLeftovers();
-    this.desk.advance(nowMs, wallMs);
+    this.#probeOrphans();
+    this.operations.advance(nowMs, wallMs);
     // An operation that has just finished may have unblocked a stop for quorum loss.
     this.#quorumLoss.advance();
-    this.desk.endMigrations((resource, target) => this.#mayGet(resource, target));
+    this.operations.cancelMigrations((resource, target) => this.#mayReceive(resource, target));
     for (const { to, ...each } of this.#received) outbox.send(to, { kind: 'received', ...each });
     if (this.#received.length > 0) this.#received = [];
-    this.#keeper.advance();
-    this.#context.fenceAgents.follow(replica.state.configuration.configuration);
-    this.#context.fenceNotes.compare(replica.state);
-    this.#remember();
+    this.#watchdog.advance();
+    this.#context.fenceAgents.loadFor(replica.state.configuration.configuration);
+    this.#context.fenceRuns.prune(replica.state);
+    this.#persistState();
     if (leader === undefined) return;
     if (!this.admitted) {
-      this.#sayHello(leader);
+      this.#sendHello(leader);
       return;
     }
-    if (this.#keeper.mustTell) this.#sayHello(leader);
-    this.#reporter.serve(leader, term);
+    if (this.#watchdog.mustAnnounce) this.#sendHello(leader);
+    this.#reporter.setLeader(leader, term);
     const bootSince = this.#bootSince;
     const basis = {
       incarnation,
@@ -247,7 +248,7 @@ export class LocalMember implements MemberFacts {
       afterOutage: this.#outages.isRecent(nowMs),
       appliedIndex: replica.appliedIndex,
       stateHash: replica.state.hash,
-      fencings: this.#context.fenceNotes.list(nowMs),
+      fencings: this.#context.fenceRuns.list(nowMs),
     };
     const report = this.#reporter.take(nowMs, basis);
     if (report) outbox.send(leader, report);
@@ -261,26 +262,26 @@ export class LocalMember implements MemberFacts {
     const hasLeader = this.#context.replica.consensus.leader !== undefined;
     const leaveAtMs = this.#context.lifecycle.isShuttingDown ? this.#leaveAtMs : NEVER;
     return Math.min(
-      this.desk.nextDeadlineMs(),
+      this.operations.nextDeadlineMs(),
       this.#memory.nextDeadlineMs(),
       this.#quorumLoss.nextDeadlineMs(),
-      this.#keeper.nextDeadlineMs(),
-      hasLeader && (!this.admitted || this.#keeper.mustTell) ? this.#helloAtMs : NEVER,
+      this.#watchdog.nextDeadlineMs(),
+      hasLeader && (!this.admitted || this.#watchdog.mustAnnounce) ? this.#helloAtMs : NEVER,
       hasLeader && this.admitted ? Math.min(this.#reporter.nextDeadlineMs(), leaveAtMs) : NEVER,
     );
   }
 
   /** Persists state for later incarnations on this boot, and discards the attributes that fencing has invalidated. */
-  #remember(): void {
+  #persistState(): void {
     const { nowMs, replica, options } = this.#context;
     const proof = replica.state.proofs.get(options.name);
     const { writtenBy } = this.#memory;
     const fenced = proof !== undefined && writtenBy > 0 && proof.targetIncarnation >= writtenBy;
     if (fenced && proof.targetIncarnation < this.#context.incarnation) {
       this.#memory.forgetAttributes();
-      this.desk.attributes.clear();
+      this.operations.attributes.clear();
     }
-    this.#memory.advance(nowMs, this.desk);
+    this.#memory.advance(nowMs, this.operations);
   }
 
   /**
@@ -288,7 +289,7 @@ export class LocalMember implements MemberFacts {
    * by what earlier ones on this boot of the host started or were granted.
    */
   get mayRunServices(): boolean {
-    if (this.stopsMs > 0) return true;
+    if (this.totalStopTimeoutMs > 0) return true;
     const status = this.record?.status;
     if (status === 'left' || status === 'fenced') return false;
     if ([...this.#memory.untaken()].some(({ copy }) => copy !== undefined)) return true;
@@ -300,32 +301,32 @@ export class LocalMember implements MemberFacts {
 
   /** Disarms the watchdog. The caller must ensure that no other node still relies on it. */
   releaseWatchdog(): void {
-    this.#keeper.letGo();
+    this.#watchdog.disarm();
   }
 
   /** Disarms the watchdog if nothing is active here that a reset would have to stop. */
   releaseIdleWatchdog(): void {
-    if (!this.#keeper.mayHost) this.#keeper.letGo();
+    if (!this.#watchdog.mayHost) this.#watchdog.disarm();
   }
 
   /** The sum of the stop timeouts of the active resources, in milliseconds; 0 if none is active. */
-  get stopsMs(): number {
-    return this.desk.slots
+  get totalStopTimeoutMs(): number {
+    return this.operations.slots
       .activeResources()
-      .reduce((sumMs, id) => sumMs + Math.max(1, endingTimeMs(this.#context, id, 'stop')), 0);
+      .reduce((sumMs, id) => sumMs + Math.max(1, stopOrDemoteTimeoutMs(this.#context, id, 'stop')), 0);
   }
 
   /** Discards the persisted history and attributes on a clean leave, as the next incarnation has no use for them. */
   left(): void {
     // In maintenance, services keep running and the next incarnation needs their start parameters. An instance that
     // this incarnation has not probed yet may be running too.
-    if (this.stopsMs === 0 && !this.#memory.hasUnprobed) this.#forgetPast();
-    this.#memory.write(this.desk);
+    if (this.totalStopTimeoutMs === 0 && !this.#memory.hasUnprobed) this.#clearPersistedState();
+    this.#memory.write(this.operations);
   }
 
-  #forgetPast(): void {
+  #clearPersistedState(): void {
     this.#memory.forgetAll();
-    this.desk.attributes.clear();
+    this.operations.attributes.clear();
   }
 
   /**
@@ -344,34 +345,35 @@ export class LocalMember implements MemberFacts {
       }
     }
     for (const [instance, since] of expected) {
-      if (this.#expected.get(instance) !== since) this.desk.changes.forced = true;
+      if (this.#expected.get(instance) !== since) this.operations.changes.forced = true;
     }
     this.#expected = expected;
-    this.desk.slots.expected = expected;
+    this.operations.slots.expected = expected;
   }
 
   /** Probes for instances whose resource was deleted while this node was down or its history was cleared. */
-  #lookForLeftovers(): void {
+  #probeOrphans(): void {
     const { replica, wallMs } = this.#context;
     const { configIndex } = replica.state;
     const probed = this.record?.probed === true;
     const basis = `${configIndex} ${probed}`;
-    if (!this.admitted || (this.#lookedAt === basis && !this.desk.slots.hasForgotten)) return;
-    this.#lookedAt = basis;
-    this.desk.slots.hasForgotten = false;
+    if (!this.admitted || (this.#orphanScanKey === basis && !this.operations.slots.hasForgotten)) return;
+    this.#orphanScanKey = basis;
+    this.operations.slots.hasForgotten = false;
     const { primitives } = replica.facts;
     // The leader never probes an instance that is no longer configured, such as one above a lowered clone-max.
-    const unasked = new Set(probed ? [...this.#memory.untaken()].map(({ id }) => id) : []);
-    const isAsked = (id: string) => primitives.has(holdingSubject(id).resource) && !unasked.has(id);
-    this.desk.lookForLeftovers(isAsked, wallMs);
+    const notProbed = new Set(probed ? [...this.#memory.untaken()].map(({ id }) => id) : []);
+    const isProbedByLeader = (id: string) =>
+      primitives.has(holdingSubject(id).resource) && !notProbed.has(id);
+    this.operations.probeOrphans(isProbedByLeader, wallMs);
   }
 
   /** Forces a report after `unsafe-recovery` changes. The leader waits until every node reports having applied it. */
-  #followUnsafeTerms(): void {
+  #acknowledgeUnsafeRecovery(): void {
     const { unsafeSince, unsafeKnown } = this.#context.replica.state;
     if (unsafeKnown || this.#unsafeSince === unsafeSince) return;
     this.#unsafeSince = unsafeSince;
-    this.desk.changes.forced = true;
+    this.operations.changes.forced = true;
   }
 
   /**
@@ -383,7 +385,7 @@ export class LocalMember implements MemberFacts {
     if (this.#claimIndex === claims.newest) return;
     this.#claimIndex = claims.newest;
     for (const { node, index } of claims.all())
-      if (node === this.name && index === claims.newest) this.desk.changes.forced = true;
+      if (node === this.name && index === claims.newest) this.operations.changes.forced = true;
   }
 
   /**
@@ -391,7 +393,7 @@ export class LocalMember implements MemberFacts {
    * target does not qualify. Its record stays until fencing is confirmed, which may be long after a reset, and an
    * instance sent meanwhile would arrive on its next boot.
    */
-  #mayGet(instance: string, target: string): boolean {
+  #mayReceive(instance: string, target: string): boolean {
     const { state, facts } = this.#context.replica;
     if (!facts.isExclusive(instance)) return true;
     if (state.members.get(target)?.status === 'lost') return false;
@@ -402,19 +404,19 @@ export class LocalMember implements MemberFacts {
     const { facts } = this.#context.replica;
     // An instance that may still arrive by migration cannot be stopped permanently.
     if (this.#expected.size > 0) return true;
-    return this.desk.slots.activeResources().some((id) => mustNotRunTwice(facts, this.desk, id));
+    return this.operations.slots.activeResources().some((id) => mustNotRunTwice(facts, this.operations, id));
   }
 
-  #sayHello(leader: string): void {
+  #sendHello(leader: string): void {
     const { nowMs, timing, outbox, incarnation } = this.#context;
     if (nowMs < this.#helloAtMs) return;
     this.#helloAtMs = nowMs + timing.repeatMs;
     outbox.send(leader, {
       kind: 'hello',
       incarnation,
-      life: this.#context.options.lifeId,
+      life: this.#context.options.incarnationId,
       featureLevel: this.#context.replica.featureLevel,
-      ...this.#keeper.said,
+      ...this.#watchdog.announcement,
     });
   }
 }

@@ -1,6 +1,6 @@
 import type { GraphAction } from '@holdfast/model';
 
-/** The facts about the local node that `OperationDesk` needs. */
+/** The facts about the local node that `OperationExecutor` needs. */
 export interface MemberFacts {
   readonly name: string;
   readonly incarnation: number;

@@ -1,28 +1,28 @@
 import { NEVER, type StoreOperation } from '@holdfast/ports';
 import { type AgentOf, isSameAgent } from './agent-knowledge.ts';
-import type { RememberedResource } from './remembered-resource.ts';
+import type { PersistedResource } from './remembered-resource.ts';
 import type { ResourceSlot } from './resource-slot.ts';
 import type { TransientAttributes } from './transient-attributes.ts';
 
-interface LifeRecord {
+interface IncarnationRecord {
   /** The boot of the host during which this was written; empty if the host provides no boot id. */
   readonly bootId: string;
   readonly incarnation: number;
   readonly lastCallId: number;
 }
 
-/** The in-memory state from which `MemberMemory` is written. */
-export interface Rememberable {
+/** The in-memory state from which `PersistedNodeState` is written. */
+export interface PersistableState {
   readonly attributes: TransientAttributes;
   readonly slots: { known(resource: string): ResourceSlot | undefined };
   readonly lastCallId: number;
 }
 
-const LIFE_KEY = 'member/life';
+const INCARNATION_RECORD_KEY = 'member/life';
 const ATTRIBUTES_KEY = 'member/attributes';
 const RESOURCE_PREFIX = 'member/resource/';
 /** Debounce interval for writes, so that starting hundreds of resources costs only a few. Milliseconds. */
-const COLLECT_MS = 200;
+const DEBOUNCE_MS = 200;
 
 /**
  * Persists node-owned state (DESIGN section 5): fail counts and other transient attributes, and the agent, parameters,
@@ -33,14 +33,14 @@ const COLLECT_MS = 200;
  * has then been started from scratch or moved to another node. This matches Pacemaker's `reboot` lifetime. Nothing
  * waits for these writes: a crash may lose the latest changes, which a probe and the next failure restore.
  */
-export class MemberMemory {
+export class PersistedNodeState {
   readonly #bootId: string;
   readonly #incarnation: number;
   readonly #persist: (batch: readonly StoreOperation[]) => void;
-  readonly #remembered = new Map<string, RememberedResource>();
+  readonly #remembered = new Map<string, PersistedResource>();
   readonly #changed = new Set<string>();
   readonly #onDisk = new Set<string>();
-  #life: LifeRecord | undefined;
+  #record: IncarnationRecord | undefined;
   #restored: Readonly<Record<string, string>> = {};
   #attributesVersion = 0;
   #dueMs = NEVER;
@@ -55,18 +55,18 @@ export class MemberMemory {
     this.#bootId = bootId;
     this.#incarnation = incarnation;
     this.#persist = persist;
-    this.#life = records.get(LIFE_KEY) as LifeRecord | undefined;
+    this.#record = records.get(INCARNATION_RECORD_KEY) as IncarnationRecord | undefined;
     for (const key of records.keys()) if (key.startsWith(RESOURCE_PREFIX)) this.#onDisk.add(key);
-    if (!this.#life) return;
+    if (!this.#record) return;
     // Unknown boots count as the same boot. A stale fail count costs a cleanup, but a lost one may cause a restart
     // loop.
-    if (this.#life.bootId !== bootId) {
+    if (this.#record.bootId !== bootId) {
       this.forgetAll();
       return;
     }
     this.#restored = (records.get(ATTRIBUTES_KEY) as Record<string, string> | undefined) ?? {};
     for (const key of this.#onDisk) {
-      const resource = records.get(key) as RememberedResource;
+      const resource = records.get(key) as PersistedResource;
       this.#remembered.set(resource.id, resource);
     }
   }
@@ -78,16 +78,16 @@ export class MemberMemory {
 
   /** The last persisted call id. This incarnation numbers its calls above it. */
   get lastCallId(): number {
-    return this.#life?.lastCallId ?? 0;
+    return this.#record?.lastCallId ?? 0;
   }
 
   /** The newest incarnation that wrote this state. */
   get writtenBy(): number {
-    return this.#life?.incarnation ?? 0;
+    return this.#record?.incarnation ?? 0;
   }
 
   /** Removes and returns the persisted state of a resource, to seed its history in this incarnation. */
-  take(resource: AgentOf & { readonly id: string }): RememberedResource | undefined {
+  take(resource: AgentOf & { readonly id: string }): PersistedResource | undefined {
     const known = this.#remembered.get(resource.id);
     this.#remembered.delete(resource.id);
     // A record of a different agent is useful only if it has start parameters, as that instance must be probed first.
@@ -95,7 +95,7 @@ export class MemberMemory {
   }
 
   /** Returns the resources of earlier incarnations that have no history in this one yet. */
-  untaken(): IterableIterator<RememberedResource> {
+  untaken(): IterableIterator<PersistedResource> {
     return this.#remembered.values();
   }
 
@@ -122,22 +122,22 @@ export class MemberMemory {
    */
   forgetAttributes(): void {
     this.#restored = {};
-    this.#life = undefined;
+    this.#record = undefined;
     this.#attributesVersion = -1;
   }
 
   /** Writes the pending changes once the debounce interval has passed. */
-  advance(nowMs: number, of: Rememberable): void {
+  advance(nowMs: number, of: PersistableState): void {
     if (this.#changed.size === 0 && this.#attributesVersion === of.attributes.version) return;
-    if (this.#dueMs === NEVER) this.#dueMs = nowMs + COLLECT_MS;
+    if (this.#dueMs === NEVER) this.#dueMs = nowMs + DEBOUNCE_MS;
     if (nowMs >= this.#dueMs) this.write(of);
   }
 
   /** Writes the pending changes immediately. */
-  write(of: Rememberable): void {
+  write(of: PersistableState): void {
     this.#dueMs = NEVER;
-    this.#life = { bootId: this.#bootId, incarnation: this.#incarnation, lastCallId: of.lastCallId };
-    const batch: StoreOperation[] = [{ op: 'put', key: LIFE_KEY, value: this.#life }];
+    this.#record = { bootId: this.#bootId, incarnation: this.#incarnation, lastCallId: of.lastCallId };
+    const batch: StoreOperation[] = [{ op: 'put', key: INCARNATION_RECORD_KEY, value: this.#record }];
     if (this.#attributesVersion !== of.attributes.version) {
       this.#attributesVersion = of.attributes.version;
       batch.push({ op: 'put', key: ATTRIBUTES_KEY, value: of.attributes.toRecord() });
@@ -153,7 +153,7 @@ export class MemberMemory {
 
   #writeResource(id: string, slot: ResourceSlot | undefined, batch: StoreOperation[]): void {
     const key = `${RESOURCE_PREFIX}${id}`;
-    const value = slot ? slot.toRemember() : this.#remembered.get(id);
+    const value = slot ? slot.toPersisted() : this.#remembered.get(id);
     if (value) {
       batch.push({ op: 'put', key, value });
       this.#onDisk.add(key);

@@ -3,17 +3,23 @@ import type { AgentResult, FenceResult } from '@holdfast/ports';
 import type { Command } from '@holdfast/protocol';
 import type { Outbox } from '../outbox.ts';
 import { holdingSubject } from '../replicated/configuration-facts.ts';
-import { AgentKnowledge } from './agent-knowledge.ts';
+import { AgentMetadataCache } from './agent-knowledge.ts';
 import { ChangeLog } from './change-log.ts';
 import { CommandIntake } from './command-intake.ts';
 import { localJob, makeJob } from './command-job.ts';
 import { declaredFailure } from './declared-failure.ts';
 import { agentResultOf, runDevice } from './device-operations.ts';
-import { agentWords, endedOperation, endingText } from './ended-operation.ts';
-import { doubted, isNews, isProbe, isUnanswered, saysStopped } from './job-result.ts';
+import { operationEvent, operationEventMessage, redactAgentOutput } from './ended-operation.ts';
+import {
+  awaitsFirstResult,
+  failIfStartStuck,
+  hasResultChanged,
+  isProbe,
+  reportsStopped,
+} from './job-result.ts';
 import type { MemberFacts } from './member-facts.ts';
-import type { MemberMemory } from './member-memory.ts';
-import { RecurringDesk } from './recurring-desk.ts';
+import type { PersistedNodeState } from './member-memory.ts';
+import { MonitorScheduler } from './recurring-desk.ts';
 import { type Job, type ResourceSlot, STARTING } from './resource-slot.ts';
 import { ResourceSlots } from './resource-slots.ts';
 import type { RunIds } from './run-ids.ts';
@@ -27,19 +33,19 @@ const CHANGING: ReadonlySet<string> = new Set([...STARTING, 'stop', 'demote']);
 const PROBE_TIMEOUT_MS = 20_000;
 
 /** Why this node cancels a run: it lost authority, a migration target is gone, or a newer command superseded it. */
-type Ending = 'authority' | 'target' | 'newer';
+type CancelReason = 'authority' | 'target' | 'newer';
 
 /** The result of a live migration whose target is gone, as if the agent had detected that. */
-const TARGET_ENDED = { opStatus: OP_STATUS.error, rcCode: OCF.unknown, exitReason: 'its target has ended' };
+const TARGET_GONE = { opStatus: OP_STATUS.error, rcCode: OCF.unknown, exitReason: 'its target has ended' };
 
 /** Executes commands on this node, one job at a time per resource, and records the results in its history (rule 7). */
-export class OperationDesk {
+export class OperationExecutor {
   readonly changes: ChangeLog;
   readonly intake: CommandIntake;
   readonly attributes: TransientAttributes;
   readonly slots: ResourceSlots;
-  readonly #recurring: RecurringDesk;
-  readonly #agents: AgentKnowledge;
+  readonly #recurring: MonitorScheduler;
+  readonly #agents: AgentMetadataCache;
   readonly #facts: MemberFacts;
   readonly #outbox: Outbox;
   readonly #runs = new Map<number, ResourceSlot>();
@@ -47,24 +53,24 @@ export class OperationDesk {
   /** Results of operations that need no process, such as stopping or probing a fence device. */
   #instant: AgentResult[] = [];
   /** Runs that this node has cancelled and whose result is still outstanding. */
-  readonly #ending = new Map<number, Ending>();
+  readonly #cancelling = new Map<number, CancelReason>();
   lastCallId: number;
   #activations = 0;
 
-  constructor(facts: MemberFacts, parts: { outbox: Outbox; runIds: RunIds; memory: MemberMemory }) {
+  constructor(facts: MemberFacts, parts: { outbox: Outbox; runIds: RunIds; memory: PersistedNodeState }) {
     const { outbox, runIds, memory } = parts;
     this.#facts = facts;
     this.changes = new ChangeLog((resource) => memory.note(resource));
     this.attributes = new TransientAttributes(memory.attributes);
     this.lastCallId = memory.lastCallId;
-    this.#agents = new AgentKnowledge(outbox, runIds);
+    this.#agents = new AgentMetadataCache(outbox, runIds);
     const agents = this.#agents;
     const { changes, attributes } = this;
     this.slots = new ResourceSlots({ memory, agents, changes, attributes });
     this.intake = new CommandIntake(facts, this.changes);
     const { slots, intake } = this;
-    const endRun = (slot: ResourceSlot) => this.#end(slot, 'newer');
-    this.#recurring = new RecurringDesk({ facts, slots, intake, changes, outbox, endRun });
+    const endRun = (slot: ResourceSlot) => this.#cancel(slot, 'newer');
+    this.#recurring = new MonitorScheduler({ facts, slots, intake, changes, outbox, endRun });
     this.#outbox = outbox;
     this.#runIds = runIds;
   }
@@ -72,7 +78,7 @@ export class OperationDesk {
   /** Starts the commands that are ready and the recurring operations that are due. */
   advance(nowMs: number, wallMs: number): void {
     for (const command of this.intake.takeReady(nowMs)) this.#admit(command, nowMs, wallMs);
-    for (const { slot, job } of this.#recurring.takeDue(nowMs)) this.#begin(slot, job, wallMs);
+    for (const { slot, job } of this.#recurring.takeDue(nowMs)) this.#start(slot, job, wallMs);
     for (let ended = this.#instant.shift(); ended; ended = this.#instant.shift()) {
       this.result(ended, nowMs, wallMs);
     }
@@ -99,8 +105,8 @@ export class OperationDesk {
       nowMs,
       Math.floor(wallMs / 1000),
     );
-    this.#beginNext(slot, nowMs, wallMs);
-    this.#recurring.goOn(slot, nowMs);
+    this.#startNext(slot, nowMs, wallMs);
+    this.#recurring.reschedule(slot, nowMs);
   }
 
   /** Redacts secrets from an exit reason, which ends up in the status, in alerts and in the logs of all nodes. */
@@ -111,12 +117,12 @@ export class OperationDesk {
   ): AgentResult {
     if (result.exitReason === undefined) return result;
     const privateNames = this.#agents.of(history.resource)?.privateNames ?? [];
-    return { ...result, exitReason: agentWords(result.exitReason, attributes, privateNames) };
+    return { ...result, exitReason: redactAgentOutput(result.exitReason, attributes, privateNames) };
   }
 
   /** Handles the exit of a resource's process by running its monitor early. */
-  processEnded(resource: string, nowMs: number): void {
-    this.#recurring.processEnded(resource, nowMs);
+  processExited(resource: string, nowMs: number): void {
+    this.#recurring.processExited(resource, nowMs);
   }
 
   /**
@@ -142,7 +148,7 @@ export class OperationDesk {
     for (const slot of this.slots.all()) {
       for (const job of slot.queue.filter(({ operation }) => STARTING.has(operation))) {
         slot.queue.splice(slot.queue.indexOf(job), 1);
-        this.intake.answerJob(job, 'refused', OCF.unknown, reason);
+        this.intake.reportJobResult(job, 'refused', OCF.unknown, reason);
       }
     }
   }
@@ -151,11 +157,11 @@ export class OperationDesk {
    * Cancels the starts in progress, and the monitors of the resources to be stopped, so that the stops need not wait
    * for them (rule 15). Each run is cancelled only once.
    */
-  makeWayForStops(toStop: readonly string[]): void {
+  cancelBeforeStops(toStop: readonly string[]): void {
     for (const slot of this.slots.all()) {
       const operation = slot.running?.job.operation ?? '';
       if (STARTING.has(operation) || (operation === 'monitor' && toStop.includes(slot.id)))
-        this.#end(slot, 'authority');
+        this.#cancel(slot, 'authority');
     }
   }
 
@@ -163,19 +169,19 @@ export class OperationDesk {
    * Cancels each `migrate_to` whose target may no longer receive the service. A slow migration could still reach a
    * target that was reset, once it has booted again, and the new incarnation would not know about the instance.
    */
-  endMigrations(mayGet: (resource: string, target: string) => boolean): void {
+  cancelMigrations(mayReceive: (resource: string, target: string) => boolean): void {
     for (const slot of this.#runs.values()) {
       if (slot.running?.job.operation !== 'migrate_to') continue;
       const target = slot.running.job.action.attributes.CRM_meta_migrate_target ?? '';
-      if (!mayGet(slot.id, target)) this.#end(slot, 'target');
+      if (!mayReceive(slot.id, target)) this.#cancel(slot, 'target');
     }
   }
 
   /** Cancels the running operation of a resource, at most once. */
-  #end({ running, history }: ResourceSlot, because: Ending): void {
-    if (!running || this.#ending.has(running.runId)) return;
+  #cancel({ running, history }: ResourceSlot, because: CancelReason): void {
+    if (!running || this.#cancelling.has(running.runId)) return;
     const { runId } = running;
-    this.#ending.set(runId, because);
+    this.#cancelling.set(runId, because);
     // The start of a fence device is only a check with no side effects, so it may be left to finish.
     if (history.resource.class !== 'stonith') this.#outbox.emit({ kind: 'cancelAgent', runId });
     else if (because === 'newer') this.#outbox.emit({ kind: 'cancelFence', runId });
@@ -199,8 +205,8 @@ export class OperationDesk {
    * Probes for instances that earlier records show as possibly active, and that no leader will probe because they are
    * no longer configured. An instance that is found is reported, and then stopped like any removed resource.
    */
-  lookForLeftovers(isConfigured: (resource: string) => boolean, wallMs: number): void {
-    for (const { id, copy, class: standard, provider, type } of [...this.slots.unlooked()]) {
+  probeOrphans(isConfigured: (resource: string) => boolean, wallMs: number): void {
+    for (const { id, copy, class: standard, provider, type } of [...this.slots.unprobed()]) {
       if (copy === undefined || isConfigured(id)) continue;
       const action: GraphAction = {
         id: 0,
@@ -248,40 +254,49 @@ export class OperationDesk {
   }
 
   #enqueue(slot: ResourceSlot, job: Job, wallMs: number): void {
-    if (job.intervalMs > 0) this.#recurring.order(slot, job);
-    else if (CHANGING.has(job.operation)) this.#recurring.endAll(slot);
+    if (job.intervalMs > 0) this.#recurring.register(slot, job);
+    else if (CHANGING.has(job.operation)) this.#recurring.cancelAll(slot);
     if (slot.running) slot.queue.push(job);
-    else this.#begin(slot, job, wallMs);
+    else this.#start(slot, job, wallMs);
   }
 
-  #beginNext(slot: ResourceSlot, nowMs: number, wallMs: number): void {
+  #startNext(slot: ResourceSlot, nowMs: number, wallMs: number): void {
     while (slot.running === null) {
       const job = slot.queue.shift();
       if (!job) return;
       // The job may have been cancelled or superseded while it was queued.
       if (job.intervalMs > 0 && !slot.recurringOf(job)) {
-        this.intake.answerJob(job, 'failed', OCF.unknown, 'cancelled');
+        this.intake.reportJobResult(job, 'failed', OCF.unknown, 'cancelled');
         continue;
       }
       const { token, action } = job;
       const refusal = token ? this.intake.refusalAfterWait({ token, action }, nowMs) : null;
-      if (refusal === null) this.#begin(slot, job, wallMs);
+      if (refusal === null) this.#start(slot, job, wallMs);
       else {
-        this.intake.answerJob(job, 'refused', OCF.unknown, refusal);
-        slot.keepWatching(job, nowMs);
+        this.intake.reportJobResult(job, 'refused', OCF.unknown, refusal);
+        slot.keepMonitoring(job, nowMs);
       }
     }
   }
 
-  #begin(slot: ResourceSlot, job: Job, wallMs: number): void {
+  #start(slot: ResourceSlot, job: Job, wallMs: number): void {
     const runId = this.#runIds.next();
     const beganAt = Math.floor(wallMs / 1000);
     const { resource } = slot.history;
-    const before = { copy: slot.copy, stopped: slot.activeSince === 0 };
+    const before = { copy: slot.instance, stopped: slot.activeSince === 0 };
     const attributes = slot.attributesFor(job);
     const isRepeat = slot.recurringOf(job)?.reported !== undefined;
-    const knowsEnd = slot.hasOpenEnd;
-    slot.running = { runId, job, callId: ++this.lastCallId, beganAt, attributes, before, isRepeat, knowsEnd };
+    const startedAfterExit = slot.hasUnexplainedExit;
+    slot.running = {
+      runId,
+      job,
+      callId: ++this.lastCallId,
+      beganAt,
+      attributes,
+      before,
+      isRepeat,
+      startedAfterExit,
+    };
     this.#runs.set(runId, slot);
     if (STARTING.has(job.operation)) slot.activeSince = slot.activeSince || ++this.#activations;
     // A one-time operation is reported to the leader as pending, even a stop on this node's own initiative.
@@ -298,7 +313,7 @@ export class OperationDesk {
       this.#instant.push({ runId, rcCode: OCF.ok, opStatus: OP_STATUS.done, execTimeMs: 0, queueTimeMs: 0 });
       return;
     }
-    if (job.operation === 'start') this.#agents.want(resource);
+    if (job.operation === 'start') this.#agents.request(resource);
     this.#outbox.emit({
       kind: 'runAgent',
       run: {
@@ -309,7 +324,7 @@ export class OperationDesk {
         resource: resource.id,
         operation: job.operation,
         intervalMs: job.intervalMs,
-        timeoutMs: timeoutFor(job.operation, job.timeoutMs, slot.copy),
+        timeoutMs: timeoutFor(job.operation, job.timeoutMs, slot.instance),
         attributes,
       },
     });
@@ -326,67 +341,75 @@ export class OperationDesk {
   #finish(
     slot: ResourceSlot,
     running: NonNullable<ResourceSlot['running']>,
-    told: AgentResult,
+    reported: AgentResult,
     nowMs: number,
     wallSeconds: number,
   ): void {
     const { job } = running;
     if (job.operation === 'notify') {
-      this.#notified(slot, job, told);
+      this.#notified(slot, job, reported);
       return;
     }
-    if (this.slots.isAnothersEnd(slot, job, told)) {
-      if (job.token) this.intake.answerJob(job, 'failed', told.rcCode, 'it ends under another name');
-      this.slots.lose(slot.id);
+    if (this.slots.isStopOfOtherName(slot, job, reported)) {
+      if (job.token)
+        this.intake.reportJobResult(job, 'failed', reported.rcCode, 'it ends under another name');
+      this.slots.forgetAndNotify(slot.id);
       return;
     }
-    const because = told.opStatus === OP_STATUS.cancelled ? this.#ending.get(running.runId) : undefined;
-    this.#ending.delete(running.runId);
-    const isEnded = because === 'authority';
-    const result = because === 'target' ? { ...told, ...TARGET_ENDED } : doubted(slot, job, told);
-    if (told.unknown && STARTING.has(job.operation)) slot.unended = true;
+    const because =
+      reported.opStatus === OP_STATUS.cancelled ? this.#cancelling.get(running.runId) : undefined;
+    this.#cancelling.delete(running.runId);
+    const lostAuthority = because === 'authority';
+    const result =
+      because === 'target' ? { ...reported, ...TARGET_GONE } : failIfStartStuck(slot, job, reported);
+    if (reported.unknown && STARTING.has(job.operation)) slot.hasStuckStart = true;
     // If the operation was ordered again meanwhile, the new job must still run and report its own result.
     const recurring = slot.recurringOf(job);
     if (job.intervalMs > 0 && recurring) recurring.nextAtMs = nowMs + job.intervalMs;
     // A recurring operation that was cancelled or superseded says nothing about the state of the resource.
     if (job.intervalMs > 0 && (!recurring || result.opStatus === OP_STATUS.cancelled)) {
-      if (!running.isRepeat) this.intake.answerJob(job, 'failed', result.rcCode, 'cancelled');
+      if (!running.isRepeat) this.intake.reportJobResult(job, 'failed', result.rcCode, 'cancelled');
       return;
     }
-    if (recurring && job.intervalMs > 0 && this.#recurring.isAskedAgain(slot, recurring, result)) {
+    if (recurring && job.intervalMs > 0 && this.#recurring.shouldRetry(slot, recurring, result)) {
       recurring.nextAtMs = nowMs;
       return;
     }
-    slot.noteLook(running, result);
+    slot.explainExit(running, result);
     if (this.#isGone(slot, job, result) && !slot.isNamedBy(job.action)) {
       // The instance started here is gone, but one with the current configuration may exist, so probe again.
-      this.slots.beginAnew(slot, job.action.resource!);
-      this.#begin(slot, job, wallSeconds * 1000);
+      this.slots.reset(slot, job.action.resource!);
+      this.#start(slot, job, wallSeconds * 1000);
       return;
     }
-    const ended = slot.copy;
-    slot.noteCopy(running, result);
-    if (job.operation === 'stop' && ended && slot.copy === undefined)
-      this.slots.forgetSame(slot, ended, !this.#facts.isConfigured(slot.id));
+    const ended = slot.instance;
+    slot.updateInstance(running, result);
+    if (job.operation === 'stop' && ended && slot.instance === undefined)
+      this.slots.forgetAliases(slot, ended, !this.#facts.isConfigured(slot.id));
     this.#noteActivity(slot, job, result);
-    if (isEnded) {
+    if (lostAuthority) {
       // This node cancelled the operation, so it has not failed. The following stop settles whether it took effect.
       slot.history.record(this.#executed(slot, running, result.opStatus), result, wallSeconds);
       this.changes.changed(slot.id);
-      this.intake.answerJob(job, 'failed', result.rcCode, 'ended because authority was lost');
+      this.intake.reportJobResult(job, 'failed', result.rcCode, 'ended because authority was lost');
       // A cancelled probe must leave no history, so that the resource is probed again.
-      if (job.operation === 'monitor') this.slots.lose(slot.id);
+      if (job.operation === 'monitor') this.slots.forgetAndNotify(slot.id);
       return;
     }
-    if (recurring && job.intervalMs > 0 && !isNews(recurring, result) && !isUnanswered(job, recurring))
+    if (
+      recurring &&
+      job.intervalMs > 0 &&
+      !hasResultChanged(recurring, result) &&
+      !awaitsFirstResult(job, recurring)
+    )
       return;
     const failed = hasFailed(result.opStatus, result.rcCode, job.targetRc);
     slot.history.record(this.#executed(slot, running, result.opStatus), result, wallSeconds);
     this.changes.changed(slot.id);
-    this.#tell(slot, running, result);
+    this.#logOperation(slot, running, result);
     if (failed) this.#countFailure(slot, job, result, wallSeconds);
     if (job.token && !recurring?.reported) {
-      this.intake.answerJob(job, failed ? 'failed' : 'done', result.rcCode, result.exitReason ?? null);
+      this.intake.reportJobResult(job, failed ? 'failed' : 'done', result.rcCode, result.exitReason ?? null);
     } else {
       this.changes.unsolicited = true;
     }
@@ -394,7 +417,7 @@ export class OperationDesk {
       recurring.reported = { rcCode: result.rcCode, opStatus: result.opStatus };
   }
 
-  #tell(
+  #logOperation(
     { id: resource, history }: ResourceSlot,
     running: NonNullable<ResourceSlot['running']>,
     result: AgentResult,
@@ -402,8 +425,8 @@ export class OperationDesk {
     const { job, attributes } = running;
     const privateNames = this.#agents.of(history.resource)?.privateNames ?? [];
     const ended = { resource, node: this.#facts.name, job, result, attributes, privateNames };
-    const told = endedOperation(ended);
-    if (told) this.#outbox.log('debug', 'operation-ended', endingText(told), told);
+    const reported = operationEvent(ended);
+    if (reported) this.#outbox.log('debug', 'operation-ended', operationEventMessage(reported), reported);
   }
 
   /** Reports a notification as done. Its failure says nothing about the resource, as not every agent supports it. */
@@ -413,18 +436,18 @@ export class OperationDesk {
       const fields = { resource: slot.id, rcCode, opStatus, reason };
       this.#outbox.log('info', 'notification-failed', `${slot.id} did not take a notification`, fields);
     }
-    this.intake.answerJob(job, 'done', rcCode, null);
+    this.intake.reportJobResult(job, 'done', rcCode, null);
   }
 
   /** Returns true for a probe that found no instance, or found no agent on a node that has no grant. */
   #isGone(slot: ResourceSlot, job: Job, result: AgentResult): boolean {
     if (!isProbe(job)) return false;
-    return saysStopped(job, result) || (result.rcCode === OCF.notInstalled && !this.#mayHold(slot));
+    return reportsStopped(job, result) || (result.rcCode === OCF.notInstalled && !this.#mayHold(slot));
   }
 
   /** Returns true if a resource was neither granted to this node nor found here, so it cannot be running. */
   #neverRan(slot: ResourceSlot): boolean {
-    return slot.copy === undefined && !this.#mayHold(slot);
+    return slot.instance === undefined && !this.#mayHold(slot);
   }
 
   #mayHold(slot: ResourceSlot): boolean {
@@ -432,7 +455,12 @@ export class OperationDesk {
   }
 
   #noteActivity(slot: ResourceSlot, job: Job, result: AgentResult): void {
-    if (saysStopped(job, result) || slot.untouched || this.#isGone(slot, job, result) || this.#neverRan(slot))
+    if (
+      reportsStopped(job, result) ||
+      slot.untouched ||
+      this.#isGone(slot, job, result) ||
+      this.#neverRan(slot)
+    )
       slot.activeSince = 0;
     else slot.activeSince = slot.activeSince || ++this.#activations;
   }

@@ -1,16 +1,16 @@
 import {
-  foundBy,
   type GraphAction,
   hasFailed,
   OCF,
   OP_STATUS,
   type OperationRecord,
   type ResourceHistory,
+  stateOfExitCode,
 } from '@holdfast/model';
 import type { AgentResult } from '@holdfast/ports';
 import type { AgentFacts } from './agent-knowledge.ts';
 import { type OperationDigests, operationDigests } from './operation-digests.ts';
-import type { RememberedResource } from './remembered-resource.ts';
+import type { PersistedResource } from './remembered-resource.ts';
 
 /** A successful reload is recorded as a start with the new parameters, a failed one as a failed monitor. */
 const RELOADS: ReadonlySet<string> = new Set(['reload', 'reload-agent']);
@@ -44,21 +44,22 @@ export class OperationHistory {
   /** Digests of the parameters that the service was started with or, failing that, found running with. */
   #started: OperationDigests | undefined;
   /** State persisted by an earlier incarnation. The first probe merges it into the history. */
-  #remembered: RememberedResource | undefined;
+  #remembered: PersistedResource | undefined;
 
-  constructor(resource: NonNullable<GraphAction['resource']>, remembered?: RememberedResource) {
+  constructor(resource: NonNullable<GraphAction['resource']>, remembered?: PersistedResource) {
     this.resource = resource;
     this.#remembered = remembered;
   }
 
-  record(asked: ExecutedOperation, result: AgentResult, wallSeconds: number): void {
-    const failed = hasFailed(result.opStatus, result.rcCode, asked.targetRc) && !isFinding(asked, result);
+  record(requested: ExecutedOperation, result: AgentResult, wallSeconds: number): void {
+    const failed =
+      hasFailed(result.opStatus, result.rcCode, requested.targetRc) && !isConclusiveProbe(requested, result);
     const { id } = this.resource;
     const reloaded = failed ? 'monitor' : 'start';
-    const executed = RELOADS.has(asked.operation) ? { ...asked, operation: reloaded } : asked;
+    const executed = RELOADS.has(requested.operation) ? { ...requested, operation: reloaded } : requested;
     const { operation, intervalMs } = executed;
     const make = (recordId: string) => this.#make(recordId, executed, result, wallSeconds);
-    this.#recall(result);
+    this.#adoptPersisted(result);
     this.#trackRecovery(operation);
     if (operation === 'start' || operation === 'stop') this.#forgetMigration();
     if (operation.startsWith('migrate_')) {
@@ -160,7 +161,7 @@ export class OperationHistory {
   }
 
   /** Returns the state to persist for a later incarnation, or undefined if there is none. */
-  toRemember(): RememberedResource | undefined {
+  toPersisted(): PersistedResource | undefined {
     if (this.#remembered) return this.#remembered;
     if (!this.#started || provesStopped(this.toResourceHistory())) return undefined;
     const { id, provider, type } = this.resource;
@@ -174,7 +175,7 @@ export class OperationHistory {
   }
 
   /** On the first result of this incarnation, adopts the persisted start digests unless the resource is not running. */
-  #recall({ opStatus, rcCode }: AgentResult): void {
+  #adoptPersisted({ opStatus, rcCode }: AgentResult): void {
     const remembered = this.#remembered;
     this.#remembered = undefined;
     if (remembered && (opStatus !== OP_STATUS.done || rcCode !== OCF.notRunning))
@@ -204,9 +205,12 @@ export class OperationHistory {
 }
 
 /** Returns true for a probe that found a clean state, expected or not. It must not replace the last failure. */
-function isFinding({ operation, intervalMs }: ExecutedOperation, { opStatus, rcCode }: AgentResult): boolean {
+function isConclusiveProbe(
+  { operation, intervalMs }: ExecutedOperation,
+  { opStatus, rcCode }: AgentResult,
+): boolean {
   if (operation !== 'monitor' || intervalMs > 0 || opStatus !== OP_STATUS.done) return false;
-  const found = foundBy(rcCode);
+  const found = stateOfExitCode(rcCode);
   return found !== undefined && found.condition !== 'failed';
 }
 
@@ -217,7 +221,7 @@ export function isFailedMigration({ operation, opStatus, rcCode }: OperationReco
 }
 
 function isRunning({ rcCode }: AgentResult): boolean {
-  return foundBy(rcCode)?.active === true;
+  return stateOfExitCode(rcCode)?.active === true;
 }
 
 /**
@@ -244,13 +248,13 @@ export function isNotInstalled(history: ResourceHistory): boolean {
 export function isFailedProbe(history: ResourceHistory): boolean {
   const newest = newestRecord(history);
   if (newest?.operation !== 'monitor' || newest.intervalMs > 0) return false;
-  return newest.opStatus !== OP_STATUS.done || foundBy(newest.rcCode) === undefined;
+  return newest.opStatus !== OP_STATUS.done || stateOfExitCode(newest.rcCode) === undefined;
 }
 
 /** Returns true if the newest record shows the instance as promoted. */
 export function isFoundPromoted(history: ResourceHistory): boolean {
   const newest = newestRecord(history);
-  return newest?.opStatus === OP_STATUS.done && foundBy(newest.rcCode)?.promoted === true;
+  return newest?.opStatus === OP_STATUS.done && stateOfExitCode(newest.rcCode)?.promoted === true;
 }
 
 /** Returns true if the newest record proves that the instance is stopped or unpromoted. */

@@ -2,13 +2,13 @@ import type { AuthorityLease } from '../authority/authority-lease.ts';
 import { majorityContactMs } from '../authority/majority-contact.ts';
 import type { NodeContext } from '../node-context.ts';
 import type { ConfigurationFacts } from '../replicated/configuration-facts.ts';
-import { endingTimeMs } from './ending-time.ts';
-import type { OperationDesk } from './operation-desk.ts';
+import { stopOrDemoteTimeoutMs } from './ending-time.ts';
+import type { OperationExecutor } from './operation-desk.ts';
 
 type Policy = 'stop' | 'demote' | 'leave' | 'fence';
 
 /** The conditions under which other nodes may take over this node's resources. */
-export interface LossTerms {
+export interface TakeoverChecks {
   /** Returns true if they recover without fencing as soon as this node's lease has expired. */
   readonly withoutProof: () => boolean;
   /** Returns true if they may recover in any way that does not itself stop the resources here. */
@@ -18,9 +18,9 @@ export interface LossTerms {
 /** Applies `no-quorum-policy` on this node's own initiative when it has lost its authority (rule 15). */
 export class QuorumLoss {
   readonly #context: NodeContext;
-  readonly #desk: OperationDesk;
+  readonly #operations: OperationExecutor;
   readonly #lease: AuthorityLease;
-  readonly #terms: LossTerms;
+  readonly #takeover: TakeoverChecks;
   /** Until when a new incarnation may wait for its first lease before running resources count as without quorum. */
   readonly #firstLeaseMs: number;
   #lapsed = false;
@@ -29,13 +29,18 @@ export class QuorumLoss {
   /** Whether the watchdog must no longer be fed, for example because a stop has failed. */
   selfFence = false;
   /** Whether all exclusive instances have stopped, or nothing more can be done to stop them. */
-  hasEnded = false;
+  hasFinished = false;
 
-  constructor(context: NodeContext, desk: OperationDesk, lease: AuthorityLease, terms: LossTerms) {
+  constructor(
+    context: NodeContext,
+    operations: OperationExecutor,
+    lease: AuthorityLease,
+    takeover: TakeoverChecks,
+  ) {
     this.#context = context;
-    this.#desk = desk;
+    this.#operations = operations;
     this.#lease = lease;
-    this.#terms = terms;
+    this.#takeover = takeover;
     this.#firstLeaseMs = context.nowMs + context.timing.leaseMs;
   }
 
@@ -51,29 +56,29 @@ export class QuorumLoss {
     }
     if (!this.#lapsed) {
       this.#lapsed = true;
-      this.#desk.refuseStarts('this member has lost its authority');
+      this.#operations.refuseStarts('this member has lost its authority');
     }
     const policy = mustStopAll ? 'stop' : this.#policy();
     if ((nowMs < this.#stopAtMs() && !mustStopAll) || policy === 'leave') return;
     if (policy === 'fence' && autonomy.maySelfFence) this.selfFence = true;
     // If other nodes recover without fencing, this stop replaces fencing, which would not spare unmanaged resources.
-    const sparesUnmanaged = !this.#terms.withoutProof();
-    const active = this.#desk.slots
+    const sparesUnmanaged = !this.#takeover.withoutProof();
+    const active = this.#operations.slots
       .activeResources()
-      .filter((id) => mustNotRunTwice(replica.facts, this.#desk, id))
+      .filter((id) => mustNotRunTwice(replica.facts, this.#operations, id))
       .filter((id) => !sparesUnmanaged || autonomy.mayStop(id));
-    this.#desk.makeWayForStops(active);
-    if (active.some((id) => this.#desk.slots.isBusy(id))) return;
+    this.#operations.cancelBeforeStops(active);
+    if (active.some((id) => this.#operations.slots.isBusy(id))) return;
     for (const id of active) {
       const operation = this.#nextStep(id, policy);
       if (!operation) continue;
       this.#tried.add(`${operation} ${id}`);
       const text = `${operation} of ${id}: this member has lost quorum`;
       outbox.log('warn', `quorum-loss-${operation}`, text, { resource: id });
-      this.#desk.runLocally(id, operation, endingTimeMs(this.#context, id, operation), wallMs);
+      this.#operations.runLocally(id, operation, stopOrDemoteTimeoutMs(this.#context, id, operation), wallMs);
       return;
     }
-    this.hasEnded = true;
+    this.hasFinished = true;
     if (active.length > 0) this.selfFence = true;
   }
 
@@ -98,17 +103,19 @@ export class QuorumLoss {
     const { replica, timing } = this.#context;
     const unsafe = replica.facts.value('unsafe-recovery');
     const delayMs = replica.facts.value('no-quorum-delay') ?? (unsafe ? 0 : timing.detectionMs);
-    const heardMs = unsafe ? Number.NEGATIVE_INFINITY : majorityContactMs(this.#context) + timing.leaseMs;
-    return Math.max(this.#lease.untilMs, this.#firstLeaseMs, heardMs) + delayMs;
+    const contactUntilMs = unsafe
+      ? Number.NEGATIVE_INFINITY
+      : majorityContactMs(this.#context) + timing.leaseMs;
+    return Math.max(this.#lease.untilMs, this.#firstLeaseMs, contactUntilMs) + delayMs;
   }
 
   #policy(): Policy {
     switch (this.#context.replica.facts.option('no-quorum-policy')) {
       case undefined:
       case 'ignore':
-        return this.#terms.needsStop() ? 'stop' : 'leave';
+        return this.#takeover.needsStop() ? 'stop' : 'leave';
       case 'freeze':
-        return this.#terms.withoutProof() ? 'stop' : 'leave';
+        return this.#takeover.withoutProof() ? 'stop' : 'leave';
       case 'demote':
         return 'demote';
       case 'fence':
@@ -121,6 +128,12 @@ export class QuorumLoss {
 }
 
 /** Returns true if the instance is currently exclusive: a primitive, a unique instance, or a promoted instance. */
-export function mustNotRunTwice(facts: ConfigurationFacts, desk: OperationDesk, id: string): boolean {
-  return facts.isExclusive(id) || (facts.promotedRole(id) !== undefined && desk.slots.mayBePromoted(id));
+export function mustNotRunTwice(
+  facts: ConfigurationFacts,
+  operations: OperationExecutor,
+  id: string,
+): boolean {
+  return (
+    facts.isExclusive(id) || (facts.promotedRole(id) !== undefined && operations.slots.mayBePromoted(id))
+  );
 }

@@ -4,13 +4,13 @@ import type { Command } from '@holdfast/protocol';
 import type { Outbox } from '../outbox.ts';
 import type { ChangeLog } from './change-log.ts';
 import type { CommandIntake } from './command-intake.ts';
-import { isUnanswered } from './job-result.ts';
+import { awaitsFirstResult } from './job-result.ts';
 import type { MemberFacts } from './member-facts.ts';
 import type { Job, Recurring, ResourceSlot } from './resource-slot.ts';
 import type { ResourceSlots } from './resource-slots.ts';
 
 /** The components that the monitor scheduler uses. */
-export interface RecurringParts {
+export interface MonitorSchedulerParts {
   readonly facts: MemberFacts;
   readonly slots: ResourceSlots;
   readonly intake: CommandIntake;
@@ -21,13 +21,13 @@ export interface RecurringParts {
 }
 
 /** Schedules and cancels recurring operations, and runs them early when a resource's process exits. */
-export class RecurringDesk {
-  readonly #parts: RecurringParts;
+export class MonitorScheduler {
+  readonly #parts: MonitorSchedulerParts;
   #dueMs = Number.POSITIVE_INFINITY;
   /** The resource whose operation is due at `#dueMs`. */
   #dueFirst: ResourceSlot | undefined;
 
-  constructor(parts: RecurringParts) {
+  constructor(parts: MonitorSchedulerParts) {
     this.#parts = parts;
   }
 
@@ -66,9 +66,9 @@ export class RecurringDesk {
   /**
    * Registers a recurring operation, replacing one with the same name and interval. The caller starts its first run.
    */
-  order(slot: ResourceSlot, job: Job): void {
+  register(slot: ResourceSlot, job: Job): void {
     const key = `${job.operation}_${job.intervalMs}`;
-    this.#answerWaiting(slot, slot.recurring.get(key));
+    this.#failPendingCommand(slot, slot.recurring.get(key));
     slot.recurring.set(key, { job, nextAtMs: Number.POSITIVE_INFINITY, reported: undefined, timeouts: 0 });
   }
 
@@ -76,11 +76,11 @@ export class RecurringDesk {
    * Cancels all recurring operations of a resource before a state change, which must not wait for a hanging monitor. A
    * running one is killed, as in Pacemaker's executor (`services_action_cancel`).
    */
-  endAll(slot: ResourceSlot): void {
+  cancelAll(slot: ResourceSlot): void {
     const { changes } = this.#parts;
     for (const recurring of slot.recurring.values()) {
       const { job } = recurring;
-      this.#answerWaiting(slot, recurring);
+      this.#failPendingCommand(slot, recurring);
       slot.history.forgetRecurring(job.operation, job.intervalMs);
       changes.changed(slot.id);
     }
@@ -97,19 +97,19 @@ export class RecurringDesk {
     const slot = action.resource ? slots.get(action.resource.id) : undefined;
     const recurring = slot?.recurring.get(`${operation}_${intervalMs}`);
     if (slot && recurring) {
-      this.#answerWaiting(slot, recurring);
+      this.#failPendingCommand(slot, recurring);
       slot.recurring.delete(`${operation}_${intervalMs}`);
       slot.history.forgetRecurring(operation, intervalMs);
       changes.changed(slot.id);
       if (slot.running?.job === recurring.job) this.#parts.endRun(slot);
-      this.goOn(slot, nowMs);
+      this.reschedule(slot, nowMs);
     }
     outbox.log('debug', 'monitor-cancelled', `cancelled ${action.operationKey}`, {});
     intake.answer(command, 'done', OCF.ok, null);
   }
 
   /** Returns true if a timed-out monitor is retried first. A busy host responds late, and a restart adds more load. */
-  isAskedAgain(slot: ResourceSlot, recurring: Recurring, result: AgentResult): boolean {
+  shouldRetry(slot: ResourceSlot, recurring: Recurring, result: AgentResult): boolean {
     if (result.opStatus !== OP_STATUS.timeout || result.unknown) {
       recurring.timeouts = 0;
       return false;
@@ -124,15 +124,15 @@ export class RecurringDesk {
   }
 
   /** Handles the exit of a resource's process by running its monitor early. */
-  processEnded(resource: string, nowMs: number): void {
+  processExited(resource: string, nowMs: number): void {
     const slot = this.#parts.slots.get(resource);
     // The resource has already failed and is being recovered, so one crash would count as two failures.
     for (const { job, reported } of slot?.recurring.values() ?? [])
       if (reported !== undefined && reported.rcCode !== job.targetRc) return;
     if (slot) {
-      slot.hasOpenEnd = true;
-      this.goOn(slot, nowMs);
-    } else this.#tellEnd(resource);
+      slot.hasUnexplainedExit = true;
+      this.reschedule(slot, nowMs);
+    } else this.#logUnmonitoredExit(resource);
   }
 
   /**
@@ -140,12 +140,12 @@ export class RecurringDesk {
    * monitor now, because an earlier one may have been cancelled or run too soon. If there is no monitor, the exit is
    * logged.
    */
-  goOn(slot: ResourceSlot, nowMs: number): void {
-    if (slot.hasOpenEnd && slot.idle) {
+  reschedule(slot: ResourceSlot, nowMs: number): void {
+    if (slot.hasUnexplainedExit && slot.idle) {
       if (slot.recurring.size > 0) slot.bringForward(nowMs);
       else {
-        slot.hasOpenEnd = false;
-        this.#tellEnd(slot.id);
+        slot.hasUnexplainedExit = false;
+        this.#logUnmonitoredExit(slot.id);
       }
     }
     // Only this resource changed, so rescan all of them only if it was the first due and may now be due later.
@@ -153,17 +153,17 @@ export class RecurringDesk {
     else this.#note(slot);
   }
 
-  #tellEnd(resource: string): void {
+  #logUnmonitoredExit(resource: string): void {
     const node = this.#parts.facts.name;
     const message = `a process of ${resource} has ended on ${node}, where nothing monitors it now`;
     this.#parts.outbox.log('warn', 'process-ended', message, { resource, node });
   }
 
   /** Fails the command of a recurring operation that is cancelled between a timed-out first run and its retry. */
-  #answerWaiting({ running, queue }: ResourceSlot, recurring: Recurring | undefined): void {
-    if (!recurring || !isUnanswered(recurring.job, recurring)) return;
+  #failPendingCommand({ running, queue }: ResourceSlot, recurring: Recurring | undefined): void {
+    if (!recurring || !awaitsFirstResult(recurring.job, recurring)) return;
     const { job } = recurring;
     if (running?.job !== job && !queue.includes(job))
-      this.#parts.intake.answerJob(job, 'failed', OCF.unknown, 'cancelled');
+      this.#parts.intake.reportJobResult(job, 'failed', OCF.unknown, 'cancelled');
   }
 }

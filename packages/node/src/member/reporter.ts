@@ -1,7 +1,7 @@
 import type { FencingNote, MemberReport } from '@holdfast/protocol';
-import type { OperationDesk } from './operation-desk.ts';
+import type { OperationExecutor } from './operation-desk.ts';
 
-/** The fields of a report that do not come from `OperationDesk`. */
+/** The fields of a report that do not come from `OperationExecutor`. */
 export interface ReportBasis {
   readonly incarnation: number;
   readonly bootSince: number;
@@ -16,7 +16,7 @@ export interface ReportBasis {
  * resent until it is acknowledged.
  */
 export class Reporter {
-  readonly #desk: OperationDesk;
+  readonly #operations: OperationExecutor;
   readonly #repeatMs: number;
   #term = 0;
   #leader: string | undefined;
@@ -26,13 +26,13 @@ export class Reporter {
   #outstanding: MemberReport | undefined;
   #repeatAtMs = Number.POSITIVE_INFINITY;
 
-  constructor(desk: OperationDesk, repeatMs: number) {
-    this.#desk = desk;
+  constructor(operations: OperationExecutor, repeatMs: number) {
+    this.#operations = operations;
     this.#repeatMs = repeatMs;
   }
 
   /** Starts over with a full report if the leader or term has changed, and voids the commands of older terms (S6). */
-  serve(leader: string | undefined, term: number): void {
+  setLeader(leader: string | undefined, term: number): void {
     if (leader === this.#leader && term === this.#term) return;
     this.#leader = leader;
     this.#term = term;
@@ -40,13 +40,13 @@ export class Reporter {
     this.#full = true;
     this.#outstanding = undefined;
     this.#repeatAtMs = Number.POSITIVE_INFINITY;
-    if (leader !== undefined) this.#desk.intake.guard.raise(term, 0);
+    if (leader !== undefined) this.#operations.intake.guard.raise(term, 0);
   }
 
   /** Starts over because the leader has no state for this node. Unacknowledged results are sent again. */
   #restart(): void {
     this.#full = true;
-    if (this.#outstanding) this.#desk.changes.results.unshift(...this.#outstanding.results);
+    if (this.#outstanding) this.#operations.changes.results.unshift(...this.#outstanding.results);
     this.#outstanding = undefined;
   }
 
@@ -67,8 +67,8 @@ export class Reporter {
       if (nowMs < this.#repeatAtMs) return undefined;
     } else if (
       this.#full ||
-      !this.#desk.changes.empty ||
-      this.#attributesSent !== this.#desk.attributes.version
+      !this.#operations.changes.empty ||
+      this.#attributesSent !== this.#operations.attributes.version
     ) {
       this.#outstanding = this.#make(basis);
     } else {
@@ -83,13 +83,13 @@ export class Reporter {
   }
 
   #make(basis: ReportBasis): MemberReport {
-    const desk = this.#desk;
+    const operations = this.#operations;
     const full = this.#full;
-    const { changes, attributes } = desk;
+    const { changes, attributes } = operations;
     const slots = full
-      ? [...desk.slots.all()]
-      : [...changes.histories].map((id) => desk.slots.get(id)).filter((slot) => slot !== undefined);
-    const inFlight = [...desk.slots.all()].flatMap((slot) =>
+      ? [...operations.slots.all()]
+      : [...changes.histories].map((id) => operations.slots.get(id)).filter((slot) => slot !== undefined);
+    const inFlight = [...operations.slots.all()].flatMap((slot) =>
       slot.running ? [slot.running.job, ...slot.queue].map((job) => job.action.operationKey) : [],
     );
     const withAttributes = full || this.#attributesSent !== attributes.version;
@@ -102,7 +102,7 @@ export class Reporter {
       sequence: ++this.#sequence,
       full,
       unsolicited: changes.unsolicited,
-      obeyed: desk.intake.guard.obeyed,
+      obeyed: operations.intake.guard.obeyed,
       histories: slots.map((slot) => slot.toReport()),
       removed: full ? [] : [...changes.removed],
       attributes: withAttributes ? attributes.toRecord() : null,

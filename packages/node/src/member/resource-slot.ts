@@ -1,17 +1,30 @@
-import { foundBy, type GraphAction, hasFailed, OCF, OP_STATUS, type ResourceHistory } from '@holdfast/model';
+import {
+  type GraphAction,
+  hasFailed,
+  OCF,
+  OP_STATUS,
+  type ResourceHistory,
+  stateOfExitCode,
+} from '@holdfast/model';
 import { parameterDigest } from '@holdfast/policy-engine';
 import type { AgentResult } from '@holdfast/ports';
 import type { FencingToken } from '@holdfast/protocol';
 import { isSameAgent } from './agent-knowledge.ts';
 import { OperationHistory } from './operation-history.ts';
-import type { RememberedResource } from './remembered-resource.ts';
-import { attributesFor, CONFIGURING, copyOf, isNamedBy, type StartedCopy } from './started-copy.ts';
+import type { PersistedResource } from './remembered-resource.ts';
+import {
+  attributesFor,
+  CONFIGURING,
+  isNamedBy,
+  type StartedInstance,
+  startedInstanceOf,
+} from './started-copy.ts';
 
 /** Operations that may activate or promote a resource. */
 export const STARTING: ReadonlySet<string> = new Set(['start', 'promote', 'migrate_to', 'migrate_from']);
 
 /** Operations that create an instance here. It may be running with their parameters from the moment they start. */
-const BRINGING: ReadonlySet<string> = new Set(['start', 'migrate_from']);
+const CREATES_INSTANCE: ReadonlySet<string> = new Set(['start', 'migrate_from']);
 
 /** A queued or running execution of an operation. */
 export interface Job {
@@ -37,7 +50,7 @@ export interface Recurring {
 }
 
 /** A placeholder that matches no real result, so that the next result is always reported. */
-const NOTHING = { rcCode: OCF.unknown, opStatus: OP_STATUS.pending } as const;
+const NO_RESULT = { rcCode: OCF.unknown, opStatus: OP_STATUS.pending } as const;
 
 /** Maximum number of early monitors that process exits may trigger per interval, or per minute if that is shorter. */
 const EARLY_MONITORS = 3;
@@ -57,11 +70,11 @@ export class ResourceSlot {
     /** Attributes that the agent was given. */
     readonly attributes: GraphAction['attributes'];
     /** The instance before this job started, and whether the resource was known to be stopped. */
-    readonly before: { readonly copy: StartedCopy | undefined; readonly stopped: boolean };
+    readonly before: { readonly copy: StartedInstance | undefined; readonly stopped: boolean };
     /** Whether an earlier run has already reported the command's result. */
     readonly isRepeat: boolean;
     /** Whether the job started after a process exit that is still unexplained. */
-    readonly knowsEnd: boolean;
+    readonly startedAfterExit: boolean;
   } | null = null;
   /** The most recent action, whose parameters a local stop needs. */
   lastAction: GraphAction;
@@ -71,27 +84,27 @@ export class ResourceSlot {
    * Whether a start survived even SIGKILL, so that it may still take effect whatever the agent reports. Lasts until an
    * operator's cleanup or a restart of the daemon.
    */
-  unended = false;
+  hasStuckStart = false;
   /** The instance started or found here, until confirmed stopped. Later operations use its parameters (rule 20). */
-  copy: StartedCopy | undefined;
+  instance: StartedInstance | undefined;
   /** Whether the instance found here belonged to another name and has stopped, which voids a running monitor. */
-  wasAnothers = false;
+  belongedToOtherName = false;
   /** Whether the resource was stopped and the following start could not be executed, so there is nothing to stop. */
   untouched = false;
   /** For fence devices only: whether the device is in use on this node. */
   deviceRegistered = false;
   /** Whether a process of the resource has exited and no operation has shown the effect yet. */
-  hasOpenEnd = false;
+  hasUnexplainedExit = false;
   /** Due times of the most recent early monitors. */
   #broughtForward: readonly number[] = [];
 
   constructor(
     action: GraphAction & { readonly resource: NonNullable<GraphAction['resource']> },
-    remembered?: RememberedResource,
+    remembered?: PersistedResource,
   ) {
     this.id = action.resource.id;
     this.history = new OperationHistory(remembered ? agentAndId(remembered) : action.resource, remembered);
-    this.copy = remembered?.copy;
+    this.instance = remembered?.copy;
     this.lastAction = action;
   }
 
@@ -99,43 +112,44 @@ export class ResourceSlot {
   attributesFor({ action }: Job): GraphAction['attributes'] {
     // A fence device has no process, so it always uses the configured parameters.
     if (this.history.resource.class === 'stonith') return action.attributes;
-    if (BRINGING.has(action.operation)) {
-      this.copy = copyOf(action);
+    if (CREATES_INSTANCE.has(action.operation)) {
+      this.instance = startedInstanceOf(action);
       this.untouched = false;
     }
-    return attributesFor(action, this.copy);
+    return attributesFor(action, this.instance);
   }
 
   /** Returns true if the action's agent and parameters match the instance started here, or if there is none. */
   isNamedBy(action: GraphAction): boolean {
-    const { copy, history } = this;
-    if (copy === undefined || action.resource === undefined) return true;
-    return isSameAgent(history.resource, action.resource) && isNamedBy(copy, action);
+    const { instance, history } = this;
+    if (instance === undefined || action.resource === undefined) return true;
+    return isSameAgent(history.resource, action.resource) && isNamedBy(instance, action);
   }
 
   /** Updates the tracked instance from the result of an operation. */
-  noteCopy({ job, before }: NonNullable<ResourceSlot['running']>, result: AgentResult): void {
+  updateInstance({ job, before }: NonNullable<ResourceSlot['running']>, result: AgentResult): void {
     const { operation, intervalMs, action } = job;
     const { opStatus, rcCode } = result;
     if (this.history.resource.class === 'stonith') return;
     if (operation === 'start' && result.notExecuted) {
-      this.copy = before.copy;
+      this.instance = before.copy;
       this.untouched = before.stopped;
     } else if (opStatus !== OP_STATUS.done) return;
     else if (operation === 'stop') {
-      if (rcCode === OCF.ok) this.copy = undefined;
+      if (rcCode === OCF.ok) this.instance = undefined;
     } else if (operation === 'monitor' && intervalMs === 0) {
-      if (rcCode === OCF.notRunning) this.copy = undefined;
-      else if (foundBy(rcCode)?.active) this.copy ??= { ...copyOf(action), found: true };
-    } else if (CONFIGURING.has(operation) && rcCode === OCF.ok) this.copy = copyOf(action);
+      if (rcCode === OCF.notRunning) this.instance = undefined;
+      else if (stateOfExitCode(rcCode)?.active)
+        this.instance ??= { ...startedInstanceOf(action), found: true };
+    } else if (CONFIGURING.has(operation) && rcCode === OCF.ok) this.instance = startedInstanceOf(action);
   }
 
   /** Returns the state to persist for a later incarnation, or undefined if there is none. */
-  toRemember(): RememberedResource | undefined {
-    const remembered = this.history.toRemember();
-    const { copy } = this;
-    if (copy === undefined) return remembered;
-    return { ...(remembered ?? { ...agentAndId(this.history.resource), started: {} }), copy };
+  toPersisted(): PersistedResource | undefined {
+    const remembered = this.history.toPersisted();
+    const { instance } = this;
+    if (instance === undefined) return remembered;
+    return { ...(remembered ?? { ...agentAndId(this.history.resource), started: {} }), copy: instance };
   }
 
   /**
@@ -143,12 +157,12 @@ export class ResourceSlot {
    */
   toReport(): ResourceHistory {
     const history = this.history.toResourceHistory();
-    if (this.copy === undefined) {
+    if (this.instance === undefined) {
       if (!this.history.hasFailure) return history;
-      const { parameters } = copyOf(this.lastAction);
+      const { parameters } = startedInstanceOf(this.lastAction);
       return { ...history, triedWith: parameterDigest(new Map(Object.entries(parameters))) };
     }
-    const { options } = this.copy;
+    const { options } = this.instance;
     return { ...history, copy: options === undefined ? {} : { options } };
   }
 
@@ -156,11 +170,11 @@ export class ResourceSlot {
    * After a cleanup, reruns failed recurring operations at once and forces a report. They report only changes, so a
    * resource that still fails would otherwise appear healthy.
    */
-  askAgain(): void {
+  rerunFailedMonitors(): void {
     for (const recurring of this.recurring.values()) {
       const { reported, job } = recurring;
       if (!reported || !hasFailed(reported.opStatus, reported.rcCode, job.targetRc)) continue;
-      recurring.reported = NOTHING;
+      recurring.reported = NO_RESULT;
       recurring.nextAtMs = Math.min(recurring.nextAtMs, 0);
     }
   }
@@ -172,9 +186,9 @@ export class ResourceSlot {
   }
 
   /** Keeps a monitor running although its command became void in the queue, because the resource is still active. */
-  keepWatching(job: Job, nowMs: number): void {
+  keepMonitoring(job: Job, nowMs: number): void {
     const recurring = this.recurringOf(job);
-    if (recurring) Object.assign(recurring, { reported: NOTHING, nextAtMs: nowMs });
+    if (recurring) Object.assign(recurring, { reported: NO_RESULT, nextAtMs: nowMs });
   }
 
   /**
@@ -184,8 +198,8 @@ export class ResourceSlot {
   bringForward(nowMs: number): void {
     const [first] = [...this.recurring.values()].sort((a, b) => a.job.intervalMs - b.job.intervalMs);
     if (first === undefined) return;
-    const apartMs = Math.min(first.job.intervalMs, MINUTE_MS);
-    const allowedMs = (this.#broughtForward.at(-EARLY_MONITORS) ?? Number.NEGATIVE_INFINITY) + apartMs;
+    const windowMs = Math.min(first.job.intervalMs, MINUTE_MS);
+    const allowedMs = (this.#broughtForward.at(-EARLY_MONITORS) ?? Number.NEGATIVE_INFINITY) + windowMs;
     const dueMs = Math.max(nowMs, allowedMs);
     if (first.nextAtMs <= dueMs) return;
     first.nextAtMs = dueMs;
@@ -193,11 +207,11 @@ export class ResourceSlot {
   }
 
   /** Marks a process exit as explained by a finished operation, unless the result may predate the exit. */
-  noteLook({ job, knowsEnd }: NonNullable<ResourceSlot['running']>, result: AgentResult): void {
+  explainExit({ job, startedAfterExit }: NonNullable<ResourceSlot['running']>, result: AgentResult): void {
     if (result.opStatus === OP_STATUS.cancelled) return;
     // A failure triggers recovery whichever came first, and a second monitor would count it twice.
-    const explains = knowsEnd || job.operation !== 'monitor' || result.rcCode !== job.targetRc;
-    if (explains) this.hasOpenEnd = false;
+    const explains = startedAfterExit || job.operation !== 'monitor' || result.rcCode !== job.targetRc;
+    if (explains) this.hasUnexplainedExit = false;
   }
 
   get idle(): boolean {
@@ -218,6 +232,6 @@ function agentAndId({
   class: standard,
   provider,
   type,
-}: Omit<RememberedResource, 'started'>): Omit<RememberedResource, 'started' | 'copy'> {
+}: Omit<PersistedResource, 'started'>): Omit<PersistedResource, 'started' | 'copy'> {
   return { id, class: standard, ...(provider === undefined ? {} : { provider }), type };
 }

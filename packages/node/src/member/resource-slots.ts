@@ -1,19 +1,19 @@
 import { type GraphAction, OCF } from '@holdfast/model';
 import type { AgentResult } from '@holdfast/ports';
 import { mayBeOneService } from '../replicated/service-identity.ts';
-import { type AgentKnowledge, isSameAgent } from './agent-knowledge.ts';
+import { type AgentMetadataCache, isSameAgent } from './agent-knowledge.ts';
 import type { ChangeLog } from './change-log.ts';
-import type { MemberMemory } from './member-memory.ts';
+import type { PersistedNodeState } from './member-memory.ts';
 import { OperationHistory, provesNotPromoted } from './operation-history.ts';
-import type { RememberedResource } from './remembered-resource.ts';
+import type { PersistedResource } from './remembered-resource.ts';
 import { type Job, ResourceSlot } from './resource-slot.ts';
-import { isSameCopy, type StartedCopy } from './started-copy.ts';
+import { hasSameParameters, type StartedInstance } from './started-copy.ts';
 import type { TransientAttributes } from './transient-attributes.ts';
 
 /** The components that `ResourceSlots` uses. */
 export interface RecordParts {
-  readonly memory: MemberMemory;
-  readonly agents: AgentKnowledge;
+  readonly memory: PersistedNodeState;
+  readonly agents: AgentMetadataCache;
   readonly changes: ChangeLog;
   readonly attributes: TransientAttributes;
 }
@@ -54,11 +54,11 @@ export class ResourceSlots {
       before.lastAction = action;
       // A start with a different agent is unrelated to the previous instance.
       if (action.operation === 'start' && !isSameAgent(before.history.resource, resource))
-        this.beginAnew(before, resource);
+        this.reset(before, resource);
       return before;
     }
     const unproven = this.#unproven.get(resource.id);
-    const slot = new ResourceSlot({ ...action, resource }, unproven?.toRemember() ?? memory.take(resource));
+    const slot = new ResourceSlot({ ...action, resource }, unproven?.toPersisted() ?? memory.take(resource));
     const known = agents.of(slot.history.resource);
     if (known) slot.history.complete(known);
     slot.activeSince = unproven?.activeSince ?? 0;
@@ -70,18 +70,18 @@ export class ResourceSlots {
   }
 
   /** Resets a slot to the configured resource, because its previous instance is gone. */
-  beginAnew(slot: ResourceSlot, resource: NonNullable<GraphAction['resource']>): void {
-    slot.copy = undefined;
+  reset(slot: ResourceSlot, resource: NonNullable<GraphAction['resource']>): void {
+    slot.instance = undefined;
     slot.history = new OperationHistory(resource);
     const known = this.#parts.agents.of(resource);
     if (known) slot.history.complete(known);
   }
 
   /** Yields the resources that earlier records show as possibly active, and that have no history until a probe. */
-  *unlooked(): Generator<RememberedResource> {
+  *unprobed(): Generator<PersistedResource> {
     yield* this.#parts.memory.untaken();
     for (const slot of this.#unproven.values()) {
-      const remembered = slot.toRemember();
+      const remembered = slot.toPersisted();
       if (remembered) yield remembered;
     }
   }
@@ -126,7 +126,7 @@ export class ResourceSlots {
     if (attributes.clearFailures(resource, operation, intervalMs)) changes.forced = true;
     for (const slot of this.#slots.values()) {
       if (resource !== undefined && slot.id !== resource) continue;
-      slot.askAgain();
+      slot.rerunFailedMonitors();
       if (!slot.history.hasFailure) continue;
       slot.history.forgetFailures();
       changes.changed(slot.id);
@@ -157,39 +157,42 @@ export class ResourceSlots {
    *
    * @param isDeleted the stopped resource is no longer configured, so its successor may also have other parameters
    */
-  forgetSame(stopped: ResourceSlot, copy: StartedCopy, isDeleted: boolean): void {
+  forgetAliases(stopped: ResourceSlot, instance: StartedInstance, isDeleted: boolean): void {
     for (const other of [...this.#slots.values()]) {
-      if (!other.copy?.found) continue;
+      if (!other.instance?.found) continue;
       const isSuccessor =
         isDeleted &&
         isSameAgent(stopped.history.resource, other.history.resource) &&
-        mayBeOneService(copy.parameters, other.copy.parameters);
-      if (!isSuccessor && !isSameUnderTwoNames({ slot: stopped, copy }, { slot: other, copy: other.copy }))
+        mayBeOneService(instance.parameters, other.instance.parameters);
+      if (
+        !isSuccessor &&
+        !isSameUnderTwoNames({ slot: stopped, instance }, { slot: other, instance: other.instance })
+      )
         continue;
-      if (other.idle) this.lose(other.id);
-      else other.wasAnothers = true;
+      if (other.idle) this.forgetAndNotify(other.id);
+      else other.belongedToOtherName = true;
     }
   }
 
   /**
    * Returns true if a monitor's result merely reflects that the instance was, or is being, stopped under another name.
    */
-  isAnothersEnd(slot: ResourceSlot, { operation }: Job, { rcCode }: AgentResult): boolean {
-    const { wasAnothers, copy } = slot;
-    slot.wasAnothers = false;
+  isStopOfOtherName(slot: ResourceSlot, { operation }: Job, { rcCode }: AgentResult): boolean {
+    const { belongedToOtherName, instance } = slot;
+    slot.belongedToOtherName = false;
     if (operation !== 'monitor') return false;
-    if (wasAnothers) return true;
-    if (!copy?.found || rcCode === OCF.ok) return false;
+    if (belongedToOtherName) return true;
+    if (!instance?.found || rcCode === OCF.ok) return false;
     return [...this.#slots.values()].some(
       (other) =>
-        other.copy !== undefined &&
+        other.instance !== undefined &&
         other.running?.job.operation === 'stop' &&
-        isSameUnderTwoNames({ slot, copy }, { slot: other, copy: other.copy }),
+        isSameUnderTwoNames({ slot, instance }, { slot: other, instance: other.instance }),
     );
   }
 
   /** Removes a history without a command and flags the report, or the leader would rely on the old one forever. */
-  lose(resource: string): void {
+  forgetAndNotify(resource: string): void {
     this.forget(resource);
     this.#parts.changes.unsolicited = true;
   }
@@ -205,17 +208,17 @@ export class ResourceSlots {
   }
 }
 
-interface NamedCopy {
+interface NamedInstance {
   readonly slot: ResourceSlot;
-  readonly copy: StartedCopy;
+  readonly instance: StartedInstance;
 }
 
 /** Returns true if two resource names refer to one service. Without parameters that cannot be determined. */
-function isSameUnderTwoNames(one: NamedCopy, other: NamedCopy): boolean {
+function isSameUnderTwoNames(one: NamedInstance, other: NamedInstance): boolean {
   return (
     one.slot.id !== other.slot.id &&
-    Object.keys(one.copy.parameters).length > 0 &&
+    Object.keys(one.instance.parameters).length > 0 &&
     isSameAgent(one.slot.history.resource, other.slot.history.resource) &&
-    isSameCopy(one.copy, other.copy)
+    hasSameParameters(one.instance, other.instance)
   );
 }

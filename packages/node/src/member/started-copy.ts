@@ -1,10 +1,10 @@
-import type { CopyOptions, GraphAction } from '@holdfast/model';
+import type { GraphAction, InstanceOperationOptions } from '@holdfast/model';
 import { isParameter } from '@holdfast/policy-engine';
 
 /** The parameters and options that an instance was started with or, failing that, found running with (rule 20). */
-export interface StartedCopy {
+export interface StartedInstance {
   readonly parameters: Readonly<Record<string, string>>;
-  readonly options?: CopyOptions;
+  readonly options?: InstanceOperationOptions;
   /** The `CRM_meta_*` variables of its clone, by which an agent distinguishes instances. Absent before 0.10.0. */
   readonly clone?: Readonly<Record<string, string>>;
   /** Set if a probe found the instance, which may then also be known here under another name. */
@@ -23,7 +23,11 @@ const CLONE_VARIABLES = [
 ];
 
 /** Returns the instance that an action starts or probes: its attributes without the operation-specific ones. */
-export function copyOf({ attributes, ownParameters = [], copyOptions }: GraphAction): StartedCopy {
+export function startedInstanceOf({
+  attributes,
+  ownParameters = [],
+  copyOptions,
+}: GraphAction): StartedInstance {
   const parameters = Object.entries(attributes).filter(
     ([name]) => isParameter(name) && !ownParameters.includes(name),
   );
@@ -42,33 +46,43 @@ export function copyOf({ attributes, ownParameters = [], copyOptions }: GraphAct
  * Returns the agent's attributes: the parameters that the instance was started with, regardless of later configuration
  * changes, plus the action's operation-specific attributes.
  */
-export function attributesFor(action: GraphAction, copy: StartedCopy | undefined): GraphAction['attributes'] {
+export function attributesFor(
+  action: GraphAction,
+  instance: StartedInstance | undefined,
+): GraphAction['attributes'] {
   const { attributes, operation, ownParameters = [] } = action;
-  if (copy === undefined || CONFIGURING.has(operation)) return attributes;
+  if (instance === undefined || CONFIGURING.has(operation)) return attributes;
   const own = Object.entries(attributes).filter(
     // Older leaders do not list an operation's own parameters. Those in actual use start with `OCF_`.
     ([name]) => !isParameter(name) || ownParameters.includes(name) || name.startsWith('OCF_'),
   );
-  const given = { ...copy.parameters, ...Object.fromEntries(own) };
-  if (copy.clone === undefined || (operation !== 'stop' && operation !== 'demote')) return given;
+  const given = { ...instance.parameters, ...Object.fromEntries(own) };
+  if (instance.clone === undefined || (operation !== 'stop' && operation !== 'demote')) return given;
   // The action of a deleted resource has no clone variables, and those of a changed clone may name another instance.
-  const isAnonymous = copy.clone[UNIQUE] !== 'true' && attributes[UNIQUE] !== 'true';
-  return isAnonymous ? { ...copy.clone, ...given } : { ...given, ...copy.clone };
+  const isAnonymous = instance.clone[UNIQUE] !== 'true' && attributes[UNIQUE] !== 'true';
+  return isAnonymous ? { ...instance.clone, ...given } : { ...given, ...instance.clone };
 }
 
 /** Returns an operation's timeout: the one that the instance was started with, or the configured one if longer. */
-export function timeoutFor(operation: string, timeoutMs: number, copy: StartedCopy | undefined): number {
-  const remembered = Number(copy?.options?.[operation]?.timeout ?? 0);
+export function timeoutFor(
+  operation: string,
+  timeoutMs: number,
+  instance: StartedInstance | undefined,
+): number {
+  const remembered = Number(instance?.options?.[operation]?.timeout ?? 0);
   return remembered > timeoutMs ? remembered : timeoutMs;
 }
 
 /** Returns true if the action has the same parameters as the started instance. */
-export function isNamedBy(copy: StartedCopy, action: GraphAction): boolean {
-  return isSameCopy(copy, copyOf(action));
+export function isNamedBy(instance: StartedInstance, action: GraphAction): boolean {
+  return hasSameParameters(instance, startedInstanceOf(action));
 }
 
 /** Returns true if two instances have the same parameters. */
-export function isSameCopy({ parameters: one }: StartedCopy, { parameters: other }: StartedCopy): boolean {
+export function hasSameParameters(
+  { parameters: one }: StartedInstance,
+  { parameters: other }: StartedInstance,
+): boolean {
   const names = Object.keys(one);
   return names.length === Object.keys(other).length && names.every((name) => one[name] === other[name]);
 }

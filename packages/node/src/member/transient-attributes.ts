@@ -2,7 +2,7 @@ import { INFINITY_SCORE, nextAttributeValue } from '@holdfast/model';
 
 /**
  * This node's attributes that last until its host reboots: fail counts, and those set with the `reboot` lifetime. They
- * survive a restart of the daemon (see `MemberMemory`).
+ * survive a restart of the daemon (see `PersistedNodeState`).
  */
 export class TransientAttributes {
   readonly #values: Map<string, string>;
@@ -38,7 +38,7 @@ export class TransientAttributes {
   /**
    * Sets an attribute for an agent or operator. `value++` and `value+=N` increment it, from 0 if it is not a number.
    */
-  say(name: string, text: string | null): void {
+  update(name: string, text: string | null): void {
     this.set(name, text === null ? null : nextAttributeValue(text, this.#values.get(name)));
   }
 

@@ -17,7 +17,7 @@ export interface WatchdogHooks {
 }
 
 /** A node's announcement of its watchdog timeout. Later announcements have higher round numbers. */
-export interface WatchdogWord {
+export interface WatchdogAnnouncement {
   readonly watchdogMs: number | null;
   readonly watchdogRound: number;
 }
@@ -28,17 +28,17 @@ export interface WatchdogWord {
  * is recorded, and the record is withdrawn before the device is changed or disarmed. Otherwise the stale record would
  * let a node that is still running count as fenced.
  */
-export class WatchdogKeeper {
+export class WatchdogController {
   readonly #context: NodeContext;
   readonly #hooks: WatchdogHooks;
   #device: 'idle' | 'arming' | 'armed' | 'disarming' = 'idle';
   /** The timeout last requested from the device. A host without a watchdog is not asked for the same one again. */
-  #askedMs = 0;
+  #requestedMs = 0;
   /** The timeout in force while the device is armed. */
   #armedMs = 0;
-  #word: WatchdogWord = { watchdogMs: null, watchdogRound: 0 };
+  #announcement: WatchdogAnnouncement = { watchdogMs: null, watchdogRound: 0 };
   /** Whether this incarnation's probes have been recorded, so that the active resources are known. */
-  #surveyed = false;
+  #probed = false;
   #petAtMs = NEVER;
   /** When a date rule may next start or end maintenance. */
   #recheckAtMs = NEVER;
@@ -54,40 +54,40 @@ export class WatchdogKeeper {
   }
 
   /** Whether other nodes may rely on the watchdog timeout, now or soon. */
-  get mayCount(): boolean {
+  get mayBeReliedOn(): boolean {
     return this.#device !== 'idle' || (this.#hooks.record()?.watchdogMs ?? null) !== null;
   }
 
   /** The newest announcement, to be sent to the leader. */
-  get said(): WatchdogWord {
-    return this.#word;
+  get announcement(): WatchdogAnnouncement {
+    return this.#announcement;
   }
 
   /** Whether the newest announcement is not in the log yet and must be sent to the leader. */
-  get mustTell(): boolean {
-    return (this.#hooks.record()?.watchdogRound ?? 0) < this.#word.watchdogRound;
+  get mustAnnounce(): boolean {
+    return (this.#hooks.record()?.watchdogRound ?? 0) < this.#announcement.watchdogRound;
   }
 
   /** Handles the device's response: the timeout in force, or null if it is not armed. */
-  answered(armedTimeoutMs: number | null): void {
+  deviceResponded(armedTimeoutMs: number | null): void {
     this.#device = armedTimeoutMs === null ? 'idle' : 'armed';
     this.#petAtMs = armedTimeoutMs === null ? NEVER : this.#context.nowMs;
     if (armedTimeoutMs === null) return;
     this.#armedMs = armedTimeoutMs;
-    this.#say(armedTimeoutMs);
+    this.#announce(armedTimeoutMs);
   }
 
   advance(): void {
     this.#recheckAtMs = NEVER;
     if (this.#hooks.admitted()) {
-      this.#surveyed ||= this.#hooks.record()?.probed === true;
-      this.#follow();
+      this.#probed ||= this.#hooks.record()?.probed === true;
+      this.#reconcile();
     }
     this.#feed();
   }
 
   /** Disarms the device when the daemon exits. */
-  letGo(): void {
+  disarm(): void {
     if (this.#device === 'idle' || this.#device === 'disarming') return;
     this.#device = 'disarming';
     this.#context.outbox.emit({ kind: 'watchdog', action: 'disarm' });
@@ -97,36 +97,37 @@ export class WatchdogKeeper {
     return Math.min(this.#petAtMs, this.#recheckAtMs);
   }
 
-  #follow(): void {
-    const { replica, outbox, autonomy, handsOff, nowMs, wallMs } = this.#context;
+  #reconcile(): void {
+    const { replica, outbox, autonomy, maintenanceScope, nowMs, wallMs } = this.#context;
     const configuredMs = replica.facts.value('fencing-watchdog-timeout');
     // Rule 21: in maintenance the watchdog is disarmed, in the same order as when it is switched off.
     const wantedMs = configuredMs > 0 && autonomy.maySelfFence ? configuredMs : 0;
-    if (configuredMs > 0) this.#recheckAtMs = nowMs + handsOff.changesAtMs - wallMs;
+    if (configuredMs > 0) this.#recheckAtMs = nowMs + maintenanceScope.changesAtMs - wallMs;
     if (this.#device === 'idle') {
-      if (wantedMs > 0 && wantedMs !== this.#askedMs) {
+      if (wantedMs > 0 && wantedMs !== this.#requestedMs) {
         this.#device = 'arming';
         outbox.emit({ kind: 'watchdog', action: 'arm', timeoutMs: wantedMs });
       }
-      this.#askedMs = wantedMs;
+      this.#requestedMs = wantedMs;
       return;
     }
     if (this.#device !== 'armed') return;
-    const wantedWord = wantedMs === this.#askedMs ? this.#armedMs : null;
+    const timeoutToAnnounce = wantedMs === this.#requestedMs ? this.#armedMs : null;
     // The log withdraws the timeout when a resource becomes exclusive. This node has seen that, so it announces again.
     const record = this.#hooks.record();
-    const isTakenBack =
-      record?.watchdogRound === this.#word.watchdogRound && record.watchdogMs !== this.#word.watchdogMs;
-    if (this.#word.watchdogMs !== wantedWord || isTakenBack) this.#say(wantedWord);
-    if (wantedWord !== null || this.mustTell) return;
+    const isWithdrawn =
+      record?.watchdogRound === this.#announcement.watchdogRound &&
+      record.watchdogMs !== this.#announcement.watchdogMs;
+    if (this.#announcement.watchdogMs !== timeoutToAnnounce || isWithdrawn) this.#announce(timeoutToAnnounce);
+    if (timeoutToAnnounce !== null || this.mustAnnounce) return;
     this.#device = 'disarming';
-    this.#askedMs = 0;
+    this.#requestedMs = 0;
     this.#petAtMs = NEVER;
     outbox.emit({ kind: 'watchdog', action: 'disarm' });
   }
 
-  #say(watchdogMs: number | null): void {
-    this.#word = { watchdogMs, watchdogRound: this.#word.watchdogRound + 1 };
+  #announce(watchdogMs: number | null): void {
+    this.#announcement = { watchdogMs, watchdogRound: this.#announcement.watchdogRound + 1 };
   }
 
   /**
@@ -144,6 +145,6 @@ export class WatchdogKeeper {
 
   /** Whether an exclusive instance may be here. Before its probes, an incarnation cannot know what was left running. */
   get mayHost(): boolean {
-    return !this.#surveyed || this.#hooks.hostsExclusive();
+    return !this.#probed || this.#hooks.hostsExclusive();
   }
 }

@@ -1,11 +1,11 @@
 import type { Entry, Snapshot } from '@holdfast/consensus';
 import {
   applyChangeInSlices,
-  finish,
   HoldfastError,
   OPERATIONS_PER_SLICE,
   prepareChange,
   type RevisionedConfiguration,
+  runToCompletion,
 } from '@holdfast/model';
 import type { ReplicatedCommand } from './command.ts';
 import { writeInSlices } from './command-text.ts';
@@ -104,7 +104,7 @@ export class ApplyQueue {
     this.#read = undefined;
     // A small snapshot is parsed at once, because slicing would cost more than the work.
     if (snapshot.data.length > AT_ONCE_CHARS) return;
-    this.#read = finish(this.#reading);
+    this.#read = runToCompletion(this.#reading);
     this.#reading = undefined;
   }
 

@@ -29,11 +29,11 @@ export class AuditTrail {
   add(record: AuditRecord): void {
     this.#kept.push(bounded(record));
     this.count++;
-    const sort = sortOf(record);
-    if (++this.#sizes[sort] <= MAX_RECORDS[sort]) return;
-    this.#sizes[sort]--;
+    const category = categoryOf(record);
+    if (++this.#sizes[category] <= MAX_RECORDS[category]) return;
+    this.#sizes[category]--;
     this.#kept.splice(
-      this.#kept.findIndex((each) => sortOf(each) === sort),
+      this.#kept.findIndex((each) => categoryOf(each) === category),
       1,
     );
   }
@@ -129,7 +129,7 @@ export function auditOf(command: Extract<ReplicatedCommand, { kind: 'audit' }>):
   return { action, who: by.user === who ? who : `${who} (${by.user})`, reason, atMs, host: by.host };
 }
 
-function sortOf({ action }: AuditRecord): 'change' | 'event' {
+function categoryOf({ action }: AuditRecord): 'change' | 'event' {
   return CHANGES.has(action) ? 'change' : 'event';
 }
 

@@ -28,11 +28,11 @@ export function changeDifference(before: Configuration, after: Configuration, to
       ...valueDifferences(name, valuesOf(old), valuesOf(next)),
     ];
   });
-  const told = lines.slice(0, MAX_LINES);
-  const more = lines.length - told.length;
-  if (more > 0) told.push(`and ${more} more values`);
-  if (touched.length > MAX_ENTITIES) told.push(`and ${touched.length - MAX_ENTITIES} more objects`);
-  return told;
+  const shown = lines.slice(0, MAX_LINES);
+  const more = lines.length - shown.length;
+  if (more > 0) shown.push(`and ${more} more values`);
+  if (touched.length > MAX_ENTITIES) shown.push(`and ${touched.length - MAX_ENTITIES} more objects`);
+  return shown;
 }
 
 /** Returns the entities that a change names. */
@@ -90,7 +90,7 @@ function valuesOf(entity: unknown): Map<string, string> {
   return values;
 }
 
-const UNTOLD = new Set(['id', 'kind', 'sectionOrder', 'comments']);
+const OMITTED_KEYS = new Set(['id', 'kind', 'sectionOrder', 'comments']);
 
 function collect(values: Map<string, string>, path: string, value: unknown): void {
   if (Array.isArray(value)) {
@@ -101,7 +101,7 @@ function collect(values: Map<string, string>, path: string, value: unknown): voi
     if (typeof pair.name === 'string' && typeof pair.value === 'string') values.set(path, pair.value);
     else
       for (const [key, each] of Object.entries(value))
-        if (!UNTOLD.has(key) && each !== undefined)
+        if (!OMITTED_KEYS.has(key) && each !== undefined)
           collect(values, key === 'pairs' || key === 'attributes' ? path : join(path, key), each);
   } else if (value !== undefined && !path.endsWith(' name')) values.set(path, String(value));
 }

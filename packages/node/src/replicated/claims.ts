@@ -3,7 +3,7 @@ import type { CommandOutcome, ReplicatedCommand } from './command.ts';
 import type { MemberRecord } from './member-record.ts';
 
 /** Maximum number of claims. */
-export const MOST_CLAIMS = 1000;
+export const MAX_CLAIMS = 1000;
 
 /** A cluster-wide lock on a name, held by one resource instance at a time. */
 export interface Claim extends ClaimReport {

@@ -17,7 +17,7 @@ export function commandText(commands: readonly ReplicatedCommand[]): string {
 }
 
 /** Evicts the cached JSON of an applied entry, unless it is short. */
-export function appliedText(commands: readonly ReplicatedCommand[]): void {
+export function evictLargeText(commands: readonly ReplicatedCommand[]): void {
   if ((texts.get(commands)?.length ?? 0) > KEPT_CHARS) texts.delete(commands);
 }
 

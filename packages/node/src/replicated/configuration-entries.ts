@@ -8,7 +8,7 @@ import { formerlyAnonymous, newlyExclusive } from './newly-exclusive.ts';
 import type { ReplicatedState } from './replicated-state.ts';
 
 /** Lowest feature level at which a lost node becomes an owner of the anonymous instances that a change removes. */
-const HOLDS_REMOVED_INSTANCES = 7;
+const REMOVED_INSTANCE_OWNERS_LEVEL = 7;
 
 /** Applies a change, which may have been prepared in slices. */
 export function configure(
@@ -76,8 +76,8 @@ function configured(
   if (next instanceof HoldfastError) return failed(next);
   guardNewlyExclusive(state, index, next.configuration);
   guardRemovedInstances(state, index, next.configuration);
-  noteUnsafeTerms(state, index, next.configuration);
-  state.retired.follow(state.configuration.configuration, next.configuration, state);
+  trackUnsafeRecoverySettings(state, index, next.configuration);
+  state.retired.update(state.configuration.configuration, next.configuration, state);
   state.configuration = next;
   state.configIndex = index;
   return { ok: true, value: { revision: next.counter, index } };
@@ -101,7 +101,7 @@ function guardNewlyExclusive(state: ReplicatedState, index: number, configuratio
 
 /** Makes lost nodes owners of a removed clone's instances, because the service may return as an exclusive one. */
 function guardRemovedInstances(state: ReplicatedState, index: number, configuration: Configuration): void {
-  if (state.featureLevel < HOLDS_REMOVED_INSTANCES) return;
+  if (state.featureLevel < REMOVED_INSTANCE_OWNERS_LEVEL) return;
   const lost = [...state.members.values()].filter(({ status, witness }) => status === 'lost' && !witness);
   if (lost.length === 0) return;
   for (const instance of formerlyAnonymous(state.configuration.configuration, configuration))
@@ -109,10 +109,17 @@ function guardRemovedInstances(state: ReplicatedState, index: number, configurat
       state.holdings.add(index, { instance, node, incarnation });
 }
 
-function noteUnsafeTerms(state: ReplicatedState, index: number, configuration: Configuration): void {
+function trackUnsafeRecoverySettings(
+  state: ReplicatedState,
+  index: number,
+  configuration: Configuration,
+): void {
   const before = state.configuration.configuration;
   if (before.options === configuration.options) return;
-  if (new ConfigurationFacts(before).unsafeTerms === new ConfigurationFacts(configuration).unsafeTerms)
+  if (
+    new ConfigurationFacts(before).unsafeRecoverySettings ===
+    new ConfigurationFacts(configuration).unsafeRecoverySettings
+  )
     return;
   state.unsafeSince = index;
   state.unsafeKnown = false;

@@ -10,9 +10,9 @@ import {
   optionValue,
   type Primitive,
   parseBoolean,
-  plainBlocks,
   type Resource,
   resourceBlocks,
+  unconditionalBlocks,
 } from '@holdfast/model';
 import { bundleOfPart, type Definition } from './service-identity.ts';
 
@@ -31,7 +31,7 @@ export interface PlacedPrimitive {
 }
 
 /** Lowest feature level at which every leader records ownership of the instance of a clone with `clone-max=1`. */
-export const HOLDS_SINGLE_INSTANCES = 7;
+export const SINGLE_INSTANCE_OWNERS_LEVEL = 7;
 
 const PROMOTED_SUFFIX = '#promoted';
 
@@ -118,7 +118,7 @@ export class ConfigurationFacts {
    * The `unsafe-recovery` settings as a comparable string: the delay after which an isolated node stops its resources.
    * Null if nodes do not recover without fencing, as in maintenance.
    */
-  get unsafeTerms(): string | null {
+  get unsafeRecoverySettings(): string | null {
     if (this.value('maintenance-mode')) return null;
     return this.value('unsafe-recovery') ? `${this.value('no-quorum-delay') ?? 0}` : null;
   }
@@ -148,7 +148,7 @@ export class ConfigurationFacts {
 
 function optionsByName(blocks: Configuration['options']): ReadonlyMap<string, string> {
   const options = new Map<string, string>();
-  for (const { pairs } of plainBlocks(blocks, { firstId: 'cib-bootstrap-options' })) {
+  for (const { pairs } of unconditionalBlocks(blocks, { firstId: 'cib-bootstrap-options' })) {
     for (const { name, value } of pairs) {
       if (name === undefined || value === undefined) continue;
       const current = currentOptionName(name);
@@ -210,8 +210,8 @@ function cloneKind(clone: Clone, blockById: BlockById): InstanceKind {
     pairs.filter(({ name }) => name !== undefined && names.includes(name)).map(({ value = '' }) => value);
   const flag = (name: string) => values(name).some((value) => parseBoolean(value) ?? false);
   const promotable = clone.legacyMaster === true || flag('promotable');
-  const most = values('promoted-max', 'master-max').map(Number);
-  const single = most.length === 0 || most.some((value) => !(value > 1));
+  const promotedLimits = values('promoted-max', 'master-max').map(Number);
+  const single = promotedLimits.length === 0 || promotedLimits.some((value) => !(value > 1));
   const limits = values('clone-max');
   const unique = flag('globally-unique');
   return {
@@ -225,7 +225,7 @@ function cloneKind(clone: Clone, blockById: BlockById): InstanceKind {
 
 /** Returns an attribute's unconditional value, ignoring the blocks that have rules. */
 export function plainValue(blocks: readonly AttributeBlock[], name: string): string | undefined {
-  for (const block of plainBlocks(blocks)) {
+  for (const block of unconditionalBlocks(blocks)) {
     const pair = block.pairs.find((each) => each.name === name);
     if (pair?.value !== undefined) return pair.value;
   }

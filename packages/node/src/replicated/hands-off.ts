@@ -29,7 +29,7 @@ interface Reading {
  * Determines which nodes and resources are in maintenance or unmanaged (rule 21). The policy engine interprets the
  * configuration, so templates, defaults, parents and date rules count exactly as they do in a transition.
  */
-export class HandsOff {
+export class MaintenanceScope {
   readonly #state: State;
   readonly #clock: RuleClock;
   /** The result for the options, the nodes and only the first resource. It answers most queries at constant cost. */

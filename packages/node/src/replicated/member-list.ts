@@ -41,7 +41,7 @@ export function addMember(
   if (ticketPeerId !== null) state.invitations.delete(ticketPeerId);
   if (known) state.replaced.add({ peerId: known.peerId, name, atMs });
   if (known) state.claims.releaseNode(name, known.incarnation);
-  const incarnation = known?.incarnation ?? state.removed.lastLife(name);
+  const incarnation = known?.incarnation ?? state.removed.lastIncarnation(name);
   state.members.set(name, newMember({ name, peerId, addresses, voter, witness, incarnation }));
   state.memberVersion++;
   return DONE;
@@ -69,8 +69,8 @@ export function removeMember(
   const member = state.members.get(node);
   if (!member) return DONE;
   // Rule 8: the resources that the node may still run must be confirmed stopped first.
-  const hasEnded = member.status === 'new' || member.status === 'left' || member.status === 'fenced';
-  if (!hasEnded || state.holdings.mayHold(node)) return VOID;
+  const isDown = member.status === 'new' || member.status === 'left' || member.status === 'fenced';
+  if (!isDown || state.holdings.mayHold(node)) return VOID;
   state.members.delete(node);
   state.proofs.delete(node);
   state.claims.releaseNode(node, member.incarnation);

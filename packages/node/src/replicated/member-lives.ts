@@ -4,7 +4,7 @@ import type { MemberRecord } from './member-record.ts';
 import type { ReplicatedState } from './replicated-state.ts';
 
 /** Applies an entry that changes the state of a node's current incarnation. Entries for older ones are ignored. */
-export function changeLife(
+export function applyIncarnationEntry(
   state: ReplicatedState,
   command: Extract<
     ReplicatedCommand,
@@ -103,7 +103,7 @@ export function markOutdated(
 }
 
 /** Applies a fencing confirmation, which releases everything that the incarnation owned. */
-export function prove(
+export function applyProof(
   state: ReplicatedState,
   command: Extract<ReplicatedCommand, { kind: 'proof' }>,
 ): CommandOutcome {

@@ -1,5 +1,5 @@
 import type { Configuration, Resource } from '@holdfast/model';
-import { ConfigurationFacts, HOLDS_SINGLE_INSTANCES } from './configuration-facts.ts';
+import { ConfigurationFacts, SINGLE_INSTANCE_OWNERS_LEVEL } from './configuration-facts.ts';
 
 /**
  * Returns the instances and promoted roles that are exclusive in `after` but had no ownership records under `before`:
@@ -15,7 +15,7 @@ export function newlyExclusive(before: Configuration, after: Configuration, feat
     const role = facts.promotedRole(id);
     if (is.exclusive) found.push(id);
     else if (role !== undefined && !was.singlePromoted) found.push(role);
-    if (is.single && !was.single && featureLevel >= HOLDS_SINGLE_INSTANCES) found.push(id);
+    if (is.single && !was.single && featureLevel >= SINGLE_INSTANCE_OWNERS_LEVEL) found.push(id);
   }
   return found;
 }

@@ -3,15 +3,15 @@ import type { ReplicatedCommand } from './command.ts';
 import type { SnapshotData } from './snapshot-data.ts';
 
 /** Maximum number of dashboard tokens. */
-export const MOST_TOKENS = 200;
+export const MAX_TOKENS = 200;
 
-type PageCommand = Extract<
+type DashboardCommand = Extract<
   ReplicatedCommand,
   { readonly kind: 'pageToken' | 'pageTokenEnd' | 'pageAuthority' | 'pageAuthorityEnd' }
 >;
 
 /** The dashboard's access tokens and CA. They are replicated, so that they survive the loss of any node. */
-export class PageTokens {
+export class DashboardCredentials {
   #tokens: readonly PageToken[] = [];
 
   /** The CA that signs dashboard certificates; undefined if there is none yet. */
@@ -23,7 +23,7 @@ export class PageTokens {
 
   /** Returns true if another token would evict an unexpired one. */
   isFull(atMs: number): boolean {
-    return this.#tokens.filter(({ expiresAtMs }) => expiresAtMs > atMs).length >= MOST_TOKENS;
+    return this.#tokens.filter(({ expiresAtMs }) => expiresAtMs > atMs).length >= MAX_TOKENS;
   }
 
   /** Returns the CA if it may still sign at the given time. */
@@ -33,7 +33,7 @@ export class PageTokens {
   }
 
   /** Applies a command and returns the result for the client. */
-  apply(command: PageCommand): PageAuthority | 'void' | null {
+  apply(command: DashboardCommand): PageAuthority | 'void' | null {
     if (command.kind === 'pageAuthority') {
       // Two nodes may have proposed a CA at once. Keep the first, so that browsers need to trust only one.
       this.authority = this.authorityAt(command.atMs) ?? command.authority;
@@ -52,7 +52,7 @@ export class PageTokens {
   add(token: PageToken, atMs: number): void {
     const left = this.#tokens.filter(({ id, expiresAtMs }) => id !== token.id && expiresAtMs > atMs);
     const sorted = [...left, token].sort((a, b) => b.expiresAtMs - a.expiresAtMs);
-    this.#tokens = sorted.slice(0, MOST_TOKENS);
+    this.#tokens = sorted.slice(0, MAX_TOKENS);
   }
 
   /** Removes a token and returns whether it existed. */

@@ -12,7 +12,7 @@ const GATHER_MS = 5;
  * Without this, a round of one would alternate with a round of all the others. Milliseconds.
  */
 const RETURN_MS = 2;
-const UNHURRIED: ReadonlySet<ReplicatedCommand['kind']> = new Set([
+const DEFERRABLE: ReadonlySet<ReplicatedCommand['kind']> = new Set([
   'configure',
   'stage',
   'configureStaged',
@@ -29,15 +29,15 @@ export interface Proposal {
 }
 
 /** Returns true if the commands only change the configuration, so their proposal and commit notice may be delayed. */
-export function isUnhurried(commands: readonly ReplicatedCommand[]): boolean {
-  return commands.every(({ kind }) => UNHURRIED.has(kind));
+export function isDeferrable(commands: readonly ReplicatedCommand[]): boolean {
+  return commands.every(({ kind }) => DEFERRABLE.has(kind));
 }
 
 /** Proposals that wait to be appended. They go at once, or are batched while a commit round is in flight. */
 export class ProposalQueue {
   #waiting: Proposal[] = [];
   /** Whether a waiting proposal must not be delayed. */
-  #hurried = false;
+  #urgent = false;
   /** Log index of the newest configuration change proposed here, until it is committed. */
   #newestIndex = 0;
   /** Number of changes in the newest round. */
@@ -49,7 +49,7 @@ export class ProposalQueue {
   #untilMs = NEVER;
 
   add(proposal: Proposal): void {
-    if (!isUnhurried(proposal.commands)) this.#hurried = true;
+    if (!isDeferrable(proposal.commands)) this.#urgent = true;
     this.#waiting.push(proposal);
   }
 
@@ -71,22 +71,22 @@ export class ProposalQueue {
   /** Decides whether the waiting proposals keep waiting for a larger batch. */
   gather(nowMs: number, commitIndex: number): void {
     const waiting = this.#waiting;
-    const underWay = this.#newestIndex > commitIndex;
-    if (!underWay && this.#newestIndex > 0) {
+    const inFlight = this.#newestIndex > commitIndex;
+    if (!inFlight && this.#newestIndex > 0) {
       this.#newestIndex = 0;
       this.#expected = this.#roundSize + waiting.length;
       this.#sinceMs = NEVER;
     }
     if (waiting.length > 0 && this.#sinceMs === NEVER) this.#sinceMs = nowMs;
-    const waitMs = underWay ? GATHER_MS : waiting.length < this.#expected ? RETURN_MS : 0;
+    const waitMs = inFlight ? GATHER_MS : waiting.length < this.#expected ? RETURN_MS : 0;
     const dueMs = this.#sinceMs + waitMs;
-    this.#untilMs = this.#hurried || waiting.length === 0 || nowMs >= dueMs ? NEVER : dueMs;
+    this.#untilMs = this.#urgent || waiting.length === 0 || nowMs >= dueMs ? NEVER : dueMs;
   }
 
   take(): readonly Proposal[] {
     const waiting = this.#waiting;
     this.#waiting = [];
-    this.#hurried = false;
+    this.#urgent = false;
     this.#sinceMs = NEVER;
     this.#untilMs = NEVER;
     this.#roundSize = 0;
@@ -96,7 +96,7 @@ export class ProposalQueue {
 
   /** Records the log index at which a proposal was appended. */
   placed({ commands }: Proposal, index: number): void {
-    if (!isUnhurried(commands)) return;
+    if (!isDeferrable(commands)) return;
     this.#newestIndex = index;
     this.#roundSize++;
   }

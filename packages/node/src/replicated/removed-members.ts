@@ -3,28 +3,28 @@
  * incarnation (rule 16). The leader also removes these names from the voter list.
  */
 export class RemovedMembers {
-  readonly #lives = new Map<string, number>();
+  readonly #incarnations = new Map<string, number>();
 
   add(name: string, incarnation: number): void {
-    this.#lives.set(name, Math.max(incarnation, this.lastLife(name)));
+    this.#incarnations.set(name, Math.max(incarnation, this.lastIncarnation(name)));
   }
 
   /** Returns the last incarnation of a removed name, or 0 if there is none. */
-  lastLife(name: string): number {
-    return this.#lives.get(name) ?? 0;
+  lastIncarnation(name: string): number {
+    return this.#incarnations.get(name) ?? 0;
   }
 
   get names(): Iterable<string> {
-    return this.#lives.keys();
+    return this.#incarnations.keys();
   }
 
   /** Returns the snapshot form; undefined while no node has been removed, as in format 1. */
   toJson(): readonly (readonly [string, number])[] | undefined {
-    return this.#lives.size > 0 ? [...this.#lives] : undefined;
+    return this.#incarnations.size > 0 ? [...this.#incarnations] : undefined;
   }
 
-  restore(lives: readonly (readonly [string, number])[] = []): void {
-    this.#lives.clear();
-    for (const [name, life] of lives) this.#lives.set(name, life);
+  restore(entries: readonly (readonly [string, number])[] = []): void {
+    this.#incarnations.clear();
+    for (const [name, incarnation] of entries) this.#incarnations.set(name, incarnation);
   }
 }

@@ -9,7 +9,7 @@ export interface ReplacedIdentity {
 }
 
 /** Maximum number of former identities kept. Older ones are treated as unknown peers. */
-const MOST = 64;
+const MAX_IDENTITIES = 64;
 
 /**
  * The identities of former nodes, newest last. They let the cluster inform a node that was replaced and left running,
@@ -19,6 +19,8 @@ export class ReplacedIdentities {
   list: readonly ReplacedIdentity[] = [];
 
   add(replaced: ReplacedIdentity): void {
-    this.list = [...this.list.filter(({ peerId }) => peerId !== replaced.peerId), replaced].slice(-MOST);
+    this.list = [...this.list.filter(({ peerId }) => peerId !== replaced.peerId), replaced].slice(
+      -MAX_IDENTITIES,
+    );
   }
 }

@@ -12,7 +12,12 @@ import {
   type Snapshot,
   voter,
 } from '@holdfast/consensus';
-import { finish, HoldfastError, isPrivateAttribute, type RevisionedConfiguration } from '@holdfast/model';
+import {
+  HoldfastError,
+  isPrivateAttribute,
+  type RevisionedConfiguration,
+  runToCompletion,
+} from '@holdfast/model';
 import type { StoredState, StoreOperation } from '@holdfast/ports';
 import type { AuditRecord } from '@holdfast/protocol';
 import type { FirstRecord } from '../first-record.ts';
@@ -21,7 +26,7 @@ import { ApplyQueue, type PreparedChange } from './apply-queue.ts';
 import type { CommandOutcome, ReplicatedCommand } from './command.ts';
 import { commandText } from './command-text.ts';
 import { ConfigurationFacts } from './configuration-facts.ts';
-import { type Decided, isUnhurried, ProposalQueue } from './proposal-queue.ts';
+import { type Decided, isDeferrable, ProposalQueue } from './proposal-queue.ts';
 import { ReplicatedState } from './replicated-state.ts';
 import { type ReadSnapshot, readSnapshot } from './snapshot-data.ts';
 import { MAX_STAGED_TOGETHER_CHARS } from './staged-changes.ts';
@@ -111,7 +116,7 @@ export class Replica {
       nowMs,
     );
     if (state.snapshot) {
-      this.#restore(state.snapshot, options.snapshot ?? finish(readSnapshot(state.snapshot.data)));
+      this.#restore(state.snapshot, options.snapshot ?? runToCompletion(readSnapshot(state.snapshot.data)));
     }
   }
 
@@ -183,32 +188,32 @@ export class Replica {
       if (proposals.ready) this.#submit(nowMs);
       const outputs = this.consensus.takeOutputs();
       for (const event of outputs.events) this.events.push(event);
-      const unhurried = outputs.committed.length > 0 && outputs.committed.every(isUnhurriedEntry);
+      const deferrable = outputs.committed.length > 0 && outputs.committed.every(isDeferrableEntry);
       for (const { to, message } of outputs.messages) {
         const part = { kind: 'consensus', body: message } as const;
-        if (unhurried && message.type === 'commit') this.#options.outbox.sendAlong(to, part);
+        if (deferrable && message.type === 'commit') this.#options.outbox.piggyback(to, part);
         else this.#options.outbox.send(to, part);
       }
       if (outputs.persist) this.#persist(outputs.persist);
       if (outputs.install) this.#committed.install(outputs.install);
       this.#committed.add(outputs.committed);
-      const wasInMaintenance = unhurried && this.facts.value('maintenance-mode');
+      const wasInMaintenance = deferrable && this.facts.value('maintenance-mode');
       if (this.#applyCommitted()) applied = true;
       // The operator's next step may be to unplug a cable: every node must know of the maintenance by then.
-      if (unhurried && !wasInMaintenance && this.facts.value('maintenance-mode'))
-        this.#options.outbox.flushAlong();
+      if (deferrable && !wasInMaintenance && this.facts.value('maintenance-mode'))
+        this.#options.outbox.flushPiggyback();
       this.#confirmed.push(...outputs.reads);
-      if (this.#confirmed.length > 0) this.#answerReads();
+      if (this.#confirmed.length > 0) this.#completeReads();
     }
-    if (applied && this.#confirmed.length > 0) this.#answerReads();
+    if (applied && this.#confirmed.length > 0) this.#completeReads();
     this.#sliceDueMs = this.#committed.isBehind ? nowMs : Number.POSITIVE_INFINITY;
     if (applied) this.#afterApply();
     return applied;
   }
 
   /** Completes all pending proposals with an unknown outcome, because this node is no longer the leader. */
-  giveUpPending(): void {
-    this.#options.outbox.dropAlong();
+  abandonPending(): void {
+    this.#options.outbox.dropPiggyback();
     const proposals = this.#proposals.take();
     this.#proposals.forgetPlaced();
     const pending = [...this.#pending.values()];
@@ -247,7 +252,7 @@ export class Replica {
     return applied;
   }
 
-  #answerReads(): void {
+  #completeReads(): void {
     const confirmed = this.#confirmed;
     this.#confirmed = confirmed.filter(({ index }) => index !== undefined && index > this.appliedIndex);
     for (const { token, index } of confirmed) {
@@ -269,8 +274,8 @@ export class Replica {
       // Log each entry only once. The previous incarnation logged those that were in the store at startup.
       if (entry.index > this.#knownIndex) {
         const records = audits.records.slice(audits.records.length - (audits.count - count));
-        this.#tell(entry.index, commands, records);
-        this.#tellVersion(entry.index, commands, configuration, records);
+        this.#logEntry(entry.index, commands, records);
+        this.#emitConfigured(entry.index, commands, configuration, records);
       }
       this.#refuseNewer();
     }
@@ -282,7 +287,7 @@ export class Replica {
     pending.decided(pending.term === entry.term ? outcomes : null);
   }
 
-  #tell(index: number, commands: readonly ReplicatedCommand[], records: readonly AuditRecord[]): void {
+  #logEntry(index: number, commands: readonly ReplicatedCommand[], records: readonly AuditRecord[]): void {
     const { outbox } = this.#options;
     for (const { action, who, ...more } of records)
       outbox.log('info', 'audit', `${who}: ${action}`, { index, who, action, ...more });
@@ -290,13 +295,14 @@ export class Replica {
     for (const command of commands) {
       if (command.kind !== 'attributes') continue;
       const { node } = command;
-      const told = Object.entries(command.changes).filter(([name]) => !isPrivateAttribute(name));
-      const changes = Object.fromEntries(told);
-      if (told.length > 0) outbox.log('debug', 'attributes', `${node} tells attributes`, { node, changes });
+      const visible = Object.entries(command.changes).filter(([name]) => !isPrivateAttribute(name));
+      const changes = Object.fromEntries(visible);
+      if (visible.length > 0)
+        outbox.log('debug', 'attributes', `${node} tells attributes`, { node, changes });
     }
   }
 
-  #tellVersion(
+  #emitConfigured(
     index: number,
     commands: readonly ReplicatedCommand[],
     before: RevisionedConfiguration,
@@ -315,8 +321,8 @@ export class Replica {
     this.#refreshFacts();
     // Defer the snapshot, because staged parts would be rewritten with each one and will soon be gone.
     if (this.state.staged.size > 0 && this.#appliedBytes < MAX_STAGED_TOGETHER_CHARS) return;
-    const mostBytes = Math.max(SNAPSHOT_EVERY_BYTES, this.#snapshotChars);
-    if (this.appliedIndex - this.#snapshotIndex < SNAPSHOT_EVERY && this.#appliedBytes < mostBytes) return;
+    const maxBytes = Math.max(SNAPSHOT_EVERY_BYTES, this.#snapshotChars);
+    if (this.appliedIndex - this.#snapshotIndex < SNAPSHOT_EVERY && this.#appliedBytes < maxBytes) return;
     const data = this.state.snapshotText();
     this.#noteSnapshot(this.appliedIndex, data);
     this.consensus.compact(this.appliedIndex, data, RETAIN_ENTRIES);
@@ -404,7 +410,7 @@ export class Replica {
  * Returns true if followers may learn of the entry's commit with the next message or heartbeat. Nothing waits for it
  * there, and under a stream of changes separate commit messages would be a third of all traffic.
  */
-function isUnhurriedEntry(entry: Entry): boolean {
+function isDeferrableEntry(entry: Entry): boolean {
   if (entry.kind !== 'command') return false;
-  return isUnhurried((entry.payload as { commands: readonly ReplicatedCommand[] }).commands);
+  return isDeferrable((entry.payload as { commands: readonly ReplicatedCommand[] }).commands);
 }

@@ -9,14 +9,14 @@ import { AUDITED_LEVEL, AuditTrail, auditOf, authorOf } from './audit-trail.ts';
 import { Claims } from './claims.ts';
 import type { CommandOutcome, Holder, ReplicatedCommand } from './command.ts';
 import { DONE } from './command-outcome.ts';
-import { appliedText, commandText } from './command-text.ts';
+import { commandText, evictLargeText } from './command-text.ts';
 import { configure, configureChange, configureStaged, stage } from './configuration-entries.ts';
 import { Holdings } from './holdings.ts';
 import { addMember, invite, moveMember, removeMember } from './member-list.ts';
-import { changeLife, markOutdated, prove, recover } from './member-lives.ts';
+import { applyIncarnationEntry, applyProof, markOutdated, recover } from './member-lives.ts';
 import { commonFeatureLevel, type Invitation, type MemberRecord, type ProofRecord } from './member-record.ts';
 import { nodeAttributeChange } from './node-attribute-change.ts';
-import { PageTokens } from './page-tokens.ts';
+import { DashboardCredentials } from './page-tokens.ts';
 import { RemovedMembers } from './removed-members.ts';
 import { ReplacedIdentities } from './replaced-identities.ts';
 import { RetiredResources } from './retired-resources.ts';
@@ -24,7 +24,7 @@ import { SiteTickets } from './site-tickets.ts';
 import type { ReadSnapshot, SnapshotData } from './snapshot-data.ts';
 import { StagedChanges } from './staged-changes.ts';
 import { EMPTY_HASH, rollHash } from './state-hash.ts';
-import { ToldAttributes } from './told-attributes.ts';
+import { ReplicatedAttributes } from './told-attributes.ts';
 
 /** The state that every node builds from the log (DESIGN section 5). Equal index implies equal state (S5). */
 export class ReplicatedState {
@@ -36,9 +36,9 @@ export class ReplicatedState {
   readonly proofs = new Map<string, ProofRecord>();
   readonly removed = new RemovedMembers();
   readonly audits = new AuditTrail();
-  readonly attributes = new ToldAttributes();
+  readonly attributes = new ReplicatedAttributes();
   readonly replaced = new ReplacedIdentities();
-  readonly pageTokens = new PageTokens();
+  readonly pageTokens = new DashboardCredentials();
   readonly siteTickets = new SiteTickets();
   readonly claims = new Claims();
   configuration: RevisionedConfiguration = EMPTY_REVISIONED_CONFIGURATION;
@@ -73,14 +73,14 @@ export class ReplicatedState {
     });
     const marks = outcomes.map((outcome) => (outcome.ok ? '+' : outcome.error.code)).join();
     this.hash = rollHash(this.hash, `${index}${marks}`, commandText(commands));
-    appliedText(commands);
+    evictLargeText(commands);
     return outcomes;
   }
 
   /** Serializes the state as JSON. Unchanged parts of a large configuration are not serialized again. */
   snapshotText(): string {
-    const lives = this.removed.toJson();
-    const removed = lives ? { removed: lives } : {};
+    const removedEntries = this.removed.toJson();
+    const removed = removedEntries ? { removed: removedEntries } : {};
     const attributes = this.attributes.entries();
     const data: Omit<SnapshotData, 'configuration' | 'staged'> = {
       members: [...this.members.values()],
@@ -186,7 +186,7 @@ export class ReplicatedState {
         for (const holding of command.holdings) this.holdings.remove(holding);
         return DONE;
       case 'proof':
-        return prove(this, command);
+        return applyProof(this, command);
       case 'audit':
         this.audits.add(auditOf(command));
         return DONE;
@@ -206,7 +206,7 @@ export class ReplicatedState {
       case 'recover':
         return recover(this, command);
       default:
-        return changeLife(this, command);
+        return applyIncarnationEntry(this, command);
     }
   }
 

@@ -56,7 +56,7 @@ export class RetiredResources {
   }
 
   /** Updates the retired definitions for a configuration change. */
-  follow(before: Configuration, after: Configuration, ownership: Ownership): void {
+  update(before: Configuration, after: Configuration, ownership: Ownership): void {
     if (before.resources === after.resources) return;
     const [old, present] = [new Set(before.resources), new Set(after.resources)];
     const changed = after.resources.filter((each) => !old.has(each)).flatMap(definitionsOf);
@@ -81,7 +81,7 @@ export class RetiredResources {
   after(before: Configuration, after: Configuration, ownership: Ownership): RetiredResources {
     const next = new RetiredResources();
     next.restore(this.#retirements);
-    next.follow(before, after, ownership);
+    next.update(before, after, ownership);
     return next;
   }
 

@@ -91,7 +91,7 @@ export function wasPeer({ peers }: Retirement, key: string, id: string): boolean
  * Returns true if `other` may be the removed service under a new name. A key that the two already shared while both
  * were enabled, such as a network interface, is no evidence.
  */
-export function isHeir({ definition, retirement }: Retired, other: Definition): boolean {
+export function mayBeRenamedTo({ definition, retirement }: Retired, other: Definition): boolean {
   if (other.id === definition.id) return false;
   const keys = serviceKeys(definition);
   return serviceKeys(other).some((key) => keys.includes(key) && !wasPeer(retirement, key, other.id));

@@ -1,7 +1,7 @@
 import type { Holding } from './command.ts';
 import { type ConfigurationFacts, holdingSubject } from './configuration-facts.ts';
 import type { ReplicatedState } from './replicated-state.ts';
-import { isHeir } from './retirement.ts';
+import { mayBeRenamedTo } from './retirement.ts';
 
 /**
  * The start gate (S2): returns the ownership records that forbid a start or promotion, because another incarnation may
@@ -36,7 +36,7 @@ export function rivalsOf(
   const definition = facts.definitionOf(resource);
   if (definition === undefined) return rivals;
   for (const [former, held] of retired.held(holdings)) {
-    if (!isHeir(former, definition)) continue;
+    if (!mayBeRenamedTo(former, definition)) continue;
     // Unpromoted instances under the old name do not keep one under the new name from being promoted.
     const counts = ({ instance }: Holding) => !promotedRole || holdingSubject(instance).promotedRole;
     rivals.push(...(former.top.kind === 'clone' ? held.filter(counts) : held));

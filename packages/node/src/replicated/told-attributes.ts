@@ -10,7 +10,7 @@ const NOTHING: OwnAttributes = {};
  * The replicated transient attributes of the admitted nodes, which let agents on any node read them. Each node's own
  * `TransientAttributes` are authoritative; these are the values last committed to the log.
  */
-export class ToldAttributes {
+export class ReplicatedAttributes {
   readonly #byNode = new Map<string, OwnAttributes>();
 
   of(node: string): OwnAttributes {

@@ -3,9 +3,9 @@ import {
   blocksCommits,
   type CopyReport,
   choiceWithoutPrimary,
-  copyReportFromText,
   privateAttribute,
   replicaProblem,
+  replicaReportFromText,
   replicaSetState,
   replicationRecordFromText,
   replicationRecordName,
@@ -18,11 +18,11 @@ import {
   type StatusWarning,
   statusWarning,
 } from '@holdfast/protocol';
-import type { MemberBoard } from '../leader/members/member-board.ts';
+import type { ReportRegistry } from '../leader/members/member-board.ts';
 import type { StatusView } from './status-view.ts';
 
 /** The state of replicated databases that the policy engine cannot see in their promotion scores. */
-export interface DatabaseOutlook {
+export interface DatabaseHealth {
   /** One warning for each broken, paused or unproven instance. */
   readonly warnings: readonly StatusWarning[];
   /** Per node, the databases that could not fail over if that node were lost. */
@@ -34,11 +34,11 @@ export interface DatabaseOutlook {
 const TOO_FEW = 'too few healthy replicas remain, and with synchronous=strict commits wait for them';
 
 /** Derives the state of the databases from their agents' replication records and reports (rule 23). */
-export function databaseOutlook(
-  { replica, handsOff, wallMs }: StatusView,
-  board: Pick<MemberBoard, 'current'>,
+export function databaseHealth(
+  { replica, maintenanceScope, wallMs }: StatusView,
+  registry: Pick<ReportRegistry, 'current'>,
   resources: readonly ResourceReport[],
-): DatabaseOutlook {
+): DatabaseHealth {
   const { facts, state } = replica;
   const warnings: StatusWarning[] = [];
   const warn = (id: string, problem: string, node?: string) => {
@@ -57,8 +57,9 @@ export function databaseOutlook(
     const attribute = privateAttribute(name);
     const reports = [...state.members.values()].flatMap(
       ({ name: node, status, incarnation }): CopyReport[] => {
-        const told = status === 'admitted' && board.current(node, incarnation)?.attributes[attribute];
-        const report = told ? copyReportFromText(node, told) : undefined;
+        const reportText =
+          status === 'admitted' && registry.current(node, incarnation)?.attributes[attribute];
+        const report = reportText ? replicaReportFromText(node, reportText) : undefined;
         return report ? [report] : [];
       },
     );
@@ -79,7 +80,9 @@ export function databaseOutlook(
     const parameter = (each: string) => parameterOf(id, each);
     const loss = acceptedLoss(parameter('synchronous'), parameter('maximum_lag_on_failover'));
     // A replica in maintenance is not monitored: its server may be down, and its agent would not report a position.
-    const monitored = reports.filter(({ node }) => node === record.primary || !handsOff.coversNode(node));
+    const monitored = reports.filter(
+      ({ node }) => node === record.primary || !maintenanceScope.coversNode(node),
+    );
     // With asynchronous replication the operator has chosen to fail over at the cost of the newest commits.
     if (loss !== true && choiceWithoutPrimary(record, monitored, wallMs, loss)?.kind === 'refused') {
       const reason = loss
@@ -97,15 +100,15 @@ export function databaseOutlook(
 /** Flags a resource report if it is a replica set without a primary, which the policy engine cannot see. */
 export function withMissingPrimary(
   report: ResourceReport,
-  outlook: DatabaseOutlook | undefined,
+  health: DatabaseHealth | undefined,
 ): ResourceReport {
-  return outlook?.withoutPrimary.has(report.id) ? { ...report, lacksPromoted: true } : report;
+  return health?.withoutPrimary.has(report.id) ? { ...report, lacksPromoted: true } : report;
 }
 
 /** Adds to the policy engine's forecast the failovers that the database agents would refuse. */
 export function withDatabaseLosses(
   forecast: readonly LossForecast[],
-  { losses }: DatabaseOutlook,
+  { losses }: DatabaseHealth,
 ): readonly LossForecast[] {
   return forecast.map((loss) => {
     const isNew = ({ resource }: LostService) => !loss.stops.some((each) => each.resource === resource);

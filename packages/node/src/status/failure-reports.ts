@@ -1,16 +1,16 @@
 import { OCF, type OperationRecord, type ResourceHistory } from '@holdfast/model';
 import type { FailureReport } from '@holdfast/protocol';
-import type { BoardEntry } from '../leader/members/member-board.ts';
+import type { ReportedState } from '../leader/members/member-board.ts';
 import { isFailedMigration } from '../member/operation-history.ts';
 import type { LeaderView } from './leader-view.ts';
 import type { StatusView } from './status-view.ts';
 
 /** Returns each node's failures with their fail counts, including counts that have outlived their record. */
-export function failureReports({ replica }: StatusView, { board, planner }: LeaderView): FailureReport[] {
+export function failureReports({ replica }: StatusView, { reports, planner }: LeaderView): FailureReport[] {
   const failures: FailureReport[] = [];
   for (const { name, incarnation, status } of replica.state.members.values()) {
     // Skip a node that reported after it was declared lost, because no cleanup can reach it once it is off.
-    const entry = status === 'admitted' ? board.current(name, incarnation) : undefined;
+    const entry = status === 'admitted' ? reports.current(name, incarnation) : undefined;
     if (entry) failures.push(...recorded(name, entry), ...onlyCounted(name, entry));
   }
   return failures.map((failure) => {
@@ -27,7 +27,7 @@ function lastFailure(history: ResourceHistory | undefined): OperationRecord | un
   );
 }
 
-function recorded(node: string, { histories, attributes }: BoardEntry): FailureReport[] {
+function recorded(node: string, { histories, attributes }: ReportedState): FailureReport[] {
   const failures: FailureReport[] = [];
   for (const history of histories.values()) {
     const record = lastFailure(history);
@@ -47,7 +47,7 @@ function recorded(node: string, { histories, attributes }: BoardEntry): FailureR
 }
 
 /** Returns the fail counts that have no record, because the daemon restarted or a later failure replaced it. */
-function onlyCounted(node: string, { histories, attributes }: BoardEntry): FailureReport[] {
+function onlyCounted(node: string, { histories, attributes }: ReportedState): FailureReport[] {
   const failures: FailureReport[] = [];
   for (const [name, value] of Object.entries(attributes)) {
     if (!name.startsWith('fail-count-')) continue;

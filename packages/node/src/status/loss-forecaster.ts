@@ -1,48 +1,48 @@
 import { levelSteps } from '@holdfast/fencing';
 import { NEVER } from '@holdfast/ports';
 import type { LossForecast, LostService } from '@holdfast/protocol';
-import { reachesStore } from '../authority/store-watch.ts';
+import { reachesObjectStore } from '../authority/store-watch.ts';
 import { WITNESS_OBJECT_LEVEL } from '../authority/witness-objects.ts';
 import type { NodeOutput } from '../io.ts';
 import type { FenceCoordinator } from '../leader/fencing/fence-coordinator.ts';
 import type { FenceHosts } from '../leader/fencing/fence-hosts.ts';
-import type { MemberBoard } from '../leader/members/member-board.ts';
+import type { ReportRegistry } from '../leader/members/member-board.ts';
 import type { TransitionPlanner } from '../leader/transitions/transition-planner.ts';
 import type { StatusView } from './status-view.ts';
 import {
   afterFencing,
   afterLeave,
-  boundAfter,
-  decidesWithout,
-  goesOnWithout,
-  type VoteOutlook,
+  criticalVotersAfter,
+  keepsQuorumWithout,
+  type QuorumScenario,
+  survivesLossOf,
 } from './vote-outlook.ts';
 
 /** How long the cluster state must be stable before a forecast starts, in milliseconds. */
 const QUIET_MS = 500;
 /** Idle time between rounds as a multiple of a round's duration. Limits forecasts to a fifth of one CPU. */
-const REST = 4;
+const IDLE_FACTOR = 4;
 
 /** The leader components that the forecast uses. */
 export interface ForecastSources {
-  readonly board: Pick<MemberBoard, 'planVersion'>;
+  readonly reports: Pick<ReportRegistry, 'planVersion'>;
   readonly fencing: Pick<FenceCoordinator, 'levelsAgainst'>;
-  readonly hosts: Pick<FenceHosts, 'reaching' | 'answers'>;
+  readonly hosts: Pick<FenceHosts, 'reaching' | 'health'>;
   readonly planner: Pick<TransitionPlanner, 'isAtRest' | 'view' | 'viewWithout'>;
-  /** Queries the policy engine. The response arrives through `foreseen` and is never executed. */
+  /** Queries the policy engine. The response arrives through `handleResult` and is never executed. */
   readonly foresee: (query: Omit<Extract<NodeOutput, { kind: 'foresee' }>, 'kind'>) => void;
 }
 
 /** A sequence of simulations: first of the current cluster, then of the loss of each node. */
 interface Round {
-  readonly about: string;
+  readonly fingerprint: string;
   readonly beganAtMs: number;
   readonly members: readonly string[];
   /** Resources that run nowhere even without a loss; undefined until the first simulation has finished. */
   baseline: ReadonlySet<string> | undefined;
   readonly losses: LossForecast[];
   /** Token of the simulation in flight. If it never returns, it is not retried until something changes. */
-  asked: number | undefined;
+  pendingToken: number | undefined;
 }
 
 /**
@@ -55,7 +55,7 @@ export class LossForecaster {
   #round: Round | undefined;
   #seen = '';
   #seenAtMs = 0;
-  #restsUntilMs = 0;
+  #idleUntilMs = 0;
   #token = 0;
 
   constructor(context: StatusView, sources: ForecastSources) {
@@ -66,7 +66,7 @@ export class LossForecaster {
   /** Returns the forecast for the current state, or undefined while it is incomplete. */
   latest(): readonly LossForecast[] | undefined {
     const round = this.#round;
-    if (round === undefined || round.about !== this.#present()) return undefined;
+    if (round === undefined || round.fingerprint !== this.#fingerprint()) return undefined;
     return round.baseline !== undefined && round.losses.length === round.members.length
       ? round.losses
       : undefined;
@@ -74,78 +74,78 @@ export class LossForecaster {
 
   advance(): void {
     const { nowMs } = this.#context;
-    const present = this.#present();
+    const present = this.#fingerprint();
     if (present !== this.#seen) {
       this.#seen = present;
       this.#seenAtMs = nowMs;
     }
     if (!this.#sources.planner.isAtRest || nowMs < this.#seenAtMs + QUIET_MS) return;
-    if (this.#round?.about !== present) {
-      if (nowMs < this.#restsUntilMs) return;
+    if (this.#round?.fingerprint !== present) {
+      if (nowMs < this.#idleUntilMs) return;
       const members = this.#inContact();
       this.#round = {
-        about: present,
+        fingerprint: present,
         beganAtMs: nowMs,
         members,
         baseline: undefined,
         losses: [],
-        asked: undefined,
+        pendingToken: undefined,
       };
     }
-    if (this.#round.asked === undefined) this.#ask(this.#round);
+    if (this.#round.pendingToken === undefined) this.#simulateNext(this.#round);
   }
 
   nextDeadlineMs(): number {
-    const dueMs = Math.max(this.#seenAtMs + QUIET_MS, this.#restsUntilMs);
-    return this.#round?.about === this.#seen || dueMs <= this.#context.nowMs ? NEVER : dueMs;
+    const dueMs = Math.max(this.#seenAtMs + QUIET_MS, this.#idleUntilMs);
+    return this.#round?.fingerprint === this.#seen || dueMs <= this.#context.nowMs ? NEVER : dueMs;
   }
 
   /** @param idle the resources that would run nowhere, or without a promoted instance */
-  foreseen(token: number, idle: readonly LostService[]): void {
+  handleResult(token: number, idle: readonly LostService[]): void {
     const round = this.#round;
-    if (round?.asked !== token) return;
-    round.asked = undefined;
+    if (round?.pendingToken !== token) return;
+    round.pendingToken = undefined;
     const { nowMs } = this.#context;
-    this.#restsUntilMs = nowMs + REST * (nowMs - round.beganAtMs);
+    this.#idleUntilMs = nowMs + IDLE_FACTOR * (nowMs - round.beganAtMs);
     if (round.baseline === undefined) round.baseline = new Set(idle.map(keyOf));
     else {
       const { baseline } = round;
       const stops = idle.filter((each) => !baseline.has(keyOf(each)) && !baseline.has(each.resource));
-      round.losses.push({ ...this.#terms(round), stops });
+      round.losses.push({ ...this.#recoverability(round), stops });
     }
   }
 
-  #ask(round: Round): void {
+  #simulateNext(round: Round): void {
     const { baseline, losses, members } = round;
     if (baseline !== undefined && losses.length === members.length) return;
     const { planner } = this.#sources;
     const token = ++this.#token;
     const lost = baseline === undefined ? null : (members[losses.length] ?? null);
-    const { quorum, proof } = this.#terms(round);
+    const { quorum, proof } = this.#recoverability(round);
     const input = lost === null ? planner.view() : planner.viewWithout(lost, proof && quorum);
-    round.asked = token;
+    round.pendingToken = token;
     this.#sources.foresee({ token, input, lost });
   }
 
   /** Returns whether quorum and fencing would be available after the loss of the round's next node. */
-  #terms({ members, losses }: Round): Omit<LossForecast, 'stops'> {
+  #recoverability({ members, losses }: Round): Omit<LossForecast, 'stops'> {
     const member = members[losses.length] ?? '';
     const { replica } = this.#context;
-    const now = this.#outlook();
+    const now = this.#quorumScenario();
     const others = new Set(this.#inContact().filter((name) => name !== member));
     const watched = replica.state.members.get(member)?.watchdogMs ?? null;
     const isTimed = watched !== null || replica.facts.value('unsafe-recovery');
-    const left = boundAfter(now, afterLeave(now, member));
-    const fenced = boundAfter(now, afterFencing(now, member));
+    const left = criticalVotersAfter(now, afterLeave(now, member));
+    const fenced = criticalVotersAfter(now, afterFencing(now, member));
     return {
       member,
-      quorum: goesOnWithout(now, member),
-      proof: this.#isFenceable(member, others) || (isTimed && decidesWithout(now, member)),
+      quorum: survivesLossOf(now, member),
+      proof: this.#isFenceable(member, others) || (isTimed && keepsQuorumWithout(now, member)),
       ...(left.length + fenced.length === 0 ? {} : { binds: { left, fenced } }),
     };
   }
 
-  #outlook(): VoteOutlook {
+  #quorumScenario(): QuorumScenario {
     const { replica, witnessObjects } = this.#context;
     const { voters, object } = replica.consensus.members.members;
     const store = replica.facts.option('witness-object');
@@ -181,10 +181,10 @@ export class LossForecaster {
   }
 
   /** Returns a fingerprint of everything that the forecast depends on. */
-  #present(): string {
+  #fingerprint(): string {
     const { state } = this.#context.replica;
-    const { board, hosts } = this.#sources;
-    const versions = [state.configIndex, state.memberVersion, board.planVersion, hosts.answers.version];
+    const { reports, hosts } = this.#sources;
+    const versions = [state.configIndex, state.memberVersion, reports.planVersion, hosts.health.version];
     return [...versions, ...this.#inContact(), ...this.#reachingStore()].join(' ');
   }
 
@@ -192,7 +192,9 @@ export class LossForecaster {
   #reachingStore(): string[] {
     const { voters, object } = this.#context.replica.consensus.members.members;
     if (object === undefined) return [];
-    return voters.map(({ name }) => name).filter((name) => reachesStore(this.#context.replica.state, name));
+    return voters
+      .map(({ name }) => name)
+      .filter((name) => reachesObjectStore(this.#context.replica.state, name));
   }
 }
 

@@ -6,7 +6,7 @@ import type { InstancesByResource } from './resource-reading.ts';
 import type { StatusView } from './status-view.ts';
 
 /** Returns the transient attributes of a node. */
-type ToldBy = (node: string) => Readonly<Record<string, string>>;
+type AttributeLookup = (node: string) => Readonly<Record<string, string>>;
 
 /**
  * Promotable resources that run and of which no copy may be promoted, since their agent has set no promotion score, or
@@ -15,17 +15,17 @@ type ToldBy = (node: string) => Readonly<Record<string, string>>;
 export function missingPromotions(
   { replica }: StatusView,
   instances: InstancesByResource,
-  told: ToldBy,
+  attributesOf: AttributeLookup,
 ): StatusWarning[] {
   const { nodes } = replica.state.configuration.configuration;
   const stored = (node: string, name: string) =>
     plainValue(nodes.find((each) => each.name === node)?.attributes ?? [], name);
-  return [...instances].flatMap(([resource, copies]) => {
-    const active = copies.filter(({ node }) => node !== null);
+  return [...instances].flatMap(([resource, resourceInstances]) => {
+    const active = resourceInstances.filter(({ node }) => node !== null);
     if (!active.some(({ role }) => role === 'Unpromoted') || !active.every(isAtRest)) return [];
     const scores = active.flatMap(({ node, id }) => {
       const names = [`master-${resource}`, `master-${id}`];
-      const values = names.map((name) => told(node ?? '')[name] ?? stored(node ?? '', name));
+      const values = names.map((name) => attributesOf(node ?? '')[name] ?? stored(node ?? '', name));
       const value = values.find((each) => each !== undefined);
       return value === undefined ? [] : [{ node, value }];
     });

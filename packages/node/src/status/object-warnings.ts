@@ -1,5 +1,5 @@
 import { type StatusWarning, statusWarning } from '@holdfast/protocol';
-import { storeTroubleOf } from '../authority/store-watch.ts';
+import { objectStoreErrorOf } from '../authority/store-watch.ts';
 import { WITNESS_OBJECT_LEVEL } from '../authority/witness-objects.ts';
 import type { StatusView } from './status-view.ts';
 
@@ -12,7 +12,7 @@ export function claimText({ tie: { claim }, options }: StatusView, other: string
 }
 
 /** Returns warnings about a configured witness object that could not decide a tie. */
-export function objectWarnings(context: StatusView): StatusWarning[] {
+export function witnessObjectWarnings(context: StatusView): StatusWarning[] {
   const { replica, witnessObjects, wonObjects } = context;
   if (wonObjects.vanishedAgainst !== undefined)
     return [
@@ -41,7 +41,7 @@ export function objectWarnings(context: StatusView): StatusWarning[] {
         ];
   }
   return members.voters.flatMap(({ name }) => {
-    const problem = storeTroubleOf(replica.state, name);
+    const problem = objectStoreErrorOf(replica.state, name);
     return problem === undefined
       ? []
       : [

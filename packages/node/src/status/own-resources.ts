@@ -4,30 +4,30 @@ import type { ResourceReport } from '@holdfast/protocol';
 import { fenceBans } from '../fence-bans.ts';
 import { clusterView } from '../leader/engine-input/cluster-view.ts';
 import type { FenceBans } from '../leader/fencing/fence-hosts.ts';
-import { MemberBoard } from '../leader/members/member-board.ts';
+import { ReportRegistry } from '../leader/members/member-board.ts';
 import { utcOffsetOf } from '../local-time.ts';
-import type { OperationDesk } from '../member/operation-desk.ts';
+import type { OperationExecutor } from '../member/operation-desk.ts';
 import { holdingSubject } from '../replicated/configuration-facts.ts';
 import { byResource, partOf } from './resource-reading.ts';
 import { reportResources } from './resource-reports.ts';
 import type { StatusView } from './status-view.ts';
 
 /** The operation histories and transient attributes of this node. */
-export type OwnRecords = Pick<OperationDesk, 'slots' | 'attributes'>;
+export type OwnRecords = Pick<OperationExecutor, 'slots' | 'attributes'>;
 
 /**
  * Returns resource reports from this node's own histories, interpreted as a leader would. The location of resources
  * that are not active here is reported as unknown.
  */
-export function ownResources(context: StatusView, desk: OwnRecords): ResourceReport[] {
+export function ownResources(context: StatusView, operations: OwnRecords): ResourceReport[] {
   const { facts } = context.replica;
-  const view = ownView(context, desk);
-  const ids = new Set([...desk.slots.all()].map(({ id }) => holdingSubject(id).resource));
-  const asked = { definitions: view.configuration };
+  const view = ownView(context, operations);
+  const ids = new Set([...operations.slots.all()].map(({ id }) => holdingSubject(id).resource));
+  const readOptions = { definitions: view.configuration };
   const reports = reportResources({
     primitives: facts.primitives,
     bundles: view.configuration.resources.filter(({ kind }) => kind === 'bundle').map(({ id }) => id),
-    found: byResource(readCluster(partOf(view, ids), asked).instances),
+    found: byResource(readCluster(partOf(view, ids), readOptions).instances),
     held: new Set(),
     away: new Set(),
     refused: new Map(),
@@ -43,8 +43,8 @@ export function ownResources(context: StatusView, desk: OwnRecords): ResourceRep
 }
 
 /** Returns the nodes from which location constraints ban each fence device, as a leader would compute them. */
-export function ownFenceBans(context: StatusView, desk: OwnRecords): FenceBans {
-  const view = ownView(context, desk);
+export function ownFenceBans(context: StatusView, operations: OwnRecords): FenceBans {
+  const view = ownView(context, operations);
   const part = partOf(view, new Set(context.fenceSetup.devices.map(({ id }) => id)));
   const constraints = view.configuration.constraints.filter(({ kind }) => kind === 'location');
   const input = { ...part, configuration: { ...part.configuration, constraints } };
@@ -52,12 +52,12 @@ export function ownFenceBans(context: StatusView, desk: OwnRecords): FenceBans {
 }
 
 /** Returns the policy engine input that a leader would build if only this node had reported. */
-export function ownView(context: StatusView, desk: OwnRecords): ClusterInformation {
+export function ownView(context: StatusView, operations: OwnRecords): ClusterInformation {
   const { replica, options, incarnation, wallMs } = context;
   const { state } = replica;
-  const histories = [...desk.slots.all()].map((slot) => slot.toReport());
-  const board = new MemberBoard();
-  board.take(options.name, {
+  const histories = [...operations.slots.all()].map((slot) => slot.toReport());
+  const registry = new ReportRegistry();
+  registry.ingest(options.name, {
     kind: 'report',
     term: replica.consensus.term,
     incarnation,
@@ -67,7 +67,7 @@ export function ownView(context: StatusView, desk: OwnRecords): ClusterInformati
     obeyed: { term: 0, transition: 0 },
     histories,
     removed: [],
-    attributes: desk.attributes.toRecord(),
+    attributes: operations.attributes.toRecord(),
     results: [],
     inFlight: [],
     appliedIndex: replica.appliedIndex,
@@ -76,7 +76,7 @@ export function ownView(context: StatusView, desk: OwnRecords): ClusterInformati
   return clusterView({
     state,
     facts: replica.facts,
-    board,
+    reports: registry,
     leader: options.name,
     wallMs,
     // Assuming fencing is harmless: its devices are not resources that run here, and this view fences no node.

@@ -3,39 +3,39 @@ import { primitivesOf } from '@holdfast/model';
 import {
   type ClusterReading,
   type InstanceState,
-  type NodeStanding,
+  type NodeModes,
   readCluster,
 } from '@holdfast/policy-engine';
-import type { MemberBoard } from '../leader/members/member-board.ts';
+import type { ReportRegistry } from '../leader/members/member-board.ts';
 import type { KeptTransition, TransitionPlanner } from '../leader/transitions/transition-planner.ts';
 import { holdingSubject } from '../replicated/configuration-facts.ts';
 import type { StatusView } from './status-view.ts';
 
 /** Up to this many primitives, all are read for each report. Above it, only changes since the last transition are. */
-const READ_WHOLE = 200;
+const FULL_READ_LIMIT = 200;
 /** Maximum age of the cached state, as rules and failure expiry depend on time. Milliseconds. */
 const FRESH_MS = 1000;
 /** In a large cluster, the age at which all changes since the last transition are read again. Milliseconds. */
 const FRESH_LARGE_MS = 60_000;
 /** Minimum interval between the slow full reads of a large cluster that has no transition yet. Milliseconds. */
-const WITHOUT_PLAN_MS = 5000;
+const FULL_READ_INTERVAL_MS = 5000;
 
 export type InstancesByResource = ReadonlyMap<string, readonly InstanceState[]>;
 
 /** The instance and node states that the policy engine derives from the histories, indexed for reports. */
-export interface FoundNow {
+export interface ObservedState {
   readonly instances: InstancesByResource;
-  readonly nodes: ReadonlyMap<string, NodeStanding>;
+  readonly nodes: ReadonlyMap<string, NodeModes>;
 }
 
 /** The changes that the nodes of a large cluster have reported since a transition. */
-interface NewsSincePlan {
-  readonly plan: string;
+interface ChangesSinceTransition {
+  readonly transitionId: string;
   /** Fingerprint of the configuration and node states that the changes were read with. */
   readonly basis: string;
   readonly atMs: number;
-  readonly planned: FoundNow;
-  readonly told: Map<string, readonly InstanceState[]>;
+  readonly planned: ObservedState;
+  readonly updated: Map<string, readonly InstanceState[]>;
   /** Version of the report registry up to which changes have been read. */
   boardVersion: number;
 }
@@ -46,18 +46,18 @@ type Planner = Pick<TransitionPlanner, 'problem' | 'kept' | 'view'>;
  * Derives the current state of each primitive from the nodes' histories. The policy engine interprets them, as it does
  * for its decisions, so that operators see the same state that the cluster acts on.
  */
-export class ResourceReading {
+export class ResourceStateCache {
   readonly #context: StatusView;
-  readonly #board: MemberBoard;
+  readonly #reports: ReportRegistry;
   readonly #planner: Planner;
-  #read: FoundNow = { instances: new Map(), nodes: new Map() };
+  #read: ObservedState = { instances: new Map(), nodes: new Map() };
   #readFor = '';
   #readAtMs = Number.NEGATIVE_INFINITY;
-  #news: NewsSincePlan | undefined;
+  #changes: ChangesSinceTransition | undefined;
 
-  constructor(context: StatusView, board: MemberBoard, planner: Planner) {
+  constructor(context: StatusView, reports: ReportRegistry, planner: Planner) {
     this.#context = context;
-    this.#board = board;
+    this.#reports = reports;
     this.#planner = planner;
   }
 
@@ -65,25 +65,27 @@ export class ResourceReading {
    * Whether a new leader of a large cluster has no transition yet. A full read would then block its main thread for as
    * long as a transition takes to compute. On a busy host it would be deposed for that, and so would its successor.
    */
-  get isBlind(): boolean {
+  get awaitsFirstTransition(): boolean {
     const { problem, kept } = this.#planner;
     return (
-      kept.length === 0 && problem === undefined && this.#context.replica.facts.primitives.size > READ_WHOLE
+      kept.length === 0 &&
+      problem === undefined &&
+      this.#context.replica.facts.primitives.size > FULL_READ_LIMIT
     );
   }
 
-  latest(): FoundNow {
+  latest(): ObservedState {
     const { replica, nowMs } = this.#context;
-    const board = this.#board;
-    const [plan] = this.#planner.kept;
-    const isLarge = replica.facts.primitives.size > READ_WHOLE;
-    const readFor = `${replica.appliedIndex} ${board.version} ${plan?.id}`;
+    const reports = this.#reports;
+    const [transition] = this.#planner.kept;
+    const isLarge = replica.facts.primitives.size > FULL_READ_LIMIT;
+    const readFor = `${replica.appliedIndex} ${reports.version} ${transition?.id}`;
     const ageMs = nowMs - this.#readAtMs;
     if (ageMs < FRESH_MS && readFor === this.#readFor) return this.#read;
-    if (isLarge && !plan && ageMs < WITHOUT_PLAN_MS) return this.#read;
+    if (isLarge && !transition && ageMs < FULL_READ_INTERVAL_MS) return this.#read;
     this.#readFor = readFor;
     this.#readAtMs = nowMs;
-    this.#read = isLarge && plan ? this.#since(plan) : foundBy(readCluster(this.#planner.view()));
+    this.#read = isLarge && transition ? this.#since(transition) : foundBy(readCluster(this.#planner.view()));
     return this.#read;
   }
 
@@ -91,39 +93,45 @@ export class ResourceReading {
    * Returns the state that a transition was computed from, updated with later reports. Each call reads only new
    * changes, because during a transition with thousands of actions a full read would delay heartbeats.
    */
-  #since(plan: KeptTransition): FoundNow {
+  #since(transition: KeptTransition): ObservedState {
     const { state } = this.#context.replica;
-    const news = this.#newsSince(plan);
-    const changed = this.#board.changedSince(news.boardVersion);
-    news.boardVersion = this.#board.version;
+    const changes = this.#changesSince(transition);
+    const changed = this.#reports.changedSince(changes.boardVersion);
+    changes.boardVersion = this.#reports.version;
     if (changed.length > 0) {
       const ids = new Set(changed.map((id) => holdingSubject(id).resource));
-      const board = this.#board.about((id) => ids.has(holdingSubject(id).resource));
-      const view = this.#planner.view(undefined, { members: state.members, board });
-      const asked = { definitions: view.configuration };
-      for (const id of ids) news.told.delete(id);
-      for (const [id, instances] of byResource(readCluster(partOf(view, ids), asked).instances))
-        news.told.set(id, instances);
+      const reports = this.#reports.filtered((id) => ids.has(holdingSubject(id).resource));
+      const view = this.#planner.view(undefined, { members: state.members, reports });
+      const readOptions = { definitions: view.configuration };
+      for (const id of ids) changes.updated.delete(id);
+      for (const [id, instances] of byResource(readCluster(partOf(view, ids), readOptions).instances))
+        changes.updated.set(id, instances);
     }
-    const { planned, told } = news;
-    return told.size === 0 ? planned : { ...planned, instances: new Map([...planned.instances, ...told]) };
+    const { planned, updated } = changes;
+    return updated.size === 0
+      ? planned
+      : { ...planned, instances: new Map([...planned.instances, ...updated]) };
   }
 
-  #newsSince({ id, answer, boardVersion }: KeptTransition): NewsSincePlan {
+  #changesSince({ id, answer, boardVersion }: KeptTransition): ChangesSinceTransition {
     const { nowMs, replica } = this.#context;
     const { configIndex, members } = replica.state;
-    const lives = [...members.values()].map(({ name, status, incarnation }) => [name, status, incarnation]);
-    const basis = [configIndex, ...lives].join(' ');
-    const known = this.#news;
+    const nodeStates = [...members.values()].map(({ name, status, incarnation }) => [
+      name,
+      status,
+      incarnation,
+    ]);
+    const basis = [configIndex, ...nodeStates].join(' ');
+    const known = this.#changes;
     const isFresh = known !== undefined && nowMs - known.atMs < FRESH_LARGE_MS;
-    if (isFresh && known.plan === id && known.basis === basis) return known;
-    const planned = known?.plan === id ? known.planned : foundBy(answer);
-    this.#news = { plan: id, basis, atMs: nowMs, planned, told: new Map(), boardVersion };
-    return this.#news;
+    if (isFresh && known.transitionId === id && known.basis === basis) return known;
+    const planned = known?.transitionId === id ? known.planned : foundBy(answer);
+    this.#changes = { transitionId: id, basis, atMs: nowMs, planned, updated: new Map(), boardVersion };
+    return this.#changes;
   }
 }
 
-function foundBy({ instances, nodes }: ClusterReading): FoundNow {
+function foundBy({ instances, nodes }: ClusterReading): ObservedState {
   return { instances: byResource(instances), nodes: new Map(nodes.map((node) => [node.name, node])) };
 }
 

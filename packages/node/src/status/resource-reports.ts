@@ -1,7 +1,7 @@
 import type { GraphAction } from '@holdfast/model';
 import { type InstanceState, summarizeResource } from '@holdfast/policy-engine';
 import type { LostService, ResourceReport } from '@holdfast/protocol';
-import { placeOf } from '@holdfast/transition';
+import { executingNode } from '@holdfast/transition';
 import type { PolicyAnswer } from '../io.ts';
 import { heldBy } from '../leader/engine-input/cluster-view.ts';
 import { hasArrived, openMigrations } from '../leader/engine-input/interrupted-migrations.ts';
@@ -62,8 +62,8 @@ export function resourceReports({ replica }: StatusView, leadership: LeaderView)
     away: heldBy(replica.state, ['left']),
     refused: new Map([...leadership.current.refused, ...renamed]),
     renamed: new Set(renamed.keys()),
-    migrating: migratingInstances(replica.state, leadership.board),
-    unusable: unusableResources(replica.state, leadership.board),
+    migrating: migratingInstances(replica.state, leadership.reports),
+    unusable: unusableResources(replica.state, leadership.reports),
     waits: startsThatWait(leadership.current.waits()),
     nextRetry: (resource) => retries.next(resource),
     reasons: { ...kept[0]?.answer.reasons, ...Object.fromEntries(inert) },
@@ -78,7 +78,7 @@ function startsThatWait(waits: ReadonlyMap<GraphAction, GraphAction>): Map<strin
   const found = new Map<string, string>();
   for (const [action, awaited] of waits) {
     if (action.operation !== 'start' || action.resource === undefined) continue;
-    found.set(holdingSubject(action.resource.id).resource, `waits for ${inWords(awaited)}`);
+    found.set(holdingSubject(action.resource.id).resource, `waits for ${describeAction(awaited)}`);
   }
   return found;
 }
@@ -93,28 +93,28 @@ function postponedMoves({ members }: ReplicatedState, answer: PolicyAnswer | und
   return found;
 }
 
-function inWords(action: GraphAction): string {
+function describeAction(action: GraphAction): string {
   const { operation, resource, attributes } = action;
-  const node = placeOf(action);
+  const node = executingNode(action);
   if (operation === 'stonith') return `the fencing of ${node}`;
   const what = operation === 'monitor' && (attributes.CRM_meta_interval ?? '0') === '0' ? 'probe' : operation;
   return resource === undefined ? `${what} on ${node}` : `the ${what} of ${resource.id} on ${node}`;
 }
 
-function migratingInstances(state: ReplicatedState, board: LeaderView['board']): Set<string> {
+function migratingInstances(state: ReplicatedState, registry: LeaderView['reports']): Set<string> {
   const found = new Set<string>();
   for (const [instance, { node, from }] of openMigrations(state)) {
-    const [target, source] = [node, from.node].map((name) => board.get(name)?.histories.get(instance));
+    const [target, source] = [node, from.node].map((name) => registry.get(name)?.histories.get(instance));
     const hasBegun = source?.operations.some(({ operation }) => operation === 'migrate_to') ?? false;
     if (hasBegun && !(target && hasArrived(target))) found.add(instance);
   }
   return found;
 }
 
-function unusableResources(state: ReplicatedState, board: LeaderView['board']): Map<string, string> {
+function unusableResources(state: ReplicatedState, registry: LeaderView['reports']): Map<string, string> {
   const found = new Map<string, string>();
   for (const member of state.members.values()) {
-    const entry = board.current(member.name, member.incarnation);
+    const entry = registry.current(member.name, member.incarnation);
     if (member.status !== 'admitted' || !entry) continue;
     for (const history of entry.histories.values()) {
       const why = whyUnusable(state, member, entry, history);

@@ -9,21 +9,21 @@ import type { StatusView } from './status-view.ts';
 
 /** Gossip topic on which the leader publishes the status. */
 export const STATUS_TOPIC = 'status';
-/** Debounce interval for changes, in milliseconds. Reports are also at least `APART_MS` apart. */
-const COLLECT_MS = 50;
-const APART_MS = 250;
+/** Debounce interval for changes, in milliseconds. Reports are also at least `MIN_INTERVAL_MS` apart. */
+const DEBOUNCE_MS = 50;
+const MIN_INTERVAL_MS = 250;
 /**
  * Reports of a large cluster are slow to build, especially on a busy host. They take at most this share of the leader's
- * time, unless that makes them older than `OLDEST_PER_RESOURCE_MS` per resource.
+ * time, unless that makes them older than `MAX_AGE_PER_RESOURCE_MS` per resource.
  */
-const PART_OF_TIME = 1 / 20;
-const OLDEST_PER_RESOURCE_MS = 5;
+const MAX_TIME_SHARE = 1 / 20;
+const MAX_AGE_PER_RESOURCE_MS = 5;
 /** Interval at which an unchanged status is published again, so that its age stays small. Milliseconds. */
 const REPEAT_MS = 5000;
 
 /** The components from which a node's status is built. */
 export interface StatusSources {
-  readonly seat: { readonly leadership: LeaderView | undefined };
+  readonly leaderRole: { readonly leadership: LeaderView | undefined };
   readonly own: OwnRecords;
   readonly newest: NewestReport;
   readonly outbox: Pick<Outbox, 'step' | 'hasMessages'>;
@@ -32,16 +32,16 @@ export interface StatusSources {
 }
 
 /** Publishes the status on the leader, and serves the newest received status on the other nodes. */
-export class StatusBoard {
+export class StatusPublisher {
   readonly #context: StatusView;
   readonly #sources: StatusSources;
   #dueMs = NEVER;
   #lastMs = Number.NEGATIVE_INFINITY;
-  #apartMs = APART_MS;
+  #intervalMs = MIN_INTERVAL_MS;
   /** The step in which the last report was built, until the next step shows how long that took. */
-  #madeIn: number | undefined;
+  #builtInStep: number | undefined;
   /** The step in which a report was deferred in favour of other outgoing messages. */
-  #gaveWayIn: number | undefined;
+  #deferredInStep: number | undefined;
   #index = -1;
   #resources = 0;
   /** The leader's applied index when it last responded to a request from this node. */
@@ -52,7 +52,7 @@ export class StatusBoard {
     this.#sources = sources;
   }
 
-  heard(topic: string, payload: unknown): void {
+  receiveGossip(topic: string, payload: unknown): void {
     const report = payload as StatusReport | null;
     if (topic !== STATUS_TOPIC || typeof report?.term !== 'number' || !Array.isArray(report.nodes)) return;
     const known = this.#sources.newest.report;
@@ -61,22 +61,22 @@ export class StatusBoard {
   }
 
   /** Records the leader's applied index from its response to a request from this node. */
-  answered(appliedIndex: number): void {
+  noteLeaderIndex(appliedIndex: number): void {
     this.#answeredIndex = Math.max(this.#answeredIndex, appliedIndex);
   }
 
   /** Schedules a status report because something has changed. */
-  news(): void {
+  markChanged(): void {
     this.#dueMs = Math.min(
       this.#dueMs,
-      Math.max(this.#context.nowMs + COLLECT_MS, this.#lastMs + this.#apartMs),
+      Math.max(this.#context.nowMs + DEBOUNCE_MS, this.#lastMs + this.#intervalMs),
     );
   }
 
   /** Returns the cluster status: freshly built on the leader, and the newest known one on other nodes. */
   now(): StatusReport {
-    const { leadership } = this.#sources.seat;
-    return leadership && !leadership.reading.isBlind
+    const { leadership } = this.#sources.leaderRole;
+    return leadership && !leadership.reading.awaitsFirstTransition
       ? statusReport(this.#context, leadership)
       : this.latest();
   }
@@ -94,25 +94,25 @@ export class StatusBoard {
   latest(): StatusReport {
     const context = this.#context;
     const newest = this.#sources.newest;
-    const heardReport = newest.report;
+    const received = newest.report;
     const own = statusReport(context, undefined);
     const isCutOff = own.leader === null && own.votes.present < own.votes.needed;
     const ageMs = newest.ageMs(context.nowMs);
     if (isCutOff) {
-      const { appliedIndex } = heardReport ?? own;
+      const { appliedIndex } = received ?? own;
       return { ...own, ageMs, appliedIndex, resources: ownResources(context, this.#sources.own) };
     }
-    if (!heardReport || heardReport.term < own.term) return own;
+    if (!received || received.term < own.term) return own;
     return {
-      ...heardReport,
+      ...received,
       answeredBy: context.options.name,
       leader: own.leader,
       quorate: own.quorate,
       votes: own.votes,
       ...(own.leader === null ? { nodes: own.nodes, fencing: own.fencing } : {}),
       // A leader that lacked votes wrote its warnings from its own point of view.
-      ...(own.leader === null || !heardReport.quorate ? warningFields(warningsOf(own)) : {}),
-      transition: this.#transitionOf(heardReport),
+      ...(own.leader === null || !received.quorate ? warningFields(warningsOf(own)) : {}),
+      transition: this.#transitionOf(received),
       ageMs,
     };
   }
@@ -126,10 +126,10 @@ export class StatusBoard {
   }
 
   advance(): void {
-    const { leadership } = this.#sources.seat;
+    const { leadership } = this.#sources.leaderRole;
     if (!leadership) {
       // The last report's duration can no longer be measured, and the next is due when this node leads again.
-      this.#madeIn = undefined;
+      this.#builtInStep = undefined;
       this.#dueMs = NEVER;
       this.#index = -1;
       return;
@@ -138,40 +138,40 @@ export class StatusBoard {
     const { outbox, publish } = this.#sources;
     if (replica.appliedIndex !== this.#index) {
       this.#index = replica.appliedIndex;
-      this.news();
+      this.markChanged();
     }
     const { step } = outbox;
-    if (this.#madeIn !== undefined && this.#madeIn !== step) this.#measure();
+    if (this.#builtInStep !== undefined && this.#builtInStep !== step) this.#measure();
     if (nowMs < this.#dueMs) return;
     // Let heartbeats and leases go out first. The report is built in the next step, which follows at once.
-    if (outbox.hasMessages && (this.#gaveWayIn ?? step) === step) {
-      this.#gaveWayIn = step;
+    if (outbox.hasMessages && (this.#deferredInStep ?? step) === step) {
+      this.#deferredInStep = step;
       return;
     }
-    this.#gaveWayIn = undefined;
-    if (leadership.reading.isBlind) {
-      this.#dueMs = nowMs + APART_MS;
+    this.#deferredInStep = undefined;
+    if (leadership.reading.awaitsFirstTransition) {
+      this.#dueMs = nowMs + MIN_INTERVAL_MS;
       return;
     }
     this.#lastMs = nowMs;
     this.#dueMs = nowMs + REPEAT_MS;
     const payload = statusReport(this.#context, leadership);
     this.#resources = payload.resources.length;
-    this.#madeIn = step;
+    this.#builtInStep = step;
     this.#sources.newest.keep(payload, nowMs);
     publish(payload);
   }
 
   nextDeadlineMs(): number {
-    if (!this.#sources.seat.leadership) return NEVER;
-    return this.#madeIn === undefined ? this.#dueMs : this.#lastMs;
+    if (!this.#sources.leaderRole.leadership) return NEVER;
+    return this.#builtInStep === undefined ? this.#dueMs : this.#lastMs;
   }
 
   #measure(): void {
-    this.#madeIn = undefined;
+    this.#builtInStep = undefined;
     const tookMs = this.#context.nowMs - this.#lastMs;
-    const longestMs = Math.min(this.#resources * OLDEST_PER_RESOURCE_MS, REPEAT_MS);
-    this.#apartMs = Math.max(APART_MS, Math.min(tookMs / PART_OF_TIME, longestMs));
-    this.#dueMs = Math.max(this.#dueMs, this.#lastMs + this.#apartMs);
+    const longestMs = Math.min(this.#resources * MAX_AGE_PER_RESOURCE_MS, REPEAT_MS);
+    this.#intervalMs = Math.max(MIN_INTERVAL_MS, Math.min(tookMs / MAX_TIME_SHARE, longestMs));
+    this.#dueMs = Math.max(this.#dueMs, this.#lastMs + this.#intervalMs);
   }
 }

@@ -1,6 +1,6 @@
 import { isMajority, majorityWeight, totalWeight, weightOf } from '@holdfast/consensus';
 import { findSharedAddresses, findUnsupported, isTrue } from '@holdfast/model';
-import type { NodeStanding } from '@holdfast/policy-engine';
+import type { NodeModes } from '@holdfast/policy-engine';
 import {
   type NodeReport,
   type StatusReport,
@@ -13,11 +13,11 @@ import { FeatureLevels } from '../leader/members/feature-levels.ts';
 import { RUNNING_TWICE } from '../leader/ownership/found-copies.ts';
 import { plainValue } from '../replicated/configuration-facts.ts';
 import { ticketReports, ticketWarnings, withAwaitedTicket } from '../tickets/ticket-reports.ts';
-import { databaseOutlook, withDatabaseLosses, withMissingPrimary } from './database-outlook.ts';
+import { databaseHealth, withDatabaseLosses, withMissingPrimary } from './database-outlook.ts';
 import { failureReports } from './failure-reports.ts';
 import type { LeaderView } from './leader-view.ts';
 import { missingPromotions } from './missing-promotions.ts';
-import { objectWarnings } from './object-warnings.ts';
+import { witnessObjectWarnings } from './object-warnings.ts';
 import { resourceReports } from './resource-reports.ts';
 import type { StatusView } from './status-view.ts';
 import { fencingWarnings, isStoppingAll, isVotePresent, tieFencings, voteWarnings } from './vote-warnings.ts';
@@ -29,15 +29,15 @@ export function statusReport(context: StatusView, leadership: LeaderView | undef
   const { options, replica } = context;
   const { consensus, state } = replica;
   const { voters, object } = consensus.members.members;
-  const standings = leadership?.reading.latest().nodes ?? new Map<string, NodeStanding>();
+  const nodeStates = leadership?.reading.latest().nodes ?? new Map<string, NodeModes>();
   const isHere = (name: string) => isVotePresent(context, name);
   // If the policy engine is failing, nothing would be recovered, whatever the forecast says.
   const forecast = leadership?.planner.problem === undefined ? leadership?.losses.latest() : undefined;
-  const unreached = leadership?.hosts.answers.unreached() ?? [];
+  const unreached = leadership?.hosts.health.unreached() ?? [];
   const tickets = leadership ? ticketReports(state, leadership.reading.latest().instances) : [];
   const awaited = leadership?.planner.kept[0]?.answer.awaitedTickets;
   const resources = leadership ? resourceReports(context, leadership) : [];
-  const databases = leadership && databaseOutlook(context, leadership.board, resources);
+  const databases = leadership && databaseHealth(context, leadership.reports, resources);
   const report: StatusReport = {
     cluster: {
       name: options.clusterName,
@@ -56,7 +56,7 @@ export function statusReport(context: StatusView, leadership: LeaderView | undef
     },
     appliedIndex: replica.appliedIndex,
     ageMs: leadership ? 0 : null,
-    nodes: [...state.members.keys()].map((name) => nodeReport(context, name, standings.get(name))),
+    nodes: [...state.members.keys()].map((name) => nodeReport(context, name, nodeStates.get(name))),
     resources: resources.map((each) =>
       withAwaitedTicket(withMissingPrimary(each, databases), tickets, awaited),
     ),
@@ -90,10 +90,10 @@ export function statusReport(context: StatusView, leadership: LeaderView | undef
   // A 0.9.0 daemon would pass the details on to users who may not read the warnings.
   const { warningDetails: _, ...withoutDetails } = report;
   const visible = replica.state.featureLevel < WARNING_DETAILS_LEVEL ? withoutDetails : report;
-  return leadership.troubles.stamp(visible, context.wallMs);
+  return leadership.degradedSince.stamp(visible, context.wallMs);
 }
 
-function nodeReport(context: StatusView, name: string, standing: NodeStanding | undefined): NodeReport {
+function nodeReport(context: StatusView, name: string, nodeState: NodeModes | undefined): NodeReport {
   const { replica, membership, options, nowMs } = context;
   const record = replica.state.members.get(name);
   const { voters } = replica.consensus.members.members;
@@ -115,9 +115,9 @@ function nodeReport(context: StatusView, name: string, standing: NodeStanding | 
     witness: record?.witness ?? false,
     incarnation: record?.incarnation ?? 0,
     state: stateWithoutLeader(context, name) ?? state,
-    standby: standing?.standby ?? isSet('standby'),
-    ...(standing?.standbyOnFail ? { standbyOnFail: true } : {}),
-    maintenance: standing?.maintenance ?? isSet('maintenance'),
+    standby: nodeState?.standby ?? isSet('standby'),
+    ...(nodeState?.standbyOnFail ? { standbyOnFail: true } : {}),
+    maintenance: nodeState?.maintenance ?? isSet('maintenance'),
     links: links.map(({ link, up, lastHeardMs }) => ({
       link: Number(link),
       up,
@@ -168,7 +168,7 @@ function warnings(context: StatusView, leadership: LeaderView | undefined): Stat
       `Nothing is started, moved or recovered, since the policy engine has no answer (${problem}). ` +
         'To see what was changed last: holdfast history',
     );
-  found.push(...fencingWarnings(context, context.fenceSetup.enabled), ...objectWarnings(context));
+  found.push(...fencingWarnings(context, context.fenceSetup.enabled), ...witnessObjectWarnings(context));
   for (const { name, status, outdated, witness } of state.members.values()) {
     if (outdated)
       warn(
@@ -182,10 +182,10 @@ function warnings(context: StatusView, leadership: LeaderView | undefined): Stat
       });
   }
   for (const name of state.members.keys()) {
-    const problem = context.deafPeers.problem(name, context.nowMs);
+    const problem = context.oneWayPeers.problem(name, context.nowMs);
     if (problem !== undefined) warn('ONE_WAY_LINK', `${problem}.`, { nodes: [name] });
   }
-  const undecidedMs = nowMs - (replica.consensus.undecidedSinceMs ?? nowMs);
+  const undecidedMs = nowMs - (replica.consensus.commitStalledSinceMs ?? nowMs);
   if (undecidedMs >= HUNG_DETECTIONS * timing.detectionMs)
     warn(
       'COMMITS_STALLED',
@@ -193,7 +193,7 @@ function warnings(context: StatusView, leadership: LeaderView | undefined): Stat
         'anything in. Nothing is taken over, and what is told of machines and services may be from before.',
     );
   for (const { name, status } of state.members.values()) {
-    if (status !== 'admitted' && leadership?.admissions.resets.isOften(name))
+    if (status !== 'admitted' && leadership?.admissions.resets.isFlapping(name))
       warn(
         'REPEATED_RESETS',
         `${name} was reset again and again: it is let in once it was heard for 45 s without a break. ` +
@@ -201,7 +201,7 @@ function warnings(context: StatusView, leadership: LeaderView | undefined): Stat
         { nodes: [name] },
       );
     const isHere = name === options.name || membership.stateOf(name) === 'alive';
-    const hungMs = nowMs - (replica.consensus.storesNothingSinceMs(name) ?? nowMs);
+    const hungMs = nowMs - (replica.consensus.writeStalledSinceMs(name) ?? nowMs);
     if (!isHere || hungMs < HUNG_DETECTIONS * timing.detectionMs) continue;
     warn(
       'DISK_STALLED',
@@ -219,8 +219,8 @@ function warnings(context: StatusView, leadership: LeaderView | undefined): Stat
   for (const [instance, reason] of leadership?.current.refused ?? [])
     warn('START_REFUSED', `${instance} is not started: ${reason}.`, { resources: [instance] });
   if (leadership) {
-    const told = (node: string) => leadership.board.get(node)?.attributes ?? {};
-    found.push(...missingPromotions(context, leadership.reading.latest().instances, told));
+    const attributesOf = (node: string) => leadership.reports.get(node)?.attributes ?? {};
+    found.push(...missingPromotions(context, leadership.reading.latest().instances, attributesOf));
   }
   for (const { action, reason, atMs } of state.audits.records) {
     if (!action.startsWith(RUNNING_TWICE) || wallMs - atMs > TWICE_SHOWN_MS) continue;

@@ -13,18 +13,18 @@ export interface StatusView
       | 'members'
       | 'leader'
       | 'term'
-      | 'follows'
+      | 'isActiveFollower'
       | 'lastLeaderContactMs'
       | 'leaderlessSinceMs'
-      | 'undecidedSinceMs'
-      | 'storesNothingSinceMs'
+      | 'commitStalledSinceMs'
+      | 'writeStalledSinceMs'
     >;
   };
   readonly membership: Part<'membership', 'peer' | 'stateOf'>;
   readonly fenceSetup: Part<'fenceSetup', 'enabled' | 'action' | 'devices'>;
-  readonly handsOff: Part<'handsOff', 'coversNode'>;
+  readonly maintenanceScope: Part<'maintenanceScope', 'coversNode'>;
   readonly autonomy: Part<'autonomy', 'isFencingSuspended'>;
-  readonly deafPeers: Part<'deafPeers', 'problem'>;
+  readonly oneWayPeers: Part<'oneWayPeers', 'problem'>;
   readonly witnessObjects: Part<'witnessObjects', 'problemOf'>;
   readonly wonObjects: Part<'wonObjects', 'vanishedAgainst'>;
   readonly tie: Readonly<Context['tie']>;

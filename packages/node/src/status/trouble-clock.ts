@@ -9,7 +9,7 @@ import {
  * Tracks since when each node and resource has been degraded. Status reports carry the times, so that a new leader
  * continues with those of its predecessor.
  */
-export class TroubleClock {
+export class DegradedTracker {
   #since = new Map<string, number>();
 
   /** @param earlier the newest status report that this node has from before this term */
@@ -23,15 +23,15 @@ export class TroubleClock {
   /** Adds `sinceMs` (epoch milliseconds) to the degraded entries of a report, and forgets those that have recovered. */
   stamp(report: StatusReport, wallMs: number): StatusReport {
     const next = new Map<string, number>();
-    const stamped = <Each extends object>(each: Each, key: string, troubled: boolean): Each => {
-      if (!troubled) return each;
+    const stamped = <Each extends object>(each: Each, key: string, degraded: boolean): Each => {
+      if (!degraded) return each;
       const sinceMs = this.#since.get(key) ?? wallMs;
       next.set(key, sinceMs);
       return { ...each, sinceMs };
     };
     const nodes = report.nodes.map((each) => stamped(each, `node ${each.name}`, each.state !== 'online'));
     const resources = report.resources.map((each) =>
-      stamped(each, `resource ${each.id}`, isTroubled(each) && !isExpected(each, report.nodes)),
+      stamped(each, `resource ${each.id}`, isDegraded(each) && !isExpected(each, report.nodes)),
     );
     this.#since = next;
     return { ...report, nodes, resources };
@@ -42,11 +42,11 @@ export class TroubleClock {
  * Returns true if a resource is not running as it should. One that is being started or promoted still counts as
  * degraded until that has finished.
  */
-function isTroubled(report: ResourceReport): boolean {
+function isDegraded(report: ResourceReport): boolean {
   const { role, nodes, failed, blocked, lacksPromoted = false, missing = [], copies = [] } = report;
   const isPromoting = copies.some((copy) => copy.role === 'Promoting') && role !== 'Promoted';
-  const isPart = lacksPromoted || missing.length > 0 || isPromoting;
-  return failed || blocked || nodes.length === 0 || role === 'Starting' || isPart;
+  const isPartial = lacksPromoted || missing.length > 0 || isPromoting;
+  return failed || blocked || nodes.length === 0 || role === 'Starting' || isPartial;
 }
 
 function isExpected(report: ResourceReport, nodes: readonly NodeReport[]): boolean {

@@ -27,9 +27,9 @@ export function isVotePresent(
   if (name === options.name || state === 'alive') return true;
   const { leader, lastLeaderContactMs } = replica.consensus;
   if (leader === undefined || state === 'suspected' || state === 'left') return false;
-  if (leader === options.name) return replica.consensus.follows(name);
-  const heardMs = name === leader ? lastLeaderContactMs : membership.peer(name)?.lastHeardMs;
-  return heardMs !== undefined && nowMs - heardMs < timing.leaseMs;
+  if (leader === options.name) return replica.consensus.isActiveFollower(name);
+  const receivedMs = name === leader ? lastLeaderContactMs : membership.peer(name)?.lastHeardMs;
+  return receivedMs !== undefined && nowMs - receivedMs < timing.leaseMs;
 }
 
 /** Returns warnings about missing votes, with their effect and what the operator can do. */
@@ -149,7 +149,7 @@ export function fencingWarnings(context: StatusView, isConfigured: boolean): Sta
  * Returns warnings for a cluster without fence devices. Only an armed watchdog can then fence a node (rule 11), and in
  * a tie only together with a witness object (rule 19).
  */
-function watchdogWarnings({ replica, handsOff }: StatusView): StatusWarning[] {
+function watchdogWarnings({ replica, maintenanceScope }: StatusView): StatusWarning[] {
   const { consensus, state, facts } = replica;
   const { voters, object } = consensus.members.members;
   const hosts = [...state.members.values()].filter(
@@ -157,7 +157,8 @@ function watchdogWarnings({ replica, handsOff }: StatusView): StatusWarning[] {
   );
   const isTimed = voters.length !== 2 || object !== undefined;
   // The status already shows maintenance, and a watchdog that is disarmed for it is not a configuration error.
-  const isPaused = (name: string) => facts.value('fencing-watchdog-timeout') > 0 && handsOff.coversNode(name);
+  const isPaused = (name: string) =>
+    facts.value('fencing-watchdog-timeout') > 0 && maintenanceScope.coversNode(name);
   const unarmed = hosts
     .filter(({ name, watchdogMs }) => watchdogMs === null && !isPaused(name))
     .map(({ name }) => name);
@@ -210,10 +211,10 @@ function turnText({ tie: { fencesAtMs }, options, wallMs }: StatusView, name: st
   return ` If ${name} is not heard before, ${options.name} has it fenced at ${at}.`;
 }
 
-function keepsText({ replica, handsOff, options }: StatusView): string {
+function keepsText({ replica, maintenanceScope, options }: StatusView): string {
   const policy = replica.facts.option('no-quorum-policy');
   const keeps = policy === undefined || policy === 'ignore' || policy === 'freeze';
-  return keeps || handsOff.coversNode(options.name)
+  return keeps || maintenanceScope.coversNode(options.name)
     ? 'services stay where they are, and nothing is taken over'
     : `services end here (no-quorum-policy=${policy}), and nothing is taken over`;
 }

@@ -37,7 +37,7 @@ export class TicketRevoker {
   readonly #parts: RevokerParts;
   readonly #electedMs: number;
   /** Nodes that have reported or asked for admission in this term. */
-  readonly #answered = new Set<string>();
+  readonly #responded = new Set<string>();
   /** Incarnations that reported without a recent outage, by node. */
   readonly #inService = new Map<string, number>();
   #waiting: ((isSettled: boolean) => void)[] = [];
@@ -60,7 +60,7 @@ export class TicketRevoker {
     const record = this.#context.replica.state.members.get(from);
     if (message.kind === 'report' && !message.afterOutage) this.#inService.set(from, message.incarnation);
     // An admitted incarnation also sends `hello` to announce its watchdog; its report is still to come.
-    if (message.kind === 'report' || message.incarnation !== record?.incarnation) this.#answered.add(from);
+    if (message.kind === 'report' || message.incarnation !== record?.incarnation) this.#responded.add(from);
   }
 
   /** Calls back once the grants of earlier terms are checked, or with false when the term ends before that. */
@@ -113,7 +113,7 @@ export class TicketRevoker {
   #isAwaited({ name }: MemberRecord): boolean {
     const { nowMs, timing, membership } = this.#context;
     const detections = membership.stateOf(name) === 'alive' ? REACHABLE_DETECTIONS : 1;
-    return !this.#answered.has(name) && nowMs < this.#electedMs + detections * timing.detectionMs;
+    return !this.#responded.has(name) && nowMs < this.#electedMs + detections * timing.detectionMs;
   }
 
   #revoke(tickets: readonly TicketState[], lapse: TicketLapse): void {

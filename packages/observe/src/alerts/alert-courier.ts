@@ -5,7 +5,7 @@ import { alertEnvironment } from './alert-environment.ts';
 import type { AlertEvent } from './alert-event.ts';
 import type { AlertTarget } from './alert-targets.ts';
 
-export interface AlertCourierOptions {
+export interface AlertSenderOptions {
   readonly seen: Cluster;
   readonly clusterName: string;
   readonly runner: AlertRunner;
@@ -14,34 +14,36 @@ export interface AlertCourierOptions {
 }
 
 /** Maximum number of events in one webhook request or mail. */
-const MOST_TOGETHER = 100;
-const MAILS_EVERY_MS = 10_000;
+const MAX_BATCH_SIZE = 100;
+const MAIL_INTERVAL_MS = 10_000;
 
 /** Delivers events to a recipient through an alert agent (one run per event) or the built-in program. */
-export class AlertCourier {
-  readonly #options: AlertCourierOptions;
+export class AlertSender {
+  readonly #options: AlertSenderOptions;
   #sequence = 0;
 
-  constructor(options: AlertCourierOptions) {
+  constructor(options: AlertSenderOptions) {
     this.#options = options;
   }
 
   /** Returns the maximum number of events per delivery. */
-  together({ path }: AlertTarget): number {
-    return BUILT_IN_ALERTS.has(path) ? MOST_TOGETHER : 1;
+  batchSize({ path }: AlertTarget): number {
+    return BUILT_IN_ALERTS.has(path) ? MAX_BATCH_SIZE : 1;
   }
 
   /** Returns the minimum time between deliveries, which keeps a failover from flooding an inbox. */
-  gatherMs({ path }: AlertTarget): number {
-    return path === 'mail' ? MAILS_EVERY_MS : 0;
+  minIntervalMs({ path }: AlertTarget): number {
+    return path === 'mail' ? MAIL_INTERVAL_MS : 0;
   }
 
   /** Delivers the events. Resolves with an error message, or undefined on success. */
   deliver(target: AlertTarget, events: readonly AlertEvent[]): Promise<string | undefined> {
-    return BUILT_IN_ALERTS.has(target.path) ? this.#message(target, events) : this.#call(target, events[0]);
+    return BUILT_IN_ALERTS.has(target.path)
+      ? this.#runBuiltIn(target, events)
+      : this.#runAgent(target, events[0]);
   }
 
-  async #call(target: AlertTarget, event: AlertEvent | undefined): Promise<string | undefined> {
+  async #runAgent(target: AlertTarget, event: AlertEvent | undefined): Promise<string | undefined> {
     if (!event) return undefined;
     const { seen, runner } = this.#options;
     this.#sequence += 1;
@@ -54,7 +56,7 @@ export class AlertCourier {
     return runner.run({ file, environment, timeoutMs, timestampFormat });
   }
 
-  async #message(target: AlertTarget, events: readonly AlertEvent[]): Promise<string | undefined> {
+  async #runBuiltIn(target: AlertTarget, events: readonly AlertEvent[]): Promise<string | undefined> {
     const { seen, clusterName, runner, builtInProgram } = this.#options;
     const { path: by, recipient = '', attributes, timeoutMs } = target;
     const message = { by, recipient, attributes, cluster: clusterName, member: seen.self, events };

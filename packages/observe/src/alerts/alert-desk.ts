@@ -3,15 +3,21 @@ import { EMPTY_REVISIONED_CONFIGURATION, type RawElement } from '@holdfast/model
 import type { Cluster } from '@holdfast/pacemaker-tools';
 import type { Logger } from '@holdfast/ports';
 import type { AlertTest, TypedEvent } from '@holdfast/protocol';
-import type { AlertCourier } from './alert-courier.ts';
-import { type AlertEvent, type AlertFacts, alertsOf, nodeAlert, openKey } from './alert-event.ts';
-import { ALERTS_TOPIC, type AlertNotes, type AlertTrouble, notesIn, OthersAlerts } from './alert-notes.ts';
+import type { AlertSender } from './alert-courier.ts';
+import { type AlertEvent, type AlertFacts, alertsOf, deliveryKey, nodeAlert } from './alert-event.ts';
+import {
+  ALERTS_TOPIC,
+  type AlertGossip,
+  type DeliveryError,
+  PeerAlerts,
+  parseAlertGossip,
+} from './alert-notes.ts';
 import { type AlertTarget, alertTargets, shownRecipient } from './alert-targets.ts';
 import { DeliveryQueue } from './delivery-queue.ts';
 
-export interface AlertDeskOptions {
+export interface AlertDispatcherOptions {
   readonly seen: Cluster;
-  readonly courier: AlertCourier;
+  readonly sender: AlertSender;
   readonly isLeader: () => boolean;
   readonly publish: (topic: string, payload: unknown) => void;
   readonly logger: Logger;
@@ -20,19 +26,19 @@ export interface AlertDeskOptions {
 }
 
 /** Minimum time between gossip messages, so that a burst of events is sent as one batch. */
-const SPREAD_MS = 100;
+const GOSSIP_INTERVAL_MS = 100;
 /** Maximum number of events per gossip message. The rest follow in the next one. */
-const MOST_IN_A_MESSAGE = 500;
+const MAX_EVENTS_PER_MESSAGE = 500;
 /** Delays after a leader change at which a node requests all pending alerts. The second is a retry. */
-const ASK_AFTER_MS = [2_000, 10_000];
+const RESYNC_DELAYS_MS = [2_000, 10_000];
 /** Interval at which delivery errors are published again, for nodes that have just joined. */
 const REPEAT_MS = 60_000;
 /** How long an undeliverable event stays in the status: long enough to be seen the next morning. */
 const SHOWN_MS = 24 * 3_600_000;
 /** Maximum timeout of a test alert, because an operator is waiting for the result. */
-const MOST_TEST_MS = 60_000;
+const MAX_TEST_MS = 60_000;
 
-interface Lane {
+interface RecipientQueue {
   readonly queue: DeliveryQueue;
   target: AlertTarget;
 }
@@ -42,69 +48,76 @@ interface Lane {
  * originates. Nodes gossip their pending deliveries, and the leader takes over those of a node that dies. Delivery is
  * therefore at least once, and usually exactly once.
  */
-export class AlertDesk {
-  readonly #options: AlertDeskOptions;
-  readonly #others = new OthersAlerts();
-  readonly #lanes = new Map<string, Lane>();
-  /** Events that this node has yet to deliver, by `openKey`. */
-  readonly #open = new Map<string, AlertEvent>();
-  #asking: readonly NodeJS.Timeout[] = [];
+export class AlertDispatcher {
+  readonly #options: AlertDispatcherOptions;
+  readonly #peers = new PeerAlerts();
+  readonly #queues = new Map<string, RecipientQueue>();
+  /** Events that this node has yet to deliver, by `deliveryKey`. */
+  readonly #pending = new Map<string, AlertEvent>();
+  #resyncTimers: readonly NodeJS.Timeout[] = [];
   /** Random id of this incarnation. Keeps event ids unique, because the counter restarts with the daemon. */
-  readonly #life = randomBytes(4).toString('hex');
-  #made = 0;
+  readonly #incarnationId = randomBytes(4).toString('hex');
+  #sequence = 0;
   #begun: AlertEvent[] = [];
   #settled: string[] = [];
-  #spreading: NodeJS.Timeout | undefined;
-  #spreadDueMs = Number.POSITIVE_INFINITY;
-  #spreadAtMs = Number.NEGATIVE_INFINITY;
+  #gossipTimer: NodeJS.Timeout | undefined;
+  #gossipDueMs = Number.POSITIVE_INFINITY;
+  #lastGossipMs = Number.NEGATIVE_INFINITY;
   #alerts: readonly RawElement[] = [];
   #targets: readonly AlertTarget[] = [];
 
-  constructor(options: AlertDeskOptions) {
+  constructor(options: AlertDispatcherOptions) {
     this.#options = options;
   }
 
-  take(event: TypedEvent): void {
+  onEvent(event: TypedEvent): void {
     const { event: name, fields } = event;
     if (name === 'leader-changed' && fields.leader !== null) {
-      for (const timer of this.#asking) clearTimeout(timer);
-      this.#asking = ASK_AFTER_MS.map((afterMs) => setTimeout(() => this.#publish({ asks: true }), afterMs));
+      for (const timer of this.#resyncTimers) clearTimeout(timer);
+      this.#resyncTimers = RESYNC_DELAYS_MS.map((afterMs) =>
+        setTimeout(() => this.#publish({ asks: true }), afterMs),
+      );
     }
     if (name === 'member-lost' || name === 'member-left' || name === 'member-admitted')
-      for (const left of this.#others.takeOver(fields.node)) this.#begin(left, (each) => !each.everyMember);
-    for (const facts of alertsOf(event, this.#options.isLeader())) this.tell(facts);
+      for (const left of this.#peers.takeOver(fields.node)) this.#enqueue(left, (each) => !each.everyMember);
+    for (const facts of alertsOf(event, this.#options.isLeader())) this.raise(facts);
   }
 
-  tell(facts: AlertFacts): void {
+  raise(facts: AlertFacts): void {
     if (!this.#currentTargets().some((each) => each.selects(facts))) return;
-    this.#made += 1;
-    const id = `${this.#options.seen.self}-${this.#life}-${this.#made}`;
-    this.#begin({ id, ...facts }, () => true);
+    this.#sequence += 1;
+    const id = `${this.#options.seen.self}-${this.#incarnationId}-${this.#sequence}`;
+    this.#enqueue({ id, ...facts }, () => true);
   }
 
-  heard(from: string, topic: string, payload: unknown): void {
-    const notes = topic === ALERTS_TOPIC && from !== this.#options.seen.self ? notesIn(payload) : undefined;
+  onGossip(from: string, topic: string, payload: unknown): void {
+    const notes =
+      topic === ALERTS_TOPIC && from !== this.#options.seen.self ? parseAlertGossip(payload) : undefined;
     if (!notes) return;
-    for (const event of this.#others.heard(from, notes))
+    for (const event of this.#peers.receive(from, notes))
       for (const target of this.#targetsOf(event))
-        if (target.everyMember) this.#laneOf(target).queue.push(event);
+        if (target.everyMember) this.#queueOf(target).queue.push(event);
     for (const event of this.#options.isLeader() ? (notes.left ?? []) : [])
-      this.#begin(event, (each) => !each.everyMember);
-    if (notes.asks) this.#answer();
+      this.#enqueue(event, (each) => !each.everyMember);
+    if (notes.asks) this.#publishPending();
   }
 
   /** Sends a test event to every recipient of the given alert, or of all alerts. */
   test(alert: string | undefined): Promise<AlertTest[]> {
-    const { seen, courier } = this.#options;
+    const { seen, sender } = this.#options;
     const facts = nodeAlert(seen.self, 'test', Date.now());
-    const event = { id: `${seen.self}-${this.#life}-test`, ...facts, text: `Test of alerts by ${seen.self}` };
+    const event = {
+      id: `${seen.self}-${this.#incarnationId}-test`,
+      ...facts,
+      text: `Test of alerts by ${seen.self}`,
+    };
     const targets = this.#currentTargets().filter((each) => alert === undefined || each.alert === alert);
     return Promise.all(
       targets.map(async (target) => {
-        const beganMs = performance.now();
-        const timeoutMs = Math.min(target.timeoutMs, MOST_TEST_MS);
-        const problem = await courier.deliver({ ...target, timeoutMs }, [event]);
-        const tookMs = Math.round(performance.now() - beganMs);
+        const startMs = performance.now();
+        const timeoutMs = Math.min(target.timeoutMs, MAX_TEST_MS);
+        const problem = await sender.deliver({ ...target, timeoutMs }, [event]);
+        const tookMs = Math.round(performance.now() - startMs);
         return { alert: target.alert, recipient: shownRecipient(target), problem: problem ?? null, tookMs };
       }),
     );
@@ -112,51 +125,54 @@ export class AlertDesk {
 
   /** Returns a warning for each recipient to which any node fails to deliver. */
   warnings(): string[] {
-    const told = new Map<string, string>();
+    const messages = new Map<string, string>();
     const online = this.#online();
-    for (const trouble of [...this.#troubles(), ...this.#others.troubles((name) => online.has(name))]) {
-      const { alert, recipient, givenUp, atMs, reason } = trouble;
-      const who = `Alert ${alert}${recipient === null ? '' : ` to ${recipient}`}`;
-      if (atMs === null) told.set(who, `${who} does not get through, and is tried again: ${reason}.`);
+    for (const error of [...this.#deliveryErrors(), ...this.#peers.troubles((name) => online.has(name))]) {
+      const { alert, recipient, givenUp, atMs, reason } = error;
+      const label = `Alert ${alert}${recipient === null ? '' : ` to ${recipient}`}`;
+      if (atMs === null) messages.set(label, `${label} does not get through, and is tried again: ${reason}.`);
       else if (Date.now() - atMs < SHOWN_MS) {
         const events = givenUp === 1 ? '1 event was' : `${givenUp} events were`;
-        told.set(who, `${who}: ${events} given up, the last at ${new Date(atMs).toISOString()}: ${reason}.`);
+        messages.set(
+          label,
+          `${label}: ${events} given up, the last at ${new Date(atMs).toISOString()}: ${reason}.`,
+        );
       }
     }
-    return [...told.values()];
+    return [...messages.values()];
   }
 
   stop(): void {
-    for (const timer of this.#asking) clearTimeout(timer);
-    clearTimeout(this.#spreading);
-    for (const { queue } of this.#lanes.values()) queue.stop();
+    for (const timer of this.#resyncTimers) clearTimeout(timer);
+    clearTimeout(this.#gossipTimer);
+    for (const { queue } of this.#queues.values()) queue.stop();
   }
 
   /** Publishes this node's pending deliveries and those left behind by nodes that are offline. */
-  #answer(): void {
+  #publishPending(): void {
     const online = this.#online();
-    const left = this.#others.leftBy((teller) => !online.has(teller)).slice(0, MOST_IN_A_MESSAGE);
+    const left = this.#peers.orphanedBy((node) => !online.has(node)).slice(0, MAX_EVENTS_PER_MESSAGE);
     if (left.length > 0) this.#publish({ left });
-    if (this.#open.size === 0) return;
-    this.#begun = [...this.#open.values()];
-    this.#spreadSoon(SPREAD_MS);
+    if (this.#pending.size === 0) return;
+    this.#begun = [...this.#pending.values()];
+    this.#scheduleGossip(GOSSIP_INTERVAL_MS);
   }
 
   #online(): ReadonlySet<string> {
     return new Set(this.#options.seen.nodes().flatMap(({ name, online }) => (online ? [name] : [])));
   }
 
-  #begin(event: AlertEvent, isWanted: (target: AlertTarget) => boolean): void {
+  #enqueue(event: AlertEvent, isWanted: (target: AlertTarget) => boolean): void {
     for (const target of this.#targetsOf(event).filter(isWanted)) {
       const own = { ...event, to: target.key };
-      const key = openKey(own);
+      const key = deliveryKey(own);
       // Several nodes may hand over the same event when its sender is lost.
-      this.#others.forget(key);
-      if (this.#open.has(key)) continue;
-      this.#open.set(key, own);
+      this.#peers.forget(key);
+      if (this.#pending.has(key)) continue;
+      this.#pending.set(key, own);
       this.#begun.push(own);
-      this.#laneOf(target).queue.push(own);
-      this.#spreadSoon(SPREAD_MS);
+      this.#queueOf(target).queue.push(own);
+      this.#scheduleGossip(GOSSIP_INTERVAL_MS);
     }
   }
 
@@ -167,38 +183,38 @@ export class AlertDesk {
     );
   }
 
-  #laneOf(target: AlertTarget): Lane {
-    const known = this.#lanes.get(target.key);
+  #queueOf(target: AlertTarget): RecipientQueue {
+    const known = this.#queues.get(target.key);
     if (known) return known;
-    const { courier, logger, count } = this.#options;
+    const { sender, logger, count } = this.#options;
     const { alert } = target;
     for (const result of ['told', 'given_up'] as const) count(alert, result, 0);
     const recipient = shownRecipient(target);
     const queue = new DeliveryQueue({
-      deliver: (events) => courier.deliver(lane.target, events),
-      together: courier.together(target),
-      gatherMs: courier.gatherMs(target),
+      deliver: (events) => sender.deliver(entry.target, events),
+      batchSize: sender.batchSize(target),
+      gatherMs: sender.minIntervalMs(target),
       wallMs: Date.now,
-      onTold: () => count(alert, 'told', 1),
+      onDelivered: () => count(alert, 'told', 1),
       onSettled: (event) => this.#settle(event),
-      onTrouble: () => this.#spreadSoon(SPREAD_MS),
+      onError: () => this.#scheduleGossip(GOSSIP_INTERVAL_MS),
       onGivenUp: (reason) => {
         count(alert, 'given_up', 1);
         const message = `alert ${alert}${recipient === null ? '' : ` to ${recipient}`} was given up: ${reason}`;
         logger.log({ level: 'error', event: 'alert-given-up', message, fields: { alert } });
-        this.#spreadSoon(SPREAD_MS);
+        this.#scheduleGossip(GOSSIP_INTERVAL_MS);
       },
     });
-    const lane: Lane = { queue, target };
-    this.#lanes.set(target.key, lane);
-    return lane;
+    const entry: RecipientQueue = { queue, target };
+    this.#queues.set(target.key, entry);
+    return entry;
   }
 
   #settle(event: AlertEvent): void {
-    const key = openKey(event);
-    if (!this.#open.delete(key)) return;
+    const key = deliveryKey(event);
+    if (!this.#pending.delete(key)) return;
     this.#settled.push(key);
-    this.#spreadSoon(SPREAD_MS);
+    this.#scheduleGossip(GOSSIP_INTERVAL_MS);
   }
 
   /** Returns the configured recipients, and drops the queues of those that have been removed. */
@@ -211,54 +227,61 @@ export class AlertDesk {
     this.#alerts = alerts;
     this.#targets = alertTargets(alerts);
     const wanted = new Map(this.#targets.map((target) => [target.key, target]));
-    for (const [key, lane] of this.#lanes) {
+    for (const [key, entry] of this.#queues) {
       const target = wanted.get(key);
       if (target) {
-        lane.target = target;
-        lane.queue.tryAgain();
+        entry.target = target;
+        entry.queue.retryNow();
       } else {
-        this.#lanes.delete(key);
-        lane.queue.abandon();
+        this.#queues.delete(key);
+        entry.queue.abandon();
       }
     }
     return this.#targets;
   }
 
-  #troubles(): AlertTrouble[] {
+  #deliveryErrors(): DeliveryError[] {
     this.#currentTargets();
-    return [...this.#lanes.values()].flatMap<AlertTrouble>(({ queue, target }) => {
-      const { givenUp, trouble } = queue;
+    return [...this.#queues.values()].flatMap<DeliveryError>(({ queue, target }) => {
+      const { givenUp, error } = queue;
       const about = { alert: target.alert, recipient: shownRecipient(target) };
       if (givenUp && Date.now() - givenUp.atMs < SHOWN_MS)
         return [{ ...about, givenUp: givenUp.count, atMs: givenUp.atMs, reason: givenUp.reason }];
-      return trouble === undefined ? [] : [{ ...about, givenUp: 0, atMs: null, reason: trouble }];
+      return error === undefined ? [] : [{ ...about, givenUp: 0, atMs: null, reason: error }];
     });
   }
 
-  #spreadSoon(afterMs: number): void {
+  #scheduleGossip(afterMs: number): void {
     const nowMs = performance.now();
     // The first event of a burst is published at once, because this node may be about to die.
-    const dueMs = afterMs > SPREAD_MS ? nowMs + afterMs : Math.max(nowMs, this.#spreadAtMs + afterMs);
-    if (dueMs >= this.#spreadDueMs) return;
-    clearTimeout(this.#spreading);
-    this.#spreadDueMs = dueMs;
-    this.#spreading = setTimeout(() => this.#spread(), dueMs - nowMs);
+    const dueMs =
+      afterMs > GOSSIP_INTERVAL_MS ? nowMs + afterMs : Math.max(nowMs, this.#lastGossipMs + afterMs);
+    if (dueMs >= this.#gossipDueMs) return;
+    clearTimeout(this.#gossipTimer);
+    this.#gossipDueMs = dueMs;
+    this.#gossipTimer = setTimeout(() => this.#gossip(), dueMs - nowMs);
   }
 
-  #spread(): void {
-    this.#spreadDueMs = Number.POSITIVE_INFINITY;
-    this.#spreadAtMs = performance.now();
-    const begun = this.#begun.splice(0, MOST_IN_A_MESSAGE);
-    const settled = this.#settled.splice(0, MOST_IN_A_MESSAGE);
+  #gossip(): void {
+    this.#gossipDueMs = Number.POSITIVE_INFINITY;
+    this.#lastGossipMs = performance.now();
+    const begun = this.#begun.splice(0, MAX_EVENTS_PER_MESSAGE);
+    const settled = this.#settled.splice(0, MAX_EVENTS_PER_MESSAGE);
     const troubles = this.#publish({ begun, settled });
-    if (this.#begun.length + this.#settled.length > 0) this.#spreadSoon(SPREAD_MS);
-    else if (troubles.length > 0) this.#spreadSoon(REPEAT_MS);
+    if (this.#begun.length + this.#settled.length > 0) this.#scheduleGossip(GOSSIP_INTERVAL_MS);
+    else if (troubles.length > 0) this.#scheduleGossip(REPEAT_MS);
   }
 
   /** Publishes the notes together with this node's delivery errors, and returns those errors. */
-  #publish(notes: Partial<AlertNotes>): readonly AlertTrouble[] {
-    const troubles = this.#troubles();
-    this.#options.publish(ALERTS_TOPIC, { life: this.#life, begun: [], settled: [], troubles, ...notes });
+  #publish(notes: Partial<AlertGossip>): readonly DeliveryError[] {
+    const troubles = this.#deliveryErrors();
+    this.#options.publish(ALERTS_TOPIC, {
+      life: this.#incarnationId,
+      begun: [],
+      settled: [],
+      troubles,
+      ...notes,
+    });
     return troubles;
   }
 }

@@ -2,7 +2,7 @@ import type { AlertEvent } from './alert-event.ts';
 import type { AlertTarget } from './alert-targets.ts';
 
 /** Information about the local node that is passed to alert agents. */
-export interface AlertSender {
+export interface AlertOrigin {
   /** Pacemaker version reported in `CRM_alert_version`. */
   readonly version: string;
   /** Number of agent runs since the daemon started, counting from 1. */
@@ -11,7 +11,7 @@ export interface AlertSender {
 }
 
 /** Alert kinds for which `CRM_alert_nodeid` is set. */
-const NUMBERED: ReadonlySet<string> = new Set(['node', 'attribute']);
+const KINDS_WITH_NODE_ID: ReadonlySet<string> = new Set(['node', 'attribute']);
 
 /**
  * Returns the environment of an alert agent: Pacemaker's `CRM_alert_*` variables, the alert's instance attributes, and
@@ -20,7 +20,7 @@ const NUMBERED: ReadonlySet<string> = new Set(['node', 'attribute']);
 export function alertEnvironment(
   { recipient, attributes }: AlertTarget,
   event: AlertEvent,
-  sender: AlertSender,
+  sender: AlertOrigin,
 ): Record<string, string> {
   const { id, kind, atMs, node, fields } = event;
   const values = {
@@ -31,7 +31,7 @@ export function alertEnvironment(
     node_sequence: String(sender.sequence),
     timestamp_epoch: String(Math.floor(atMs / 1000)),
     timestamp_usec: String((atMs % 1000) * 1000).padStart(6, '0'),
-    ...(NUMBERED.has(kind) ? { nodeid: sender.numberOf(node) } : {}),
+    ...(KINDS_WITH_NODE_ID.has(kind) ? { nodeid: sender.numberOf(node) } : {}),
     ...(recipient === undefined ? {} : { recipient }),
   };
   const variables = Object.entries(values).map(([name, value]) => [`CRM_alert_${name}`, value] as const);

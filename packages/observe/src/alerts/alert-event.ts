@@ -1,4 +1,4 @@
-import { foundCodeText, ocfCodeText, operationStatusText } from '@holdfast/model';
+import { ocfCodeText, operationStatusText, unexpectedCodeText } from '@holdfast/model';
 import type { EventFields, TypedEvent } from '@holdfast/protocol';
 
 /** Alert kinds, as in Pacemaker's `CRM_alert_kind`. */
@@ -22,7 +22,7 @@ export interface AlertEvent {
 }
 
 /** Returns the key that identifies the delivery of one event to one recipient. */
-export function openKey({ id, to = '' }: AlertEvent): string {
+export function deliveryKey({ id, to = '' }: AlertEvent): string {
   return `${id} ${to}`;
 }
 
@@ -96,7 +96,7 @@ function resourceAlert(ended: EventFields['operation-ended'], atMs: number): Ale
     rc: String(rcCode),
     exec_time: String(Math.round(tookMs)),
   };
-  const found = opStatus === 0 ? (foundCodeText(rcCode, targetRc) ?? desc) : desc;
+  const found = opStatus === 0 ? (unexpectedCodeText(rcCode, targetRc) ?? desc) : desc;
   const text = `${operation} of ${resource} on ${node}: ${found}${reason === null ? '' : ` (${reason})`}`;
   return { kind: 'resource', atMs, node, fields, text };
 }

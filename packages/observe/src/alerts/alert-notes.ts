@@ -1,10 +1,10 @@
-import { type AlertEvent, openKey } from './alert-event.ts';
+import { type AlertEvent, deliveryKey } from './alert-event.ts';
 
 /** Gossip topic on which nodes share the state of their alert deliveries. */
 export const ALERTS_TOPIC = 'alerts';
 
 /** A failure to deliver alerts to one recipient. */
-export interface AlertTrouble {
+export interface DeliveryError {
   readonly alert: string;
   readonly recipient: string | null;
   /** Number of events dropped as undeliverable. */
@@ -15,7 +15,7 @@ export interface AlertTrouble {
 }
 
 /** The gossip message in which a node publishes the state of its alert deliveries. */
-export interface AlertNotes {
+export interface AlertGossip {
   /** Random incarnation id of the sender. A restarted daemon has lost its pending deliveries. */
   readonly life: string;
   /** Deliveries that the sender has started, each addressed to one recipient. */
@@ -27,71 +27,71 @@ export interface AlertNotes {
   /** Pending deliveries of nodes that are gone, for the leader to take over. */
   readonly left?: readonly AlertEvent[];
   /** All current delivery errors of the sender. Replaces the previous list. */
-  readonly troubles: readonly AlertTrouble[];
+  readonly troubles: readonly DeliveryError[];
 }
 
 /** Maximum number of other nodes' pending deliveries that are kept for a takeover. */
-const MOST_KEPT = 5000;
+const MAX_KEPT = 5000;
 
-interface Begun {
-  readonly teller: string;
+interface PendingDelivery {
+  readonly sender: string;
   readonly life: string;
   readonly event: AlertEvent;
 }
 
 /** The pending deliveries and delivery errors that other nodes have gossiped. */
-export class OthersAlerts {
-  readonly #begun = new Map<string, Begun>();
+export class PeerAlerts {
+  readonly #pending = new Map<string, PendingDelivery>();
   /** Latest incarnation id received from each node. */
-  readonly #lives = new Map<string, string>();
-  readonly #troubles = new Map<string, readonly AlertTrouble[]>();
+  readonly #incarnationIds = new Map<string, string>();
+  readonly #errors = new Map<string, readonly DeliveryError[]>();
 
   /** Applies a gossip message and returns the events not seen before. */
-  heard(from: string, { life, begun, settled, troubles }: AlertNotes): readonly AlertEvent[] {
-    const fresh = begun.filter((event) => !this.#begun.has(openKey(event)));
+  receive(from: string, { life, begun, settled, troubles }: AlertGossip): readonly AlertEvent[] {
+    const fresh = begun.filter((event) => !this.#pending.has(deliveryKey(event)));
     // Known events are overwritten too, because a takeover changes their sender.
-    for (const event of begun) this.#begun.set(openKey(event), { teller: from, life, event });
-    for (const key of settled) this.#begun.delete(key);
-    for (const key of this.#begun.keys()) {
-      if (this.#begun.size <= MOST_KEPT) break;
-      this.#begun.delete(key);
+    for (const event of begun) this.#pending.set(deliveryKey(event), { sender: from, life, event });
+    for (const key of settled) this.#pending.delete(key);
+    for (const key of this.#pending.keys()) {
+      if (this.#pending.size <= MAX_KEPT) break;
+      this.#pending.delete(key);
     }
-    this.#troubles.set(from, troubles);
-    this.#lives.set(from, life);
+    this.#errors.set(from, troubles);
+    this.#incarnationIds.set(from, life);
     return fresh;
   }
 
   /** Takes over the undelivered alerts of a node that died or restarted. */
   takeOver(member: string): readonly AlertEvent[] {
-    const left = this.leftBy((teller) => teller === member);
-    for (const event of left) this.#begun.delete(openKey(event));
+    const left = this.orphanedBy((sender) => sender === member);
+    for (const event of left) this.#pending.delete(deliveryKey(event));
     return left;
   }
 
   /** Stops tracking a delivery that this node has taken over. */
   forget(key: string): void {
-    this.#begun.delete(key);
+    this.#pending.delete(key);
   }
 
   /** Returns the undelivered events of nodes that are gone or have restarted, oldest first. */
-  leftBy(isGone: (member: string) => boolean): readonly AlertEvent[] {
-    const found = [...this.#begun.values()]
-      .filter(({ teller, life }) => isGone(teller) || this.#lives.get(teller) !== life)
+  orphanedBy(isGone: (member: string) => boolean): readonly AlertEvent[] {
+    const found = [...this.#pending.values()]
+      .filter(({ sender, life }) => isGone(sender) || this.#incarnationIds.get(sender) !== life)
       .map(({ event }) => event);
     return found.sort((a, b) => a.atMs - b.atMs);
   }
 
   /** Returns other nodes' delivery errors. For an absent node, only dropped events are reported. */
-  troubles(isPresent: (member: string) => boolean): readonly AlertTrouble[] {
-    return [...this.#troubles].flatMap(([member, all]) =>
+  troubles(isPresent: (member: string) => boolean): readonly DeliveryError[] {
+    return [...this.#errors].flatMap(([member, all]) =>
       all.filter(({ atMs }) => atMs !== null || isPresent(member)),
     );
   }
 }
 
 /** Validates a gossip payload. Returns undefined if it is malformed. */
-export function notesIn(payload: unknown): AlertNotes | undefined {
-  const notes = payload as Partial<AlertNotes> | null;
+export function parseAlertGossip(payload: unknown): AlertGossip | undefined {
+  const notes = payload as Partial<AlertGossip> | null;
   const isNotes =
     Array.isArray(notes?.begun) &&
     typeof notes.life === 'string' &&
@@ -99,7 +99,7 @@ export function notesIn(payload: unknown): AlertNotes | undefined {
     Array.isArray(notes.settled) &&
     Array.isArray(notes.troubles) &&
     notes.troubles.every((each) => typeof each?.alert === 'string' && typeof each.reason === 'string');
-  return isNotes ? (notes as AlertNotes) : undefined;
+  return isNotes ? (notes as AlertGossip) : undefined;
 }
 
 function isAlertEvent(event: Partial<AlertEvent> | null): boolean {

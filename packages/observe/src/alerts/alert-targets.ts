@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import { parseBoolean, parseDurationMs, type RawElement, shownAddress } from '@holdfast/model';
+import { parseBoolean, parseDurationMs, type RawElement, redactUrl } from '@holdfast/model';
 import type { AlertFacts } from './alert-event.ts';
 
 /** One recipient of an alert. An alert without recipients has a single target. */
@@ -23,8 +23,8 @@ export interface AlertTarget {
 const TIMEOUT_MS = 30_000;
 const TIMESTAMP_FORMAT = '%H:%M:%S.%06N';
 /** Bounds the timeout so that a typo neither kills every run nor lets one hang for a day. */
-const LEAST_TIMEOUT_MS = 1_000;
-const MOST_TIMEOUT_MS = 600_000;
+const MIN_TIMEOUT_MS = 1_000;
+const MAX_TIMEOUT_MS = 600_000;
 
 /** Returns the targets of all enabled alerts in the configuration. */
 export function alertTargets(alerts: readonly RawElement[]): AlertTarget[] {
@@ -48,7 +48,7 @@ function targetOf(alert: RawElement, recipient: RawElement | undefined): AlertTa
       path,
       recipient: value,
       attributes: { ...pairsOf(alert, 'instance_attributes'), ...pairsOf(recipient, 'instance_attributes') },
-      timeoutMs: Math.min(MOST_TIMEOUT_MS, Math.max(LEAST_TIMEOUT_MS, timeoutMs)),
+      timeoutMs: Math.min(MAX_TIMEOUT_MS, Math.max(MIN_TIMEOUT_MS, timeoutMs)),
       timestampFormat: meta['timestamp-format'] ?? TIMESTAMP_FORMAT,
       everyMember: parseBoolean(meta['every-member'] ?? 'false') === true,
       selects: isWanted,
@@ -58,7 +58,7 @@ function targetOf(alert: RawElement, recipient: RawElement | undefined): AlertTa
 
 /** Returns the recipient in a form that is safe to display. */
 export function shownRecipient({ recipient }: AlertTarget): string | null {
-  return recipient === undefined ? null : shownAddress(recipient);
+  return recipient === undefined ? null : redactUrl(recipient);
 }
 
 /** Hashes the parts into a short key, because a recipient address may contain a secret. */

@@ -1,12 +1,12 @@
 import type { AlertEvent } from './alert-event.ts';
 
 /** Backoff between attempts, about 45 minutes in total. After the last attempt the event is dropped. */
-const PAUSES_MS = [2_000, 10_000, 60_000, 300_000, 900_000, 1_500_000];
+const BACKOFF_MS = [2_000, 10_000, 60_000, 300_000, 900_000, 1_500_000];
 /** Queue limit per recipient, sized for the start of a large cluster. Overflow drops the oldest event. */
-const MOST_WAITING = 2000;
+const MAX_WAITING = 2000;
 
 /** Consecutive failures after which an error is reported, so that a brief outage is not. */
-const FAILURES_THAT_COUNT = 3;
+const FAILURE_THRESHOLD = 3;
 
 /** Summary of the events that were dropped as undeliverable. */
 export interface GivenUp {
@@ -16,7 +16,7 @@ export interface GivenUp {
   readonly reason: string;
 }
 
-interface Waiting {
+interface QueuedEvent {
   readonly event: AlertEvent;
   attempts: number;
   dueMs: number;
@@ -26,14 +26,14 @@ export interface DeliveryQueueOptions {
   /** Delivers a batch. Resolves with an error message, or undefined on success. */
   readonly deliver: (events: readonly AlertEvent[]) => Promise<string | undefined>;
   /** Maximum number of events per delivery. */
-  readonly together: number;
+  readonly batchSize: number;
   /** Minimum time between deliveries. Events that arrive meanwhile are batched. @default 0 */
   readonly gatherMs?: number;
-  readonly onTold: (event: AlertEvent) => void;
+  readonly onDelivered: (event: AlertEvent) => void;
   /** Called when an event leaves the queue, whether delivered or dropped. */
   readonly onSettled: (event: AlertEvent) => void;
-  /** Called after a failed attempt if `trouble` is set. */
-  readonly onTrouble: () => void;
+  /** Called after a failed attempt if `error` is set. */
+  readonly onError: () => void;
   readonly onGivenUp: (reason: string) => void;
   /** Returns the current time in epoch milliseconds. */
   readonly wallMs: () => number;
@@ -45,11 +45,11 @@ export interface DeliveryQueueOptions {
  */
 export class DeliveryQueue {
   readonly #options: DeliveryQueueOptions;
-  #waiting: Waiting[] = [];
+  #waiting: QueuedEvent[] = [];
   #busy = false;
   #stopped = false;
   #timer: NodeJS.Timeout | undefined;
-  #gathersUntilMs = 0;
+  #notBeforeMs = 0;
   /** Number of consecutive failed attempts. */
   #failures = 0;
   #problem: string | undefined;
@@ -60,12 +60,12 @@ export class DeliveryQueue {
   }
 
   /** The last error, if events are queued and enough consecutive attempts have failed. */
-  get trouble(): string | undefined {
-    return this.#waiting.length > 0 && this.#failures >= FAILURES_THAT_COUNT ? this.#problem : undefined;
+  get error(): string | undefined {
+    return this.#waiting.length > 0 && this.#failures >= FAILURE_THRESHOLD ? this.#problem : undefined;
   }
 
   push(event: AlertEvent): void {
-    if (this.#waiting.length >= MOST_WAITING) {
+    if (this.#waiting.length >= MAX_WAITING) {
       const oldest = this.#waiting.shift();
       if (oldest) this.#giveUp([oldest], this.#problem ?? 'more happened than could be told');
     }
@@ -74,7 +74,7 @@ export class DeliveryQueue {
   }
 
   /** Retries all failed events at once, for use when the cause may have been fixed. */
-  tryAgain(): void {
+  retryNow(): void {
     for (const each of this.#waiting) each.dueMs = 0;
     this.#failures = 0;
     this.#next();
@@ -97,44 +97,44 @@ export class DeliveryQueue {
     clearTimeout(this.#timer);
     if (this.#waiting.length === 0) return;
     const nowMs = performance.now();
-    const soonestMs = Math.max(this.#gathersUntilMs, Math.min(...this.#waiting.map(({ dueMs }) => dueMs)));
+    const soonestMs = Math.max(this.#notBeforeMs, Math.min(...this.#waiting.map(({ dueMs }) => dueMs)));
     if (soonestMs <= nowMs) {
-      const due = this.#waiting.filter(({ dueMs }) => dueMs <= nowMs).slice(0, this.#options.together);
+      const due = this.#waiting.filter(({ dueMs }) => dueMs <= nowMs).slice(0, this.#options.batchSize);
       this.#busy = true;
-      void this.#tell(due);
+      void this.#deliver(due);
     } else {
       this.#timer = setTimeout(() => this.#next(), soonestMs - nowMs);
     }
   }
 
-  async #tell(due: readonly Waiting[]): Promise<void> {
+  async #deliver(due: readonly QueuedEvent[]): Promise<void> {
     const problem = await this.#options.deliver(due.map(({ event }) => event));
     if (this.#stopped) return;
     this.#problem = problem;
     this.#failures = problem === undefined ? 0 : this.#failures + 1;
     if (problem === undefined) {
-      this.#gathersUntilMs = performance.now() + (this.#options.gatherMs ?? 0);
-      for (const { event } of due) this.#options.onTold(event);
+      this.#notBeforeMs = performance.now() + (this.#options.gatherMs ?? 0);
+      for (const { event } of due) this.#options.onDelivered(event);
       this.#settle(due);
     } else {
       for (const each of due) {
-        each.dueMs = performance.now() + (PAUSES_MS[each.attempts] ?? 0);
+        each.dueMs = performance.now() + (BACKOFF_MS[each.attempts] ?? 0);
         each.attempts += 1;
       }
-      const last = due.filter(({ attempts }) => attempts > PAUSES_MS.length);
+      const last = due.filter(({ attempts }) => attempts > BACKOFF_MS.length);
       if (last.length > 0) this.#giveUp(last, problem);
-      if (this.trouble !== undefined) this.#options.onTrouble();
+      if (this.error !== undefined) this.#options.onError();
     }
     this.#busy = false;
     this.#next();
   }
 
-  #settle(done: readonly Waiting[]): void {
+  #settle(done: readonly QueuedEvent[]): void {
     this.#waiting = this.#waiting.filter((each) => !done.includes(each));
     for (const { event } of done) this.#options.onSettled(event);
   }
 
-  #giveUp(lost: readonly Waiting[], reason: string): void {
+  #giveUp(lost: readonly QueuedEvent[], reason: string): void {
     const count = (this.givenUp?.count ?? 0) + lost.length;
     this.givenUp = { count, atMs: this.#options.wallMs(), reason };
     this.#options.onGivenUp(reason);

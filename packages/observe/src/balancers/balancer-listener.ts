@@ -1,10 +1,10 @@
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
 import { createServer as createTcpServer, type Server, type Socket } from 'node:net';
 import type { Logger } from '@holdfast/ports';
-import { LateAddress } from '../listening/late-address.ts';
+import { RetryingListener } from '../listening/late-address.ts';
 import { paceRequests } from '../listening/pace-requests.ts';
-import { ALIVE, answerBalancer, type ServiceAnswer, type ServiceView } from './service-answer.ts';
-import { readQuestion, type ServiceQuestion } from './service-question.ts';
+import { ALIVE, evaluateHealthCheck, type HealthCheckResult, type ServiceView } from './service-answer.ts';
+import { type HealthCheckQuery, parseHealthCheck } from './service-question.ts';
 
 export interface BalancerListenerOptions {
   readonly host: string;
@@ -17,18 +17,18 @@ export interface BalancerListenerOptions {
 }
 
 /** At this limit the oldest connection is closed, because a refused balancer marks the service down. */
-const MOST_CONNECTIONS = 256;
+const MAX_CONNECTIONS = 256;
 /** Idle timeout. Longer than the usual interval between health checks on a keep-alive connection. */
-const STILL_MS = 30_000;
+const IDLE_TIMEOUT_MS = 30_000;
 /** Timeout for receiving a complete HTTP request. */
-const HEAD_MS = 3_000;
+const REQUEST_TIMEOUT_MS = 3_000;
 /** How long to wait for HAProxy's `agent-send` string. A check that sends none is about the node. */
-const SILENCE_MS = 200;
+const AGENT_SEND_WAIT_MS = 200;
 /** How long a view of the cluster is cached, so that a burst of health checks shares one. */
-const SAME_VIEW_MS = 100;
-const LONGEST_QUESTION = 512;
+const VIEW_CACHE_MS = 100;
+const MAX_QUERY_CHARS = 512;
 /** Replies in HAProxy's agent protocol. `ready` cancels an earlier `drain`, and `up` an earlier `down`. */
-const AGENT_WORDS = { up: 'ready up', drain: 'drain up', down: 'down', unclear: 'down' } as const;
+const AGENT_REPLIES = { up: 'ready up', drain: 'drain up', down: 'down', unclear: 'down' } as const;
 const HTTP_CODES = { up: 200, drain: 503, down: 503, unclear: 404 } as const;
 
 /**
@@ -38,23 +38,27 @@ const HTTP_CODES = { up: 200, drain: 503, down: 503, unclear: 404 } as const;
 export class BalancerListener {
   readonly #options: BalancerListenerOptions;
   readonly #http = createServer(
-    { headersTimeout: HEAD_MS, requestTimeout: HEAD_MS, connectionsCheckingInterval: 1_000 },
-    (request, response) => void this.#answer(request, response),
+    {
+      headersTimeout: REQUEST_TIMEOUT_MS,
+      requestTimeout: REQUEST_TIMEOUT_MS,
+      connectionsCheckingInterval: 1_000,
+    },
+    (request, response) => void this.#serveHttp(request, response),
   );
   readonly #server: Server;
-  readonly #address: LateAddress;
+  readonly #address: RetryingListener;
   readonly #sockets = new Set<Socket>();
   #view: Promise<ServiceView | null> | undefined;
-  #forget: NodeJS.Timeout | undefined;
+  #cacheTimer: NodeJS.Timeout | undefined;
 
   constructor(options: BalancerListenerOptions) {
     this.#options = options;
     paceRequests(this.#http);
     // Node.js enforces the request timeouts only after 'listening', and this server is fed by the TCP server.
     this.#http.emit('listening');
-    this.#http.keepAliveTimeout = STILL_MS;
-    this.#server = createTcpServer((socket) => this.#greet(socket));
-    this.#address = new LateAddress({ ...options, server: this.#server, subject: 'balancers' });
+    this.#http.keepAliveTimeout = IDLE_TIMEOUT_MS;
+    this.#server = createTcpServer((socket) => this.#accept(socket));
+    this.#address = new RetryingListener({ ...options, server: this.#server, subject: 'balancers' });
   }
 
   start(): void {
@@ -63,81 +67,80 @@ export class BalancerListener {
 
   async stop(): Promise<void> {
     this.#address.stop();
-    clearTimeout(this.#forget);
+    clearTimeout(this.#cacheTimer);
     if (!this.#server.listening) return;
     const closed = new Promise<void>((resolve) => this.#server.close(() => resolve()));
     for (const socket of this.#sockets) socket.destroy();
     await closed;
   }
 
-  #greet(socket: Socket): void {
+  #accept(socket: Socket): void {
     const [oldest] = this.#sockets;
-    if (oldest && this.#sockets.size >= MOST_CONNECTIONS) {
+    if (oldest && this.#sockets.size >= MAX_CONNECTIONS) {
       this.#sockets.delete(oldest);
       oldest.destroy();
     }
     this.#sockets.add(socket);
-    socket.setTimeout(STILL_MS, () => socket.destroy());
+    socket.setTimeout(IDLE_TIMEOUT_MS, () => socket.destroy());
     socket.on('error', () => socket.destroy());
     socket.on('close', () => this.#sockets.delete(socket));
-    const answerSilence = () => {
+    const onNoData = () => {
       if (socket.bytesRead > 0) return;
-      socket.off('data', hear);
-      void this.#tellAgent(socket, '');
+      socket.off('data', onData);
+      void this.#serveAgentCheck(socket, '');
     };
     // After a stall of the event loop, timers fire before the bytes that arrived meanwhile are read.
-    const silent = setTimeout(() => setImmediate(answerSilence), SILENCE_MS);
-    const hear = (bytes: Buffer) => {
-      clearTimeout(silent);
+    const noDataTimer = setTimeout(() => setImmediate(onNoData), AGENT_SEND_WAIT_MS);
+    const onData = (bytes: Buffer) => {
+      clearTimeout(noDataTimer);
       const text = bytes.toString('latin1');
       // An HTTP request starts with a method and a space, and a resource name contains no space.
-      if (!/^[A-Z]+ /.test(text)) return void this.#tellAgent(socket, text.slice(0, LONGEST_QUESTION));
+      if (!/^[A-Z]+ /.test(text)) return void this.#serveAgentCheck(socket, text.slice(0, MAX_QUERY_CHARS));
       socket.pause();
       socket.unshift(bytes);
       this.#http.emit('connection', socket);
     };
-    socket.once('data', hear);
-    socket.once('close', () => clearTimeout(silent));
+    socket.once('data', onData);
+    socket.once('close', () => clearTimeout(noDataTimer));
   }
 
-  async #tellAgent(socket: Socket, question: string): Promise<void> {
-    const asked = question.split('\n', 1)[0]!.trim();
-    const { state, text } = await this.#ask(asked === '' ? {} : readQuestion(asked));
+  async #serveAgentCheck(socket: Socket, query: string): Promise<void> {
+    const line = query.split('\n', 1)[0]!.trim();
+    const { state, text } = await this.#evaluate(line === '' ? {} : parseHealthCheck(line));
     const reason = state === 'up' ? '' : ` #${text}`;
     // Destroy the socket, or a client that keeps sending could hold it open indefinitely.
-    socket.end(`${AGENT_WORDS[state]}${reason}\n`, () => socket.destroy());
+    socket.end(`${AGENT_REPLIES[state]}${reason}\n`, () => socket.destroy());
   }
 
-  async #answer(request: IncomingMessage, response: ServerResponse): Promise<void> {
+  async #serveHttp(request: IncomingMessage, response: ServerResponse): Promise<void> {
     request.resume();
-    const answer: ServiceAnswer = ['GET', 'HEAD', 'OPTIONS'].includes(request.method ?? '')
-      ? await this.#ask(readQuestion(request.url ?? '/'))
+    const result: HealthCheckResult = ['GET', 'HEAD', 'OPTIONS'].includes(request.method ?? '')
+      ? await this.#evaluate(parseHealthCheck(request.url ?? '/'))
       : ({ state: 'unclear', text: 'there is only GET, HEAD and OPTIONS' } as const);
-    response.writeHead(HTTP_CODES[answer.state], {
+    response.writeHead(HTTP_CODES[result.state], {
       'content-type': 'application/json',
       'cache-control': 'no-store',
     });
-    response.end(`${JSON.stringify(answer.document ?? answer)}\n`);
+    response.end(`${JSON.stringify(result.document ?? result)}\n`);
   }
 
-  async #ask(question: ServiceQuestion | undefined): Promise<ServiceAnswer> {
-    if (!question)
-      return { state: 'unclear', text: 'ask like /RESOURCE/primary or /RESOURCE/replica?lag=16MB' };
+  async #evaluate(query: HealthCheckQuery | undefined): Promise<HealthCheckResult> {
+    if (!query) return { state: 'unclear', text: 'ask like /RESOURCE/primary or /RESOURCE/replica?lag=16MB' };
     try {
-      const view = await this.#shared();
-      if (view) return answerBalancer(view, question);
-      return question.probe === 'liveness' ? ALIVE : { state: 'down', text: 'this daemon is no member now' };
+      const view = await this.#cachedView();
+      if (view) return evaluateHealthCheck(view, query);
+      return query.probe === 'liveness' ? ALIVE : { state: 'down', text: 'this daemon is no member now' };
     } catch (error) {
       return { state: 'down', text: `this member cannot say: ${String(error)}` };
     }
   }
 
-  #shared(): Promise<ServiceView | null> {
+  #cachedView(): Promise<ServiceView | null> {
     if (this.#view === undefined) {
       this.#view = this.#options.view();
-      this.#forget = setTimeout(() => {
+      this.#cacheTimer = setTimeout(() => {
         this.#view = undefined;
-      }, SAME_VIEW_MS);
+      }, VIEW_CACHE_MS);
     }
     return this.#view;
   }

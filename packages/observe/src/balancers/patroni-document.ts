@@ -31,25 +31,28 @@ export function patroniDocument(facts: {
   readonly copy: Instance | undefined;
   readonly report: DatabaseReport | undefined;
 }): PatroniDocument {
-  const { resource, node, copy, report } = facts;
-  const state = stateOf(copy, report);
+  const { resource, node, copy: instance, report } = facts;
+  const state = stateOf(instance, report);
   const isEmpty = report?.role === 'empty' || report?.role === 'building';
   return {
     state,
-    role: copy?.role === 'Promoted' ? 'primary' : isEmpty ? 'uninitialized' : 'replica',
+    role: instance?.role === 'Promoted' ? 'primary' : isEmpty ? 'uninitialized' : 'replica',
     ...(state === 'running' && report ? replicationFields(report) : {}),
     ...(resource.maintenance || !resource.managed ? { pause: true } : {}),
     patroni: { scope: resource.id, name: node },
   };
 }
 
-function stateOf(copy: Instance | undefined, report: DatabaseReport | undefined): PatroniDocument['state'] {
-  if (copy?.failed) return 'crashed';
-  if (!copy || copy.role === 'Stopped') return 'stopped';
-  if (copy.role === 'Stopping' || copy.role === 'Demoting') return 'stopping';
+function stateOf(
+  instance: Instance | undefined,
+  report: DatabaseReport | undefined,
+): PatroniDocument['state'] {
+  if (instance?.failed) return 'crashed';
+  if (!instance || instance.role === 'Stopped') return 'stopped';
+  if (instance.role === 'Stopping' || instance.role === 'Demoting') return 'stopping';
   if (report?.role === 'building') return 'creating replica';
   // The start action succeeds before the server accepts connections.
-  return copy.role === 'Starting' || report?.role === 'stopped' || report?.role === 'empty'
+  return instance.role === 'Starting' || report?.role === 'stopped' || report?.role === 'empty'
     ? 'starting'
     : 'running';
 }

@@ -1,7 +1,7 @@
 import type { CopyReport as DatabaseReport } from '@holdfast/model';
 import type { CopyReport, NodeReport, ResourceReport, StatusReport } from '@holdfast/protocol';
 import { isStreaming, type PatroniDocument, patroniDocument } from './patroni-document.ts';
-import type { AskedRole, ServiceQuestion } from './service-question.ts';
+import type { HealthCheckQuery, RequiredRole } from './service-question.ts';
 
 /** Replication state of the local database instance, as reported by its agent. */
 export interface Replication {
@@ -24,7 +24,7 @@ export interface ServiceView {
  * The result of a health check. `up`: send clients here. `drain`: keep existing clients only, because the resource is
  * about to stop or move. `down`: send no clients. `unclear`: the query is invalid or ambiguous.
  */
-export interface ServiceAnswer {
+export interface HealthCheckResult {
   readonly state: 'up' | 'drain' | 'down' | 'unclear';
   /** One-line explanation. */
   readonly text: string;
@@ -37,46 +37,46 @@ export interface ServiceAnswer {
 }
 
 /** The result for `/liveness`, which checks only that the daemon responds. */
-export const ALIVE: ServiceAnswer = { state: 'up', text: 'the daemon responds' };
+export const ALIVE: HealthCheckResult = { state: 'up', text: 'the daemon responds' };
 
 /** Roles in which an instance serves clients. An instance that is changing role does not. */
 const SERVING: ReadonlySet<string> = new Set(['Started', 'Promoted', 'Unpromoted']);
 
 /** Evaluates a load balancer's health check for the node that produced the status. */
-export function answerBalancer(view: ServiceView, question: ServiceQuestion): ServiceAnswer {
+export function evaluateHealthCheck(view: ServiceView, question: HealthCheckQuery): HealthCheckResult {
   const { status } = view;
   const { probe, ...rest } = question;
   // A resource named like a probe path takes precedence over the probe.
-  if (probe && question.resource === undefined && typeof resourcesCalled(status, probe) !== 'string')
-    return answerBalancer(view, { ...rest, resource: probe });
+  if (probe && question.resource === undefined && typeof resourcesNamed(status, probe) !== 'string')
+    return evaluateHealthCheck(view, { ...rest, resource: probe });
   if (probe === 'liveness') return ALIVE;
   const node = status.nodes.find(({ name }) => name === status.answeredBy);
   if (!node) return { state: 'down', text: 'this member does not know itself yet' };
-  if (question.resource === undefined && question.role === undefined && !probe) return answerMachine(node);
-  const asked =
-    question.resource === undefined ? soleReplicated(status) : resourcesCalled(status, question.resource);
-  if (typeof asked === 'string') return { state: 'unclear', text: asked };
-  if (probe === 'patroni') return answerPatroni(view, asked);
-  const copies = asked.map((resource) => ({ resource, copy: copyOn(resource, status.answeredBy) }));
-  const answers = copies.map(({ resource, copy }) => answerCopy({ view, node, question, resource, copy }));
+  if (question.resource === undefined && question.role === undefined && !probe) return checkNode(node);
+  const requested =
+    question.resource === undefined ? solePromotable(status) : resourcesNamed(status, question.resource);
+  if (typeof requested === 'string') return { state: 'unclear', text: requested };
+  if (probe === 'patroni') return patroniResult(view, requested);
+  const copies = requested.map((resource) => ({ resource, copy: instanceOn(resource, status.answeredBy) }));
+  const results = copies.map(({ resource, copy }) => checkInstance({ view, node, question, resource, copy }));
   // A group or bundle gets the worst state of its members, because clients need all of them.
-  return answers.reduce((worst, each) =>
+  return results.reduce((worst, each) =>
     RANK.indexOf(each.state) > RANK.indexOf(worst.state) ? each : worst,
   );
 }
 
-const RANK: readonly ServiceAnswer['state'][] = ['up', 'drain', 'down', 'unclear'];
+const RANK: readonly HealthCheckResult['state'][] = ['up', 'drain', 'down', 'unclear'];
 
 /** Evaluates `/patroni`, which returns 200 in any state of the database, as Patroni does. */
-function answerPatroni(view: ServiceView, resources: readonly ResourceReport[]): ServiceAnswer {
+function patroniResult(view: ServiceView, resources: readonly ResourceReport[]): HealthCheckResult {
   const resource = resources.find(({ id }) => view.replicationOf(id)) ?? resources[0]!;
   const node = view.status.answeredBy;
   const report = view.replicationOf(resource.id)?.report;
-  const document = patroniDocument({ resource, node, copy: copyOn(resource, node), report });
+  const document = patroniDocument({ resource, node, copy: instanceOn(resource, node), report });
   return { state: 'up', text: `${resource.id} is ${document.state}`, document };
 }
 
-function answerMachine(node: NodeReport): ServiceAnswer {
+function checkNode(node: NodeReport): HealthCheckResult {
   const { state, maintenance } = node;
   if (isStandby(node)) return { state: 'drain', text: 'standby' };
   if (state === 'online' || maintenance) return { state: 'up', text: 'online' };
@@ -88,15 +88,15 @@ function isStandby({ standby, standbyOnFail }: NodeReport): boolean {
   return standby || standbyOnFail === true;
 }
 
-interface CopyQuestion {
+interface InstanceCheck {
   readonly view: ServiceView;
   readonly node: NodeReport;
-  readonly question: ServiceQuestion;
+  readonly question: HealthCheckQuery;
   readonly resource: ResourceReport;
   readonly copy: Pick<CopyReport, 'role' | 'failed' | 'removed'> | undefined;
 }
 
-function answerCopy({ view, node, question, resource, copy }: CopyQuestion): ServiceAnswer {
+function checkInstance({ view, node, question, resource, copy }: InstanceCheck): HealthCheckResult {
   const { id: name } = resource;
   if (!copy || !SERVING.has(copy.role)) {
     const text = copy ? `${name} is ${copy.role.toLowerCase()}` : `${name} does not run here`;
@@ -109,7 +109,7 @@ function answerCopy({ view, node, question, resource, copy }: CopyQuestion): Ser
     ...(replication && { lagBytes: replication.lagBytes }),
   };
   if (copy.failed) return { ...known, state: 'down', text: `${name} has failed` };
-  const refusal = refusedRole(copy.role, question, replication);
+  const refusal = mismatchReason(copy.role, question, replication);
   if (refusal) return { ...known, state: 'down', text: `${name} ${refusal}` };
   // In maintenance the cluster moves nothing, regardless of `target-role` or standby.
   const isUnwanted = resource.disabled || resource.removed === true || copy.removed === true;
@@ -119,14 +119,14 @@ function answerCopy({ view, node, question, resource, copy }: CopyQuestion): Ser
 }
 
 /** Returns why the instance does not match the query, as a phrase to follow the resource name. */
-function refusedRole(
+function mismatchReason(
   role: CopyReport['role'],
-  { role: asked, probe, mostLagBytes }: ServiceQuestion,
+  { role: requested, probe, mostLagBytes }: HealthCheckQuery,
   replication: Replication | undefined,
 ): string | undefined {
   const promoted = role === 'Promoted';
   const synchronous = !promoted && replication?.synchronous === true;
-  const fits: Readonly<Record<AskedRole, boolean>> = {
+  const fits: Readonly<Record<RequiredRole, boolean>> = {
     running: true,
     any: true,
     primary: promoted,
@@ -135,7 +135,7 @@ function refusedRole(
     'primary-or-synchronous': promoted || synchronous,
     asynchronous: role === 'Unpromoted' && replication?.synchronous === false,
   };
-  if (asked !== undefined && !fits[asked]) return `is ${role.toLowerCase()}`;
+  if (requested !== undefined && !fits[requested]) return `is ${role.toLowerCase()}`;
   const report = replication?.report;
   if (probe === 'readiness' && !promoted && report && !isStreaming(report))
     return 'does not stream from a primary';
@@ -145,7 +145,7 @@ function refusedRole(
 }
 
 /** Returns the only promotable resource, for a query that names none, or else an error message. */
-function soleReplicated({ resources }: StatusReport): ResourceReport[] | string {
+function solePromotable({ resources }: StatusReport): ResourceReport[] | string {
   const found = resources.filter((each) =>
     each.copies?.some(({ role }) => role === 'Promoted' || role === 'Unpromoted'),
   );
@@ -155,13 +155,13 @@ function soleReplicated({ resources }: StatusReport): ResourceReport[] | string 
 }
 
 /** Returns the named resource or the members of the named group, clone or bundle, or an error message. */
-function resourcesCalled({ resources }: StatusReport, name: string): ResourceReport[] | string {
+function resourcesNamed({ resources }: StatusReport, name: string): ResourceReport[] | string {
   const found = resources.filter(({ id, parents }) => id === name || parents.includes(name));
   return found.length > 0 ? found : `there is no resource ${name}`;
 }
 
 /** Returns the instance on a node, preferring a promoted and then a serving one if there are several. */
-function copyOn({ copies, nodes, role, failed }: ResourceReport, node: string): CopyQuestion['copy'] {
+function instanceOn({ copies, nodes, role, failed }: ResourceReport, node: string): InstanceCheck['copy'] {
   if (copies === undefined) return nodes.includes(node) ? { role, failed } : undefined;
   const here = copies.filter((each) => each.node === node);
   return (

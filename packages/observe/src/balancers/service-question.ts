@@ -1,5 +1,5 @@
 /** Roles that a health check can require. */
-export type AskedRole =
+export type RequiredRole =
   | 'running'
   | 'primary'
   | 'replica'
@@ -12,18 +12,18 @@ export type AskedRole =
 const PROBES = ['liveness', 'readiness', 'patroni'] as const;
 
 /** A load balancer's health check of this node, parsed. */
-export interface ServiceQuestion {
+export interface HealthCheckQuery {
   /** Name of a resource, clone or group. If absent, the only promotable resource, or the node itself. */
   readonly resource?: string;
   /** If absent, the resource only has to be running on this node. */
-  readonly role?: AskedRole;
+  readonly role?: RequiredRole;
   readonly probe?: (typeof PROBES)[number];
   /** Replication lag above which a replica fails the check. */
   readonly mostLagBytes?: number;
 }
 
 /** Role names in request paths. They include Patroni's, which existing HAProxy configurations use. */
-const ROLES: Readonly<Record<string, AskedRole>> = {
+const ROLES: Readonly<Record<string, RequiredRole>> = {
   primary: 'primary',
   master: 'primary',
   leader: 'primary',
@@ -54,15 +54,15 @@ const SIZES: Readonly<Record<string, number>> = {
  * Parses `/primary`, `/db/replica?lag=16MB` or `/web`; the leading slash is optional. Returns undefined if the path is
  * invalid. A resource that is named like a role must be followed by an explicit role.
  */
-export function readQuestion(text: string): ServiceQuestion | undefined {
+export function parseHealthCheck(text: string): HealthCheckQuery | undefined {
   const [path = '', query = ''] = text.trim().split('?', 2);
-  const words = path
+  const segments = path
     .split('/')
-    .filter((word) => word !== '')
+    .filter((segment) => segment !== '')
     .map(decoded);
-  if (words.length > 2 || words.includes(undefined)) return undefined;
-  const [first, second] = words as string[];
-  const mostLagBytes = readSize(new URLSearchParams(query).get('lag'));
+  if (segments.length > 2 || segments.includes(undefined)) return undefined;
+  const [first, second] = segments as string[];
+  const mostLagBytes = parseSize(new URLSearchParams(query).get('lag'));
   if (mostLagBytes === null) return undefined;
   const limit = mostLagBytes === undefined ? {} : { mostLagBytes };
   if (first === undefined) return { role: 'primary', ...limit };
@@ -74,21 +74,21 @@ export function readQuestion(text: string): ServiceQuestion | undefined {
   return role && { resource: first, role, ...limit };
 }
 
-function roleOf(word: string): AskedRole | undefined {
-  const key = word.toLowerCase();
+function roleOf(segment: string): RequiredRole | undefined {
+  const key = segment.toLowerCase();
   return Object.hasOwn(ROLES, key) ? ROLES[key] : undefined;
 }
 
-function decoded(word: string): string | undefined {
+function decoded(segment: string): string | undefined {
   try {
-    return decodeURIComponent(word);
+    return decodeURIComponent(segment);
   } catch {
     return undefined;
   }
 }
 
 /** Parses bytes with an optional unit (kB, MB, GB, TB), as Patroni does. Returns null if invalid. */
-function readSize(text: string | null): number | undefined | null {
+function parseSize(text: string | null): number | undefined | null {
   if (text === null) return undefined;
   const [, number, unit] = /^(\d+)\s*([a-z]*)$/i.exec(text.trim()) ?? [];
   const factor = SIZES[unit?.toLowerCase() ?? '-'];

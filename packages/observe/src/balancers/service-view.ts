@@ -1,15 +1,15 @@
-import { copyReportFromText, privateAttribute, replicationRecordName } from '@holdfast/model';
+import { privateAttribute, replicaReportFromText, replicationRecordName } from '@holdfast/model';
 import type { Cluster } from '@holdfast/pacemaker-tools';
 import type { StatusReport } from '@holdfast/protocol';
 import type { Replication, ServiceView } from './service-answer.ts';
 
 /** Builds the view from local state, so that no health check waits for a peer. Null if not a member. */
 export async function viewOfServices(cluster: Cluster | undefined): Promise<ServiceView | null> {
-  const told = await cluster?.request({ kind: 'status', ofSelf: true });
-  if (!cluster || !told?.ok) return null;
+  const response = await cluster?.request({ kind: 'status', ofSelf: true });
+  if (!cluster || !response?.ok) return null;
   const attributes = cluster.attributesOf(cluster.self);
   return {
-    status: told.value as StatusReport,
+    status: response.value as StatusReport,
     replicationOf: (resource) => replicationIn(attributes, resource),
   };
 }
@@ -20,7 +20,7 @@ function replicationIn(
   resource: string,
 ): Replication | undefined {
   const text = attributes[privateAttribute(replicationRecordName(resource))];
-  const report = text === undefined ? undefined : copyReportFromText('', text);
+  const report = text === undefined ? undefined : replicaReportFromText('', text);
   if (!report) return undefined;
   // A replica that is disconnected from its primary reports a stale lag.
   const isKnown = report.trouble === undefined && report.unit !== 'transactions' && report.lag !== undefined;

@@ -2,7 +2,7 @@ import { HoldfastError } from '@holdfast/model';
 import { Cron } from 'croner';
 
 const DAYS = ['sun', 'mon', 'tue', 'wed', 'thu', 'fri', 'sat'];
-const PLACES: Readonly<Record<string, string>> = {
+const ORDINALS: Readonly<Record<string, string>> = {
   first: '#1',
   '1st': '#1',
   second: '#2',
@@ -33,7 +33,7 @@ export function nextTime(when: string, zone: string, afterMs: number): number | 
 }
 
 /** The schedule of a calendar entry. */
-export interface Repeated {
+export interface Schedule {
   readonly when: string;
   readonly zone: string;
   /** Occurrences up to this time have been handled. Epoch milliseconds. */
@@ -50,15 +50,15 @@ export interface Due {
 }
 
 /** A scheduled drill that is overdue by more than this counts as missed. */
-const MOST_LATE_MS = 10 * 60_000;
+const MAX_LATE_MS = 10 * 60_000;
 
 /** Returns the first unhandled occurrence that is due, if any. Several missed ones count as one. */
-export function dueNow({ when, zone, handledMs }: Repeated, nowMs: number): Due | undefined {
+export function dueNow({ when, zone, handledMs }: Schedule, nowMs: number): Due | undefined {
   const dueMs = nextTime(when, zone, handledMs);
   if (dueMs === undefined || dueMs > nowMs) return undefined;
-  const doneMs = Math.max(dueMs, nowMs - MOST_LATE_MS);
+  const doneMs = Math.max(dueMs, nowMs - MAX_LATE_MS);
   const isLast = nextTime(when, zone, doneMs) === undefined;
-  return { dueMs, isMissed: nowMs - dueMs > MOST_LATE_MS, handledMs: isLast ? null : doneMs };
+  return { dueMs, isMissed: nowMs - dueMs > MAX_LATE_MS, handledMs: isLast ? null : doneMs };
 }
 
 /** Converts a schedule to a cron expression or a date that croner accepts. */
@@ -67,13 +67,13 @@ function patternOf(when: string): string {
   const date = /^(\d{4}-\d\d-\d\d)[ t](\d\d?):(\d\d)(?::(\d\d))?$/.exec(text);
   if (date) return `${date[1]}T${date[2]?.padStart(2, '0')}:${date[3]}:${date[4] ?? '00'}`;
   if (/^[\d*][^ :]*( [^ :]+){4}$/.test(text)) return text;
-  const words = /^(?:on |every )?(?:the )?(?:(\w+) )??(\w+)(?: at)? (\d\d?):(\d\d)$/.exec(text);
-  const [, place, day = '', hour, minute] = words ?? [];
+  const match = /^(?:on |every )?(?:the )?(?:(\w+) )??(\w+)(?: at)? (\d\d?):(\d\d)$/.exec(text);
+  const [, ordinal, day = '', hour, minute] = match ?? [];
   const weekday = DAYS.indexOf(day.slice(0, 3));
   const isDay = weekday >= 0 && /^(sun|mon|tues?|wed(nes)?|thu(rs?)?|fri|sat(ur)?)(day)?s?$/.test(day);
-  if (words && place === undefined && /^(daily|day)$/.test(day)) return `${minute} ${hour} * * *`;
-  if (words && isDay && (place === undefined || Object.hasOwn(PLACES, place)))
-    return `${minute} ${hour} * * ${weekday}${place === undefined ? '' : PLACES[place]}`;
+  if (match && ordinal === undefined && /^(daily|day)$/.test(day)) return `${minute} ${hour} * * *`;
+  if (match && isDay && (ordinal === undefined || Object.hasOwn(ORDINALS, ordinal)))
+    return `${minute} ${hour} * * ${weekday}${ordinal === undefined ? '' : ORDINALS[ordinal]}`;
   const known =
     '"first Sun 03:00", "Sun 03:00", "daily 03:00", "2026-12-24 03:00" and cron\'s "0 3 * * 0" are';
   throw new HoldfastError('DRILL_REFUSED', { problem: `"${when}" is no time that is understood; ${known}` });

@@ -5,18 +5,18 @@ import type { Cluster } from '@holdfast/pacemaker-tools';
 import type { ApiRequest, ApiResponse, DrillAuthor, StatusReport } from '@holdfast/protocol';
 
 /** Errors worth retrying, caused by a leader change or a concurrent request. */
-const PASSING: ReadonlySet<string> = new Set([
+const TRANSIENT_ERRORS: ReadonlySet<string> = new Set([
   'NO_LEADER',
   'TIMEOUT',
   'CONFIG_CONFLICT',
   'TOO_MANY_REQUESTS',
 ]);
 /** How long transient errors are retried. */
-const PATIENCE_MS = 60_000;
-const PAUSE_MS = 500;
+const RETRY_TIMEOUT_MS = 60_000;
+const RETRY_DELAY_MS = 500;
 
 /** Sends a drill's requests to the cluster on behalf of its author, retrying across leader changes. */
-export class DrillHands {
+export class DrillActions {
   readonly #cluster: Cluster;
   readonly #by: DrillAuthor;
 
@@ -26,11 +26,11 @@ export class DrillHands {
   }
 
   /** Sends a request. @throws HoldfastError from the cluster; a transient one only after a minute */
-  async ask(
+  async send(
     request: Extract<ApiRequest, { kind: 'cleanup' | 'fence' | 'change' | 'preview' }>,
   ): Promise<unknown> {
     const by = this.#by;
-    return this.#patiently(() => this.#cluster.request({ ...request, by }));
+    return this.#withRetry(() => this.#cluster.request({ ...request, by }));
   }
 
   get origin(): string {
@@ -43,7 +43,7 @@ export class DrillHands {
 
   /** Returns the latest committed configuration. */
   async configuration(): Promise<Configuration> {
-    await this.#patiently(() => this.#cluster.request({ kind: 'configuration' }));
+    await this.#withRetry(() => this.#cluster.request({ kind: 'configuration' }));
     return this.#cluster.configuration().configuration;
   }
 
@@ -63,11 +63,11 @@ export class DrillHands {
     );
   }
 
-  async #patiently(ask: () => Promise<ApiResponse>): Promise<unknown> {
+  async #withRetry(send: () => Promise<ApiResponse>): Promise<unknown> {
     const shouldRetry = retryPolicy();
     for (;;)
       try {
-        return valueIn(await ask());
+        return valueIn(await send());
       } catch (error) {
         if (!(await shouldRetry(error))) throw error;
       }
@@ -76,12 +76,12 @@ export class DrillHands {
 
 /** Returns a function that pauses after a transient error and then allows a retry, until the timeout has passed. */
 function retryPolicy(): (error: unknown) => Promise<boolean> {
-  const deadlineMs = performance.now() + PATIENCE_MS;
+  const deadlineMs = performance.now() + RETRY_TIMEOUT_MS;
   return async (error) =>
     error instanceof HoldfastError &&
-    PASSING.has(error.code) &&
+    TRANSIENT_ERRORS.has(error.code) &&
     performance.now() <= deadlineMs &&
-    setTimeout(PAUSE_MS, true);
+    setTimeout(RETRY_DELAY_MS, true);
 }
 
 /** Returns the configuration that results from editing a draft of it. */

@@ -7,10 +7,10 @@ import {
   RUNNING_DRILL,
 } from '@holdfast/model';
 import { DRILL_KINDS, type DrillAuthor, type DrillRecord, type DrillWish } from '@holdfast/protocol';
-import { nextTime, type Repeated } from './drill-calendar.ts';
+import { nextTime, type Schedule } from './drill-calendar.ts';
 
 /** A scheduled drill, as stored in the configuration. */
-export interface CalendarRecord extends DrillWish, Repeated {
+export interface CalendarRecord extends DrillWish, Schedule {
   readonly by: DrillAuthor;
 }
 
@@ -30,7 +30,7 @@ export function drillRecords({ options }: Configuration): DrillRecords {
     const record = parsed(value);
     if (record === undefined) continue;
     if (name === RUNNING_DRILL && Array.isArray(record.homes)) running = record as unknown as DrillRecord;
-    else if (name.startsWith(DRILL_CALENDAR_PREFIX) && isPlanned(record))
+    else if (name.startsWith(DRILL_CALENDAR_PREFIX) && isCalendarRecord(record))
       calendar.set(name.slice(DRILL_CALENDAR_PREFIX.length), record);
   }
   return { ...(running ? { running } : {}), calendar };
@@ -51,16 +51,16 @@ export function withCalendar(
 }
 
 /** Validates a drill's resource, kind and probe. @throws HoldfastError REQUEST_INVALID */
-export function readWish({ resource, kind, probe }: Readonly<Record<string, unknown>>): DrillWish {
-  const isText = (value: unknown): value is string => typeof value === 'string' && value !== '';
+export function parseDrillSpec({ resource, kind, probe }: Readonly<Record<string, unknown>>): DrillWish {
+  const isNonEmptyString = (value: unknown): value is string => typeof value === 'string' && value !== '';
   const known = DRILL_KINDS.find((each) => each === kind);
-  if (!isText(resource) || !isText(probe) || !known)
+  if (!isNonEmptyString(resource) || !isNonEmptyString(probe) || !known)
     throw new HoldfastError('REQUEST_INVALID', { problem: 'a drill has a resource, a kind and a probe' });
   return { resource, kind: known, probe };
 }
 
 /** Whether the record has a valid schedule. */
-function isPlanned(
+function isCalendarRecord(
   record: Readonly<Record<string, unknown>>,
 ): record is Record<string, unknown> & CalendarRecord {
   const { when, zone, handledMs, by } = record;
@@ -89,7 +89,7 @@ function parsed(text: string): Record<string, unknown> | undefined {
     const value = JSON.parse(text) as unknown;
     if (typeof value !== 'object' || value === null) return undefined;
     const record = value as Record<string, unknown>;
-    readWish(record);
+    parseDrillSpec(record);
     return record;
   } catch {
     return undefined;

@@ -3,29 +3,29 @@ import { banNode, type ConfigurationDraft, clearMoves, movesOf, preferNode } fro
 import { type Configuration, HoldfastError, primitivesOf } from '@holdfast/model';
 import type { DrillHome, DrillRecord, DrillReport, StatusReport } from '@holdfast/protocol';
 import { isStoppedOnPurpose } from '@holdfast/protocol';
-import { type DrillHands, edited } from './drill-hands.ts';
+import { type DrillActions, edited } from './drill-hands.ts';
 import { DrillLifecycle } from './drill-machine.ts';
 import { drillRecords, withRunning } from './drill-records.ts';
-import { illness, insideOf } from './prepare-drill.ts';
+import { healthProblem, resourcesIn } from './prepare-drill.ts';
 import { ServiceWatch, type ServiceWatchOptions } from './service-watch.ts';
 
 export interface DrillRunOptions {
   readonly record: DrillRecord;
-  readonly hands: DrillHands;
+  readonly actions: DrillActions;
   readonly probe: ServiceWatchOptions;
   /** Kills the service's processes on its node, or only counts them. Resolves with their number. */
   readonly kill: (only?: 'count') => Promise<number>;
 }
 
 /** Timeouts of the phases of a drill. The one for `node` allows for a slow reboot. */
-const LIMITS_MS = { first: 5_000, move: 300_000, kill: 300_000, node: 900_000, back: 300_000 } as const;
+const TIMEOUTS_MS = { first: 5_000, move: 300_000, kill: 300_000, node: 900_000, back: 300_000 } as const;
 /** How long probes must succeed before the service counts as recovered. */
 const STEADY_MS = 1_000;
-const LOOK_MS = 300;
+const POLL_INTERVAL_MS = 300;
 /** Lifetime of a drill's constraints, so that they expire even if no node is left to remove them. */
 const LIFETIME_MS = 2 * 3_600_000;
 
-type Ending = Pick<DrillReport, 'outcome' | 'reason'>;
+type Outcome = Pick<DrillReport, 'outcome' | 'reason'>;
 
 /**
  * Runs one drill: disrupts the service, measures the outage, and restores the original placement. The placement is
@@ -57,17 +57,17 @@ export class DrillRun {
   }
 
   /** Checks the service and records the drill. @throws HoldfastError DRILL_REFUSED, with nothing changed */
-  async begin(): Promise<void> {
-    const { hands, record, kill } = this.#options;
+  async start(): Promise<void> {
+    const { actions, record, kill } = this.#options;
     if (record.kind === 'kill' && (await kill('count')) === 0)
       refuse(
         `${record.resource} has no process of its own on ${record.source} that is known: --kind move tries it`,
       );
     this.#watch.start();
     try {
-      if (!(await this.#until(async () => this.#watch.answersFor(STEADY_MS / 2), LIMITS_MS.first)))
+      if (!(await this.#until(async () => this.#watch.isUpFor(STEADY_MS / 2), TIMEOUTS_MS.first)))
         refuse(`${record.resource} does not answer now, asked by ${record.probe} from ${record.runner}`);
-      await hands.edit((before) => {
+      await actions.edit((before) => {
         const { running } = drillRecords(before);
         // This drill's own record is present if the response to an earlier attempt was lost.
         if (running && (running.id !== record.id || running.runner !== record.runner))
@@ -87,26 +87,26 @@ export class DrillRun {
   }
 
   /** Stops probing when this node shuts down. Another node restores the placement. */
-  leave(): void {
+  abandon(): void {
     this.#watch.stop();
   }
 
   /** Runs the disruption and the restore, and resolves with the report. Never rejects. */
   async finish(): Promise<DrillReport> {
     const { record } = this.#options;
-    const beganMs = performance.now();
-    const ending = await this.#disturb().catch(failed);
+    const startMs = performance.now();
+    const result = await this.#disrupt().catch(failed);
     const returnMs = performance.now();
     this.#lifecycle.send('restore');
-    const returned = await putBack(this.#options.hands, record).catch(failed);
+    const returned = await restorePlacement(this.#options.actions, record).catch(failed);
     this.#watch.stop();
     const endMs = performance.now();
     const silences = [
-      ...this.#watch.silences(beganMs, returnMs).map((lastedMs) => ({ during: 'drill', lastedMs }) as const),
-      ...this.#watch.silences(returnMs, endMs).map((lastedMs) => ({ during: 'return', lastedMs }) as const),
+      ...this.#watch.outages(startMs, returnMs).map((lastedMs) => ({ during: 'drill', lastedMs }) as const),
+      ...this.#watch.outages(returnMs, endMs).map((lastedMs) => ({ during: 'return', lastedMs }) as const),
     ];
     const differences = [...this.#differences, ...(Array.isArray(returned) ? returned : [])];
-    const worst = Array.isArray(returned) || ending.outcome !== 'done' ? ending : returned;
+    const worst = Array.isArray(returned) || result.outcome !== 'done' ? result : returned;
     return reportOf(record, { ...worst, silences, differences });
   }
 
@@ -114,28 +114,33 @@ export class DrillRun {
     return this.#lifecycle.state === 'stopped';
   }
 
-  async #disturb(): Promise<Ending> {
+  async #disrupt(): Promise<Outcome> {
     const lifecycle = this.#lifecycle;
     if (this.#isStopped) return STOPPED;
-    const { record, hands, kill } = this.#options;
+    const { record, actions, kill } = this.#options;
     const { kind, source, homes } = record;
     const home = homes[0]!;
-    const before = await hands.status();
+    const before = await actions.status();
     if (!lifecycle.send('disturb')) return STOPPED;
     if (kind === 'move')
-      await hands.edit((now) => edited(now, (draft) => banNode(draft, home.resource, placing(home))));
+      await actions.edit((now) =>
+        edited(now, (draft) => banNode(draft, home.resource, constraintOptions(home))),
+      );
     else if (kind === 'node')
-      await hands.ask({ kind: 'fence', node: source, action: 'reboot', origin: hands.origin });
+      await actions.send({ kind: 'fence', node: source, action: 'reboot', origin: actions.origin });
     else if ((await kill()) === 0)
       return { outcome: 'failed', reason: `no process of ${record.resource} was found on ${source}` };
-    const beganMs = performance.now();
+    const startMs = performance.now();
     const isOver = async (): Promise<boolean> => {
-      const status = await hands.status();
-      if (hasHappened(record, { before, now: status }) || this.#watch.silences(beganMs, Infinity).length > 0)
+      const status = await actions.status();
+      if (
+        isDisruptionVisible(record, { before, now: status }) ||
+        this.#watch.outages(startMs, Infinity).length > 0
+      )
         lifecycle.send('noticed');
       if (
         lifecycle.state === 'disturbing' ||
-        !this.#watch.answersFor(STEADY_MS) ||
+        !this.#watch.isUpFor(STEADY_MS) ||
         status.transition?.state !== 'idle'
       )
         return false;
@@ -143,27 +148,27 @@ export class DrillRun {
         lifecycle.send('nodeDown');
         return false;
       }
-      return illness(status) === undefined;
+      return healthProblem(status) === undefined;
     };
-    const ended = await this.#until(isOver, LIMITS_MS[kind]);
+    const ended = await this.#until(isOver, TIMEOUTS_MS[kind]);
     if (this.#isStopped) return STOPPED;
-    const after = await hands.status();
-    this.#compare(after);
+    const after = await actions.status();
+    this.#compareWithForecast(after);
     if (ended) return { outcome: 'done' };
-    const reason = illness(after) ?? `${record.resource} did not answer again`;
-    return { outcome: 'failed', reason: `after ${LIMITS_MS[kind] / 1000} s: ${reason}` };
+    const reason = healthProblem(after) ?? `${record.resource} did not answer again`;
+    return { outcome: 'failed', reason: `after ${TIMEOUTS_MS[kind] / 1000} s: ${reason}` };
   }
 
   /** Records how the outcome differs from the forecast: the service's node, and anything else that is down. */
-  #compare(status: StatusReport): void {
+  #compareWithForecast(status: StatusReport): void {
     const { targets, resource, source } = this.#options.record;
-    const places = placesOf(this.#options.record.homes[0]!, status);
+    const actual = nodesOf(this.#options.record.homes[0]!, status);
     const expected = targets.length > 0 ? targets : [source];
-    if (places.length > 0 && !places.some((each) => expected.includes(each)))
+    if (actual.length > 0 && !actual.some((each) => expected.includes(each)))
       this.#differences.push(
-        `${resource} was to run on ${expected.join(', ')}, and ran on ${places.join(', ')}`,
+        `${resource} was to run on ${expected.join(', ')}, and ran on ${actual.join(', ')}`,
       );
-    const problem = illness(status);
+    const problem = healthProblem(status);
     if (problem !== undefined) this.#differences.push(`not forecast: ${problem}`);
   }
 
@@ -173,13 +178,13 @@ export class DrillRun {
     while (performance.now() < deadlineMs && !this.#isStopped) {
       // The status is briefly unavailable during a leader change.
       if (await holds().catch(() => false)) return true;
-      await setTimeout(LOOK_MS, undefined, { signal }).catch(() => undefined);
+      await setTimeout(POLL_INTERVAL_MS, undefined, { signal }).catch(() => undefined);
     }
     return false;
   }
 }
 
-const STOPPED: Ending = { outcome: 'stopped', reason: 'somebody ended it early' };
+const STOPPED: Outcome = { outcome: 'stopped', reason: 'somebody ended it early' };
 
 const PHASES = {
   move: 'moves the service away',
@@ -192,47 +197,50 @@ const PHASES = {
  * interruption. Resources that an operator deleted, stopped or moved meanwhile are left alone. Returns a message for
  * each resource that is not back on its node.
  */
-export async function putBack(hands: DrillHands, record: DrillRecord): Promise<string[]> {
+export async function restorePlacement(actions: DrillActions, record: DrillRecord): Promise<string[]> {
   const { id } = record;
   let homes = record.homes;
   const isOwn = (now: Configuration) => drillRecords(now).running?.runner === record.runner;
-  const away = (status: StatusReport) =>
-    homes.filter((home) => isWanted(home, status) && !placesOf(home, status).includes(home.node));
+  const displaced = (status: StatusReport) =>
+    homes.filter((home) => isWanted(home, status) && !nodesOf(home, status).includes(home.node));
   const clear = (draft: ConfigurationDraft) => {
     const known = record.homes.filter(({ resource }) => draft.find(resource) !== undefined);
     for (const { resource, node } of known) clearMoves(draft, resource, node);
     return known;
   };
-  await hands.edit((now) => {
+  await actions.edit((now) => {
     if (!isOwn(now))
       throw new HoldfastError('DRILL_REFUSED', { problem: `another member has taken over ${id}` });
     return edited(now, (draft) => {
       homes = clear(draft).filter(({ resource }) => movesOf(draft, resource).length === 0);
       for (const home of homes)
-        preferNode(draft, home.resource, { ...placing(home), ...whilePromotable(home, now) });
+        preferNode(draft, home.resource, { ...constraintOptions(home), ...whilePromotable(home, now) });
     });
   });
   // Fail counts caused by the drill would keep resources off their original nodes.
-  for (const resource of failuresOf(record, await hands.status()))
-    await hands.ask({ kind: 'cleanup', resource, origin: hands.origin });
-  await rest(hands, (status) => away(status).length === 0);
-  await hands.edit((now) => {
+  for (const resource of failuresOf(record, await actions.status()))
+    await actions.send({ kind: 'cleanup', resource, origin: actions.origin });
+  await waitForIdle(actions, (status) => displaced(status).length === 0);
+  await actions.edit((now) => {
     if (!isOwn(now)) return now;
     return withRunning(edited(now, clear), null);
   });
   // With the constraints gone, a resource without stickiness may move again if the cluster has changed.
   await setTimeout(STEADY_MS);
-  const status = await rest(hands, () => true);
-  return away(status).map(({ resource, node }) => `${resource} ran on ${node} before, and does not now`);
+  const status = await waitForIdle(actions, () => true);
+  return displaced(status).map(({ resource, node }) => `${resource} ran on ${node} before, and does not now`);
 }
 
 /** Waits up to five minutes for the cluster to be idle and satisfy the predicate. */
-async function rest(hands: DrillHands, isWanted: (status: StatusReport) => boolean): Promise<StatusReport> {
-  const deadlineMs = performance.now() + LIMITS_MS.back;
-  let status = await hands.status();
+async function waitForIdle(
+  actions: DrillActions,
+  isWanted: (status: StatusReport) => boolean,
+): Promise<StatusReport> {
+  const deadlineMs = performance.now() + TIMEOUTS_MS.back;
+  let status = await actions.status();
   while (performance.now() < deadlineMs && !(isWanted(status) && status.transition?.state === 'idle')) {
-    await setTimeout(LOOK_MS);
-    status = await hands.status().catch(() => status);
+    await setTimeout(POLL_INTERVAL_MS);
+    status = await actions.status().catch(() => status);
   }
   return status;
 }
@@ -240,13 +248,13 @@ async function rest(hands: DrillHands, isWanted: (status: StatusReport) => boole
 /** Builds the report of a drill that has finished or was refused. */
 export function reportOf(
   { id, resource, kind, probe, by, runner, beganAtMs, forecast }: DrillRecord,
-  ending: Ending & Partial<Pick<DrillReport, 'silences' | 'differences'>>,
+  result: Outcome & Partial<Pick<DrillReport, 'silences' | 'differences'>>,
 ): DrillReport {
   const known = { id, resource, kind, probe, by: `${by.user}@${by.host}`, runner, beganAtMs, forecast };
-  return { ...known, tookMs: Date.now() - beganAtMs, silences: [], differences: [], ...ending };
+  return { ...known, tookMs: Date.now() - beganAtMs, silences: [], differences: [], ...result };
 }
 
-function placing({ node, promoted }: DrillHome): { node: string; role?: string; until: string } {
+function constraintOptions({ node, promoted }: DrillHome): { node: string; role?: string; until: string } {
   const until = new Date(Date.now() + LIFETIME_MS).toISOString().replace(/\.\d+Z$/, 'Z');
   return { node, until, ...(promoted ? { role: 'Promoted' } : {}) };
 }
@@ -263,12 +271,12 @@ function whilePromotable(
 
 /** Whether the resource should run, that is, not all of it was deleted or stopped on purpose. */
 function isWanted({ resource }: DrillHome, status: StatusReport): boolean {
-  return insideOf(resource, status).some((each) => !isStoppedOnPurpose(each) && !each.removed);
+  return resourcesIn(resource, status).some((each) => !isStoppedOnPurpose(each) && !each.removed);
 }
 
 /** Returns the nodes on which the resource runs, or on which it is promoted. */
-function placesOf({ resource, promoted }: DrillHome, status: StatusReport): string[] {
-  const inside = insideOf(resource, status);
+function nodesOf({ resource, promoted }: DrillHome, status: StatusReport): string[] {
+  const inside = resourcesIn(resource, status);
   const copies = inside.flatMap((each) => each.copies ?? []);
   if (promoted) return copies.filter(({ role }) => role === 'Promoted').map(({ node }) => node);
   const all = inside.filter((each) => !isStoppedOnPurpose(each)).map(({ nodes }) => nodes);
@@ -280,25 +288,25 @@ function placesOf({ resource, promoted }: DrillHome, status: StatusReport): stri
  * and those of other resources since it started. Failure times come from other nodes' clocks, in whole seconds.
  */
 function failuresOf({ resource, beganAtMs }: DrillRecord, status: StatusReport): Set<string> {
-  const own = new Set(insideOf(resource, status).map(({ id }) => id));
+  const own = new Set(resourcesIn(resource, status).map(({ id }) => id));
   const failed = status.failures.map((each) => ({ ...each, resource: each.resource.replace(/:\d+$/, '') }));
   const made = failed.filter((each) => own.has(each.resource) || each.atMs >= beganAtMs);
   return new Set(made.map((each) => each.resource));
 }
 
 /** Whether the cluster status shows the disruption that the drill caused. */
-function hasHappened(
+function isDisruptionVisible(
   record: DrillRecord,
   { before, now }: { readonly before: StatusReport; readonly now: StatusReport },
 ): boolean {
   const { kind, source, homes } = record;
-  if (kind === 'move') return !placesOf(homes[0]!, now).includes(source);
+  if (kind === 'move') return !nodesOf(homes[0]!, now).includes(source);
   if (kind === 'kill') return failuresOf(record, now).size > 0;
-  const lifeOf = ({ nodes }: StatusReport) => nodes.find(({ name }) => name === source)?.incarnation;
-  return lifeOf(now) !== lifeOf(before);
+  const incarnationOf = ({ nodes }: StatusReport) => nodes.find(({ name }) => name === source)?.incarnation;
+  return incarnationOf(now) !== incarnationOf(before);
 }
 
-function failed(error: unknown): Ending {
+function failed(error: unknown): Outcome {
   return { outcome: 'failed', reason: error instanceof Error ? error.message : String(error) };
 }
 

@@ -2,12 +2,12 @@ import type { AgentResult, AgentRun, AgentRunner } from '@holdfast/ports';
 
 /** First run id for drills and operator requests, far above the ids that the node assigns. */
 const FIRST_ID = 2 ** 40;
-const ENDS: ReadonlySet<string> = new Set(['stop', 'migrate_to']);
+const STOPPING_ACTIONS: ReadonlySet<string> = new Set(['stop', 'migrate_to']);
 
 /** An out-of-band agent run that is in flight. */
-interface Asked {
+interface PendingRun {
   readonly name: string;
-  readonly tell: (result: AgentResult) => void;
+  readonly resolve: (result: AgentResult) => void;
 }
 
 /**
@@ -15,11 +15,11 @@ interface Asked {
  * instance was started with, and can repeat it. Also runs other actions out of band, without reporting their results to
  * the node.
  */
-export class MonitorMemory implements AgentRunner {
+export class OutOfBandRunner implements AgentRunner {
   readonly #runner: AgentRunner;
   readonly #monitors = new Map<string, AgentRun>();
-  readonly #asked = new Map<number, Asked>();
-  #newest = FIRST_ID;
+  readonly #pending = new Map<number, PendingRun>();
+  #lastRunId = FIRST_ID;
 
   constructor(runner: AgentRunner) {
     this.#runner = runner;
@@ -27,23 +27,23 @@ export class MonitorMemory implements AgentRunner {
 
   start(onResult: (result: AgentResult) => void, onProcessEnded?: (resource: string) => void): Promise<void> {
     return this.#runner.start((result) => {
-      const asked = this.#asked.get(result.runId);
-      if (!asked) {
+      const pending = this.#pending.get(result.runId);
+      if (!pending) {
         onResult(result);
         return;
       }
-      this.#asked.delete(result.runId);
-      asked.tell(result);
+      this.#pending.delete(result.runId);
+      pending.resolve(result);
     }, onProcessEnded);
   }
 
   run(run: AgentRun): void {
     const name = nameOf(run.resource);
     if (run.operation === 'monitor' && run.intervalMs > 0) this.#monitors.set(name, run);
-    else if (ENDS.has(run.operation)) {
+    else if (STOPPING_ACTIONS.has(run.operation)) {
       this.#monitors.delete(name);
       // Operations on a resource are serialized, and recovery must not wait for a drill's probe.
-      for (const [runId, asked] of this.#asked) if (asked.name === name) this.#runner.cancel(runId);
+      for (const [runId, pending] of this.#pending) if (pending.name === name) this.#runner.cancel(runId);
     }
     this.#runner.run(run);
   }
@@ -57,19 +57,19 @@ export class MonitorMemory implements AgentRunner {
   }
 
   /** True if the resource is active here and its monitor succeeds; with `promoted`, only in the promoted role. */
-  async isWell(resource: string, promoted = false): Promise<boolean> {
+  async isHealthy(resource: string, promoted = false): Promise<boolean> {
     const known = this.#monitors.get(resource);
     if (!known) return false;
-    const { opStatus, rcCode } = await this.runAside(known);
+    const { opStatus, rcCode } = await this.runOutOfBand(known);
     // Exit code 8 is OCF_RUNNING_PROMOTED.
     return opStatus === 0 && (rcCode === 8 || (rcCode === 0 && !promoted));
   }
 
   /** Runs an agent action for an operator or a drill. Cancelled if the cluster stops the resource. */
-  runAside(run: Omit<AgentRun, 'runId'>): Promise<AgentResult> {
-    return new Promise((tell) => {
-      const runId = ++this.#newest;
-      this.#asked.set(runId, { name: nameOf(run.resource), tell });
+  runOutOfBand(run: Omit<AgentRun, 'runId'>): Promise<AgentResult> {
+    return new Promise((resolve) => {
+      const runId = ++this.#lastRunId;
+      this.#pending.set(runId, { name: nameOf(run.resource), resolve });
       this.#runner.run({ ...run, runId });
     });
   }

@@ -18,9 +18,9 @@ import type {
   StatusReport,
 } from '@holdfast/protocol';
 import { isStoppedOnPurpose } from '@holdfast/protocol';
-import type { PlanDone } from './ask-plan.ts';
-import { askPlan } from './ask-plan.ts';
-import { type DrillHands, edited } from './drill-hands.ts';
+import type { SimulationResult } from './ask-plan.ts';
+import { simulateInWorker } from './ask-plan.ts';
+import { type DrillActions, edited } from './drill-hands.ts';
 import { drillRecords } from './drill-records.ts';
 
 /** A drill record before the node that runs the drill is chosen. */
@@ -34,28 +34,28 @@ const MONITOR_MS = 10_000;
  * the policy engine forecasts a full recovery. @throws HoldfastError DRILL_REFUSED
  */
 export async function prepareDrill(
-  wish: DrillWish,
+  spec: DrillWish,
   by: DrillAuthor,
-  { hands, policyWorker }: { readonly hands: DrillHands; readonly policyWorker: URL },
+  { actions, policyWorker }: { readonly actions: DrillActions; readonly policyWorker: URL },
 ): Promise<PreparedDrill> {
-  const configuration = await hands.configuration();
-  const status = await hands.status();
+  const configuration = await actions.configuration();
+  const status = await actions.status();
   const { running } = drillRecords(configuration);
   if (running) refuse(`${running.id} is under way, on ${running.runner}`);
-  refuseIll(status);
-  const home = homeOf(wish, status);
+  refuseUnhealthy(status);
+  const home = homeOf(spec, status);
   const old = edited(configuration, (draft) => {
     if (movesOf(draft, home.resource).length > 0)
       refuse(`${home.resource} was moved or banned by hand: see holdfast resource clear ${home.resource}`);
   });
-  const now = ((await hands.ask({ kind: 'preview' })) as PreviewAnswer).now;
-  const planned = await planFor(wish, home, { old, now, hands, policyWorker });
+  const now = ((await actions.send({ kind: 'preview' })) as PreviewAnswer).now;
+  const planned = await simulateDrill(spec, home, { old, now, actions, policyWorker });
   const { plan, lines } = planned;
   const { node } = home;
-  if (wish.kind === 'node') refuseUnsafeLoss(node, status);
-  const harm = lastingHarm(planned, wish.kind === 'node' ? node : undefined);
+  if (spec.kind === 'node') refuseUnsafeLoss(node, status);
+  const harm = permanentStops(planned, spec.kind === 'node' ? node : undefined);
   if (harm.length > 0) refuse(`not all would come back: ${harm.join('; ')}`);
-  const names = new Set(insideOf(home.resource, status).map(({ id }) => id));
+  const names = new Set(resourcesIn(home.resource, status).map(({ id }) => id));
   const own = plan.steps.filter(
     (step) => names.has(step.subject) && step.to !== undefined && step.to !== node,
   );
@@ -70,8 +70,8 @@ export async function prepareDrill(
   );
   const beganAtMs = Date.now();
   return {
-    ...wish,
-    id: `${wish.resource}-${wish.kind}-${new Date(beganAtMs).toISOString().slice(0, 19).replace(/[-:]/g, '')}`,
+    ...spec,
+    id: `${spec.resource}-${spec.kind}-${new Date(beganAtMs).toISOString().slice(0, 19).replace(/[-:]/g, '')}`,
     by,
     beganAtMs,
     forecast: lines.length === 0 ? ['nothing stops or moves'] : lines,
@@ -85,7 +85,7 @@ export async function prepareDrill(
  * Returns the forecast lines about resources that the drill would stop permanently. Instances on the node being reset
  * are ignored because they return with it; the node-loss forecast covers their service meanwhile.
  */
-export function lastingHarm({ plan, lines }: PlanDone, reset?: string): string[] {
+export function permanentStops({ plan, lines }: SimulationResult, reset?: string): string[] {
   return lines.filter((_, at) => {
     const step = plan.steps[at];
     return step?.hurts && step.kind !== 'fence' && (reset === undefined || step.from !== reset);
@@ -93,35 +93,35 @@ export function lastingHarm({ plan, lines }: PlanDone, reset?: string): string[]
 }
 
 /** Returns the named resource, or the members of the named group, clone or bundle. */
-export function insideOf(resource: string, { resources }: StatusReport): ResourceReport[] {
+export function resourcesIn(resource: string, { resources }: StatusReport): ResourceReport[] {
   return resources.filter(({ id, parents }) => id === resource || parents.includes(resource));
 }
 
 /** Describes the first problem with the cluster or its resources. Returns undefined if all is healthy. */
-export function illness(status: StatusReport): string | undefined {
+export function healthProblem(status: StatusReport): string | undefined {
   const { quorate, ageMs, nodes, resources, fencing } = status;
   if (!quorate) return 'there is no quorum';
   if (ageMs === null) return 'no leader has told yet what runs';
   const unclean = nodes.find(({ state }) => state === 'unclean');
   if (unclean) return `${unclean.name} is lost`;
   if (fencing.pending.length > 0) return `${fencing.pending[0]?.target} is being fenced`;
-  const ill = resources.find(
-    ({ managed, failed, blocked, nodes: places, lacksPromoted, missing = [], ...rest }) =>
+  const unhealthy = resources.find(
+    ({ managed, failed, blocked, nodes: activeOn, lacksPromoted, missing = [], ...rest }) =>
       !isStoppedOnPurpose(rest) &&
-      (!managed || failed || blocked || lacksPromoted || places.length === 0 || missing.length > 0),
+      (!managed || failed || blocked || lacksPromoted || activeOn.length === 0 || missing.length > 0),
   );
-  if (!ill) return undefined;
-  return `${ill.id} ${ill.managed ? 'does not run as it should' : 'is not managed, or in maintenance'}`;
+  if (!unhealthy) return undefined;
+  return `${unhealthy.id} ${unhealthy.managed ? 'does not run as it should' : 'is not managed, or in maintenance'}`;
 }
 
-function refuseIll(status: StatusReport): void {
-  const problem = illness(status);
+function refuseUnhealthy(status: StatusReport): void {
+  const problem = healthProblem(status);
   if (problem !== undefined) refuse(problem);
 }
 
 /** Returns the top-level id and the current node of the resource under test. */
 function homeOf({ resource, kind }: DrillWish, status: StatusReport): DrillHome {
-  const inside = insideOf(resource, status);
+  const inside = resourcesIn(resource, status);
   const [first] = inside;
   if (!first) refuse(`there is no resource ${resource}`);
   const active = inside.find(({ nodes }) => nodes.length > 0);
@@ -146,33 +146,37 @@ function topOf({ id, parents }: ResourceReport, { resources }: StatusReport): st
   return outermost ?? id;
 }
 
-interface Present {
+interface SimulationContext {
   readonly old: Configuration;
   readonly now: ClusterInformation;
-  readonly hands: DrillHands;
+  readonly actions: DrillActions;
   readonly policyWorker: URL;
 }
 
-async function planFor({ resource, kind }: DrillWish, home: DrillHome, present: Present): Promise<PlanDone> {
-  const { old, now, hands, policyWorker } = present;
+async function simulateDrill(
+  { resource, kind }: DrillWish,
+  home: DrillHome,
+  context: SimulationContext,
+): Promise<SimulationResult> {
+  const { old, now, actions, policyWorker } = context;
   const { node } = home;
-  if (kind === 'node') return askPlan(policyWorker, { now, events: { nodesDown: [node] } });
+  if (kind === 'node') return simulateInWorker(policyWorker, { now, events: { nodesDown: [node] } });
   if (kind === 'kill') {
     const failure = `${resource}_monitor_${monitorMs(old, resource)}@${node}=7`;
-    return askPlan(policyWorker, { now, events: { operations: [failure] } });
+    return simulateInWorker(policyWorker, { now, events: { operations: [failure] } });
   }
   const after = edited(old, (draft) =>
     banNode(draft, home.resource, { node, ...(home.promoted ? { role: 'Promoted' } : {}) }),
   );
   const change = changeToJson(diffConfigurations(old, after));
-  const preview = (await hands.ask({ kind: 'preview', change })) as PreviewAnswer;
+  const preview = (await actions.send({ kind: 'preview', change })) as PreviewAnswer;
   const { configuration = {}, status = preview.now.status } = preview.after ?? {};
   const then = {
     ...preview.now,
     status,
     configuration: { ...preview.now.configuration, ...configuration },
   };
-  return askPlan(policyWorker, { now: preview.now, after: then, events: {} });
+  return simulateInWorker(policyWorker, { now: preview.now, after: then, events: {} });
 }
 
 function monitorMs({ resources }: Configuration, name: string): number {

@@ -6,44 +6,44 @@ import type { AlertRunner } from '@holdfast/ports';
 import type { ServiceWatchOptions } from './service-watch.ts';
 
 /** The runners needed by the probes that do not connect to the service directly. */
-export interface ProbeHands {
+export interface ProbeRunners {
   readonly runner: AlertRunner;
   /** Runs the resource's monitor on every node on which it may be active. */
   readonly monitor: () => Promise<boolean>;
 }
 
 /** Timeout of a command probe. */
-const COMMAND_MS = 1000;
+const COMMAND_TIMEOUT_MS = 1000;
 const COMMAND = /^command:\s*(.+)$/s;
 const ADDRESS = /^(?:tcp:\/\/)?(?:\[([0-9a-f:.]+)\]|([^\s:/[\]]+)):(\d{1,5})\/?$/i;
 
 /** Parses a probe: `monitor`, a command, a URL or an address. @throws HoldfastError DRILL_REFUSED */
-export function probeOf(text: string, { runner, monitor }: ProbeHands): ServiceWatchOptions {
+export function probeOf(text: string, { runner, monitor }: ProbeRunners): ServiceWatchOptions {
   // Operations on a resource are serialized, so concurrent monitors would only queue.
-  if (text === 'monitor') return { question: monitor, mostOpen: 1 };
+  if (text === 'monitor') return { question: monitor, maxOpen: 1 };
   const command = COMMAND.exec(text)?.[1];
-  if (command !== undefined) return { question: () => isGood(runner, command) };
+  if (command !== undefined) return { question: () => probeCommand(runner, command) };
   if (/^https?:\/\//i.test(text) && URL.canParse(text)) {
     const { username, password } = new URL(text);
     // The request would not use the credentials, and every report would expose them.
     if (username + password !== '')
       refuse('a URL with a password is not asked; a command can read it from a file');
-    return { question: (signal) => answersUrl(text, signal) };
+    return { question: (signal) => probeUrl(text, signal) };
   }
   const [, v6, name, port] = ADDRESS.exec(text) ?? [];
   const host = v6 ?? name;
   if (host === undefined || Number(port) < 1 || Number(port) > 65_535) {
     refuse(`"${text}" is nothing that can be asked: an address with a port, a URL, or a command`);
   }
-  return { question: (signal) => answersPort(host, Number(port), signal) };
+  return { question: (signal) => probePort(host, Number(port), signal) };
 }
 
 function refuse(problem: string): never {
   throw new HoldfastError('DRILL_REFUSED', { problem });
 }
 
-async function isGood(runner: AlertRunner, command: string): Promise<boolean> {
-  const run = { file: '/bin/sh', args: ['-c', command], environment: {}, timeoutMs: COMMAND_MS };
+async function probeCommand(runner: AlertRunner, command: string): Promise<boolean> {
+  const run = { file: '/bin/sh', args: ['-c', command], environment: {}, timeoutMs: COMMAND_TIMEOUT_MS };
   return (await runner.run(run)) === undefined;
 }
 
@@ -51,7 +51,7 @@ async function isGood(runner: AlertRunner, command: string): Promise<boolean> {
  * Probes a URL. Any status below 500 is a success. The certificate is not verified, because clients may trust a CA that
  * this host does not, and services are often probed by an address that it does not cover.
  */
-function answersUrl(url: string, signal: AbortSignal): Promise<boolean> {
+function probeUrl(url: string, signal: AbortSignal): Promise<boolean> {
   return new Promise((resolve) => {
     const options = { signal, agent: false as const, headers: { connection: 'close' } };
     const isSecure = new URL(url).protocol === 'https:';
@@ -67,15 +67,15 @@ function answersUrl(url: string, signal: AbortSignal): Promise<boolean> {
   });
 }
 
-function answersPort(host: string, port: number, signal: AbortSignal): Promise<boolean> {
+function probePort(host: string, port: number, signal: AbortSignal): Promise<boolean> {
   return new Promise((resolve) => {
     const socket = connect({ host, port });
-    const end = (isWell: boolean) => {
+    const finish = (isUp: boolean) => {
       socket.destroy();
-      resolve(isWell);
+      resolve(isUp);
     };
-    socket.once('connect', () => end(true));
-    socket.once('error', () => end(false));
-    signal.addEventListener('abort', () => end(false), { once: true });
+    socket.once('connect', () => finish(true));
+    socket.once('error', () => finish(false));
+    signal.addEventListener('abort', () => finish(false), { once: true });
   });
 }

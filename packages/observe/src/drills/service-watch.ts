@@ -1,89 +1,89 @@
 /** Probes the service once. A rejection counts as false. */
-export type Question = (signal: AbortSignal) => Promise<boolean>;
+export type Probe = (signal: AbortSignal) => Promise<boolean>;
 
 export interface ServiceWatchOptions {
-  readonly question: Question;
+  readonly question: Probe;
   /** Maximum number of probes in flight, so that a hung probe does not hide a recovery. @default 10 */
-  readonly mostOpen?: number;
+  readonly maxOpen?: number;
 }
 
-const EVERY_MS = 100;
+const PROBE_INTERVAL_MS = 100;
 /** A probe that has not completed within this time counts as failed. */
-const PATIENCE_MS = 1000;
+const PROBE_TIMEOUT_MS = 1000;
 /** One hour of probe results. */
-const MOST_ANSWERS = 36_000;
+const MAX_RESULTS = 36_000;
 
-interface Answer {
+interface ProbeResult {
   readonly atMs: number;
-  isWell: boolean | undefined;
+  isUp: boolean | undefined;
 }
 
 /** Probes a service ten times a second and measures its outages. */
 export class ServiceWatch {
   readonly #options: ServiceWatchOptions;
-  readonly #answers: Answer[] = [];
-  readonly #ended = new AbortController();
+  readonly #results: ProbeResult[] = [];
+  readonly #stopped = new AbortController();
   #timer: NodeJS.Timeout | undefined;
-  #open = 0;
-  #answeredMs = 0;
+  #inFlight = 0;
+  #lastResultMs = 0;
 
   constructor(options: ServiceWatchOptions) {
     this.#options = options;
   }
 
   start(): void {
-    this.#timer = setInterval(() => void this.#ask(), EVERY_MS);
-    void this.#ask();
+    this.#timer = setInterval(() => void this.#probe(), PROBE_INTERVAL_MS);
+    void this.#probe();
   }
 
   stop(): void {
     clearInterval(this.#timer);
-    this.#ended.abort();
+    this.#stopped.abort();
   }
 
   /** Whether all probes have succeeded for at least the last `forMs` milliseconds. */
-  answersFor(forMs: number, nowMs = performance.now()): boolean {
-    const known = this.#answers.filter(({ isWell }) => isWell !== undefined);
-    const first = known[known.findLastIndex(({ isWell }) => !isWell) + 1];
+  isUpFor(forMs: number, nowMs = performance.now()): boolean {
+    const known = this.#results.filter(({ isUp }) => isUp !== undefined);
+    const first = known[known.findLastIndex(({ isUp }) => !isUp) + 1];
     const last = known.at(-1);
     // A monitor may take longer than other probes, so the age of a result counts from its arrival.
-    if (!first || !last || this.#answeredMs < nowMs - PATIENCE_MS - forMs) return false;
+    if (!first || !last || this.#lastResultMs < nowMs - PROBE_TIMEOUT_MS - forMs) return false;
     return last.atMs - first.atMs >= forMs;
   }
 
   /** Returns the durations of the outages that started in a time range: first failure to next success. */
-  silences(fromMs: number, toMs: number): number[] {
+  outages(fromMs: number, toMs: number): number[] {
     const found: number[] = [];
-    let beganMs: number | undefined;
-    for (const { atMs, isWell } of this.#answers) {
-      if (isWell === undefined) continue;
-      if (!isWell) beganMs ??= atMs;
-      else if (beganMs !== undefined) {
-        if (beganMs >= fromMs && beganMs < toMs) found.push(Math.round(atMs - beganMs));
-        beganMs = undefined;
+    let startMs: number | undefined;
+    for (const { atMs, isUp } of this.#results) {
+      if (isUp === undefined) continue;
+      if (!isUp) startMs ??= atMs;
+      else if (startMs !== undefined) {
+        if (startMs >= fromMs && startMs < toMs) found.push(Math.round(atMs - startMs));
+        startMs = undefined;
       }
     }
-    if (beganMs !== undefined && beganMs >= fromMs && beganMs < toMs)
-      found.push(Math.round(performance.now() - beganMs));
+    if (startMs !== undefined && startMs >= fromMs && startMs < toMs)
+      found.push(Math.round(performance.now() - startMs));
     return found;
   }
 
-  async #ask(): Promise<void> {
-    if (this.#open >= (this.#options.mostOpen ?? 10)) return;
-    const answer: Answer = { atMs: performance.now(), isWell: undefined };
-    this.#answers.push(answer);
-    if (this.#answers.length > MOST_ANSWERS) this.#answers.shift();
-    this.#open++;
+  async #probe(): Promise<void> {
+    if (this.#inFlight >= (this.#options.maxOpen ?? 10)) return;
+    const result: ProbeResult = { atMs: performance.now(), isUp: undefined };
+    this.#results.push(result);
+    if (this.#results.length > MAX_RESULTS) this.#results.shift();
+    this.#inFlight++;
     try {
-      const signal = AbortSignal.any([this.#ended.signal, AbortSignal.timeout(PATIENCE_MS)]);
-      const isWell = await this.#options.question(signal);
-      answer.isWell = isWell;
-      this.#answeredMs = performance.now();
+      const signal = AbortSignal.any([this.#stopped.signal, AbortSignal.timeout(PROBE_TIMEOUT_MS)]);
+      const isUp = await this.#options.question(signal);
+      result.isUp = isUp;
+      this.#lastResultMs = performance.now();
     } catch {
       // A probe aborted by `stop` is not a failure.
-      if (!this.#ended.signal.aborted) answer.isWell = false;
+      if (!this.#stopped.signal.aborted) result.isUp = false;
     } finally {
-      this.#open--;
+      this.#inFlight--;
     }
   }
 }

@@ -3,7 +3,7 @@ import type { TrendRules } from './trend.ts';
 const HOUR_MS = 3_600_000;
 
 /** The quantities measured on each node, with their early-warning thresholds. */
-export const MEASURED = {
+export const THRESHOLDS = {
   /** Duration of a recurring operation, as a fraction of its timeout. */
   agent: { near: 0.5, floor: 0.2, horizonMs: 2 * HOUR_MS },
   /** Duration of a synced store write, as a fraction of the detection timeout. A slow leader is replaced. */
@@ -20,4 +20,4 @@ export const MEASURED = {
 } as const satisfies Readonly<Record<string, TrendRules>>;
 
 /** The name of a measured quantity. */
-export type MeasuredKind = keyof typeof MEASURED;
+export type MeasuredKind = keyof typeof THRESHOLDS;

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { setImmediate, setTimeout } from 'node:timers/promises';
 import type { AgentRun } from '@holdfast/ports';
 import type { Envelope } from '@holdfast/protocol';
-import { MEASURED, type MeasuredKind } from './measured.ts';
+import { type MeasuredKind, THRESHOLDS } from './measured.ts';
 import { median, type Outlook, Trend } from './trend.ts';
 
 /** A measured quantity that is approaching its limit. */
@@ -22,17 +22,17 @@ export interface MeasurementOptions {
 }
 
 /** Maximum number of series on a node, which has a few for each resource and peer. */
-const MOST_SERIES = 1000;
-const AT_ONCE = 20;
+const MAX_SERIES = 1000;
+const BATCH_SIZE = 20;
 /** Sample key of store writes. While the store is idle, `PROBE_FILE` is written instead. */
 const WRITE = 'write ';
 const PROBE_FILE = 'disk-probe';
 /** A disk that has not completed the probe write within this time counts as hung. */
-const HUNG_MS = 10_000;
+const DISK_TIMEOUT_MS = 10_000;
 /** Maximum number of samples per series and minute. */
-const MOST_SAMPLES = 50;
+const MAX_SAMPLES = 50;
 /** A series without samples for this long is dropped, as happens when its resource has moved. */
-const FORGET_MS = 3_600_000;
+const SERIES_EXPIRY_MS = 3_600_000;
 
 interface Series {
   readonly kind: MeasuredKind;
@@ -41,7 +41,7 @@ interface Series {
   outlook: Outlook | undefined;
 }
 
-interface Heard {
+interface LinkStats {
   readonly from: string;
   readonly link: number;
   /** Sequence number of the last heartbeat. */
@@ -50,7 +50,7 @@ interface Heard {
   /** Heartbeat intervals elapsed. `absent` counts the empty ones, since TCP turns loss into delay. */
   due: number;
   absent: number;
-  readonly ways: number[];
+  readonly roundTrips: number[];
 }
 
 /** Collects the timings that a node observes anyway and reduces each series to one value per minute. */
@@ -61,11 +61,11 @@ export class Measurements {
     string,
     { readonly kind: MeasuredKind; readonly subject: string; parts: number[] }
   >();
-  readonly #heard = new Map<string, Heard>();
-  #latestMs = 0;
-  #refusal: string | undefined;
+  readonly #links = new Map<string, LinkStats>();
+  #maxDelayMs = 0;
+  #diskError: string | undefined;
   /** The disk probe in flight, if any. */
-  #trial: Promise<string | undefined> | undefined;
+  #diskProbe: Promise<string | undefined> | undefined;
 
   constructor(options: MeasurementOptions) {
     this.#options = options;
@@ -77,8 +77,8 @@ export class Measurements {
   }
 
   /** The error from the last write check of the state directory, or undefined if it is writable. */
-  get refusal(): string | undefined {
-    return this.#refusal;
+  get diskError(): string | undefined {
+    return this.#diskError;
   }
 
   write(tookMs: number): void {
@@ -87,20 +87,28 @@ export class Measurements {
 
   /** Records by how much a timer of the daemon fired late. */
   late(byMs: number): void {
-    this.#latestMs = Math.max(this.#latestMs, byMs);
+    this.#maxDelayMs = Math.max(this.#maxDelayMs, byMs);
   }
 
   /** Records the heartbeats in a peer message. `nowMs` is on the clock of this node's own heartbeats. */
-  heard(from: string, link: number, message: unknown, nowMs: number): void {
+  onMessage(from: string, link: number, message: unknown, nowMs: number): void {
     for (const part of (message as Partial<Envelope>).parts ?? []) {
       if (part.kind !== 'membership') continue;
       const { type, sequence, echoMs } = part.body as { type?: string; sequence?: number; echoMs?: number };
       if (type !== 'heartbeat' || typeof sequence !== 'number' || typeof echoMs !== 'number') continue;
       const key = `${from} ${link}`;
-      const known = this.#heard.get(key);
+      const known = this.#links.get(key);
       // The sequence number restarts with each incarnation of the peer.
       if (!known || sequence < known.last) {
-        this.#heard.set(key, { from, link, last: sequence, lastMs: nowMs, due: 0, absent: 0, ways: [] });
+        this.#links.set(key, {
+          from,
+          link,
+          last: sequence,
+          lastMs: nowMs,
+          due: 0,
+          absent: 0,
+          roundTrips: [],
+        });
         continue;
       }
       const passed = Math.round((nowMs - known.lastMs) / this.#options.heartbeatIntervalMs);
@@ -108,58 +116,60 @@ export class Measurements {
       known.absent += Math.max(0, passed - 1);
       known.last = sequence;
       known.lastMs = nowMs;
-      if (echoMs >= 0 && known.ways.length < MOST_SAMPLES) known.ways.push(nowMs - echoMs);
+      if (echoMs >= 0 && known.roundTrips.length < MAX_SAMPLES) known.roundTrips.push(nowMs - echoMs);
     }
   }
 
   /** Aggregates the samples of the past minute and returns the current findings. */
-  async close(atMs: number): Promise<Finding[]> {
+  async aggregate(atMs: number): Promise<Finding[]> {
     const { detectionTimeoutMs, heartbeatIntervalMs, stateDir } = this.#options;
-    for (const [key, { from, link, due, absent, ways }] of this.#heard) {
-      this.#heard.delete(key);
+    for (const [key, { from, link, due, absent, roundTrips }] of this.#links) {
+      this.#links.delete(key);
       if (due < 10) continue;
       const subject = `link ${link} to ${from}`;
-      this.#take('loss', subject, (2 * absent) / due, atMs);
-      const wayMs = Math.max(0, median(ways) - heartbeatIntervalMs);
-      this.#take('way', subject, wayMs / detectionTimeoutMs, atMs);
+      this.#addPoint('loss', subject, (2 * absent) / due, atMs);
+      const roundTripMs = Math.max(0, median(roundTrips) - heartbeatIntervalMs);
+      this.#addPoint('way', subject, roundTripMs / detectionTimeoutMs, atMs);
     }
     const isIdle = !this.#samples.has(WRITE);
-    const refused = isIdle ? await this.#askDisk() : undefined;
+    const probeError = isIdle ? await this.#probeDisk() : undefined;
     const samples = [...this.#samples.values()];
     this.#samples.clear();
     for (const [at, { kind, subject, parts }] of samples.entries()) {
-      this.#take(kind, subject, median(parts), atMs);
+      this.#addPoint(kind, subject, median(parts), atMs);
       // Each series takes up to half a millisecond, so yield to avoid delaying heartbeats.
-      if (at % AT_ONCE === AT_ONCE - 1) await setImmediate();
+      if (at % BATCH_SIZE === BATCH_SIZE - 1) await setImmediate();
     }
-    this.#take('late', '', this.#latestMs / detectionTimeoutMs, atMs);
-    this.#latestMs = 0;
-    this.#take('memory', '', 1 - freemem() / totalmem(), atMs);
-    const [disk, refusal] = await Promise.all([
-      this.#trial ? undefined : statfs(stateDir).catch(() => undefined),
+    this.#addPoint('late', '', this.#maxDelayMs / detectionTimeoutMs, atMs);
+    this.#maxDelayMs = 0;
+    this.#addPoint('memory', '', 1 - freemem() / totalmem(), atMs);
+    const [disk, diskError] = await Promise.all([
+      this.#diskProbe ? undefined : statfs(stateDir).catch(() => undefined),
       // The last write may be a minute old, and the file system may have become read-only since.
-      isIdle || this.#trial ? refused : access(stateDir, constants.W_OK).then(() => undefined, problemOf),
+      isIdle || this.#diskProbe
+        ? probeError
+        : access(stateDir, constants.W_OK).then(() => undefined, problemOf),
     ]);
-    this.#refusal = refusal;
-    if (disk && disk.blocks > 0) this.#take('disk', '', 1 - disk.bavail / disk.blocks, atMs);
+    this.#diskError = diskError;
+    if (disk && disk.blocks > 0) this.#addPoint('disk', '', 1 - disk.bavail / disk.blocks, atMs);
     return this.#findings(atMs);
   }
 
   /** Probes the disk, one probe at a time, because a hung probe blocks one of the few libuv threads. */
-  #askDisk(): Promise<string | undefined> {
-    this.#trial ??= this.#tryDisk().finally(() => {
-      this.#trial = undefined;
+  #probeDisk(): Promise<string | undefined> {
+    this.#diskProbe ??= this.#writeProbeFile().finally(() => {
+      this.#diskProbe = undefined;
     });
-    const hung = `no answer within ${HUNG_MS / 1000} s`;
-    return Promise.race([this.#trial, setTimeout(HUNG_MS, hung, { ref: false })]);
+    const hung = `no answer within ${DISK_TIMEOUT_MS / 1000} s`;
+    return Promise.race([this.#diskProbe, setTimeout(DISK_TIMEOUT_MS, hung, { ref: false })]);
   }
 
   /**
    * Times a synced write and returns its error, if any. An idle store writes nothing for hours, so a slow disk would
    * otherwise go unnoticed until a failover.
    */
-  async #tryDisk(): Promise<string | undefined> {
-    const beganMs = performance.now();
+  async #writeProbeFile(): Promise<string | undefined> {
+    const startMs = performance.now();
     try {
       await using file = await open(join(this.#options.stateDir, PROBE_FILE), 'w');
       await file.write('.');
@@ -167,32 +177,32 @@ export class Measurements {
     } catch (error) {
       return problemOf(error);
     }
-    this.write(performance.now() - beganMs);
+    this.write(performance.now() - startMs);
     return undefined;
   }
 
   #sample(kind: MeasuredKind, subject: string, part: number): void {
     const key = `${kind} ${subject}`;
     const known = this.#samples.get(key) ?? { kind, subject, parts: [] };
-    if (known.parts.length < MOST_SAMPLES) known.parts.push(part);
+    if (known.parts.length < MAX_SAMPLES) known.parts.push(part);
     this.#samples.set(key, known);
   }
 
-  #take(kind: MeasuredKind, subject: string, part: number, atMs: number): void {
+  #addPoint(kind: MeasuredKind, subject: string, part: number, atMs: number): void {
     const key = `${kind} ${subject}`;
     let series = this.#series.get(key);
     if (!series) {
-      if (this.#series.size >= MOST_SERIES) return;
-      series = { kind, subject, trend: new Trend(MEASURED[kind]), outlook: undefined };
+      if (this.#series.size >= MAX_SERIES) return;
+      series = { kind, subject, trend: new Trend(THRESHOLDS[kind]), outlook: undefined };
       this.#series.set(key, series);
     }
-    series.outlook = series.trend.take(part, atMs);
+    series.outlook = series.trend.add(part, atMs);
   }
 
   #findings(atMs: number): Finding[] {
     const found: Finding[] = [];
     for (const [key, { kind, subject, trend, outlook }] of this.#series) {
-      if (atMs - trend.newestMs > FORGET_MS) this.#series.delete(key);
+      if (atMs - trend.newestMs > SERIES_EXPIRY_MS) this.#series.delete(key);
       else if (outlook) found.push({ kind, subject, outlook });
     }
     return found;

@@ -11,35 +11,35 @@ export interface TrendRules {
 /** The forecast for a quantity that is near its limit or rising towards it. */
 export interface Outlook {
   /** Current value, as a fraction of the limit. */
-  readonly part: number;
+  readonly ratio: number;
   /** Time until the limit is reached. Absent if the value is near the limit but not rising steadily. */
   readonly leftMs?: number;
 }
 
 interface Point {
   readonly atMs: number;
-  readonly part: number;
+  readonly ratio: number;
 }
 
 const MINUTE_MS = 60_000;
 /** One hour of per-minute points and three days of hourly points take about 6 kB per series. */
-const MOST_MINUTES = 60;
-const MOST_HOURS = 72;
-/** Points in the median that gives the current value. The `near` test uses the longer `NEAR_FOR`. */
-const RECENT = 5;
-const NEAR_FOR = 20;
+const MAX_MINUTES = 60;
+const MAX_HOURS = 72;
+/** Points in the median that gives the current value. The `near` test uses the longer `NEAR_POINTS`. */
+const RECENT_POINTS = 5;
+const NEAR_POINTS = 20;
 /** Hysteresis: a warning lasts down to this fraction of `near`, so that busy hours do not make it flap. */
-const STAYS = 0.5;
+const HYSTERESIS = 0.5;
 /** Minimum number of points for a trend. */
-const FEWEST = 25;
-const FEWEST_HOURS = 8;
+const MIN_POINTS = 25;
+const MIN_HOURS = 8;
 /** Minimum Kendall's tau (share of rising pairs minus falling pairs) for a trend. Noise is near 0. */
-const STEADY = 0.6;
+const MIN_TAU = 0.6;
 /** Minimum ratio of the total rise to the scatter around the line, which filters out busy hours. */
-const CLEAR = 5;
-/** Consecutive checks needed to raise a warning. `ENDS` is the number needed to clear it. */
-const BEGINS = 3;
-const ENDS = 30;
+const MIN_RISE_RATIO = 5;
+/** Consecutive checks needed to raise a warning. `CHECKS_TO_CLEAR` is the number needed to clear it. */
+const CHECKS_TO_RAISE = 3;
+const CHECKS_TO_CLEAR = 30;
 
 /**
  * A series sampled about once a minute, with a forecast of whether it will reach its limit. The slope is the median
@@ -49,10 +49,10 @@ export class Trend {
   readonly #rules: TrendRules;
   #minutes: Point[] = [];
   #hours: Point[] = [];
-  #hourBeganMs: number | undefined;
+  #hourStartMs: number | undefined;
   #inHour: number[] = [];
-  #agreeing = 0;
-  #calm = 0;
+  #badChecks = 0;
+  #goodChecks = 0;
   #outlook: Outlook | undefined;
 
   constructor(rules: TrendRules) {
@@ -65,59 +65,59 @@ export class Trend {
   }
 
   /** Adds a measurement and returns the current warning, if any. */
-  take(part: number, atMs: number): Outlook | undefined {
-    this.#minutes.push({ atMs, part });
-    if (this.#minutes.length > MOST_MINUTES) this.#minutes.shift();
-    this.#hourBeganMs ??= atMs;
-    this.#inHour.push(part);
-    if (atMs - this.#hourBeganMs >= 60 * MINUTE_MS - 1) {
-      this.#hours.push({ atMs, part: median(this.#inHour) });
-      if (this.#hours.length > MOST_HOURS) this.#hours.shift();
+  add(ratio: number, atMs: number): Outlook | undefined {
+    this.#minutes.push({ atMs, ratio });
+    if (this.#minutes.length > MAX_MINUTES) this.#minutes.shift();
+    this.#hourStartMs ??= atMs;
+    this.#inHour.push(ratio);
+    if (atMs - this.#hourStartMs >= 60 * MINUTE_MS - 1) {
+      this.#hours.push({ atMs, ratio: median(this.#inHour) });
+      if (this.#hours.length > MAX_HOURS) this.#hours.shift();
       this.#inHour = [];
-      this.#hourBeganMs = atMs;
+      this.#hourStartMs = atMs;
     }
-    const found = this.#look();
-    this.#agreeing = found ? this.#agreeing + 1 : 0;
-    this.#calm = found ? 0 : this.#calm + 1;
-    if (this.#agreeing >= BEGINS || (found && this.#outlook)) this.#outlook = found;
-    else if (this.#calm >= ENDS) this.#outlook = undefined;
+    const found = this.#evaluate();
+    this.#badChecks = found ? this.#badChecks + 1 : 0;
+    this.#goodChecks = found ? 0 : this.#goodChecks + 1;
+    if (this.#badChecks >= CHECKS_TO_RAISE || (found && this.#outlook)) this.#outlook = found;
+    else if (this.#goodChecks >= CHECKS_TO_CLEAR) this.#outlook = undefined;
     return this.#outlook;
   }
 
-  #look(): Outlook | undefined {
+  #evaluate(): Outlook | undefined {
     const { near, floor, horizonMs } = this.#rules;
-    const recent = this.#minutes.slice(-RECENT);
-    const part = median(recent.map((each) => each.part));
-    if (recent.length < RECENT || part < floor) return undefined;
+    const recent = this.#minutes.slice(-RECENT_POINTS);
+    const ratio = median(recent.map((each) => each.ratio));
+    if (recent.length < RECENT_POINTS || ratio < floor) return undefined;
     // Using every other point gives the same result for a quarter of the work.
     const halved = this.#minutes.filter((_, at) => at % 2 === 0);
-    const lefts = [timeLeft(halved, part, FEWEST / 2), timeLeft(this.#hours, part, FEWEST_HOURS)];
-    const leftMs = Math.min(...lefts.map((each) => each ?? Number.POSITIVE_INFINITY));
-    if (leftMs <= horizonMs) return { part, leftMs };
-    const lately = median(this.#minutes.slice(-NEAR_FOR).map((each) => each.part));
-    return lately >= (this.#outlook ? STAYS * near : near) ? { part } : undefined;
+    const estimates = [timeLeft(halved, ratio, MIN_POINTS / 2), timeLeft(this.#hours, ratio, MIN_HOURS)];
+    const leftMs = Math.min(...estimates.map((each) => each ?? Number.POSITIVE_INFINITY));
+    if (leftMs <= horizonMs) return { ratio, leftMs };
+    const lately = median(this.#minutes.slice(-NEAR_POINTS).map((each) => each.ratio));
+    return lately >= (this.#outlook ? HYSTERESIS * near : near) ? { ratio } : undefined;
   }
 }
 
 /** Returns the time until a steady rise reaches the limit, or undefined if there is no steady rise. */
-function timeLeft(points: readonly Point[], part: number, fewest: number): number | undefined {
-  if (points.length < fewest) return undefined;
+function timeLeft(points: readonly Point[], ratio: number, minPoints: number): number | undefined {
+  if (points.length < minPoints) return undefined;
   const slopes: number[] = [];
   let rising = 0;
   for (const [at, one] of points.entries())
     for (const other of points.slice(at + 1)) {
-      slopes.push((other.part - one.part) / (other.atMs - one.atMs));
-      rising += Math.sign(other.part - one.part);
+      slopes.push((other.ratio - one.ratio) / (other.atMs - one.atMs));
+      rising += Math.sign(other.ratio - one.ratio);
     }
   const slope = median(slopes);
-  if (slope <= 0 || rising / slopes.length < STEADY) return undefined;
+  if (slope <= 0 || rising / slopes.length < MIN_TAU) return undefined;
   const [first] = points;
-  const beganMs = first?.atMs ?? 0;
-  const rest = points.map((point) => point.part - slope * (point.atMs - beganMs));
-  const middle = median(rest);
-  const besides = median(rest.map((each) => Math.abs(each - middle)));
-  if (slope * ((points.at(-1)?.atMs ?? 0) - beganMs) < CLEAR * besides) return undefined;
-  return Math.max(0, (1 - part) / slope);
+  const startMs = first?.atMs ?? 0;
+  const residuals = points.map((point) => point.ratio - slope * (point.atMs - startMs));
+  const middle = median(residuals);
+  const scatter = median(residuals.map((each) => Math.abs(each - middle)));
+  if (slope * ((points.at(-1)?.atMs ?? 0) - startMs) < MIN_RISE_RATIO * scatter) return undefined;
+  return Math.max(0, (1 - ratio) / slope);
 }
 
 /** Returns the median, or 0 for an empty list. */

@@ -6,52 +6,52 @@ import type { AlertFacts } from '../alerts/alert-event.ts';
 import { measuredStore } from '../metrics/measured-store.ts';
 import type { MetricFamily } from '../metrics/metric-family.ts';
 import { type Finding, type MeasurementOptions, Measurements } from './measurements.ts';
-import { type Health, healthOf, refusalText, warningText } from './warning-words.ts';
+import { diskErrorText, type Health, healthOf, warningText } from './warning-words.ts';
 
 /** Gossip topic on which nodes publish their early warnings. */
 export const WARNINGS_TOPIC = 'warnings';
 
-export interface WarningDeskOptions extends MeasurementOptions {
+export interface EarlyWarningOptions extends MeasurementOptions {
   /** Returns the cluster. A function because the cluster is created after the measured adapters. */
   readonly seen: () => Cluster;
   readonly publish: (topic: string, payload: unknown) => void;
-  readonly tell: (facts: AlertFacts) => void;
+  readonly raise: (facts: AlertFacts) => void;
 }
 
-const EVERY_MS = 60_000;
+const CHECK_INTERVAL_MS = 60_000;
 /** How long the warnings received from another node stay valid. */
-const HEARD_MS = 3.5 * EVERY_MS;
+const PEER_EXPIRY_MS = 3.5 * CHECK_INTERVAL_MS;
 /** Number of checks after which a restarted daemon has rediscovered any existing problem. */
-const FOUND_AFTER = 10;
-const MOST_TEXTS = 20;
-const MOST_CHARS = 300;
+const WARM_UP_CHECKS = 10;
+const MAX_TEXTS = 20;
+const MAX_CHARS = 300;
 /** Health attribute for `node-health-strategy`. Set only if `early-warning-health` is enabled. */
 const HEALTH = '#health-early-warning';
 const OPTION = 'early-warning-health';
 
-interface Word {
+interface PeerWarnings {
   readonly texts: readonly string[];
   readonly atMs: number;
 }
 
 /** Checks the local measurements once a minute and gossips warnings about those approaching a limit. */
-export class WarningDesk {
-  readonly #options: WarningDeskOptions;
+export class EarlyWarningMonitor {
+  readonly #options: EarlyWarningOptions;
   readonly #measurements: Measurements;
-  readonly #heard = new Map<string, Word>();
+  readonly #peers = new Map<string, PeerWarnings>();
   #findings: readonly Finding[] = [];
   #texts: readonly string[] = [];
   #alerted = new Set<string>();
-  #looks = 0;
+  #checks = 0;
   #timer: NodeJS.Timeout | undefined;
 
-  constructor(options: WarningDeskOptions) {
+  constructor(options: EarlyWarningOptions) {
     this.#options = options;
     this.#measurements = new Measurements(options);
   }
 
   start(): void {
-    this.#timer = setInterval(() => void this.#look(Date.now()), EVERY_MS);
+    this.#timer = setInterval(() => void this.#check(Date.now()), CHECK_INTERVAL_MS);
   }
 
   stop(): void {
@@ -59,7 +59,7 @@ export class WarningDesk {
   }
 
   /** Wraps an agent runner to measure its recurring operations. */
-  ofAgents(runner: AgentRunner): AgentRunner {
+  wrapAgentRunner(runner: AgentRunner): AgentRunner {
     const running = new Map<number, Parameters<AgentRunner['run']>[0]>();
     return {
       start: (onResult, onProcessEnded) =>
@@ -79,7 +79,7 @@ export class WarningDesk {
   }
 
   /** Wraps a store to measure its writes. */
-  ofStore(store: Store): Store {
+  wrapStore(store: Store): Store {
     return measuredStore(store, (tookMs) => this.#measurements.write(tookMs));
   }
 
@@ -87,14 +87,14 @@ export class WarningDesk {
     this.#measurements.late(byMs);
   }
 
-  heardMessage(from: string, link: number, message: unknown, nowMs: number): void {
-    this.#measurements.heard(from, link, message, nowMs);
+  onMessage(from: string, link: number, message: unknown, nowMs: number): void {
+    this.#measurements.onMessage(from, link, message, nowMs);
   }
 
-  heard(from: string, topic: string, payload: unknown): void {
+  onGossip(from: string, topic: string, payload: unknown): void {
     if (topic !== WARNINGS_TOPIC || !Array.isArray(payload)) return;
-    const texts = payload.filter((each) => typeof each === 'string').slice(0, MOST_TEXTS);
-    this.#heard.set(from, { texts: texts.map((each) => each.slice(0, MOST_CHARS)), atMs: Date.now() });
+    const texts = payload.filter((each) => typeof each === 'string').slice(0, MAX_TEXTS);
+    this.#peers.set(from, { texts: texts.map((each) => each.slice(0, MAX_CHARS)), atMs: Date.now() });
   }
 
   /** The early warnings of this node and of every node that has reported recently. */
@@ -105,8 +105,8 @@ export class WarningDesk {
         .nodes()
         .map(({ name }) => name),
     );
-    const others = [...this.#heard].filter(
-      ([name, { atMs }]) => members.has(name) && Date.now() - atMs < HEARD_MS,
+    const others = [...this.#peers].filter(
+      ([name, { atMs }]) => members.has(name) && Date.now() - atMs < PEER_EXPIRY_MS,
     );
     return [[this.#options.seen().self, { texts: this.#texts }] as const, ...others].flatMap(
       ([node, { texts }]) => texts.map((text) => statusWarning('EARLY_WARNING', text, { nodes: [node] })),
@@ -125,7 +125,7 @@ export class WarningDesk {
         name: 'holdfast_early_warning_ratio',
         type: 'gauge',
         help: 'What is on its way to a limit on this member, as a part of it',
-        samples: samples(({ outlook }) => outlook.part),
+        samples: samples(({ outlook }) => outlook.ratio),
       },
       {
         name: 'holdfast_early_warning_left_seconds',
@@ -136,15 +136,15 @@ export class WarningDesk {
     ];
   }
 
-  async #look(atMs: number): Promise<void> {
-    const { publish, tell } = this.#options;
+  async #check(atMs: number): Promise<void> {
+    const { publish, raise } = this.#options;
     const seen = this.#options.seen();
-    this.#findings = await this.#measurements.close(atMs);
-    this.#looks++;
+    this.#findings = await this.#measurements.aggregate(atMs);
+    this.#checks++;
     const before = this.#texts.length;
     const own = seen.attributesOf(seen.self);
     // Health agents such as ocf:pacemaker:HealthSMART report through `#health` attributes.
-    const told = Object.entries(own)
+    const agentWarnings = Object.entries(own)
       .filter(
         ([name, value]) => name.startsWith('#health') && name !== HEALTH && /^(red|yellow)$/.test(value),
       )
@@ -153,27 +153,27 @@ export class WarningDesk {
       key: `${finding.kind} ${finding.subject}`,
       text: warningText(seen.self, finding),
     }));
-    const { refusal } = this.#measurements;
-    if (refusal !== undefined) found.unshift({ key: 'refusal', text: refusalText(seen.self, refusal) });
-    this.#texts = [...found.map(({ text }) => text), ...told].slice(0, MOST_TEXTS);
+    const { diskError } = this.#measurements;
+    if (diskError !== undefined) found.unshift({ key: 'refusal', text: diskErrorText(seen.self, diskError) });
+    this.#texts = [...found.map(({ text }) => text), ...agentWarnings].slice(0, MAX_TEXTS);
     if (this.#texts.length > 0 || before > 0) publish(WARNINGS_TOPIC, this.#texts);
     // Health attributes raise attribute alerts, so only the findings need an alert here.
     for (const { key, text } of found)
       if (!this.#alerted.has(key))
-        tell({ kind: 'node', atMs, node: seen.self, fields: { desc: text }, text });
+        raise({ kind: 'node', atMs, node: seen.self, fields: { desc: text }, text });
     this.#alerted = new Set(found.map(({ key }) => key));
-    await this.#tellHealth();
+    await this.#updateHealth();
   }
 
   /** Updates the health attribute, if enabled, so that `node-health-strategy` can move resources away. */
-  async #tellHealth(): Promise<void> {
+  async #updateHealth(): Promise<void> {
     const seen = this.#options.seen();
     const facts = new ConfigurationFacts(seen.configuration().configuration);
-    const isAsked = facts.value(OPTION);
-    const value = isAsked ? await this.#healthFor(facts.option('node-health-strategy')) : null;
+    const isEnabled = facts.value(OPTION);
+    const value = isEnabled ? await this.#healthFor(facts.option('node-health-strategy')) : null;
     // The attribute lasts until reboot, so an earlier incarnation may have set it and still be right.
     if (value === (seen.attributesOf(seen.self)[HEALTH] ?? null)) return;
-    if (isAsked && value === null && this.#looks < FOUND_AFTER) return;
+    if (isEnabled && value === null && this.#checks < WARM_UP_CHECKS) return;
     const about = { node: seen.self, name: HEALTH, value, lifetime: 'reboot' } as const;
     await seen.request({ kind: 'attribute', ...about, origin: 'early warning' });
   }
@@ -181,15 +181,15 @@ export class WarningDesk {
   /** Returns this node's health, but never evicts the last usable node: disks often fill on all at once. */
   async #healthFor(strategy: string | undefined): Promise<Health> {
     const found = healthOf(this.#findings);
-    const [mildest, sendsAway]: [Health, RegExp] =
+    const [mildest, evicts]: [Health, RegExp] =
       strategy === 'only-green' ? [null, /^(red|yellow)$/] : ['yellow', /^red$/];
-    if (found === null || !sendsAway.test(found)) return found;
+    if (found === null || !evicts.test(found)) return found;
     const seen = this.#options.seen();
-    const illBy = (name: string): string[] =>
+    const evictingAttributes = (name: string): string[] =>
       Object.entries(seen.attributesOf(name)).flatMap(([attribute, value]) =>
-        attribute.startsWith('#health') && sendsAway.test(value) ? [attribute] : [],
+        attribute.startsWith('#health') && evicts.test(value) ? [attribute] : [],
       );
-    const isTold = illBy(seen.self).includes(HEALTH);
+    const isPublished = evictingAttributes(seen.self).includes(HEALTH);
     const nodes = await seen.status().then(
       (status) => status.nodes,
       () => [],
@@ -199,9 +199,9 @@ export class WarningDesk {
         name !== seen.self && state === 'online' && !witness && !standby && !standbyOnFail,
     );
     // If several nodes turn unhealthy at once, the one with the lowest name backs down.
-    const isSpared = others.some(({ name }) =>
-      illBy(name).every((attribute) => isTold && attribute === HEALTH && name < seen.self),
+    const hasFallback = others.some(({ name }) =>
+      evictingAttributes(name).every((attribute) => isPublished && attribute === HEALTH && name < seen.self),
     );
-    return isSpared ? found : mildest;
+    return hasFallback ? found : mildest;
   }
 }

@@ -4,14 +4,14 @@ import type { Outlook } from './trend.ts';
 
 const HOUR_MS = 3_600_000;
 /** Findings that concern the host itself, so that moving resources to another node helps. */
-const OF_MACHINE: ReadonlySet<MeasuredKind> = new Set(['write', 'late', 'memory', 'disk']);
+const HOST_KINDS: ReadonlySet<MeasuredKind> = new Set(['write', 'late', 'memory', 'disk']);
 /** A node turns red at this fraction of the limit, or with this little time left. */
 const URGENT = { part: 0.97, leftMs: HOUR_MS };
 
 /** Formats a finding: `n2: the disk of the daemon's state is 91 % full, and full in about 5 hours.` */
 export function warningText(node: string, { kind, subject, outlook }: Finding): string {
-  const { part, leftMs } = outlook;
-  const percent = Math.round(part * 100);
+  const { ratio, leftMs } = outlook;
+  const percent = Math.round(ratio * 100);
   const left = leftMs === undefined ? '' : ` in about ${roughly(leftMs)}`;
   const reaches = left === '' ? '' : `, and reaches it${left}`;
   const texts: Record<MeasuredKind, string> = {
@@ -27,7 +27,7 @@ export function warningText(node: string, { kind, subject, outlook }: Finding): 
 }
 
 /** Formats the warning for a state directory that is not writable. */
-export function refusalText(node: string, problem: string): string {
+export function diskErrorText(node: string, problem: string): string {
   return (
     `${node}: the disk of the daemon's state refuses to be written (${problem}): ` +
     'the next change of the cluster ends this daemon. Make room on that disk, or repair it.'
@@ -38,13 +38,13 @@ export function refusalText(node: string, problem: string): string {
 export type Health = 'red' | 'yellow' | null;
 
 export function healthOf(findings: readonly Finding[]): Health {
-  const own = findings.filter(({ kind }) => OF_MACHINE.has(kind));
+  const own = findings.filter(({ kind }) => HOST_KINDS.has(kind));
   if (own.length === 0) return null;
   return own.some(({ outlook }) => isUrgent(outlook)) ? 'red' : 'yellow';
 }
 
-function isUrgent({ part, leftMs = Number.POSITIVE_INFINITY }: Outlook): boolean {
-  return part >= URGENT.part || leftMs <= URGENT.leftMs;
+function isUrgent({ ratio, leftMs = Number.POSITIVE_INFINITY }: Outlook): boolean {
+  return ratio >= URGENT.part || leftMs <= URGENT.leftMs;
 }
 
 function roughly(ms: number): string {

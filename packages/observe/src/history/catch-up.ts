@@ -1,19 +1,19 @@
 import { setImmediate } from 'node:timers/promises';
-import { type Journal, type JournalLine, readLongText } from '@holdfast/store';
+import { type Journal, type JournalLine, readLinesInChunks } from '@holdfast/store';
 import type { EventSource } from '../event-source.ts';
 import { MAX_CHARS, readEvents } from './event-reading.ts';
-import { askForHistory, type HistoryPeers } from './history-peers.ts';
+import { type HistoryPeers, requestHistory } from './history-peers.ts';
 
 /** Delay after a leader is found, because the node has more urgent work then. */
 const PAUSE_MS = 10_000;
 /** Overlap with the local history, to allow for clock skew and for the last events having been lost. */
 const MARGIN_MS = 60_000;
 /** Maximum number of responses fetched in one catch-up. */
-const MOST_ANSWERS = 50;
+const MAX_RESPONSES = 50;
 /** Lines stored per turn of the event loop, which takes a few milliseconds. */
-const AT_ONCE = 500;
+const BATCH_SIZE = 500;
 /** After this many failures, wait for the next leader change. Queries still reach all nodes meanwhile. */
-const MOST_FAILURES = 5;
+const MAX_FAILURES = 5;
 
 export interface CatchUpOptions {
   readonly self: string;
@@ -21,7 +21,7 @@ export interface CatchUpOptions {
   readonly journals: readonly Journal[];
   readonly peers: HistoryPeers;
   /** Stores the lines that this node has missed. */
-  readonly take: (lines: readonly JournalLine[]) => void;
+  readonly store: (lines: readonly JournalLine[]) => void;
   /** @default 10,000 */
   readonly pauseMs?: number;
 }
@@ -49,35 +49,35 @@ export class CatchUp {
       this.#leader = event.fields.leader;
       this.#awaySinceMs ??= event.atMs;
       this.#failures = 0;
-      if (this.#leader !== null) this.#askLater();
+      if (this.#leader !== null) this.#scheduleFetch();
     });
   }
 
   stop(): void {
     clearTimeout(this.#timer);
     // This prevents a retry when the request in flight fails.
-    this.#failures = MOST_FAILURES;
+    this.#failures = MAX_FAILURES;
   }
 
-  #askLater(): void {
+  #scheduleFetch(): void {
     this.#timer ??= setTimeout(() => {
       this.#timer = undefined;
-      this.#ask().then(
+      this.#fetch().then(
         () => {
           this.#newestMs = undefined;
           this.#awaySinceMs = undefined;
         },
         () => {
           this.#failures++;
-          if (this.#failures < MOST_FAILURES) this.#askLater();
+          if (this.#failures < MAX_FAILURES) this.#scheduleFetch();
         },
       );
     }, this.#options.pauseMs ?? PAUSE_MS);
   }
 
   /** Fetches the missing events from the leader or another voter. Rejects if that node does not respond. */
-  async #ask(): Promise<void> {
-    const { self, journals, peers, take } = this.#options;
+  async #fetch(): Promise<void> {
+    const { self, journals, peers, store } = this.#options;
     const others = peers.voters().filter((name) => name !== self);
     const member = others.find((name) => name === this.#leader) ?? others[0];
     if (member === undefined) return;
@@ -86,12 +86,12 @@ export class CatchUp {
     let untilMs = Date.now();
     const own = await readEvents(journals, { sinceMs, untilMs });
     const known = new Set(own.lines.map(({ id }) => id));
-    for (let answers = 0; answers < MOST_ANSWERS; answers++) {
-      const text = await askForHistory(peers, member, { kind: 'events', sinceMs, untilMs });
-      const lines = await readLongText(text);
+    for (let responses = 0; responses < MAX_RESPONSES; responses++) {
+      const text = await requestHistory(peers, member, { kind: 'events', sinceMs, untilMs });
+      const lines = await readLinesInChunks(text);
       const missed = lines.filter(({ id }) => !known.has(id));
-      for (let from = 0; from < missed.length; from += AT_ONCE) {
-        take(missed.slice(from, from + AT_ONCE));
+      for (let from = 0; from < missed.length; from += BATCH_SIZE) {
+        store(missed.slice(from, from + BATCH_SIZE));
         await setImmediate();
       }
       if (text.length < MAX_CHARS / 2 || lines[0] === undefined) return;

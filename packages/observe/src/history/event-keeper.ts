@@ -3,51 +3,51 @@ import { formatLine, type JournalLine } from '@holdfast/store';
 import type { EventSource } from '../event-source.ts';
 import { eventLine } from './history-line.ts';
 
-export interface EventKeeperOptions {
+export interface EventRecorderOptions {
   readonly self: string;
   readonly source: EventSource;
-  readonly keep: (line: JournalLine) => void;
+  readonly store: (line: JournalLine) => void;
   /** Called with the events known only to this node, so that they can be replicated. */
-  readonly share: (lines: string) => void;
+  readonly replicate: (lines: string) => void;
 }
 
-/** Audit actions that `VersionKeeper` records together with the configuration version. */
+/** Audit actions that `VersionArchive` records together with the configuration version. */
 const VERSIONED: ReadonlySet<string> = new Set(['configure', 'attribute']);
 
 /** Records the events of this node in the history. */
-export class EventKeeper {
-  readonly #options: EventKeeperOptions;
+export class EventRecorder {
+  readonly #options: EventRecorderOptions;
   /** This node's incarnation, which forms event ids together with `#count`. */
-  #life = 0;
+  #incarnation = 0;
   #count = 0;
   /** Raft log index of the latest audit event. `#sameIndex` counts the events of that entry. */
   #index = 0;
   #sameIndex = 0;
 
-  constructor(options: EventKeeperOptions) {
+  constructor(options: EventRecorderOptions) {
     this.#options = options;
-    options.source.subscribe((event) => this.#note(event));
+    options.source.subscribe((event) => this.#record(event));
   }
 
-  #note(event: TypedEvent): void {
-    const { self, keep, share } = this.#options;
+  #record(event: TypedEvent): void {
+    const { self, store, replicate } = this.#options;
     // The `operation-ended` event carries the same information.
     if (event.event === 'operation-failed') return;
     if (event.event === 'audit' && VERSIONED.has(event.fields.action)) return;
     if (event.event === 'booted') {
-      this.#life = event.fields.incarnation;
+      this.#incarnation = event.fields.incarnation;
       this.#count = 0;
     }
     if (event.event === 'audit') {
       const { index, atMs } = event.fields;
       // Audit events are not replicated, because every node derives them from the Raft log.
-      keep(eventLine({ ...event, atMs, id: this.#idOfEntry(index), from: self }));
+      store(eventLine({ ...event, atMs, id: this.#idOfEntry(index), from: self }));
       return;
     }
-    const id = `${self}.${this.#life}.${++this.#count}`;
+    const id = `${self}.${this.#incarnation}.${++this.#count}`;
     const line = eventLine({ ...event, id, from: self });
-    keep(line);
-    share(formatLine(line));
+    store(line);
+    replicate(formatLine(line));
   }
 
   /** Returns an id that is equal on all nodes, since all emit the events of an entry in the same order. */

@@ -6,7 +6,7 @@ import { KIND } from './history-line.ts';
 export const MAX_CHARS = 8 * 1024 * 1024;
 
 /** Time limit for reading, below the 5 s timeout between nodes and the 10 s timeout of clients. */
-const READ_MS = 3_000;
+const READ_TIMEOUT_MS = 3_000;
 
 /** The events found, and whether older ones were omitted. */
 export interface EventReading {
@@ -21,7 +21,7 @@ export interface EventReading {
 export async function readEvents(
   journals: readonly Journal[],
   { sinceMs, untilMs, words = [] }: HistoryQuery,
-  withinMs = READ_MS,
+  withinMs = READ_TIMEOUT_MS,
 ): Promise<EventReading> {
   const found: JournalLine[] = [];
   const deadlineMs = performance.now() + withinMs;

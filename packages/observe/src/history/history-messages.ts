@@ -22,7 +22,7 @@ const READERS: { readonly [K in HistoryMessage['kind']]: (fields: Fields) => His
 };
 
 /** Maximum number of search terms in one query. */
-const MOST_WORDS = 100;
+const MAX_SEARCH_TERMS = 100;
 
 /** Decodes a history request from another node. @throws HoldfastError REQUEST_INVALID */
 export function decodeHistoryMessage(bytes: Uint8Array): HistoryMessage {
@@ -41,7 +41,8 @@ export function decodeHistoryMessage(bytes: Uint8Array): HistoryMessage {
 export function readHistoryQuery({ sinceMs, untilMs, words }: Fields): HistoryQuery {
   const times = { sinceMs: count(sinceMs), untilMs: count(untilMs) };
   if (words === undefined) return times;
-  if (!Array.isArray(words) || words.length > MOST_WORDS) throw refuse('"words" must be a list of texts');
+  if (!Array.isArray(words) || words.length > MAX_SEARCH_TERMS)
+    throw refuse('"words" must be a list of texts');
   return { ...times, words: words.map(text) };
 }
 

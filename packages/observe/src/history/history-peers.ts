@@ -16,46 +16,46 @@ export interface HistoryPeers {
   /** Sends a `status` request to the local node. */
   readonly status: () => Promise<ApiResponse>;
   /** Sends a request to another node. Rejects on timeout. */
-  readonly ask: Transport['request'];
+  readonly request: Transport['request'];
 }
 
 /** Prefix of every response. A node of an older version responds without it. */
-const HEAD = 'holdfast-history 1\n';
+const RESPONSE_PREFIX = 'holdfast-history 1\n';
 
-const ASK_TIMEOUT_MS = 5_000;
+const REQUEST_TIMEOUT_MS = 5_000;
 /** Timeout of a `support` request, for which the peer has to read its log. */
 const LOG_TIMEOUT_MS = 30_000;
 
 /** Thrown when a peer runs a version that has no history. */
-export class KeepsNoHistory extends Error {}
+export class HistoryUnsupportedError extends Error {}
 
-/** Sends a history request to a node and returns the response. @throws Error on timeout; `KeepsNoHistory` */
-export async function askForHistory(
+/** Sends a history request to a node and returns the response. @throws Error on timeout; `HistoryUnsupportedError` */
+export async function requestHistory(
   peers: HistoryPeers,
   to: string,
   message: HistoryMessage,
 ): Promise<string> {
   const bytes = Buffer.from(JSON.stringify(message));
-  const timeoutMs = message.kind === 'support' ? LOG_TIMEOUT_MS : ASK_TIMEOUT_MS;
-  const answer = await peers.ask({ to, protocol: HISTORY_PROTOCOL, bytes, timeoutMs });
-  const text = Buffer.from(answer).toString('utf8');
-  if (!text.startsWith(HEAD)) throw new KeepsNoHistory(`${to} keeps no history`);
-  return text.slice(HEAD.length);
+  const timeoutMs = message.kind === 'support' ? LOG_TIMEOUT_MS : REQUEST_TIMEOUT_MS;
+  const response = await peers.request({ to, protocol: HISTORY_PROTOCOL, bytes, timeoutMs });
+  const text = Buffer.from(response).toString('utf8');
+  if (!text.startsWith(RESPONSE_PREFIX)) throw new HistoryUnsupportedError(`${to} keeps no history`);
+  return text.slice(RESPONSE_PREFIX.length);
 }
 
 /** Encodes a response to another node. */
-export function historyAnswer(text: string): Uint8Array {
-  return Buffer.from(HEAD + text);
+export function historyResponse(text: string): Uint8Array {
+  return Buffer.from(RESPONSE_PREFIX + text);
 }
 
 /** Lines encoded per turn of the event loop, which takes a few milliseconds. */
-const AT_ONCE = 500;
+const BATCH_SIZE = 500;
 
 /** Encodes journal lines as a response, in batches so as not to block the event loop. */
-export async function linesAnswer(lines: readonly JournalLine[]): Promise<Uint8Array> {
-  const pieces = [Buffer.from(HEAD)];
-  for (let from = 0; from < lines.length; from += AT_ONCE) {
-    const some = lines.slice(from, from + AT_ONCE);
+export async function linesResponse(lines: readonly JournalLine[]): Promise<Uint8Array> {
+  const pieces = [Buffer.from(RESPONSE_PREFIX)];
+  for (let from = 0; from < lines.length; from += BATCH_SIZE) {
+    const some = lines.slice(from, from + BATCH_SIZE);
     pieces.push(Buffer.from(some.map(formatLine).join('')));
     await setImmediate();
   }
@@ -63,24 +63,24 @@ export async function linesAnswer(lines: readonly JournalLine[]): Promise<Uint8A
 }
 
 /** Returns the nodes that the status shows as down, since a link to a dead node can look healthy for long. */
-async function membersAway({ status }: HistoryPeers): Promise<ReadonlySet<string>> {
-  const answer = await status().catch(() => undefined);
-  if (!answer?.ok) return new Set();
-  const { nodes } = answer.value as StatusReport;
-  const away = nodes.filter(({ state }) => state !== 'online' && state !== 'pending');
-  return new Set(away.map(({ name }) => name));
+async function nodesDown({ status }: HistoryPeers): Promise<ReadonlySet<string>> {
+  const response = await status().catch(() => undefined);
+  if (!response?.ok) return new Set();
+  const { nodes } = response.value as StatusReport;
+  const down = nodes.filter(({ state }) => state !== 'online' && state !== 'pending');
+  return new Set(down.map(({ name }) => name));
 }
 
 /** Queries the nodes in parallel, skipping those that are down. A node without a response maps to undefined. */
-export async function askAll(
+export async function requestFromAll(
   peers: HistoryPeers,
   members: readonly string[],
   message: HistoryMessage,
 ): Promise<ReadonlyMap<string, string | undefined>> {
-  const away = await membersAway(peers);
-  const answers = members.map(async (to) => {
-    const answer = away.has(to) ? undefined : askForHistory(peers, to, message).catch(() => undefined);
-    return [to, await answer] as const;
+  const down = await nodesDown(peers);
+  const responses = members.map(async (to) => {
+    const response = down.has(to) ? undefined : requestHistory(peers, to, message).catch(() => undefined);
+    return [to, await response] as const;
   });
-  return new Map(await Promise.all(answers));
+  return new Map(await Promise.all(responses));
 }

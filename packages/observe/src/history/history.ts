@@ -3,19 +3,25 @@ import { HoldfastError } from '@holdfast/model';
 import type { CommittedChange } from '@holdfast/node';
 import type { Logger } from '@holdfast/ports';
 import type { HistoryQuery, MemberFacts, SupportRequest } from '@holdfast/protocol';
-import { Journal, type JournalLine, Lane, readLines, readLongText } from '@holdfast/store';
+import { Journal, type JournalLine, readLines, readLinesInChunks, SerialQueue } from '@holdfast/store';
 import type { EventSource } from '../event-source.ts';
 import { JsonText } from '../json-text.ts';
 import { CatchUp } from './catch-up.ts';
-import { EventKeeper } from './event-keeper.ts';
+import { EventRecorder } from './event-keeper.ts';
 import { newest, readEvents } from './event-reading.ts';
 import { isAttributesLine, isDrillLine } from './history-line.ts';
 import { decodeHistoryMessage } from './history-messages.ts';
-import { askAll, askForHistory, type HistoryPeers, historyAnswer, linesAnswer } from './history-peers.ts';
+import {
+  type HistoryPeers,
+  historyResponse,
+  linesResponse,
+  requestFromAll,
+  requestHistory,
+} from './history-peers.ts';
 import { InputArchive } from './input-archive.ts';
 import { unpackText } from './pack-input.ts';
-import { keepersOf, SharedLines } from './shared-lines.ts';
-import { type KeptVersion, VersionKeeper } from './version-keeper.ts';
+import { HistoryReplicator, replicaNodesOf } from './shared-lines.ts';
+import { type ArchivedVersion, VersionArchive } from './version-keeper.ts';
 
 const MEBIBYTE = 1024 * 1024;
 /** Disk limit of each part, after compression to about a tenth. With the open files, 64 MiB in total. */
@@ -57,60 +63,60 @@ export class History {
   readonly #attributes: Journal;
   readonly #changes: Journal;
   readonly #drills: Journal;
-  readonly #versions: VersionKeeper;
+  readonly #versions: VersionArchive;
   readonly #inputs: InputArchive;
-  readonly #shared: SharedLines;
+  readonly #replicator: HistoryReplicator;
   readonly #catchUp: CatchUp;
 
   constructor(options: HistoryOptions) {
     this.#options = options;
     const { folder, self, source, peers } = options;
-    const onProblem = (problem: string) => this.#tellProblem(problem);
-    const lane = new Lane();
+    const onProblem = (problem: string) => this.#logProblem(problem);
+    const lane = new SerialQueue();
     const journal = (name: 'events' | 'versions' | 'attributes' | 'drills') =>
       new Journal({ folder, name, totalBytes: LIMITS[name], lane, onProblem });
     this.#events = journal('events');
     this.#attributes = journal('attributes');
     this.#changes = journal('versions');
     this.#drills = journal('drills');
-    this.#versions = new VersionKeeper(self, this.#changes, onProblem);
+    this.#versions = new VersionArchive(self, this.#changes, onProblem);
     this.#inputs = new InputArchive({
       folder: join(folder, 'inputs'),
       totalBytes: LIMITS.inputs,
       lane,
       onProblem,
     });
-    this.#shared = new SharedLines(self, peers);
+    this.#replicator = new HistoryReplicator(self, peers);
     this.#catchUp = new CatchUp({
       self,
       source,
       peers,
       journals: this.#journals,
-      take: (lines) => this.#keep(lines),
+      store: (lines) => this.#store(lines),
     });
-    new EventKeeper({
+    new EventRecorder({
       self,
       source,
-      keep: (line) => this.#keep([line]),
-      share: (lines) => this.#shared.add(lines),
+      store: (line) => this.#store([line]),
+      replicate: (lines) => this.#replicator.add(lines),
     });
   }
 
   configured(change: CommittedChange): void {
-    this.#versions.note(change);
+    this.#versions.add(change);
   }
 
   /** Stores the compressed input of a transition that this leader computed, and replicates it. */
-  keepInput(transition: string, packed: Uint8Array): void {
-    this.#inputs.keep(transition, packed);
+  storeInput(transition: string, packed: Uint8Array): void {
+    this.#inputs.store(transition, packed);
     const { self, peers } = this.#options;
     const message = {
       kind: 'keepInput',
       transition,
       packed: Buffer.from(packed).toString('base64'),
     } as const;
-    for (const keeper of keepersOf(self, peers.voters()))
-      void askForHistory(peers, keeper, message).catch(() => undefined);
+    for (const peer of replicaNodesOf(self, peers.voters()))
+      void requestHistory(peers, peer, message).catch(() => undefined);
   }
 
   /** Merges the matching events of this node and all voters into the JSON of a `HistoryReport`. */
@@ -118,20 +124,22 @@ export class History {
     const { self, peers } = this.#options;
     const voters = peers.voters();
     const others = voters.filter((name) => name !== self);
-    const [own, answers] = await Promise.all([
+    const [own, responses] = await Promise.all([
       readEvents(this.#journals, query),
-      askAll(peers, others, { kind: 'events', ...query }),
+      requestFromAll(peers, others, { kind: 'events', ...query }),
     ]);
     let { lines, isCut } = own;
-    for (const text of answers.values()) {
+    for (const text of responses.values()) {
       if (text === undefined) continue;
-      const merged = newest([...(await readLongText(text)), ...lines]);
+      const merged = newest([...(await readLinesInChunks(text)), ...lines]);
       lines = merged.lines;
       isCut ||= merged.isCut;
     }
-    const heard = [self, ...others.filter((name) => answers.get(name) !== undefined)];
-    const unheard = others.filter((name) => answers.get(name) === undefined);
-    const copied = unheard.filter((name) => keepersOf(name, voters).some((each) => heard.includes(each)));
+    const heard = [self, ...others.filter((name) => responses.get(name) !== undefined)];
+    const unheard = others.filter((name) => responses.get(name) === undefined);
+    const copied = unheard.filter((name) =>
+      replicaNodesOf(name, voters).some((each) => heard.includes(each)),
+    );
     const rest = JSON.stringify({ heard, unheard, copied, isCut }).slice(1);
     return new JsonText(piecesOf(lines, rest));
   }
@@ -139,16 +147,17 @@ export class History {
   /** Fetches a transition's input from any node, as `ClusterInformation` JSON. @throws HoldfastError */
   async input(transition: string): Promise<JsonText> {
     const packed = await this.#inputs.read(transition);
-    const found = packed ?? (await this.#fromOthers({ kind: 'input', transition }, fromBase64));
+    const found = packed ?? (await this.#fetchFromPeers({ kind: 'input', transition }, fromBase64));
     if (!found) throw new HoldfastError('NOT_KEPT', { kind: 'transition', id: transition });
     return new JsonText([await unpackText(found)]);
   }
 
   /** Fetches a configuration version from any node, as `VersionReport` JSON. @throws HoldfastError */
   async version(version: number): Promise<JsonText> {
-    const read = (text: string) => (text === '' ? undefined : (JSON.parse(text) as KeptVersion));
+    const read = (text: string) => (text === '' ? undefined : (JSON.parse(text) as ArchivedVersion));
     const kept =
-      (await this.#versions.read(version)) ?? (await this.#fromOthers({ kind: 'version', version }, read));
+      (await this.#versions.read(version)) ??
+      (await this.#fetchFromPeers({ kind: 'version', version }, read));
     if (!kept) throw new HoldfastError('NOT_KEPT', { kind: 'version', id: String(version) });
     return new JsonText(['{"base":', kept.base, ',"changes":[', kept.changes.join(), ']}']);
   }
@@ -158,11 +167,11 @@ export class History {
     const { self, peers, facts } = this.#options;
     const others = peers.members().filter((name) => name !== self);
     const request = { ...window, logChars: Math.floor(LOG_CHARS / (others.length + 1)) };
-    const [own, answers] = await Promise.all([
+    const [own, responses] = await Promise.all([
       facts(request),
-      askAll(peers, others, { kind: 'support', ...request }),
+      requestFromAll(peers, others, { kind: 'support', ...request }),
     ]);
-    const members = [...answers].map(([name, text]) => `,${JSON.stringify(name)}:${text ?? 'null'}`);
+    const members = [...responses].map(([name, text]) => `,${JSON.stringify(name)}:${text ?? 'null'}`);
     return new JsonText([`{"members":{${JSON.stringify(self)}:`, JSON.stringify(own), ...members, '}}']);
   }
 
@@ -171,29 +180,29 @@ export class History {
     const message = decodeHistoryMessage(bytes);
     switch (message.kind) {
       case 'keep':
-        this.#keep(readLines(message.lines));
-        return historyAnswer('');
+        this.#store(readLines(message.lines));
+        return historyResponse('');
       case 'keepInput':
-        this.#inputs.keep(message.transition, Buffer.from(message.packed, 'base64'));
-        return historyAnswer('');
+        this.#inputs.store(message.transition, Buffer.from(message.packed, 'base64'));
+        return historyResponse('');
       case 'events':
-        return linesAnswer((await readEvents(this.#journals, message)).lines);
+        return linesResponse((await readEvents(this.#journals, message)).lines);
       case 'input': {
         const packed = await this.#inputs.read(message.transition);
-        return historyAnswer(packed ? Buffer.from(packed).toString('base64') : '');
+        return historyResponse(packed ? Buffer.from(packed).toString('base64') : '');
       }
       case 'version': {
         const kept = await this.#versions.read(message.version);
-        return historyAnswer(kept ? JSON.stringify(kept) : '');
+        return historyResponse(kept ? JSON.stringify(kept) : '');
       }
       case 'support':
-        return historyAnswer(JSON.stringify(await this.#options.facts(message)));
+        return historyResponse(JSON.stringify(await this.#options.facts(message)));
     }
   }
 
   /** Stops replication and resolves when the journals are flushed. */
   async stop(): Promise<void> {
-    this.#shared.stop();
+    this.#replicator.stop();
     this.#catchUp.stop();
     await Promise.all(this.#journals.map((journal) => journal.flush()));
   }
@@ -203,27 +212,27 @@ export class History {
   }
 
   /** Appends each event, local or replicated, to the journal for its kind. */
-  #keep(lines: readonly JournalLine[]): void {
+  #store(lines: readonly JournalLine[]): void {
     for (const line of lines)
       (isAttributesLine(line) ? this.#attributes : isDrillLine(line) ? this.#drills : this.#events).append(
         line,
       );
   }
 
-  async #fromOthers<T>(
-    message: Parameters<typeof askAll>[2],
+  async #fetchFromPeers<T>(
+    message: Parameters<typeof requestFromAll>[2],
     read: (text: string) => T | undefined,
   ): Promise<T | undefined> {
     const { self, peers } = this.#options;
     const others = peers.voters().filter((name) => name !== self);
-    for (const answer of (await askAll(peers, others, message)).values()) {
+    for (const answer of (await requestFromAll(peers, others, message)).values()) {
       const found = answer === undefined ? undefined : read(answer);
       if (found !== undefined) return found;
     }
     return undefined;
   }
 
-  #tellProblem(problem: string): void {
+  #logProblem(problem: string): void {
     const message = `the history cannot be written: ${problem}`;
     this.#options.logger.log({ level: 'warn', event: 'history-lost', message, fields: { problem } });
   }
@@ -235,10 +244,10 @@ function fromBase64(text: string): Uint8Array | undefined {
 
 /** Yields the JSON of a history report in chunks of several hundred events. */
 function* piecesOf(lines: readonly { readonly text: string }[], rest: string): Generator<string> {
-  const AT_ONCE = 500;
+  const BATCH_SIZE = 500;
   yield '{"events":[';
-  for (let from = 0; from < lines.length; from += AT_ONCE) {
-    const texts = lines.slice(from, from + AT_ONCE).map(({ text }) => text);
+  for (let from = 0; from < lines.length; from += BATCH_SIZE) {
+    const texts = lines.slice(from, from + BATCH_SIZE).map(({ text }) => text);
     yield `${from === 0 ? '' : ','}${texts.join()}`;
   }
   yield `],${rest}`;

@@ -1,28 +1,28 @@
 import { mkdir, readdir, readFile, rename, rm, stat, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import type { Lane } from '@holdfast/store';
+import type { SerialQueue } from '@holdfast/store';
 
 /** Stores each transition's input as a file so that any decision can be replayed. Evicts the oldest. */
 export class InputArchive {
-  readonly #folder: string;
+  readonly #directory: string;
   readonly #totalBytes: number;
   readonly #onProblem: (problem: string) => void;
-  readonly #lane: Lane;
+  readonly #lane: SerialQueue;
 
   constructor(options: {
     readonly folder: string;
     readonly totalBytes: number;
-    readonly lane: Lane;
+    readonly lane: SerialQueue;
     readonly onProblem: (problem: string) => void;
   }) {
-    this.#folder = options.folder;
+    this.#directory = options.folder;
     this.#totalBytes = options.totalBytes;
     this.#lane = options.lane;
     this.#onProblem = options.onProblem;
   }
 
   /** Writes the input in the background. A failure is reported and loses only this input. */
-  keep(transition: string, packed: Uint8Array): void {
+  store(transition: string, packed: Uint8Array): void {
     if (!isTransitionId(transition)) return;
     this.#lane
       .run(() => this.#write(this.#pathOf(transition), packed))
@@ -36,23 +36,23 @@ export class InputArchive {
   }
 
   #pathOf(transition: string): string {
-    return join(this.#folder, `${transition}.json.gz`);
+    return join(this.#directory, `${transition}.json.gz`);
   }
 
   async #write(path: string, packed: Uint8Array): Promise<void> {
-    await mkdir(this.#folder, { recursive: true, mode: 0o700 });
+    await mkdir(this.#directory, { recursive: true, mode: 0o700 });
     await writeFile(`${path}.tmp`, packed, { mode: 0o600 });
     await rename(`${path}.tmp`, path);
     const files = await Promise.all(
-      (await readdir(this.#folder)).map(async (name) => {
-        const { size, mtimeMs } = await stat(join(this.#folder, name));
+      (await readdir(this.#directory)).map(async (name) => {
+        const { size, mtimeMs } = await stat(join(this.#directory, name));
         return { name, size, mtimeMs };
       }),
     );
     let bytes = files.reduce((sum, { size }) => sum + size, 0);
     for (const { name, size } of files.sort((one, other) => one.mtimeMs - other.mtimeMs)) {
       if (bytes <= this.#totalBytes) return;
-      await rm(join(this.#folder, name), { force: true });
+      await rm(join(this.#directory, name), { force: true });
       bytes -= size;
     }
   }

@@ -3,7 +3,7 @@ import { gunzip, gzip } from 'node:zlib';
 import { type ClusterInformation, isSecretName, withoutSecrets } from '@holdfast/model';
 
 /** List elements serialized per step, which takes a few milliseconds. */
-const AT_ONCE = 50;
+const BATCH_SIZE = 50;
 /** Maximum decompressed size. No genuine input is larger. */
 const MAX_BYTES = 256 * 1024 * 1024;
 
@@ -18,8 +18,8 @@ export function* writeInput(input: ClusterInformation): Generator<undefined, str
   const texts: string[] = [];
   for (const [name, values] of Object.entries(configuration)) {
     const pieces: string[] = [];
-    for (let from = 0; from < values.length; from += AT_ONCE) {
-      const some = withoutSecrets<readonly unknown[]>(values.slice(from, from + AT_ONCE), isSecret);
+    for (let from = 0; from < values.length; from += BATCH_SIZE) {
+      const some = withoutSecrets<readonly unknown[]>(values.slice(from, from + BATCH_SIZE), isSecret);
       pieces.push(JSON.stringify(some).slice(1, -1));
       yield;
     }

@@ -1,9 +1,9 @@
-import { askForHistory, type HistoryPeers, KeepsNoHistory } from './history-peers.ts';
+import { type HistoryPeers, HistoryUnsupportedError, requestHistory } from './history-peers.ts';
 
 /** Number of other nodes to which each local event is replicated. */
-const KEEPERS = 3;
+const REPLICA_COUNT = 3;
 /** How long lines are collected before they are sent as one batch. */
-const GATHER_MS = 500;
+const BATCH_DELAY_MS = 500;
 /** Maximum backlog for an unreachable node. The oldest lines are dropped first. */
 const MAX_WAITING_CHARS = 512 * 1024;
 
@@ -14,7 +14,7 @@ interface Backlog {
 }
 
 /** Replicates the events known only to this node to a few voters, so that they survive its loss. */
-export class SharedLines {
+export class HistoryReplicator {
   readonly #self: string;
   readonly #peers: HistoryPeers;
   readonly #backlogs = new Map<string, Backlog>();
@@ -26,14 +26,14 @@ export class SharedLines {
   }
 
   add(line: string): void {
-    for (const keeper of keepersOf(this.#self, this.#peers.voters())) {
-      const backlog = this.#backlogs.get(keeper) ?? { lines: [], chars: 0, isSending: false };
-      this.#backlogs.set(keeper, backlog);
+    for (const peer of replicaNodesOf(this.#self, this.#peers.voters())) {
+      const backlog = this.#backlogs.get(peer) ?? { lines: [], chars: 0, isSending: false };
+      this.#backlogs.set(peer, backlog);
       backlog.lines.push(line);
       backlog.chars += line.length;
       while (backlog.chars > MAX_WAITING_CHARS) backlog.chars -= backlog.lines.shift()?.length ?? 0;
     }
-    this.#timer ??= setTimeout(() => this.#send(), GATHER_MS);
+    this.#timer ??= setTimeout(() => this.#send(), BATCH_DELAY_MS);
   }
 
   stop(): void {
@@ -43,22 +43,21 @@ export class SharedLines {
 
   #send(): void {
     this.#timer = undefined;
-    for (const [keeper, backlog] of this.#backlogs)
-      if (!backlog.isSending) void this.#sendTo(keeper, backlog);
+    for (const [peer, backlog] of this.#backlogs) if (!backlog.isSending) void this.#sendTo(peer, backlog);
   }
 
   /** Sends a node its backlog. A failed send is retried with the next event, so a dead node is not polled. */
-  async #sendTo(keeper: string, backlog: Backlog): Promise<void> {
+  async #sendTo(peer: string, backlog: Backlog): Promise<void> {
     const { lines, chars } = backlog;
     if (lines.length === 0) return;
     backlog.lines = [];
     backlog.chars = 0;
     backlog.isSending = true;
     try {
-      await askForHistory(this.#peers, keeper, { kind: 'keep', lines: lines.join('') });
+      await requestHistory(this.#peers, peer, { kind: 'keep', lines: lines.join('') });
     } catch (error) {
       // A node of an older version never accepts the lines, so they would be sent again with every event.
-      if (!(error instanceof KeepsNoHistory)) {
+      if (!(error instanceof HistoryUnsupportedError)) {
         backlog.lines.unshift(...lines);
         backlog.chars += chars;
       }
@@ -68,9 +67,9 @@ export class SharedLines {
 }
 
 /** Returns the voters that follow this node in name order, which spreads the replicas evenly. */
-export function keepersOf(self: string, voters: readonly string[]): readonly string[] {
+export function replicaNodesOf(self: string, voters: readonly string[]): readonly string[] {
   const others = voters.filter((name) => name !== self).sort();
   const next = others.findIndex((name) => name > self);
   const from = next < 0 ? 0 : next;
-  return [...others.slice(from), ...others.slice(0, from)].slice(0, KEEPERS);
+  return [...others.slice(from), ...others.slice(0, from)].slice(0, REPLICA_COUNT);
 }

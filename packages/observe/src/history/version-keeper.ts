@@ -12,14 +12,14 @@ import type { Journal } from '@holdfast/store';
 import { eventLine, KIND } from './history-line.ts';
 
 /** A new base is written when the changes since the last one exceed both this size and twice the base. */
-const LEAST_CHARS = 64 * 1024;
+const MIN_CHANGE_CHARS = 64 * 1024;
 /** A larger configuration is not archived, because writing it as one line would block the main loop. */
-const MOST_CHARS = 4 * 1024 * 1024;
+const MAX_CHARS = 4 * 1024 * 1024;
 /** Delay before checking again whether an oversized configuration has shrunk. */
 const PAUSE_MS = 60_000;
 
 /** An archived version: a complete base configuration and the changes to apply to it in order. */
-export interface KeptVersion {
+export interface ArchivedVersion {
   readonly base: string;
   readonly changes: readonly string[];
 }
@@ -28,7 +28,7 @@ export interface KeptVersion {
  * Archives each committed configuration as a numbered version, using occasional complete bases and diffs in between.
  * Passwords are included, as in the store, because a version could not be restored without them.
  */
-export class VersionKeeper {
+export class VersionArchive {
   readonly #self: string;
   readonly #journal: Journal;
   readonly #onProblem: (problem: string) => void;
@@ -47,7 +47,7 @@ export class VersionKeeper {
   }
 
   /** Archives a committed change in the background, in commit order. */
-  note(change: CommittedChange): void {
+  add(change: CommittedChange): void {
     this.#work = this.#work
       .then(() => this.#write(change))
       .catch((error: unknown) => {
@@ -57,7 +57,7 @@ export class VersionKeeper {
   }
 
   /** Returns the given version, or undefined if this node does not have it. */
-  async read(version: number): Promise<KeptVersion | undefined> {
+  async read(version: number): Promise<ArchivedVersion | undefined> {
     await this.#work;
     const changes: string[] = [];
     let wanted = version;
@@ -76,9 +76,9 @@ export class VersionKeeper {
 
   async #write(committed: CommittedChange): Promise<void> {
     const { before, after, isLarge } = committed;
-    this.#tell(committed);
+    this.#appendAuditEvent(committed);
     if (Date.now() < this.#notBeforeMs) return;
-    const isDue = this.#charsSince > Math.max(LEAST_CHARS, 2 * this.#baseChars);
+    const isDue = this.#charsSince > Math.max(MIN_CHANGE_CHARS, 2 * this.#baseChars);
     if ((this.#newest !== before.counter || isDue) && !(await this.#writeBase(before))) return;
     if (isLarge) {
       await this.#writeBase(after);
@@ -101,7 +101,7 @@ export class VersionKeeper {
       // Newlines occur only between JSON values, because those in strings are escaped.
       pieces.push(piece.replaceAll('\n', ''));
       chars += piece.length;
-      if (chars > MOST_CHARS) {
+      if (chars > MAX_CHARS) {
         this.#newest = undefined;
         this.#notBeforeMs = Date.now() + PAUSE_MS;
         return false;
@@ -117,14 +117,14 @@ export class VersionKeeper {
   }
 
   /** Appends the audit event with the author and the diff of the change. */
-  #tell({ index, before, after, records }: CommittedChange): void {
+  #appendAuditEvent({ index, before, after, records }: CommittedChange): void {
     const version = after.counter;
     const record = records[0] ?? { action: 'configure', who: 'the cluster', reason: '', atMs: Date.now() };
     const { who, action, atMs } = record;
     const isVersion = !changesOnlyRecords(before.configuration, after.configuration);
     const fields = isVersion ? { index, version, ...record } : { index, ...record, action: 'runtime record' };
-    const told = { level: 'info', event: 'audit', message: `${who}: ${action}`, fields } as const;
-    this.#journal.append(eventLine({ ...told, id: `v${version}`, from: this.#self, atMs }));
+    const event = { level: 'info', event: 'audit', message: `${who}: ${action}`, fields } as const;
+    this.#journal.append(eventLine({ ...event, id: `v${version}`, from: this.#self, atMs }));
   }
 }
 

@@ -8,7 +8,7 @@ export interface ListenAddress {
   readonly port: number;
 }
 
-export interface LateAddressOptions extends ListenAddress {
+export interface RetryingListenerOptions extends ListenAddress {
   readonly server: Server;
   /** Prefix of the log events. `metrics` gives `metrics-listening` and `metrics-unavailable`. */
   readonly subject: string;
@@ -21,16 +21,16 @@ export interface LateAddressOptions extends ListenAddress {
  * Makes a server listen on an address, retrying indefinitely while the address is missing or in use. The interface may
  * come up late, and no cluster service depends on the listener.
  */
-export class LateAddress {
-  readonly #options: LateAddressOptions;
+export class RetryingListener {
+  readonly #options: RetryingListenerOptions;
   #retry: NodeJS.Timeout | undefined;
-  #complained = false;
+  #hasWarned = false;
 
-  constructor(options: LateAddressOptions) {
+  constructor(options: RetryingListenerOptions) {
     this.#options = options;
     const { server, subject } = options;
     server.on('error', (error) => this.#failed(error));
-    server.on('listening', () => this.#log('info', 'listening', `${subject}: listening on ${this.#where}`));
+    server.on('listening', () => this.#log('info', 'listening', `${subject}: listening on ${this.#address}`));
   }
 
   start(): void {
@@ -44,15 +44,15 @@ export class LateAddress {
     clearTimeout(this.#retry);
   }
 
-  get #where(): string {
+  get #address(): string {
     const { host, port } = this.#options;
     return host.includes(':') ? `[${host}]:${port}` : `${host}:${port}`;
   }
 
   #failed(error: Error): void {
-    const text = `${this.#options.subject}: ${this.#where} cannot be used (${error.message}); it is tried again`;
-    if (!this.#complained) this.#log('warn', 'unavailable', text);
-    this.#complained = true;
+    const text = `${this.#options.subject}: ${this.#address} cannot be used (${error.message}); it is tried again`;
+    if (!this.#hasWarned) this.#log('warn', 'unavailable', text);
+    this.#hasWarned = true;
     this.#retry = setTimeout(() => this.start(), this.#options.retryMs ?? 10_000);
   }
 

@@ -16,14 +16,14 @@ export class AgentMeter {
   readonly #timeouts = new Map<string, { readonly labels: Labels; readonly value: number }>();
 
   /** Wraps an agent runner to measure its runs. */
-  ofAgents(runner: AgentRunner): AgentRunner {
+  wrapAgentRunner(runner: AgentRunner): AgentRunner {
     const running = new Map<number, AgentRun>();
     return {
       start: (onResult, onProcessEnded) =>
         runner.start((result) => {
           const run = running.get(result.runId);
           running.delete(result.runId);
-          if (run) this.#ended(run, result);
+          if (run) this.#record(run, result);
           onResult(result);
         }, onProcessEnded),
       run: (run) => {
@@ -36,7 +36,7 @@ export class AgentMeter {
   }
 
   /** Wraps a fence runner to count its runs. */
-  ofFences(runner: FenceRunner): FenceRunner {
+  wrapFenceRunner(runner: FenceRunner): FenceRunner {
     const running = new Map<number, FenceRun>();
     return {
       start: (onResult) =>
@@ -45,7 +45,7 @@ export class AgentMeter {
           running.delete(result.runId);
           if (run) {
             const { agent, action } = run;
-            for (const each of ['ok', 'failed']) this.#fencings.expect({ agent, action, result: each });
+            for (const each of ['ok', 'failed']) this.#fencings.initialize({ agent, action, result: each });
             this.#fencings.add({ agent, action, result: result.rcCode === 0 ? 'ok' : 'failed' });
           }
           onResult(result);
@@ -88,12 +88,12 @@ export class AgentMeter {
     ];
   }
 
-  #ended(run: AgentRun, { opStatus, rcCode, execTimeMs, notExecuted }: AgentResult): void {
+  #record(run: AgentRun, { opStatus, rcCode, execTimeMs, notExecuted }: AgentResult): void {
     if (opStatus === OP_STATUS.cancelled) return;
     const { provider, type, operation, timeoutMs, attributes } = run;
     const agent = [run.class, ...(provider === undefined ? [] : [provider]), type].join(':');
     const labels = { agent, action: operation };
-    this.#failures.expect(labels);
+    this.#failures.initialize(labels);
     if (hasFailed(opStatus, rcCode, Number(attributes.CRM_meta_op_target_rc ?? 0)))
       this.#failures.add(labels);
     if (notExecuted) return;

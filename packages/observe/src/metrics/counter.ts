@@ -2,16 +2,16 @@ import type { Labels, Sample } from './metric-family.ts';
 
 /** A Prometheus counter with one series per label set. */
 export class Counter {
-  readonly #mostSeries: number;
+  readonly #maxSeries: number;
   readonly #series = new Map<string, { readonly labels: Labels; value: number }>();
 
-  /** @param mostSeries maximum number of label sets; further ones are ignored */
-  constructor(mostSeries = 1000) {
-    this.#mostSeries = mostSeries;
+  /** @param maxSeries maximum number of label sets; further ones are ignored */
+  constructor(maxSeries = 1000) {
+    this.#maxSeries = maxSeries;
   }
 
   /** Creates a series at 0, because Prometheus sees no increase in the first sample of a series. */
-  expect(labels: Labels): void {
+  initialize(labels: Labels): void {
     this.add(labels, 0);
   }
 
@@ -19,7 +19,7 @@ export class Counter {
     const key = Object.values(labels).join('\n');
     const known = this.#series.get(key);
     if (known) known.value += amount;
-    else if (this.#series.size < this.#mostSeries) this.#series.set(key, { labels, value: amount });
+    else if (this.#series.size < this.#maxSeries) this.#series.set(key, { labels, value: amount });
   }
 
   samples(): Iterable<Sample> {

@@ -37,8 +37,8 @@ export class DowntimeMeter {
         service.downSinceMs = undefined;
         service.nodes = resource.nodes;
       } else {
-        const untoldMs = known && gapMs > LEADERLESS_MS ? gapMs : silenceOf(service.nodes, report.nodes);
-        service.downSinceMs ??= nowMs - untoldMs;
+        const unreportedMs = known && gapMs > LEADERLESS_MS ? gapMs : silenceOf(service.nodes, report.nodes);
+        service.downSinceMs ??= nowMs - unreportedMs;
       }
     }
     for (const id of this.#services.keys()) if (!present.has(id)) this.#services.delete(id);

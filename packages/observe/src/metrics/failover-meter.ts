@@ -5,7 +5,7 @@ import type { MetricFamily } from './metric-family.ts';
 /** Histogram buckets in seconds, from a single-host cluster up to the longest tolerable failover. */
 const BOUNDS = [0.1, 0.25, 0.5, 1, 2, 3, 5, 10, 20, 30, 60, 120, 300, 600];
 /** A transition that starts later than this after fencing is not part of the failover. */
-const PLANNED_WITHIN_MS = 10_000;
+const RECOVERY_WINDOW_MS = 10_000;
 /** Operations that bring a service back. */
 const RECOVERING: ReadonlySet<string> = new Set(['start', 'promote']);
 
@@ -22,17 +22,17 @@ export class FailoverMeter {
   /** The fence agent run that broke a two-node tie. In a tie, the peer is fenced before it is declared lost. */
   #tie: { readonly target: string; readonly tookMs: number } | undefined;
   /** When the resources of lost nodes became safe to start elsewhere. Cleared once they have started. */
-  #freeSinceMs: number | undefined;
+  #recoverableSinceMs: number | undefined;
   /** Ids of the transitions in progress that start or promote resources. */
   readonly #recoveries = new Set<string>();
   /** When the last recovery transition was superseded. The next one shows whether recovery was complete. */
-  #cutShortMs: number | undefined;
+  #supersededAtMs: number | undefined;
 
   constructor() {
-    for (const phase of ['detect', 'fence', 'start']) this.#phases.expect({ phase });
+    for (const phase of ['detect', 'fence', 'start']) this.#phases.initialize({ phase });
   }
 
-  take(event: TypedEvent): void {
+  onEvent(event: TypedEvent): void {
     const { atMs } = event;
     switch (event.event) {
       case 'member-lost': {
@@ -41,7 +41,7 @@ export class FailoverMeter {
         this.#tie = undefined;
         if (silentMs !== undefined) this.#observe('detect', silentMs - (fencedMs ?? 0));
         if (fencedMs !== undefined) this.#observe('fence', fencedMs);
-        if (unsafe || fencedMs !== undefined) this.#freeSinceMs ??= atMs;
+        if (unsafe || fencedMs !== undefined) this.#recoverableSinceMs ??= atMs;
         else this.#lost.set(node, atMs);
         return;
       }
@@ -58,7 +58,7 @@ export class FailoverMeter {
         if (sinceMs === undefined) return;
         this.#observe('fence', atMs - sinceMs);
         this.#lost.delete(event.fields.target);
-        this.#freeSinceMs ??= atMs;
+        this.#recoverableSinceMs ??= atMs;
         return;
       }
       case 'member-admitted':
@@ -66,24 +66,25 @@ export class FailoverMeter {
         return;
       case 'transition':
         if (event.fields.steps.some(isRecovering)) this.#recoveries.add(event.fields.transition);
-        else this.#endRecovery(this.#cutShortMs);
-        this.#cutShortMs = undefined;
-        if (atMs - (this.#freeSinceMs ?? atMs) > PLANNED_WITHIN_MS) this.#freeSinceMs = undefined;
+        else this.#endRecovery(this.#supersededAtMs);
+        this.#supersededAtMs = undefined;
+        if (atMs - (this.#recoverableSinceMs ?? atMs) > RECOVERY_WINDOW_MS)
+          this.#recoverableSinceMs = undefined;
         return;
       case 'transition-ended': {
         const { transition, phase, failed } = event.fields;
         if (!this.#recoveries.delete(transition)) return;
         if (phase === 'complete') this.#endRecovery(atMs);
         else if (phase === 'superseded' && failed === 0 && this.#recoveries.size === 0)
-          this.#cutShortMs = atMs;
+          this.#supersededAtMs = atMs;
         return;
       }
       case 'leader-changed':
         // The new leader measures the rest of the failover.
         this.#lost.clear();
         this.#recoveries.clear();
-        this.#cutShortMs = undefined;
-        this.#freeSinceMs = undefined;
+        this.#supersededAtMs = undefined;
+        this.#recoverableSinceMs = undefined;
         return;
       default:
         return;
@@ -92,7 +93,7 @@ export class FailoverMeter {
 
   families(): MetricFamily[] {
     // An empty follow-up transition emits no event, so the superseded one is closed here.
-    this.#endRecovery(this.#cutShortMs);
+    this.#endRecovery(this.#supersededAtMs);
     return [
       {
         name: 'holdfast_failover_duration_seconds',
@@ -106,9 +107,9 @@ export class FailoverMeter {
   /** Records the `start` phase as finished at `atMs`. Does nothing if that is undefined. */
   #endRecovery(atMs: number | undefined): void {
     if (atMs === undefined) return;
-    if (this.#freeSinceMs !== undefined) this.#observe('start', atMs - this.#freeSinceMs);
-    this.#freeSinceMs = undefined;
-    this.#cutShortMs = undefined;
+    if (this.#recoverableSinceMs !== undefined) this.#observe('start', atMs - this.#recoverableSinceMs);
+    this.#recoverableSinceMs = undefined;
+    this.#supersededAtMs = undefined;
   }
 
   #observe(phase: 'detect' | 'fence' | 'start', durationMs: number): void {

@@ -11,17 +11,17 @@ interface Series {
 /** A Prometheus histogram of durations in seconds, with one series per label set. */
 export class Histogram {
   readonly #bounds: readonly number[];
-  readonly #mostSeries: number;
+  readonly #maxSeries: number;
   readonly #series = new Map<string, Series>();
 
-  /** @param mostSeries maximum number of label sets; further ones are ignored */
-  constructor(bounds: readonly number[], mostSeries = 1000) {
+  /** @param maxSeries maximum number of label sets; further ones are ignored */
+  constructor(bounds: readonly number[], maxSeries = 1000) {
     this.#bounds = bounds;
-    this.#mostSeries = mostSeries;
+    this.#maxSeries = maxSeries;
   }
 
   /** Creates a series at 0, because Prometheus sees no increase in the first sample of a series. */
-  expect(labels: Labels): void {
+  initialize(labels: Labels): void {
     this.#seriesOf(labels);
   }
 
@@ -38,7 +38,7 @@ export class Histogram {
   #seriesOf(labels: Labels): Series | undefined {
     const key = Object.values(labels).join('\n');
     const known = this.#series.get(key);
-    if (known || this.#series.size >= this.#mostSeries) return known;
+    if (known || this.#series.size >= this.#maxSeries) return known;
     const series = { labels, counts: new Array(this.#bounds.length + 1).fill(0), sum: 0, count: 0 };
     this.#series.set(key, series);
     return series;

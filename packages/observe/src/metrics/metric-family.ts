@@ -26,21 +26,21 @@ export const METRICS_CONTENT_TYPE = 'text/plain; version=0.0.4; charset=utf-8';
 /** Time slice after which formatting yields. Thousands of instances produce a megabyte of metrics. */
 const SLICE_MS = 4;
 /** Lines between clock reads, because reading the clock costs more than formatting a line. */
-const LINES_PER_LOOK = 64;
+const LINES_PER_CLOCK_READ = 64;
 
 /** Formats the metrics in the Prometheus text format, yielding to the event loop periodically. */
 export async function writeMetrics(families: Iterable<MetricFamily>): Promise<string> {
   let text = '';
   let lines = 0;
-  let beganMs = performance.now();
+  let sliceStartMs = performance.now();
   for (const { name, type, help, samples } of families) {
     let head = `# HELP ${name} ${escapeHelp(help)}\n# TYPE ${name} ${type}\n`;
     for (const { labels, value, suffix = '' } of samples) {
       text += `${head}${name}${suffix}${formatLabels(labels)} ${formatValue(value)}\n`;
       head = '';
-      if (++lines % LINES_PER_LOOK > 0 || performance.now() - beganMs < SLICE_MS) continue;
+      if (++lines % LINES_PER_CLOCK_READ > 0 || performance.now() - sliceStartMs < SLICE_MS) continue;
       await setImmediate();
-      beganMs = performance.now();
+      sliceStartMs = performance.now();
     }
   }
   return text;

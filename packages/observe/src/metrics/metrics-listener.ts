@@ -1,6 +1,6 @@
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
 import type { Logger } from '@holdfast/ports';
-import { LateAddress } from '../listening/late-address.ts';
+import { RetryingListener } from '../listening/late-address.ts';
 import { paceRequests } from '../listening/pace-requests.ts';
 import { METRICS_CONTENT_TYPE } from './metric-family.ts';
 
@@ -16,17 +16,17 @@ export interface MetricsListenerOptions {
 }
 
 /** How long the response body is cached, so that frequent scrapes cost little. */
-const SAME_TEXT_MS = 1000;
-const MOST_CONNECTIONS = 64;
+const CACHE_MS = 1000;
+const MAX_CONNECTIONS = 64;
 /** Idle timeout of a connection. Longer than the usual Prometheus scrape intervals. */
-const STILL_MS = 90_000;
+const IDLE_TIMEOUT_MS = 90_000;
 
 /** An HTTP server that serves only `GET /metrics`. */
 export class MetricsListener {
   readonly #options: MetricsListenerOptions;
   readonly #server: Server;
-  readonly #address: LateAddress;
-  #forget: NodeJS.Timeout | undefined;
+  readonly #address: RetryingListener;
+  #cacheTimer: NodeJS.Timeout | undefined;
   #body: Promise<Buffer> | undefined;
 
   constructor(options: MetricsListenerOptions) {
@@ -38,13 +38,13 @@ export class MetricsListener {
         connectionsCheckingInterval: 2_000,
         maxHeaderSize: 8_192,
       },
-      (request, response) => void this.#answer(request, response),
+      (request, response) => void this.#serve(request, response),
     );
     paceRequests(this.#server);
-    this.#server.maxConnections = MOST_CONNECTIONS;
-    this.#server.keepAliveTimeout = STILL_MS;
-    this.#server.setTimeout(STILL_MS);
-    this.#address = new LateAddress({ ...options, server: this.#server, subject: 'metrics' });
+    this.#server.maxConnections = MAX_CONNECTIONS;
+    this.#server.keepAliveTimeout = IDLE_TIMEOUT_MS;
+    this.#server.setTimeout(IDLE_TIMEOUT_MS);
+    this.#address = new RetryingListener({ ...options, server: this.#server, subject: 'metrics' });
   }
 
   start(): void {
@@ -53,14 +53,14 @@ export class MetricsListener {
 
   async stop(): Promise<void> {
     this.#address.stop();
-    clearTimeout(this.#forget);
+    clearTimeout(this.#cacheTimer);
     if (!this.#server.listening) return;
     const closed = new Promise<void>((resolve) => this.#server.close(() => resolve()));
     this.#server.closeAllConnections();
     await closed;
   }
 
-  async #answer(request: IncomingMessage, response: ServerResponse): Promise<void> {
+  async #serve(request: IncomingMessage, response: ServerResponse): Promise<void> {
     const [path, query] = (request.url ?? '/').split('?', 2);
     request.resume();
     if (path !== '/metrics' || !['GET', 'HEAD'].includes(request.method ?? '')) {
@@ -69,7 +69,7 @@ export class MetricsListener {
       return;
     }
     try {
-      const body = await this.#shared();
+      const body = await this.#cachedBody();
       response.writeHead(200, { 'content-type': METRICS_CONTENT_TYPE, 'cache-control': 'no-store' });
       response.write(body);
       response.end(new URLSearchParams(query).has('node_uname_info') ? this.#unameInfo() : '');
@@ -81,12 +81,12 @@ export class MetricsListener {
     }
   }
 
-  #shared(): Promise<Buffer> {
+  #cachedBody(): Promise<Buffer> {
     if (this.#body === undefined) {
       this.#body = this.#options.text().then((text) => Buffer.from(text));
-      this.#forget = setTimeout(() => {
+      this.#cacheTimer = setTimeout(() => {
         this.#body = undefined;
-      }, SAME_TEXT_MS);
+      }, CACHE_MS);
     }
     return this.#body;
   }

@@ -4,7 +4,7 @@ import { isService } from './downtime-meter.ts';
 import type { MetricFamily, Sample } from './metric-family.ts';
 
 /** Returns the `holdfast_*` cluster metrics, which ha_cluster_exporter has no equivalent for. */
-export function ownFamilies(view: ClusterView): MetricFamily[] {
+export function holdfastMetrics(view: ClusterView): MetricFamily[] {
   const { status } = view;
   const { forecast, ageMs, fencing, warnings, advice = [], cluster } = status;
   const gauge = (name: string, help: string, samples: Iterable<Sample>): MetricFamily => {

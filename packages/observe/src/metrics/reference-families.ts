@@ -11,7 +11,7 @@ const MAX_VALUE_CHARS = 200;
  * Returns the Pacemaker and Corosync metrics of ha_cluster_exporter, with the same names and labels, so that existing
  * dashboards and alert rules keep working. As in the exporter, absent values are empty labels.
  */
-export function referenceFamilies(view: ClusterView): MetricFamily[] {
+export function haClusterExporterMetrics(view: ClusterView): MetricFamily[] {
   return [...pacemakerFamilies(view), ...corosyncFamilies(view)];
 }
 
@@ -105,44 +105,45 @@ function* resources(view: ClusterView): Generator<Sample> {
     if (resource.role === 'Unknown') continue;
     const group = resource.parents.find((id) => groups.has(id)) ?? '';
     const clone = resource.parents.find((id) => !groups.has(id)) ?? '';
-    for (const copy of copiesOf(view, resource)) yield* copyStatus(resource, copy, { group, clone });
+    for (const instance of instancesOf(view, resource))
+      yield* instanceSamples(resource, instance, { group, clone });
   }
 }
 
 /** One instance of a resource. `copy` is absent if the resource is not running anywhere. */
-interface PlacedCopy {
+interface PlacedInstance {
   readonly id: string;
   readonly copy?: CopyReport;
 }
 
 /** Lists a resource's instances: by instance id for a globally unique clone, otherwise one per node. */
-function copiesOf({ facts }: ClusterView, { id, copies = [] }: ResourceReport): Iterable<PlacedCopy> {
+function instancesOf({ facts }: ClusterView, { id, copies = [] }: ResourceReport): Iterable<PlacedInstance> {
   if (copies.length === 0) return [{ id }];
   const isUnique = facts.primitives.get(id)?.unique === true;
-  const found = new Map<string, PlacedCopy>();
-  for (const copy of copies) {
-    const placed = { id: isUnique ? copy.id : id, copy };
-    found.set(`${placed.id} ${copy.node}`, placed);
+  const found = new Map<string, PlacedInstance>();
+  for (const instance of copies) {
+    const placed = { id: isUnique ? instance.id : id, copy: instance };
+    found.set(`${placed.id} ${instance.node}`, placed);
   }
   return found.values();
 }
 
-function* copyStatus(
+function* instanceSamples(
   { managed, blocked, failed, agent }: ResourceReport,
-  { id, copy }: PlacedCopy,
+  { id, copy: instance }: PlacedInstance,
   containers: Labels,
 ): Generator<Sample> {
   const labels = {
-    node: copy?.node ?? '',
+    node: instance?.node ?? '',
     resource: id,
-    role: (copy?.role ?? 'Stopped').toLowerCase(),
-    managed: String(copy ? !copy.unmanaged : managed),
+    role: (instance?.role ?? 'Stopped').toLowerCase(),
+    managed: String(instance ? !instance.unmanaged : managed),
   };
   const flags = {
-    active: copy !== undefined && copy.role !== 'Stopped',
-    orphaned: copy?.removed ?? false,
-    blocked: copy ? (copy.blocked ?? false) : blocked,
-    failed: copy?.failed ?? failed,
+    active: instance !== undefined && instance.role !== 'Stopped',
+    orphaned: instance?.removed ?? false,
+    blocked: instance ? (instance.blocked ?? false) : blocked,
+    failed: instance?.failed ?? failed,
     failure_ignored: false,
   };
   for (const [status, value] of Object.entries(flags))
@@ -157,14 +158,14 @@ function groupsIn(resource: Resources[number]): string[] {
 }
 
 /** The fail count of a resource on a node. */
-interface FailuresThere {
+interface NodeFailCount {
   readonly labels: { readonly node: string; readonly resource: string };
   count: number;
 }
 
 /** Returns the fail count of each resource on every node where it runs or has failed. */
-function failuresByPlace({ status }: ClusterView): Iterable<FailuresThere> {
-  const found = new Map<string, FailuresThere>();
+function failuresByNode({ status }: ClusterView): Iterable<NodeFailCount> {
+  const found = new Map<string, NodeFailCount>();
   const add = (node: string, resource: string, count: number) => {
     const key = `${node} ${resource}`;
     const known = found.get(key);
@@ -178,13 +179,13 @@ function failuresByPlace({ status }: ClusterView): Iterable<FailuresThere> {
 }
 
 function* failCounts(view: ClusterView): Generator<Sample> {
-  for (const { labels, count } of failuresByPlace(view))
+  for (const { labels, count } of failuresByNode(view))
     yield { labels: { ...labels }, value: count >= INFINITY_SCORE ? Number.POSITIVE_INFINITY : count };
 }
 
 function* thresholds(view: ClusterView): Generator<Sample> {
   const meta = metaValues(view.cluster.configuration().configuration);
-  for (const { labels } of failuresByPlace(view)) {
+  for (const { labels } of failuresByNode(view)) {
     const threshold = integerOr(meta(labels.resource, 'migration-threshold'), INFINITY_SCORE);
     yield { labels: { ...labels }, value: threshold };
   }

@@ -2,7 +2,7 @@ import { readConfiguration } from '@holdfast/formats';
 import type { AlertRun, AlertRunner } from '@holdfast/ports';
 import { expect, test } from 'vitest';
 import type { Cluster } from '../../../pacemaker-tools/src/cluster.ts';
-import { AlertCourier } from '../../src/alerts/alert-courier.ts';
+import { AlertSender } from '../../src/alerts/alert-courier.ts';
 import { nodeAlert } from '../../src/alerts/alert-event.ts';
 import { alertTargets } from '../../src/alerts/alert-targets.ts';
 
@@ -12,7 +12,7 @@ test("a failed webhook is reported with the server's message, without the exit c
     runs.push(each);
     return '503 down for maintenance (exit code 1)';
   };
-  const courier = new AlertCourier({
+  const courier = new AlertSender({
     seen: { self: 'n1' } as Cluster,
     clusterName: 'shop',
     runner: { run } as AlertRunner,

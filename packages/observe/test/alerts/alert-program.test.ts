@@ -8,12 +8,12 @@ import { fileURLToPath } from 'node:url';
 import { readConfiguration } from '@holdfast/formats';
 import type { AlertRun, AlertRunner } from '@holdfast/ports';
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
-import { CompanyCertificate } from '../../../daemon/test/company-certificate.ts';
+import { SelfSignedCertificate } from '../../../daemon/test/company-certificate.ts';
 import type { Cluster } from '../../../pacemaker-tools/src/cluster.ts';
-import { AlertCourier } from '../../src/alerts/alert-courier.ts';
+import { AlertSender } from '../../src/alerts/alert-courier.ts';
 import { nodeAlert } from '../../src/alerts/alert-event.ts';
 import { alertTargets } from '../../src/alerts/alert-targets.ts';
-import { isBad } from '../../src/alerts/program/message.ts';
+import { isSevere } from '../../src/alerts/program/message.ts';
 
 const PROGRAM = fileURLToPath(new URL('../../src/alerts/program/main.ts', import.meta.url));
 const servers: Server[] = [];
@@ -69,10 +69,10 @@ test('a webhook receives the events as JSON, with the bearer token', async () =>
 });
 
 test('a webhook is delivered through a proxy', async () => {
-  const asked: string[] = [];
+  const proxied: string[] = [];
   const receiver = await listen(createWebServer((_, response) => response.end()));
   const proxy = createWebServer().on('connect', (request: IncomingMessage, client: Socket) => {
-    asked.push(request.url ?? '');
+    proxied.push(request.url ?? '');
     const onwards = connect(receiver, '127.0.0.1', () => {
       client.write('HTTP/1.1 200 Connected\r\n\r\n');
       client.pipe(onwards).pipe(client);
@@ -86,22 +86,22 @@ test('a webhook is delivered through a proxy', async () => {
       return undefined;
     },
   } as AlertRunner;
-  const courier = new AlertCourier({ seen, clusterName: 'shop', runner, builtInProgram: '/tell' });
+  const courier = new AlertSender({ seen, clusterName: 'shop', runner, builtInProgram: '/tell' });
   const statement = `alert chat webhook attributes proxy=http://127.0.0.1:${await listen(proxy)} to http://chat.invalid/x`;
   const [target] = alertTargets(readConfiguration(statement).alerts);
   await courier.deliver(target!, [{ id: '1', ...nodeAlert('n2', 'lost', 0) }]);
   expect(await run('webhook', 'http://chat.invalid/x', {}, environments[0])).toEqual({ code: 0, said: '' });
-  expect(asked).toEqual(['chat.invalid:80']);
+  expect(proxied).toEqual(['chat.invalid:80']);
 });
 
 test('a mail server receives one mail, and event text cannot inject headers', async () => {
-  let heard = '';
+  let received = '';
   const server = createServer((socket) => {
     socket.write('220 test\r\n');
     let isBody = false;
     socket.on('data', (bytes) => {
-      heard += bytes.toString();
-      if (isBody && !heard.endsWith('\r\n.\r\n')) return;
+      received += bytes.toString();
+      if (isBody && !received.endsWith('\r\n.\r\n')) return;
       const answer = isBody ? '250 taken' : /^DATA/m.test(bytes.toString()) ? '354 go on' : '250 ok';
       isBody = answer.startsWith('354');
       socket.write(`${answer}\r\n`);
@@ -110,17 +110,20 @@ test('a mail server receives one mail, and event text cannot inject headers', as
   const port = await listen(server);
   const attributes = { server: `127.0.0.1:${port}`, from: 'cluster@example.com' };
   expect(await run('mail', 'ops@example.com', attributes)).toEqual({ code: 0, said: '' });
-  expect(heard).toContain('RCPT TO:<ops@example.com>');
-  expect(heard).toContain('Subject: [shop] Node n2 is now lost (and 1 more)\r\n');
-  const headers = heard.slice(heard.indexOf('DATA'), heard.indexOf('\r\n\r\n', heard.indexOf('DATA')));
+  expect(received).toContain('RCPT TO:<ops@example.com>');
+  expect(received).toContain('Subject: [shop] Node n2 is now lost (and 1 more)\r\n');
+  const headers = received.slice(
+    received.indexOf('DATA'),
+    received.indexOf('\r\n\r\n', received.indexOf('DATA')),
+  );
   expect(headers).not.toMatch(/^Bcc/m);
-  expect(heard.match(/^RCPT TO/gm)).toHaveLength(1);
+  expect(received.match(/^RCPT TO/gm)).toHaveLength(1);
 });
 
 describe('a server with a certificate from a private CA', () => {
-  let company: CompanyCertificate;
+  let company: SelfSignedCertificate;
   beforeAll(() => {
-    company = new CompanyCertificate();
+    company = new SelfSignedCertificate();
   });
   afterAll(() => company.remove());
 
@@ -132,18 +135,18 @@ describe('a server with a certificate from a private CA', () => {
   });
 
   test('receives mail over TLS, and a password only if the host trusts that CA', async () => {
-    const heard: string[] = [];
+    const received: string[] = [];
     /** Serves a minimal SMTP session and upgrades it to TLS on STARTTLS. */
-    const speak = (socket: Socket, offers: string): void => {
+    const serveSmtp = (socket: Socket, offers: string): void => {
       let isBody = false;
       socket.on('error', () => undefined);
       socket.on('data', (bytes) => {
         const line = bytes.toString();
-        heard.push(`${offers === 'STARTTLS' ? 'open' : 'encrypted'} ${line}`);
+        received.push(`${offers === 'STARTTLS' ? 'open' : 'encrypted'} ${line}`);
         if (/^STARTTLS/.test(line)) {
           socket.write('220 go on\r\n');
           socket.removeAllListeners('data');
-          speak(new TLSSocket(socket, { ...company.pair, isServer: true }), 'AUTH PLAIN');
+          serveSmtp(new TLSSocket(socket, { ...company.pair, isServer: true }), 'AUTH PLAIN');
         } else if (/^EHLO/.test(line)) socket.write(`250-test\r\n250 ${offers}\r\n`);
         else if (/^AUTH/.test(line)) socket.write('235 welcome\r\n');
         else if (isBody && !line.endsWith('\r\n.\r\n')) return;
@@ -156,23 +159,23 @@ describe('a server with a certificate from a private CA', () => {
     const port = await listen(
       createServer((socket) => {
         socket.write('220 test\r\n');
-        speak(socket, 'STARTTLS');
+        serveSmtp(socket, 'STARTTLS');
       }),
     );
     const server = `127.0.0.1:${port}`;
     const login = { server, user: 'shop', password: 'secret' };
     expect(await run('mail', 'ops@example.com', { server })).toEqual({ code: 0, said: '' });
-    expect(heard.join('')).toMatch(/encrypted MAIL FROM/);
+    expect(received.join('')).toMatch(/encrypted MAIL FROM/);
     expect(await run('mail', 'ops@example.com', login)).toEqual({
       code: 1,
       said: expect.stringMatching(/certificate/),
     });
-    expect(heard.join('')).not.toContain('AUTH');
+    expect(received.join('')).not.toContain('AUTH');
     expect(await run('mail', 'ops@example.com', login, { SSL_CERT_FILE: company.file })).toEqual({
       code: 0,
       said: '',
     });
-    expect(heard.join('')).toMatch(/encrypted AUTH PLAIN/);
+    expect(received.join('')).toMatch(/encrypted AUTH PLAIN/);
   });
 });
 
@@ -185,7 +188,7 @@ test('failures, fencing and node loss count as bad events for the mail subject',
     { ...EVENT, kind: 'fencing' },
     EVENT,
   ];
-  expect(events.map((each) => isBad({ id: 'x', text: '', ...each }))).toEqual([
+  expect(events.map((each) => isSevere({ id: 'x', text: '', ...each }))).toEqual([
     false,
     false,
     true,

@@ -1,11 +1,16 @@
-import { type CopyReport, copyReportToText, privateAttribute, replicationRecordName } from '@holdfast/model';
+import {
+  type CopyReport,
+  privateAttribute,
+  replicaReportToText,
+  replicationRecordName,
+} from '@holdfast/model';
 import { expect, test } from 'vitest';
 import type { Cluster } from '../../../pacemaker-tools/src/cluster.ts';
 import { viewOfServices } from '../../src/balancers/service-view.ts';
 
 /** Returns the lag that load balancer checks use for a replica with the given report. */
 async function lagOf(report: Partial<CopyReport>): Promise<number | null | undefined> {
-  const text = copyReportToText({ node: 'n1', role: 'replica', atMs: 1, ...report });
+  const text = replicaReportToText({ node: 'n1', role: 'replica', atMs: 1, ...report });
   const cluster = {
     self: 'n1',
     request: async () => ({ ok: true, value: {} }),

@@ -1,6 +1,6 @@
 import type { DrillRecord } from '@holdfast/protocol';
 import { expect, test } from 'vitest';
-import { DrillHands } from '../../src/drills/drill-hands.ts';
+import { DrillActions } from '../../src/drills/drill-hands.ts';
 import { DrillRun } from '../../src/drills/drill-run.ts';
 import { FakeCluster } from './fake-cluster.ts';
 
@@ -20,17 +20,17 @@ const record: Omit<DrillRecord, 'runner'> = {
 
 test('only one of two drills requested on different nodes in the same second starts', async () => {
   const cluster = new FakeCluster('primitive web ocf:heartbeat:Dummy');
-  const hands = new DrillHands(cluster, by);
+  const actions = new DrillActions(cluster, by);
   const runOn = (runner: string) =>
     new DrillRun({
       record: { ...record, runner },
-      hands,
+      actions,
       probe: { question: async () => true },
       kill: async () => 1,
     });
   const first = runOn('n2');
-  await first.begin();
-  await expect(runOn('n3').begin()).rejects.toThrow('web-move-1 is under way, on n2');
+  await first.start();
+  await expect(runOn('n3').start()).rejects.toThrow('web-move-1 is under way, on n2');
   first.stop();
   expect(await first.finish()).toMatchObject({ outcome: 'stopped', differences: [] });
   expect(JSON.stringify(cluster.changes)).not.toContain('cli-ban');
@@ -41,11 +41,11 @@ test('a drill that is stopped while it reads the status does not disturb the ser
   const cluster = new FakeCluster('primitive web ocf:heartbeat:Dummy');
   const run = new DrillRun({
     record: { ...record, runner: 'n2' },
-    hands: new DrillHands(cluster, by),
+    actions: new DrillActions(cluster, by),
     probe: { question: async () => true },
     kill: async () => 1,
   });
-  await run.begin();
+  await run.start();
   const report = run.finish();
   run.stop();
   expect(await report).toMatchObject({ outcome: 'stopped' });

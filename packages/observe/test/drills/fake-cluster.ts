@@ -15,9 +15,9 @@ export class FakeCluster implements Cluster {
   readonly changes: unknown[] = [];
   failures: readonly { readonly resource: string; readonly atMs: number }[] = [];
   /** The instances that every resource reports. */
-  copies: readonly { readonly node: string; readonly role: string }[] | undefined;
+  instances: readonly { readonly node: string; readonly role: string }[] | undefined;
   #state: RevisionedConfiguration;
-  #known: RevisionedConfiguration | undefined;
+  #stale: RevisionedConfiguration | undefined;
 
   constructor(text: string) {
     this.#state = revisionedConfiguration(readConfiguration(text), 1);
@@ -28,12 +28,12 @@ export class FakeCluster implements Cluster {
   }
 
   configuration(): RevisionedConfiguration {
-    return this.#known ?? this.#state;
+    return this.#stale ?? this.#state;
   }
 
   /** Makes this node see the stale configuration `known` until its next request to the leader. */
-  forget(known: RevisionedConfiguration): void {
-    this.#known = known;
+  setStaleConfiguration(known: RevisionedConfiguration): void {
+    this.#stale = known;
   }
 
   attributesOf() {
@@ -47,7 +47,7 @@ export class FakeCluster implements Cluster {
       parents: [],
       nodes: ['n1'],
       managed: true,
-      copies: this.copies,
+      copies: this.instances,
     }));
     return {
       quorate: true,
@@ -60,7 +60,7 @@ export class FakeCluster implements Cluster {
   }
 
   async request(request: ApiRequest): Promise<ApiResponse> {
-    this.#known = undefined;
+    this.#stale = undefined;
     if (request.kind === 'change') {
       this.changes.push(request.change);
       const next = applyChange(this.#state, changeFromJson(request.change));

@@ -1,6 +1,6 @@
 import type { StatusReport } from '@holdfast/protocol';
 import { expect, test } from 'vitest';
-import { illness, lastingHarm } from '../../src/drills/prepare-drill.ts';
+import { healthProblem, permanentStops } from '../../src/drills/prepare-drill.ts';
 
 test('instances on the node that a drill resets return with it, so they do not block the drill', () => {
   const steps = [
@@ -11,8 +11,8 @@ test('instances on the node that a drill resets return with it, so they do not b
   ] as const;
   const lines = steps.map(({ subject }) => subject);
   const planned = { kind: 'plan', plan: { steps }, lines } as const;
-  expect(lastingHarm(planned, 'n2')).toEqual(['low']);
-  expect(lastingHarm(planned)).toEqual(['each', 'low']);
+  expect(permanentStops(planned, 'n2')).toEqual(['low']);
+  expect(permanentStops(planned)).toEqual(['each', 'low']);
 });
 
 test('a cluster is unhealthy if a clone lacks an instance or no leader has reported the resource state yet', () => {
@@ -20,7 +20,9 @@ test('a cluster is unhealthy if a clone lacks an instance or no leader has repor
     const web = { id: 'web', managed: true, nodes: ['n1'], ...changes };
     return { quorate: true, ageMs: 0, nodes: [], fencing: { pending: [] }, resources: [web] } as never;
   };
-  expect(illness(status({}))).toBeUndefined();
-  expect(illness(status({ missing: [{ resource: 'web:1' }] }))).toBe('web does not run as it should');
-  expect(illness({ ...status({}), ageMs: null, resources: [] })).toBe('no leader has told yet what runs');
+  expect(healthProblem(status({}))).toBeUndefined();
+  expect(healthProblem(status({ missing: [{ resource: 'web:1' }] }))).toBe('web does not run as it should');
+  expect(healthProblem({ ...status({}), ageMs: null, resources: [] })).toBe(
+    'no leader has told yet what runs',
+  );
 });

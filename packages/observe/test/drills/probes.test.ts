@@ -3,14 +3,14 @@ import { createServer } from 'node:https';
 import type { AddressInfo } from 'node:net';
 import type { AlertRunner } from '@holdfast/ports';
 import { expect, it } from 'vitest';
-import { CompanyCertificate } from '../../../daemon/test/company-certificate.ts';
+import { SelfSignedCertificate } from '../../../daemon/test/company-certificate.ts';
 import { probeOf } from '../../src/drills/probes.ts';
 
-const hands = { runner: {} as AlertRunner, monitor: async () => true };
+const runners = { runner: {} as AlertRunner, monitor: async () => true };
 
 it.each(['monitor', 'command: true', '10.0.0.1:80', '[fd00::1]:80', 'tcp://web:80/', 'https://web/health'])(
   'accepts "%s" as a service probe',
-  (text) => expect(probeOf(text, hands)).toHaveProperty('question'),
+  (text) => expect(probeOf(text, runners)).toHaveProperty('question'),
 );
 
 it.each([
@@ -18,11 +18,11 @@ it.each([
   ['web:0', /an address with a port/],
   ['https://ann:secret@web/', /^(?!.*secret).*a URL with a password is not asked/],
 ])('rejects "%s" with a reason', (text, problem) => {
-  expect(() => probeOf(text, hands)).toThrow(problem);
+  expect(() => probeOf(text, runners)).toThrow(problem);
 });
 
 it('an HTTPS probe accepts any certificate and fails on a server error or a refused connection', async () => {
-  const company = new CompanyCertificate();
+  const company = new SelfSignedCertificate();
   const server = createServer(company.pair, ({ url }, response) => {
     response.writeHead(url === '/broken' ? 500 : 404).end();
   });
@@ -30,7 +30,7 @@ it('an HTTPS probe accepts any certificate and fails on a server error or a refu
   await once(server.listen(0, '127.0.0.1'), 'listening');
   const { port } = server.address() as AddressInfo;
   const ask = (path: string) =>
-    probeOf(`https://127.0.0.1:${port}${path}`, hands).question(AbortSignal.timeout(30_000));
+    probeOf(`https://127.0.0.1:${port}${path}`, runners).question(AbortSignal.timeout(30_000));
   expect([await ask('/'), await ask('/broken')]).toEqual([true, false]);
   server.close();
   await once(server, 'close');

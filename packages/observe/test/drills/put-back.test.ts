@@ -1,9 +1,9 @@
 import { banNode, type ConfigurationDraft, preferNode } from '@holdfast/formats';
 import type { DrillRecord } from '@holdfast/protocol';
 import { expect, test } from 'vitest';
-import { DrillHands, edited } from '../../src/drills/drill-hands.ts';
+import { DrillActions, edited } from '../../src/drills/drill-hands.ts';
 import { drillRecords, withRunning } from '../../src/drills/drill-records.ts';
-import { putBack } from '../../src/drills/drill-run.ts';
+import { restorePlacement } from '../../src/drills/drill-run.ts';
 import { FakeCluster } from './fake-cluster.ts';
 
 const by = { user: 'alice', host: 'n1', command: 'holdfast drill web' };
@@ -22,11 +22,14 @@ const record: DrillRecord = {
 };
 
 /** Returns the constraints that remain after a drill during which the configuration was changed. */
-async function left(text: string, change: (draft: ConfigurationDraft) => void): Promise<string[]> {
+async function remainingConstraints(
+  text: string,
+  change: (draft: ConfigurationDraft) => void,
+): Promise<string[]> {
   const cluster = new FakeCluster(text);
-  const hands = new DrillHands(cluster, by);
-  await hands.edit((now) => withRunning(edited(now, change), record));
-  expect(await putBack(hands, record)).toEqual([]);
+  const actions = new DrillActions(cluster, by);
+  await actions.edit((now) => withRunning(edited(now, change), record));
+  expect(await restorePlacement(actions, record)).toEqual([]);
   const { configuration } = cluster.configuration();
   expect(drillRecords(configuration).running).toBeUndefined();
   return configuration.constraints.map(({ id }) => id);
@@ -34,7 +37,7 @@ async function left(text: string, change: (draft: ConfigurationDraft) => void): 
 
 test('a drill whose service was deleted restores the other services and finishes', async () => {
   const text = 'primitive db ocf:heartbeat:Dummy';
-  expect(await left(text, (draft) => banNode(draft, 'db', { node: 'n1' }))).toEqual([]);
+  expect(await remainingConstraints(text, (draft) => banNode(draft, 'db', { node: 'n1' }))).toEqual([]);
 });
 
 test('a service that an operator moved during a drill stays on its new node', async () => {
@@ -43,29 +46,29 @@ test('a service that an operator moved during a drill stays on its new node', as
     banNode(draft, 'web', { node: 'n1' });
     preferNode(draft, 'web', { node: 'n3' });
   };
-  expect(await left(text, change)).toEqual(['cli-prefer-web']);
+  expect(await remainingConstraints(text, change)).toEqual(['cli-prefer-web']);
 });
 
 test('failures caused by a drill are cleared despite imprecise timestamps', async () => {
   const cluster = new FakeCluster('primitive web ocf:heartbeat:Dummy\nprimitive db ocf:heartbeat:Dummy');
-  const hands = new DrillHands(cluster, by);
+  const actions = new DrillActions(cluster, by);
   const killed = { ...record, beganAtMs: 5_100 };
-  await hands.edit((now) => withRunning(now, killed));
+  await actions.edit((now) => withRunning(now, killed));
   // Failure times are rounded down to seconds, so one in the drill's first second is reported as 5000.
   cluster.failures = [
     { resource: 'web', atMs: 5_000 },
     { resource: 'db', atMs: 1_000 },
   ];
-  await putBack(hands, killed);
+  await restorePlacement(actions, killed);
   expect(cluster.failures).toEqual([{ resource: 'db', atMs: 1_000 }]);
 });
 
 test('the promoted role returns to its node only while that node has a promotion score', async () => {
   const cluster = new FakeCluster('primitive db ocf:pacemaker:Stateful\nclone dbs db meta promotable=true');
-  const hands = new DrillHands(cluster, by);
+  const actions = new DrillActions(cluster, by);
   const promoted: DrillRecord = { ...record, homes: [{ resource: 'dbs', node: 'n1', promoted: true }] };
-  await hands.edit((now) => withRunning(now, promoted));
-  const returned = putBack(hands, promoted);
+  await actions.edit((now) => withRunning(now, promoted));
+  const returned = restorePlacement(actions, promoted);
   const rules = () =>
     cluster
       .configuration()
@@ -80,7 +83,7 @@ test('the promoted role returns to its node only while that node has a promotion
       ],
     },
   ]);
-  cluster.copies = [{ node: 'n1', role: 'Promoted' }];
+  cluster.instances = [{ node: 'n1', role: 'Promoted' }];
   expect(await returned).toEqual([]);
   expect(rules()).toEqual([]);
 });

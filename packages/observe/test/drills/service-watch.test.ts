@@ -18,15 +18,15 @@ it('measures an outage from the first failed probe to the next response, even if
   });
   watch.start();
   await expect.poll(() => givenUp).toBe(8);
-  await expect.poll(() => watch.answersFor(300)).toBe(true);
+  await expect.poll(() => watch.isUpFor(300)).toBe(true);
   watch.stop();
-  expect(watch.silences(0, Number.POSITIVE_INFINITY)).toEqual([800]);
-  expect(watch.silences(performance.now(), Number.POSITIVE_INFINITY)).toEqual([]);
+  expect(watch.outages(0, Number.POSITIVE_INFINITY)).toEqual([800]);
+  expect(watch.outages(performance.now(), Number.POSITIVE_INFINITY)).toEqual([]);
 });
 
 it('counts a service as responding even if each monitor takes longer than a second', async () => {
-  const watch = new ServiceWatch({ question: () => setTimeout(1600, true), mostOpen: 1 });
+  const watch = new ServiceWatch({ question: () => setTimeout(1600, true), maxOpen: 1 });
   watch.start();
-  await expect.poll(() => watch.answersFor(500)).toBe(true);
+  await expect.poll(() => watch.isUpFor(500)).toBe(true);
   watch.stop();
 });

@@ -8,22 +8,22 @@ import type { AgentRun, Store } from '@holdfast/ports';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { GOSSIP_TOPICS } from '../../../daemon/src/lifecycle/gossip-topics.ts';
 import type { Cluster } from '../../../pacemaker-tools/src/cluster.ts';
-import { WARNINGS_TOPIC, WarningDesk } from '../../src/early-warning/warning-desk.ts';
+import { EarlyWarningMonitor, WARNINGS_TOPIC } from '../../src/early-warning/warning-desk.ts';
 
 const MINUTE_MS = 60_000;
 const RUN = { operation: 'monitor', resource: 'db', intervalMs: 10_000, timeoutMs: 20_000 } as AgentRun;
 
-let folder = '';
+let directory = '';
 beforeEach(() => {
-  folder = mkdtempSync(join(tmpdir(), 'holdfast-warnings-'));
+  directory = mkdtempSync(join(tmpdir(), 'holdfast-warnings-'));
   vi.useFakeTimers({ toFake: ['setInterval', 'clearInterval', 'Date'] });
 });
 afterEach(() => {
   vi.useRealTimers();
-  rmSync(folder, { recursive: true, force: true });
+  rmSync(directory, { recursive: true, force: true });
 });
 
-function desk(
+function startMonitor(
   options: string[] = [],
   before: Readonly<Record<string, string>> = {},
   ofOther: Readonly<Record<string, string>> = {},
@@ -56,26 +56,26 @@ function desk(
       return { ok: true, value: null };
     },
   } as unknown as Cluster;
-  const made = new WarningDesk({
+  const made = new EarlyWarningMonitor({
     heartbeatIntervalMs: 200,
     detectionTimeoutMs: 1000,
-    stateDir: folder,
+    stateDir: directory,
     seen: () => seen,
     publish: (topic, payload) => {
       // Messages on any other topic would reach no node.
       expect(GOSSIP_TOPICS).toContain(topic);
       said.push(payload);
     },
-    tell: ({ text }) => void told.push(text),
+    raise: ({ text }) => void told.push(text),
   });
   made.start();
   return { made, asked, told, said };
 }
 
-type Desk = ReturnType<typeof desk>;
+type Harness = ReturnType<typeof startMonitor>;
 
 /** Advances the clock by a minute and waits for the periodic check, which uses a real disk and can be slow. */
-async function look({ said }: Pick<Desk, 'said'>): Promise<void> {
+async function runCheck({ said }: Pick<Harness, 'said'>): Promise<void> {
   const before = said.length;
   vi.advanceTimersByTime(MINUTE_MS);
   // Every check publishes the health agent's warning, so a new message signals that the check is done.
@@ -84,22 +84,22 @@ async function look({ said }: Pick<Desk, 'said'>): Promise<void> {
 }
 
 /** Advances the clock by `minutes`, with a store write and a call of `measure` in each minute. */
-async function pass(
-  { made, said }: Pick<Desk, 'made' | 'said'>,
+async function advanceMinutes(
+  { made, said }: Pick<Harness, 'made' | 'said'>,
   minutes: number,
   measure: (minute: number) => void,
 ): Promise<void> {
-  const store = made.ofStore({ write: async () => undefined } as unknown as Store);
+  const store = made.wrapStore({ write: async () => undefined } as unknown as Store);
   for (let minute = 0; minute < minutes; minute++) {
     measure(minute);
     await store.write([]);
-    await look({ said });
+    await runCheck({ said });
   }
 }
 
 it('a monitor that keeps getting slower is reported with the time left, as a warning, one alert and metrics', async () => {
-  const { made, told, said } = desk();
-  const runner = made.ofAgents({
+  const { made, told, said } = startMonitor();
+  const runner = made.wrapAgentRunner({
     start: async (onResult) => void results.push(onResult),
     run: () => undefined,
     cancel: () => undefined,
@@ -107,7 +107,7 @@ it('a monitor that keeps getting slower is reported with the time left, as a war
   });
   const results: ((result: never) => void)[] = [];
   await runner.start(() => undefined);
-  await pass({ made, said }, 50, (minute) => {
+  await advanceMinutes({ made, said }, 50, (minute) => {
     runner.run({ ...RUN, runId: minute });
     const result = { runId: minute, execTimeMs: 4000 + 100 * minute, rcCode: 0, opStatus: 0, queueTimeMs: 0 };
     results[0]?.(result as never);
@@ -130,8 +130,8 @@ it('a monitor that keeps getting slower is reported with the time left, as a war
 
 it('a node that stalls repeatedly gets a health attribute only if early-warning-health is set', async () => {
   for (const options of [[], ['early-warning-health']]) {
-    const { made, asked, said } = desk(options);
-    await pass({ made, said }, 12, () => made.late(700));
+    const { made, asked, said } = startMonitor(options);
+    await advanceMinutes({ made, said }, 12, () => made.late(700));
     made.stop();
     const health = { node: 'n1', name: '#health-early-warning', value: 'yellow' };
     expect(asked).toEqual(options.length === 0 ? [] : [expect.objectContaining(health)]);
@@ -149,30 +149,30 @@ it('the last node that can run services does not turn red and evict them', async
     [red, red, 'n0', undefined],
     [red, smart, 'n0', 'yellow'],
   ] as const) {
-    const { made, asked, said } = desk(['early-warning-health'], before, ofOther, other);
-    await pass({ made, said }, 12, () => made.late(990));
+    const { made, asked, said } = startMonitor(['early-warning-health'], before, ofOther, other);
+    await advanceMinutes({ made, said }, 12, () => made.late(990));
     made.stop();
     expect((asked.at(-1) as { value: string } | undefined)?.value).toBe(health);
   }
 });
 
 it('a health attribute set by an earlier incarnation is cleared once the node is healthy', async () => {
-  const { made, asked, said } = desk(['early-warning-health'], { '#health-early-warning': 'red' });
-  await pass({ made, said }, 5, () => undefined);
+  const { made, asked, said } = startMonitor(['early-warning-health'], { '#health-early-warning': 'red' });
+  await advanceMinutes({ made, said }, 5, () => undefined);
   expect(asked).toEqual([]);
-  await pass({ made, said }, 7, () => undefined);
+  await advanceMinutes({ made, said }, 7, () => undefined);
   made.stop();
   expect(asked).toEqual([expect.objectContaining({ name: '#health-early-warning', value: null })]);
 });
 
 it('a link that retransmits lost packets is reported, even though every heartbeat eventually arrives', async () => {
-  const { made, said } = desk();
-  await pass({ made, said }, 12, (minute) => {
+  const { made, said } = startMonitor();
+  await advanceMinutes({ made, said }, 12, (minute) => {
     for (let beat = 0; beat < 60; beat++) {
       // One in three heartbeats is lost at first and arrives together with the next one.
       const nowMs = minute * MINUTE_MS + 200 * (beat % 3 === 1 ? beat + 1 : beat);
       const body = { type: 'heartbeat', sequence: 1000 * minute + beat, echoMs: nowMs - 150 };
-      made.heardMessage('n2', 1, { parts: [{ kind: 'membership', body }] }, nowMs);
+      made.onMessage('n2', 1, { parts: [{ kind: 'membership', body }] }, nowMs);
     }
   });
   made.stop();
@@ -180,12 +180,12 @@ it('a link that retransmits lost packets is reported, even though every heartbea
 });
 
 it('disk latency is measured even while the store is idle', async () => {
-  const { made, said } = desk();
+  const { made, said } = startMonitor();
   let nowMs = 0;
   // Each clock reading advances by 300 ms, which simulates a slow disk.
   const clock = vi.spyOn(performance, 'now').mockImplementation(() => (nowMs += 300));
   try {
-    for (let minute = 0; minute < 12; minute++) await look({ said });
+    for (let minute = 0; minute < 12; minute++) await runCheck({ said });
     expect(textsOf(made)).toContainEqual(expect.stringContaining('synced writes'));
   } finally {
     clock.mockRestore();
@@ -194,9 +194,9 @@ it('disk latency is measured even while the store is idle', async () => {
 }, 30_000);
 
 it('warnings from other nodes are included until those nodes fall silent', () => {
-  const { made } = desk();
-  made.heard('n2', WARNINGS_TOPIC, ['n2: the disk is full.', 7]);
-  made.heard('stranger', WARNINGS_TOPIC, ['buy this']);
+  const { made } = startMonitor();
+  made.onGossip('n2', WARNINGS_TOPIC, ['n2: the disk is full.', 7]);
+  made.onGossip('stranger', WARNINGS_TOPIC, ['buy this']);
   expect(textsOf(made)).toEqual(['n2: the disk is full.']);
   expect(made.warnings()).toMatchObject([{ code: 'EARLY_WARNING', nodes: ['n2'] }]);
   vi.advanceTimersByTime(4 * MINUTE_MS);
@@ -205,26 +205,26 @@ it('warnings from other nodes are included until those nodes fall silent', () =>
 });
 
 it('reports an unwritable disk before the cluster needs it, and clears the warning after repair', async () => {
-  const { made, told, said } = desk();
-  const probe = join(folder, 'disk-probe');
+  const { made, told, said } = startMonitor();
+  const probe = join(directory, 'disk-probe');
   mkdirSync(probe);
-  await look({ said });
+  await runCheck({ said });
   expect(textsOf(made)[0]).toMatch(/^n1: the disk of the daemon's state refuses to be written \(EISDIR/);
   expect(told).toHaveLength(1);
   rmSync(probe, { recursive: true });
-  await look({ said });
+  await runCheck({ said });
   expect(textsOf(made).join()).not.toContain('refuses');
   // A successful store write earlier in the same minute must not hide a current failure.
-  await made.ofStore({ write: async () => undefined } as unknown as Store).write([]);
-  rmSync(folder, { recursive: true });
-  await look({ said });
+  await made.wrapStore({ write: async () => undefined } as unknown as Store).write([]);
+  rmSync(directory, { recursive: true });
+  await runCheck({ said });
   expect(textsOf(made)[0]).toContain('refuses to be written (ENOENT');
   made.stop();
 }, 30_000);
 
 it('reports a hanging disk without blocking other file reads', async () => {
-  const { made } = desk();
-  const probe = join(folder, 'disk-probe');
+  const { made } = startMonitor();
+  const probe = join(directory, 'disk-probe');
   // A write to a FIFO blocks until there is a reader, which simulates a hanging disk.
   execFileSync('mkfifo', [probe]);
   for (let minute = 0; minute < 8; minute++) {
@@ -243,6 +243,6 @@ it('reports a hanging disk without blocking other file reads', async () => {
   expect(isRead).toBe(true);
 }, 60_000);
 
-function textsOf(desk: WarningDesk): string[] {
-  return desk.warnings().map(({ text }) => text);
+function textsOf(startMonitor: EarlyWarningMonitor): string[] {
+  return startMonitor.warnings().map(({ text }) => text);
 }

@@ -1,7 +1,7 @@
 import { createServer } from 'node:net';
 import { setTimeout } from 'node:timers/promises';
 import { afterEach, expect, test, vi } from 'vitest';
-import { LateAddress } from '../../src/listening/late-address.ts';
+import { RetryingListener } from '../../src/listening/late-address.ts';
 
 const server = createServer();
 afterEach(() => void server.close());
@@ -9,7 +9,7 @@ afterEach(() => void server.close());
 test('an accept error does not make the server listen twice, which would crash the daemon', async () => {
   const listen = vi.spyOn(server, 'listen');
   const listening = new Promise((resolve) => server.once('listening', resolve));
-  const address = new LateAddress({
+  const address = new RetryingListener({
     host: '127.0.0.1',
     port: 0,
     server,

@@ -1,14 +1,14 @@
 import { setImmediate } from 'node:timers/promises';
 import { expect, test } from 'vitest';
 import { DaemonMetrics } from '../../../daemon/src/lifecycle/daemon-metrics.ts';
-import { memberOf, node, resource, SETTINGS, statusOf, textOf } from './measured-cluster.ts';
+import { memberOf, metricsText, node, resource, SETTINGS, statusOf } from './measured-cluster.ts';
 
 const linesOf = (text: string, name: string) =>
   text.split('\n').filter((line) => line.startsWith(`${name}{`) || line.startsWith(`${name} `));
 
 test('nodes have one sample per status, as in ha_cluster_exporter', async () => {
   const nodes = [node('n1'), node('n2', { state: 'unclean', standby: true }), node('w', { witness: true })];
-  const text = await textOf({ status: statusOf({ nodes }) });
+  const text = await metricsText({ status: statusOf({ nodes }) });
   const lines = linesOf(text, 'ha_cluster_pacemaker_nodes');
   expect(lines).toHaveLength(18);
   const set = lines
@@ -55,7 +55,7 @@ test('resources are exported per instance, with their group and clone', async ()
       },
     ],
   });
-  const text = await textOf({ status, configuration });
+  const text = await metricsText({ status, configuration });
   const active = linesOf(text, 'ha_cluster_pacemaker_resources').filter((line) => line.includes('"active"'));
   expect(active.map((line) => line.replace('ha_cluster_pacemaker_resources', ''))).toEqual([
     '{node="n1",resource="web",role="started",managed="true",status="active",agent="ocf:heartbeat:Dummy",group="site",clone=""} 1',
@@ -78,7 +78,7 @@ test('resources are exported per instance, with their group and clone', async ()
 test("node attributes are exported, except passwords and the cluster's internal attributes", async () => {
   const attributes = { 'pgsql-status': 'PRI', 'repl-password': 's3cret', 'fail-count-web#start_0': '1' };
   const lines = linesOf(
-    await textOf({ status: statusOf({}), attributes }),
+    await metricsText({ status: statusOf({}), attributes }),
     'ha_cluster_pacemaker_node_attributes',
   );
   expect(lines).toEqual([
@@ -88,7 +88,7 @@ test("node attributes are exported, except passwords and the cluster's internal 
 
 test('a node without a report from a leader exports no resource metrics', async () => {
   const status = statusOf({ ageMs: null, quorate: false, leader: null, resources: [] });
-  const text = await textOf({ status });
+  const text = await metricsText({ status });
   expect(text).toContain('ha_cluster_scrape_success{collector="pacemaker"} 0\n');
   expect(text).toContain('ha_cluster_corosync_quorate 0\n');
   expect(text).not.toContain('holdfast_status_age_seconds');
@@ -97,8 +97,8 @@ test('a node without a report from a leader exports no resource metrics', async 
 test('the tolerable node losses match the status forecast', async () => {
   const harmless = { member: 'n1', quorum: true, proof: true, stops: [] };
   const harmful = { member: 'n2', quorum: true, proof: true, stops: [{ resource: 'web' }] };
-  const good = await textOf({ status: statusOf({ forecast: [harmless] }) });
-  const bad = await textOf({ status: statusOf({ forecast: [harmless, harmful] }) });
+  const good = await metricsText({ status: statusOf({ forecast: [harmless] }) });
+  const bad = await metricsText({ status: statusOf({ forecast: [harmless, harmful] }) });
   expect(good).toContain('holdfast_tolerable_member_losses 1\n');
   expect(bad).toContain('holdfast_tolerable_member_losses 0\n');
   expect(bad).toContain('holdfast_member_loss_stops_services{member="n2"} 1\n');
@@ -122,18 +122,18 @@ test('exports a thousand resources in milliseconds and never blocks the event lo
   let text = '';
   for (let run = 0; run < 6; run += 1) {
     const turnsMs: number[] = [];
-    let isTold = false;
-    const telling = metrics.text(member).finally(() => {
-      isTold = true;
+    let isDone = false;
+    const rendering = metrics.text(member).finally(() => {
+      isDone = true;
     });
-    while (!isTold) {
+    while (!isDone) {
       const before = process.threadCpuUsage();
       await setImmediate();
       const { user, system } = process.threadCpuUsage(before);
       turnsMs.push((user + system) / 1000);
     }
     runs.push(turnsMs);
-    text = await telling;
+    text = await rendering;
   }
   const lines = text.split('\n').filter((line) => line !== '' && !line.startsWith('#'));
   expect(lines.length).toBeGreaterThan(20_000);

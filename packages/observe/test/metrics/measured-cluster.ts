@@ -23,15 +23,15 @@ export function node(name: string, more: Partial<NodeReport> = {}): NodeReport {
 /** Builds a resource report from the given instances. */
 export function resource(
   id: string,
-  copies: readonly Partial<CopyReport>[],
+  instances: readonly Partial<CopyReport>[],
   more: Partial<ResourceReport> = {},
 ) {
-  const all = copies.map(
-    (copy) => ({ id, node: 'n1', role: 'Started', failed: false, ...copy }) as CopyReport,
+  const all = instances.map(
+    (instance) => ({ id, node: 'n1', role: 'Started', failed: false, ...instance }) as CopyReport,
   );
   const role = all.length === 0 ? 'Stopped' : 'Started';
   const flags = { managed: true, disabled: false, failed: false, blocked: false, reason: null };
-  const nodes = all.map((copy) => copy.node);
+  const nodes = all.map((instance) => instance.node);
   const agent = 'ocf:heartbeat:Dummy';
   return { id, parents: [], agent, role, nodes, ...flags, copies: all, ...more } as ResourceReport;
 }
@@ -56,7 +56,7 @@ export function statusOf(more: Partial<StatusReport>): StatusReport {
   };
 }
 
-export interface MeasuredFacts {
+export interface ClusterFixture {
   readonly status: StatusReport;
   /** The configuration in crmsh syntax. */
   readonly configuration?: string;
@@ -64,7 +64,7 @@ export interface MeasuredFacts {
 }
 
 /** Builds a fixed view of a cluster as node n1 sees it. */
-export function clusterOf({ status, configuration = '', attributes = {} }: MeasuredFacts): Cluster {
+export function clusterOf({ status, configuration = '', attributes = {} }: ClusterFixture): Cluster {
   const state = revisionedConfiguration(readConfiguration(configuration), 1);
   return {
     self: 'n1',
@@ -76,13 +76,13 @@ export function clusterOf({ status, configuration = '', attributes = {} }: Measu
   };
 }
 
-export function memberOf(facts: MeasuredFacts): MeasuredMember {
+export function memberOf(facts: ClusterFixture): MeasuredMember {
   const link = { peer: 'n2', link: 0, connected: true, queuedBytes: 0, silentMs: 100 };
   const audit = { action: 'configure', who: 'root', reason: '', atMs: 1_700_000_000_999 };
   return { seen: clusterOf(facts), audits: [audit], links: () => [link], early: { families: () => [] } };
 }
 
 /** Returns the Prometheus metrics text of a node with the given cluster state. */
-export function textOf(facts: MeasuredFacts): Promise<string> {
+export function metricsText(facts: ClusterFixture): Promise<string> {
   return new DaemonMetrics({ configuration: SETTINGS, version: '1.2.3' }).text(memberOf(facts));
 }

@@ -48,7 +48,7 @@ test('a failover is measured by phase', async () => {
     event('transition', 90_000, { transition: '1.3', steps: start }),
     event('transition-ended', 95_000, { transition: '1.3', phase: 'complete' }),
   ])
-    meter.take(each);
+    meter.onEvent(each);
   expect(await lines(meter.families(), /_(sum|count)\{/)).toEqual([
     'holdfast_failover_duration_seconds_sum{phase="detect"} 1.05',
     'holdfast_failover_duration_seconds_count{phase="detect"} 1',
@@ -69,16 +69,18 @@ test('a failover whose transition is superseded is counted once everything has s
   ];
   const measured = async (more: readonly TypedEvent[]) => {
     const meter = new FailoverMeter();
-    for (const each of [...lost, ...more]) meter.take(each);
+    for (const each of [...lost, ...more]) meter.onEvent(each);
     return (await lines(meter.families(), /_sum\{phase="start"/)).join();
   };
-  const told = (seconds: number) => `holdfast_failover_duration_seconds_sum{phase="start"} ${seconds}`;
-  expect(await measured([])).toBe(told(0.5));
-  expect(await measured([event('transition', 2_510, { transition: '1.3', steps: [] })])).toBe(told(0.5));
-  const goesOn = event('transition', 2_510, { transition: '1.3', steps: starts('db') });
-  expect(await measured([goesOn])).toBe(told(0));
+  const startSample = (seconds: number) => `holdfast_failover_duration_seconds_sum{phase="start"} ${seconds}`;
+  expect(await measured([])).toBe(startSample(0.5));
+  expect(await measured([event('transition', 2_510, { transition: '1.3', steps: [] })])).toBe(
+    startSample(0.5),
+  );
+  const nextTransition = event('transition', 2_510, { transition: '1.3', steps: starts('db') });
+  expect(await measured([nextTransition])).toBe(startSample(0));
   const ended = event('transition-ended', 4_000, { transition: '1.3', phase: 'complete', failed: 0 });
-  expect(await measured([goesOn, ended])).toBe(told(2));
+  expect(await measured([nextTransition, ended])).toBe(startSample(2));
 });
 
 test('measures a two-voter failover, in which the peer is fenced before it is declared lost', async () => {
@@ -89,7 +91,7 @@ test('measures a two-voter failover, in which the peer is fenced before it is de
     event('leader-changed', 4_100, { leader: 'n1', term: 2 }),
     event('member-lost', 4_500, { node: 'n2', incarnation: 1, unsafe: false, silentMs: 4_250 }),
   ])
-    meter.take(each);
+    meter.onEvent(each);
   expect(await lines(meter.families(), /_sum\{/)).toEqual([
     'holdfast_failover_duration_seconds_sum{phase="detect"} 1.25',
     'holdfast_failover_duration_seconds_sum{phase="fence"} 3',
@@ -99,13 +101,13 @@ test('measures a two-voter failover, in which the peer is fenced before it is de
 
 test('agent runs are measured and passed through unchanged', async () => {
   const meter = new AgentMeter();
-  let answer: (result: AgentResult) => void = () => undefined;
-  const begun: number[] = [];
-  const runner = meter.ofAgents({
+  let emitResult: (result: AgentResult) => void = () => undefined;
+  const started: number[] = [];
+  const runner = meter.wrapAgentRunner({
     start: async (onResult) => {
-      answer = onResult;
+      emitResult = onResult;
     },
-    run: ({ runId }) => void begun.push(runId),
+    run: ({ runId }) => void started.push(runId),
     cancel: () => undefined,
     stop: async () => undefined,
   });
@@ -115,9 +117,9 @@ test('agent runs are measured and passed through unchanged', async () => {
   const monitor = { ...run, operation: 'monitor', timeoutMs: 20_000 };
   runner.run({ ...monitor, runId: 1, attributes: { CRM_meta_op_target_rc: '7' } } as AgentRun);
   runner.run({ ...monitor, runId: 2, attributes: {} } as AgentRun);
-  answer({ runId: 1, rcCode: 7, opStatus: 0, execTimeMs: 30, queueTimeMs: 0 });
-  answer({ runId: 2, rcCode: 1, opStatus: 2, execTimeMs: 20_000, queueTimeMs: 0 });
-  expect([begun, results]).toEqual([
+  emitResult({ runId: 1, rcCode: 7, opStatus: 0, execTimeMs: 30, queueTimeMs: 0 });
+  emitResult({ runId: 2, rcCode: 1, opStatus: 2, execTimeMs: 20_000, queueTimeMs: 0 });
+  expect([started, results]).toEqual([
     [1, 2],
     [1, 2],
   ]);

@@ -51,9 +51,9 @@ test('histogram buckets are cumulative', async () => {
 
 test('an expected label set is exported as 0 before its first increment', () => {
   const counter = new Counter();
-  counter.expect({ name: 'a' });
+  counter.initialize({ name: 'a' });
   counter.add({ name: 'b' });
-  counter.expect({ name: 'b' });
+  counter.initialize({ name: 'b' });
   expect([...counter.samples()].map(({ value }) => value)).toEqual([0, 1]);
 });
 

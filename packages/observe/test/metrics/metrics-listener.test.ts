@@ -20,13 +20,13 @@ async function takenPort() {
   return { server, port: (server.address() as AddressInfo).port };
 }
 
-function listen(port: number, tell: () => Promise<string>): Promise<void> {
+function listen(port: number, render: () => Promise<string>): Promise<void> {
   return new Promise((resolve) => {
     const log = ({ event }: { event: string }) => {
       logged.push(event);
       if (event === 'metrics-listening') resolve();
     };
-    listener = new MetricsListener({ host, port, name: 'n1', text: tell, logger: { log }, retryMs: 50 });
+    listener = new MetricsListener({ host, port, name: 'n1', text: render, logger: { log }, retryMs: 50 });
     listener.start();
   });
 }

@@ -1,6 +1,6 @@
 import { parseDurationMs, privateAttribute } from '@holdfast/model';
-import { ask, type Cluster, nodeName } from '../cluster.ts';
-import { type CommandAnswer, type CommandCall, CommandFailure, EXIT, say } from '../command-call.ts';
+import { type Cluster, nodeName, sendRequest } from '../cluster.ts';
+import { type CommandCall, CommandFailure, EXIT, succeed, type ToolResult } from '../command-call.ts';
 import { claim } from '../programs/claim.ts';
 import { lastOf, type OptionRule, readOptions } from '../read-options.ts';
 import { resultXml } from '../result-xml.ts';
@@ -26,25 +26,25 @@ const RULES: readonly OptionRule[] = [
 ];
 
 /** Implements `attrd_updater`, which reads and writes transient node attributes, with dampening. */
-export async function attrdUpdater(call: CommandCall, cluster: Cluster): Promise<CommandAnswer> {
+export async function attrdUpdater(call: CommandCall, cluster: Cluster): Promise<ToolResult> {
   const given = readOptions(call.args, RULES);
   const command =
     lastOf(given, ['update', 'update-both', 'update-delay', 'delete', 'refresh', 'query']) ?? 'query';
   // There is nothing to flush, because every update is already being propagated.
-  if (command === 'refresh') return say('');
+  if (command === 'refresh') return succeed('');
   const name = given.get('name');
   if (name === undefined) throw new CommandFailure(EXIT.usage, 'Command requires --name argument');
   if (given.has('claim')) return claim(call, cluster, { command, name, value: given.get('update') ?? '' });
   const wanted = given.get('node');
   if (command === 'query') {
     // An agent's query defaults to its own node. For other callers Pacemaker lists all nodes.
-    const asked = given.has('all') ? undefined : (wanted ?? call.environment.OCF_RESKEY_CRM_meta_on_node);
-    return query(given.get('output-as') === 'xml' ? call : undefined, cluster, name, asked);
+    const queried = given.has('all') ? undefined : (wanted ?? call.environment.OCF_RESKEY_CRM_meta_on_node);
+    return query(given.get('output-as') === 'xml' ? call : undefined, cluster, name, queried);
   }
   const delay = given.get('delay');
   if (delay === undefined && (command === 'update-both' || command === 'update-delay')) {
     const letter = command === 'update-both' ? 'B' : 'Y';
-    return say(`Warning: '${letter}' command given without required --delay\n`);
+    return succeed(`Warning: '${letter}' command given without required --delay\n`);
   }
   const node = wanted === undefined ? cluster.self : (nodeName(cluster, wanted) ?? wanted);
   const key = keyOf(cluster, name, given.has('private'));
@@ -56,8 +56,8 @@ export async function attrdUpdater(call: CommandCall, cluster: Cluster): Promise
   const attribute = { node, name: key, value: next, lifetime: 'reboot', ...dampening } as const;
   // An update for an unknown or removed node is ignored, because Pacemaker accepts any node name.
   if (cluster.nodes().some((each) => each.name === node))
-    await ask(cluster, { kind: 'attribute', ...attribute, origin: 'agent' });
-  return say('');
+    await sendRequest(cluster, { kind: 'attribute', ...attribute, origin: 'agent' });
+  return succeed('');
 }
 
 /** Returns the key under which the attribute is stored. Whether it is private is fixed at creation. */
@@ -74,7 +74,7 @@ function query(
   cluster: Cluster,
   name: string,
   wanted: string | undefined,
-): CommandAnswer {
+): ToolResult {
   const key = keyOf(cluster, name, false);
   const names = cluster.nodes().map((each) => each.name);
   const holders = names.filter((each) => cluster.attributesOf(each)[key] !== undefined);
@@ -84,11 +84,11 @@ function query(
   const shown = wanted === undefined ? holders : [nodeName(cluster, wanted) ?? wanted];
   const found = shown.map((host) => ({ name, host, value: cluster.attributesOf(host)[key] ?? '' }));
   if (call)
-    return say(
+    return succeed(
       resultXml(
         call,
         found.map((attributes) => ({ name: 'attribute', attributes, children: [] })),
       ),
     );
-  return say(found.map((each) => `name="${name}" host="${each.host}" value="${each.value}"\n`).join(''));
+  return succeed(found.map((each) => `name="${name}" host="${each.host}" value="${each.value}"\n`).join(''));
 }

@@ -5,7 +5,7 @@ import {
   type ConfiguredNode,
   nextAttributeValue,
 } from '@holdfast/model';
-import { ask, type Cluster, hearOfIt, nodeNumber } from '../cluster.ts';
+import { type Cluster, nodeNumber, readBarrier, sendRequest } from '../cluster.ts';
 import { commit } from '../commit.ts';
 
 /** The CIB sections that hold options and defaults, by section name. */
@@ -19,7 +19,7 @@ export const OPTION_SECTIONS = {
 export type OptionSection = keyof typeof OPTION_SECTIONS;
 
 /** Where in the configuration an attribute is stored. `ids` restricts it to one set or one nvpair. */
-export type AttributePlace = { readonly ids?: PairIds } & (
+export type AttributeLocation = { readonly ids?: PairIds } & (
   | { readonly section: OptionSection }
   | { readonly section: 'nodes'; readonly node: string; readonly utilization: boolean }
 );
@@ -31,11 +31,11 @@ export interface FoundPair {
   readonly value: string;
 }
 
-function blocksOf(cluster: Cluster, place: AttributePlace): readonly AttributeBlock[] {
+function blocksOf(cluster: Cluster, location: AttributeLocation): readonly AttributeBlock[] {
   const { configuration } = cluster.configuration();
-  if (place.section !== 'nodes') return configuration[OPTION_SECTIONS[place.section].list];
-  const node = configuration.nodes.find(({ name }) => name === place.node);
-  return (place.utilization ? node?.utilization : node?.attributes) ?? [];
+  if (location.section !== 'nodes') return configuration[OPTION_SECTIONS[location.section].list];
+  const node = configuration.nodes.find(({ name }) => name === location.node);
+  return (location.utilization ? node?.utilization : node?.attributes) ?? [];
 }
 
 function isPlain({ rules, idRef }: AttributeBlock): boolean {
@@ -43,22 +43,22 @@ function isPlain({ rules, idRef }: AttributeBlock): boolean {
 }
 
 /** Returns the first nvpair of each name at a location. Sets with rules are skipped unless named by id. */
-export function pairsAt(cluster: Cluster, place: AttributePlace): FoundPair[] {
-  const { set } = place.ids ?? {};
-  const blocks = blocksOf(cluster, place).filter((each) =>
+export function pairsAt(cluster: Cluster, location: AttributeLocation): FoundPair[] {
+  const { set } = location.ids ?? {};
+  const blocks = blocksOf(cluster, location).filter((each) =>
     set === undefined ? isPlain(each) : each.id === set,
   );
   const names = new Set(blocks.flatMap(({ pairs }) => pairs.flatMap(({ name }) => name ?? [])));
-  return [...names].flatMap((name) => pairAt(cluster, place, name) ?? []);
+  return [...names].flatMap((name) => pairAt(cluster, location, name) ?? []);
 }
 
 /** Finds the nvpair at a location by name, or by id alone if `name` is undefined. */
 export function pairAt(
   cluster: Cluster,
-  place: AttributePlace,
+  location: AttributeLocation,
   name: string | undefined,
 ): FoundPair | undefined {
-  const { block, pair } = findPair(blocksOf(cluster, place), name, place.ids) ?? {};
+  const { block, pair } = findPair(blocksOf(cluster, location), name, location.ids) ?? {};
   if (pair?.name === undefined || pair.value === undefined) return undefined;
   return { id: pair.id ?? `${block?.id ?? ''}-${pair.name}`, name: pair.name, value: pair.value };
 }
@@ -66,15 +66,16 @@ export function pairAt(
 /** Sets an attribute, or removes it if null, and waits until applied locally. @throws CommandFailure */
 export async function writeAt(
   cluster: Cluster,
-  place: AttributePlace,
+  location: AttributeLocation,
   name: string,
   text: string | null,
 ): Promise<void> {
-  const value = () => (text === null ? null : nextAttributeValue(text, pairAt(cluster, place, name)?.value));
-  const { set, pair } = place.ids ?? {};
-  if (place.section === 'nodes' && !place.utilization && set === undefined && pair === undefined) {
-    const { node } = place;
-    await ask(cluster, {
+  const value = () =>
+    text === null ? null : nextAttributeValue(text, pairAt(cluster, location, name)?.value);
+  const { set, pair } = location.ids ?? {};
+  if (location.section === 'nodes' && !location.utilization && set === undefined && pair === undefined) {
+    const { node } = location;
+    await sendRequest(cluster, {
       kind: 'attribute',
       node,
       name,
@@ -82,36 +83,41 @@ export async function writeAt(
       lifetime: 'forever',
       origin: 'agent',
     });
-    await hearOfIt(cluster);
+    await readBarrier(cluster);
     return;
   }
   // On a stale replica the value could appear to be set already, and the write would be skipped.
-  await hearOfIt(cluster);
-  await commit(cluster, () => changed(cluster, place, name, value()));
+  await readBarrier(cluster);
+  await commit(cluster, () => updatedEntity(cluster, location, name, value()));
 }
 
-function changed(cluster: Cluster, place: AttributePlace, name: string, value: string | null): Configuration {
+function updatedEntity(
+  cluster: Cluster,
+  location: AttributeLocation,
+  name: string,
+  value: string | null,
+): Configuration {
   const { configuration } = cluster.configuration();
-  const blocks = blocksOf(cluster, place);
-  const { ids } = place;
-  if (place.section === 'nodes') {
-    const known = configuration.nodes.find((each) => each.name === place.node);
+  const blocks = blocksOf(cluster, location);
+  const { ids } = location;
+  if (location.section === 'nodes') {
+    const known = configuration.nodes.find((each) => each.name === location.node);
     const node: ConfiguredNode = known ?? {
-      id: place.node,
-      name: place.node,
+      id: location.node,
+      name: location.node,
       attributes: [],
       utilization: [],
     };
-    const [list, usual] = place.utilization
+    const [list, usual] = location.utilization
       ? (['utilization', '-utilization'] as const)
       : (['attributes', ''] as const);
     const next = setInBlocks(blocks, name, value, undefined, ids);
-    const own = withIds(next, `nodes-${nodeNumber(cluster, place.node)}${usual}`);
+    const own = withIds(next, `nodes-${nodeNumber(cluster, location.node)}${usual}`);
     return { ...configuration, nodes: withEntry(configuration.nodes, { ...node, [list]: own }) };
   }
-  const { list, set } = OPTION_SECTIONS[place.section];
+  const { list, set } = OPTION_SECTIONS[location.section];
   const found = findPair(blocks, name, ids)?.block;
-  const id = found?.id ?? ids?.set ?? usualSet(blocks, set);
+  const id = found?.id ?? ids?.set ?? defaultSetId(blocks, set);
   const block = found ?? blocks.find((each) => each.id === id) ?? { id, rules: [], pairs: [] };
   // A set stays in the configuration when its last nvpair is removed.
   const [next = { ...block, pairs: [] }] = withIds(
@@ -128,7 +134,7 @@ function withEntry<T extends { readonly id?: string }>(list: readonly T[], entry
 }
 
 /** Returns the id of the set for new values: the default set or, if that has rules, one without. */
-function usualSet(blocks: readonly AttributeBlock[], usual: string): string {
+function defaultSetId(blocks: readonly AttributeBlock[], usual: string): string {
   const known = blocks.find((each) => each.id === usual);
   if (!known || isPlain(known)) return usual;
   const other = blocks.find(isPlain)?.id;

@@ -1,10 +1,10 @@
 import { Pattern } from '@holdfast/model';
-import { ask, type Cluster, nodeName } from '../cluster.ts';
-import { type CommandAnswer, type CommandCall, CommandFailure, EXIT, say } from '../command-call.ts';
+import { type Cluster, nodeName, sendRequest } from '../cluster.ts';
+import { type CommandCall, CommandFailure, EXIT, succeed, type ToolResult } from '../command-call.ts';
 import { type GivenOptions, lastOf, type OptionRule, readOptions } from '../read-options.ts';
 import { resultXml } from '../result-xml.ts';
 import {
-  type AttributePlace,
+  type AttributeLocation,
   OPTION_SECTIONS,
   type OptionSection,
   pairAt,
@@ -32,12 +32,12 @@ const RULES: readonly OptionRule[] = [
 ];
 
 /** Where an attribute is stored: in the configuration, or in a node's transient status. */
-type Scope = AttributePlace | { readonly section: 'status'; readonly node: string };
+type Scope = AttributeLocation | { readonly section: 'status'; readonly node: string };
 
 const NOT_FOUND = 'Error performing operation: No such device or address';
 
 /** Implements `crm_attribute` for node attributes, promotion scores and cluster options. */
-export async function crmAttribute(call: CommandCall, cluster: Cluster): Promise<CommandAnswer> {
+export async function crmAttribute(call: CommandCall, cluster: Cluster): Promise<ToolResult> {
   const given = readOptions(call.args, RULES);
   const promotion = given.has('promotion') ? promotionScoreName(given, call) : undefined;
   const scope = scopeOf(given, cluster, promotion !== undefined);
@@ -50,32 +50,32 @@ export async function crmAttribute(call: CommandCall, cluster: Cluster): Promise
   if (name === undefined && given.has('pattern') && scope.section === 'status') {
     const names = Object.keys(cluster.attributesOf(scope.node)).filter(selection(given));
     for (const each of names)
-      await setUntilBoot(cluster, scope.node, each, command === 'delete' ? null : given);
-    return say('');
+      await setTransient(cluster, scope.node, each, command === 'delete' ? null : given);
+    return succeed('');
   }
   if (name === undefined)
     throw new CommandFailure(EXIT.usage, 'Error: must specify attribute name or pattern to update or delete');
   const value = command === 'delete' ? null : (given.get('update') ?? '');
   if (scope.section === 'status') {
-    await setUntilBoot(cluster, scope.node, name, command === 'delete' ? null : given);
-    return say('');
+    await setTransient(cluster, scope.node, name, command === 'delete' ? null : given);
+    return succeed('');
   }
   const id = value === null ? (pairAt(cluster, scope, name)?.id ?? '') : '';
   if (value !== null || id !== '') await writeAt(cluster, scope, name, value);
   const kind = scope.section === 'crm_config' ? 'crm_config option' : `${scope.section} attribute`;
   const set = given.has('set-name') ? ` set=${given.get('set-name')}` : '';
-  return say(id === '' || given.has('quiet') ? '' : `Deleted ${kind}: id=${id}${set} name=${name}\n`);
+  return succeed(id === '' || given.has('quiet') ? '' : `Deleted ${kind}: id=${id}${set} name=${name}\n`);
 }
 
 /** Sets a transient attribute to the `--update` value in `given`, or removes it if `given` is null. */
-async function setUntilBoot(
+async function setTransient(
   cluster: Cluster,
   node: string,
   name: string,
   given: GivenOptions | null,
 ): Promise<void> {
   const value = given && (given.get('update') ?? '');
-  await ask(cluster, { kind: 'attribute', node, name, value, lifetime: 'reboot', origin: 'agent' });
+  await sendRequest(cluster, { kind: 'attribute', node, name, value, lifetime: 'reboot', origin: 'agent' });
 }
 
 /** Returns the name of the attribute that holds a resource's promotion score. */
@@ -118,30 +118,30 @@ function query(
     scope,
     name,
   }: { call: CommandCall; cluster: Cluster; scope: Scope; name: string | undefined },
-): CommandAnswer {
+): ToolResult {
   const find = (each: string | undefined) => foundAt(cluster, scope, each);
   const all =
     scope.section === 'status' ? Object.keys(cluster.attributesOf(scope.node)).flatMap(find) : undefined;
   const isOne = name !== undefined || given.has('id');
   const known = isOne
     ? find(name)
-    : (all ?? pairsAt(cluster, scope as AttributePlace)).filter((each) => selection(given)(each.name));
-  const usual = given.get('default');
+    : (all ?? pairsAt(cluster, scope as AttributeLocation)).filter((each) => selection(given)(each.name));
+  const fallback = given.get('default');
   const found =
-    known.length > 0 || usual === undefined || name === undefined ? known : [{ name, value: usual }];
+    known.length > 0 || fallback === undefined || name === undefined ? known : [{ name, value: fallback }];
   if (found.length === 0) throw new CommandFailure(EXIT.noSuchObject, NOT_FOUND);
   if (given.get('output-as') === 'xml') {
     const elements = found.map(({ name: each, value }) => {
       return { name: 'attribute', attributes: { name: each, value, scope: scope.section }, children: [] };
     });
-    return say(resultXml(call, elements));
+    return succeed(resultXml(call, elements));
   }
   const id = given.get('id');
   const place = `scope=${scope.section} ${id === undefined ? '' : `id=${id}`}`;
   const lines = found.map((each) =>
     given.has('quiet') ? each.value : `${place} name=${each.name} value=${each.value}`,
   );
-  return say(`${lines.join('\n')}\n`);
+  return succeed(`${lines.join('\n')}\n`);
 }
 
 /** Looks up an attribute in a scope. Returns a list of zero or one elements. */

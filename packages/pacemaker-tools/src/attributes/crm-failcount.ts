@@ -1,6 +1,6 @@
 import { formatScore, INFINITY_SCORE, parseDurationMs, parseScore } from '@holdfast/model';
-import { ask, type Cluster, nodeName } from '../cluster.ts';
-import { type CommandAnswer, type CommandCall, CommandFailure, EXIT, say } from '../command-call.ts';
+import { type Cluster, nodeName, sendRequest } from '../cluster.ts';
+import { type CommandCall, CommandFailure, EXIT, succeed, type ToolResult } from '../command-call.ts';
 import { lastOf, type OptionRule, readOptions } from '../read-options.ts';
 
 const RULES: readonly OptionRule[] = [
@@ -18,7 +18,7 @@ const RULES: readonly OptionRule[] = [
 ];
 
 /** Implements `crm_failcount`, which queries or clears a resource's fail count on a node. */
-export async function crmFailcount(call: CommandCall, cluster: Cluster): Promise<CommandAnswer> {
+export async function crmFailcount(call: CommandCall, cluster: Cluster): Promise<ToolResult> {
   const given = readOptions(call.args, RULES);
   const resource = given.get('resource');
   if (resource === undefined) throw new CommandFailure(EXIT.usage, 'error: resource name required');
@@ -34,15 +34,15 @@ export async function crmFailcount(call: CommandCall, cluster: Cluster): Promise
   const intervalMs = isAny ? undefined : (parseDurationMs(interval ?? '0') ?? 0);
   if (command === 'delete') {
     const only = operation === undefined ? {} : { operation };
-    await ask(cluster, { kind: 'cleanup', resource, node, ...only, origin: 'agent' });
-    return say(`Cleaned up ${resource} on ${node}\n`);
+    await sendRequest(cluster, { kind: 'cleanup', resource, node, ...only, origin: 'agent' });
+    return succeed(`Cleaned up ${resource} on ${node}\n`);
   }
   const count = formatScore(await countOf(cluster, { resource, node, operation, intervalMs }));
   const name = `fail-count-${resource}${operation === undefined ? '' : `#${operation}_${intervalMs ?? 0}`}`;
-  return say(given.has('quiet') ? `${count}\n` : `scope=status  name=${name} value=${count}\n`);
+  return succeed(given.has('quiet') ? `${count}\n` : `scope=status  name=${name} value=${count}\n`);
 }
 
-interface Counted {
+interface FailCountFilter {
   readonly resource: string;
   readonly node: string;
   readonly operation: string | undefined;
@@ -53,21 +53,21 @@ interface Counted {
 /** Sums the matching fail counts: from the local attributes for this node, else from the leader's status. */
 async function countOf(
   cluster: Cluster,
-  { resource, node, operation, intervalMs }: Counted,
+  { resource, node, operation, intervalMs }: FailCountFilter,
 ): Promise<number> {
-  const isAsked = (each: string) => operation === undefined || each === operation;
+  const matches = (each: string) => operation === undefined || each === operation;
   if (node !== cluster.self) {
     const { failures } = await cluster.status();
     const own = failures.filter((each) => each.resource === resource && each.node === node);
-    return sum(own.filter((each) => isAsked(each.operation)).map(({ failCount }) => failCount));
+    return sum(own.filter((each) => matches(each.operation)).map(({ failCount }) => failCount));
   }
   const prefix = `fail-count-${resource}#`;
   const own = Object.entries(cluster.attributesOf(node)).filter(([name]) => name.startsWith(prefix));
-  const asked = own.filter(([name]) => {
+  const matching = own.filter(([name]) => {
     const [, done = '', ms] = /^(.*)_(\d+)$/.exec(name.slice(prefix.length)) ?? [];
-    return isAsked(done) && (intervalMs === undefined || Number(ms) === intervalMs);
+    return matches(done) && (intervalMs === undefined || Number(ms) === intervalMs);
   });
-  return sum(asked.map(([, value]) => parseScore(value) ?? 0));
+  return sum(matching.map(([, value]) => parseScore(value) ?? 0));
 }
 
 function sum(counts: readonly number[]): number {

@@ -1,5 +1,5 @@
 import { type Cluster, nodeName } from '../cluster.ts';
-import { type CommandAnswer, type CommandCall, CommandFailure, EXIT } from '../command-call.ts';
+import { type CommandCall, CommandFailure, EXIT, type ToolResult } from '../command-call.ts';
 import { lastOf, type OptionRule, readOptions } from '../read-options.ts';
 import { pairAt } from './attribute-place.ts';
 import { crmAttribute } from './crm-attribute.ts';
@@ -16,14 +16,14 @@ const RULES: readonly OptionRule[] = [
 ];
 
 /** Implements `crm_standby`, which manages a node's permanent or transient `standby` attribute. */
-export async function crmStandby(call: CommandCall, cluster: Cluster): Promise<CommandAnswer> {
-  const words: string[] = [];
-  const given = readOptions(call.args, RULES, undefined, words);
+export async function crmStandby(call: CommandCall, cluster: Cluster): Promise<ToolResult> {
+  const positionals: string[] = [];
+  const given = readOptions(call.args, RULES, undefined, positionals);
   // Ignoring a node name given without `--node` would apply the command to the local node.
-  if (words.length > 0)
+  if (positionals.length > 0)
     throw new CommandFailure(
       EXIT.usage,
-      `Name the node with --node: "${words.join(' ')}" belongs to no option`,
+      `Name the node with --node: "${positionals.join(' ')}" belongs to no option`,
     );
   const command = lastOf(given, ['query', 'delete', 'update']) ?? 'query';
   const node = nodeName(cluster, given.get('node') ?? cluster.self) ?? given.get('node') ?? '';

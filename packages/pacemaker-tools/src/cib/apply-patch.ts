@@ -3,7 +3,7 @@ import { CommandFailure, EXIT } from '../command-call.ts';
 import { digestOf, VERSION_FIELDS } from './make-patch.ts';
 
 /** An element together with its parent. */
-interface Place {
+interface FoundElement {
   readonly element: XmlElement;
   readonly parent: XmlElement | undefined;
 }
@@ -17,7 +17,8 @@ export function applyPatch(document: XmlElement, patch: XmlElement, checksVersio
   if (patch.name !== 'diff' || patch.attributes.format !== '2')
     throw new CommandFailure(EXIT.data, 'Could not apply patch: it is none of format 2');
   if (checksVersion) checkVersion(document, patch);
-  const later: { readonly change: XmlElement; readonly place: Place; readonly position: number }[] = [];
+  const later: { readonly change: XmlElement; readonly place: FoundElement; readonly position: number }[] =
+    [];
   for (const change of patch.children.filter(({ name }) => name === 'change')) {
     const { operation, path = '', position } = change.attributes;
     const place = find(document, path);
@@ -65,8 +66,8 @@ function copyOf({ name, attributes, children, text, line, column }: XmlElement):
 }
 
 /** Finds the element at a path whose steps are element names with optional `[@id='...']` predicates. */
-function find(document: XmlElement, path: string): Place | undefined {
-  let found: Place | undefined;
+function find(document: XmlElement, path: string): FoundElement | undefined {
+  let found: FoundElement | undefined;
   for (const [, name, id] of path.matchAll(/\/([^/[\]]+)(?:\[@id='([^']*)'\])?/g)) {
     const all: readonly XmlElement[] = found ? found.element.children : [document];
     const element = all.find((each) => each.name === name && (id === undefined || each.attributes.id === id));
@@ -87,8 +88,8 @@ function checkVersion({ attributes }: XmlElement, patch: XmlElement): void {
   const ahead = compare(attributes, source).find((each) => each !== 0) ?? 0;
   if (ahead < 0) throw failed(', requesting full refresh');
   if (ahead === 0 && compare(target, source).some((each) => each > 0)) return;
-  const told = 'Could not apply patch: Update was older than existing configuration';
-  throw new CommandFailure(EXIT.outdated, told);
+  const message = 'Could not apply patch: Update was older than existing configuration';
+  throw new CommandFailure(EXIT.outdated, message);
 }
 
 function failed(rest = ''): CommandFailure {

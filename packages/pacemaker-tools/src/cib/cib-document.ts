@@ -1,6 +1,6 @@
 import { formatCib, readXml, type XmlElement } from '@holdfast/formats';
 import type { PreviewAnswer } from '@holdfast/protocol';
-import { ask, type Cluster } from '../cluster.ts';
+import { type Cluster, sendRequest } from '../cluster.ts';
 
 /** Returns this node's configuration as a CIB with an empty status section. */
 export function configurationDocument(cluster: Cluster): XmlElement {
@@ -11,7 +11,7 @@ export function configurationDocument(cluster: Cluster): XmlElement {
 
 /** Returns the full CIB: the configuration and the leader's view of the status. @throws CommandFailure */
 export async function cibDocument(cluster: Cluster): Promise<XmlElement> {
-  const { now } = (await ask(cluster, { kind: 'preview' })) as PreviewAnswer;
+  const { now } = (await sendRequest(cluster, { kind: 'preview' })) as PreviewAnswer;
   // Use the local configuration, because the leader's has options adjusted for the policy engine.
   return readXml(formatCib({ ...now, configuration: cluster.configuration().configuration }));
 }

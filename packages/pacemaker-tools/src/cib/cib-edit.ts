@@ -2,7 +2,7 @@ import { AccessDocument, selectNodes } from '@holdfast/access';
 import { formatXml, parseCib, readXml, type XmlElement } from '@holdfast/formats';
 import { type Configuration, isRuntimeRecord, withRecordsOf } from '@holdfast/model';
 import type { Cluster } from '../cluster.ts';
-import { type CommandAnswer, CommandFailure, EXIT, say } from '../command-call.ts';
+import { CommandFailure, EXIT, succeed, type ToolResult } from '../command-call.ts';
 import { commit } from '../commit.ts';
 import type { GivenOptions } from '../read-options.ts';
 import { applyPatch } from './apply-patch.ts';
@@ -17,9 +17,9 @@ interface Edit {
 }
 
 /** Applies the edit to the CIB and commits the difference as one transaction. @throws CommandFailure */
-export async function editCib(cluster: Cluster, edit: Edit): Promise<CommandAnswer> {
+export async function editCib(cluster: Cluster, edit: Edit): Promise<ToolResult> {
   const { command, text } = edit;
-  const element = text === undefined ? undefined : readGiven(text);
+  const element = text === undefined ? undefined : parseXmlInput(text);
   if (command === 'replace' && element?.name === 'cib') refuseOutdated(await cibDocument(cluster), element);
   const whole = command === 'patch' ? await cibDocument(cluster) : undefined;
   // A patch or a whole CIB is based on one version, so repeating it would undo the concurrent change.
@@ -29,7 +29,7 @@ export async function editCib(cluster: Cluster, edit: Edit): Promise<CommandAnsw
     (before) => applyEdit(cluster, edit, whole ?? configurationDocument(cluster), before),
     isVersioned ? () => false : undefined,
   );
-  return say('');
+  return succeed('');
 }
 
 /** Edits the document `root` and returns its configuration. @throws CommandFailure */
@@ -41,7 +41,7 @@ function applyEdit(
 ): Configuration {
   const xpath = given.get('xpath');
   // The element becomes part of the document, so each attempt parses its own.
-  const element = text === undefined ? undefined : readGiven(text);
+  const element = text === undefined ? undefined : parseXmlInput(text);
   if (command === 'erase') erase(root);
   else if (command === 'delete-all' || (command === 'delete' && xpath !== undefined)) {
     if (xpath === undefined) throw new CommandFailure(EXIT.usage, '--delete-all needs --xpath');
@@ -53,7 +53,7 @@ function applyEdit(
   // A complete CIB includes the status from when it was read, which is ignored instead of rejected.
   if (element?.name !== 'cib' && command !== 'patch')
     refuseState(root, command.startsWith('delete') ? (xpath ?? element?.name) : given.get('scope'));
-  const edited = read(root, () => configurationDocument(cluster));
+  const edited = parseEdited(root, () => configurationDocument(cluster));
   const isExplicit = command.startsWith('delete') || (element !== undefined && isRecordOnly(element));
   return isExplicit ? edited : withRecordsOf(before, edited);
 }
@@ -65,12 +65,12 @@ function isRecordOnly({ name, children }: XmlElement): boolean {
 }
 
 /** Names of the CIB elements that belong to the status instead of the configuration. */
-const STATE = /\b(status|node_state|lrm\w*|transient_attributes|tickets|ticket_state)\b/;
+const STATUS_ELEMENTS = /\b(status|node_state|lrm\w*|transient_attributes|tickets|ticket_state)\b/;
 
 /** Rejects a write to the status section, which would otherwise appear to succeed. @throws CommandFailure */
 function refuseState(root: XmlElement, subject: string | undefined): void {
   const status = root.children.find(({ name }) => name === 'status');
-  if (!STATE.test(subject ?? '') && (status?.children.length ?? 0) === 0) return;
+  if (!STATUS_ELEMENTS.test(subject ?? '') && (status?.children.length ?? 0) === 0) return;
   throw stateRefused();
 }
 
@@ -80,7 +80,7 @@ function stateRefused(): CommandFailure {
 }
 
 /** Parses the XML input of a command. @throws CommandFailure */
-export function readGiven(text: string): XmlElement {
+export function parseXmlInput(text: string): XmlElement {
   try {
     return readXml(text);
   } catch (error) {
@@ -89,7 +89,7 @@ export function readGiven(text: string): XmlElement {
 }
 
 /** Parses the edited CIB. @throws CommandFailure if the edit added anything that would be dropped */
-function read(root: XmlElement, unchanged: () => XmlElement): Configuration {
+function parseEdited(root: XmlElement, unchanged: () => XmlElement): Configuration {
   const problems: string[] = [];
   const parse = (document: XmlElement, found: string[]) =>
     parseCib(formatXml(document), { onStructure: ({ problem }) => found.push(problem) });
@@ -97,12 +97,12 @@ function read(root: XmlElement, unchanged: () => XmlElement): Configuration {
     const { configuration } = parse(root, problems);
     const known: string[] = [];
     if (problems.length > 0) parse(unchanged(), known);
-    const news = problems.find((each) => !known.includes(each));
-    if (news === undefined) return configuration;
-    throw new Error(news);
+    const newProblem = problems.find((each) => !known.includes(each));
+    if (newProblem === undefined) return configuration;
+    throw new Error(newProblem);
   } catch (error) {
-    const told = `Update does not conform to the configured schema: ${(error as Error).message}`;
-    throw new CommandFailure(EXIT.config, told);
+    const detail = `Update does not conform to the configured schema: ${(error as Error).message}`;
+    throw new CommandFailure(EXIT.config, detail);
   }
 }
 
@@ -128,12 +128,12 @@ const EDITS: Readonly<
     const section = sectionFor(root, options.get('scope'));
     // If the input is the section element itself, its children are created.
     for (const each of element.name === section.name ? element.children : [element]) {
-      if (same(root, each)) throw exists(each);
+      if (findCounterpart(root, each)) throw exists(each);
       section.children.push(each);
     }
   },
   modify: (root, element, options) => {
-    const present = same(root, element);
+    const present = findCounterpart(root, element);
     const xpath = options.get('xpath');
     // Agents combine `--modify` with `--xpath` as a compare-and-swap.
     if (xpath !== undefined && !(present && isSelected(root, xpath, present))) throw missing('cib_modify');
@@ -143,15 +143,15 @@ const EDITS: Readonly<
   },
   replace: (root, element) => {
     if (element.name === 'cib') refuseOutdated(root, element);
-    const present = same(root, element);
+    const present = findCounterpart(root, element);
     if (!present) throw missing('cib_replace');
     Object.assign(present, { attributes: element.attributes, children: element.children });
   },
   delete: (root, { name, attributes }) => {
     const wanted = Object.entries(attributes);
-    const isMeant = (each: XmlElement) =>
+    const matches = (each: XmlElement) =>
       each.name === name && wanted.every(([key, value]) => each.attributes[key] === value);
-    const present = findElement(root, isMeant);
+    const present = findElement(root, matches);
     if (present) remove(root, present);
   },
 };
@@ -164,12 +164,12 @@ function refuseOutdated(present: XmlElement, next: XmlElement): void {
   });
   const first = versions.find((each) => each !== 0) ?? 0;
   if (first >= 0) return;
-  const told = 'Call cib_replace failed: Update was older than existing configuration';
-  throw new CommandFailure(EXIT.outdated, told);
+  const detail = 'Call cib_replace failed: Update was older than existing configuration';
+  throw new CommandFailure(EXIT.outdated, detail);
 }
 
 /** Finds the element with the same name and id as the given one. */
-function same(root: XmlElement, { name, attributes }: XmlElement): XmlElement | undefined {
+function findCounterpart(root: XmlElement, { name, attributes }: XmlElement): XmlElement | undefined {
   return findElement(root, (each) => each.name === name && each.attributes.id === attributes.id);
 }
 
@@ -216,8 +216,8 @@ function exists(element: XmlElement): CommandFailure {
     reason: 'File exists',
   };
   const update = { name: 'failed_update', attributes, children: [element] };
-  const told = formatXml({ name: 'failed', attributes: {}, children: [update] });
-  return new CommandFailure(EXIT.exists, 'Call cib_create failed: File exists', told);
+  const detail = formatXml({ name: 'failed', attributes: {}, children: [update] });
+  return new CommandFailure(EXIT.exists, 'Call cib_create failed: File exists', detail);
 }
 
 function missing(call: string): CommandFailure {

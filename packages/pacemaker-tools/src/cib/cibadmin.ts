@@ -1,10 +1,17 @@
 import { AccessDocument, type AccessNode, selectNodes } from '@holdfast/access';
 import { formatXml, type XmlElement, type XmlOutput } from '@holdfast/formats';
 import type { Cluster } from '../cluster.ts';
-import { type CommandAnswer, type CommandCall, CommandFailure, EXIT, inputOf, say } from '../command-call.ts';
+import {
+  type CommandCall,
+  CommandFailure,
+  EXIT,
+  inputOf,
+  succeed,
+  type ToolResult,
+} from '../command-call.ts';
 import { type GivenOptions, lastOf, type OptionRule, readOptions } from '../read-options.ts';
 import { cibDocument, findElement } from './cib-document.ts';
-import { editCib, readGiven } from './cib-edit.ts';
+import { editCib, parseXmlInput } from './cib-edit.ts';
 import { digestOf, fileDigestOf } from './make-patch.ts';
 
 /** The options of this program. */
@@ -59,11 +66,11 @@ const COMMANDS = [
 const DANGEROUS: readonly string[] = ['delete-all', 'erase', 'upgrade'];
 
 /** Implements `cibadmin`, which queries the CIB as XML and modifies its configuration section. */
-export async function cibadmin(call: CommandCall, cluster: Cluster): Promise<CommandAnswer> {
-  const words: string[] = [];
-  const given = readOptions(call.args, RULES, undefined, words);
-  if (words.length > 0)
-    throw new CommandFailure(EXIT.usage, `These words belong to no option: ${words.join(' ')}`);
+export async function cibadmin(call: CommandCall, cluster: Cluster): Promise<ToolResult> {
+  const positionals: string[] = [];
+  const given = readOptions(call.args, RULES, undefined, positionals);
+  if (positionals.length > 0)
+    throw new CommandFailure(EXIT.usage, `These words belong to no option: ${positionals.join(' ')}`);
   const command = lastOf(given, COMMANDS);
   if (command === undefined) throw new CommandFailure(EXIT.usage, 'Must specify a command option');
   if (DANGEROUS.includes(command) && !given.has('force')) {
@@ -75,26 +82,26 @@ export async function cibadmin(call: CommandCall, cluster: Cluster): Promise<Com
     throw new CommandFailure(EXIT.usage, 'Rights are not drawn here: "pcs acl" tells who has which');
   switch (command) {
     case 'empty':
-      return say(emptyCib(given.get('empty')));
+      return succeed(emptyCib(given.get('empty')));
     case 'md5-sum':
     case 'md5-sum-versioned':
-      return say(digestText(textOf(call, given), command === 'md5-sum'));
+      return succeed(digestText(xmlInput(call, given), command === 'md5-sum'));
     case 'upgrade':
     case 'bump':
       // Both are no-ops: the schema is always the latest, and every change increments the version.
-      return say('');
+      return succeed('');
     case 'query': {
       const root = await cibDocument(cluster);
       const xpath = given.get('xpath');
-      return say(xpath === undefined ? shown(scopeIn(root, given), given) : selected(root, xpath, given));
+      return succeed(xpath === undefined ? shown(scopeIn(root, given), given) : selected(root, xpath, given));
     }
     default:
-      return editCib(cluster, { command, given, text: textOf(call, given) });
+      return editCib(cluster, { command, given, text: xmlInput(call, given) });
   }
 }
 
 /** Returns the XML input from `--xml-pipe`, `--xml-file` or `--xml-text`. */
-function textOf(call: CommandCall, given: GivenOptions): string | undefined {
+function xmlInput(call: CommandCall, given: GivenOptions): string | undefined {
   if (given.has('xml-pipe')) return inputOf(call, '-');
   const file = given.get('xml-file');
   return file === undefined ? given.get('xml-text') : inputOf(call, file);
@@ -104,7 +111,7 @@ function textOf(call: CommandCall, given: GivenOptions): string | undefined {
 function digestText(text: string | undefined, isOfFile: boolean): string {
   if (text === undefined)
     throw new CommandFailure(EXIT.usage, 'Please supply XML to process with -X, -x or -p');
-  const document = readGiven(text);
+  const document = parseXmlInput(text);
   return `${isOfFile ? fileDigestOf(document) : digestOf(document)}\n`;
 }
 

@@ -1,5 +1,12 @@
 import { readXml, type XmlElement } from '@holdfast/formats';
-import { type CommandAnswer, type CommandCall, CommandFailure, EXIT, inputOf, say } from '../command-call.ts';
+import {
+  type CommandCall,
+  CommandFailure,
+  EXIT,
+  inputOf,
+  succeed,
+  type ToolResult,
+} from '../command-call.ts';
 import { type OptionRule, readOptions } from '../read-options.ts';
 import { applyPatch } from './apply-patch.ts';
 import { makePatch, patchText } from './make-patch.ts';
@@ -18,7 +25,7 @@ export const RULES: readonly OptionRule[] = [
 ];
 
 /** Implements `crm_diff`, which computes the patch between two XML documents or applies a patch. */
-export async function crmDiff(call: CommandCall): Promise<CommandAnswer> {
+export async function crmDiff(call: CommandCall): Promise<ToolResult> {
   const given = readOptions(call.args, RULES);
   const [asCib, withoutVersion] = [given.has('cib'), given.has('no-version')];
   if (asCib && withoutVersion)
@@ -27,8 +34,8 @@ export async function crmDiff(call: CommandCall): Promise<CommandAnswer> {
     try {
       return readXml(text ?? inputOf(call, file ?? ''));
     } catch (error) {
-      const told = `Could not parse the ${which} XML fragment: ${(error as Error).message}`;
-      throw new CommandFailure(EXIT.data, told);
+      const message = `Could not parse the ${which} XML fragment: ${(error as Error).message}`;
+      throw new CommandFailure(EXIT.data, message);
     }
   };
   // With `--stdin`, the document that is not given as a file is read from standard input.
@@ -42,10 +49,10 @@ export async function crmDiff(call: CommandCall): Promise<CommandAnswer> {
   );
   if (patch !== undefined) {
     applyPatch(before, after, asCib);
-    return say(patchText(before));
+    return succeed(patchText(before));
   }
   if (before.name !== after.name)
     throw new CommandFailure(EXIT.data, `A ${before.name} cannot be compared with a ${after.name}`);
   const made = makePatch(before, after, { asCib, withoutVersion });
-  return made ? { code: EXIT.error, stdout: patchText(made), stderr: '' } : say('');
+  return made ? { code: EXIT.error, stdout: patchText(made), stderr: '' } : succeed('');
 }

@@ -2,12 +2,12 @@ import { formatCib, formatXml, parseCib, readXml } from '@holdfast/formats';
 import { withoutRecords } from '@holdfast/model';
 import type { Cluster } from '../cluster.ts';
 import {
-  type CommandAnswer,
   type CommandCall,
   CommandFailure,
-  type ConfigurationCopies,
   EXIT,
-  say,
+  type ShadowCibStore,
+  succeed,
+  type ToolResult,
 } from '../command-call.ts';
 import { type GivenOptions, lastOf, type OptionRule, readOptions } from '../read-options.ts';
 import { cibDocument, findElement } from './cib-document.ts';
@@ -43,21 +43,21 @@ const UNSET = `Please remember to unset the CIB_shadow variable by pasting the f
  * Implements `crm_shadow`, which manages shadow CIBs. It never starts a shell, and instead prints the command that
  * selects the shadow CIB, as Pacemaker does with `--batch`.
  */
-export async function crmShadow(call: CommandCall, cluster: Cluster): Promise<CommandAnswer> {
+export async function crmShadow(call: CommandCall, cluster: Cluster): Promise<ToolResult> {
   const given = readOptions(call.args, RULES);
-  const { copies } = call;
-  if (!copies) throw new CommandFailure(EXIT.software, 'the daemon reads no files');
+  const { copies: shadows } = call;
+  if (!shadows) throw new CommandFailure(EXIT.software, 'the daemon reads no files');
   const command = lastOf(given, [...QUERIES, ...COMMANDS]);
   if (command === undefined) throw new CommandFailure(EXIT.usage, 'Must specify a query or command option');
   if (command === 'which' || command === 'display' || command === 'diff' || command === 'file') {
     const active = call.environment.CIB_shadow;
     if (!active) throw new CommandFailure(EXIT.noSuchObject, 'No active shadow configuration defined');
-    if (command === 'which') return say(`${active}\n`);
-    if (command === 'file') return say(`${copies.path(active)}\n`);
-    const copy = readCopy(copies, active);
+    if (command === 'which') return succeed(`${active}\n`);
+    if (command === 'file') return succeed(`${shadows.path(active)}\n`);
+    const shadow = readShadow(shadows, active);
     return command === 'display'
-      ? say(copy)
-      : difference(comparable(await wholeText(cluster)), comparable(copy));
+      ? succeed(shadow)
+      : difference(comparable(await liveCibText(cluster)), comparable(shadow));
   }
   const name = given.get(command) ?? '';
   if ((command === 'commit' || command === 'delete') && !given.has('force')) {
@@ -67,48 +67,50 @@ export async function crmShadow(call: CommandCall, cluster: Cluster): Promise<Co
   }
   switch (command) {
     case 'delete':
-      copies.remove(name);
-      return say(UNSET);
+      shadows.remove(name);
+      return succeed(UNSET);
     case 'commit':
       await editCib(cluster, {
         command: 'replace',
         given: new Map(),
-        text: configurationIn(readCopy(copies, name)),
+        text: configurationIn(readShadow(shadows, name)),
       });
-      return say(UNSET);
+      return succeed(UNSET);
     case 'switch':
-      readCopy(copies, name);
-      return say(chosen('To switch to the named shadow instance, paste', name));
+      readShadow(shadows, name);
+      return succeed(activationHint('To switch to the named shadow instance, paste', name));
     default: {
-      if (command === 'reset') readCopy(copies, name);
-      write(copies, name, await textFor(command, given, cluster), given.has('force') || command === 'reset');
+      if (command === 'reset') readShadow(shadows, name);
+      write(shadows, name, await textFor(command, given, cluster), given.has('force') || command === 'reset');
       const schema = given.get('validate-with') ?? 'pacemaker-3.9';
       const made = command === 'create-empty' ? `Created new ${schema} configuration\n` : '';
-      return say(made + chosen('A new shadow instance was created.  To begin using it paste', name));
+      return succeed(
+        made + activationHint('A new shadow instance was created.  To begin using it paste', name),
+      );
     }
   }
 }
 
 /** Reads a shadow CIB. @throws CommandFailure if it does not exist */
-function readCopy(copies: ConfigurationCopies, name: string): string {
+function readShadow(shadows: ShadowCibStore, name: string): string {
   try {
-    return copies.read(name);
+    return shadows.read(name);
   } catch (error) {
-    const told = `Could not access shadow instance '${name}': ${(error as Error).message}`;
-    throw new CommandFailure(EXIT.noSuchObject, told);
+    const message = `Could not access shadow instance '${name}': ${(error as Error).message}`;
+    throw new CommandFailure(EXIT.noSuchObject, message);
   }
 }
 
-function write(copies: ConfigurationCopies, name: string, text: string, isReplaced: boolean): void {
+function write(shadows: ShadowCibStore, name: string, text: string, isReplaced: boolean): void {
   try {
-    copies.write(name, text, isReplaced);
+    shadows.write(name, text, isReplaced);
   } catch (error) {
     const { message } = error as Error;
     throw new CommandFailure(EXIT.cannotCreate, isReplaced ? message : `${message}: --force replaces it`);
   }
 }
 
-function chosen(beginning: string, name: string): string {
+function activationHint(beginning: string, name: string): string {
   return `Setting up shadow instance
 ${beginning} the following into your shell:
   CIB_shadow=${name} ; export CIB_shadow
@@ -116,10 +118,10 @@ ${beginning} the following into your shell:
 }
 
 async function textFor(command: string, given: GivenOptions, cluster: Cluster): Promise<string> {
-  return command === 'create-empty' ? emptyCib(given.get('validate-with')) : wholeText(cluster);
+  return command === 'create-empty' ? emptyCib(given.get('validate-with')) : liveCibText(cluster);
 }
 
-async function wholeText(cluster: Cluster): Promise<string> {
+async function liveCibText(cluster: Cluster): Promise<string> {
   return formatXml(await cibDocument(cluster));
 }
 
@@ -137,8 +139,8 @@ function comparable(text: string): string {
 }
 
 /** Prints the lines that differ between the live and the shadow CIB. Exits with 1 if there are any. */
-function difference(present: string, copy: string): CommandAnswer {
-  const [before, after] = [present.split('\n'), copy.split('\n')];
+function difference(present: string, shadow: string): ToolResult {
+  const [before, after] = [present.split('\n'), shadow.split('\n')];
   const removed = before.filter((line) => !after.includes(line)).map((line) => `- ${line}\n`);
   const added = after.filter((line) => !before.includes(line)).map((line) => `+ ${line}\n`);
   const stdout = [...removed, ...added].join('');

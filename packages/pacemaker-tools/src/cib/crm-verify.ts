@@ -8,7 +8,7 @@ import {
 } from '@holdfast/model';
 import { ConfigurationFacts } from '@holdfast/node';
 import type { Cluster } from '../cluster.ts';
-import { type CommandAnswer, type CommandCall, CommandFailure, EXIT, inputOf } from '../command-call.ts';
+import { type CommandCall, CommandFailure, EXIT, inputOf, type ToolResult } from '../command-call.ts';
 import { type GivenOptions, lastOf, type OptionRule, readOptions } from '../read-options.ts';
 import { cibDocument } from './cib-document.ts';
 
@@ -29,19 +29,19 @@ export const RULES: readonly OptionRule[] = [
  * warnings only with `-V`.
  * @param cluster needed only for `--live-check`
  */
-export async function crmVerify(call: CommandCall, cluster?: Cluster): Promise<CommandAnswer> {
+export async function crmVerify(call: CommandCall, cluster?: Cluster): Promise<ToolResult> {
   const given = readOptions(call.args, RULES);
   const text = await sourceOf(call, given, cluster);
   const { errors, warnings } = findingsIn(text);
   const file = given.get('save-xml');
   const isVerbose = given.has('verbose');
-  const told = [
+  const messages = [
     ...errors.map((each) => `error: ${each}\n`),
     ...(isVerbose ? warnings.map((each) => `warning: ${each}\n`) : []),
     ...(errors.length > 0 ? ['crm_verify: Errors found during check: config not valid\n'] : []),
     ...(errors.length > 0 && !isVerbose ? ['-V may provide more details\n'] : []),
   ];
-  const answer = { code: errors.length > 0 ? EXIT.config : EXIT.ok, stdout: '', stderr: told.join('') };
+  const answer = { code: errors.length > 0 ? EXIT.config : EXIT.ok, stdout: '', stderr: messages.join('') };
   if (file === undefined) return answer;
   return { ...answer, stdout: documentOf(text), report: { file, everySeconds: 0, pidFile: '' } };
 }
@@ -83,20 +83,20 @@ interface Findings {
 
 /** Validates a configuration. @throws CommandFailure for XML whose root is not `cib` */
 function findingsIn(text: string): Findings {
-  const told: string[] = [];
+  const messages: string[] = [];
   const notes: string[] = [];
   try {
     if (isXml(text) && readXml(text).name !== 'cib')
       throw new CommandFailure(EXIT.protocol, 'Only whole configurations can be checked: <cib>...</cib>');
     const configuration = readConfiguration(text, {
       onStructure: (problem) => {
-        if (told.length < LIMITS.reportedProblems) told.push(problem);
+        if (messages.length < LIMITS.reportedProblems) messages.push(problem);
       },
       onNote: (note) => notes.push(note),
     });
     const { errors, warnings } = validateConfiguration(configuration);
     return {
-      errors: [...told, ...errors.map(({ problem }) => problem), ...withoutFencing(configuration)],
+      errors: [...messages, ...errors.map(({ problem }) => problem), ...fencingErrors(configuration)],
       warnings: [...notes, ...warnings.map(({ problem }) => problem)],
     };
   } catch (error) {
@@ -106,7 +106,7 @@ function findingsIn(text: string): Findings {
 }
 
 /** Reports fencing that is enabled without a fence device. Deployment scripts rely on this check. */
-function withoutFencing(configuration: Configuration): string[] {
+function fencingErrors(configuration: Configuration): string[] {
   const { resources, templates } = configuration;
   const isFencing = new ConfigurationFacts(configuration).value('fencing-enabled');
   const classOf = (name: string | undefined) => templates.find(({ id }) => id === name)?.class;

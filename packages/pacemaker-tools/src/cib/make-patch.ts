@@ -5,7 +5,7 @@ import { formatXml, type XmlElement, type XmlOutput } from '@holdfast/formats';
 export const VERSION_FIELDS = ['admin_epoch', 'epoch', 'num_updates'] as const;
 
 /** Attributes that record who changed the CIB. They are excluded from the digest. */
-const ABOUT_CHANGE = /^(origin|crm-debug-origin|cib-last-written|update-(origin|client|user))$/;
+const AUTHOR_ATTRIBUTES = /^(origin|crm-debug-origin|cib-last-written|update-(origin|client|user))$/;
 
 /** Options for comparing two documents. */
 export interface Comparison {
@@ -41,7 +41,7 @@ export function patchText(element: XmlOutput): string {
 /** Returns the digest with which Pacemaker nodes check that their CIBs are equal. */
 export function digestOf(document: XmlElement): string {
   const withoutAuthor = ({ name, attributes, children, text }: XmlElement): XmlOutput => {
-    const kept = Object.entries(attributes).filter(([key]) => !ABOUT_CHANGE.test(key));
+    const kept = Object.entries(attributes).filter(([key]) => !AUTHOR_ATTRIBUTES.test(key));
     return { name, attributes: Object.fromEntries(kept), children: children.map(withoutAuthor), text };
   };
   return md5(inOneLine(withoutAuthor(document)));
@@ -80,7 +80,7 @@ function stepTo({ name, attributes }: XmlElement): string {
 }
 
 /** Returns the index of an item, not counting the skipped items before it. */
-function placeOf<T>(all: readonly T[], one: T, skipped: ReadonlySet<T>): number {
+function positionOf<T>(all: readonly T[], one: T, skipped: ReadonlySet<T>): number {
   return all.slice(0, all.indexOf(one)).filter((each) => !skipped.has(each)).length;
 }
 
@@ -103,7 +103,7 @@ class PatchMaker {
 
   changes(before: XmlElement, after: XmlElement): readonly XmlOutput[] {
     this.#compare(before, after, stepTo(after));
-    return [...this.#deleted, ...this.#tell(after, '', 0)];
+    return [...this.#deleted, ...this.#collect(after, '', 0)];
   }
 
   #compare(before: XmlElement, after: XmlElement, path: string): void {
@@ -125,15 +125,15 @@ class PatchMaker {
         this.#skipped.add(child);
         continue;
       }
-      const place = placeOf(after.children, child, this.#skipped);
-      const oldPlace = placeOf(before.children, old, this.#skipped);
-      if (place === oldPlace) continue;
+      const newPosition = positionOf(after.children, child, this.#skipped);
+      const oldPosition = positionOf(before.children, old, this.#skipped);
+      if (newPosition === oldPosition) continue;
       this.#moved.add(child);
-      this.#skipped.add(oldPlace > place ? old : child);
+      this.#skipped.add(oldPosition > newPosition ? old : child);
     }
   }
 
-  #tell(element: XmlElement, parentPath: string, position: number): XmlOutput[] {
+  #collect(element: XmlElement, parentPath: string, position: number): XmlOutput[] {
     if (this.#created.has(element)) return [change('create', parentPath, position, [element])];
     const path = `${parentPath}${stepTo(element)}`;
     const set = this.#set.get(element) ?? [];
@@ -144,7 +144,7 @@ class PatchMaker {
     ];
     return [
       ...(set.length > 0 ? [change('modify', path, undefined, modified)] : []),
-      ...element.children.flatMap((child, at) => this.#tell(child, path, at)),
+      ...element.children.flatMap((child, at) => this.#collect(child, path, at)),
       ...(this.#moved.has(element) ? [change('move', path, position)] : []),
     ];
   }
@@ -174,19 +174,19 @@ function attributeChanges(before: XmlElement, after: XmlElement, isLazy: boolean
     if (value === undefined) unset.push(name);
     else if (value !== before.attributes[name]) set.add(name);
     else if (!isLazy) {
-      const place = placeOf(names, name, skipped);
-      const oldPlace = placeOf(oldNames, name, oldSkipped);
-      if (place === oldPlace) continue;
+      const newPosition = positionOf(names, name, skipped);
+      const oldPosition = positionOf(oldNames, name, oldSkipped);
+      if (newPosition === oldPosition) continue;
       set.add(name);
-      (oldPlace > place ? oldSkipped : skipped).add(name);
+      (oldPosition > newPosition ? oldSkipped : skipped).add(name);
     }
   }
-  const tell = (name: string, operation: string, value?: string): XmlOutput => {
+  const changeAttr = (name: string, operation: string, value?: string): XmlOutput => {
     const attributes = { name, operation, ...(value === undefined ? {} : { value }) };
     return { name: 'change-attr', attributes, children: [] };
   };
   return [
-    ...names.filter((name) => set.has(name)).map((name) => tell(name, 'set', after.attributes[name])),
-    ...unset.map((name) => tell(name, 'unset')),
+    ...names.filter((name) => set.has(name)).map((name) => changeAttr(name, 'set', after.attributes[name])),
+    ...unset.map((name) => changeAttr(name, 'unset')),
   ];
 }

@@ -1,6 +1,6 @@
 import type { MemberReach } from '@holdfast/protocol';
 import { type Cluster, nodeNumber } from '../cluster.ts';
-import { type CommandAnswer, type CommandCall, CommandFailure, EXIT, say } from '../command-call.ts';
+import { type CommandCall, CommandFailure, EXIT, succeed, type ToolResult } from '../command-call.ts';
 import { lastOf, type OptionRule, readOptions } from '../read-options.ts';
 import { readCorosyncOptions } from './corosync-options.ts';
 
@@ -11,7 +11,7 @@ const RULES: readonly OptionRule[] = [
   { names: ['address', 'a'], value: 'text' },
 ];
 
-const INSTEAD = {
+const ALTERNATIVES = {
   'if i': 'all links are told without it',
   'reload R': 'nothing; the daemon reads its file when it starts',
   'reopen L': 'nothing, the log is the journal',
@@ -28,8 +28,8 @@ interface Member extends MemberReach {
 }
 
 /** Implements `corosync-cfgtool`, which shows the state of this node's links. */
-export async function corosyncCfgtool(call: CommandCall, cluster: Cluster): Promise<CommandAnswer> {
-  const given = readCorosyncOptions(call, RULES, INSTEAD);
+export async function corosyncCfgtool(call: CommandCall, cluster: Cluster): Promise<ToolResult> {
+  const given = readCorosyncOptions(call, RULES, ALTERNATIVES);
   const command = lastOf(given, ['status', 'nodes', 'address']);
   // Without a command, this throws to print the usage.
   if (command === undefined) readOptions(['--help'], RULES);
@@ -40,16 +40,16 @@ export async function corosyncCfgtool(call: CommandCall, cluster: Cluster): Prom
     .sort((a, b) => a.id - b.id);
   if (command === 'address') {
     const member = members.find(({ id }) => id === Number(given.get('address')));
-    if (member) return say(`${member.addresses.map(withoutPort).join(' ')}\n`);
-    const told = `Could not get node address for nodeid ${given.get('address')}`;
-    throw new CommandFailure(EXIT.error, told);
+    if (member) return succeed(`${member.addresses.map(withoutPort).join(' ')}\n`);
+    const message = `Could not get node address for nodeid ${given.get('address')}`;
+    throw new CommandFailure(EXIT.error, message);
   }
   const self = members.find(({ isSelf }) => isSelf);
   if (!self)
     throw new CommandFailure(EXIT.error, 'Could not get the local node id: its daemon tells no links');
   const head = `Local node ID ${self.id}, transport ${TRANSPORT}\n`;
   const text = command === 'nodes' ? nodesText(self, members) : linksText(self, members, given.has('brief'));
-  return say(`${head}${text}`);
+  return succeed(`${head}${text}`);
 }
 
 /** Formats each link with its state towards every node (`-s`). */

@@ -1,5 +1,5 @@
 import { type Cluster, type ClusterNode, nodeNumber } from '../cluster.ts';
-import { type CommandAnswer, type CommandCall, CommandFailure, EXIT, say } from '../command-call.ts';
+import { type CommandCall, CommandFailure, EXIT, succeed, type ToolResult } from '../command-call.ts';
 import { type GivenOptions, lastOf, type OptionRule } from '../read-options.ts';
 import { timeText } from '../time-text.ts';
 import { readCorosyncOptions, versionText } from './corosync-options.ts';
@@ -15,7 +15,7 @@ const RULES: readonly OptionRule[] = [
   { names: ['V'], value: 'none' },
 ];
 
-const INSTEAD = {
+const ALTERNATIVES = {
   m: 'holdfast status --watch',
   'v n': 'nothing; every voter has one vote',
   e: 'holdfast cluster remove NODE, for a voter that is gone for good',
@@ -26,14 +26,14 @@ const INSTEAD = {
 const NOT_QUORATE = 2;
 
 /** Implements `corosync-quorumtool`, which shows the quorum state, the votes and the online nodes. */
-export async function corosyncQuorumtool(call: CommandCall, cluster: Cluster): Promise<CommandAnswer> {
-  const given = readCorosyncOptions(call, RULES, INSTEAD);
-  if (given.has('V')) return say(versionText(call.program));
+export async function corosyncQuorumtool(call: CommandCall, cluster: Cluster): Promise<ToolResult> {
+  const given = readCorosyncOptions(call, RULES, ALTERNATIVES);
+  if (given.has('V')) return succeed(versionText(call.program));
   const status = await cluster.status();
   const voters = new Set(status.nodes.flatMap(({ name, voter }) => (voter ? [name] : [])));
   const present = cluster.nodes().filter(({ online }) => online);
   const table = await memberTable(given, cluster, present, voters);
-  if (lastOf(given, ['s', 'l']) === 'l') return say(table);
+  if (lastOf(given, ['s', 'l']) === 'l') return succeed(table);
   const { votes, quorate, term } = status;
   const ids = present.map(({ name }) => Number(nodeNumber(cluster, name)));
   const ring = `${Math.min(...ids).toString(16)}.${term.toString(16)}`;

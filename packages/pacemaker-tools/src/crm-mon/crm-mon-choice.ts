@@ -1,7 +1,7 @@
 import type { XmlOutput } from '@holdfast/formats';
 
 /** The nodes and resources selected by `--node` and `--resource`. Undefined selects all. */
-export interface MonitorChoice {
+export interface MonitorFilter {
   readonly nodes: readonly string[] | undefined;
   readonly resources: readonly string[] | undefined;
 }
@@ -9,51 +9,55 @@ export interface MonitorChoice {
 type XmlValue = XmlOutput['attributes'][string];
 
 /** Filters the sections of `crm_mon`'s XML output to the selected nodes and resources. */
-export function onlyAbout(parts: readonly XmlOutput[], choice: MonitorChoice): readonly XmlOutput[] {
-  if (choice.nodes === undefined && choice.resources === undefined) return parts;
+export function filterXml(parts: readonly XmlOutput[], filter: MonitorFilter): readonly XmlOutput[] {
+  if (filter.nodes === undefined && filter.resources === undefined) return parts;
   return parts.flatMap((part) => {
     if (part.name === 'summary') return [part];
-    return part.name === 'node_history' ? [withChosen(part, choice)] : whatIsLeft(part, choice);
+    return part.name === 'node_history' ? [filterChildren(part, filter)] : filterOrDrop(part, filter);
   });
 }
 
-function withChosen(element: XmlOutput, choice: MonitorChoice): XmlOutput {
-  return { ...element, children: element.children.flatMap((each) => chosen(each, choice)) };
+function filterChildren(element: XmlOutput, filter: MonitorFilter): XmlOutput {
+  return { ...element, children: element.children.flatMap((each) => filterElement(each, filter)) };
 }
 
 /** Filters one element. Returns an empty list if it concerns only other nodes or resources. */
-function chosen(element: XmlOutput, choice: MonitorChoice): readonly XmlOutput[] {
+function filterElement(element: XmlOutput, filter: MonitorFilter): readonly XmlOutput[] {
   const { name, attributes, children } = element;
-  const { nodes, resources } = choice;
-  const isHere = (place: XmlValue) => nodes?.includes(String(place)) !== false;
-  const isIt = (id: XmlValue) => resources?.includes(String(id)) !== false;
+  const { nodes, resources } = filter;
+  const matchesNode = (place: XmlValue) => nodes?.includes(String(place)) !== false;
+  const matchesResource = (id: XmlValue) => resources?.includes(String(id)) !== false;
   switch (name) {
     case 'node':
-      return isHere(attributes['name']) ? whatIsLeft(element, choice) : [];
+      return matchesNode(attributes['name']) ? filterOrDrop(element, filter) : [];
     case 'resource_history':
-      return isIt(attributes['id']) ? [element] : [];
+      return matchesResource(attributes['id']) ? [element] : [];
     case 'failure':
-      return isHere(attributes['node']) && isIt(String(attributes['op_key']).replace(/_[^_]+_[^_]+$/, ''))
+      return matchesNode(attributes['node']) &&
+        matchesResource(String(attributes['op_key']).replace(/_[^_]+_[^_]+$/, ''))
         ? [element]
         : [];
     case 'ban':
-      return isIt(attributes['resource']) ? [element] : [];
+      return matchesResource(attributes['resource']) ? [element] : [];
     case 'resource': {
-      const runsHere = children.length === 0 || children.some((each) => isHere(each.attributes['name']));
-      return runsHere && isIt(attributes['id']) ? [element] : [];
+      const runsHere = children.length === 0 || children.some((each) => matchesNode(each.attributes['name']));
+      return runsHere && matchesResource(attributes['id']) ? [element] : [];
     }
     case 'group':
     case 'clone':
     case 'bundle':
     case 'replica':
-      return whatIsLeft(element, isIt(attributes['id']) ? { nodes, resources: undefined } : choice);
+      return filterOrDrop(
+        element,
+        matchesResource(attributes['id']) ? { nodes, resources: undefined } : filter,
+      );
     default:
       return [element];
   }
 }
 
 /** Filters the children of an element, and drops the element if that removes all of them. */
-function whatIsLeft(element: XmlOutput, choice: MonitorChoice): readonly XmlOutput[] {
-  const left = withChosen(element, choice);
+function filterOrDrop(element: XmlOutput, filter: MonitorFilter): readonly XmlOutput[] {
+  const left = filterChildren(element, filter);
   return left.children.length === 0 && element.children.length > 0 ? [] : [left];
 }

@@ -74,13 +74,13 @@ export function banLines(state: ClusterState, prefix: string): StatusLine[] {
 
 /** Formats the fencing events that are in the given state. */
 export function fenceLines(events: readonly FenceReport[], state: FenceReport['state']): StatusLine[] {
-  const words = { done: 'successful', failed: 'failed', pending: 'pending' };
+  const labels = { done: 'successful', failed: 'failed', pending: 'pending' };
   return events
     .filter((each) => each.state === state)
     .map(({ target, action, device, requestedBy, atMs, error }) => {
       const why = error ? ` (${error})` : '';
       const facts = [`device=${device ?? ''}`, 'client=holdfast', `origin=${requestedBy}`];
-      if (state !== 'pending') facts.push(`last-${words[state]}='${timeText(Math.floor(atMs / 1000))}'`);
-      return statusLine(`${action} of ${target} ${words[state]}${why}: ${facts.join(', ')}`);
+      if (state !== 'pending') facts.push(`last-${labels[state]}='${timeText(Math.floor(atMs / 1000))}'`);
+      return statusLine(`${action} of ${target} ${labels[state]}${why}: ${facts.join(', ')}`);
     });
 }

@@ -22,7 +22,7 @@ export function spanLine(...spans: readonly Span[]): PageLine {
 }
 
 /** Options of `crm_mon`'s HTML output. */
-export interface PageView {
+export interface HtmlOptions {
   /** Interval at which browsers reload the page. Undefined disables reloading. */
   readonly refreshSeconds?: number | undefined;
   readonly title?: string | undefined;
@@ -44,9 +44,9 @@ const STYLE = [
 ].join('\n');
 
 /** Writes the sections of a status as an HTML document. */
-export function statusPage(
+export function statusHtml(
   sections: readonly PageLine[],
-  { refreshSeconds, title = 'Cluster Status', stylesheet }: PageView,
+  { refreshSeconds, title = 'Cluster Status', stylesheet }: HtmlOptions,
 ): string {
   const refresh = `<meta http-equiv="refresh" content="${refreshSeconds}">`;
   const link = `<link rel="stylesheet" href="${escapeAttribute(stylesheet ?? '')}">`;

@@ -12,7 +12,7 @@ export type Section = (typeof SETS)[keyof typeof SETS][number];
 
 const ALL: readonly Section[] = Object.values(SETS).flat();
 /** Default sections of the text output. */
-const USUAL: readonly Section[] = [
+const DEFAULT_SECTIONS: readonly Section[] = [
   'stack',
   'dc',
   'times',
@@ -35,7 +35,7 @@ export class ChosenSections {
 
   /** @param isWhole whether all sections are shown by default, as in XML output */
   constructor(isWhole: boolean) {
-    this.#chosen = new Set(isWhole ? ALL : USUAL);
+    this.#chosen = new Set(isWhole ? ALL : DEFAULT_SECTIONS);
   }
 
   has(...sections: readonly Section[]): boolean {
@@ -48,20 +48,23 @@ export class ChosenSections {
       const isEmptied = name === (option === 'include' ? 'none' : 'all');
       const isFilled = name === (option === 'include' ? 'all' : 'none');
       if (isEmptied || isFilled || (name === 'default' && option === 'include')) {
-        const next = isEmptied ? [] : isFilled ? ALL.filter((each) => each !== 'options') : USUAL;
+        const next = isEmptied ? [] : isFilled ? ALL.filter((each) => each !== 'options') : DEFAULT_SECTIONS;
         this.#replace(next);
       } else for (const section of this.#named(option, name)) this.#set(section, option === 'include');
     }
   }
 
   #named(option: string, name: string): readonly Section[] {
-    const [word = '', prefix] = name.split(':');
-    if (word === 'bans') this.banPrefix = prefix ?? '';
-    if (word === 'resources') this.pcsList = prefix;
-    if (word === 'summary' || word === 'fencing') return SETS[word];
-    if ((ALL as readonly string[]).includes(word)) return [word as Section];
-    const words = ['all', 'default', 'none', 'summary', 'fencing', ...ALL].sort().join(', ');
-    throw new CommandFailure(EXIT.usage, `--${option} options: ${words.replace('bans', 'bans[:PREFIX]')}`);
+    const [key = '', prefix] = name.split(':');
+    if (key === 'bans') this.banPrefix = prefix ?? '';
+    if (key === 'resources') this.pcsList = prefix;
+    if (key === 'summary' || key === 'fencing') return SETS[key];
+    if ((ALL as readonly string[]).includes(key)) return [key as Section];
+    const validNames = ['all', 'default', 'none', 'summary', 'fencing', ...ALL].sort().join(', ');
+    throw new CommandFailure(
+      EXIT.usage,
+      `--${option} options: ${validNames.replace('bans', 'bans[:PREFIX]')}`,
+    );
   }
 
   #replace(sections: readonly Section[]): void {

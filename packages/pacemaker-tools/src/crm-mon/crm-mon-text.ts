@@ -20,12 +20,19 @@ import {
   statusLine,
 } from '@holdfast/simulate';
 import type { Cluster, LastChange } from '../cluster.ts';
-import { informationNow } from '../last-known.ts';
+import { currentInformation } from '../last-known.ts';
 import { statusContext } from '../node-view.ts';
 import { timeText } from '../time-text.ts';
-import { type WrittenCluster, writtenCluster } from '../written-cluster.ts';
+import { type CibFileSummary, cibFileSummary } from '../written-cluster.ts';
 import { banLines, failureLines, fenceLines, instanceCount, ticketLines } from './crm-mon-details.ts';
-import { nodeSpans, type PageLine, type PageView, type Span, spanLine, statusPage } from './crm-mon-page.ts';
+import {
+  type HtmlOptions,
+  nodeSpans,
+  type PageLine,
+  type Span,
+  spanLine,
+  statusHtml,
+} from './crm-mon-page.ts';
 import type { ChosenSections } from './crm-mon-sections.ts';
 
 /** Options of `crm_mon`'s text output. */
@@ -42,7 +49,7 @@ export interface TextView {
   /** Whether to show node ids, each clone instance, and the full record of each failure. */
   readonly detailed: boolean;
   /** Writes HTML instead of text. */
-  readonly page?: PageView | undefined;
+  readonly page?: HtmlOptions | undefined;
   /** If set, only these nodes are shown. `resources` filters likewise. */
   readonly nodes?: readonly string[] | undefined;
   readonly resources?: readonly string[] | undefined;
@@ -51,7 +58,7 @@ export interface TextView {
 /** Formats the cluster status as `crm_mon`'s text output. @throws CommandFailure */
 export async function statusText(cluster: Cluster, status: StatusReport, view: TextView): Promise<string> {
   const { sections, resources, nodes } = view;
-  const state = unpackCluster(await informationNow(cluster, status));
+  const state = unpackCluster(await currentInformation(cluster, status));
   const instances = instanceCount(state);
   // The state is private to this call, so it can be filtered in place.
   if (nodes !== undefined) {
@@ -100,7 +107,7 @@ export async function statusText(cluster: Cluster, status: StatusReport, view: T
     ),
   ];
   // A page has no maintenance notice, because each resource is shown as unmanaged.
-  if (view.page) return statusPage([...summary, ...others], view.page);
+  if (view.page) return statusHtml([...summary, ...others], view.page);
   const notice = sections.has('maint-mode') && state.options.maintenanceMode ? [MAINTENANCE_NOTICE] : [];
   return [...summary.map(formatSection), ...notice, ...others.map(formatSection)].join('\n');
 }
@@ -125,7 +132,7 @@ function nodeLines(context: StatusContext, cluster: Cluster, view: TextView): Pa
   const byNode = view.byNode && view.sections.has('resources');
   if (!byNode && !view.detailed && !view.page) return nodeListLines(context);
   return context.state.nodes.flatMap((node) => {
-    const features = view.detailed && cluster.written?.() ? featureSet(node) : undefined;
+    const features = view.detailed && cluster.fileHeader?.() ? featureSet(node) : undefined;
     const suffix = features === undefined ? '' : `, feature set ${features}`;
     const text = nodeLine(node, context).text + suffix;
     const spans = nodeSpans(node, context, suffix);
@@ -165,7 +172,7 @@ function summaryLines(
 ): PageLine[] {
   const { leader, quorate, nodes, resources } = status;
   const disabled = resources.filter((each) => each.disabled).length;
-  const written = writtenCluster(cluster);
+  const written = cibFileSummary(cluster);
   const change = cluster.lastChange?.() ?? (written && { time: '', user: '', client: '', origin: '' });
   // A missing DC is shown even if its section is excluded, so that it cannot be overlooked.
   const isLost = written ? written.dc === undefined : leader === null;
@@ -196,7 +203,7 @@ function summaryLines(
 function leaderSpans({
   dc,
   quorate,
-}: Pick<WrittenCluster, 'quorate'> & { readonly dc?: WrittenCluster['dc'] | string | null }): Span[] {
+}: Pick<CibFileSummary, 'quorate'> & { readonly dc?: CibFileSummary['dc'] | string | null }): Span[] {
   if (!dc) return [['NONE', 'warning']];
   const name = typeof dc === 'string' ? dc : `${dc.name} (version ${dc.version})`;
   return [[`${name} -`], [' partition'], quorate ? [' with'] : [' WITHOUT', 'warning'], [' quorum']];
@@ -237,7 +244,7 @@ export async function shortText(cluster: Cluster, status: StatusReport): Promise
     ...(offline.length > 0 ? [offline.join(' ')] : []),
   ];
   if (problems.length > 0) return `CLUSTER WARN: ${problems.join(', ')}\n`;
-  const state = unpackCluster(await informationNow(cluster, status));
+  const state = unpackCluster(await currentInformation(cluster, status));
   const standby = nodes.filter((node) => node.standby).length;
   const maintenance = nodes.filter((node) => node.maintenance && !node.standby).length;
   const parts = [

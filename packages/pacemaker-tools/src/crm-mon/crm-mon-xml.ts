@@ -9,7 +9,7 @@ import { type Cluster, nodeNumber } from '../cluster.ts';
 import { lastKnown } from '../last-known.ts';
 import { nodeFlags, shownAttributes, statusContext } from '../node-view.ts';
 import { timeText } from '../time-text.ts';
-import { type WrittenCluster, writtenCluster } from '../written-cluster.ts';
+import { type CibFileSummary, cibFileSummary } from '../written-cluster.ts';
 import { bansIn, instanceCount } from './crm-mon-details.ts';
 import type { ChosenSections } from './crm-mon-sections.ts';
 
@@ -47,7 +47,7 @@ export async function monitorXml(
       history: now && sections.has('operations', 'failcounts') ? 'operations' : undefined,
       failures: now !== undefined && sections.has('failures'),
       // In a running cluster, membership is more recent than the policy engine's input.
-      ...(cluster.written?.() ? {} : { overrideNode }),
+      ...(cluster.fileHeader?.() ? {} : { overrideNode }),
     }),
     ...section(
       sections.has('fencing-failed', 'fencing-pending', 'fencing-succeeded'),
@@ -98,7 +98,7 @@ function summary(
   { cluster, sections, state }: { cluster: Cluster; sections: ChosenSections; state: ClusterState },
 ): XmlOutput[] {
   const { leader, quorate, nodes, resources } = status;
-  const written = writtenCluster(cluster);
+  const written = cibFileSummary(cluster);
   const dc = written
     ? writtenDc(written)
     : leader !== null && dcXml(leader, nodeNumber(cluster, leader), quorate);
@@ -145,6 +145,6 @@ function dcXml(name: string, id: string, with_quorum: boolean) {
   return { version: 'holdfast', name, id, with_quorum };
 }
 
-function writtenDc({ dc, quorate }: WrittenCluster) {
+function writtenDc({ dc, quorate }: CibFileSummary) {
   return dc !== undefined && { ...dc, with_quorum: quorate, mixed_version: false };
 }

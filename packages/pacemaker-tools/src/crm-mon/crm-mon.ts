@@ -2,17 +2,17 @@ import { formatXml } from '@holdfast/formats';
 import { parseDurationMs } from '@holdfast/model';
 import type { Cluster } from '../cluster.ts';
 import {
-  type CommandAnswer,
   type CommandCall,
   CommandFailure,
   EXIT,
+  type OutputFile,
   PACEMAKER_VERSION,
-  type Report,
-  say,
+  succeed,
+  type ToolResult,
 } from '../command-call.ts';
 import { type GivenOptions, type OptionRule, readOptions } from '../read-options.ts';
 import { resultXml } from '../result-xml.ts';
-import { onlyAbout } from './crm-mon-choice.ts';
+import { filterXml } from './crm-mon-choice.ts';
 import { ChosenSections } from './crm-mon-sections.ts';
 import { shortText, statusText } from './crm-mon-text.ts';
 import { monitorXml } from './crm-mon-xml.ts';
@@ -60,7 +60,7 @@ const INTERVAL_MS = 5000;
  * Implements `crm_mon` with text, XML, HTML or one-line output. It runs once, unless `--daemonize` keeps rewriting a
  * file in the background.
  */
-export async function crmMon(call: CommandCall, cluster: Cluster): Promise<CommandAnswer> {
+export async function crmMon(call: CommandCall, cluster: Cluster): Promise<ToolResult> {
   const given = readOptions(call.args, RULES);
   const sections = sectionsOf(call.args, isXml(given));
   secondsOf(given);
@@ -70,17 +70,17 @@ export async function crmMon(call: CommandCall, cluster: Cluster): Promise<Comma
     throw new CommandFailure(EXIT.usage, 'The cluster itself calls programs: crm configure alert NAME PATH');
   // In the CLI process, a one-off output file is produced without a second call.
   if (report?.everySeconds === 0 && call.readInput) return { ...(await show()), report };
-  return report ? { ...say(''), report } : show();
+  return report ? { ...succeed(''), report } : show();
 }
 
 async function shown(
   call: CommandCall,
   cluster: Cluster,
   { given, sections }: { readonly given: GivenOptions; readonly sections: ChosenSections },
-): Promise<CommandAnswer> {
+): Promise<ToolResult> {
   const isOld = given.has('as-xml');
-  const isPage = given.has('as-html') || given.has('web-cgi');
-  const form = isOld ? 'xml' : isPage ? 'html' : (given.get('output-as') ?? 'text');
+  const isHtml = given.has('as-html') || given.has('web-cgi');
+  const form = isOld ? 'xml' : isHtml ? 'html' : (given.get('output-as') ?? 'text');
   if (!['xml', 'html', 'text', 'console'].includes(form))
     throw new CommandFailure(EXIT.usage, `${form} is not written here, only text, html and xml`);
   const choice = {
@@ -91,7 +91,7 @@ async function shown(
   // An unknown state must not look like a cluster with no running resources.
   if (status.ageMs === null)
     throw new CommandFailure(EXIT.disconnected, 'nothing was heard from a leader yet');
-  if (given.has('simple-status')) return say(await shortText(cluster, status));
+  if (given.has('simple-status')) return succeed(await shortText(cluster, status));
   if (form !== 'xml') {
     const page = {
       refreshSeconds: given.has('daemonize') ? secondsOf(given) : undefined,
@@ -108,12 +108,12 @@ async function shown(
       page: form === 'html' ? page : undefined,
       ...choice,
     });
-    return say(given.has('web-cgi') ? `Content-Type: text/html\n\n${text}` : text);
+    return succeed(given.has('web-cgi') ? `Content-Type: text/html\n\n${text}` : text);
   }
   const whole = await monitorXml(cluster, status, sections);
-  const parts = onlyAbout(whole, choice);
-  if (!isOld) return say(resultXml(call, parts));
-  return say(formatXml({ name: 'crm_mon', attributes: { version: PACEMAKER_VERSION }, children: parts }));
+  const parts = filterXml(whole, choice);
+  if (!isOld) return succeed(resultXml(call, parts));
+  return succeed(formatXml({ name: 'crm_mon', attributes: { version: PACEMAKER_VERSION }, children: parts }));
 }
 
 /** Returns the id and, if it names a tag, the ids in that tag. */
@@ -124,7 +124,7 @@ function named(id: string | undefined, cluster: Cluster): readonly string[] | un
 }
 
 /** Options that are shorthands for including or excluding a section. */
-const SHOWS: Readonly<Record<string, Parameters<ChosenSections['take']>>> = {
+const SECTION_OPTIONS: Readonly<Record<string, Parameters<ChosenSections['take']>>> = {
   failcounts: ['include', 'failcounts'],
   operations: ['include', 'operations'],
   'timing-details': ['include', 'operations'],
@@ -139,7 +139,7 @@ const FENCE_LEVELS: readonly string[] = ['', 'fencing-failed,fencing-pending', '
 function sectionsOf(args: readonly string[], isWhole: boolean): ChosenSections {
   const sections = new ChosenSections(isWhole);
   readOptions(args, RULES, (name, value) => {
-    const shown = SHOWS[name];
+    const shown = SECTION_OPTIONS[name];
     if (shown) sections.take(...shown);
     else if (name === 'include' || name === 'exclude') sections.take(name, value);
     else if (name === 'neg-locations') sections.take('include', `bans:${value}`);
@@ -157,14 +157,14 @@ function isXml(given: GivenOptions): boolean {
 }
 
 /** Returns the requested output file, or undefined for standard output. */
-function reportOf(given: GivenOptions): Report | undefined {
+function reportOf(given: GivenOptions): OutputFile | undefined {
   const file = given.get('output-to') ?? given.get('as-html') ?? '-';
-  const stays = given.has('daemonize') && !given.has('one-shot');
-  if (file === '-' && stays) throw new CommandFailure(EXIT.usage, '--daemonize requires --output-to');
+  const isDaemonized = given.has('daemonize') && !given.has('one-shot');
+  if (file === '-' && isDaemonized) throw new CommandFailure(EXIT.usage, '--daemonize requires --output-to');
   const pidFile = given.get('pid-file') ?? '';
   if (`${file}${pidFile}`.includes('\n'))
     throw new CommandFailure(EXIT.usage, 'A file name has a line break');
-  return file === '-' ? undefined : { file, pidFile, everySeconds: stays ? secondsOf(given) : 0 };
+  return file === '-' ? undefined : { file, pidFile, everySeconds: isDaemonized ? secondsOf(given) : 0 };
 }
 
 function secondsOf(given: GivenOptions): number {

@@ -1,27 +1,27 @@
 import { setTimeout } from 'node:timers/promises';
 import { type Configuration, parseDurationMs, type Resource } from '@holdfast/model';
-import { isXmlAsked } from '../answer-form.ts';
+import { isXmlRequested } from '../answer-form.ts';
 import { editCib } from '../cib/cib-edit.ts';
-import { ask, type Cluster, nodeName } from '../cluster.ts';
+import { type Cluster, nodeName, sendRequest } from '../cluster.ts';
 import {
-  type CommandAnswer,
   type CommandCall,
   CommandFailure,
   EXIT,
-  failedAnswer,
-  say,
+  errorResult,
+  succeed,
+  type ToolResult,
 } from '../command-call.ts';
 import { commitDraft } from '../commit.ts';
 import { type GivenOptions, lastOf, type OptionRule, parameterOf, readOptions } from '../read-options.ts';
 import { resultXml } from '../result-xml.ts';
 import { digests } from './resource-digests.ts';
-import { activeCopies, aimOf, clearConstraints, restrict, withMembers } from './resource-moves.ts';
+import { activeInstances, clearConstraints, moveOrBan, moveTargetOf, withMembers } from './resource-moves.ts';
 import { type OperationFilter, operationLines, operationsXml } from './resource-operations.ts';
 import { reasonLines, reasonsXml } from './resource-reasons.ts';
 import { RUN_OPTIONS, type RunOption, runResource, validateAgent } from './resource-runs.ts';
 import { changeValues, showValue } from './resource-values.ts';
 import { constraintLines, instanceNames, resourceList, resourceXmlText } from './resource-views.ts';
-import { QUESTIONS_IN_XML, questionXml } from './resource-xml.ts';
+import { queryXml, XML_QUERIES } from './resource-xml.ts';
 
 /** The options of this program. */
 export const RULES: readonly OptionRule[] = [
@@ -105,23 +105,23 @@ const COMMANDS = [
 ] as const;
 
 /** Implements `crm_resource`, which queries, moves, bans, configures and cleans up resources. */
-export async function crmResource(call: CommandCall, cluster: Cluster): Promise<CommandAnswer> {
+export async function crmResource(call: CommandCall, cluster: Cluster): Promise<ToolResult> {
   const parameters: Record<string, string> = {};
   const note = (name: string, value: string) =>
     name === 'option' && void Object.assign(parameters, parameterOf(value));
-  const words: string[] = [];
-  const given = withQuiet(readOptions(call.args, RULES, note, words));
+  const positionals: string[] = [];
+  const given = withQuiet(readOptions(call.args, RULES, note, positionals));
   const command = resourceCommand(given);
-  if (command === 'digests') for (const each of words) Object.assign(parameters, parameterOf(each));
-  else if (words.length > 0)
-    throw new CommandFailure(EXIT.usage, `These words belong to no option: ${words.join(' ')}`);
+  if (command === 'digests') for (const each of positionals) Object.assign(parameters, parameterOf(each));
+  else if (positionals.length > 0)
+    throw new CommandFailure(EXIT.usage, `These words belong to no option: ${positionals.join(' ')}`);
   const form = given.get('output-as') ?? 'text';
-  const asked = { given, command, parameters };
-  const isOwnDocument = isRun(command) || OWN_DOCUMENTS.includes(command);
-  if (form === 'text' || (form === 'xml' && isOwnDocument)) return carryOut(call, cluster, asked);
+  const invocation = { given, command, parameters };
+  const hasNativeXml = isRun(command) || NATIVE_XML_COMMANDS.includes(command);
+  if (form === 'text' || (form === 'xml' && hasNativeXml)) return execute(call, cluster, invocation);
   if (form !== 'xml' || command === 'restart')
     throw new CommandFailure(EXIT.usage, `--${command} is answered in text, not as ${form}`);
-  return inDocument(call, cluster, asked);
+  return executeAsXml(call, cluster, invocation);
 }
 
 /** Returns the command that the options select. If there are several, the last one counts. */
@@ -130,72 +130,78 @@ export function resourceCommand(given: GivenOptions): (typeof COMMANDS)[number] 
 }
 
 /** A parsed `crm_resource` invocation. */
-interface Asked {
+interface Invocation {
   readonly given: GivenOptions;
   readonly command: (typeof COMMANDS)[number];
   readonly parameters: Readonly<Record<string, string>>;
 }
 
 /** Commands that produce their own XML output. */
-const OWN_DOCUMENTS: readonly string[] = ['digests', 'list-operations', 'list-all-operations', 'why'];
+const NATIVE_XML_COMMANDS: readonly string[] = ['digests', 'list-operations', 'list-all-operations', 'why'];
 
 /** Runs a command and converts its result to XML. For a change, the XML holds only the exit status. */
-async function inDocument(call: CommandCall, cluster: Cluster, asked: Asked): Promise<CommandAnswer> {
-  const { given, command } = asked;
-  const answer = await carryOut(call, cluster, asked).catch((error: unknown) => {
-    if (error instanceof CommandFailure) return failedAnswer(call.program, error);
+async function executeAsXml(
+  call: CommandCall,
+  cluster: Cluster,
+  invocation: Invocation,
+): Promise<ToolResult> {
+  const { given, command } = invocation;
+  const result = await execute(call, cluster, invocation).catch((error: unknown) => {
+    if (error instanceof CommandFailure) return errorResult(call.program, error);
     throw error;
   });
   const id = given.get('resource') ?? '';
-  const question = QUESTIONS_IN_XML.find((each) => each === command);
-  const resource = id === '' || answer.code !== EXIT.ok ? undefined : find(cluster, id);
+  const query = XML_QUERIES.find((each) => each === command);
+  const resource = id === '' || result.code !== EXIT.ok ? undefined : find(cluster, id);
   const top = resource && topOf(cluster.configuration().configuration, resource);
   const parameter = given.get('get-parameter') ?? '';
   const children =
-    question && answer.code === EXIT.ok
-      ? await questionXml(cluster, { question, id, resource, top, parameter, told: answer.stdout })
+    query && result.code === EXIT.ok
+      ? await queryXml(cluster, { query, id, resource, top, parameter, textOutput: result.stdout })
       : [];
-  const isAnswered = answer.stderr === '' || (command === 'locate' && answer.code === EXIT.ok);
-  const errors = isAnswered ? [] : [answer.stderr.trimEnd()];
-  return { ...answer, stdout: resultXml(call, children, { code: answer.code, errors }), stderr: '' };
+  const isSuccess = result.stderr === '' || (command === 'locate' && result.code === EXIT.ok);
+  const errors = isSuccess ? [] : [result.stderr.trimEnd()];
+  return { ...result, stdout: resultXml(call, children, { code: result.code, errors }), stderr: '' };
 }
 
 /** Runs a command. The output is text, unless the command produces XML itself. */
-async function carryOut(
+async function execute(
   call: CommandCall,
   cluster: Cluster,
-  { given, command, parameters }: Asked,
-): Promise<CommandAnswer> {
+  { given, command, parameters }: Invocation,
+): Promise<ToolResult> {
   const id = given.get('resource');
-  if (command === 'why' && isXmlAsked(call)) {
+  if (command === 'why' && isXmlRequested(call)) {
     const resource = id === undefined ? undefined : find(cluster, id);
-    return say(resultXml(call, await reasonsXml(cluster, { node: namedOf(given, cluster).node, resource })));
+    return succeed(
+      resultXml(call, await reasonsXml(cluster, { node: filterOf(given, cluster).node, resource })),
+    );
   }
   // With a resource, a command of the CLI answers these two instead.
-  if (command === 'why') return say(await reasonLines(cluster, namedOf(given, cluster).node));
+  if (command === 'why') return succeed(await reasonLines(cluster, filterOf(given, cluster).node));
   if (command === 'restart') throw new CommandFailure(EXIT.usage, 'Must supply a resource id with -r');
   if (['class', 'provider', 'agent'].some((each) => given.has(each)) && !isRun(command))
     throw new CommandFailure(EXIT.usage, '--class, --agent, and --provider can only be used with --validate');
   switch (command) {
     case 'list':
-      return say(await resourceList(cluster));
+      return succeed(await resourceList(cluster));
     case 'list-raw':
-      return say((await instanceNames(cluster)).map((name) => `${name}\n`).join(''));
+      return succeed((await instanceNames(cluster)).map((name) => `${name}\n`).join(''));
     case 'list-operations':
     case 'list-all-operations': {
       const isAll = command === 'list-all-operations';
       const resource = given.get('resource');
       // An unknown resource has no operations, which is not an error.
-      if (resource !== undefined && !isKnown(cluster, resource)) return say('');
-      const wanted = { ...namedOf(given, cluster), isAll };
-      if (!isXmlAsked(call)) return say(await operationLines(cluster, wanted));
-      return say(resultXml(call, await operationsXml(cluster, wanted)));
+      if (resource !== undefined && !isKnown(cluster, resource)) return succeed('');
+      const wanted = { ...filterOf(given, cluster), isAll };
+      if (!isXmlRequested(call)) return succeed(await operationLines(cluster, wanted));
+      return succeed(resultXml(call, await operationsXml(cluster, wanted)));
     }
     case 'wait':
-      return settle(given, cluster);
+      return waitForIdle(given, cluster);
     case 'cleanup':
     case 'refresh':
-      return forget(given, cluster, command === 'refresh');
+      return cleanup(given, cluster, command === 'refresh');
   }
   if (command === 'validate' && given.has('agent'))
     return validateAgent(call, cluster, { given, parameters });
@@ -207,37 +213,39 @@ async function carryOut(
     case 'fail':
       return declareFailed(call, cluster, { id, resource, node: given.get('node') });
     case 'digests':
-      return digests(call, cluster, { given, resource, parameters, node: namedOf(given, cluster).node });
+      return digests(call, cluster, { given, resource, parameters, node: filterOf(given, cluster).node });
     case 'locate':
       return locate(given, cluster, resource);
     case 'query-xml':
     case 'query-xml-raw':
-      return say(await resourceXmlText(cluster, resource, command === 'query-xml-raw'));
+      return succeed(await resourceXmlText(cluster, resource, command === 'query-xml-raw'));
     case 'constraints': {
       const { configuration } = cluster.configuration();
-      return say(constraintLines(configuration, topOf(configuration, resource)));
+      return succeed(constraintLines(configuration, topOf(configuration, resource)));
     }
     case 'get-parameter':
       return showValue(given, cluster.configuration().configuration, resource);
     case 'delete':
       return deleteResource(given, cluster, resource);
   }
-  const aim =
-    command === 'ban' || command === 'move' ? await aimOf(given, { cluster, resource, command }) : undefined;
+  const target =
+    command === 'ban' || command === 'move'
+      ? await moveTargetOf(given, { cluster, resource, command })
+      : undefined;
   const text = await commitDraft(cluster, (draft) => {
     if (command === 'clear') return clearConstraints(given, { cluster, draft, resource });
-    if (aim) return restrict(given, { draft, resource, ...aim });
+    if (target) return moveOrBan(given, { draft, resource, ...target });
     return changeValues(given, { draft, resource, isSet: command === 'set-parameter' });
   });
-  return say(given.has('quiet') ? '' : text);
+  return succeed(given.has('quiet') ? '' : text);
 }
 
 /** Removes the expired move and ban constraints of all resources. */
-async function clearAll(given: GivenOptions, cluster: Cluster): Promise<CommandAnswer> {
+async function clearAll(given: GivenOptions, cluster: Cluster): Promise<ToolResult> {
   const text = await commitDraft(cluster, (draft) =>
     clearConstraints(given, { cluster, draft, resource: undefined }),
   );
-  return say(given.has('quiet') ? '' : text);
+  return succeed(given.has('quiet') ? '' : text);
 }
 
 /** Treats `-q` beside another command as `--quiet`, as versions before 0.5.0 did and scripts may expect. */
@@ -252,21 +260,21 @@ function isRun(command: string): command is RunOption {
 }
 
 /** Default timeout of `--wait`, as in Pacemaker. */
-const SETTLE_MS = 3_600_000;
-const LOOK_MS = 250;
+const WAIT_TIMEOUT_MS = 3_600_000;
+const POLL_INTERVAL_MS = 250;
 
 /** Waits until no transition is pending or in progress. */
-async function settle(given: GivenOptions, cluster: Cluster): Promise<CommandAnswer> {
-  const endMs = performance.now() + (parseDurationMs(given.get('timeout') ?? '') ?? SETTLE_MS);
+async function waitForIdle(given: GivenOptions, cluster: Cluster): Promise<ToolResult> {
+  const endMs = performance.now() + (parseDurationMs(given.get('timeout') ?? '') ?? WAIT_TIMEOUT_MS);
   // Two idle polls are required, because the transition for a very recent change may not exist yet.
   for (let quiet = 0; ; ) {
     const { transition, leader } = await cluster.status();
     const isQuiet = transition === null || transition.state === 'idle' || transition.state === 'blocked';
     quiet = leader !== null && isQuiet ? quiet + 1 : 0;
-    if (quiet > 1) return say('');
+    if (quiet > 1) return succeed('');
     if (performance.now() >= endMs)
       throw new CommandFailure(EXIT.timeout, 'Error performing operation: Timer expired');
-    await setTimeout(LOOK_MS);
+    await setTimeout(POLL_INTERVAL_MS);
   }
 }
 
@@ -287,17 +295,17 @@ function allResources(cluster: Cluster): Resource[] {
   return cluster.configuration().configuration.resources.flatMap(withMembers);
 }
 
-async function locate(given: GivenOptions, cluster: Cluster, resource: Resource): Promise<CommandAnswer> {
+async function locate(given: GivenOptions, cluster: Cluster, resource: Resource): Promise<ToolResult> {
   const { id } = resource;
-  const copies = await activeCopies(cluster, resource);
+  const instances = await activeInstances(cluster, resource);
   const isQuiet = given.has('quiet');
-  if (copies.length === 0)
+  if (instances.length === 0)
     return { code: EXIT.ok, stdout: '', stderr: isQuiet ? '' : `resource ${id} is NOT running\n` };
-  const lines = copies.map(({ node, role }) => {
+  const lines = instances.map(({ node, role }) => {
     if (isQuiet) return `${node}\n`;
     return `resource ${id} is running on: ${node}${role === 'Promoted' ? ' Promoted' : ''}\n`;
   });
-  return say([...new Set(lines)].join(''));
+  return succeed([...new Set(lines)].join(''));
 }
 
 /** Returns the top-level resource that contains the given one, to which constraints refer. */
@@ -310,17 +318,17 @@ async function deleteResource(
   given: GivenOptions,
   cluster: Cluster,
   { id, kind }: Resource,
-): Promise<CommandAnswer> {
+): Promise<ToolResult> {
   const type = given.get('resource-type');
   if (type === undefined)
     throw new CommandFailure(EXIT.noSuchObject, 'You need to specify a resource type with -t');
-  if (type !== kind) return say('');
+  if (type !== kind) return succeed('');
   // This deletes its members too, but fails if it is referenced, so no constraint is dropped silently.
   return editCib(cluster, { command: 'delete', given: new Map(), text: `<${kind} id="${id}"/>` });
 }
 
 /** Resolves the `--resource` and `--node` options. @throws CommandFailure */
-function namedOf(given: GivenOptions, cluster: Cluster): OperationFilter {
+function filterOf(given: GivenOptions, cluster: Cluster): OperationFilter {
   const id = given.get('resource');
   const resource = id === undefined ? undefined : find(cluster, id).id;
   const wanted = given.get('node');
@@ -338,7 +346,7 @@ async function declareFailed(
   { environment }: CommandCall,
   cluster: Cluster,
   { id, resource, node: wanted }: { id: string; resource: Resource; node: string | undefined },
-): Promise<CommandAnswer> {
+): Promise<ToolResult> {
   const named = wanted ?? (environment.OCF_RESOURCE_INSTANCE === undefined ? undefined : cluster.self);
   if (named === undefined) throw new CommandFailure(EXIT.usage, 'Must supply a node name with -N');
   if (resource.kind !== 'primitive')
@@ -347,15 +355,15 @@ async function declareFailed(
   if (node === undefined) throw new CommandFailure(EXIT.noSuchObject, `Node '${named}' not found`);
   if (!cluster.nodes().some(({ name, online }) => name === node && online))
     throw new CommandFailure(EXIT.disconnected, `Node ${node} is not online`);
-  await ask(cluster, { kind: 'fail', resource: id, node, origin: 'agent' });
-  return say('');
+  await sendRequest(cluster, { kind: 'fail', resource: id, node, origin: 'agent' });
+  return succeed('');
 }
 
 /** Clears failures and probes the resources again (`--cleanup` and `--refresh`). */
-async function forget(given: GivenOptions, cluster: Cluster, refresh: boolean): Promise<CommandAnswer> {
-  const { resource, node } = namedOf(given, cluster);
+async function cleanup(given: GivenOptions, cluster: Cluster, refresh: boolean): Promise<ToolResult> {
+  const { resource, node } = filterOf(given, cluster);
   const operation = given.get('operation');
-  await ask(cluster, {
+  await sendRequest(cluster, {
     kind: 'cleanup',
     ...(resource === undefined ? {} : { resource }),
     ...(node === undefined ? {} : { node }),
@@ -365,5 +373,5 @@ async function forget(given: GivenOptions, cluster: Cluster, refresh: boolean): 
   });
   const nodes =
     node === undefined ? cluster.nodes().flatMap((each) => (each.online ? [each.name] : [])) : [node];
-  return say(nodes.map((each) => `Cleaned up ${resource ?? 'all resources'} on ${each}\n`).join(''));
+  return succeed(nodes.map((each) => `Cleaned up ${resource ?? 'all resources'} on ${each}\n`).join(''));
 }

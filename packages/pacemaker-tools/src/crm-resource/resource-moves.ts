@@ -24,7 +24,7 @@ interface Subject {
 }
 
 /** The node that a resource is moved to or banned from. */
-export interface Aim {
+export interface MoveTarget {
   readonly command: 'ban' | 'move';
   readonly node: string;
   /** The current node, which a forced move also bans. */
@@ -32,7 +32,7 @@ export interface Aim {
 }
 
 /** Returns the instances of a resource, or of its members, that are not stopped. */
-export async function activeCopies(cluster: Cluster, { id }: Resource): Promise<CopyReport[]> {
+export async function activeInstances(cluster: Cluster, { id }: Resource): Promise<CopyReport[]> {
   const { resources } = await cluster.status();
   return resources
     .filter((each) => each.id === id || each.parents.includes(id))
@@ -45,19 +45,19 @@ export async function activeCopies(cluster: Cluster, { id }: Resource): Promise<
  * one. A move without a node becomes a ban of that node.
  * @throws CommandFailure if there is no such node, or more than one
  */
-export async function aimOf(
+export async function moveTargetOf(
   given: GivenOptions,
-  { cluster, resource, command }: Omit<Subject, 'draft'> & { readonly command: Aim['command'] },
-): Promise<Aim> {
+  { cluster, resource, command }: Omit<Subject, 'draft'> & { readonly command: MoveTarget['command'] },
+): Promise<MoveTarget> {
   const named = nodeOf(given, cluster);
-  const copies = await activeCopies(cluster, resource);
-  const active = [...new Set(copies.map(({ node }) => node))];
+  const instances = await activeInstances(cluster, resource);
+  const active = [...new Set(instances.map(({ node }) => node))];
   if (named !== undefined) {
     const isThere = active.length === 1 && active[0] === named;
     if (command === 'move' && isThere && !given.has('force'))
       throw new CommandFailure(EXIT.exists, 'Error performing operation: Requested item already exists');
   }
-  const promoted = [...new Set(copies.flatMap(({ node, role }) => (role === 'Promoted' ? [node] : [])))];
+  const promoted = [...new Set(instances.flatMap(({ node, role }) => (role === 'Promoted' ? [node] : [])))];
   const [node, ...others] = active.length === 1 ? active : promoted;
   if (named !== undefined) {
     const isForced = command === 'move' && given.has('force') && others.length === 0 && node !== named;
@@ -70,9 +70,9 @@ export async function aimOf(
 }
 
 /** Adds the location constraints for a move or ban to the draft. Returns the message to print. */
-export function restrict(
+export function moveOrBan(
   given: GivenOptions,
-  { draft, resource, command, node, from }: Omit<Subject, 'cluster'> & Aim,
+  { draft, resource, command, node, from }: Omit<Subject, 'cluster'> & MoveTarget,
 ): string {
   const { id } = resource;
   const until = untilOf(given.get('lifetime'));

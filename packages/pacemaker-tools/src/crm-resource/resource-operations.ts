@@ -57,15 +57,15 @@ export async function operationsXml(cluster: Cluster, wanted: OperationFilter): 
 
 async function operationsOf(cluster: Cluster, wanted: OperationFilter): Promise<KnownOperation[]> {
   const [document, { resources }] = await Promise.all([cibDocument(cluster), cluster.status()]);
-  const places = new Map(resources.map(({ id }, place) => [id, place]));
+  const positions = new Map(resources.map(({ id }, position) => [id, position]));
   const found: KnownOperation[] = [];
   for (const node of childrenOf(document, 'status', 'node_state')) {
     const name = node.attributes.uname ?? '';
     if (wanted.node !== undefined && name !== wanted.node) continue;
     const known = childrenOf(node, 'lrm', 'lrm_resources', 'lrm_resource');
     // Sort in configuration order, not probe order. Resources that are no longer configured come last.
-    const placeOf = (each: XmlElement): number => places.get(plainName(each)) ?? places.size;
-    for (const resource of known.toSorted((a, b) => placeOf(a) - placeOf(b))) {
+    const positionOf = (each: XmlElement): number => positions.get(plainName(each)) ?? positions.size;
+    for (const resource of known.toSorted((a, b) => positionOf(a) - positionOf(b))) {
       const { id = '', class: kind, provider, type } = resource.attributes;
       const plain = plainName(resource);
       if (wanted.resource !== undefined && plain !== wanted.resource) continue;

@@ -2,14 +2,14 @@ import type { XmlOutput } from '@holdfast/formats';
 import type { Resource } from '@holdfast/model';
 import { resourceValues } from '@holdfast/model';
 import type { Cluster } from '../cluster.ts';
-import { activeCopies } from './resource-moves.ts';
+import { activeInstances } from './resource-moves.ts';
 
 /** Whether a resource is running and, if the configuration explains it, why not. */
 interface Reason {
   readonly id: string;
   readonly isRunning: boolean;
   /** Whether it is stopped because of `target-role=Stopped`. */
-  readonly isHeld: boolean;
+  readonly isDisabled: boolean;
   /** The node given with `--node`. */
   readonly host?: string;
 }
@@ -19,7 +19,7 @@ async function reasonsOf(cluster: Cluster, node: string | undefined): Promise<Re
   if (node !== undefined) {
     const { resources } = await cluster.status();
     const here = resources.filter(({ copies = [] }) => copies.some((each) => each.node === node));
-    return here.map(({ id }) => ({ id, isRunning: true, isHeld: false, host: node }));
+    return here.map(({ id }) => ({ id, isRunning: true, isDisabled: false, host: node }));
   }
   const { resources } = cluster.configuration().configuration;
   return Promise.all(resources.map((each) => reasonOf(cluster, each)));
@@ -27,17 +27,17 @@ async function reasonsOf(cluster: Cluster, node: string | undefined): Promise<Re
 
 async function reasonOf(cluster: Cluster, resource: Resource): Promise<Reason> {
   const { id } = resource;
-  const isRunning = (await activeCopies(cluster, resource)).length > 0;
+  const isRunning = (await activeInstances(cluster, resource)).length > 0;
   const { configuration } = cluster.configuration();
-  const isHeld = !isRunning && resourceValues(configuration, 'meta')(id, 'target-role') === 'Stopped';
-  return { id, isRunning, isHeld };
+  const isDisabled = !isRunning && resourceValues(configuration, 'meta')(id, 'target-role') === 'Stopped';
+  return { id, isRunning, isDisabled };
 }
 
 /** Formats the output of `crm_resource --why` as text. */
 export async function reasonLines(cluster: Cluster, node: string | undefined): Promise<string> {
-  const lines = (await reasonsOf(cluster, node)).map(({ id, isRunning, isHeld, host }) => {
+  const lines = (await reasonsOf(cluster, node)).map(({ id, isRunning, isDisabled, host }) => {
     const place = host === undefined ? '' : ` on host ${host}`;
-    const held = isHeld ? `Configuration specifies '${id}' should remain stopped\n` : '';
+    const held = isDisabled ? `Configuration specifies '${id}' should remain stopped\n` : '';
     return `Resource ${id} is ${isRunning ? '' : 'not '}running${place}\n${held}`;
   });
   return lines.join('');
@@ -48,9 +48,9 @@ export async function reasonsXml(
   cluster: Cluster,
   { node, resource }: { readonly node: string | undefined; readonly resource: Resource | undefined },
 ): Promise<XmlOutput[]> {
-  const check = ({ id, isHeld }: Reason): XmlOutput => ({
+  const check = ({ id, isDisabled }: Reason): XmlOutput => ({
     name: 'check',
-    attributes: { id, ...(isHeld ? { remain_stopped: 'true' } : {}) },
+    attributes: { id, ...(isDisabled ? { remain_stopped: 'true' } : {}) },
     children: [],
   });
   if (resource) {

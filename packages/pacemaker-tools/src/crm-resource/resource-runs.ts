@@ -1,14 +1,14 @@
 import { type XmlOutput, xml } from '@holdfast/formats';
 import { OP_STATUS, ocfCodeText, operationStatusText, parseDurationMs, type Resource } from '@holdfast/model';
-import { attributesByHand, unpackCluster } from '@holdfast/policy-engine';
+import { manualActionAttributes, unpackCluster } from '@holdfast/policy-engine';
 import type { AgentResult, AgentRun } from '@holdfast/ports';
 import { type Cluster, refuseAgentRun } from '../cluster.ts';
-import { type CommandAnswer, type CommandCall, CommandFailure, EXIT } from '../command-call.ts';
-import { informationNow } from '../last-known.ts';
+import { type CommandCall, CommandFailure, EXIT, type ToolResult } from '../command-call.ts';
+import { currentInformation } from '../last-known.ts';
 import { errorTexts } from '../programs/error-texts.ts';
 import type { GivenOptions } from '../read-options.ts';
 import { resultXml } from '../result-xml.ts';
-import { activeCopies } from './resource-moves.ts';
+import { activeInstances } from './resource-moves.ts';
 
 /** The options that run an agent on the local node, with the action that each runs. */
 const ACTIONS = {
@@ -27,11 +27,11 @@ export type RunOption = keyof typeof ACTIONS;
 export const RUN_OPTIONS = Object.keys(ACTIONS) as readonly RunOption[];
 
 /** Options that start or promote an instance, and therefore need a safety check. */
-const RAISING: readonly RunOption[] = ['force-start', 'force-promote'];
+const ACTIVATING_OPTIONS: readonly RunOption[] = ['force-start', 'force-promote'];
 const DEFAULT_TIMEOUT_MS = 20_000;
 
 /** A manual agent run, as described in the output. */
-interface Wanted {
+interface ManualRun {
   readonly option: RunOption;
   /** Resource id. Absent when an agent is validated without a resource. */
   readonly id?: string;
@@ -45,18 +45,19 @@ export async function runResource(
   call: CommandCall,
   cluster: Cluster,
   { given, option, id, resource }: { given: GivenOptions; option: RunOption; id: string; resource: Resource },
-): Promise<CommandAnswer> {
+): Promise<ToolResult> {
   const inner = resource.kind === 'clone' ? resource.child : resource;
   if (inner.kind !== 'primitive') {
     const kind = inner.kind === 'group' ? 'group' : 'bundled';
     const problem = `Sorry, the ${option} option doesn't support ${kind} resources`;
-    return failed(call, given, { code: EXIT.unimplemented, stderr: `${problem}\n` });
+    return exitWith(call, given, { code: EXIT.unimplemented, stderr: `${problem}\n` });
   }
   if (!cluster.runAgent) return refuseAgentRun(cluster);
-  if (RAISING.includes(option) && !given.has('force')) await demandSafety(cluster, option, resource);
-  const state = unpackCluster(await informationNow(cluster, await cluster.status()));
+  if (ACTIVATING_OPTIONS.includes(option) && !given.has('force'))
+    await checkSafeToRun(cluster, option, resource);
+  const state = unpackCluster(await currentInformation(cluster, await cluster.status()));
   const about = { resource: inner.id, node: cluster.self, task: ACTIONS[option] };
-  const attributes = attributesByHand(state, about) ?? {};
+  const attributes = manualActionAttributes(state, about) ?? {};
   const { class: standard = '', provider, type = '' } = inner;
   const shown = resource.kind === 'clone' ? inner.id : id;
   const agent = { class: standard, ...(provider ? { provider } : {}), type };
@@ -68,11 +69,11 @@ export async function validateAgent(
   call: CommandCall,
   cluster: Cluster,
   { given, parameters }: { given: GivenOptions; parameters: Readonly<Record<string, string>> },
-): Promise<CommandAnswer> {
+): Promise<ToolResult> {
   if (!cluster.runAgent) return refuseAgentRun(cluster);
   const provider = given.get('provider');
   const agent = { class: given.get('class') ?? '', type: given.get('agent') ?? '' };
-  const wanted: Wanted = {
+  const wanted: ManualRun = {
     option: 'validate',
     agent: { ...agent, ...(provider ? { provider } : {}) },
     overrides: {},
@@ -84,7 +85,7 @@ export async function validateAgent(
  * Refuses a manual start or promotion that could duplicate an active instance. Without quorum it always refuses,
  * because the resource may be running elsewhere.
  */
-async function demandSafety(cluster: Cluster, option: RunOption, resource: Resource): Promise<void> {
+async function checkSafeToRun(cluster: Cluster, option: RunOption, resource: Resource): Promise<void> {
   const { quorate, leader } = await cluster.status();
   const refuse = (problem: string): never => {
     const advice = 'Try setting target-role=Stopped first or specifying the force option';
@@ -94,28 +95,28 @@ async function demandSafety(cluster: Cluster, option: RunOption, resource: Resou
     );
   };
   if (!quorate || leader === null) refuse('without quorum nobody knows what runs elsewhere');
-  const copies = await activeCopies(cluster, resource);
-  const isTaken = ({ role, node }: (typeof copies)[number]) =>
+  const instances = await activeInstances(cluster, resource);
+  const conflicts = ({ role, node }: (typeof instances)[number]) =>
     option === 'force-start' || role === 'Promoted' || node !== cluster.self;
-  if (resource.kind === 'clone' ? copies.some(isTaken) : copies.length > 0)
+  if (resource.kind === 'clone' ? instances.some(conflicts) : instances.length > 0)
     refuse('the cluster claims it is already active');
 }
 
 async function run(
   call: CommandCall,
   cluster: Cluster,
-  asked: {
+  request: {
     readonly given: GivenOptions;
     readonly attributes: Readonly<Record<string, string>>;
-    readonly wanted: Wanted;
+    readonly wanted: ManualRun;
   },
-): Promise<CommandAnswer> {
-  const { given, attributes, wanted } = asked;
+): Promise<ToolResult> {
+  const { given, attributes, wanted } = request;
   const { option, id, agent } = wanted;
   if (agent.class === 'stonith') {
     const reason = 'Manual execution of the stonith standard is unsupported';
     const result = { runId: 0, rcCode: 3, opStatus: OP_STATUS.error, exitReason: reason };
-    return answerOf(call, given, wanted, { ...result, execTimeMs: 0, queueTimeMs: 0 });
+    return formatAgentResult(call, given, wanted, { ...result, execTimeMs: 0, queueTimeMs: 0 });
   }
   const configuredMs = Number(attributes.CRM_meta_timeout ?? DEFAULT_TIMEOUT_MS);
   const timeoutMs = parseDurationMs(given.get('timeout') ?? '') ?? configuredMs;
@@ -128,15 +129,15 @@ async function run(
     timeoutMs,
     attributes: { ...attributes, CRM_meta_timeout: String(timeoutMs) },
   });
-  return result ? answerOf(call, given, wanted, result) : refuseAgentRun(cluster);
+  return result ? formatAgentResult(call, given, wanted, result) : refuseAgentRun(cluster);
 }
 
-function answerOf(
+function formatAgentResult(
   call: CommandCall,
   given: GivenOptions,
-  { option, id, agent }: Wanted,
+  { option, id, agent }: ManualRun,
   result: AgentResult,
-): CommandAnswer {
+): ToolResult {
   const { rcCode, opStatus, exitReason } = result;
   const [output, errorOutput] = [result.output, result.errorOutput].map((text) =>
     text?.trim() ? `${text.trimEnd()}\n` : '',
@@ -157,7 +158,7 @@ function answerOf(
     const names = { action: option, class: standard, type, ...(id ? { rsc: id } : {}), provider };
     const children = [xml('overrides', {}), xml('agent-status', { ...status, ...reason })];
     if (texts.length > 0) children.push(xml('command', { code: String(rcCode) }, texts));
-    return failed(call, given, {
+    return exitWith(call, given, {
       code: rcCode,
       children: [xml('resource-agent-action', names, children)],
     });
@@ -166,11 +167,11 @@ function answerOf(
   const begin = `Operation ${option}${id ? ` for ${id}` : ''} (${name})`;
   if (!isDone) {
     const why = [operationStatusText(opStatus) ?? 'Error', ...(exitReason ? [exitReason] : [])].join(': ');
-    return failed(call, given, { code: rcCode, stderr: `${begin} could not be executed (${why})\n` });
+    return exitWith(call, given, { code: rcCode, stderr: `${begin} could not be executed (${why})\n` });
   }
   const outcome = `returned ${rcCode} (${ocfCodeText(rcCode) ?? 'unknown'}${exitReason ? `: ${exitReason}` : ''})`;
   const text = [output, errorOutput].map((each) => each && `${each}\n`).join('');
-  return failed(call, given, { code: rcCode, stdout: `${begin} ${outcome}\n${text}` });
+  return exitWith(call, given, { code: rcCode, stdout: `${begin} ${outcome}\n${text}` });
 }
 
 function isXml(given: GivenOptions): boolean {
@@ -178,17 +179,17 @@ function isXml(given: GivenOptions): boolean {
 }
 
 /** Builds the result, appending the meaning of the exit code unless that is 0. */
-function failed(
+function exitWith(
   call: CommandCall,
   given: GivenOptions,
-  told: {
+  outcome: {
     readonly code: number;
     readonly stdout?: string;
     readonly stderr?: string;
     readonly children?: readonly XmlOutput[];
   },
-): CommandAnswer {
-  const { code, stdout = '', stderr = '', children = [] } = told;
+): ToolResult {
+  const { code, stdout = '', stderr = '', children = [] } = outcome;
   const meaning = errorTexts('exit').find((each) => each.code === code)?.text ?? 'Unknown exit status';
   const end = code === EXIT.ok ? [] : [`${call.program}: Error performing operation: ${meaning}`];
   if (!isXml(given)) return { code, stdout, stderr: `${stderr}${end.map((each) => `${each}\n`).join('')}` };

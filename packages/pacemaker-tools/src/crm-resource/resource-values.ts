@@ -14,7 +14,7 @@ import {
   type Resource,
   resourceValues,
 } from '@holdfast/model';
-import { type CommandAnswer, CommandFailure, EXIT, say } from '../command-call.ts';
+import { CommandFailure, EXIT, succeed, type ToolResult } from '../command-call.ts';
 import { type GivenOptions, lastOf } from '../read-options.ts';
 
 /** CIB element names of a resource's attribute sets. */
@@ -29,16 +29,12 @@ const SET_NAMES: Readonly<Record<ResourceSection, string>> = {
  * defaults. Agents use this to find out whether their clone has notifications. A missing value is reported on standard
  * error, with exit code 0.
  */
-export function showValue(
-  given: GivenOptions,
-  configuration: Configuration,
-  { id }: Resource,
-): CommandAnswer {
+export function showValue(given: GivenOptions, configuration: Configuration, { id }: Resource): ToolResult {
   const name = given.get('get-parameter') ?? '';
   const section = sectionOf(given);
   const own = resourceValue(new ConfigurationDraft(configuration), id, section, name);
   const value = own ?? resourceValues(configuration, section)(id, name);
-  if (value !== undefined) return say(`${value}\n`);
+  if (value !== undefined) return succeed(`${value}\n`);
   return { code: EXIT.ok, stdout: '', stderr: `Attribute '${name}' not found for '${id}'\n` };
 }
 
@@ -79,9 +75,9 @@ function changeValue(given: GivenOptions, { draft, resource, isSet }: ValueChang
   const id = isOwn ? resource.id : commandTarget(draft, resource.id);
   const doing = isSet ? 'update' : 'delete';
   const typed = given.get('resource') ?? '';
-  const called = typed.startsWith(`${resource.id}:`) ? typed : resource.id;
+  const displayName = typed.startsWith(`${resource.id}:`) ? typed : resource.id;
   const parent =
-    id === resource.id ? '' : `Performing ${doing} of '${name}' on '${id}', the parent of '${called}'\n`;
+    id === resource.id ? '' : `Performing ${doing} of '${name}' on '${id}', the parent of '${displayName}'\n`;
   const about = { id, section, name, ids };
   const before = pairOf(draft, about);
   if (value === null && !before) return parent;

@@ -4,11 +4,11 @@ import { type ClusterState, unpackCluster } from '@holdfast/policy-engine';
 import type { PreviewAnswer } from '@holdfast/protocol';
 import { formatSection, primitiveLine, resourceLines, statusLine } from '@holdfast/simulate';
 import { configurationDocument, findElement } from '../cib/cib-document.ts';
-import { ask, type Cluster } from '../cluster.ts';
+import { type Cluster, sendRequest } from '../cluster.ts';
 
 /** Returns the state of the cluster as the leader sees it. @throws CommandFailure */
 export async function stateOf(cluster: Cluster): Promise<ClusterState> {
-  const { now } = (await ask(cluster, { kind: 'preview' })) as PreviewAnswer;
+  const { now } = (await sendRequest(cluster, { kind: 'preview' })) as PreviewAnswer;
   return unpackCluster(now);
 }
 

@@ -3,11 +3,11 @@ import type { Configuration, Constraint, Resource } from '@holdfast/model';
 import { resourceXml, statusXml } from '@holdfast/simulate';
 import type { Cluster } from '../cluster.ts';
 import { statusContext } from '../node-view.ts';
-import { activeCopies } from './resource-moves.ts';
+import { activeInstances } from './resource-moves.ts';
 import { configuredXml, instanceNames, stateOf } from './resource-views.ts';
 
-/** The `crm_resource` queries that `questionXml` can format as XML. */
-export const QUESTIONS_IN_XML = [
+/** The `crm_resource` queries that `queryXml` can format as XML. */
+export const XML_QUERIES = [
   'list',
   'list-raw',
   'locate',
@@ -18,8 +18,8 @@ export const QUESTIONS_IN_XML = [
 ] as const;
 
 /** A query about one resource or about all of them. */
-export interface XmlQuestion {
-  readonly question: (typeof QUESTIONS_IN_XML)[number];
+export interface XmlQuery {
+  readonly query: (typeof XML_QUERIES)[number];
   readonly id: string;
   /** Absent for a query about all resources. */
   readonly resource?: Resource | undefined;
@@ -28,27 +28,27 @@ export interface XmlQuestion {
   /** Name of the parameter for `--get-parameter`. */
   readonly parameter: string;
   /** The text output of the same query. */
-  readonly told: string;
+  readonly textOutput: string;
 }
 
 /** Returns the XML elements for a query, in Pacemaker's order. */
-export async function questionXml(cluster: Cluster, asked: XmlQuestion): Promise<readonly XmlOutput[]> {
-  const { question, id, resource, top = resource, parameter, told } = asked;
+export async function queryXml(cluster: Cluster, request: XmlQuery): Promise<readonly XmlOutput[]> {
+  const { query, id, resource, top = resource, parameter, textOutput } = request;
   const items = (name: string, item: string, texts: readonly string[]): XmlOutput[] => {
     const children = texts.map((text) => ({ ...xml('item', { name: item }), text }));
     return [xml('list', { name, count: String(texts.length) }, children)];
   };
-  if (question === 'list-raw') return items('resource names', 'resource', await instanceNames(cluster));
-  if (question === 'get-parameter')
-    return told === '' ? [] : items('attributes', parameter, [told.trimEnd()]);
-  if (question === 'list' || !resource || !top)
+  if (query === 'list-raw') return items('resource names', 'resource', await instanceNames(cluster));
+  if (query === 'get-parameter')
+    return textOutput === '' ? [] : items('attributes', parameter, [textOutput.trimEnd()]);
+  if (query === 'list' || !resource || !top)
     return statusXml(statusContext(cluster, await stateOf(cluster)), { resources: true });
-  if (question === 'constraints')
+  if (query === 'constraints')
     return [xml('constraints', {}, constraintsXml(cluster.configuration().configuration, top.id))];
-  if (question === 'locate') {
-    const copies = await activeCopies(cluster, resource);
-    const promoted = new Set(copies.flatMap(({ node, role }) => (role === 'Promoted' ? [node] : [])));
-    const nodes = [...new Set(copies.map(({ node }) => node))];
+  if (query === 'locate') {
+    const instances = await activeInstances(cluster, resource);
+    const promoted = new Set(instances.flatMap(({ node, role }) => (role === 'Promoted' ? [node] : [])));
+    const nodes = [...new Set(instances.map(({ node }) => node))];
     const children = nodes.map((node) => ({
       ...xml('node', promoted.has(node) ? { state: 'promoted' } : {}),
       text: node,
@@ -59,7 +59,7 @@ export async function questionXml(cluster: Cluster, asked: XmlQuestion): Promise
   const instances = context.state.allResources.filter(({ configured }) => configured.id === resource.id);
   const running = instances.filter(({ runningOn }) => runningOn.length > 0);
   const shown = running.length > 0 ? running : instances.slice(0, 1);
-  const text = await configuredXml(cluster, resource, question === 'query-xml-raw');
+  const text = await configuredXml(cluster, resource, query === 'query-xml-raw');
   return [
     xml('resource_config', {}, [
       ...shown.map((each) => resourceXml(each, context)),

@@ -4,10 +4,10 @@ import type { FenceResult, FenceRun, FenceRunner } from '@holdfast/ports';
 const FIRST_ID = 2 ** 40;
 
 /** A fence runner that also runs operator queries, without reporting their results to the node. */
-export class FenceQuestions implements FenceRunner {
+export class FenceQueryRunner implements FenceRunner {
   readonly #runner: FenceRunner;
-  readonly #asked = new Map<number, (result: FenceResult) => void>();
-  #newest = FIRST_ID;
+  readonly #pending = new Map<number, (result: FenceResult) => void>();
+  #lastRunId = FIRST_ID;
 
   constructor(runner: FenceRunner) {
     this.#runner = runner;
@@ -15,9 +15,9 @@ export class FenceQuestions implements FenceRunner {
 
   start(onResult: (result: FenceResult) => void): Promise<void> {
     return this.#runner.start((result) => {
-      const tell = this.#asked.get(result.runId) ?? onResult;
-      this.#asked.delete(result.runId);
-      tell(result);
+      const callback = this.#pending.get(result.runId) ?? onResult;
+      this.#pending.delete(result.runId);
+      callback(result);
     });
   }
 
@@ -34,17 +34,17 @@ export class FenceQuestions implements FenceRunner {
   }
 
   /** Runs a read-only fence agent action and resolves with its result. */
-  ask(question: FenceQuestion): Promise<FenceResult> {
-    return new Promise((tell) => {
-      const runId = ++this.#newest;
-      this.#asked.set(runId, tell);
-      this.#runner.run({ ...question, runId });
+  query(request: FenceQuery): Promise<FenceResult> {
+    return new Promise((callback) => {
+      const runId = ++this.#lastRunId;
+      this.#pending.set(runId, callback);
+      this.#runner.run({ ...request, runId });
     });
   }
 }
 
 /** A read-only fence agent run, such as `monitor` or `list`. */
-export interface FenceQuestion extends Pick<FenceRun, 'agent' | 'parameters' | 'timeoutMs' | 'attempts'> {
+export interface FenceQuery extends Pick<FenceRun, 'agent' | 'parameters' | 'timeoutMs' | 'attempts'> {
   /** Action name as configured for the device (`pcmk_monitor_action`, `pcmk_list_action`). */
   readonly action: string;
 }

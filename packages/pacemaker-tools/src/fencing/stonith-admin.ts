@@ -1,13 +1,13 @@
 import { userInfo } from 'node:os';
 import { parseDurationMs } from '@holdfast/model';
 import type { FenceReport } from '@holdfast/protocol';
-import { ask, type Cluster, nodeName, nodeNumber } from '../cluster.ts';
-import { type CommandAnswer, type CommandCall, CommandFailure, EXIT, say } from '../command-call.ts';
+import { type Cluster, nodeName, nodeNumber, sendRequest } from '../cluster.ts';
+import { type CommandCall, CommandFailure, EXIT, succeed, type ToolResult } from '../command-call.ts';
 import { fenceXml } from '../crm-mon/crm-mon-xml.ts';
 import { type GivenOptions, lastOf, type OptionRule, parameterOf, readOptions } from '../read-options.ts';
 import { resultXml } from '../result-xml.ts';
 import { timeText } from '../time-text.ts';
-import { answerAboutDevices, DEVICE_QUESTIONS } from './fence-device-questions.ts';
+import { DEVICE_QUERIES, queryFenceDevices } from './fence-device-questions.ts';
 
 /** The options of this program. */
 export const RULES: readonly OptionRule[] = [
@@ -57,13 +57,13 @@ const DEFINITIONS = {
 } as const;
 
 /** Implements `stonith_admin`, which fences nodes and shows fence devices and the fencing history. */
-export async function stonithAdmin(call: CommandCall, cluster: Cluster): Promise<CommandAnswer> {
+export async function stonithAdmin(call: CommandCall, cluster: Cluster): Promise<ToolResult> {
   const parameters: Record<string, string> = {};
   const given = readOptions(call.args, RULES, (name, value) => {
     if (name === 'option') Object.assign(parameters, parameterOf(value));
   });
-  const question = lastOf(given, DEVICE_QUESTIONS);
-  if (question) return answerAboutDevices(call, cluster, { question, given, parameters });
+  const question = lastOf(given, DEVICE_QUERIES);
+  if (question) return queryFenceDevices(call, cluster, { question, given, parameters });
   const definition = lastOf(given, Object.keys(DEFINITIONS) as (keyof typeof DEFINITIONS)[]);
   if (definition) throw new CommandFailure(EXIT.unimplemented, DEFINITIONS[definition]);
   const command = lastOf(given, ['reboot', 'fence', 'history', 'confirm', 'last']);
@@ -75,26 +75,26 @@ export async function stonithAdmin(call: CommandCall, cluster: Cluster): Promise
     if (node === undefined) throw new CommandFailure(EXIT.noSuchObject, `Node '${wanted}' not found`);
     if (command === 'confirm') {
       const reason = 'stonith_admin --confirm';
-      await ask(cluster, { kind: 'confirmFenced', node, operator: userInfo().username, reason });
+      await sendRequest(cluster, { kind: 'confirmFenced', node, operator: userInfo().username, reason });
     } else if (!(await wasFenced(cluster, node, given.get('tolerance')))) {
       const action = command === 'reboot' ? 'reboot' : 'off';
-      await ask(cluster, { kind: 'fence', node, action, origin: given.get('tag') ?? 'agent' });
+      await sendRequest(cluster, { kind: 'fence', node, action, origin: given.get('tag') ?? 'agent' });
     }
-    return say('');
+    return succeed('');
   }
   const { fencing } = await cluster.status();
-  const isAsked = ({ target }: FenceReport) => wanted === '*' || target === nodeName(cluster, wanted);
-  const events = [...fencing.pending, ...fencing.history].filter(isAsked);
+  const matchesTarget = ({ target }: FenceReport) => wanted === '*' || target === nodeName(cluster, wanted);
+  const events = [...fencing.pending, ...fencing.history].filter(matchesTarget);
   if (command === 'last') {
     const done = events.filter(({ state }) => state === 'done').map(({ atMs }) => atMs);
-    if (done.length === 0) return say(`Node ${wanted} last fenced at: <never>\n`);
-    return say(`Node ${wanted} last fenced at: ${timeText(Math.floor(Math.max(...done) / 1000))}\n`);
+    if (done.length === 0) return succeed(`Node ${wanted} last fenced at: <never>\n`);
+    return succeed(`Node ${wanted} last fenced at: ${timeText(Math.floor(Math.max(...done) / 1000))}\n`);
   }
-  if (given.get('output-as') === 'xml') return say(historyXml(events, call));
+  if (given.get('output-as') === 'xml') return succeed(historyXml(events, call));
   const lines = events.map(({ target, action, state, atMs }) => {
     return `${action} of ${target}: ${STATUS[state]} at ${new Date(atMs).toISOString()}\n`;
   });
-  return say(`${lines.join('')}${events.length} event${events.length === 1 ? '' : 's'} found\n`);
+  return succeed(`${lines.join('')}${events.length} event${events.length === 1 ? '' : 's'} found\n`);
 }
 
 /** Resolves the target, which is a numeric node id if `--as-node-id` is given. */

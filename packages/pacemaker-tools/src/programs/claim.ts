@@ -1,9 +1,9 @@
 import type { ClaimReport } from '@holdfast/protocol';
-import { ask, type Cluster } from '../cluster.ts';
-import { type CommandAnswer, type CommandCall, CommandFailure, EXIT, say } from '../command-call.ts';
+import { type Cluster, sendRequest } from '../cluster.ts';
+import { type CommandCall, CommandFailure, EXIT, succeed, type ToolResult } from '../command-call.ts';
 
 /** A request to update, delete or query a claim. Only an update uses `value`. */
-export interface ClaimWish {
+export interface ClaimCommand {
   readonly command: string;
   readonly name: string;
   readonly value: string;
@@ -16,18 +16,18 @@ export interface ClaimWish {
 export async function claim(
   { environment }: CommandCall,
   cluster: Cluster,
-  { command, name, value }: ClaimWish,
-): Promise<CommandAnswer> {
+  { command, name, value }: ClaimCommand,
+): Promise<ToolResult> {
   if (command !== 'update' && command !== 'delete' && command !== 'query')
     throw new CommandFailure(EXIT.usage, '--claim goes with --update, --delete or --query');
   const copy = environment.OCF_RESOURCE_INSTANCE ?? '';
-  const said = command === 'query' ? {} : { value: command === 'delete' ? null : value };
-  const request = { kind: 'claim', name, copy, ...said, origin: 'agent' } as const;
-  const owner = (await ask(cluster, request)) as ClaimReport | null;
-  if (command === 'delete') return say('');
+  const update = command === 'query' ? {} : { value: command === 'delete' ? null : value };
+  const request = { kind: 'claim', name, copy, ...update, origin: 'agent' } as const;
+  const owner = (await sendRequest(cluster, request)) as ClaimReport | null;
+  if (command === 'delete') return succeed('');
   if (!owner) throw new CommandFailure(EXIT.config, `Nobody has claimed ${name}`);
   const line = `name="${name}" host="${owner.node}" value="${owner.value}"\n`;
-  if (command === 'query') return say(line);
-  if (owner.node === cluster.self && owner.copy === copy) return say('');
+  if (command === 'query') return succeed(line);
+  if (owner.node === cluster.self && owner.copy === copy) return succeed('');
   throw new CommandFailure(EXIT.exists, `${name} is claimed by ${owner.copy} on ${owner.node}`, line);
 }

@@ -1,5 +1,5 @@
 import type { XmlOutput } from '@holdfast/formats';
-import { type CommandAnswer, type CommandCall, CommandFailure, EXIT, say } from '../command-call.ts';
+import { type CommandCall, CommandFailure, EXIT, succeed, type ToolResult } from '../command-call.ts';
 import { lastOf, type OptionRule, readOptions } from '../read-options.ts';
 import { resultXml } from '../result-xml.ts';
 import { type ErrorKind, type ErrorText, errorTexts } from './error-texts.ts';
@@ -14,32 +14,32 @@ const RULES: readonly OptionRule[] = [
 ];
 
 /** Implements `crm_error`, which explains Pacemaker's codes. Agents use it to build exit reasons. */
-export async function crmError(call: CommandCall): Promise<CommandAnswer> {
-  const words: string[] = [];
-  const given = readOptions(call.args, RULES, undefined, words);
+export async function crmError(call: CommandCall): Promise<ToolResult> {
+  const positionals: string[] = [];
+  const given = readOptions(call.args, RULES, undefined, positionals);
   const form = given.get('output-as') ?? 'text';
   if (form !== 'text' && form !== 'xml')
     throw new CommandFailure(EXIT.error, `Error creating output format ${form}: Unknown output format`);
   const chosen = lastOf(given, ['exit', 'rc']);
   const kind: ErrorKind = chosen === 'exit' ? 'exit' : chosen === 'rc' ? 'result' : 'legacy';
-  const isList = given.has('list') || words.length === 0;
+  const isList = given.has('list') || positionals.length === 0;
   const found = isList
     ? errorTexts(kind).filter(({ name }) => name !== '-')
-    : words.map((word) => errorText(kind, word));
+    : positionals.map((arg) => errorText(kind, arg));
   const isNamed = given.has('name');
   if (form === 'xml')
-    return say(
+    return succeed(
       resultXml(
         call,
         found.map((each) => elementOf(each, isNamed)),
       ),
     );
-  return say(found.map((each) => `${isList ? listed(each, isNamed) : shown(each, isNamed)}\n`).join(''));
+  return succeed(found.map((each) => `${isList ? listed(each, isNamed) : shown(each, isNamed)}\n`).join(''));
 }
 
 /** Looks up a code, parsed up to the first non-digit. A non-numeric argument gives the generic error. */
-function errorText(kind: ErrorKind, word: string): ErrorText {
-  const number = Number.parseInt(word, 10);
+function errorText(kind: ErrorKind, arg: string): ErrorText {
+  const number = Number.parseInt(arg, 10);
   const code = kind === 'legacy' ? Math.abs(number) : number;
   const known = errorTexts(kind).find((each) => each.code === code);
   if (known) return { ...known, name: known.name === '-' ? 'Unknown' : known.name };

@@ -1,5 +1,5 @@
 import { type Cluster, nodeNumber } from '../cluster.ts';
-import { type CommandAnswer, type CommandCall, CommandFailure, EXIT, say } from '../command-call.ts';
+import { type CommandCall, CommandFailure, EXIT, succeed, type ToolResult } from '../command-call.ts';
 import { lastOf, type OptionRule, readOptions } from '../read-options.ts';
 
 /** The options of this program. */
@@ -28,25 +28,25 @@ export const NODE_COMMANDS = [
 ] as const;
 
 /** Implements `crm_node`, which shows node names, ids, membership and quorum. */
-export async function crmNode(call: CommandCall, cluster: Cluster): Promise<CommandAnswer> {
+export async function crmNode(call: CommandCall, cluster: Cluster): Promise<ToolResult> {
   const given = readOptions(call.args, RULES);
   const nodes = cluster.nodes().map((node) => ({ ...node, id: nodeNumber(cluster, node.name) }));
   switch (lastOf(given, NODE_COMMANDS)) {
     case 'name':
-      return say(`${cluster.self}\n`);
+      return succeed(`${cluster.self}\n`);
     case 'cluster-id':
-      return say(`${nodeNumber(cluster, cluster.self)}\n`);
+      return succeed(`${nodeNumber(cluster, cluster.self)}\n`);
     case 'list':
-      return say(
+      return succeed(
         nodes.map(({ id, name, online }) => `${id} ${name} ${online ? 'member' : 'lost'}\n`).join(''),
       );
     case 'partition':
-      return say(`${nodes.flatMap(({ name, online }) => (online ? [`${name} `] : [])).join('')}\n`);
+      return succeed(`${nodes.flatMap(({ name, online }) => (online ? [`${name} `] : [])).join('')}\n`);
     case 'quorum':
-      return say(`${(await cluster.status()).quorate ? 1 : 0}\n`);
+      return succeed(`${(await cluster.status()).quorate ? 1 : 0}\n`);
     case 'name-for-id': {
       const node = nodes.find(({ id }) => id === given.get('name-for-id'));
-      if (node) return say(`${node.name}\n`);
+      if (node) return succeed(`${node.name}\n`);
       throw new CommandFailure(EXIT.noSuchHost, 'Node is not known to cluster');
     }
     default:

@@ -2,7 +2,7 @@ import { parseCib } from '@holdfast/formats';
 import type { DateExpression, Rule } from '@holdfast/model';
 import { datePosition, parseTime, ReferenceIndex } from '@holdfast/policy-engine';
 import type { Cluster } from '../cluster.ts';
-import { type CommandAnswer, type CommandCall, CommandFailure, EXIT, inputOf } from '../command-call.ts';
+import { type CommandCall, CommandFailure, EXIT, inputOf, type ToolResult } from '../command-call.ts';
 import { type OptionRule, readOptions } from '../read-options.ts';
 import { resultXml } from '../result-xml.ts';
 import { localOffsetSeconds } from '../time-text.ts';
@@ -31,7 +31,7 @@ const EFFECTS = {
 } as const;
 
 /** Implements `crm_rule --check`, which reports whether a date rule is in effect, expired or not yet due. */
-export async function crmRule(call: CommandCall, cluster: Cluster): Promise<CommandAnswer> {
+export async function crmRule(call: CommandCall, cluster: Cluster): Promise<ToolResult> {
   const ids: string[] = [];
   const given = readOptions(call.args, RULES, (name, value) => {
     if (name === 'rule') ids.push(value);

@@ -2,8 +2,8 @@ import { formatCib, formatXml, readXml, type XmlElement } from '@holdfast/format
 import { isTrue, type TicketState, ticketAttributes } from '@holdfast/model';
 import type { PreviewAnswer } from '@holdfast/protocol';
 import { configurationDocument, findElement } from '../cib/cib-document.ts';
-import { ask, type Cluster, hearOfIt } from '../cluster.ts';
-import { type CommandAnswer, type CommandCall, CommandFailure, EXIT, say } from '../command-call.ts';
+import { type Cluster, readBarrier, sendRequest } from '../cluster.ts';
+import { type CommandCall, CommandFailure, EXIT, succeed, type ToolResult } from '../command-call.ts';
 import { type GivenOptions, lastOf, type OptionRule, readOptions } from '../read-options.ts';
 import { timeText } from '../time-text.ts';
 
@@ -42,7 +42,7 @@ const SETS: Readonly<Record<string, readonly [name: string, value: string]>> = {
 const TIMES: readonly string[] = ['last-granted', 'expires'];
 
 /** Implements `crm_ticket`, which manages the tickets that allow this site to run dependent resources. */
-export async function crmTicket({ args }: CommandCall, cluster: Cluster): Promise<CommandAnswer> {
+export async function crmTicket({ args }: CommandCall, cluster: Cluster): Promise<ToolResult> {
   const wanted = new Map<string, string | null>();
   let name: string | undefined;
   let value: string | undefined;
@@ -71,11 +71,11 @@ export async function crmTicket({ args }: CommandCall, cluster: Cluster): Promis
     case 'info':
     case 'details':
     case 'raw':
-      return say(await list(cluster, id, command));
+      return succeed(await list(cluster, id, command));
     case 'query-xml':
-      return say(`State XML:\n\n${await stateXml(cluster, id)}`);
+      return succeed(`State XML:\n\n${await stateXml(cluster, id)}`);
     case 'constraints':
-      return say(`Constraints XML:\n\n${constraintsXml(cluster, id)}`);
+      return succeed(`Constraints XML:\n\n${constraintsXml(cluster, id)}`);
   }
   if (id === undefined && (command !== undefined || wanted.size > 0))
     throw new CommandFailure(
@@ -94,7 +94,7 @@ export async function crmTicket({ args }: CommandCall, cluster: Cluster): Promis
   const isKnown = (await ticketsOf(cluster)).some((each) => each.id === id);
   if (isKnown || [...wanted.values()].some((each) => each !== null))
     await change(cluster, id, Object.fromEntries(wanted));
-  return say('');
+  return succeed('');
 }
 
 async function change(
@@ -102,13 +102,13 @@ async function change(
   id: string,
   attributes: Readonly<Record<string, string | null>> | null,
 ): Promise<void> {
-  await ask(cluster, { kind: 'siteTicket', id, change: attributes, origin: 'agent' });
-  await hearOfIt(cluster);
+  await sendRequest(cluster, { kind: 'siteTicket', id, change: attributes, origin: 'agent' });
+  await readBarrier(cluster);
 }
 
 /** Returns the tickets that have a state, that is, were ever granted or otherwise changed. */
 async function ticketsOf(cluster: Cluster): Promise<readonly TicketState[]> {
-  const { now } = (await ask(cluster, { kind: 'preview' })) as PreviewAnswer;
+  const { now } = (await sendRequest(cluster, { kind: 'preview' })) as PreviewAnswer;
   return now.status.tickets;
 }
 
@@ -168,23 +168,23 @@ function constraintsXml(cluster: Cluster, id: string | undefined): string {
   throw new CommandFailure(EXIT.noSuchObject, problem);
 }
 
-async function attribute(given: GivenOptions, cluster: Cluster, id: string): Promise<CommandAnswer> {
+async function attribute(given: GivenOptions, cluster: Cluster, id: string): Promise<ToolResult> {
   const ticket = (await ticketsOf(cluster)).find((each) => each.id === id);
   const name = given.get('get-attr') ?? '';
   const value = new Map(Object.entries(ticket ? ticketAttributes(ticket) : {})).get(name);
   const shown = value ?? given.get('default');
-  return shown === undefined ? { code: EXIT.noSuchObject, stdout: '', stderr: '' } : say(`${shown}\n`);
+  return shown === undefined ? { code: EXIT.noSuchObject, stdout: '', stderr: '' } : succeed(`${shown}\n`);
 }
 
-async function cleanup(given: GivenOptions, cluster: Cluster, id: string): Promise<CommandAnswer> {
+async function cleanup(given: GivenOptions, cluster: Cluster, id: string): Promise<ToolResult> {
   const ticket = (await ticketsOf(cluster)).find((each) => each.id === id);
   const { constraints } = cluster.configuration().configuration;
   if (!ticket && !constraints.some((each) => each.kind === 'ticket' && each.ticket === id)) throw unknown(id);
-  if (!ticket) return say('');
+  if (!ticket) return succeed('');
   if (isTrue(ticket.granted) && !given.has('force'))
     return { code: EXIT.notAllowed, stdout: revokeWarning(id), stderr: '' };
   await change(cluster, id, null);
-  return say(`Cleaned up ${id}\n`);
+  return succeed(`Cleaned up ${id}\n`);
 }
 
 function unknown(id: string): CommandFailure {

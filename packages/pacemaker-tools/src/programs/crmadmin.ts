@@ -1,6 +1,6 @@
 import type { XmlOutput } from '@holdfast/formats';
 import { type Cluster, nodeName, nodeNumber } from '../cluster.ts';
-import { type CommandAnswer, type CommandCall, CommandFailure, EXIT, say } from '../command-call.ts';
+import { type CommandCall, CommandFailure, EXIT, succeed, type ToolResult } from '../command-call.ts';
 import { lastOf, type OptionRule, readOptions } from '../read-options.ts';
 import { resultXml } from '../result-xml.ts';
 import { timeText } from '../time-text.ts';
@@ -18,18 +18,20 @@ const RULES: readonly OptionRule[] = [
 ];
 
 /** Implements `crmadmin`, which shows the DC, the nodes and whether a transition is in progress. */
-export async function crmadmin(call: CommandCall, cluster: Cluster): Promise<CommandAnswer> {
+export async function crmadmin(call: CommandCall, cluster: Cluster): Promise<ToolResult> {
   const given = readOptions(call.args, RULES);
   const command = lastOf(given, ['dc_lookup', 'nodes', 'status', 'pacemakerd']);
   if (command === undefined) throw new CommandFailure(EXIT.usage, 'one of -D, -N, -S, -P is needed');
   const isQuiet = given.has('quiet');
-  const tell = (text: string, name: string, attributes: Attributes, children: readonly XmlOutput[] = []) =>
-    say(given.get('output-as') === 'xml' ? resultXml(call, [{ name, attributes, children }]) : text);
+  const output = (text: string, name: string, attributes: Attributes, children: readonly XmlOutput[] = []) =>
+    succeed(given.get('output-as') === 'xml' ? resultXml(call, [{ name, attributes, children }]) : text);
   if (command === 'nodes') {
     const types = (given.get('nodes') || 'all').split(',');
-    const isAsked = types.includes('all') || types.includes('cluster');
+    const wantsClusterNodes = types.includes('all') || types.includes('cluster');
     // Holdfast has no guest or remote nodes.
-    const nodes = isAsked ? cluster.nodes().map(({ name }) => ({ name, id: nodeNumber(cluster, name) })) : [];
+    const nodes = wantsClusterNodes
+      ? cluster.nodes().map(({ name }) => ({ name, id: nodeNumber(cluster, name) }))
+      : [];
     const lines = nodes.map(({ name, id }) => {
       if (isQuiet) return `${name}\n`;
       return given.has('bash-export') ? `export ${name}=${id}\n` : `cluster node: ${name} (${id})\n`;
@@ -37,7 +39,7 @@ export async function crmadmin(call: CommandCall, cluster: Cluster): Promise<Com
     const elements = nodes.map((each) => {
       return { name: 'node', attributes: { type: 'member', ...each }, children: [] };
     });
-    return tell(lines.join('') || 'No nodes configured\n', 'nodes', {}, elements);
+    return output(lines.join('') || 'No nodes configured\n', 'nodes', {}, elements);
   }
   const { leader, transition } = await cluster.status();
   if (command === 'pacemakerd') {
@@ -45,11 +47,11 @@ export async function crmadmin(call: CommandCall, cluster: Cluster): Promise<Com
     const text = isQuiet
       ? 'running\n'
       : `Status of pacemakerd: 'Pacemaker is running' (last updated ${timeText(seconds)})\n`;
-    return tell(text, 'pacemakerd', { state: 'running', last_updated: timeText(seconds) });
+    return output(text, 'pacemakerd', { state: 'running', last_updated: timeText(seconds) });
   }
   if (command === 'dc_lookup') {
     if (leader === null) throw new CommandFailure(EXIT.disconnected, 'error: no controller is elected');
-    return tell(isQuiet ? `${leader}\n` : `Designated Controller is: ${leader}\n`, 'dc', {
+    return output(isQuiet ? `${leader}\n` : `Designated Controller is: ${leader}\n`, 'dc', {
       node_name: leader,
     });
   }
@@ -59,7 +61,7 @@ export async function crmadmin(call: CommandCall, cluster: Cluster): Promise<Com
   const isIdle = transition === null || transition.state === 'idle';
   const state = node !== leader ? 'S_NOT_DC' : isIdle ? 'S_IDLE' : 'S_TRANSITION_ENGINE';
   const text = isQuiet ? `${state}\n` : `Controller on ${node} in state ${state}: ok\n`;
-  return tell(text, 'crmd', { node_name: node, state, result: 'ok' });
+  return output(text, 'crmd', { node_name: node, state, result: 'ok' });
 }
 
 type Attributes = Readonly<Record<string, string>>;

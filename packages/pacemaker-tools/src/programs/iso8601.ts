@@ -6,7 +6,7 @@ import {
   parseTime,
   writtenOffset,
 } from '@holdfast/policy-engine';
-import { type CommandAnswer, type CommandCall, CommandFailure, EXIT } from '../command-call.ts';
+import { type CommandCall, CommandFailure, EXIT, type ToolResult } from '../command-call.ts';
 import { type GivenOptions, lastOf, type OptionRule, readOptions } from '../read-options.ts';
 import { localOffsetSeconds } from '../time-text.ts';
 
@@ -29,13 +29,13 @@ export const RULES: readonly OptionRule[] = [
 const BEFORE_1970 = 62_135_596_800;
 
 /** A time with the offset from UTC in which it was written, both in seconds. */
-interface WrittenTime {
+interface OffsetTime {
   readonly epoch: number;
   readonly offset: number;
 }
 
 /** Implements `iso8601`, which parses dates, periods and durations and prints them in other formats. */
-export async function iso8601(call: CommandCall): Promise<CommandAnswer> {
+export async function iso8601(call: CommandCall): Promise<ToolResult> {
   const given = readOptions(call.args, RULES);
   const lines: string[] = [];
   const now = { epoch: Math.floor(Date.now() / 1000), offset: localOffsetSeconds() };
@@ -71,14 +71,14 @@ function invalid(what: string, text: string): CommandFailure {
 }
 
 /** Parses a time, ignoring everything from the slash that separates the two parts of a period. */
-function readTime(text: string, now: WrittenTime): WrittenTime | undefined {
+function readTime(text: string, now: OffsetTime): OffsetTime | undefined {
   const [first = ''] = text.split('/');
   const epoch = parseTime(first, now.epoch, now.offset);
   return epoch === undefined ? undefined : { epoch, offset: writtenOffset(first, now.offset) };
 }
 
 /** Parses a period: start/end, start/duration or duration/end. @throws CommandFailure */
-function readPeriod(text: string, now: WrittenTime): readonly [WrittenTime, WrittenTime] {
+function readPeriod(text: string, now: OffsetTime): readonly [OffsetTime, OffsetTime] {
   const [first = '', second = ''] = text.split('/');
   const [from, to] = [readTime(first, now), readTime(second, now)];
   const [before, after] = [parseCalendarDuration(first), parseCalendarDuration(second)];
@@ -89,11 +89,11 @@ function readPeriod(text: string, now: WrittenTime): readonly [WrittenTime, Writ
 }
 
 /** Adds a duration to a time. Months are counted in the time's own UTC offset. */
-function later({ epoch, offset }: WrittenTime, duration: CalendarDuration, sign: 1 | -1 = 1): WrittenTime {
+function later({ epoch, offset }: OffsetTime, duration: CalendarDuration, sign: 1 | -1 = 1): OffsetTime {
   return { epoch: addDuration(epoch + offset, duration, sign) - offset, offset };
 }
 
-function textOf({ epoch, offset }: WrittenTime, given: GivenOptions): string {
+function textOf({ epoch, offset }: OffsetTime, given: GivenOptions): string {
   const count = lastOf(given, ['seconds', 'epoch']);
   if (count !== undefined) return String(count === 'epoch' ? epoch : epoch + BEFORE_1970);
   const shift = given.has('local') ? offset : 0;

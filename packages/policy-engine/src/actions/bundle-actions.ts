@@ -2,7 +2,7 @@ import { instancesOf } from '../assign/instance-placement.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import type { ResourceInstance } from '../state/resource-instance.ts';
 import { createCloneActions, createStartStop } from './clone-actions.ts';
-import { createMark } from './group-actions.ts';
+import { createResourcePseudo } from './group-actions.ts';
 import { createPrimitiveActions } from './primitive-actions.ts';
 
 /** Creates the actions of a bundle's implicit resources, and the bundle's own pseudo-actions. */
@@ -19,7 +19,7 @@ export function createBundleActions(state: ClusterState, bundle: ResourceInstanc
     ['promote', 'promoted'],
     ['demote', 'demoted'],
   ] as const) {
-    createMark(state, bundle, task, true);
-    createMark(state, bundle, end, true).priority = 1_000_000;
+    createResourcePseudo(state, bundle, task, true);
+    createResourcePseudo(state, bundle, end, true).priority = 1_000_000;
   }
 }

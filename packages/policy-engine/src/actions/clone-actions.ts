@@ -1,8 +1,8 @@
 import { type Action, ActionFlag } from '../state/action.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import type { ResourceInstance } from '../state/resource-instance.ts';
-import { createGroupActions, createMark } from './group-actions.ts';
-import { createPromotionMarks, createStartStopMarks } from './notifications.ts';
+import { createGroupActions, createResourcePseudo } from './group-actions.ts';
+import { createRoleNotifyPseudos, createStartStopNotifyPseudos } from './notifications.ts';
 import { createPrimitiveActions } from './primitive-actions.ts';
 
 /**
@@ -15,7 +15,7 @@ export function createCloneActions(state: ClusterState, clone: ResourceInstance)
     else createPrimitiveActions(state, instance);
   }
   createStartStop(state, clone, clone.children);
-  createStartStopMarks(state, clone);
+  createStartStopNotifyPseudos(state, clone);
   if (clone.promotable) createPromotableActions(state, clone);
 }
 
@@ -26,19 +26,19 @@ export function createStartStop(
   instances: readonly ResourceInstance[],
 ): void {
   const found = { start: false, stop: false, restart: false };
-  for (const instance of instances) look(instance, found);
-  createMark(state, collective, 'start', !found.start);
-  const started = createMark(state, collective, 'running', !found.start);
-  const stop = createMark(state, collective, 'stop', !found.stop);
+  for (const instance of instances) collectStartsAndStops(instance, found);
+  createResourcePseudo(state, collective, 'start', !found.start);
+  const started = createResourcePseudo(state, collective, 'running', !found.start);
+  const stop = createResourcePseudo(state, collective, 'stop', !found.stop);
   // A resource that depends on the clone may live-migrate instead of stopping, unless an instance restarts or moves. In
   // that case it would reach the target node before the instance has started there.
   if (!found.restart) stop.flags |= ActionFlag.migratable;
-  const stopped = createMark(state, collective, 'stopped', true);
+  const stopped = createResourcePseudo(state, collective, 'stopped', true);
   started.priority = 1_000_000;
   stopped.priority = 1_000_000;
 }
 
-interface Found {
+interface InstanceActivity {
   start: boolean;
   stop: boolean;
   /** Whether a single instance, or a member of one, both stops and starts. */
@@ -46,12 +46,12 @@ interface Found {
 }
 
 /** Records an instance's required, runnable starts and stops. A stop implied by fencing counts too. */
-function look(instance: ResourceInstance, found: Found): void {
-  for (const child of instance.children) look(child, found);
+function collectStartsAndStops(instance: ResourceInstance, found: InstanceActivity): void {
+  for (const child of instance.children) collectStartsAndStops(child, found);
   if (instance.children.length > 0) return;
   const does = (task: string, flags: number): boolean =>
     (instance.actionsByTask.get(task) ?? []).some(
-      (action) => isNeeded(action) && (action.flags & flags) !== 0,
+      (action) => isRequired(action) && (action.flags & flags) !== 0,
     );
   const start = does('start', ActionFlag.runnable);
   const stop = does('stop', ActionFlag.runnable | ActionFlag.pseudo);
@@ -60,26 +60,26 @@ function look(instance: ResourceInstance, found: Found): void {
   found.restart ||= start && stop;
 }
 
-function isNeeded(action: Action): boolean {
+function isRequired(action: Action): boolean {
   return (action.flags & ActionFlag.optional) === 0;
 }
 
 function createPromotableActions(state: ClusterState, clone: ResourceInstance): void {
   const found = { promote: false, demote: false };
-  for (const instance of clone.children) lookForRoles(instance, found);
-  createMark(state, clone, 'promote', !found.promote);
-  createMark(state, clone, 'promoted', !found.promote).priority = 1_000_000;
-  createPromotionMarks(state, clone, 'promote', 'promoted');
-  createMark(state, clone, 'demote', !found.demote);
-  createMark(state, clone, 'demoted', !found.demote).priority = 1_000_000;
-  createPromotionMarks(state, clone, 'demote', 'demoted');
+  for (const instance of clone.children) collectRoleChanges(instance, found);
+  createResourcePseudo(state, clone, 'promote', !found.promote);
+  createResourcePseudo(state, clone, 'promoted', !found.promote).priority = 1_000_000;
+  createRoleNotifyPseudos(state, clone, 'promote', 'promoted');
+  createResourcePseudo(state, clone, 'demote', !found.demote);
+  createResourcePseudo(state, clone, 'demoted', !found.demote).priority = 1_000_000;
+  createRoleNotifyPseudos(state, clone, 'demote', 'demoted');
 }
 
-function lookForRoles(instance: ResourceInstance, found: { promote: boolean; demote: boolean }): void {
-  for (const child of instance.children) lookForRoles(child, found);
+function collectRoleChanges(instance: ResourceInstance, found: { promote: boolean; demote: boolean }): void {
+  for (const child of instance.children) collectRoleChanges(child, found);
   if (instance.children.length > 0) return;
   for (const action of instance.actions) {
-    if (!isNeeded(action)) continue;
+    if (!isRequired(action)) continue;
     if (action.task === 'promote') found.promote = true;
     else if (action.task === 'demote') found.demote = true;
   }

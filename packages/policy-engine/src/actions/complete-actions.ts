@@ -14,7 +14,7 @@ export function completeActions(state: ClusterState): void {
 }
 
 /** Merges an action's meta attributes over those of its operation. The last result is cached. */
-function withOwn(
+function mergeActionMeta(
   resource: ResourceInstance,
   meta: ReadonlyMap<string, string>,
   own: ReadonlyMap<string, string>,
@@ -33,7 +33,7 @@ export function completeAction(state: ClusterState, action: Action, resource: Re
   const task = action.cancelTask ?? (action.task === 'notified' ? 'notify' : action.task);
   const config = action.config ?? findOperation(resource, task, intervalMs, action.cancelTask !== undefined);
   const meta = operationMeta(state, resource, { node, task, intervalMs, config });
-  action.shareMeta(action.hasMeta ? withOwn(resource, meta, action.metaNow) : meta);
+  action.shareMeta(action.hasMeta ? mergeActionMeta(resource, meta, action.readonlyMeta) : meta);
   if (config === undefined || config.definition.params.length === 0) return;
   const { references, baseRule } = state.context;
   const rule = node === undefined ? baseRule : { ...baseRule, nodeAttributes: node.attributes };

@@ -19,7 +19,7 @@ import { scheduleCleanup } from './cleanup.ts';
 import { cancelAction } from './recurring.ts';
 import { scheduleReload } from './reload.ts';
 
-const COMPARED = new Set(['monitor', 'start', 'promote', 'migrate_from']);
+const COMPARED_TASKS = new Set(['monitor', 'start', 'promote', 'migrate_from']);
 
 /**
  * Compares the operation histories with the current configuration. Changed parameters cause a restart or reload, a
@@ -47,7 +47,7 @@ export function handleConfigurationChanges(state: ClusterState): void {
  * always included, because it may have live-migrated there after a probe found it stopped.
  */
 function historiesToCompare(node: NodeInstance, status: NodeState): readonly ResourceHistory[] {
-  const { compared, running } = node;
+  const { historiesToCompare: compared, running } = node;
   if (compared === undefined) return status.resources;
   const listed = new Set(compared.map(({ id }) => id));
   const isListed = (resource: ResourceInstance): boolean =>
@@ -105,7 +105,7 @@ function handleHistory(
   const { startIndex, stopIndex } = activeRange(operations);
   if (startIndex < stopIndex) return;
   const active = operations.slice(Math.max(0, startIndex));
-  keepKnownToRun(state, active);
+  skipRunningRecurring(state, active);
   for (const record of active) handleRecord(state, resource, node, record);
 }
 
@@ -113,7 +113,7 @@ function handleHistory(
  * Avoids rescheduling a recurring operation with an expired failure if the history also has an earlier result since the
  * start. The operation is then known to be running and will report its next failure.
  */
-function keepKnownToRun({ expiredRecurring }: ClusterState, active: readonly OperationRecord[]): void {
+function skipRunningRecurring({ expiredRecurring }: ClusterState, active: readonly OperationRecord[]): void {
   if (expiredRecurring.size === 0) return;
   const seen = new Set<string>();
   for (const record of active) {
@@ -139,7 +139,7 @@ function handleRecord(
     scheduleCancel(state, resource, node, record);
     return;
   }
-  if (intervalMs === 0 && !COMPARED.has(task) && !isComparedDemotion(state, record)) return;
+  if (intervalMs === 0 && !COMPARED_TASKS.has(task) && !isComparedDemotion(state, record)) return;
   if (needsHostAddress(resource)) {
     state.deferredChecks.push({ resource, node, record });
     return;
@@ -199,8 +199,8 @@ function definitionChanged(
     if (state.options.cancelRemovedActions) scheduleCancel(state, resource, node, record);
     return true;
   }
-  const forgotten = state.expiredRecurring.has(record);
-  const verdict = forgotten ? 'changed' : compareDigests(state, resource, node, record);
+  const hasExpiredFailure = state.expiredRecurring.has(record);
+  const verdict = hasExpiredFailure ? 'changed' : compareDigests(state, resource, node, record);
   switch (verdict) {
     case 'match':
       return false;

@@ -1,5 +1,5 @@
 import { instancesOf } from '../assign/instance-placement.ts';
-import { compareAsText } from '../assign/sort-nodes.ts';
+import { compareLexically } from '../assign/sort-nodes.ts';
 import { type Action, ActionFlag } from '../state/action.ts';
 import type { Notification } from '../state/clone-state.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
@@ -23,14 +23,14 @@ type NotifiedTask = Notification['task'];
 const SURVIVES_ABORT = 1_000_000;
 
 /** Creates the notification pseudo-actions around a clone operation that runs from `begin` to `done`. */
-function createNotificationMarks(
+function createNotifyPseudos(
   state: ClusterState,
   clone: ResourceInstance,
   task: NotifiedTask,
   begin: Action | undefined,
   done: Action,
 ): Notification {
-  const mark = (type: string, about: Action, name: string): Action => {
+  const pseudo = (type: string, about: Action, name: string): Action => {
     const action = createPseudo(state, {
       resource: clone,
       key: notifyKey(clone.id, type, about.task),
@@ -52,13 +52,13 @@ function createNotificationMarks(
     postDone: undefined,
   };
   if (begin !== undefined) {
-    notification.pre = mark('pre', begin, 'notify');
-    notification.preDone = mark('confirmed-pre', begin, 'notified');
+    notification.pre = pseudo('pre', begin, 'notify');
+    notification.preDone = pseudo('confirmed-pre', begin, 'notified');
     orderActions(notification.pre, notification.preDone, OrderFlag.ordered);
     orderActions(notification.preDone, begin, OrderFlag.ordered);
   }
-  const post = mark('post', done, 'notify');
-  const postDone = mark('confirmed-post', done, 'notified');
+  const post = pseudo('post', done, 'notify');
+  const postDone = pseudo('confirmed-post', done, 'notified');
   for (const action of [post, postDone]) {
     action.priority = SURVIVES_ABORT;
     if (!done.is(ActionFlag.runnable)) action.flags &= ~ActionFlag.runnable;
@@ -72,42 +72,47 @@ function createNotificationMarks(
 }
 
 /** Creates the notification pseudo-actions around a clone's start and stop. */
-export function createStartStopMarks(state: ClusterState, clone: ResourceInstance): void {
+export function createStartStopNotifyPseudos(state: ClusterState, clone: ResourceInstance): void {
   const list = clone.clone?.notifications;
   if (list === undefined || !clone.notify) return;
   for (const [task, end] of [
     ['start', 'running'],
     ['stop', 'stopped'],
   ] as const)
-    addMarks(state, clone, task, end);
-  orderMarks(clone, 'stop', 'start');
+    addNotifyPseudos(state, clone, task, end);
+  orderNotifications(clone, 'stop', 'start');
 }
 
 /** Creates the notification pseudo-actions around promote or demote. Call it for promote first. */
-export function createPromotionMarks(
+export function createRoleNotifyPseudos(
   state: ClusterState,
   clone: ResourceInstance,
   task: 'promote' | 'demote',
   end: string,
 ): void {
   if (clone.clone?.notifications === undefined || !clone.notify) return;
-  addMarks(state, clone, task, end);
+  addNotifyPseudos(state, clone, task, end);
   if (task === 'promote') return;
-  orderMarks(clone, 'start', 'promote');
-  orderMarks(clone, 'stop', 'promote');
-  orderMarks(clone, 'demote', 'promote');
-  orderMarks(clone, 'demote', 'start');
-  orderMarks(clone, 'demote', 'stop');
+  orderNotifications(clone, 'start', 'promote');
+  orderNotifications(clone, 'stop', 'promote');
+  orderNotifications(clone, 'demote', 'promote');
+  orderNotifications(clone, 'demote', 'start');
+  orderNotifications(clone, 'demote', 'stop');
 }
 
-function addMarks(state: ClusterState, clone: ResourceInstance, task: NotifiedTask, end: string): void {
+function addNotifyPseudos(
+  state: ClusterState,
+  clone: ResourceInstance,
+  task: NotifiedTask,
+  end: string,
+): void {
   const begin = findAction(clone, { task });
   const done = findAction(clone, { task: end });
   if (begin === undefined || done === undefined) return;
-  clone.clone?.notifications.push(createNotificationMarks(state, clone, task, begin, done));
+  clone.clone?.notifications.push(createNotifyPseudos(state, clone, task, begin, done));
 }
 
-function orderMarks(clone: ResourceInstance, first: NotifiedTask, then: NotifiedTask): void {
+function orderNotifications(clone: ResourceInstance, first: NotifiedTask, then: NotifiedTask): void {
   const list = clone.clone?.notifications ?? [];
   const before = list.find(({ task }) => task === first)?.postDone;
   const after = list.find(({ task }) => task === then)?.pre;
@@ -136,14 +141,14 @@ type Lists = Record<ListName, Entry[]>;
 
 function notifyInstances(state: ClusterState, clone: ResourceInstance, notification: Notification): void {
   const lists = collect(clone, true);
-  if (isWanted(clone, notification.task)) {
-    for (const mark of [notification.pre, notification.preDone, notification.post, notification.postDone]) {
-      if (mark !== undefined) mark.flags &= ~ActionFlag.optional;
+  if (isRequiredByAnyInstance(clone, notification.task)) {
+    for (const pseudo of [notification.pre, notification.preDone, notification.post, notification.postDone]) {
+      if (pseudo !== undefined) pseudo.flags &= ~ActionFlag.optional;
     }
   }
   // Outside bundles, Pacemaker also sends notifications for starts and stops that cannot run.
-  if (clone.parent?.isBundle || !state.pacemakerCompatible) dropImpossible(clone, notification);
-  const environment = describe(state, clone, lists);
+  if (clone.parent?.isBundle || !state.pacemakerCompatible) suppressIfUnrunnable(clone, notification);
+  const environment = notifyEnvironment(state, clone, lists);
   const visit = (resource: ResourceInstance): void => {
     if (resource.isPrimitive) notifyInstance(state, resource, notification, lists, environment);
     else resource.children.forEach(visit);
@@ -155,19 +160,19 @@ function notifyInstances(state: ClusterState, clone: ResourceInstance, notificat
  * Returns whether any instance requires the operation, runnable or not. The notification pseudo-actions are then
  * required like the clone's own, even if no instance is left to notify.
  */
-function isWanted(resource: ResourceInstance, task: NotifiedTask): boolean {
-  if (!resource.isPrimitive) return resource.children.some((child) => isWanted(child, task));
+function isRequiredByAnyInstance(resource: ResourceInstance, task: NotifiedTask): boolean {
+  if (!resource.isPrimitive) return resource.children.some((child) => isRequiredByAnyInstance(child, task));
   return (resource.actionsByTask.get(task) ?? []).some(
     (action) => !action.is(ActionFlag.optional) && action.node !== undefined,
   );
 }
 
 /** Drops the notifications for actions that turned out to be unrunnable. */
-function dropImpossible(clone: ResourceInstance, notification: Notification): void {
-  for (const mark of [notification.pre, notification.preDone, notification.post, notification.postDone]) {
-    const about = findAction(clone, { task: mark?.metaNow.get('notify_key_operation') ?? '' });
-    if (mark !== undefined && about !== undefined && !about.is(ActionFlag.runnable)) {
-      mark.flags &= ~ActionFlag.runnable;
+function suppressIfUnrunnable(clone: ResourceInstance, notification: Notification): void {
+  for (const pseudo of [notification.pre, notification.preDone, notification.post, notification.postDone]) {
+    const about = findAction(clone, { task: pseudo?.readonlyMeta.get('notify_key_operation') ?? '' });
+    if (pseudo !== undefined && about !== undefined && !about.is(ActionFlag.runnable)) {
+      pseudo.flags &= ~ActionFlag.runnable;
     }
   }
 }
@@ -217,14 +222,16 @@ function isNotifiedTask(task: string): task is NotifiedTask {
 }
 
 function compareEntries(a: Entry, b: Entry): number {
-  return compareAsText(a.resource.id, b.resource.id) || compareNames(a.node?.name ?? '', b.node?.name ?? '');
+  return (
+    compareLexically(a.resource.id, b.resource.id) || compareNames(a.node?.name ?? '', b.node?.name ?? '')
+  );
 }
 
 /** Builds the `notify_*` variables passed to notified agents. An empty list is a single space. */
-function describe(state: ClusterState, clone: ResourceInstance, lists: Lists): Map<string, string> {
+function notifyEnvironment(state: ClusterState, clone: ResourceInstance, lists: Lists): Map<string, string> {
   const result = new Map<string, string>();
-  const set = (name: string, words: readonly string[]): void => {
-    result.set(`notify_${name}`, words.length === 0 ? ' ' : words.join(' '));
+  const set = (name: string, values: readonly string[]): void => {
+    result.set(`notify_${name}`, values.length === 0 ? ' ' : values.join(' '));
   };
   const both = (name: string, list: readonly Entry[]): void => {
     set(
@@ -281,10 +288,10 @@ function notifyInstance(
   // Stop notifications are sent even if no instance is listed, because fencing may imply the stop.
   if (task !== 'stop' && lists[task].length === 0) return;
   if (task === 'stop' || task === 'demote') {
-    if (resource.role > Role.stopped) notifyBeforeEnd(state, resource, notification, environment);
+    if (resource.role > Role.stopped) notifyOfStopOrDemote(state, resource, notification, environment);
   } else if (resource.nextRole > Role.stopped && resource.assignedTo !== undefined) {
     const start = findAction(resource, { task: 'start' });
-    if (isOutOfReach(start)) return;
+    if (hasUnrunnableConnection(start)) return;
     const starts = task === 'start' && start !== undefined && !start.is(ActionFlag.optional);
     // An instance that has not started yet cannot receive the pre-notification.
     if (!starts) notify(state, resource, resource.assignedTo, notification, 'pre', environment);
@@ -296,13 +303,13 @@ function notifyInstance(
  * Returns whether a start is on a remote or guest node whose connection cannot start. Such an instance cannot be
  * notified, unlike one whose start is blocked for another reason.
  */
-function isOutOfReach(start: Action | undefined): boolean {
+function hasUnrunnableConnection(start: Action | undefined): boolean {
   const connection = start?.node?.connection;
   const connecting = connection === undefined ? undefined : findAction(connection, { task: 'start' });
   return connecting !== undefined && !connecting.is(ActionFlag.runnable);
 }
 
-function notifyBeforeEnd(
+function notifyOfStopOrDemote(
   state: ClusterState,
   resource: ResourceInstance,
   notification: Notification,
@@ -329,20 +336,20 @@ function notify(
   type: 'pre' | 'post',
   environment: Map<string, string>,
 ): void {
-  const mark = type === 'pre' ? notification.pre : notification.post;
+  const pseudo = type === 'pre' ? notification.pre : notification.post;
   const done = type === 'pre' ? notification.preDone : notification.postDone;
-  if (mark === undefined || done === undefined || !node.online || !mark.is(ActionFlag.runnable)) return;
+  if (pseudo === undefined || done === undefined || !node.online || !pseudo.is(ActionFlag.runnable)) return;
   const action = createAction(state, {
     resource,
     key: notifyKey(resource.id, type, notification.task),
     task: 'notify',
     node,
-    optional: mark.is(ActionFlag.optional),
+    optional: pseudo.is(ActionFlag.optional),
   });
   // A notify action may belong to several pseudo-actions. It keeps the meta attributes of the first.
-  for (const [name, value] of mark.meta) if (!action.meta.has(name)) action.meta.set(name, value);
+  for (const [name, value] of pseudo.meta) if (!action.meta.has(name)) action.meta.set(name, value);
   action.notification = environment;
-  orderActions(mark, action, OrderFlag.ordered);
+  orderActions(pseudo, action, OrderFlag.ordered);
   orderActions(action, done, OrderFlag.ordered);
   if (type === 'pre') return;
   action.priority = SURVIVES_ABORT;
@@ -360,7 +367,7 @@ export function notifyAfterFencing(
   fencing: Action,
 ): void {
   if (stop.node === undefined) return;
-  const notification = createNotificationMarks(state, resource, 'stop', undefined, fencing);
+  const notification = createNotifyPseudos(state, resource, 'stop', undefined, fencing);
   const environment = new Map([
     ['notify_stop_resource', resource.id],
     ['notify_stop_uname', stop.node.name],
@@ -371,7 +378,7 @@ export function notifyAfterFencing(
   for (const instance of top.isPrimitive ? [top] : instancesOf(top)) {
     for (const part of instance.isPrimitive ? [instance] : instance.children) {
       if (part.isPrimitive && part.role > Role.stopped)
-        notifyBeforeEnd(state, part, notification, environment);
+        notifyOfStopOrDemote(state, part, notification, environment);
     }
   }
 }

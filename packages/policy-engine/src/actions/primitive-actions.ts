@@ -21,15 +21,15 @@ export function createPrimitiveActions(state: ClusterState, resource: ResourceIn
   const active = activeNodes(resource);
   const { current } = active;
   for (const node of resource.danglingMigrations) abortDanglingMigration(state, resource, node);
-  const plan = planMove(state, resource, current, active);
-  const { allowMigrate } = plan;
-  let { needStop } = plan;
+  const move = decideMove(state, resource, current, active);
+  const { allowMigrate } = move;
+  let { needStop } = move;
   let needPromote = false;
   if (resource.startPending) {
     // Keep a pending start in the graph so that the transition waits for it.
     startAction(state, resource, resource.assignedTo, true).flags |= ActionFlag.alwaysInGraph;
   }
-  if (!plan.moving) {
+  if (!move.moving) {
     if (resource.failed) {
       if (resource.stopByFailure) needStop = true;
       else if (resource.nextRole === Role.promoted) needPromote = true;
@@ -47,19 +47,19 @@ export function createPrimitiveActions(state: ClusterState, resource: ResourceIn
   if (allowMigrate && current !== undefined) createMigrationActions(state, resource, current);
 }
 
-interface MovePlan {
+interface MoveDecision {
   readonly moving: boolean;
   readonly allowMigrate: boolean;
   readonly needStop: boolean;
 }
 
 /** Determines whether a resource moves, may live-migrate, or must stop because it is multiply active. */
-function planMove(
+function decideMove(
   state: ClusterState,
   resource: ResourceInstance,
   current: NodeInstance | undefined,
   active: { all: number; clean: number },
-): MovePlan {
+): MoveDecision {
   const assigned = resource.assignedTo;
   const moving =
     current !== undefined &&
@@ -67,8 +67,8 @@ function planMove(
     current !== assigned &&
     resource.nextRole >= Role.started;
   // Pacemaker live-migrates a promoted instance; Holdfast demotes it first, so that only one instance writes.
-  const isHeld = !state.pacemakerCompatible && resource.nextRole === Role.promoted;
-  let allowMigrate = moving && !isHeld && canMigrate(state, resource, current);
+  const mustDemoteFirst = !state.pacemakerCompatible && resource.nextRole === Role.promoted;
+  let allowMigrate = moving && !mustDemoteFirst && canMigrate(state, resource, current);
   let needStop = moving;
   const { partialMigrationSource: source, partialMigrationTarget: target } = resource;
   let multiplyActive = false;
@@ -104,7 +104,7 @@ function planMove(
 }
 
 /** Returns the next intermediate role on the way from role `from` to role `to`. */
-function nextStep(from: Role, to: Role): Role {
+function nextRoleTowards(from: Role, to: Role): Role {
   switch (from) {
     case Role.unknown:
       return Role.stopped;
@@ -122,7 +122,7 @@ function nextStep(from: Role, to: Role): Role {
   }
 }
 
-function takeStep(
+function scheduleRoleStep(
   state: ClusterState,
   resource: ResourceInstance,
   init: { from: Role; to: Role; node: NodeInstance | undefined; optional: boolean },
@@ -149,14 +149,14 @@ function scheduleRestart(
   resource.restarting = true;
   let role = resource.role;
   while (role !== Role.stopped) {
-    const to = nextStep(role, Role.stopped);
-    takeStep(state, resource, { from: role, to, node: current, optional: !needStop });
+    const to = nextRoleTowards(role, Role.stopped);
+    scheduleRoleStep(state, resource, { from: role, to, node: current, optional: !needStop });
     role = to;
   }
   while (resource.role <= resource.nextRole && role !== resource.role && !resource.blocked) {
-    const to = nextStep(role, resource.role);
+    const to = nextRoleTowards(role, resource.role);
     const required = needStop || (to === Role.promoted && needPromote);
-    takeStep(state, resource, { from: role, to, node: resource.assignedTo, optional: !required });
+    scheduleRoleStep(state, resource, { from: role, to, node: resource.assignedTo, optional: !required });
     if (to === role) break;
     role = to;
   }
@@ -166,9 +166,9 @@ function scheduleRestart(
 function scheduleRoleChange(state: ClusterState, resource: ResourceInstance): void {
   let role = resource.role;
   while (role !== resource.nextRole) {
-    const to = nextStep(role, resource.nextRole);
+    const to = nextRoleTowards(role, resource.nextRole);
     if (to === role) break;
-    takeStep(state, resource, { from: role, to, node: resource.assignedTo, optional: false });
+    scheduleRoleStep(state, resource, { from: role, to, node: resource.assignedTo, optional: false });
     role = to;
   }
 }

@@ -146,7 +146,7 @@ function isKnown(resource: ResourceInstance, node: NodeInstance): boolean {
 }
 
 /** Returns whether a resource provides a guest node. Nested guest nodes are not supported. */
-function hostsNode(resource: ResourceInstance): boolean {
+function providesGuestNode(resource: ResourceInstance): boolean {
   if (resource.replica?.container === resource) return resource.replica.remote !== undefined;
   return resource.launched.some((inner) => inner.isRemoteConnection);
 }
@@ -157,7 +157,7 @@ function needsProbe(resource: ResourceInstance, node: NodeInstance): boolean {
   if (resource.knownOn.has(node.index)) return false;
   if (node.kind === 'remote') {
     if (resource.fenceDevice || resource.isRemoteConnection) return false;
-    if (node.isGuest && hostsNode(resource)) return false;
+    if (node.isGuest && providesGuestNode(resource)) return false;
   }
   if (resource.launcher !== undefined && !resource.isRemoteConnection) return false;
   if (resource.removed || isKnown(resource, node)) return false;
@@ -169,7 +169,7 @@ function needsProbe(resource: ResourceInstance, node: NodeInstance): boolean {
   }
   // Only a bundle's own resources are probed inside its replicas.
   const mayBeInside =
-    allowed.discovery[node.index] === Discovery.exclusive || isAddressOfListed(resource, node);
+    allowed.discovery[node.index] === Discovery.exclusive || isIpOfConfiguredReplica(resource, node);
   if (node.bundleNode && !mayBeInside) return false;
   return allowed.discovery[node.index] !== Discovery.never;
 }
@@ -178,7 +178,7 @@ function needsProbe(resource: ResourceInstance, node: NodeInstance): boolean {
  * Returns whether a resource is the IP address of this replica node or of an earlier replica. A replica that is listed
  * in the node configuration counts as an ordinary node until it is unpacked, so those addresses are probed there.
  */
-function isAddressOfListed(resource: ResourceInstance, node: NodeInstance): boolean {
+function isIpOfConfiguredReplica(resource: ResourceInstance, node: NodeInstance): boolean {
   const own = resource.replica;
   const replica = node.connection?.replica;
   if (own?.ip !== resource || replica === undefined || node.configured === undefined) return false;
@@ -202,8 +202,8 @@ function probePrimitive(state: ClusterState, resource: ResourceInstance, node: N
   probedOn.add(node.index);
   action.flags &= ~ActionFlag.optional;
   orderAfterUnfencing(state, resource, node, action, OrderFlag.ordered);
-  if (!resource.runningOn.includes(node)) expectOfProbe(action, EXPECT_STOPPED);
-  else if (resource.role === Role.promoted) expectOfProbe(action, EXPECT_PROMOTED);
+  if (!resource.runningOn.includes(node)) setExpectedRc(action, EXPECT_STOPPED);
+  else if (resource.role === Role.promoted) setExpectedRc(action, EXPECT_PROMOTED);
   const outer = resource.top();
   const top = outer.isClone ? outer : resource;
   let flags: number = OrderFlag.ordered;
@@ -224,7 +224,7 @@ function probePrimitive(state: ClusterState, resource: ResourceInstance, node: N
 const EXPECT_STOPPED: ReadonlyMap<string, string> = new Map([['op_target_rc', '7']]);
 const EXPECT_PROMOTED: ReadonlyMap<string, string> = new Map([['op_target_rc', '8']]);
 
-function expectOfProbe(probe: Action, expected: ReadonlyMap<string, string>): void {
+function setExpectedRc(probe: Action, expected: ReadonlyMap<string, string>): void {
   if (!probe.hasMeta) probe.shareMeta(expected);
   else for (const [name, value] of expected) probe.meta.set(name, value);
 }

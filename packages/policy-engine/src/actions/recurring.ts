@@ -138,14 +138,14 @@ export function cancelAction(
     optional: false,
     intervalMs: init.intervalMs,
   });
-  retask(resource, action, 'cancel');
+  changeTask(resource, action, 'cancel');
   action.cancelTask = init.task;
   action.meta.set('operation', init.task);
   return action;
 }
 
 /** Changes an action's task, to turn an existing optional operation into its own cancellation. */
-function retask(resource: ResourceInstance, action: Action, task: string): void {
+function changeTask(resource: ResourceInstance, action: Action, task: string): void {
   if (action.task === task) return;
   const old = resource.actionsByTask.get(action.task);
   old?.splice(old.indexOf(action), 1);
@@ -205,8 +205,8 @@ function orderAfterStops(
     if (!wanted) continue;
     // The stop of an unmanaged resource never runs. An optional stop, which only completes a live migration, does not
     // block the monitor.
-    const isVain = !resource.managed && (stop.flags & ActionFlag.optional) === 0;
-    if (isVain || (stop.flags & ActionFlag.runnable) === 0) monitor.flags &= ~ActionFlag.runnable;
+    const isUnmanagedStop = !resource.managed && (stop.flags & ActionFlag.optional) === 0;
+    if (isUnmanagedStop || (stop.flags & ActionFlag.runnable) === 0) monitor.flags &= ~ActionFlag.runnable;
     addOrdering(
       state,
       { action: stop },

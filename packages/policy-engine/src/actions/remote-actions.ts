@@ -7,7 +7,7 @@ import type { ResourceInstance } from '../state/resource-instance.ts';
 import { Role } from '../state/role.ts';
 import { addOrdering } from '../steps/add-ordering.ts';
 import { fenceNode } from '../steps/fence-node.ts';
-import { isAskedToLeave } from '../steps/node-available.ts';
+import { isShutdownRequested } from '../steps/node-available.ts';
 
 /*
  * Orders actions on remote and guest nodes relative to their connection: resources start after it and stop before it.
@@ -89,7 +89,7 @@ function connectionState(node: NodeInstance): ConnectionState {
   if (connection.nextRole === Role.stopped || connection.assignedTo === undefined) {
     if (host?.unclean) return 'failed';
     if (!connection.failed) return 'stopped';
-    const waits = connection.remoteReconnectMs !== 0 && node.remoteWasFenced && !isAskedToLeave(node);
+    const waits = connection.remoteReconnectMs !== 0 && node.remoteWasFenced && !isShutdownRequested(node);
     return connection.nextRole === Role.stopped && waits ? 'unknown' : 'failed';
   }
   if (host === undefined) return 'unknown';
@@ -105,16 +105,17 @@ function connectionState(node: NodeInstance): ConnectionState {
  * True for a half of a live migration that uses the connection there is, and so has to be over before that stops or
  * moves itself.
  */
-function usesPresentConnection({ pacemakerCompatible }: ClusterState, { task }: Action): boolean {
+function usesExistingConnection({ pacemakerCompatible }: ClusterState, { task }: Action): boolean {
   // Pacemaker assumes that the target node is already connected; Holdfast waits for the connection.
   return task === 'migrate_to' || (task === 'migrate_from' && pacemakerCompatible);
 }
 
 function orderOnRemote(state: ClusterState, connection: ResourceInstance, action: Action): void {
   const node = action.node as NodeInstance;
-  const reach = connectionState(node);
-  if (usesPresentConnection(state, action)) {
-    if (reach === 'alive' || reach === 'stopped') beforeStop(state, action, connection, 0);
+  const connectionStatus = connectionState(node);
+  if (usesExistingConnection(state, action)) {
+    if (connectionStatus === 'alive' || connectionStatus === 'stopped')
+      beforeStop(state, action, connection, 0);
     else afterStart(state, connection, action, 0);
     return;
   }
@@ -122,27 +123,28 @@ function orderOnRemote(state: ClusterState, connection: ResourceInstance, action
     case 'start':
     case 'promote':
       // A failed connection is recovered together with the resources that need it.
-      afterStart(state, connection, action, reach === 'failed' ? OrderFlag.firstImpliesThen : 0);
+      afterStart(state, connection, action, connectionStatus === 'failed' ? OrderFlag.firstImpliesThen : 0);
       return;
     case 'stop':
-      if (reach === 'alive') beforeStop(state, action, connection, 0);
-      else if (reach === 'failed') {
+      if (connectionStatus === 'alive') beforeStop(state, action, connection, 0);
+      else if (connectionStatus === 'failed') {
         fenceNode({ state }, node, 'resources are active but connection is unrecoverable', false);
       } else if (connection.nextRole === Role.stopped) beforeStop(state, action, connection, 0);
       else afterStart(state, connection, action, 0);
       return;
     case 'demote':
-      if (reach === 'resting' || reach === 'unknown') afterStart(state, connection, action, 0);
+      if (connectionStatus === 'resting' || connectionStatus === 'unknown')
+        afterStart(state, connection, action, 0);
       return;
   }
   if (action.intervalMs > 0) {
     afterStart(state, connection, action, OrderFlag.firstImpliesThen);
     return;
   }
-  if (action.task === 'monitor' && reach === 'failed') {
+  if (action.task === 'monitor' && connectionStatus === 'failed') {
     fenceNode({ state }, node, 'resources are in unknown state and connection is unrecoverable', false);
   }
-  if (currentNode(connection) !== undefined && reach === 'stopped') {
+  if (currentNode(connection) !== undefined && connectionStatus === 'stopped') {
     beforeStop(state, action, connection, OrderFlag.unrunnableFirstBlocks);
   } else afterStart(state, connection, action, 0);
 }
@@ -151,7 +153,7 @@ function orderOnRemote(state: ClusterState, connection: ResourceInstance, action
  * Orders an action in a guest before the connection's stop. The ordering does not prevent a live migration out of the
  * guest, and also applies to the stop that completes such a migration.
  */
-function beforeEndInGuest(state: ClusterState, action: Action, connection: ResourceInstance): void {
+function beforeGuestDisconnect(state: ClusterState, action: Action, connection: ResourceInstance): void {
   const flags = OrderFlag.ordered | OrderFlag.guestAllowed;
   orderAround(state, { action }, { resource: connection, task: 'stop' }, flags);
 }
@@ -164,8 +166,8 @@ function orderInGuest(
 ): void {
   if (container.failed) fenceNode({ state }, action.node as NodeInstance, 'container failed', false);
   // No ordering is needed if the container has failed, because recovering it stops everything inside.
-  if (usesPresentConnection(state, action) || action.task === 'stop' || action.task === 'demote') {
-    if (!container.failed) beforeEndInGuest(state, action, connection);
+  if (usesExistingConnection(state, action) || action.task === 'stop' || action.task === 'demote') {
+    if (!container.failed) beforeGuestDisconnect(state, action, connection);
     return;
   }
   switch (action.task) {
@@ -179,8 +181,9 @@ function orderInGuest(
       return;
   }
   if (action.intervalMs === 0) afterStart(state, connection, action, 0);
-  else if (AWAITING.has(action.task)) afterStart(state, connection, action, OrderFlag.firstImpliesThen);
+  else if (TASKS_AFTER_CONNECTION.has(action.task))
+    afterStart(state, connection, action, OrderFlag.firstImpliesThen);
 }
 
 /** Recurring operations in a guest that wait for the connection. Others wait for their resource's start. */
-const AWAITING: ReadonlySet<string> = new Set(['monitor', 'notify']);
+const TASKS_AFTER_CONNECTION: ReadonlySet<string> = new Set(['monitor', 'notify']);

@@ -14,14 +14,14 @@ export function scheduleActions(state: ClusterState): void {
   handleDeferredChanges(state);
   if (state.options.enableStartupProbes) scheduleProbes(state);
   if (state.options.stopRemovedResources) {
-    for (const resource of state.resources) forgetFailures(state, resource);
+    for (const resource of state.resources) clearOrphanFailCounts(state, resource);
   }
   for (const resource of state.resources) createActions(state, resource);
   // This comes last because it may find that remote nodes have to be fenced.
   orderRemoteActions(state);
 }
 
-function forgetFailures(state: ClusterState, resource: ResourceInstance): void {
+function clearOrphanFailCounts(state: ClusterState, resource: ResourceInstance): void {
   if (!resource.removed) return;
   for (const node of state.nodes) {
     if (!node.online || failCount(state, resource, node, { effective: true }).count === 0) continue;

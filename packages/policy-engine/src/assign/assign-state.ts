@@ -82,8 +82,8 @@ export function unassign(resource: ResourceInstance): void {
   releaseCapacity(node, resource);
 }
 
-function isPlaced({ assignedTo, hasPlace, children }: ResourceInstance): boolean {
-  return assignedTo !== undefined || (hasPlace && children.some(isPlaced));
+function isPlaced({ assignedTo, hasSingleNode, children }: ResourceInstance): boolean {
+  return assignedTo !== undefined || (hasSingleNode && children.some(isPlaced));
 }
 
 const NO_SCORES = { scores: [], present: [] };

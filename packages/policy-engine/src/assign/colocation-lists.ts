@@ -25,29 +25,29 @@ function addParents(resource: ResourceInstance, list: Colocation[]): void {
   for (let parent = resource.parent; parent !== undefined; parent = parent.parent) {
     if (parent.isGroup) {
       if (parent.children[0] !== child) {
-        const required = parent.colocations.filter(isRequirement);
+        const required = parent.colocations.filter(isMandatoryPositive);
         if (required.length > 0 && followsUnmanaged(parent, child)) list.push(...required);
         return;
       }
       if (parent.isCollocated) addLaterMembers(parent, child, list);
     }
-    if (parent.isBundle && !hasConstraintsOf(parent, child, resource)) return;
-    list.push(...heard(parent, parent.colocations, resource.colocations));
+    if (parent.isBundle && !inheritsBundleConstraints(parent, child, resource)) return;
+    list.push(...inheritedColocations(parent, parent.colocations, resource.colocations));
     child = parent;
   }
 }
 
 /** The colocations of a whole that count for a part of it. */
-function heard(
+function inheritedColocations(
   { pacemakerCompatible }: ResourceInstance,
-  ofWhole: readonly Colocation[],
-  ofPart: readonly Colocation[],
+  ofParent: readonly Colocation[],
+  ofChild: readonly Colocation[],
 ): readonly Colocation[] {
-  const [first] = ofWhole;
+  const [first] = ofParent;
   // If the part has colocations of its own, Pacemaker repeats the parent's first one instead of using each.
-  return !pacemakerCompatible || ofPart.length === 0 || first === undefined
-    ? ofWhole
-    : ofWhole.map(() => first);
+  return !pacemakerCompatible || ofChild.length === 0 || first === undefined
+    ? ofParent
+    : ofParent.map(() => first);
 }
 
 function followsUnmanaged({ children }: ResourceInstance, member: ResourceInstance): boolean {
@@ -55,7 +55,7 @@ function followsUnmanaged({ children }: ResourceInstance, member: ResourceInstan
   return children.some(({ managed }, index) => index < at && !managed);
 }
 
-function isRequirement({ score }: Colocation): boolean {
+function isMandatoryPositive({ score }: Colocation): boolean {
   return score >= INFINITY_SCORE;
 }
 
@@ -93,8 +93,12 @@ export function colocationsWith(
         }
       }
     }
-    if (parent.isBundle && !hasConstraintsOf(parent, child, resource)) break;
-    for (const colocation of heard(parent, parent.colocatedWithThis, resource.colocatedWithThis)) {
+    if (parent.isBundle && !inheritsBundleConstraints(parent, child, resource)) break;
+    for (const colocation of inheritedColocations(
+      parent,
+      parent.colocatedWithThis,
+      resource.colocatedWithThis,
+    )) {
       if (!counts(colocation, resource)) continue;
       list.push(colocation);
       added = true;
@@ -108,7 +112,7 @@ export function colocationsWith(
  * Returns whether a bundle's constraints apply to this part of it. They apply to the containers and, once those are
  * assigned and roles are being chosen, to the roles of the bundled resource.
  */
-function hasConstraintsOf(
+function inheritsBundleConstraints(
   bundle: ResourceInstance,
   child: ResourceInstance,
   resource: ResourceInstance,

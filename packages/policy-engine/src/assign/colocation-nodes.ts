@@ -7,7 +7,7 @@ import type { ResourceInstance } from '../state/resource-instance.ts';
 /** Returns the value that a colocation compares nodes by: its `node-attribute`, or the node name. */
 export function placeOf(node: NodeInstance, colocation: Colocation | undefined): string | undefined {
   const attribute = colocation?.nodeAttribute;
-  return attribute === undefined ? node.place : node.attributes.get(attribute);
+  return attribute === undefined ? node.colocationKey : node.attributes.get(attribute);
 }
 
 /**
@@ -15,7 +15,7 @@ export function placeOf(node: NodeInstance, colocation: Colocation | undefined):
  * `container-attribute-target=host`, uses the value of the container's host. For other resources a replica does not
  * match its host, even if it is listed in the node configuration.
  */
-export function placeFor(
+export function colocationKeyFor(
   node: NodeInstance,
   colocation: Colocation | undefined,
   resource: ResourceInstance,
@@ -44,7 +44,7 @@ export function hostOf(node: NodeInstance): NodeInstance | undefined {
   return node.connection?.launcher?.assignedTo;
 }
 
-export function samePlace(a: string | undefined, b: string | undefined): boolean {
+export function sameColocationKey(a: string | undefined, b: string | undefined): boolean {
   return a === b || (a !== undefined && b !== undefined && a.toLowerCase() === b.toLowerCase());
 }
 

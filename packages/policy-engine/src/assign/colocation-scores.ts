@@ -7,7 +7,7 @@ import type { ResourceInstance } from '../state/resource-instance.ts';
 import { Role } from '../state/role.ts';
 import { anyAvailable, isAvailable } from '../steps/node-available.ts';
 import { colocationsOf, colocationsWith, hasInfluence } from './colocation-lists.ts';
-import { placeFor } from './colocation-nodes.ts';
+import { colocationKeyFor } from './colocation-nodes.ts';
 
 /*
  * Adds the node preferences of dependents to the scores of their colocation primary.
@@ -97,7 +97,7 @@ function isExhausted(state: ClusterState): boolean {
 }
 
 /** Counts colocations towards `MAX_FOLLOWED`, and warns when that limit is reached. */
-function follow(state: ClusterState, colocations: readonly Colocation[]): void {
+function countFollowed(state: ClusterState, colocations: readonly Colocation[]): void {
   const before = state.colocationsFollowed;
   state.colocationsFollowed += colocations.length;
   if (before < MAX_FOLLOWED && state.colocationsFollowed >= MAX_FOLLOWED) {
@@ -131,7 +131,7 @@ function mergeOne(state: ClusterState, merge: Merge): NodeTable | undefined {
   // Once no node is available, scores from further along the chain cannot make one available again.
   if (anyAvailable(state, work)) {
     const next = isExhausted(state) ? [] : options.own ? colocationsOf(source) : colocationsWith(source);
-    follow(state, next);
+    countFollowed(state, next);
     for (const colocation of next) {
       if (isExhausted(state)) break;
       work = mergeNext(state, { ...merge, target, table: work }, colocation) ?? work;
@@ -163,7 +163,7 @@ function mergeNext(state: ClusterState, merge: Merge, colocation: Colocation): N
 
 function addMatching(state: ClusterState, merge: Merge, work: NodeTable): void {
   const { source, target, colocation, factor, options } = merge;
-  const best = bestOf(state, source, target, colocation);
+  const best = bestScoreLookup(state, source, target, colocation);
   for (const node of state.nodes) {
     const { index } = node;
     if (!work.has(index)) continue;
@@ -222,7 +222,7 @@ function allowedOnOne(state: ClusterState, resource: ResourceInstance): boolean 
  * If a later member is the dependent of a configured colocation they are added here, so that the primary goes where the
  * group may run.
  */
-function wishesOf(source: ResourceInstance, colocation: Colocation | undefined): NodeTable {
+function dependentScores(source: ResourceInstance, colocation: Colocation | undefined): NodeTable {
   const { parent, allowed } = source;
   const isLater = parent?.isCollocated && parent.children[0] !== source;
   if (!isLater || colocation === undefined || colocation.internal || colocation.dependent !== source)
@@ -236,23 +236,23 @@ function wishesOf(source: ResourceInstance, colocation: Colocation | undefined):
 }
 
 /** Returns a lookup of the source's best score among the available nodes that match a given node. */
-function bestOf(
+function bestScoreLookup(
   state: ClusterState,
   source: ResourceInstance,
   target: ResourceInstance,
   colocation: Colocation | undefined,
 ): (node: NodeInstance) => number {
-  const allowed = wishesOf(source, colocation);
+  const allowed = dependentScores(source, colocation);
   if (colocation === undefined || (colocation.nodeAttribute === undefined && !state.haveRemoteNodes)) {
     // Without a colocation attribute or remote nodes, each node matches only itself.
     return (node) =>
       allowed.has(node.index) && isAvailable(node) ? allowed.score(node.index) : -INFINITY_SCORE;
   }
-  const best = bestByPlace(state, source, allowed, colocation);
-  return (node) => best.get(placeFor(node, colocation, target)) ?? -INFINITY_SCORE;
+  const best = bestScoreByKey(state, source, allowed, colocation);
+  return (node) => best.get(colocationKeyFor(node, colocation, target)) ?? -INFINITY_SCORE;
 }
 
-function bestByPlace(
+function bestScoreByKey(
   state: ClusterState,
   source: ResourceInstance,
   allowed: NodeTable,
@@ -261,10 +261,10 @@ function bestByPlace(
   const best = new Map<string | undefined, number>();
   for (const node of state.nodes) {
     if (!allowed.has(node.index) || !isAvailable(node)) continue;
-    const place = placeFor(node, colocation, source);
+    const key = colocationKeyFor(node, colocation, source);
     const score = allowed.score(node.index);
-    const known = best.get(place);
-    if (known === undefined || score > known) best.set(place, score);
+    const known = best.get(key);
+    if (known === undefined || score > known) best.set(key, score);
   }
   return best;
 }

@@ -6,7 +6,7 @@ import type { ResourceInstance } from '../state/resource-instance.ts';
 import { Role } from '../state/role.ts';
 import { anyAvailable } from '../steps/node-available.ts';
 import { assignTo } from './assign-state.ts';
-import { hostOf, intersectNodes, placeFor, samePlace } from './colocation-nodes.ts';
+import { colocationKeyFor, hostOf, intersectNodes, sameColocationKey } from './colocation-nodes.ts';
 import { compatibleInstance, instanceOn } from './compatible-instance.ts';
 import { homeOf, isBlocked, locationOf } from './instance-placement.ts';
 import { placeWithPromoted, promoteWithPromoted } from './promoted-colocation.ts';
@@ -38,23 +38,23 @@ function colocationEffect(
   const { dependentRole, primaryRole } = colocation;
   if (decidesRole(dependent, colocation)) return 'role';
   if (dependent.assigned) return 'none';
-  if (excludes(dependent, dependentRole) || excludes(primary, primaryRole)) return 'none';
+  if (lacksRole(dependent, dependentRole) || lacksRole(primary, primaryRole)) return 'none';
   return 'location';
 }
 
 /** Returns whether a resource will not have the given role. Non-promotable ones can only be `Started`. */
-function excludes(resource: ResourceInstance, role: Role): boolean {
-  return role !== Role.unknown && role !== actor(resource).nextRole;
+function lacksRole(resource: ResourceInstance, role: Role): boolean {
+  return role !== Role.unknown && role !== roleHolder(resource).nextRole;
 }
 
 /** Returns whether a colocation affects the promotion of an assigned instance instead of its node. */
 function decidesRole(dependent: ResourceInstance, colocation: Colocation): boolean {
-  const acting = actor(dependent);
+  const acting = roleHolder(dependent);
   return colocation.dependentRole >= Role.unpromoted && acting.parent?.promotable === true && acting.assigned;
 }
 
 /** Returns the resource whose role counts: for a bundle's container, the bundled resource. */
-function actor(resource: ResourceInstance): ResourceInstance {
+function roleHolder(resource: ResourceInstance): ResourceInstance {
   const { replica } = resource;
   return replica?.container === resource ? (replica.child ?? resource) : resource;
 }
@@ -72,14 +72,14 @@ export function applyColocation(
     return;
   }
   // A group without a single node cannot be colocated as a whole, so its primaries do not decide its role.
-  if (!dependent.hasPlace && (colocation.score >= INFINITY_SCORE || primary.isCollective)) return;
+  if (!dependent.hasSingleNode && (colocation.score >= INFINITY_SCORE || primary.isCollective)) return;
   switch (primary.kind) {
     case 'primitive':
       applyWithPrimitive(state, dependent, primary, colocation);
       return;
     case 'group': {
       if (!primary.assigned) return;
-      for (const member of standingFor(primary, colocation))
+      for (const member of representativeMembers(primary, colocation))
         applyColocation(state, dependent, member, colocation);
       return;
     }
@@ -92,7 +92,7 @@ export function applyColocation(
 }
 
 /** Returns the members that represent a group as the primary of a colocation. */
-function standingFor(group: ResourceInstance, { score }: Colocation): readonly ResourceInstance[] {
+function representativeMembers(group: ResourceInstance, { score }: Colocation): readonly ResourceInstance[] {
   const isMandatory = score >= INFINITY_SCORE;
   if (!group.isCollocated) return isMandatory ? [] : group.children;
   return isMandatory ? group.children.slice(-1) : group.children.slice(0, 1);
@@ -123,12 +123,12 @@ function applyToScores(
   const at = primary.assignedTo;
   // An anti-colocation with a primary that has no node restricts nothing.
   if (at === undefined && score < 0) return;
-  const place = at === undefined ? undefined : placeFor(at, colocation, primary);
+  const primaryKey = at === undefined ? undefined : colocationKeyFor(at, colocation, primary);
   const work = dependent.allowed.copy();
   for (const node of state.nodes) {
     if (!work.has(node.index)) continue;
     if (at === undefined) work.add(node.index, -score, colocation.id);
-    else if (samePlace(placeFor(node, colocation, dependent), place)) {
+    else if (sameColocationKey(colocationKeyFor(node, colocation, dependent), primaryKey)) {
       // A mandatory colocation bans the other nodes but adds no score to this one.
       if (score < INFINITY_SCORE) work.add(node.index, score, colocation.id);
     } else if (score >= INFINITY_SCORE) work.set(node.index, -INFINITY_SCORE, colocation.id);
@@ -149,9 +149,9 @@ function applyToPriority(
   const { score, dependentRole, primaryRole } = colocation;
   // The role of a primary without a node is not checked. Such a primary matches a node that lacks the colocation
   // attribute.
-  if (at !== undefined && excludes(primary, primaryRole)) return;
-  const place = at === undefined ? undefined : placeFor(at, colocation, primary);
-  const together = samePlace(place, placeFor(own, colocation, dependent));
+  if (at !== undefined && lacksRole(primary, primaryRole)) return;
+  const primaryKey = at === undefined ? undefined : colocationKeyFor(at, colocation, primary);
+  const together = sameColocationKey(primaryKey, colocationKeyFor(own, colocation, dependent));
   if (!together) {
     if (score >= INFINITY_SCORE && dependentRole === Role.promoted) dependent.priority = -INFINITY_SCORE;
     return;
@@ -196,7 +196,7 @@ function applyWithClone(
     const partner = compatibleInstance(state, dependent, clone, Role.unknown, false);
     if (partner !== undefined) applyColocation(state, dependent, partner, colocation);
     else if (colocation.score >= INFINITY_SCORE) {
-      takeAway(state, dependent);
+      unassignInstance(state, dependent);
     }
     return;
   }
@@ -215,7 +215,7 @@ function applyWithClone(
 }
 
 /** Takes away the node of an instance that has no partner there and must. */
-function takeAway({ pacemakerCompatible }: ClusterState, instance: ResourceInstance): void {
+function unassignInstance({ pacemakerCompatible }: ClusterState, instance: ResourceInstance): void {
   const [first] = instance.children;
   // Pacemaker unassigns only the first member of a group, so that unordered members keep running.
   const leaving = !pacemakerCompatible || first === undefined ? instance : first;
@@ -291,7 +291,7 @@ function applyWithPartner(
   const container = partnerOf(state, dependent, bundle);
   if (container !== undefined) applyColocation(state, dependent, container, colocation);
   else if (colocation.score >= INFINITY_SCORE) {
-    takeAway(state, dependent);
+    unassignInstance(state, dependent);
   }
 }
 

@@ -18,12 +18,12 @@ export function activeNodes(resource: ResourceInstance): ActiveNodes {
   let clean = 0;
   const needsFencing = resource.needs === 'fencing' || resource.needs === 'unfencing';
   for (const node of resource.runningOn) {
-    const happy = node.online && !node.unclean;
-    if (happy) clean++;
+    const isClean = node.online && !node.unclean;
+    if (isClean) clean++;
     if (resource.partialMigrationSource !== undefined) {
       if (node === resource.partialMigrationSource) current = node;
     } else if (!needsFencing) {
-      if (happy && (current === undefined || !current.online || current.unclean)) current = node;
+      if (isClean && (current === undefined || !current.online || current.unclean)) current = node;
     }
     if (current === undefined) current = node;
   }

@@ -37,5 +37,5 @@ export function assignGroup(
   setNextRole(group, first.nextRole, 'first group member');
   group.assigning = false;
   group.assigned = true;
-  return group.hasPlace ? firstNode : undefined;
+  return group.hasSingleNode ? firstNode : undefined;
 }

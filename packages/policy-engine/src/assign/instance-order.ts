@@ -4,7 +4,7 @@ import { instanceNumber } from '../state/instance-number.ts';
 import type { NodeInstance } from '../state/node-instance.ts';
 import { NodeTable } from '../state/node-table.ts';
 import type { ResourceInstance } from '../state/resource-instance.ts';
-import { isAvailable, standing } from '../steps/node-available.ts';
+import { effectiveBaseScore, isAvailable } from '../steps/node-available.ts';
 import { colocationsOf, colocationsWith } from './colocation-lists.ts';
 import { mergeScores } from './colocation-scores.ts';
 import { activeNodes } from './current-node.ts';
@@ -20,7 +20,7 @@ export function instanceComparison(
 ): (a: ResourceInstance, b: ResourceInstance) => number {
   // The scores are cached, because they do not change during the sort and each is needed many times.
   const worth = new Map<ResourceInstance, number>();
-  const worthOf = (instance: ResourceInstance, node: NodeInstance): number => {
+  const scoreOf = (instance: ResourceInstance, node: NodeInstance): number => {
     let known = worth.get(instance);
     if (known === undefined) {
       known = scoreWithColocations(state, instance, node);
@@ -28,15 +28,15 @@ export function instanceComparison(
     }
     return known;
   };
-  return (a, b) => compareInstances(state, worthOf, a, b);
+  return (a, b) => compareInstances(state, scoreOf, a, b);
 }
 
 /** Returns the score that colocations give an instance on its current node. */
-type Worth = (instance: ResourceInstance, node: NodeInstance) => number;
+type CurrentNodeScore = (instance: ResourceInstance, node: NodeInstance) => number;
 
 function compareInstances(
   state: ClusterState,
-  worthOf: Worth,
+  scoreOf: CurrentNodeScore,
   a: ResourceInstance,
   b: ResourceInstance,
 ): number {
@@ -44,8 +44,8 @@ function compareInstances(
   const activeB = activeNodes(b);
   // Pacemaker lets an instance on a lost node displace a running one; Holdfast places lost instances last.
   if (!state.pacemakerCompatible) {
-    const lostA = isLost(a, activeA.current);
-    if (lostA !== isLost(b, activeB.current)) return lostA ? 1 : -1;
+    const lostA = isOfflineOrphan(a, activeA.current);
+    if (lostA !== isOfflineOrphan(b, activeB.current)) return lostA ? 1 : -1;
   }
   if (activeA.all > 0 && activeB.all > 0 && activeA.all !== activeB.all) return activeA.all - activeB.all;
   const nodeA = allowedCurrent(state, a, activeA.current);
@@ -57,11 +57,11 @@ function compareInstances(
   if (nodeA === undefined && nodeB === undefined) return 0;
   if (nodeA === undefined) return 1;
   if (nodeB === undefined) return -1;
-  return compareActive(worthOf, a, nodeA, b, nodeB);
+  return compareActive(scoreOf, a, nodeA, b, nodeB);
 }
 
 /** Returns whether an instance is an orphan on no online node. In Pacemaker it can displace an active one. */
-function isLost({ removed }: ResourceInstance, node: NodeInstance | undefined): boolean {
+function isOfflineOrphan({ removed }: ResourceInstance, node: NodeInstance | undefined): boolean {
   return removed && !node?.online;
 }
 
@@ -77,13 +77,16 @@ function allowedCurrent(
   if (node === undefined) return undefined;
   const { allowed, removed, managed } = instance;
   // An unmanaged instance is pinned to its node, unless that node is down.
-  const worth = addScores(standing(node), managed ? Math.max(0, instance.stickiness) : INFINITY_SCORE);
+  const worth = addScores(
+    effectiveBaseScore(node),
+    managed ? Math.max(0, instance.stickiness) : INFINITY_SCORE,
+  );
   if (options.symmetric && removed && worth < 0) return undefined;
   return allowed.has(node.index) && allowed.score(node.index) >= 0 ? node : undefined;
 }
 
 function compareActive(
-  worthOf: Worth,
+  scoreOf: CurrentNodeScore,
   a: ResourceInstance,
   nodeA: NodeInstance,
   b: ResourceInstance,
@@ -105,11 +108,11 @@ function compareActive(
   const failedA = hasFailed(a);
   const failedB = hasFailed(b);
   if (failedA !== failedB) return failedA ? 1 : -1;
-  return compareByColocation(worthOf, a, nodeA, b, nodeB) || instanceNumber(a) - instanceNumber(b);
+  return compareByColocation(scoreOf, a, nodeA, b, nodeB) || instanceNumber(a) - instanceNumber(b);
 }
 
 function compareByColocation(
-  worthOf: Worth,
+  scoreOf: CurrentNodeScore,
   a: ResourceInstance,
   nodeA: NodeInstance,
   b: ResourceInstance,
@@ -117,7 +120,7 @@ function compareByColocation(
 ): number {
   const parent = a.parent;
   if (parent === undefined) return 0;
-  return worthOf(b, nodeB) - worthOf(a, nodeA);
+  return scoreOf(b, nodeB) - scoreOf(a, nodeA);
 }
 
 /**
@@ -127,9 +130,9 @@ function compareByColocation(
 function scoreWithColocations(state: ClusterState, instance: ResourceInstance, own: NodeInstance): number {
   const primaries = colocationsOf(instance);
   const dependents = colocationsWith(instance);
-  if (primaries.length === 0 && dependents.length === 0) return standing(own);
+  if (primaries.length === 0 && dependents.length === 0) return effectiveBaseScore(own);
   let table = new NodeTable(state.nodes.length);
-  table.set(own.index, standing(own));
+  table.set(own.index, effectiveBaseScore(own));
   for (const colocation of primaries) {
     const merge = { source: colocation.primary, target: instance, table, colocation };
     const factor = colocation.score / INFINITY_SCORE;

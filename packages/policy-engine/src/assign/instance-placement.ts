@@ -13,10 +13,10 @@ export function instancesOf(collective: ResourceInstance): readonly ResourceInst
 }
 
 /** Returns the primitive that determines an instance's node: for a group, the first assigned member. */
-export function placedPart(instance: ResourceInstance): ResourceInstance | undefined {
+export function firstAssignedPrimitive(instance: ResourceInstance): ResourceInstance | undefined {
   if (instance.isPrimitive) return instance.assignedTo === undefined ? undefined : instance;
   for (const child of instance.children) {
-    const part = placedPart(child);
+    const part = firstAssignedPrimitive(child);
     if (part !== undefined) return part;
   }
   return undefined;
@@ -24,7 +24,7 @@ export function placedPart(instance: ResourceInstance): ResourceInstance | undef
 
 /** Returns the node that an instance is assigned to. */
 export function locationOf(instance: ResourceInstance): NodeInstance | undefined {
-  return placedPart(instance)?.assignedTo;
+  return firstAssignedPrimitive(instance)?.assignedTo;
 }
 
 /**
@@ -33,7 +33,7 @@ export function locationOf(instance: ResourceInstance): NodeInstance | undefined
  */
 export function homeOf(instance: ResourceInstance): NodeInstance | undefined {
   const node = locationOf(instance);
-  if (instance.hasPlace && !instance.isCollocated) return node;
+  if (instance.hasSingleNode && !instance.isCollocated) return node;
   return instance.children.every(({ assignedTo }) => (assignedTo ?? node) === node) ? node : undefined;
 }
 

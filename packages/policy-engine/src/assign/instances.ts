@@ -4,7 +4,7 @@ import type { NodeInstance } from '../state/node-instance.ts';
 import type { NodeTable } from '../state/node-table.ts';
 import type { ResourceInstance } from '../state/resource-instance.ts';
 import { adjustScoreEverywhere } from '../steps/locations.ts';
-import { isAvailable, standing } from '../steps/node-available.ts';
+import { effectiveBaseScore, isAvailable } from '../steps/node-available.ts';
 import type { Assign } from './assign-state.ts';
 import { unassign } from './assign-state.ts';
 import { currentNode } from './current-node.ts';
@@ -46,13 +46,13 @@ export function assignInstances(
     if (assigned >= limits.maxTotal) break;
     const current = nodeToKeep(state, collective, instance, optimalPerNode);
     if (current === undefined) continue;
-    if (keepInPlace(state, placement, instance, current, limits.maxTotal - assigned)) assigned++;
+    if (keepOnCurrentNode(state, placement, instance, current, limits.maxTotal - assigned)) assigned++;
   }
   for (const instance of instances) {
     if (instance.assigned) continue;
     if (assigned >= limits.maxTotal) {
       adjustScoreEverywhere(state, instance, -INFINITY_SCORE, 'instance limit');
-    } else if (place(state, placement, instance)) assigned++;
+    } else if (assignInstance(state, placement, instance)) assigned++;
   }
 }
 
@@ -77,7 +77,7 @@ function nodeToKeep(
   const node = instanceNode(instance);
   if (node === undefined || !isAvailable(node)) return undefined;
   // Pacemaker offers a node with a negative score to any instance, so that instances can swap nodes forever.
-  if (standing(node) < 0 && pacemakerCompatible) return undefined;
+  if (effectiveBaseScore(node) < 0 && pacemakerCompatible) return undefined;
   const { allowed } = collective;
   if (allowed.has(node.index) && (allowed.counts[node.index] as number) >= optimalPerNode) return undefined;
   return node;
@@ -101,7 +101,7 @@ function instanceNode(instance: ResourceInstance): NodeInstance | undefined {
  * Tries to keep an instance on its current node. If another node scores better, one slot there is reserved and the
  * attempt is repeated, until the current node wins or no instances are left to reserve for.
  */
-function keepInPlace(
+function keepOnCurrentNode(
   state: ClusterState,
   placement: Placement,
   instance: ResourceInstance,
@@ -115,7 +115,7 @@ function keepInPlace(
   const tables = copyTables(instance);
   let kept = false;
   for (let reserved = 0; reserved < available; reserved++) {
-    const chosen = tryPlace(state, placement, instance, current);
+    const chosen = tryAssign(state, placement, instance, current);
     if (chosen === current) {
       kept = true;
       break;
@@ -145,15 +145,15 @@ function restoreTables(tables: ReadonlyMap<ResourceInstance, NodeTable>): void {
   for (const [resource, table] of tables) resource.allowed.assign(table);
 }
 
-function place(state: ClusterState, placement: Placement, instance: ResourceInstance): boolean {
-  const chosen = tryPlace(state, placement, instance, undefined);
+function assignInstance(state: ClusterState, placement: Placement, instance: ResourceInstance): boolean {
+  const chosen = tryAssign(state, placement, instance, undefined);
   if (chosen === undefined) return false;
   addCount(placement.collective, chosen);
   return true;
 }
 
 /** Assigns an instance. An attempt with `prefer` is tentative, so its failure does not stop the instance. */
-function tryPlace(
+function tryAssign(
   state: ClusterState,
   placement: Placement,
   instance: ResourceInstance,

@@ -5,7 +5,7 @@ import type { NodeInstance } from '../state/node-instance.ts';
 import type { ResourceInstance } from '../state/resource-instance.ts';
 import { Role } from '../state/role.ts';
 import { adjustScoreEverywhere } from '../steps/locations.ts';
-import { anyAvailable, isAvailable, standing } from '../steps/node-available.ts';
+import { anyAvailable, effectiveBaseScore, isAvailable } from '../steps/node-available.ts';
 import { setNextRole } from '../steps/set-next-role.ts';
 import type { Assign } from './assign-state.ts';
 import { assignTo, recordScores, recordUtilization } from './assign-state.ts';
@@ -46,7 +46,7 @@ export function assignPrimitive(
     setNextRole(resource, frozen, 'no-quorum-policy=freeze');
   }
   recordScores(state, resource, 'pcmk__primitive_assign');
-  resource.allowed.journal?.settle();
+  resource.allowed.journal?.snapshot();
   // Starting resources is unsafe if fencing is enabled but there is no fence device.
   if (options.fencingEnabled && !state.haveFenceDevice) resource.managed = false;
   if (!resource.managed) {
@@ -69,7 +69,7 @@ function applyColocations(state: ClusterState, assign: Assign, resource: Resourc
   if (own.length === 0 && others.length === 0) return;
   for (const mandatory of [true, false]) {
     for (const colocation of own) {
-      if (isMandatory(colocation) === mandatory) applyOwn(state, assign, colocation, resource);
+      if (isMandatory(colocation) === mandatory) applyAsDependent(state, assign, colocation, resource);
     }
     for (const colocation of others) {
       if (isMandatory(colocation) === mandatory) addDependentScores(state, colocation, resource);
@@ -85,7 +85,7 @@ function isMandatory(colocation: Colocation): boolean {
  * Applies a colocation to its dependent, assigning the primary first. An optional anti-colocation, or one for the
  * promoted role, is reverted if it leaves no available node.
  */
-function applyOwn(
+function applyAsDependent(
   state: ClusterState,
   assign: Assign,
   colocation: Colocation,
@@ -95,14 +95,14 @@ function applyOwn(
   const revertible = colocation.dependentRole >= Role.promoted || (score < 0 && score > -INFINITY_SCORE);
   const saved = revertible ? resource.allowed.copy() : undefined;
   // Pacemaker lets two anti-colocated resources alternate on the last node; Holdfast places the active one first.
-  if (!primary.assigned && (state.pacemakerCompatible || !wouldGiveWay(colocation)))
+  if (!primary.assigned && (state.pacemakerCompatible || !wouldBeDisplaced(colocation)))
     assign(state, primary, undefined, true);
   applyColocation(state, resource, primary, colocation);
   if (saved !== undefined && !anyAvailable(state, resource.allowed)) resource.allowed.assign(saved);
 }
 
 /** Returns whether two resources are mutually anti-colocated and only the dependent is active. */
-function wouldGiveWay({ dependent, primary, score }: Colocation): boolean {
+function wouldBeDisplaced({ dependent, primary, score }: Colocation): boolean {
   if (score >= 0 || dependent.runningOn.length === 0 || primary.runningOn.length > 0) return false;
   return primary.colocations.some((each) => each.primary === dependent && each.score < 0);
 }
@@ -117,8 +117,8 @@ function assignBestNode(
   preferred: NodeInstance | undefined,
   stopIfFail: boolean,
 ): void {
-  const mostFree = banInsufficientCapacity(state, resource);
-  const prefer = preferred ?? mostFree;
+  const maxFree = banInsufficientCapacity(state, resource);
+  const prefer = preferred ?? maxFree;
   const best = bestNode(state, resource);
   const { allowed } = resource;
   let chosen: NodeInstance | undefined;
@@ -137,7 +137,7 @@ function keepIfEqual(resource: ResourceInstance, best: NodeInstance): NodeInstan
   const uniqueInstance = parent?.isClone === true && parent.unique;
   if (uniqueInstance || score <= 0 || !isAvailable(best)) return best;
   const running = currentNode(resource);
-  if (running === undefined || !isAvailable(running) || standing(running) < 0) return best;
+  if (running === undefined || !isAvailable(running) || effectiveBaseScore(running) < 0) return best;
   if (!allowed.has(running.index)) return best;
   return allowed.score(running.index) === score ? running : best;
 }

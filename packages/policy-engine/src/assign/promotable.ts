@@ -30,8 +30,8 @@ import { promotionScore } from './promotion-score.ts';
  * only forbids promotion on a node, not running there.
  */
 export function addPromotionScores(state: ClusterState, clone: ResourceInstance): void {
-  if (clone.clone === undefined || clone.clone.colocationsMerged) return;
-  clone.clone.colocationsMerged = true;
+  if (clone.clone === undefined || clone.clone.promotionScoresAdded) return;
+  clone.clone.promotionScoresAdded = true;
   for (const instance of clone.children) {
     for (const node of state.nodes) {
       const { allowed } = instance;
@@ -59,7 +59,7 @@ export function chooseRoles(state: ClusterState, clone: ResourceInstance): void 
   options.promotedCount = 0;
   for (const instance of clone.children) {
     recordPromotionScore(state, instance);
-    const node = promotes(state, clone, instance) ? nodeForPromotion(clone, instance) : undefined;
+    const node = mayPromote(state, clone, instance) ? nodeForPromotion(clone, instance) : undefined;
     if (node === undefined) {
       setRoles(instance, Role.unpromoted, 'unpromoted instance');
       continue;
@@ -90,7 +90,7 @@ function recordPromotionScore(state: ClusterState, instance: ResourceInstance): 
   });
 }
 
-function promotes(state: ClusterState, clone: ResourceInstance, instance: ResourceInstance): boolean {
+function mayPromote(state: ClusterState, clone: ResourceInstance, instance: ResourceInstance): boolean {
   if (instance.sortIndex < 0) return false;
   const options = clone.clone;
   if (options === undefined) return false;
@@ -101,11 +101,11 @@ function promotes(state: ClusterState, clone: ResourceInstance, instance: Resour
 
 function setRoles(instance: ResourceInstance, role: Role, reason: string): void {
   // An instance without a node is stopped, even if its target role is unpromoted.
-  const nowhere = instance.isPrimitive && instance.assignedTo === undefined;
+  const isUnassigned = instance.isPrimitive && instance.assignedTo === undefined;
   // Even an unmanaged promoted member counts as unpromoted if its group as a whole cannot be promoted.
-  const open = nowhere || instance.nextRole !== Role.unpromoted;
-  const next = nowhere ? Role.stopped : role;
-  if (open && instance.nextRole !== Role.stopped && instance.nextRole !== next) {
+  const mayChangeRole = isUnassigned || instance.nextRole !== Role.unpromoted;
+  const next = isUnassigned ? Role.stopped : role;
+  if (mayChangeRole && instance.nextRole !== Role.stopped && instance.nextRole !== next) {
     setNextRole(instance, next, reason);
   }
   for (const child of instance.children) setRoles(child, role, reason);
@@ -132,14 +132,14 @@ function nodeForPromotion(clone: ResourceInstance, instance: ResourceInstance): 
 
 function setPriority(state: ClusterState, clone: ResourceInstance, instance: ResourceInstance): void {
   const chosen = homeOf(instance);
-  if (chosen !== undefined) judgePromotion(state, clone, instance, chosen);
+  if (chosen !== undefined) computePromotionPriority(state, clone, instance, chosen);
   // Check the node again, because an interleaved colocation may have just unassigned the instance.
   if (homeOf(instance) !== undefined) return;
   instance.priority = -INFINITY_SCORE;
   instance.sortIndex = -INFINITY_SCORE;
 }
 
-function judgePromotion(
+function computePromotionPriority(
   state: ClusterState,
   clone: ResourceInstance,
   instance: ResourceInstance,

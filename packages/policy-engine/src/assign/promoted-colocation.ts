@@ -4,8 +4,8 @@ import type { Colocation } from '../state/constraints.ts';
 import type { NodeInstance } from '../state/node-instance.ts';
 import type { ResourceInstance } from '../state/resource-instance.ts';
 import { Role } from '../state/role.ts';
-import { intersectNodes, placeFor, samePlace } from './colocation-nodes.ts';
-import { isBlocked, locationOf, nextRoleOf, placedPart } from './instance-placement.ts';
+import { colocationKeyFor, intersectNodes, sameColocationKey } from './colocation-nodes.ts';
+import { firstAssignedPrimitive, isBlocked, locationOf, nextRoleOf } from './instance-placement.ts';
 
 /*
  * Applies a colocation with a role of a promotable clone.
@@ -26,10 +26,11 @@ export function placeWithPromoted(
   if (isMandatory && dependentRole === Role.promoted && primaryRole === Role.promoted) return;
   const nodes: { node: NodeInstance; score: number }[] = [];
   for (const instance of clone.children) {
-    const part = placedPart(instance);
+    const part = firstAssignedPrimitive(instance);
     if (part?.assignedTo === undefined || nextRoleOf(instance) !== primaryRole) continue;
     const node = part.assignedTo;
-    if (!isMandatory) addWhereMatching(state, dependent, colocation, placeFor(node, colocation, instance));
+    if (!isMandatory)
+      addWhereMatching(state, dependent, colocation, colocationKeyFor(node, colocation, instance));
     // The dependent cannot follow the primary to a node that is offline or shutting down.
     if (node.unattended || (node.online && !node.shutdown))
       nodes.unshift({ node, score: part.assignedScore });
@@ -42,11 +43,14 @@ function addWhereMatching(
   state: ClusterState,
   dependent: ResourceInstance,
   colocation: Colocation,
-  place: string | undefined,
+  primaryKey: string | undefined,
 ): void {
   const { allowed } = dependent;
   for (const node of state.nodes) {
-    if (allowed.has(node.index) && samePlace(placeFor(node, colocation, dependent), place))
+    if (
+      allowed.has(node.index) &&
+      sameColocationKey(colocationKeyFor(node, colocation, dependent), primaryKey)
+    )
       allowed.add(node.index, colocation.score, colocation.id);
   }
 }
@@ -59,12 +63,12 @@ export function promoteWithPromoted(
   colocation: Colocation,
 ): void {
   const own = locationOf(dependent);
-  const isSamePlace = (instance: ResourceInstance, node: NodeInstance): boolean => {
+  const isOnMatchingNode = (instance: ResourceInstance, node: NodeInstance): boolean => {
     const at = locationOf(instance);
     if (at === undefined) return false;
     // Pacemaker looks for the partner inside the bundle replica and never finds it; Holdfast looks on the host.
     if (node.bundleNode && pacemakerCompatible) return at === node;
-    return placeFor(at, colocation, instance) === placeFor(node, colocation, dependent);
+    return colocationKeyFor(at, colocation, instance) === colocationKeyFor(node, colocation, dependent);
   };
   const partner =
     own === undefined
@@ -72,7 +76,7 @@ export function promoteWithPromoted(
       : clone.children.find(
           (instance) =>
             nextRoleOf(instance) === colocation.primaryRole &&
-            isSamePlace(instance, own) &&
+            isOnMatchingNode(instance, own) &&
             !isBlocked(instance),
         );
   if (partner !== undefined) {

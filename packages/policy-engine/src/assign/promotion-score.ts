@@ -21,7 +21,7 @@ export function promotionScore(
     }
     return { score, isDefault };
   }
-  if (!mayRun(instance, node) || !applies(instance, node)) return { score: 0, isDefault: true };
+  if (!mayRun(instance, node) || !promotionScoreApplies(instance, node)) return { score: 0, isDefault: true };
   const name = instance.unique || !instance.historyKnown ? instance.id : instance.historyId;
   const base = instance.configured.id;
   const attributes = attributeNode(instance, node)?.attributes;
@@ -45,7 +45,7 @@ function mayRun({ allowed }: ResourceInstance, node: NodeInstance): boolean {
   return allowed.has(node.index) && allowed.score(node.index) >= 0;
 }
 
-function applies(instance: ResourceInstance, node: NodeInstance): boolean {
+function promotionScoreApplies(instance: ResourceInstance, node: NodeInstance): boolean {
   const clone = instance.top();
   if (clone !== instance && !clone.unique) {
     const active = findMember(clone, instance, ({ runningOn }) => runningOn.includes(node));
@@ -61,15 +61,15 @@ function applies(instance: ResourceInstance, node: NodeInstance): boolean {
 function findMember(
   clone: ResourceInstance,
   member: ResourceInstance,
-  holds: (other: ResourceInstance) => boolean,
+  predicate: (other: ResourceInstance) => boolean,
 ): ResourceInstance | undefined {
   for (const instance of clone.children) {
     if (instance.isPrimitive) {
-      if (holds(instance)) return instance;
+      if (predicate(instance)) return instance;
       continue;
     }
     for (const child of instance.children)
-      if (child.configured.id === member.configured.id && holds(child)) return child;
+      if (child.configured.id === member.configured.id && predicate(child)) return child;
   }
   return undefined;
 }

@@ -3,7 +3,7 @@ import type { NodeInstance } from '../state/node-instance.ts';
 import type { ResourceInstance } from '../state/resource-instance.ts';
 import { mergeSort } from '../steps/merge-sort.ts';
 import { effectiveScore } from '../steps/node-available.ts';
-import { inTableOrder } from './table-order.ts';
+import { inHashTableOrder } from './table-order.ts';
 import { compareCapacity } from './utilization.ts';
 
 /** Returns a resource's allowed nodes, best first. The `active` node wins ties. */
@@ -18,7 +18,7 @@ export function sortedNodes(
   const compare = (a: NodeInstance, b: NodeInstance) => compareNodes(state, resource, active, a, b);
   // Only the comparison of capacities is intransitive, which makes the initial order matter.
   if (state.options.placementStrategy !== 'balanced') return nodes.sort(compare);
-  return mergeSort(inTableOrder(nodes).reverse(), compare);
+  return mergeSort(inHashTableOrder(nodes).reverse(), compare);
 }
 
 export function compareNodes(
@@ -42,10 +42,10 @@ export function compareNodes(
       if (b === active) return 1;
     }
   }
-  return compareAsText(a.name, b.name);
+  return compareLexically(a.name, b.name);
 }
 
 /** Compares names character by character (node10 before node2), as the final tiebreak between nodes. */
-export function compareAsText(a: string, b: string): number {
+export function compareLexically(a: string, b: string): number {
   return a < b ? -1 : a > b ? 1 : 0;
 }

@@ -6,7 +6,7 @@ import type { ResourceInstance } from '../state/resource-instance.ts';
 import { isAvailable } from '../steps/node-available.ts';
 import { mergeScores } from './colocation-scores.ts';
 import { currentNode } from './current-node.ts';
-import { compareAsText } from './sort-nodes.ts';
+import { compareLexically } from './sort-nodes.ts';
 import { compareCapacity } from './utilization.ts';
 
 /**
@@ -38,7 +38,7 @@ function compareEmptyNodes(state: ClusterState, a: NodeInstance, b: NodeInstance
   const { placementStrategy } = state.options;
   const capacity = placementStrategy === 'balanced' ? compareCapacity(a, b) : 0;
   if (capacity !== 0) return capacity;
-  return a.assignedCount - b.assignedCount || compareAsText(a.name, b.name);
+  return a.assignedCount - b.assignedCount || compareLexically(a.name, b.name);
 }
 
 function ownScore(node: NodeInstance): number {

@@ -12,7 +12,7 @@ import type { NodeInstance } from '../state/node-instance.ts';
 const PRIMES = [7, 13, 31, 61, 127, 251, 509, 1021, 2039, 4093, 8191, 16381, 32749, 65521];
 
 /** Returns the nodes in the slot order of Pacemaker's hash table, which is keyed by node id. */
-export function inTableOrder(nodes: readonly NodeInstance[]): NodeInstance[] {
+export function inHashTableOrder(nodes: readonly NodeInstance[]): NodeInstance[] {
   let bits = 0;
   while (2 ** (bits + 3) <= nodes.length && bits + 1 < PRIMES.length) bits++;
   const size = 2 ** (bits + 3);

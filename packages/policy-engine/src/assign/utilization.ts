@@ -8,7 +8,7 @@ import { CAPACITY_SOURCE } from '../state/score-journal.ts';
 import { isAvailable } from '../steps/node-available.ts';
 import { colocationsOf, colocationsWith } from './colocation-lists.ts';
 import { instancesOf } from './instance-placement.ts';
-import { inTableOrder } from './table-order.ts';
+import { inHashTableOrder } from './table-order.ts';
 
 /*
  * Utilization: nodes provide capacities and resources consume them, under arbitrary names. The `default` placement
@@ -20,7 +20,7 @@ import { inTableOrder } from './table-order.ts';
  * Limit on the colocated resources whose utilization is summed for one node. No real configuration comes close. Without
  * a limit, long colocation chains take quadratic time.
  */
-const MAX_TOGETHER = 1000;
+const MAX_COLOCATED = 1000;
 
 /** Resets every node's free capacity to its full capacity. */
 export function resetCapacities(state: ClusterState): void {
@@ -73,7 +73,7 @@ export function banInsufficientCapacity(
   resource: ResourceInstance,
 ): NodeInstance | undefined {
   if (state.options.placementStrategy === 'default') return undefined;
-  const together = sumNeeds(state, mandatorySet(state, resource));
+  const together = sumUtilization(state, mandatorySet(state, resource));
   if (together.size === 0) return undefined;
   const usable = state.nodes.filter(
     (node) =>
@@ -85,12 +85,12 @@ export function banInsufficientCapacity(
     banWhereTooBig(usable, resource, together);
     return undefined;
   }
-  banWhereTooBig(usable, resource, sumNeeds(state, new Set([resource])));
-  let mostFree: NodeInstance | undefined;
-  for (const node of inTableOrder(usable)) {
-    if (mostFree === undefined || compareCapacity(node, mostFree) < 0) mostFree = node;
+  banWhereTooBig(usable, resource, sumUtilization(state, new Set([resource])));
+  let maxFree: NodeInstance | undefined;
+  for (const node of inHashTableOrder(usable)) {
+    if (maxFree === undefined || compareCapacity(node, maxFree) < 0) maxFree = node;
   }
-  return mostFree;
+  return maxFree;
 }
 
 /**
@@ -111,22 +111,22 @@ function banWhereTooBig(
  * Sum of what a set of resources needs. Members count once, whether or not their group is in the set, too; so do
  * containers.
  */
-function sumNeeds(
+function sumUtilization(
   { pacemakerCompatible }: ClusterState,
   resources: ReadonlySet<ResourceInstance>,
 ): Map<string, number> {
   const parts = new Set<ResourceInstance>();
-  const again: ResourceInstance[] = [];
+  const countedTwice: ResourceInstance[] = [];
   for (const resource of resources) {
     if (resource.assigned) continue;
     const { size } = parts;
     addParts(resource, parts);
     const [first] = resource.isBundle ? instancesOf(resource) : [];
     // Pacemaker counts the first container a second time with its bundle.
-    if (first?.assigned === false && parts.size === size && pacemakerCompatible) again.push(first);
+    if (first?.assigned === false && parts.size === size && pacemakerCompatible) countedTwice.push(first);
   }
   const sum = new Map<string, number>();
-  for (const part of [...parts, ...again]) {
+  for (const part of [...parts, ...countedTwice]) {
     for (const [name, need] of part.utilization) sum.set(name, (sum.get(name) ?? 0) + need);
   }
   return sum;
@@ -164,10 +164,10 @@ function mandatorySet(state: ClusterState, resource: ResourceInstance): Readonly
   for (const each of found) {
     for (const other of mandatoryNeighbours(state, each)) {
       if (found.has(other)) continue;
-      if (found.size >= MAX_TOGETHER) {
+      if (found.size >= MAX_COLOCATED) {
         warnOnce(
           state,
-          `More than ${MAX_TOGETHER} resources must be on one node: not all of them count for its capacity`,
+          `More than ${MAX_COLOCATED} resources must be on one node: not all of them count for its capacity`,
         );
         return found;
       }
@@ -182,7 +182,8 @@ function* mandatoryNeighbours(
   resource: ResourceInstance,
 ): Generator<ResourceInstance, undefined> {
   if (resource.isGroup && resource.isCollocated) yield* resource.children;
-  for (const colocation of colocationsOf(resource)) if (claimsRoom(colocation)) yield colocation.primary;
+  for (const colocation of colocationsOf(resource))
+    if (requiresSameNode(colocation)) yield colocation.primary;
   // Pacemaker also counts the utilization of dependents with `influence=false`.
   const dependents = state.pacemakerCompatible
     ? colocationsWith(resource, () => true)
@@ -190,12 +191,12 @@ function* mandatoryNeighbours(
   for (const colocation of dependents) {
     // A dependent of a clone can choose among the instances, so it need not fit on this node.
     if (resource.isClone && !colocation.dependent.isClone) continue;
-    if (claimsRoom(colocation)) yield colocation.dependent;
+    if (requiresSameNode(colocation)) yield colocation.dependent;
   }
 }
 
 /** Returns whether a colocation is mandatory and names no role. Roles are not chosen yet at this stage. */
-function claimsRoom({ score, dependentRole, primaryRole }: Colocation): boolean {
+function requiresSameNode({ score, dependentRole, primaryRole }: Colocation): boolean {
   return score >= INFINITY_SCORE && dependentRole === Role.unknown && primaryRole === Role.unknown;
 }
 

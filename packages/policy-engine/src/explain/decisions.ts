@@ -70,12 +70,14 @@ function resourceDecisions(state: ClusterState, resource: ResourceInstance): Dec
   if (stop === undefined && resource.stopUnexpected) stop = find('stop', undefined);
   const stops = resource.actionsByTask.get('stop') ?? [];
   // Pacemaker reports every stop as blocked if the first one is; Holdfast reports each stop by itself.
-  const told = state.pacemakerCompatible ? stops[0] : undefined;
-  const found = { resource, current, next, moving, start, stop, told };
-  return resource.role === resource.nextRole ? sameRole(found, find) : otherRole(found, find);
+  const reportedStop = state.pacemakerCompatible ? stops[0] : undefined;
+  const found = { resource, current, next, moving, start, stop, reportedStop };
+  return resource.role === resource.nextRole
+    ? decisionsForSameRole(found, find)
+    : decisionsForRoleChange(found, find);
 }
 
-interface Found {
+interface ResourceChange {
   readonly resource: ResourceInstance;
   readonly current: NodeInstance | undefined;
   readonly next: NodeInstance | undefined;
@@ -83,17 +85,17 @@ interface Found {
   readonly start: Action | undefined;
   readonly stop: Action | undefined;
   /** The stop that the summary reports for a multiply active resource. Pacemaker uses the first one created. */
-  readonly told: Action | undefined;
+  readonly reportedStop: Action | undefined;
 }
 
 type Find = (task: string, node: NodeInstance | undefined) => Action | undefined;
 
-function sameRole(found: Found, find: Find): Decision[] {
-  const { resource, current, next, moving, start, stop, told } = found;
+function decisionsForSameRole(found: ResourceChange, find: Find): Decision[] {
+  const { resource, current, next, moving, start, stop, reportedStop } = found;
   if (next === undefined) return [];
   const migration = find('migrate_from', next);
-  if (is(migration, ActionFlag.runnable)) return [item('Migrate', resource, current, next, start)];
-  if (resource.reload) return [item('Reload', resource, current, next, start)];
+  if (is(migration, ActionFlag.runnable)) return [makeDecision('Migrate', resource, current, next, start)];
+  if (resource.reload) return [makeDecision('Reload', resource, current, next, start)];
   if (start === undefined || is(start, ActionFlag.optional)) {
     const demote = find('demote', next);
     const promote = find('promote', next);
@@ -102,46 +104,56 @@ function sameRole(found: Found, find: Find): Decision[] {
       promote !== undefined &&
       !is(demote, ActionFlag.optional) &&
       !is(promote, ActionFlag.optional);
-    return again ? [item('Re-promote', resource, current, next, promote, demote)] : [];
+    return again ? [makeDecision('Re-promote', resource, current, next, promote, demote)] : [];
   }
   if (!is(start, ActionFlag.runnable)) {
     const own = find('stop', current) ?? stop;
-    return [item('Stop', resource, current, undefined, told ?? own, own?.reason === undefined ? start : own)];
+    return [
+      makeDecision(
+        'Stop',
+        resource,
+        current,
+        undefined,
+        reportedStop ?? own,
+        own?.reason === undefined ? start : own,
+      ),
+    ];
   }
-  if (moving) return [item(resource.failed ? 'Recover' : 'Move', resource, current, next, stop)];
-  if (resource.failed) return [item('Recover', resource, current, undefined, stop)];
-  return [item('Restart', resource, current, next, start)];
+  if (moving) return [makeDecision(resource.failed ? 'Recover' : 'Move', resource, current, next, stop)];
+  if (resource.failed) return [makeDecision('Recover', resource, current, undefined, stop)];
+  return [makeDecision('Restart', resource, current, next, start)];
 }
 
-function otherRole(found: Found, find: Find): Decision[] {
+function decisionsForRoleChange(found: ResourceChange, find: Find): Decision[] {
   const { resource, current, next, moving, start, stop } = found;
   const startBlocked = start !== undefined && !is(start, ActionFlag.runnable);
   if (stop !== undefined && (resource.nextRole === Role.stopped || startBlocked)) {
     return resource.runningOn.map((node) => {
       const own = find('stop', node);
-      return item('Stop', resource, node, undefined, own, own?.reason === undefined ? start : own);
+      return makeDecision('Stop', resource, node, undefined, own, own?.reason === undefined ? start : own);
     });
   }
   // A failure with `on-fail=demote` is handled by the demote, so further actions are not a recovery.
   const recovers = resource.failed && resource.stopByFailure;
-  if (moving) return [item(recovers ? 'Recover' : 'Move', resource, current, next, stop)];
+  if (moving) return [makeDecision(recovers ? 'Recover' : 'Move', resource, current, next, stop)];
   if (stop !== undefined && recovers && !is(stop, ActionFlag.optional)) {
-    return [item('Recover', resource, current, next, stop)];
+    return [makeDecision('Recover', resource, current, next, stop)];
   }
-  if (resource.reload) return [item('Reload', resource, current, next, start)];
+  if (resource.reload) return [makeDecision('Reload', resource, current, next, start)];
   if (stop !== undefined && !is(stop, ActionFlag.optional)) {
-    return [item('Restart', resource, current, next, start)];
+    return [makeDecision('Restart', resource, current, next, start)];
   }
-  if (resource.role === Role.promoted) return [item('Demote', resource, current, next, find('demote', next))];
+  if (resource.role === Role.promoted)
+    return [makeDecision('Demote', resource, current, next, find('demote', next))];
   if (resource.nextRole === Role.promoted)
-    return [item('Promote', resource, current, next, find('promote', next))];
+    return [makeDecision('Promote', resource, current, next, find('promote', next))];
   if (resource.role === Role.stopped && resource.nextRole > Role.stopped) {
-    return [item('Start', resource, current, next, start)];
+    return [makeDecision('Start', resource, current, next, start)];
   }
   return [];
 }
 
-function item(
+function makeDecision(
   verb: string,
   resource: ResourceInstance,
   from: NodeInstance | undefined,
@@ -151,8 +163,8 @@ function item(
 ): Decision {
   const { role, nextRole } = resource;
   // In a partly promoted group, a member whose role is still started becomes unpromoted.
-  const isSettled = to !== undefined && role === Role.started && nextRole === Role.unpromoted;
-  const needRole = role > Role.started || nextRole > Role.unpromoted || isSettled;
+  const becomesUnpromoted = to !== undefined && role === Role.started && nextRole === Role.unpromoted;
+  const needRole = role > Role.started || nextRole > Role.unpromoted || becomesUnpromoted;
   return {
     verb,
     subject: resource.id,

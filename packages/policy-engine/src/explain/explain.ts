@@ -1,5 +1,5 @@
 import { INFINITY_SCORE } from '@holdfast/model';
-import { describeReturn } from '../node-criteria/move-back.ts';
+import { describeFailback } from '../node-criteria/move-back.ts';
 import type { ActionExplanation, Decision, NodeExplanation, ResourceExplanation } from '../result.ts';
 import { type Action, ActionFlag } from '../state/action.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
@@ -35,7 +35,7 @@ function explainNode(state: ClusterState, resource: ResourceInstance, node: Node
   const { allowed } = resource;
   const known = allowed.has(node.index);
   const chosen = resource.assignedTo === node;
-  const contributions = known ? (allowed.journal?.placing(node.index) ?? []) : NOT_ALLOWED;
+  const contributions = known ? (allowed.journal?.changesAtAssignment(node.index) ?? []) : NOT_ALLOWED;
   const score = sum(contributions);
   const whyNot = chosen ? undefined : reasonAgainst({ state, resource, node, known, score, contributions });
   return { node: node.name, score, contributions, chosen, ...(whyNot === undefined ? {} : { whyNot }) };
@@ -57,7 +57,8 @@ function reasonAgainst({ state, resource, node, known, score, contributions }: N
   if (!known) return 'no location constraint allows this node';
   if (score <= -INFINITY_SCORE) {
     const bans = contributions.filter((part) => part.score <= -INFINITY_SCORE).map(({ source }) => source);
-    const later = bans.every((source) => source === '#group-members') && returnOfGroup(state, resource, node);
+    const later =
+      bans.every((source) => source === '#group-members') && describeGroupFailback(state, resource, node);
     if (later) return later;
     const failure = bans.some((source) => FAILURE_SOURCES.has(source))
       ? describeFailure(state, resource, node)
@@ -70,7 +71,7 @@ function reasonAgainst({ state, resource, node, known, score, contributions }: N
   }
   if (score < 0) return 'its score is negative';
   const chosen = resource.assignedTo;
-  const later = describeReturn(state, { resource, node, lead: leadOver(resource, node) });
+  const later = describeFailback(state, { resource, node, lead: scoreMarginOver(resource, node) });
   if (later !== undefined) return later;
   if (!resource.managed) return 'it is not managed, so it stays where it is';
   if (chosen === undefined) return 'the resource is not to run';
@@ -79,18 +80,18 @@ function reasonAgainst({ state, resource, node, known, score, contributions }: N
 }
 
 /** Returns by how much the assigned node's score exceeds that of `node`. */
-function leadOver({ assignedTo, allowed }: ResourceInstance, node: NodeInstance): number {
+function scoreMarginOver({ assignedTo, allowed }: ResourceInstance, node: NodeInstance): number {
   return assignedTo === undefined ? 0 : allowed.score(assignedTo.index) - allowed.score(node.index);
 }
 
 /** Describes a group member's delayed failback, which the first member determines for the whole group. */
-function returnOfGroup(
+function describeGroupFailback(
   state: ClusterState,
   { parent }: ResourceInstance,
   node: NodeInstance,
 ): string | undefined {
   const first = parent?.isGroup ? parent.children[0] : undefined;
-  return first && describeReturn(state, { resource: first, node, lead: leadOver(first, node) });
+  return first && describeFailback(state, { resource: first, node, lead: scoreMarginOver(first, node) });
 }
 
 function nodeProblem(node: NodeInstance): string | undefined {

@@ -24,6 +24,6 @@ export function describeFailure(
   const own = state.failedOperations.filter((each) => each.node === node && each.resource.id === resource.id);
   const last = own.sort((a, b) => a.record.callId - b.record.callId).at(-1)?.record;
   if (last === undefined) return undefined;
-  const said = last.exitReason?.trim() || ocfCodeText(last.rcCode) || `exit code ${last.rcCode}`;
-  return `its ${last.operation} failed there: ${said}`;
+  const reason = last.exitReason?.trim() || ocfCodeText(last.rcCode) || `exit code ${last.rcCode}`;
+  return `its ${last.operation} failed there: ${reason}`;
 }

@@ -1,23 +1,23 @@
 import type { ResourceExplanation } from '../result.ts';
 
-const FEW_COPIES = /^unrunnable clone-one-or-more:(\S+)$/;
+const CLONE_MIN_UNMET = /^unrunnable clone-one-or-more:(\S+)$/;
 const UNRUNNABLE = /^unrunnable (\S+) (\S+)$/;
 
 /** Describes the missing dependency that blocks an assigned resource's start. Undefined for other causes. */
-export function whyHeldBack(explanation: ResourceExplanation): string | undefined {
-  const reason = reasonOfNoStart(explanation);
-  const [, few] = FEW_COPIES.exec(reason) ?? [];
-  if (few !== undefined) return `fewer copies run than it needs (clone-min, ${few})`;
+export function describeBlockedStart(explanation: ResourceExplanation): string | undefined {
+  const reason = blockedStartReason(explanation);
+  const [, constraintId] = CLONE_MIN_UNMET.exec(reason) ?? [];
+  if (constraintId !== undefined) return `fewer copies run than it needs (clone-min, ${constraintId})`;
   const [, needed, task = ''] = UNRUNNABLE.exec(reason) ?? [];
   if (needed === undefined) return undefined;
   return `it needs ${needed}, ${task.startsWith('promote') ? 'of which no copy is promoted' : 'which does not run'}`;
 }
 
 /** Returns the dependency that blocks an assigned resource's start. Undefined for other causes. */
-export function heldBackBy(explanation: ResourceExplanation): string | undefined {
-  return UNRUNNABLE.exec(reasonOfNoStart(explanation))?.[1];
+export function startBlockedBy(explanation: ResourceExplanation): string | undefined {
+  return UNRUNNABLE.exec(blockedStartReason(explanation))?.[1];
 }
 
-function reasonOfNoStart({ actions }: ResourceExplanation): string {
+function blockedStartReason({ actions }: ResourceExplanation): string {
   return actions.find(({ key, runnable }) => !runnable && key.endsWith('_start_0'))?.reason ?? '';
 }

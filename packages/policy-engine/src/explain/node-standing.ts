@@ -1,7 +1,7 @@
 import type { ClusterState } from '../state/cluster-state.ts';
 
 /** The standby and maintenance modes of a node, as set by an operator or by a failure. */
-export interface NodeStanding {
+export interface NodeModes {
   readonly name: string;
   /** Whether a permanent or transient node attribute puts the node in standby. */
   readonly standby: boolean;
@@ -12,7 +12,7 @@ export interface NodeStanding {
 }
 
 /** Returns the modes of every node as the scheduler sees them. */
-export function nodeStandings(state: ClusterState): NodeStanding[] {
+export function readNodeModes(state: ClusterState): NodeModes[] {
   return state.nodes.map(({ name, standby, standbyOnFail, pending, maintenance }) => ({
     name,
     // A pending node is treated as standby internally while it joins, but is not reported as such.

@@ -1,7 +1,7 @@
 import type { InstanceState } from './instance-state.ts';
 
 /** The transitional role that is shown for each pending operation. */
-const PENDING = {
+const PENDING_ROLES = {
   start: 'Starting',
   stop: 'Stopping',
   promote: 'Promoting',
@@ -11,16 +11,16 @@ const PENDING = {
 } as const;
 
 /** Fallbacks for clients that know no transitional roles other than `Starting` and `Stopping`. */
-const PLAIN = { Promoting: 'Unpromoted', Demoting: 'Promoted', Migrating: 'Started' } as const;
+const FALLBACK_ROLES = { Promoting: 'Unpromoted', Demoting: 'Promoted', Migrating: 'Started' } as const;
 
 type PlainRole = InstanceState['role'] | 'Starting' | 'Stopping';
 
 /** One instance of a resource that is active or pending on a node. */
-export interface CopySummary {
+export interface InstanceSummary {
   /** Instance id: `web`, or `web:1` in a clone. */
   readonly id: string;
   readonly node: string;
-  readonly role: PlainRole | keyof typeof PLAIN;
+  readonly role: PlainRole | keyof typeof FALLBACK_ROLES;
   readonly failed: boolean;
   readonly degraded?: boolean;
   readonly removed?: boolean;
@@ -41,7 +41,7 @@ export interface ResourceSummary {
   readonly failed: boolean;
   readonly blocked: boolean;
   readonly maintenance: boolean;
-  readonly copies: readonly CopySummary[];
+  readonly copies: readonly InstanceSummary[];
   /** Set if the resource is active and should have a promoted instance, but none is promoted or promoting. */
   readonly lacksPromoted?: true;
 }
@@ -52,18 +52,19 @@ export function summarizeResource(
   parents: readonly string[],
   instances: readonly InstanceState[],
 ): ResourceSummary {
-  const copies = instances.flatMap(copyOf);
+  const copies = instances.flatMap(summarizeInstance);
   const roles = copies.map(({ role }) => role);
   // One instance that is starting or stopping must not hide the role of the others.
   const steady = roles.find((role) => role !== 'Starting' && role !== 'Stopping');
   const main = roles.includes('Promoted') ? 'Promoted' : (steady ?? roles[0] ?? 'Stopped');
-  const isLed = roles.some((role) => role === 'Promoted' || role === 'Promoting');
-  const lacksPromoted = copies.length > 0 && !isLed && instances.some(({ toBePromoted }) => toBePromoted);
+  const hasPromoted = roles.some((role) => role === 'Promoted' || role === 'Promoting');
+  const lacksPromoted =
+    copies.length > 0 && !hasPromoted && instances.some(({ toBePromoted }) => toBePromoted);
   return {
     id,
     parents,
     agent: instances[0]?.agent ?? '',
-    role: isPassing(main) ? PLAIN[main] : main,
+    role: hasFallbackRole(main) ? FALLBACK_ROLES[main] : main,
     nodes: copies.map(({ node }) => node),
     managed: instances.every(({ managed }) => managed),
     disabled: instances.length > 0 && instances.every(({ disabled }) => disabled),
@@ -75,18 +76,18 @@ export function summarizeResource(
   };
 }
 
-function isPassing(role: CopySummary['role']): role is keyof typeof PLAIN {
-  return Object.hasOwn(PLAIN, role);
+function hasFallbackRole(role: InstanceSummary['role']): role is keyof typeof FALLBACK_ROLES {
+  return Object.hasOwn(FALLBACK_ROLES, role);
 }
 
-function isUnderWay(pending: string | null): pending is keyof typeof PENDING {
-  return pending !== null && Object.hasOwn(PENDING, pending);
+function hasPendingRole(pending: string | null): pending is keyof typeof PENDING_ROLES {
+  return pending !== null && Object.hasOwn(PENDING_ROLES, pending);
 }
 
 /** Returns the summary of an instance as a one-element list, or an empty list if it is stopped. */
-function copyOf(instance: InstanceState): CopySummary[] {
+function summarizeInstance(instance: InstanceState): InstanceSummary[] {
   const { id, node, role, pending, failed, degraded, removed, blocked, managed } = instance;
-  const shown: CopySummary['role'] = isUnderWay(pending) ? PENDING[pending] : role;
+  const shown: InstanceSummary['role'] = hasPendingRole(pending) ? PENDING_ROLES[pending] : role;
   if (node === null || shown === 'Stopped') return [];
   const special = {
     ...(degraded && { degraded }),

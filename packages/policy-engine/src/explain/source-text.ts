@@ -33,11 +33,11 @@ const SOURCES: Readonly<Record<string, string>> = {
 
 /** Describes a score source. A constraint is described by its id. */
 export function describeSource(source: string): string {
-  return wordsOf(source) ?? source;
+  return builtInDescription(source) ?? source;
 }
 
-function wordsOf(source: string): string | undefined {
-  const nameAfter = (beginning: string) => source.slice(beginning.length);
+function builtInDescription(source: string): string | undefined {
+  const nameAfter = (prefix: string) => source.slice(prefix.length);
   const { missing, standby } = TICKET_SOURCES;
   if (source.startsWith(missing)) return `the ticket ${nameAfter(missing)} is not granted here`;
   if (source.startsWith(standby)) return `the ticket ${nameAfter(standby)} is in standby`;
@@ -47,12 +47,12 @@ function wordsOf(source: string): string | undefined {
 /** Describes why a resource is banned from a node: constraints by id, other sources by description. */
 export function describeBans(sources: readonly string[]): string {
   const constraints: string[] = [];
-  const words: string[] = [];
+  const descriptions: string[] = [];
   for (const source of new Set(sources)) {
-    const text = wordsOf(source);
+    const text = builtInDescription(source);
     if (text === undefined) constraints.push(source);
-    else words.push(text);
+    else descriptions.push(text);
   }
-  const parts = [...(constraints.length > 0 ? [`banned by ${constraints.join(', ')}`] : []), ...words];
+  const parts = [...(constraints.length > 0 ? [`banned by ${constraints.join(', ')}`] : []), ...descriptions];
   return parts.length > 0 ? parts.join(', ') : 'banned';
 }

@@ -33,14 +33,14 @@ const ON_NODE = 'CRM_meta_on_node';
 const ON_NODE_UUID = 'CRM_meta_on_node_uuid';
 
 /** The most recently built attributes of a resource, with the inputs they were built from. */
-interface Made {
+interface CachedAttributes {
   readonly hasNode: boolean;
   readonly parameters: ReadonlyMap<string, string>;
   readonly meta: ReadonlyMap<string, string>;
   readonly attributes: Readonly<Record<string, string>>;
 }
 
-const made = new WeakMap<ResourceInstance, Made>();
+const attributeCache = new WeakMap<ResourceInstance, CachedAttributes>();
 
 /**
  * Returns the node-independent attributes of an action. They are cached because all probes of a resource share them,
@@ -52,20 +52,20 @@ function commonAttributes(
   parametersOf: ParameterReader,
   hasNode: boolean,
 ): Readonly<Record<string, string>> {
-  const { resource, node, notification, metaNow } = action;
+  const { resource, node, notification, readonlyMeta } = action;
   // Pseudo-actions of groups, clones and bundles run no agent, so they carry no parameters.
   const parameters = resource?.isPrimitive ? parametersOf(resource, node) : undefined;
   if (resource === undefined || parameters === undefined || action.hasExtra || notification !== undefined)
     return makeAttributes(action, parameters);
-  const last = made.get(resource);
-  if (last?.parameters === parameters && last.meta === metaNow && last.hasNode === hasNode)
+  const last = attributeCache.get(resource);
+  if (last?.parameters === parameters && last.meta === readonlyMeta && last.hasNode === hasNode)
     return last.attributes;
   const attributes = makeAttributes(action, parameters);
   if (hasNode) {
     attributes[ON_NODE] = '';
     attributes[ON_NODE_UUID] = '';
   }
-  made.set(resource, { hasNode, parameters, meta: metaNow, attributes });
+  attributeCache.set(resource, { hasNode, parameters, meta: readonlyMeta, attributes });
   return attributes;
 }
 
@@ -84,7 +84,7 @@ function makeAttributes(
   const meta = (name: string, value: string): void => {
     result[metaName(name)] = value;
   };
-  for (const [name, value] of action.metaNow) meta(name, value);
+  for (const [name, value] of action.readonlyMeta) meta(name, value);
   for (const [name, value] of action.notification ?? []) meta(name, value);
   for (const each of ancestry(resource)) addResourceMeta(each, action, meta);
   return result;
@@ -154,7 +154,7 @@ const UP_TASKS = new Set(['start', 'running', 'monitor', 'promote', 'promoted'])
 function addHost(action: Action, node: NodeInstance, meta: MetaSetter): void {
   const launcher = node.connection?.launcher;
   if (launcher === undefined) return;
-  const task = action.task === 'notify' ? (action.metaNow.get('notify_operation') ?? '') : action.task;
+  const task = action.task === 'notify' ? (action.readonlyMeta.get('notify_operation') ?? '') : action.task;
   let host: NodeInstance | undefined;
   if (DOWN_TASKS.has(task)) host = launcher.runningOn[0];
   else if (UP_TASKS.has(task)) host = launcher.assignedTo;

@@ -26,13 +26,13 @@ function waitsFor(
   inGraph: (action: Action) => boolean,
 ): boolean {
   const open = [action];
-  action.mark = walk;
+  action.lastWalk = walk;
   for (let next = open.pop(); next !== undefined; next = open.pop()) {
     for (const relation of next.before) {
       const { first } = relation;
-      if (first.mark === walk || !belongsAsInput(next, relation, inGraph)) continue;
+      if (first.lastWalk === walk || !belongsAsInput(next, relation, inGraph)) continue;
       if (first === wanted) return true;
-      first.mark = walk;
+      first.lastWalk = walk;
       open.push(first);
     }
   }

@@ -1,8 +1,8 @@
 import {
   type ActionGraph,
-  type CopyOptions,
   type GraphAction,
   type GraphActionKind,
+  type InstanceOperationOptions,
   OPTION_DEFAULTS,
   type Synapse,
 } from '@holdfast/model';
@@ -15,7 +15,7 @@ import {
 } from '../state/index.ts';
 import { actionAttributes, type ParameterReader, showsNode } from './action-attributes.ts';
 import { breakLoadLoops } from './break-load-loops.ts';
-import { copyOptionsOf, meetsCopy } from './copy-options.ts';
+import { startsOrFindsInstance, storedStopOptions } from './copy-options.ts';
 import { downedNodes } from './downed-nodes.ts';
 import { belongsInGraph } from './include-action.ts';
 import { belongsAsInput } from './include-input.ts';
@@ -32,7 +32,9 @@ interface GraphContext {
   readonly nameOf: (resource: ResourceInstance) => ResourceName;
   readonly parametersOf: ParameterReader;
   /** Returns the stop and demote options that a node stores with an instance. Undefined if none are stored. */
-  readonly keptBy: ((resource: ResourceInstance) => CopyOptions | undefined) | undefined;
+  readonly storedOptionsOf:
+    | ((resource: ResourceInstance) => InstanceOperationOptions | undefined)
+    | undefined;
   /** Ids of additional inputs of an action, beyond its orderings. */
   readonly waits: ReadonlyMap<Action, readonly number[]>;
   /** For each action, the `first` actions whose orderings are left out of the graph. */
@@ -51,11 +53,11 @@ export function buildGraph(state: ClusterState, parametersOf: ParameterReader): 
   const waits = state.pacemakerCompatible ? new Map<Action, number[]>() : waitsForStarts(state, inGraph);
   const dropped = replaceOrdersAroundGuests(state, inGraph, waits);
   // Pacemaker's graph does not carry the options that a node keeps for stopping an instance (rule 20).
-  const keptBy = state.pacemakerCompatible
+  const storedOptionsOf = state.pacemakerCompatible
     ? undefined
-    : remember((resource) => copyOptionsOf(state, resource));
-  const nameOf = remember(graphResource);
-  const context = { state, inGraph, nameOf, parametersOf, keptBy, waits, dropped };
+    : memoizeByResource((resource) => storedStopOptions(state, resource));
+  const nameOf = memoizeByResource(graphResource);
+  const context = { state, inGraph, nameOf, parametersOf, storedOptionsOf, waits, dropped };
   const synapses: Synapse[] = [];
   const add = (actions: readonly Action[]): void => {
     for (let i = actions.length - 1; i >= 0; i--) {
@@ -110,10 +112,10 @@ function inputsOf(action: Action, context: GraphContext): readonly number[] {
   const { state, inGraph, waits, dropped } = context;
   const awaited = waits.size === 0 ? undefined : waits.get(action);
   if (action.before.length === 0 && awaited === undefined) return NO_INPUTS;
-  const unheard = dropped.size === 0 ? undefined : dropped.get(action);
+  const droppedFirsts = dropped.size === 0 ? undefined : dropped.get(action);
   let inputs: number[] | undefined;
   for (const input of mergeRelations(action.before, ++state.walk)) {
-    if (unheard?.has(input.first) || !belongsAsInput(action, input, inGraph)) continue;
+    if (droppedFirsts?.has(input.first) || !belongsAsInput(action, input, inGraph)) continue;
     if (inputs === undefined) inputs = [input.first.id];
     else inputs.push(input.first.id);
   }
@@ -142,8 +144,8 @@ function mergeRelations(
 ): readonly { first: Action; flags: number }[] {
   let repeated = false;
   for (const { first } of relations) {
-    if (first.mark === walk) repeated = true;
-    first.mark = walk;
+    if (first.lastWalk === walk) repeated = true;
+    first.lastWalk = walk;
   }
   if (!repeated) return relations;
   const merged = new Map<Action, { first: Action; flags: number }>();
@@ -191,7 +193,8 @@ function graphAction(action: Action, context: GraphContext): GraphAction {
     draft.onNodeUuid = onNode.id;
   }
   if (name !== undefined) draft.resource = name;
-  if (name !== undefined && context.keptBy !== undefined) addCopy(draft, action, context.keptBy);
+  if (name !== undefined && context.storedOptionsOf !== undefined)
+    addInstanceOptions(draft, action, context.storedOptionsOf);
   useHistoryId(draft, action);
   const router = onNode === undefined || kind === 'pseudo' ? undefined : routerNode(action);
   if (router !== undefined) draft.routerNode = router.name;
@@ -204,13 +207,16 @@ function graphAction(action: Action, context: GraphContext): GraphAction {
 }
 
 /** Adds the data that a node stores with an instance, and the names of operation-specific parameters. */
-function addCopy(
+function addInstanceOptions(
   draft: Draft<GraphAction>,
   action: Action,
-  keptBy: (resource: ResourceInstance) => CopyOptions | undefined,
+  storedOptionsOf: (resource: ResourceInstance) => InstanceOperationOptions | undefined,
 ): void {
   if (action.hasExtra && action.extra.size > 0) draft.ownParameters = [...action.extra.keys()];
-  const kept = action.resource !== undefined && meetsCopy(action) ? keptBy(action.resource) : undefined;
+  const kept =
+    action.resource !== undefined && startsOrFindsInstance(action)
+      ? storedOptionsOf(action.resource)
+      : undefined;
   if (kept !== undefined) draft.copyOptions = kept;
 }
 
@@ -219,18 +225,18 @@ function useHistoryId(draft: Draft<GraphAction>, action: Action): void {
   const { resource, key } = action;
   if (!resource?.historyKnown || resource.historyId === resource.id) return;
   if (!key.startsWith(`${resource.id}_`)) return;
-  draft.operationKey = resource.historyId + keyTail(action, resource);
+  draft.operationKey = resource.historyId + keySuffix(action, resource);
   draft.internalOperationKey = key;
 }
 
 /** Returns the key suffix after the resource id. A notification after fencing is keyed as one of a stop. */
-function keyTail({ task, key, meta }: Action, resource: ResourceInstance): string {
+function keySuffix({ task, key, meta }: Action, resource: ResourceInstance): string {
   if (task === 'notified') return '_notified_0';
   if (task === 'notify') return `_${meta.get('notify_type')}_notify_${meta.get('notify_operation')}_0`;
   return key.slice(resource.id.length);
 }
 
-function remember<T>(find: (resource: ResourceInstance) => T): (resource: ResourceInstance) => T {
+function memoizeByResource<T>(find: (resource: ResourceInstance) => T): (resource: ResourceInstance) => T {
   const known = new Map<ResourceInstance, T>();
   return (resource) => {
     if (!known.has(resource)) known.set(resource, find(resource));

@@ -8,7 +8,7 @@ export function downedNodes(action: Action, state: ClusterState): readonly strin
   const { task, node, resource } = action;
   if (task === 'do_shutdown') return node === undefined ? [] : [node.id];
   if (task === 'stonith') {
-    const direction = action.metaNow.get('stonith_action') ?? action.metaNow.get('stonith-action');
+    const direction = action.readonlyMeta.get('stonith_action') ?? action.readonlyMeta.get('stonith-action');
     if (node === undefined || direction === 'on') return [];
     // A guest node can only be lost if its connection is active.
     const guests = state.nodes.filter(

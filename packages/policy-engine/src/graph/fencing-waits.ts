@@ -12,7 +12,7 @@ export class FencingWaits {
 
   constructor(synapses: readonly Synapse[]) {
     this.#synapses = synapses;
-    this.fencings = synapses.filter(({ action }) => putsOut(action)).map(({ action }) => action.id);
+    this.fencings = synapses.filter(({ action }) => fencesNode(action)).map(({ action }) => action.id);
     for (const { action, inputs } of synapses) {
       this.#inputs.set(action.id, inputs);
       for (const input of inputs) {
@@ -21,7 +21,7 @@ export class FencingWaits {
         else this.#successors.set(input, [action.id]);
       }
     }
-    const [first, ...others] = this.fencings.map((id) => reached([id], this.#successors));
+    const [first, ...others] = this.fencings.map((id) => reachableFrom([id], this.#successors));
     this.#waiting = new Set([...(first ?? [])].filter((id) => others.every((each) => each.has(id))));
   }
 
@@ -39,7 +39,7 @@ export class FencingWaits {
       ({ action: { id, kind, operation } }) =>
         kind !== 'pseudo' && operation !== 'notify' && !actions.has(id) && !this.has(id),
     );
-    const needed = reached(
+    const needed = reachableFrom(
       others.map(({ action }) => action.id),
       this.#inputs,
     );
@@ -47,12 +47,12 @@ export class FencingWaits {
   }
 
   /** Returns the actions that wait for a start or promotion other than the given ones. */
-  afterOthers(beginnings: ReadonlySet<number>): ReadonlySet<number> {
+  afterOtherStarts(starts: ReadonlySet<number>): ReadonlySet<number> {
     const others = this.#synapses.filter(
       ({ action: { id, kind, operation } }) =>
-        kind !== 'pseudo' && (operation === 'start' || operation === 'promote') && !beginnings.has(id),
+        kind !== 'pseudo' && (operation === 'start' || operation === 'promote') && !starts.has(id),
     );
-    return reached(
+    return reachableFrom(
       others.map(({ action }) => action.id),
       this.#successors,
     );
@@ -63,14 +63,14 @@ export class FencingWaits {
    * actions. The actions must have passed `canWait`.
    */
   hold(actions: ReadonlySet<number>): readonly Synapse[] {
-    const notices = this.#synapses.filter(
+    const notifications = this.#synapses.filter(
       ({ action }) => action.operation === 'notify' && !this.has(action.id),
     );
-    const idle = this.canWait(new Set([...actions, ...notices.map(({ action }) => action.id)]));
-    const before = reached([...actions], this.#inputs);
+    const deferrable = this.canWait(new Set([...actions, ...notifications.map(({ action }) => action.id)]));
+    const before = reachableFrom([...actions], this.#inputs);
     return this.#synapses.map((synapse) => {
       const { id } = synapse.action;
-      if (!actions.has(id) && !(before.has(id) && idle.has(id))) return synapse;
+      if (!actions.has(id) && !(before.has(id) && deferrable.has(id))) return synapse;
       return {
         ...synapse,
         inputs: [...new Set([...synapse.inputs, ...this.fencings])].sort((a, b) => a - b),
@@ -80,12 +80,15 @@ export class FencingWaits {
 }
 
 /** Returns whether an action fences a node, as opposed to unfencing it. */
-export function putsOut({ operation, kind, attributes }: GraphAction): boolean {
+export function fencesNode({ operation, kind, attributes }: GraphAction): boolean {
   return operation === 'stonith' && kind === 'cluster' && attributes.CRM_meta_stonith_action !== 'on';
 }
 
 /** Returns all ids reachable from `from` over at least one edge. */
-function reached(from: readonly number[], next: ReadonlyMap<number, readonly number[]>): ReadonlySet<number> {
+function reachableFrom(
+  from: readonly number[],
+  next: ReadonlyMap<number, readonly number[]>,
+): ReadonlySet<number> {
   const found = new Set<number>();
   for (const id of from) for (const each of next.get(id) ?? []) found.add(each);
   for (const id of found) for (const each of next.get(id) ?? []) found.add(each);

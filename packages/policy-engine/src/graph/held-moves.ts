@@ -7,21 +7,21 @@ import {
   Role,
 } from '../state/index.ts';
 import { isAvailable } from '../steps/node-available.ts';
-import { FencingWaits, putsOut } from './fencing-waits.ts';
+import { FencingWaits, fencesNode } from './fencing-waits.ts';
 import { ancestry } from './include-input.ts';
 
 /** Tasks that are required before assignment only if the resource's definition has changed. */
-const CHANGING: ReadonlySet<string> = new Set(['start', 'stop', 'reload-agent']);
+const DEFINITION_CHANGE_TASKS: ReadonlySet<string> = new Set(['start', 'stop', 'reload-agent']);
 
 /**
  * Returns the healthy instances that have no reason of their own to stop: no failure, ban, changed definition or
  * unavailable node. Must be called before assignment, which mixes in the effects of other resources.
  */
-export function copiesAtEase(state: ClusterState): ReadonlySet<ResourceInstance> {
-  return new Set(state.allResources.filter(isAtEase));
+export function healthyInstances(state: ClusterState): ReadonlySet<ResourceInstance> {
+  return new Set(state.allResources.filter(isHealthyInPlace));
 }
 
-function isAtEase(resource: ResourceInstance): boolean {
+function isHealthyInPlace(resource: ResourceInstance): boolean {
   const { runningOn, allowed, launched, danglingMigrations, partialMigrationSource } = resource;
   const [node] = runningOn;
   if (node === undefined || runningOn.length > 1 || !resource.isPrimitive || !resource.managed) return false;
@@ -31,7 +31,9 @@ function isAtEase(resource: ResourceInstance): boolean {
   if (resource.isRemoteConnection || launched.length > 0 || node.isRemoteKind) return false;
   if (resource.top(true).isBundle) return false;
   if (!isAvailable(node) || !allowed.has(node.index) || allowed.score(node.index) < 0) return false;
-  return !resource.actions.some((action) => CHANGING.has(action.task) && !action.is(ActionFlag.optional));
+  return !resource.actions.some(
+    (action) => DEFINITION_CHANGE_TASKS.has(action.task) && !action.is(ActionFlag.optional),
+  );
 }
 
 /**
@@ -40,47 +42,53 @@ function isAtEase(resource: ResourceInstance): boolean {
  * the instance at once, so it is down needlessly if fencing fails. A stop is not deferred if that would delay other
  * actions.
  */
-export function holdMoves(graph: ActionGraph, atEase: ReadonlySet<ResourceInstance>): ActionGraph {
+export function deferMovesUntilFenced(
+  graph: ActionGraph,
+  healthy: ReadonlySet<ResourceInstance>,
+): ActionGraph {
   const { synapses } = graph;
-  if (!synapses.some(({ action }) => putsOut(action))) return graph;
+  if (!synapses.some(({ action }) => fencesNode(action))) return graph;
   const inGraph = new Set(synapses.map(({ action }) => action.id));
   const idsOf = ({ actionsByTask }: ResourceInstance, ...tasks: readonly string[]): readonly number[] =>
     tasks.flatMap((task) => actionsByTask.get(task) ?? []).flatMap(({ id }) => (inGraph.has(id) ? [id] : []));
-  const ending = [...atEase].filter((each) => idsOf(each, 'stop').length > 0 && !isRearranged(each));
-  if (ending.length === 0) return graph;
+  const stopping = [...healthy].filter((each) => idsOf(each, 'stop').length > 0 && !isMovingInstance(each));
+  if (stopping.length === 0) return graph;
   const waits = new FencingWaits(synapses);
   /** Lists the stops and demotes of an instance that would run before fencing completes. */
-  const endsOf = (each: ResourceInstance): readonly number[] =>
+  const earlyStopsOf = (each: ResourceInstance): readonly number[] =>
     idsOf(each, 'stop', 'demote').filter((id) => !waits.has(id));
-  let held = new Set(ending.filter((each) => idsOf(each, 'start').some((id) => waits.has(id))));
-  for (let before = -1; before !== held.size; ) {
-    before = held.size;
-    const idle = waits.canWait(new Set([...held].flatMap(endsOf)));
+  let deferred = new Set(stopping.filter((each) => idsOf(each, 'start').some((id) => waits.has(id))));
+  for (let before = -1; before !== deferred.size; ) {
+    before = deferred.size;
+    const deferrable = waits.canWait(new Set([...deferred].flatMap(earlyStopsOf)));
     // An instance that restarts because of a lost, failed or new resource is not merely being rebalanced.
-    const late = waits.afterOthers(new Set([...held].flatMap((each) => idsOf(each, 'start', 'promote'))));
-    const goesOn = (each: ResourceInstance): boolean => held.has(each) || endsOf(each).length === 0;
-    held = new Set(
-      [...held].filter(
+    const late = waits.afterOtherStarts(
+      new Set([...deferred].flatMap((each) => idsOf(each, 'start', 'promote'))),
+    );
+    const keepsRunning = (each: ResourceInstance): boolean =>
+      deferred.has(each) || earlyStopsOf(each).length === 0;
+    deferred = new Set(
+      [...deferred].filter(
         (each) =>
-          endsOf(each).every((id) => idle.has(id)) &&
+          earlyStopsOf(each).every((id) => deferrable.has(id)) &&
           !idsOf(each, 'start').some((id) => late.has(id)) &&
-          mayStay(each, goesOn),
+          mayStay(each, keepsRunning),
       ),
     );
   }
-  return { ...graph, synapses: waits.hold(new Set([...held].flatMap(endsOf))) };
+  return { ...graph, synapses: waits.hold(new Set([...deferred].flatMap(earlyStopsOf))) };
 }
 
 /**
  * Returns whether a clone or bundle instance moves. Such a move is not deferred, because the per-node limit may have
  * changed and instances are sticky anyway.
  */
-function isRearranged(resource: ResourceInstance): boolean {
+function isMovingInstance(resource: ResourceInstance): boolean {
   return resource.assignedTo !== resource.runningOn[0] && resource.top(true).isCollective;
 }
 
 /** Returns whether an instance can stay on its node without violating a mandatory colocation. */
-function mayStay(resource: ResourceInstance, goesOn: (each: ResourceInstance) => boolean): boolean {
+function mayStay(resource: ResourceInstance, keepsRunning: (each: ResourceInstance) => boolean): boolean {
   const node = resource.runningOn[0] as NodeInstance;
   return ancestry(resource).every((part) =>
     [...part.colocations, ...part.colocatedWithThis].every((colocation) => {
@@ -90,7 +98,7 @@ function mayStay(resource: ResourceInstance, goesOn: (each: ResourceInstance) =>
       const others = primitivesIn(dependent === part ? primary : dependent);
       const here = others.filter(({ runningOn }) => runningOn.includes(node));
       if (score < 0) return here.length === 0;
-      return (here.length > 0 || primary === part) && here.every(goesOn);
+      return (here.length > 0 || primary === part) && here.every(keepsRunning);
     }),
   );
 }

@@ -18,8 +18,8 @@ export function belongsInGraph(action: Action): boolean {
   return node.online && !node.unclean;
 }
 
-function isMonitoring({ task, intervalMs, cancelTask, metaNow }: Action): boolean {
+function isMonitoring({ task, intervalMs, cancelTask, readonlyMeta }: Action): boolean {
   if (task === 'monitor' || intervalMs > 0) return true;
   if (task !== 'cancel') return false;
-  return cancelTask !== undefined || Number(metaNow.get('interval') ?? 0) > 0;
+  return cancelTask !== undefined || Number(readonlyMeta.get('interval') ?? 0) > 0;
 }

@@ -30,7 +30,7 @@ export function belongsAsInput(
   if (flags === OrderFlag.ordered && isStopOfMigration(first)) return false;
   if (flags === OrderFlag.ifOnSameNodeOrTarget && !onSameNodeOrTarget(action, first)) return false;
   if (flags === OrderFlag.ifRequiredOnSameNode && !requiredOnSameNode(action, first)) return false;
-  if (isStopOfLostInstance(action, first)) return false;
+  if (isStopOfUnmanagedFailed(action, first)) return false;
   if ((flags & OrderFlag.guestAllowed) === 0 && isInsideGuestOf(action, first)) return false;
   return inGraph(first);
 }
@@ -62,7 +62,7 @@ function isInsideGuestOf({ resource }: Action, { resource: inner, node }: Action
 }
 
 /** Returns whether a clone's action would wait for the stop of a failed unmanaged instance, which never runs. */
-function isStopOfLostInstance(action: Action, first: Action): boolean {
+function isStopOfUnmanagedFailed(action: Action, first: Action): boolean {
   const { resource } = first;
   if (resource === undefined || resource === action.resource || first.task !== 'stop') return false;
   return resource.failed && !resource.managed && action.resource?.isCollective === true;

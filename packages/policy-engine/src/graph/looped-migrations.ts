@@ -33,10 +33,10 @@ function unreachable(
   const ready = synapses.filter((each) => waits.get(each) === 0);
   for (let next = ready.pop(); next !== undefined; next = ready.pop()) {
     waits.delete(next);
-    for (const follower of after.get(next.action.id) ?? []) {
-      const left = (waits.get(follower) ?? 0) - 1;
-      waits.set(follower, left);
-      if (left === 0) ready.push(follower);
+    for (const successor of after.get(next.action.id) ?? []) {
+      const left = (waits.get(successor) ?? 0) - 1;
+      waits.set(successor, left);
+      if (left === 0) ready.push(successor);
     }
   }
   return new Set(waits.keys());

@@ -37,27 +37,27 @@ export function replaceOrdersAroundGuests(
     if (host === undefined || host.replica !== undefined) continue;
     for (const start of host.actionsByTask.get('start') ?? []) {
       for (const { first } of start.before.filter((each) => belongsAsInput(start, each, inGraph))) {
-        const [inside, outside] = divide(begins(first), node);
+        const [inside, outside] = partitionByGuest(underlyingStarts(first), node);
         if (inside.length === 0) continue;
         drop(start, first);
         const late = new Set(inside);
-        for (const begin of outside) {
-          const after = begin.before.filter((each) => late.has(each.first));
+        for (const outsideStart of outside) {
+          const after = outsideStart.before.filter((each) => late.has(each.first));
           // An instance that is only sequenced after one in the guest can start first. A member that depends on one in
           // the guest cannot.
           if (after.every(({ flags }) => flags === OrderFlag.ordered)) {
-            for (const each of after) drop(begin, each.first);
-            wait(start, begin);
-          } else late.add(begin);
+            for (const each of after) drop(outsideStart, each.first);
+            wait(start, outsideStart);
+          } else late.add(outsideStart);
         }
       }
     }
     for (const stop of host.actionsByTask.get('stop') ?? []) {
       for (const then of stop.after) {
-        const [inside, outside] = divide(ends(then), node);
+        const [inside, outside] = partitionByGuest(underlyingStops(then), node);
         if (inside.length === 0) continue;
         drop(then, stop);
-        for (const end of outside) wait(end, stop);
+        for (const outsideStop of outside) wait(outsideStop, stop);
       }
     }
   }
@@ -65,21 +65,21 @@ export function replaceOrdersAroundGuests(
 }
 
 /** Partitions actions into those that run in the guest node and those that run elsewhere. */
-function divide(actions: readonly Action[], guest: NodeInstance): readonly [Action[], Action[]] {
+function partitionByGuest(actions: readonly Action[], guest: NodeInstance): readonly [Action[], Action[]] {
   const inside = actions.filter(({ node }) => node === guest);
   return [inside, actions.filter(({ node }) => node !== guest)];
 }
 
-const BEGUN_BY: Readonly<Record<string, string>> = { running: 'start', promoted: 'promote' };
+const TASK_COMPLETED_BY: Readonly<Record<string, string>> = { running: 'start', promoted: 'promote' };
 
 /** Returns the starts or promotions whose completion a `running` or `promoted` pseudo-action represents. */
-function begins({ collection, task }: Action): readonly Action[] {
-  const begun = BEGUN_BY[task];
-  return collection === undefined || begun === undefined ? [] : actionsIn(collection, begun);
+function underlyingStarts({ collection, task }: Action): readonly Action[] {
+  const baseTask = TASK_COMPLETED_BY[task];
+  return collection === undefined || baseTask === undefined ? [] : actionsIn(collection, baseTask);
 }
 
 /** Returns a stop, demote or `migrate_to` itself, or for a pseudo-action the actions that it represents. */
-function ends(action: Action): readonly Action[] {
+function underlyingStops(action: Action): readonly Action[] {
   if (!LEAVING.has(action.task)) return [];
   return action.collection === undefined ? [action] : actionsIn(action.collection, action.task);
 }

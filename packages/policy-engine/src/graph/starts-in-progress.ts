@@ -2,8 +2,8 @@ import { type Action, ActionFlag, type ClusterState } from '../state/index.ts';
 import { belongsAsInput } from './include-input.ts';
 
 /** Tasks through which a dependency on a start propagates, including pseudo-actions of groups and clones. */
-const UPWARD: ReadonlySet<string> = new Set(['start', 'running', 'promote', 'promoted']);
-const BEGINNING: ReadonlySet<string> = new Set(['start', 'promote']);
+const ACTIVATION_TASKS: ReadonlySet<string> = new Set(['start', 'running', 'promote', 'promoted']);
+const START_OR_PROMOTE: ReadonlySet<string> = new Set(['start', 'promote']);
 
 /**
  * Returns extra inputs that make dependent starts wait for a pending start (S7). A start issued by an earlier
@@ -19,7 +19,7 @@ export function waitsForStarts(
     if (!resource.startPending) continue;
     for (const start of resource.actionsByTask.get('start') ?? []) {
       if (!inGraph(start) || !start.is(ActionFlag.optional)) continue;
-      const earlier = whatComesBefore(start, inGraph);
+      const earlier = transitiveInputs(start, inGraph);
       for (const dependent of dependentsOf(state, start, inGraph)) {
         if (earlier.has(dependent)) continue;
         const inputs = waits.get(dependent);
@@ -36,13 +36,13 @@ function dependentsOf(state: ClusterState, start: Action, inGraph: (action: Acti
   const walk = ++state.walk;
   const found: Action[] = [];
   const open = [start];
-  start.mark = walk;
+  start.lastWalk = walk;
   for (let action = open.pop(); action; action = open.pop()) {
     for (const then of action.after) {
-      if (then.mark === walk || !UPWARD.has(then.task) || !isOrdered(action, then)) continue;
-      then.mark = walk;
+      if (then.lastWalk === walk || !ACTIVATION_TASKS.has(then.task) || !isOrdered(action, then)) continue;
+      then.lastWalk = walk;
       if (!inGraph(then)) open.push(then);
-      else if (BEGINNING.has(then.task) && then.resource !== start.resource) found.push(then);
+      else if (START_OR_PROMOTE.has(then.task) && then.resource !== start.resource) found.push(then);
     }
   }
   return found;
@@ -53,7 +53,7 @@ function isOrdered(first: Action, then: Action): boolean {
 }
 
 /** Returns a start and its transitive inputs. Making any of them wait for the start would form a cycle. */
-function whatComesBefore(start: Action, inGraph: (action: Action) => boolean): ReadonlySet<Action> {
+function transitiveInputs(start: Action, inGraph: (action: Action) => boolean): ReadonlySet<Action> {
   const before = new Set<Action>([start]);
   for (const action of before) {
     for (const input of action.before) if (belongsAsInput(action, input, inGraph)) before.add(input.first);

@@ -12,21 +12,21 @@ import { clusterPseudo } from '../steps/create-action.ts';
  */
 export function orderByLoad(state: ClusterState, resource: ResourceInstance): void {
   for (const node of resource.runningOn) {
-    const mark = loadStopped(state, node);
+    const pseudoAction = loadStopped(state, node);
     addOrdering(
       state,
       { resource, key: resource.key('stop') },
-      { action: mark },
+      { action: pseudoAction },
       OrderFlag.ifOnSameNodeOrTarget,
     );
   }
   for (const node of state.nodes) {
     if (!resource.allowed.has(node.index)) continue;
-    const mark = loadStopped(state, node);
+    const pseudoAction = loadStopped(state, node);
     for (const task of ['start', 'migrate_to']) {
       addOrdering(
         state,
-        { action: mark },
+        { action: pseudoAction },
         { resource, key: resource.key(task) },
         OrderFlag.ifOnSameNodeOrTarget,
       );
@@ -36,8 +36,8 @@ export function orderByLoad(state: ClusterState, resource: ResourceInstance): vo
 
 /** Returns a node's `load_stopped` pseudo-action, which stays in the graph even if nothing moves. */
 function loadStopped(state: ClusterState, node: NodeInstance): Action {
-  const mark = clusterPseudo(state, `load_stopped_${node.name}`);
-  mark.node ??= node;
-  mark.flags &= ~ActionFlag.optional;
-  return mark;
+  const pseudoAction = clusterPseudo(state, `load_stopped_${node.name}`);
+  pseudoAction.node ??= node;
+  pseudoAction.flags &= ~ActionFlag.optional;
+  return pseudoAction;
 }

@@ -10,43 +10,43 @@ import { isAvailable } from '../steps/node-available.ts';
 
 /** Name of the meta attribute, and source of the score of 1 that keeps a resource in place on a tie. */
 const MOVE_BACK = 'move-back-after';
-const CLOCKS_APART_SECONDS = 60;
+const MAX_CLOCK_SKEW_SECONDS = 60;
 
 /**
  * Implements `move-back-after`. While a resource is active elsewhere, a location's preference for a node counts only
  * after the node has been up for that long. Bans and manual moves count at once, and nothing is delayed if the resource
  * must move anyway. Must run after constraints are unpacked and before they are applied.
  */
-export function delayReturns(state: ClusterState): void {
+export function delayFailbacks(state: ClusterState): void {
   if (!state.allResources.some(({ meta }) => meta.has(MOVE_BACK))) return;
   for (const location of [...state.locations]) {
     const { resource } = location;
     const after = delayOf(resource);
     if (after === undefined || location.id.startsWith('cli-prefer-')) continue;
-    const here = placesOf(resource, location.role);
+    const here = activeNodesOf(resource, location.role);
     if (!here.some(isAvailable)) continue;
     location.nodes = location.nodes.map((entry) => {
       const node = state.nodes[entry.index] as NodeInstance;
       if (entry.score <= 0 || here.includes(node)) return entry;
-      const atSeconds = returnTime(state, resource, node, after.seconds);
+      const atSeconds = failbackTime(state, resource, node, after.seconds);
       if (atSeconds === undefined) return entry;
-      state.laterReturns.push({ resource, node, score: entry.score, atSeconds, after: after.text });
+      state.delayedFailbacks.push({ resource, node, score: entry.score, atSeconds, after: after.text });
       return { ...entry, score: 0 };
     });
   }
-  for (const resource of state.resources) stayAmongEquals(state, resource);
+  for (const resource of state.resources) preferCurrentNodeOnTie(state, resource);
 }
 
 /** Keeps a resource in place on a tie. A node that has just rejoined would win it, having fewest resources. */
-function stayAmongEquals(state: ClusterState, resource: ResourceInstance): void {
+function preferCurrentNodeOnTie(state: ClusterState, resource: ResourceInstance): void {
   const after = resource.isCollective ? undefined : delayOf(resource);
-  const [here, ...others] = new Set(after === undefined ? [] : placesOf(resource, Role.unknown));
+  const [here, ...others] = new Set(after === undefined ? [] : activeNodesOf(resource, Role.unknown));
   if (after === undefined || here === undefined || others.length > 0 || !isAvailable(here)) return;
   // In an opt-in cluster the added location would allow the current node, which may no longer be allowed.
   const isOpen = ({ nodes }: Location) => nodes.some(({ index }) => index === here.index);
   if (!state.options.symmetric && !resource.locations.some(isOpen)) return;
   const isEarly = (node: NodeInstance) =>
-    node !== here && isAvailable(node) && returnTime(state, resource, node, after.seconds) !== undefined;
+    node !== here && isAvailable(node) && failbackTime(state, resource, node, after.seconds) !== undefined;
   // Check every node, so that a recheck is scheduled for the earliest time at which a delay expires.
   if (state.nodes.filter(isEarly).length > 0)
     addLocation(state, { id: MOVE_BACK, resource, nodes: [{ node: here, score: 1 }] });
@@ -63,13 +63,13 @@ function delayOf(resource: ResourceInstance): { seconds: number; text: string } 
 }
 
 /** Returns the nodes where a resource is active. For the promoted role, only promoted instances count. */
-function placesOf(resource: ResourceInstance, role: Role): NodeInstance[] {
-  if (resource.children.length > 0) return resource.children.flatMap((child) => placesOf(child, role));
+function activeNodesOf(resource: ResourceInstance, role: Role): NodeInstance[] {
+  if (resource.children.length > 0) return resource.children.flatMap((child) => activeNodesOf(child, role));
   return role !== Role.promoted || resource.role === Role.promoted ? resource.runningOn : [];
 }
 
 /** Returns the epoch second at which the failback delay for a node expires, or undefined if it has expired. */
-function returnTime(
+function failbackTime(
   state: ClusterState,
   resource: ResourceInstance,
   node: NodeInstance,
@@ -77,11 +77,11 @@ function returnTime(
 ): number | undefined {
   const sinceSeconds = Math.max(
     joinedAt(node),
-    ...neededBeside(resource).map((each) => startedAt(each, node)),
+    ...mandatoryPrimaries(resource).map((each) => startedAt(each, node)),
   );
   const atSeconds = sinceSeconds + delaySeconds;
   // A time further in the future than any plausible clock skew came from a wrong clock and is ignored.
-  const isWrong = sinceSeconds > state.nowSeconds + Math.max(delaySeconds, CLOCKS_APART_SECONDS);
+  const isWrong = sinceSeconds > state.nowSeconds + Math.max(delaySeconds, MAX_CLOCK_SKEW_SECONDS);
   if (atSeconds <= state.nowSeconds || isWrong) return undefined;
   state.recheckBy(atSeconds);
   return atSeconds;
@@ -94,7 +94,7 @@ function joinedAt({ status }: NodeInstance): number {
 }
 
 /** Returns the primaries of a resource's mandatory colocations, such as a health check resource. */
-function neededBeside(resource: ResourceInstance): ResourceInstance[] {
+function mandatoryPrimaries(resource: ResourceInstance): ResourceInstance[] {
   return resource.colocations
     .filter(
       ({ dependent, score, internal }) => dependent === resource && score >= INFINITY_SCORE && !internal,
@@ -117,25 +117,25 @@ function startedAt(resource: ResourceInstance, node: NodeInstance): number {
  * Describes when a resource will fail back to a node. Returns undefined if it would not move there anyway.
  * @param lead margin by which the current node's score is higher
  */
-export function describeReturn(
+export function describeFailback(
   state: ClusterState,
   { resource, node, lead }: { resource: ResourceInstance; node: NodeInstance; lead: number },
 ): string | undefined {
   const withParents: ResourceInstance[] = [];
   for (let each: ResourceInstance | undefined = resource; each; each = each.parent) withParents.push(each);
-  const waiting = state.laterReturns.filter(
+  const waiting = state.delayedFailbacks.filter(
     (each) => each.node === node && withParents.includes(each.resource),
   );
   if (waiting.reduce((sum, { score }) => sum + score, 0) <= lead) return undefined;
   const [last] = waiting.sort((a, b) => b.atSeconds - a.atSeconds);
   return (
     last &&
-    `moves back to ${node.name} at ${clockText(state, last.atSeconds)} (move-back-after=${last.after})`
+    `moves back to ${node.name} at ${formatLocalTime(state, last.atSeconds)} (move-back-after=${last.after})`
   );
 }
 
 /** Formats a time in the cluster's time zone, rounded up to the minute, with the date if it is not today. */
-function clockText({ nowSeconds, input }: ClusterState, atSeconds: number): string {
+function formatLocalTime({ nowSeconds, input }: ClusterState, atSeconds: number): string {
   const offset = input.utcOffsetSeconds ?? 0;
   const now = calendarFromEpoch(nowSeconds + offset);
   const at = calendarFromEpoch(Math.ceil((atSeconds + offset) / 60) * 60);

@@ -4,7 +4,7 @@ import { MemberTally } from '../state/member-tally.ts';
 import type { NodeInstance } from '../state/node-instance.ts';
 import type { ResourceInstance } from '../state/resource-instance.ts';
 import { findAction, findActionOn } from '../steps/create-action.ts';
-import { partCacheOf, partsWithTask } from './parts-with-task.ts';
+import { childCacheOf, childrenWithTask } from './parts-with-task.ts';
 
 /** Maps each completion pseudo-action of a group, clone or bundle to the operation that it completes. */
 const BASE_TASK: Readonly<Record<string, string>> = {
@@ -25,18 +25,18 @@ function baseTask(task: string): string {
  * promote is runnable only if all members' are. A clone's action is required or runnable if any instance's is. With
  * `node`, only actions on that node count.
  */
-export function flagsFor(action: Action, node: NodeInstance | undefined): number {
+export function effectiveFlags(action: Action, node: NodeInstance | undefined): number {
   const { resource } = action;
   if (resource === undefined || resource.isPrimitive) return action.flags;
   if (resource.isGroup && node === undefined) return groupFlags(resource, action, node);
-  const { judgements } = partCacheOf(resource);
-  const known = judgements.get(action);
+  const { flagsByAction } = childCacheOf(resource);
+  const known = flagsByAction.get(action);
   if (known?.at === resource.changedAt && known.node === node) return known.flags;
   const at = resource.changedAt;
   const flags = resource.isGroup
     ? groupFlags(resource, action, node)
     : collectiveFlags(resource, action, node);
-  judgements.set(action, { node, flags, at });
+  flagsByAction.set(action, { node, flags, at });
   return flags;
 }
 
@@ -45,9 +45,9 @@ export function flagsFor(action: Action, node: NodeInstance | undefined): number
  * the action counts as runnable if it is runnable on any node.
  */
 export function orderingFlags(action: Action, node: NodeInstance | undefined): number {
-  const anywhere = flagsFor(action, undefined);
+  const anywhere = effectiveFlags(action, undefined);
   if (node === undefined || !action.resource?.isClone) return anywhere;
-  return flagsFor(action, node) | (anywhere & ActionFlag.runnable);
+  return effectiveFlags(action, node) | (anywhere & ActionFlag.runnable);
 }
 
 function isNotification(action: Action): boolean {
@@ -56,8 +56,8 @@ function isNotification(action: Action): boolean {
 
 function groupFlags(group: ResourceInstance, action: Action, node: NodeInstance | undefined): number {
   const task = baseTask(action.task);
-  const goesDown = task === 'stop' || task === 'demote';
-  const members = node === undefined ? membersDoing(group, task) : membersOn(group, task, node);
+  const isStopOrDemote = task === 'stop' || task === 'demote';
+  const members = node === undefined ? memberTally(group, task) : membersOn(group, task, node);
   let flags = ActionFlag.optional | ActionFlag.runnable | ActionFlag.pseudo;
   if (members.anyNeeded) {
     flags &= ~ActionFlag.optional;
@@ -67,12 +67,12 @@ function groupFlags(group: ResourceInstance, action: Action, node: NodeInstance 
     flags &= ~ActionFlag.runnable;
     action.flags &= ~ActionFlag.runnable;
   }
-  if (members.missing > 0 && !goesDown) flags &= ~ActionFlag.runnable;
+  if (members.missing > 0 && !isStopOrDemote) flags &= ~ActionFlag.runnable;
   return flags;
 }
 
-function membersDoing(group: ResourceInstance, task: string): MemberTally {
-  const { tallies } = partCacheOf(group);
+function memberTally(group: ResourceInstance, task: string): MemberTally {
+  const { tallies } = childCacheOf(group);
   let tally = tallies.get(task);
   if (tally === undefined) {
     tally = new MemberTally(group, task);
@@ -102,10 +102,10 @@ function membersOn(
 export function changedAt(action: Action, asThen: boolean): number {
   const { collection } = action;
   if (collection === undefined) return action.changedAt;
-  if (!collection.isGroup || (asThen && partsWithTask(collection, action.task).length > 0)) {
+  if (!collection.isGroup || (asThen && childrenWithTask(collection, action.task).length > 0)) {
     return collection.changedAt;
   }
-  return Math.max(action.changedAt, membersDoing(collection, baseTask(action.task)).changedAt);
+  return Math.max(action.changedAt, memberTally(collection, baseTask(action.task)).changedAt);
 }
 
 function collectiveFlags(
@@ -115,7 +115,7 @@ function collectiveFlags(
 ): number {
   let flags = ActionFlag.optional | ActionFlag.runnable | ActionFlag.pseudo;
   let anyRunnable = false;
-  const task = markedTask(action);
+  const task = subjectTask(action);
   for (const newest of newestOfInstances(collective, task)) {
     const isPrimitive = newest.collection === undefined;
     // The result stays required and runnable, so skip primitives. Groups are still visited to update their flags.
@@ -125,7 +125,7 @@ function collectiveFlags(
         ? findActionOn(newest.resource as ResourceInstance, newest.key, node)
         : newest;
     if (own === undefined) continue;
-    const instanceFlags = flagsFor(own, node);
+    const instanceFlags = effectiveFlags(own, node);
     if ((flags & ActionFlag.optional) !== 0 && (instanceFlags & ActionFlag.optional) === 0) {
       flags &= ~ActionFlag.optional;
       action.flags &= ~ActionFlag.optional;
@@ -141,7 +141,7 @@ function collectiveFlags(
 
 /** Returns each instance's newest action for a task of its clone or bundle. */
 function newestOfInstances(collective: ResourceInstance, task: string): readonly Action[] {
-  const { newestByTask } = partCacheOf(collective);
+  const { newestByTask } = childCacheOf(collective);
   let found = newestByTask.get(task);
   if (found === undefined) {
     const base = baseTask(task);
@@ -161,17 +161,17 @@ function newestOfInstances(collective: ResourceInstance, task: string): readonly
  * completion pseudo-action, whereas a primitive has only the operation itself.
  */
 export function taskOfInstance(action: Action, instance: ResourceInstance): string {
-  const task = markedTask(action);
+  const task = subjectTask(action);
   return instance.isPrimitive ? baseTask(task) : task;
 }
 
 /** Returns an action's task, or for a notification the task that it announces. */
-function markedTask(action: Action): string {
+function subjectTask(action: Action): string {
   if (!isNotification(action)) return action.task;
   return /_notify_([a-z_]+)_0$/.exec(action.key)?.[1] ?? action.task;
 }
 
-const INSIDE = new Set(['notify', 'promote', 'demote']);
+const BUNDLED_RESOURCE_TASKS = new Set(['notify', 'promote', 'demote']);
 
 /**
  * Returns the instances that perform a task: a bundle's containers start and stop, while its bundled instances promote,
@@ -179,5 +179,5 @@ const INSIDE = new Set(['notify', 'promote', 'demote']);
  */
 function actingInstances(collective: ResourceInstance, task: string): readonly ResourceInstance[] {
   const child = collective.bundle?.child;
-  return child !== undefined && INSIDE.has(task) ? child.children : instancesOf(collective);
+  return child !== undefined && BUNDLED_RESOURCE_TASKS.has(task) ? child.children : instancesOf(collective);
 }

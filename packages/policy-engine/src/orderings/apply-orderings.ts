@@ -6,11 +6,11 @@ import type { ResourceInstance } from '../state/resource-instance.ts';
 import { Role } from '../state/role.ts';
 import { createAction, operationKey } from '../steps/create-action.ts';
 import { orderActions } from '../steps/order-actions.ts';
-import { flagsFor } from './action-state.ts';
+import { effectiveFlags } from './action-state.ts';
 import { blockDependents } from './block-dependents.ts';
-import { orderNeededMarks, orderProbes } from './order-probes.ts';
+import { orderProbes, orderRequiredStops } from './order-probes.ts';
 import { OrderingResolver } from './update-action.ts';
-import { withholdUnsure } from './withhold-unsure.ts';
+import { blockUnsafeStarts } from './withhold-unsure.ts';
 
 /** Turns orderings into relations between actions and resolves what they imply. */
 export function applyOrderings(state: ClusterState): void {
@@ -18,14 +18,14 @@ export function applyOrderings(state: ClusterState): void {
   const resolver = new OrderingResolver(state);
   for (let i = state.actions.length - 1; i >= 0; i--)
     blockDependents(resolver, state.actions[i] as Action, true);
-  const stopMarks = orderProbes(state);
+  const optionalStops = orderProbes(state);
   // Free the orderings, which have become relations. In a large cluster they take a tenth of the memory.
   state.orderings.length = 0;
   for (let i = state.actions.length - 1; i >= 0; i--) resolver.update(state.actions[i] as Action);
   // Pacemaker treats a failed, unmanaged resource as active and starts its dependents (S7).
-  if (!state.pacemakerCompatible) withholdUnsure(state, resolver);
-  judgeMarks(state);
-  orderNeededMarks(stopMarks);
+  if (!state.pacemakerCompatible) blockUnsafeStarts(state, resolver);
+  updateClonePseudos(state);
+  orderRequiredStops(optionalStops);
 }
 
 /**
@@ -33,10 +33,11 @@ export function applyOrderings(state: ClusterState): void {
  * Bundles are skipped, so if only an ordering demotes an instance, the bundle's `demote` pseudo-action is not in the
  * graph.
  */
-function judgeMarks(state: ClusterState): void {
+function updateClonePseudos(state: ClusterState): void {
   for (const resource of state.resources) {
     if (!resource.isClone) continue;
-    for (let i = resource.actions.length - 1; i >= 0; i--) flagsFor(resource.actions[i] as Action, undefined);
+    for (let i = resource.actions.length - 1; i >= 0; i--)
+      effectiveFlags(resource.actions[i] as Action, undefined);
   }
 }
 

@@ -19,7 +19,7 @@ interface Blocked {
  * unreachable guest does not block instances elsewhere.
  */
 export function blockDependents(resolver: OrderingResolver, action: Action, early = false): void {
-  if ((action.flags & ActionFlag.runnable) !== 0 || !isWayUp(action)) return;
+  if ((action.flags & ActionFlag.runnable) !== 0 || !isStartOrPromote(action)) return;
   const path: Blocked[] = [{ action, dependents: dependentActions(action) }];
   for (let top = path.at(-1); top !== undefined; top = path.at(-1)) {
     const next = top.dependents.next();
@@ -39,7 +39,7 @@ export function blockDependents(resolver: OrderingResolver, action: Action, earl
   }
 }
 
-function isWayUp({ task }: Action): boolean {
+function isStartOrPromote({ task }: Action): boolean {
   return task === 'start' || task === 'promote';
 }
 
@@ -50,7 +50,7 @@ function isWayUp({ task }: Action): boolean {
 function* dependentActions({ task, resource }: Action): Generator<Action, undefined> {
   if (resource === undefined) return;
   const subject = resource.top(true);
-  if (subject.children.some((part) => mayReach(part, task))) return;
+  if (subject.children.some((part) => mayComplete(part, task))) return;
   for (const colocation of colocatedWith(subject)) {
     if (colocation.score < INFINITY_SCORE) continue;
     if (task === 'promote' && colocation.primaryRole !== Role.promoted) continue;
@@ -66,7 +66,7 @@ function colocatedWith(subject: ResourceInstance): readonly Colocation[] {
 }
 
 /** Returns whether a child can complete a task. Without such an action it may already be in that state. */
-function mayReach(part: ResourceInstance, task: string): boolean {
+function mayComplete(part: ResourceInstance, task: string): boolean {
   const first = part.actionsByTask.get(task)?.[0];
   return first === undefined || (first.flags & ActionFlag.runnable) !== 0;
 }

@@ -8,33 +8,34 @@ import { Role } from '../state/role.ts';
 import { orderActions } from '../steps/order-actions.ts';
 
 /** An optional stop pseudo-action of a group or clone, with the probes that it must follow if it is required. */
-export interface StopMark {
+export interface OptionalStop {
   readonly probes: readonly Action[];
   readonly then: Action;
 }
 
 /**
  * Orders actions that wait for a resource's stop or start after its probes too, because the probes determine whether a
- * stop or start is needed at all. Stop pseudo-actions that are still optional are returned for `orderNeededMarks`
+ * stop or start is needed at all. Stop pseudo-actions that are still optional are returned for `orderRequiredStops`
  * instead: they need the ordering only if they become required, and at cluster startup they account for a quarter of
  * all orderings.
  */
-export function orderProbes(state: ClusterState): readonly StopMark[] {
+export function orderProbes(state: ClusterState): readonly OptionalStop[] {
   const search = { leads: leadingToStops(state), left: MAX_STEPS };
   for (const resource of state.resources) orderStartsAndRestarts(state, resource, search);
   if (search.left <= 0) {
     state.warnings.push('Too many possible restarts depend on probes: not all of them wait for the probes');
   }
-  const marks: StopMark[] = [];
+  const optionalStops: OptionalStop[] = [];
   state.orderings.forEach((order) => {
-    orderAfterProbesOfStopped(order, marks);
+    orderAfterProbesOfStopped(order, optionalStops);
   });
-  return marks;
+  return optionalStops;
 }
 
 /** Orders the stop pseudo-actions that have become required after their probes. */
-export function orderNeededMarks(marks: readonly StopMark[]): void {
-  for (const { probes, then } of marks) if (!isOptional(then)) orderAfter(probes, [then], OrderFlag.ordered);
+export function orderRequiredStops(optionalStops: readonly OptionalStop[]): void {
+  for (const { probes, then } of optionalStops)
+    if (!isOptional(then)) orderAfter(probes, [then], OrderFlag.ordered);
 }
 
 function isOptional({ flags }: Action): boolean {
@@ -45,7 +46,7 @@ function isOptional({ flags }: Action): boolean {
  * Returns whether an action is an optional stop pseudo-action of a group or clone. Bundles are excluded, because their
  * pseudo-actions get no final update and rely on each ordering to update them.
  */
-function isOptionalStopMark(action: Action): boolean {
+function isOptionalStopPseudo(action: Action): boolean {
   const { collection, task } = action;
   if (collection === undefined || collection.isBundle) return false;
   return (task === 'stop' || task === 'stopped') && isOptional(action);
@@ -128,7 +129,7 @@ function orderRestarts(state: ClusterState, probe: Action, start: Action, search
       continue;
     }
     const next = top.then.after[top.next--] as Action;
-    if (next.mark !== state.walk && search.leads.has(next) && follows(probe, top, next)) {
+    if (next.lastWalk !== state.walk && search.leads.has(next) && follows(probe, top, next)) {
       search.left--;
       path.push(visit(state, probe, next));
     }
@@ -158,11 +159,11 @@ function isCollectionOf({ resource }: Action, { resource: child }: Action): bool
 const NO_ACTIONS: readonly Action[] = [];
 
 /** Maps the second half of a restart or re-promotion to its first half. */
-const WAY_DOWN: Readonly<Record<string, string>> = { start: 'stop', promote: 'demote' };
+const INVERSE_TASK: Readonly<Record<string, string>> = { start: 'stop', promote: 'demote' };
 
 /** Returns the stops or demotes that pair with a start or promote, excluding those implied by fencing. */
 function stopsOfRestart({ task, resource }: Action): readonly Action[] {
-  const down = WAY_DOWN[task];
+  const down = INVERSE_TASK[task];
   if (down === undefined || !resource?.isPrimitive) return NO_ACTIONS;
   return (resource.actionsByTask.get(down) ?? NO_ACTIONS).filter(
     (action) => (action.flags & ActionFlag.pseudo) === 0,
@@ -170,7 +171,7 @@ function stopsOfRestart({ task, resource }: Action): readonly Action[] {
 }
 
 function visit(state: ClusterState, probe: Action, then: Action): Visit {
-  then.mark = state.walk;
+  then.lastWalk = state.walk;
   const { resource } = then;
   if (resource !== probe.resource) {
     for (const stop of stopsOfRestart(then).toReversed()) orderActions(probe, stop, OrderFlag.ordered);
@@ -200,14 +201,14 @@ function restartsInside(group: ResourceInstance, start: Action): boolean {
 }
 
 /** Ordering types that only sequence actions under a condition of their own, and never make one required. */
-const MERE_SEQUENCES: ReadonlySet<number> = new Set([
+const SEQUENCE_ONLY_TYPES: ReadonlySet<number> = new Set([
   OrderFlag.serialize,
   OrderFlag.ifOnSameNodeOrTarget,
   OrderFlag.ifRequiredOnSameNode,
 ]);
 
 /** Copies an ordering whose `first` is a stop to that resource's probes, unless `then` is the same resource. */
-function orderAfterProbesOfStopped(order: Ordering, marks: StopMark[]): void {
+function orderAfterProbesOfStopped(order: Ordering, optionalStops: OptionalStop[]): void {
   const { firstResource, firstAction, thenResource, thenAction } = order;
   if (order.flags === 0 || firstResource === undefined || firstResource === thenResource) return;
   if (!isStop(firstAction, order.firstKey)) return;
@@ -220,12 +221,12 @@ function orderAfterProbesOfStopped(order: Ordering, marks: StopMark[]): void {
   if (isContainer && isStop(thenAction, order.thenKey)) return;
   let flags: number = OrderFlag.ordered;
   flags |= order.flags & (OrderFlag.ifFirstUnmigratable | OrderFlag.ifOnSameNode);
-  if (MERE_SEQUENCES.has(order.flags)) flags = order.flags;
+  if (SEQUENCE_ONLY_TYPES.has(order.flags)) flags = order.flags;
   const probes = probesOf(firstResource);
   if (probes.length === 0) return;
   const [then] = thens;
-  if (flags === OrderFlag.ordered && thens.length === 1 && then !== undefined && isOptionalStopMark(then))
-    marks.push({ probes, then });
+  if (flags === OrderFlag.ordered && thens.length === 1 && then !== undefined && isOptionalStopPseudo(then))
+    optionalStops.push({ probes, then });
   else orderAfter(probes, thens, flags);
 }
 

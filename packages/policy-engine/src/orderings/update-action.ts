@@ -24,7 +24,7 @@ export class OrderingResolver {
   #depth = 0;
   readonly #pending: Action[] = [];
   /** Change clock time of the last unassignment, which matters because relations read a group's start node. */
-  #withdrawnAt = -1;
+  #unassignedAt = -1;
 
   constructor(state: ClusterState) {
     this.state = state;
@@ -50,8 +50,8 @@ export class OrderingResolver {
   }
 
   /** Records that a resource has lost its assigned node, so that relations are applied again. */
-  noteWithdrawal(): void {
-    this.#withdrawnAt = this.state.changes.now;
+  recordUnassignment(): void {
+    this.#unassignedAt = this.state.changes.now;
   }
 
   #updateOne(then: Action): void {
@@ -69,11 +69,11 @@ export class OrderingResolver {
       const { now } = this.state.changes;
       if (now !== readAt) {
         readAt = now;
-        thenAt = Math.max(changedAt(then, true), this.#withdrawnAt + 1);
+        thenAt = Math.max(changedAt(then, true), this.#unassignedAt + 1);
       }
       changed &= ~Changed.first;
-      if ((relation.flags & ~SEQUENCE) === 0 && isBetweenSingles(then, relation.first)) continue;
-      if (thenAt <= relation.appliedAt && hasSettled(then, relation)) continue;
+      if ((relation.flags & ~SEQUENCE) === 0 && isBetweenSimpleActions(then, relation.first)) continue;
+      if (thenAt <= relation.appliedAt && isUpToDate(then, relation)) continue;
       this.state.orderingSteps++;
       changed |= this.#applyRelation(then, relation, changed);
       relation.appliedAt = now;
@@ -110,7 +110,8 @@ export class OrderingResolver {
       first.flags |= ActionFlag.optional;
       if (first.task === 'reload-agent' && first.resource !== undefined) first.resource.reload = false;
     }
-    if (first.resource && then.resource && !isWithin(then.resource, first.resource)) first = markOf(first);
+    if (first.resource && then.resource && !isWithin(then.resource, first.resource))
+      first = completionOf(first);
     if (first === relation.first) {
       if (relation.flags === OrderFlag.none) return changed;
       const firstFlags = orderingFlags(first, thenNode);
@@ -136,7 +137,7 @@ export class OrderingResolver {
     thenFlags: number,
     relation: Relation,
   ): number {
-    if ((relation.flags & ~SEQUENCE) === 0 && !mayOrderParts(first, then)) return 0;
+    if ((relation.flags & ~SEQUENCE) === 0 && !mayAffectChildren(first, then)) return 0;
     const { optional, runnable } = ActionFlag;
     let changed = 0;
     let node = then.node;
@@ -155,7 +156,7 @@ export class OrderingResolver {
       });
     };
     const kind = relation.flags;
-    if ((kind & OrderFlag.firstImpliesThen) !== 0 && !this.#isVain(first, firstFlags, then)) {
+    if ((kind & OrderFlag.firstImpliesThen) !== 0 && !this.#isFutileRestart(first, firstFlags, then)) {
       if (then.resource) apply(then.resource, firstFlags & optional, optional, OrderFlag.firstImpliesThen);
       else if ((firstFlags & optional) === 0 && (then.flags & optional) !== 0) {
         then.flags &= ~optional;
@@ -205,19 +206,25 @@ export class OrderingResolver {
     if ((kind & OrderFlag.asymmetric) !== 0 && then.resource) {
       apply(then.resource, firstFlags, runnable, OrderFlag.asymmetric);
     }
-    this.#keepMarks(first, then, firstFlags, thenFlags, kind);
+    this.#keepPseudosInGraph(first, then, firstFlags, thenFlags, kind);
     return changed | this.#blockOnUnmanagedStop(first, then, kind);
   }
 
   /** Returns whether an unrunnable stop would force a restart, which would recur in every transition. */
-  #isVain(first: Action, firstFlags: number, then: Action): boolean {
+  #isFutileRestart(first: Action, firstFlags: number, then: Action): boolean {
     // Pacemaker schedules such a restart; Holdfast does not.
     if (this.state.pacemakerCompatible || (firstFlags & ActionFlag.runnable) !== 0) return false;
     return RESTARTING.has(then.task) && (first.task === 'stop' || first.task === 'stopped');
   }
 
   /** Keeps the pseudo-actions of a group, clone or bundle in the graph if an action they surround is required. */
-  #keepMarks(first: Action, then: Action, firstFlags: number, thenFlags: number, kind: number): void {
+  #keepPseudosInGraph(
+    first: Action,
+    then: Action,
+    firstFlags: number,
+    thenFlags: number,
+    kind: number,
+  ): void {
     const { optional, runnable, alwaysInGraph } = ActionFlag;
     if (
       (first.flags & runnable) !== 0 &&
@@ -254,7 +261,7 @@ const SEQUENCE =
   OrderFlag.ifFirstUnmigratable;
 
 /** Returns whether neither action belongs to a group, clone or bundle. */
-function isBetweenSingles(then: Action, first: Action): boolean {
+function isBetweenSimpleActions(then: Action, first: Action): boolean {
   return then.collection === undefined && first.collection === undefined;
 }
 
@@ -262,7 +269,7 @@ function isBetweenSingles(then: Action, first: Action): boolean {
  * Returns whether a sequence-only ordering can still affect the children of a clone or bundle. Interleaved instances
  * are ordered pairwise, and the pseudo-actions of group instances are updated.
  */
-function mayOrderParts(first: Action, { collection }: Action): boolean {
+function mayAffectChildren(first: Action, { collection }: Action): boolean {
   if (collection === undefined || collection.isGroup) return false;
   return (
     collection.isBundle || first.collection !== undefined || collection.children[0]?.isPrimitive !== true
@@ -273,7 +280,7 @@ function mayOrderParts(first: Action, { collection }: Action): boolean {
  * Returns whether applying a relation again would change nothing, given that `then` is unchanged. This never holds for
  * `minRunnable` inputs, which are recounted each time, or between clones, whose assignment may change.
  */
-function hasSettled(then: Action, { first, flags, appliedAt }: Relation): boolean {
+function isUpToDate(then: Action, { first, flags, appliedAt }: Relation): boolean {
   if (first.changedAt > appliedAt || (flags & OrderFlag.minRunnable) !== 0) return false;
   if (first.collection === undefined) return true;
   if (changedAt(first, false) > appliedAt) return false;
@@ -305,13 +312,13 @@ const DONE: Readonly<Record<string, string>> = {
  * Returns the action that successors wait for. For a group, clone or bundle this is the completion pseudo-action, or
  * with `notify=true` the confirmation of the post-notification.
  */
-function markOf(action: Action): Action {
+function completionOf(action: Action): Action {
   const { resource } = action;
   if (resource === undefined || resource.isPrimitive) return action;
   if (action.intervalMs > 0 || action.key.includes('_notify_')) return action;
   const done = DONE[action.task] ?? action.task;
   if (!Object.values(DONE).includes(done)) return action;
-  const told = resource.isCollective && resource.notify;
-  const key = told ? `${resource.id}_confirmed-post_notify_${done}_0` : resource.key(done);
+  const notifies = resource.isCollective && resource.notify;
+  const key = notifies ? `${resource.id}_confirmed-post_notify_${done}_0` : resource.key(done);
   return resource.actionsByKey.get(key)?.at(-1) ?? action;
 }

@@ -85,11 +85,11 @@ export function mayHaveEffect(pair: {
   const { first, flags, filter, relation } = pair;
   const { asymmetric, firstElseThen, ordered, unrunnableFirstBlocks, firstImpliesThen } = OrderFlag;
   const firstRuns = (first.flags & runnable) !== 0;
-  let idle: number = ordered;
-  if (firstRuns) idle |= asymmetric | firstElseThen;
-  if ((filter & runnable) === 0 || (flags & runnable) !== 0) idle |= unrunnableFirstBlocks;
-  if ((filter & optional) === 0 || (flags & optional) !== 0) idle |= firstImpliesThen;
-  return (relation & ~idle) !== 0;
+  let ineffective: number = ordered;
+  if (firstRuns) ineffective |= asymmetric | firstElseThen;
+  if ((filter & runnable) === 0 || (flags & runnable) !== 0) ineffective |= unrunnableFirstBlocks;
+  if ((filter & optional) === 0 || (flags & optional) !== 0) ineffective |= firstImpliesThen;
+  return (relation & ~ineffective) !== 0;
 }
 
 /** Applies an asymmetric ordering: blocks `then` if `first` is unrunnable and `then` has not happened yet. */

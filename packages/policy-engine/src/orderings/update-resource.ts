@@ -8,8 +8,8 @@ import type { ResourceInstance } from '../state/resource-instance.ts';
 import { Role } from '../state/role.ts';
 import { findAction } from '../steps/create-action.ts';
 import { orderActions } from '../steps/order-actions.ts';
-import { flagsFor, taskOfInstance } from './action-state.ts';
-import { partsWithTask } from './parts-with-task.ts';
+import { effectiveFlags, taskOfInstance } from './action-state.ts';
+import { childrenWithTask } from './parts-with-task.ts';
 import type { OrderingResolver } from './update-action.ts';
 import { Changed, mayHaveEffect, updateOrdered } from './update-ordered.ts';
 
@@ -56,7 +56,7 @@ function updatePair(resolver: OrderingResolver, pair: OrderedPair): number {
 function updateGroup(resolver: OrderingResolver, pair: OrderedPair): number {
   let changed = updatePair(resolver, pair);
   if (pair.next.resource === undefined || !mayHaveEffect(pair)) return changed;
-  for (const member of partsWithTask(pair.next.resource, pair.next.task)) {
+  for (const member of childrenWithTask(pair.next.resource, pair.next.task)) {
     resolver.state.orderingSteps++;
     const own = findAction(member, { key: member.key(pair.next.task) }, pair.node);
     if (own !== undefined) changed |= updateForResource(resolver, member, { ...pair, next: own });
@@ -69,7 +69,7 @@ function updateCollective(resolver: OrderingResolver, pair: OrderedPair): number
   if (then.resource === undefined) return 0;
   if (interleaves(first, then)) return updateInterleaved(resolver, pair);
   let changed = updatePair(resolver, pair);
-  for (const instance of partsWithTask(then.resource, then.task)) {
+  for (const instance of childrenWithTask(then.resource, then.task)) {
     resolver.state.orderingSteps++;
     changed |= updateInstance(resolver, instance, pair);
   }
@@ -81,14 +81,14 @@ function interleaves(first: Action, then: Action): boolean {
   const a = first.resource;
   const b = then.resource;
   if (a === undefined || b === undefined || a === b || !a.isCollective || !b.isCollective) return false;
-  const goesDown = then.key.endsWith('_stop_0') || then.key.endsWith('_demote_0');
-  const decisive = goesDown ? a : b;
+  const isStopOrDemote = then.key.endsWith('_stop_0') || then.key.endsWith('_demote_0');
+  const decisive = isStopOrDemote ? a : b;
   return decisive.interleave;
 }
 
 function updateInstance(resolver: OrderingResolver, instance: ResourceInstance, pair: OrderedPair): number {
   const own = findAction(instance, { key: instance.key(pair.next.task) }, pair.node);
-  if (own === undefined || (flagsFor(own, pair.node) & ActionFlag.runnable) === 0) return 0;
+  if (own === undefined || (effectiveFlags(own, pair.node) & ActionFlag.runnable) === 0) return 0;
   const changed = updateForResource(resolver, instance, { ...pair, next: own });
   if ((changed & Changed.then) !== 0) resolver.updateAfter(own);
   return changed;
@@ -100,7 +100,7 @@ const ROLE_TASKS = new Set(['promote', 'promoted', 'demote', 'demoted']);
  * Returns the bundled resource for a container, else the instance itself. An ordering's `first` refers to the bundled
  * resource unless it is a stop. Its `then` refers to the container unless it is a role change.
  */
-function insideOf(instance: ResourceInstance): ResourceInstance {
+function bundledResourceOf(instance: ResourceInstance): ResourceInstance {
   const { replica } = instance;
   return replica?.container === instance ? (replica.child ?? instance) : instance;
 }
@@ -128,23 +128,23 @@ function updateInterleaved(resolver: OrderingResolver, pair: OrderedPair): numbe
       const mandatory = OrderFlag.unrunnableFirstBlocks | OrderFlag.firstImpliesThen;
       if (!current && (relation & mandatory) !== 0) {
         if (assignTo(instance, undefined, { force: true, stopIfFail: true })) {
-          resolver.noteWithdrawal();
+          resolver.recordUnassignment();
           changed |= Changed.then;
         }
       }
       continue;
     }
-    const acting = taskOfInstance(first, partner).startsWith('stop') ? partner : insideOf(partner);
+    const acting = taskOfInstance(first, partner).startsWith('stop') ? partner : bundledResourceOf(partner);
     const firstAction = instanceAction(acting, taskOfInstance(first, acting), node);
     const roleChange = ROLE_TASKS.has(then.task);
-    const thenAction = instanceAction(roleChange ? insideOf(instance) : instance, then.task, node);
+    const thenAction = instanceAction(roleChange ? bundledResourceOf(instance) : instance, then.task, node);
     if (firstAction === undefined || thenAction === undefined) continue;
     if (orderActions(firstAction, thenAction, relation)) changed |= Changed.first | Changed.then;
     changed |= updateForResource(resolver, instance, {
       ...pair,
       first: firstAction,
       next: thenAction,
-      flags: flagsFor(firstAction, node),
+      flags: effectiveFlags(firstAction, node),
     });
   }
   return changed;

@@ -15,7 +15,7 @@ const CONDITIONAL =
   OrderFlag.ifRequiredOnSameNode |
   OrderFlag.ifThenExecuted;
 /** Tasks through which a dependency on a start propagates, including pseudo-actions of groups and clones. */
-const UPWARD: ReadonlySet<string> = new Set(['start', 'running', 'promote', 'promoted']);
+const ACTIVATION_TASKS: ReadonlySet<string> = new Set(['start', 'running', 'promote', 'promoted']);
 
 /**
  * Blocks starts that depend on a resource whose state is uncertain (S7). Pacemaker treats a failed resource as active,
@@ -24,19 +24,19 @@ const UPWARD: ReadonlySet<string> = new Set(['start', 'running', 'promote', 'pro
  * failed ones are only stopped. A start or restart that depends on a required but unrunnable action is blocked too, so
  * a group behaves like a single resource that cannot start.
  */
-export function withholdUnsure(state: ClusterState, resolver: OrderingResolver): void {
+export function blockUnsafeStarts(state: ClusterState, resolver: OrderingResolver): void {
   for (const resource of state.allResources) {
     if (!resource.isPrimitive) continue;
-    for (const action of wayUp(resource)) {
+    for (const action of startsAndPromotes(resource)) {
       if (!resource.managed && resource.failed)
-        for (const then of dependentsOf(state, action)) withhold(resolver, then, action);
-      const impossible = impossibleBefore(action);
-      if (impossible !== undefined) withhold(resolver, action, impossible);
+        for (const then of dependentsOf(state, action)) blockAction(resolver, then, action);
+      const unrunnable = unrunnablePrerequisite(action);
+      if (unrunnable !== undefined) blockAction(resolver, action, unrunnable);
     }
   }
 }
 
-function withhold(resolver: OrderingResolver, then: Action, because: Action): void {
+function blockAction(resolver: OrderingResolver, then: Action, because: Action): void {
   if ((then.flags & runnable) === 0 || (then.flags & optional) !== 0) return;
   clearBecause(then, runnable, because);
   blockDependents(resolver, then);
@@ -45,13 +45,13 @@ function withhold(resolver: OrderingResolver, then: Action, because: Action): vo
 }
 
 /** Returns an unrunnable action that this one depends on, directly or through a parent's pseudo-action. */
-function impossibleBefore({ before }: Action): Action | undefined {
-  const direct = before.find(isImpossible);
+function unrunnablePrerequisite({ before }: Action): Action | undefined {
+  const direct = before.find(isUnrunnablePrerequisite);
   if (direct !== undefined) return direct.first;
   for (const { first, flags } of before) {
-    if (first.resource?.isPrimitive !== false || !UPWARD.has(first.task)) continue;
+    if (first.resource?.isPrimitive !== false || !ACTIVATION_TASKS.has(first.task)) continue;
     if ((flags & OrderFlag.thenImpliesFirstGraphed) === 0) continue;
-    const found = impossibleBefore(first);
+    const found = unrunnablePrerequisite(first);
     if (found !== undefined) return found;
   }
   return undefined;
@@ -61,12 +61,12 @@ function impossibleBefore({ before }: Action): Action | undefined {
  * Returns whether an input is required but unrunnable, such as the pseudo-action of a group with a blocked member.
  * Pacemaker omits such an input from the graph without a reason, so the start would not wait for it.
  */
-function isImpossible({ first, flags }: Relation): boolean {
+function isUnrunnablePrerequisite({ first, flags }: Relation): boolean {
   if ((flags & OrderFlag.unrunnableFirstBlocks) === 0 || (flags & CONDITIONAL) !== 0) return false;
   return (first.flags & (runnable | optional)) === 0;
 }
 
-function wayUp({ actionsByTask }: ResourceInstance): readonly Action[] {
+function startsAndPromotes({ actionsByTask }: ResourceInstance): readonly Action[] {
   return ['start', 'promote'].flatMap((task) => actionsByTask.get(task) ?? []);
 }
 
@@ -78,21 +78,21 @@ function dependentsOf(state: ClusterState, first: Action): Action[] {
   const walk = ++state.walk;
   const found: Action[] = [];
   const open = [first];
-  first.mark = walk;
+  first.lastWalk = walk;
   for (let action = open.pop(); action; action = open.pop()) {
     for (const then of action.after) {
-      if (then.mark === walk || !UPWARD.has(then.task) || !needs(then, action)) continue;
-      then.mark = walk;
+      if (then.lastWalk === walk || !ACTIVATION_TASKS.has(then.task) || !needs(then, action)) continue;
+      then.lastWalk = walk;
       const { resource } = then;
       if (!resource?.isPrimitive) open.push(then);
-      else if ((then.flags & optional) === 0 && !runsWell(resource)) found.push(then);
+      else if ((then.flags & optional) === 0 && !isHealthy(resource)) found.push(then);
     }
   }
   return found;
 }
 
 /** Returns whether a resource is active and not failed. Recovering a failed one counts as a new start. */
-function runsWell({ runningOn, failed }: ResourceInstance): boolean {
+function isHealthy({ runningOn, failed }: ResourceInstance): boolean {
   return runningOn.length > 0 && !failed;
 }
 

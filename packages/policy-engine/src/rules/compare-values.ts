@@ -13,7 +13,7 @@ export function compareValues(a: string, b: string, type: ValueType): number {
     const right = read(b);
     if (left !== undefined && right !== undefined) return left < right ? -1 : left > right ? 1 : 0;
   }
-  return compareTexts(a, b);
+  return compareStrings(a, b);
 }
 
 /** Parses a leading integer. Returns undefined beyond 64 bits, so such values compare as strings. */
@@ -32,7 +32,7 @@ function readNumber(text: string): number | undefined {
 
 const NUMBER = /^\s*([+-]?)(?:(0x[\da-f]+)|(inf|nan)|((?:\d+\.?\d*|\.\d+)(?:e[+-]?\d+)?))/i;
 
-function compareTexts(a: string, b: string): number {
+function compareStrings(a: string, b: string): number {
   const left = lowerAscii(a);
   const right = lowerAscii(b);
   return left < right ? -1 : left > right ? 1 : 0;

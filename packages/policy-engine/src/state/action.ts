@@ -47,9 +47,9 @@ export type OnFail =
 const NO_META: ReadonlyMap<string, string> = new Map();
 
 /** List length up to which a linear search is faster than an index. */
-const FEW = 12;
+const LINEAR_SEARCH_LIMIT = 12;
 
-const NOTHING: never[] = [];
+const EMPTY_LIST: never[] = [];
 
 /**
  * Appends an entry to a list. Short lists are reallocated at their exact size, because `push` reserves 17 slots and
@@ -69,14 +69,14 @@ function appended<T>(list: readonly T[], entry: T): T[] {
   }
 }
 
-const LONE_FLAGS = new Map<number, readonly number[]>();
+const INTERNED_FLAG_LISTS = new Map<number, readonly number[]>();
 
 /** Returns an interned one-element list of flags. Few combinations occur, and such lists are never mutated. */
-function loneFlags(flags: number): readonly number[] {
-  let list = LONE_FLAGS.get(flags);
+function internedFlagList(flags: number): readonly number[] {
+  let list = INTERNED_FLAG_LISTS.get(flags);
   if (list === undefined) {
     list = [flags];
-    LONE_FLAGS.set(flags, list);
+    INTERNED_FLAG_LISTS.set(flags, list);
   }
   return list;
 }
@@ -127,22 +127,22 @@ export class Action {
   notification: Map<string, string> | undefined = undefined;
   config: OperationConfig | undefined = undefined;
   /** The action's inputs, in creation order. */
-  before: readonly Relation[] = NOTHING;
+  before: readonly Relation[] = EMPTY_LIST;
   /** Actions that wait for this one, in creation order. */
-  after: readonly Action[] = NOTHING;
+  after: readonly Action[] = EMPTY_LIST;
   /** Ordering flags, parallel to `after`. If an action occurs several times, its first entry holds all flags. */
-  #afterFlags: readonly number[] = NOTHING;
+  #afterFlags: readonly number[] = EMPTY_LIST;
   /** Index of each action's first entry in `after`. Built once the list is too long for a linear search. */
-  #afterPlaces: Map<Action, number> | undefined = undefined;
+  #afterIndex: Map<Action, number> | undefined = undefined;
   /** For `minRunnable`: the number of runnable inputs required, and the number found. */
   requiredRunnableBefore = 0;
   runnableBefore = 0;
   /** For a cancel action, the name of the recurring operation to cancel. */
   cancelTask: string | undefined = undefined;
   /** The list `[this]`, shared as `after` by all actions whose only successor is this one. */
-  #alone: readonly Action[] | undefined = undefined;
+  #singletonList: readonly Action[] | undefined = undefined;
   /** Number of the last graph traversal (`ClusterState.walk`) that visited this action. */
-  mark = 0;
+  lastWalk = 0;
 
   constructor(init: {
     id: number;
@@ -174,7 +174,7 @@ export class Action {
     const now = ++this.#clock.now;
     this.changedAt = now;
     for (let each = this.resource; each !== undefined; each = each.parent) each.changedAt = now;
-    this.resource?.parent?.partCache?.tallies.get(this.task)?.update(this, before, now);
+    this.resource?.parent?.childCache?.tallies.get(this.task)?.update(this, before, now);
   }
 
   /** The writable meta attributes of the operation. A shared map is copied first. */
@@ -185,7 +185,7 @@ export class Action {
   }
 
   /** The meta attributes of the operation, read-only. Unlike `meta`, this never allocates a map. */
-  get metaNow(): ReadonlyMap<string, string> {
+  get readonlyMeta(): ReadonlyMap<string, string> {
     return this.#ownMeta ?? NO_META;
   }
 
@@ -211,34 +211,34 @@ export class Action {
 
   /** Returns the combined flags of all orderings from this action to `then`, or undefined if there are none. */
   flagsTo(then: Action): number | undefined {
-    const place = this.#placeOf(then);
-    return place < 0 ? undefined : this.#afterFlags[place];
+    const index = this.#indexInAfter(then);
+    return index < 0 ? undefined : this.#afterFlags[index];
   }
 
   /** Makes an action wait for this one. */
   precede(then: Action, flags: number): void {
-    const place = this.#placeOf(then);
+    const index = this.#indexInAfter(then);
     if (this.after.length === 0) {
-      then.#alone ??= [then];
-      this.after = then.#alone;
-      this.#afterFlags = loneFlags(flags);
+      then.#singletonList ??= [then];
+      this.after = then.#singletonList;
+      this.#afterFlags = internedFlagList(flags);
     } else {
-      if (place < 0) this.#afterPlaces?.set(then, this.after.length);
+      if (index < 0) this.#afterIndex?.set(then, this.after.length);
       const afterFlags = appended(this.#afterFlags, flags);
-      if (place >= 0) afterFlags[place] = (afterFlags[place] as number) | flags;
+      if (index >= 0) afterFlags[index] = (afterFlags[index] as number) | flags;
       this.after = appended(this.after, then);
       this.#afterFlags = afterFlags;
     }
     then.before = appended(then.before, new Relation(this, flags));
   }
 
-  #placeOf(then: Action): number {
-    if (this.after.length < FEW) return this.after.indexOf(then);
-    if (this.#afterPlaces === undefined) {
-      this.#afterPlaces = new Map();
-      for (let i = this.after.length - 1; i >= 0; i--) this.#afterPlaces.set(this.after[i] as Action, i);
+  #indexInAfter(then: Action): number {
+    if (this.after.length < LINEAR_SEARCH_LIMIT) return this.after.indexOf(then);
+    if (this.#afterIndex === undefined) {
+      this.#afterIndex = new Map();
+      for (let i = this.after.length - 1; i >= 0; i--) this.#afterIndex.set(this.after[i] as Action, i);
     }
-    return this.#afterPlaces.get(then) ?? -1;
+    return this.#afterIndex.get(then) ?? -1;
   }
 
   is(flag: number): boolean {

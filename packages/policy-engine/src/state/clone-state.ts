@@ -25,9 +25,9 @@ export interface CloneState {
   /** Whether the instances are assigned and their roles are being chosen. */
   choosingRoles: boolean;
   /** Whether the promotion scores have been added to the node scores. */
-  colocationsMerged: boolean;
+  promotionScoresAdded: boolean;
   /** The notification pseudo-actions, if `notify=true`. */
   readonly notifications: Notification[];
   /** For a cloned group of mixed agent classes, the one instance whose members stay globally unique. */
-  readonly apart: 'first' | 'last' | undefined;
+  readonly uniqueInstance: 'first' | 'last' | undefined;
 }

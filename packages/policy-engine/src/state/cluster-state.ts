@@ -2,7 +2,7 @@ import type { ClusterInformation, OperationRecord, Tag } from '@holdfast/model';
 import type { EvaluationContext } from '../rules/evaluation-context.ts';
 import type { Action, ChangeClock } from './action.ts';
 import type { ClusterOptions } from './cluster-options.ts';
-import type { Colocation, LaterReturn, Location, Ticket } from './constraints.ts';
+import type { Colocation, DelayedFailback, Location, Ticket } from './constraints.ts';
 import type { NodeInstance } from './node-instance.ts';
 import type { Ordering } from './ordering.ts';
 import type { ResourceInstance } from './resource-instance.ts';
@@ -64,7 +64,7 @@ export class ClusterState {
   readonly tickets = new Map<string, Ticket>();
   readonly locations: Location[] = [];
   /** Node preferences that `move-back-after` currently suspends. */
-  readonly laterReturns: LaterReturn[] = [];
+  readonly delayedFailbacks: DelayedFailback[] = [];
   readonly colocations: Colocation[] = [];
   readonly orderings: Ordering[] = [];
   /** All actions in creation order; ids start at 1. */

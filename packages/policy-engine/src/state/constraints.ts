@@ -15,7 +15,7 @@ export interface Location {
 }
 
 /** A node preference that `move-back-after` currently suspends. */
-export interface LaterReturn {
+export interface DelayedFailback {
   readonly resource: ResourceInstance;
   readonly node: NodeInstance;
   readonly score: number;

@@ -8,8 +8,8 @@ import type { ResourceInstance } from './resource-instance.ts';
 export class MemberTally {
   /** Number of members without an action for the task. */
   readonly missing: number;
-  #needed = 0;
-  #impossible = 0;
+  #required = 0;
+  #unrunnable = 0;
   /** Change clock time at which `anyNeeded` or `anyImpossible` last changed. */
   changedAt = 0;
 
@@ -24,11 +24,11 @@ export class MemberTally {
   }
 
   get anyNeeded(): boolean {
-    return this.#needed > 0;
+    return this.#required > 0;
   }
 
   get anyImpossible(): boolean {
-    return this.#impossible > 0;
+    return this.#unrunnable > 0;
   }
 
   /** Updates the counts after the flags of a member's action have changed. */
@@ -42,8 +42,8 @@ export class MemberTally {
   }
 
   #count(flags: number, by: number): void {
-    if ((flags & ActionFlag.optional) === 0) this.#needed += by;
-    if ((flags & ActionFlag.runnable) === 0) this.#impossible += by;
+    if ((flags & ActionFlag.optional) === 0) this.#required += by;
+    if ((flags & ActionFlag.runnable) === 0) this.#unrunnable += by;
   }
 }
 

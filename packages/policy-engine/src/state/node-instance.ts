@@ -20,14 +20,14 @@ export class NodeInstance {
    * The histories to compare with the configuration, omitting those that only record a configured resource as not
    * running here. Undefined until the node's histories are unpacked.
    */
-  compared: ResourceHistory[] | undefined = undefined;
+  historiesToCompare: ResourceHistory[] | undefined = undefined;
   /** Permanent and transient node attributes. Transient values take precedence. */
   readonly attributes = new Map<string, string>();
   /** Cache of failure attribute names by resource, and the attribute count it is valid for (`fail-counts.ts`). */
   failureNames: ReadonlyMap<string, readonly string[]> | undefined = undefined;
-  failureNamesOf = 0;
-  /** Cache of the operations recorded as failed, by history id. See `hasLastingFailure`. */
-  readonly keptFailures = new Map<string, ReadonlySet<string>>();
+  failureNamesAttributeCount = 0;
+  /** Cache of the operations recorded as failed, by history id. See `hasBlockingFailure`. */
+  readonly recordedFailures = new Map<string, ReadonlySet<string>>();
   readonly utilization = new Map<string, number>();
   /** Capacity not yet consumed by assigned resources. */
   readonly capacityLeft = new Map<string, number>();
@@ -56,11 +56,11 @@ export class NodeInstance {
   /** The score that `node-health-strategy` gives the node, or 0 if it is healthy. */
   health = 0;
   /** The value by which colocations without `node-attribute` compare this node: its name, once known. */
-  place: string | undefined = undefined;
+  colocationKey: string | undefined = undefined;
   /** Whether the node is a bundle replica, where only the bundled resource runs. */
   bundleNode = false;
   /** Whether the node's replica has been unpacked. Resources unpacked later are not allowed on it. */
-  replicaRead = false;
+  replicaUnpacked = false;
   /** The node's own score (`node score=`), which is added to every resource's score here. */
   baseScore = 0;
   /** Fencing priority: the sum of the priorities of the resources active here. */

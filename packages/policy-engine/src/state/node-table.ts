@@ -62,13 +62,13 @@ export class NodeTable {
     this.present[index] = 1;
     // `| 0` avoids negative zero, so that V8 keeps storing the array as small integers.
     this.scores[index] = score | 0;
-    this.journal?.became(index, score, source);
+    this.journal?.recordSet(index, score, source);
   }
 
   /** Adds to the score of a node that is already present. `source` is recorded for explanations. */
   add(index: number, delta: number, source = UNNAMED_SOURCE): void {
     this.scores[index] = addScores(this.scores[index] as number, delta);
-    this.journal?.added(index, delta, source);
+    this.journal?.recordAdd(index, delta, source);
   }
 
   /** Bans every node, including those not yet in the table. */
@@ -131,7 +131,7 @@ export class NodeTable {
     if (other.journal) journal.adopt(other.journal);
     for (let index = 0; index < this.size; index++) {
       const after = other.scores[index] as number;
-      if (sum(journal.changes(index)) !== after) journal.became(index, after, source);
+      if (sum(journal.changes(index)) !== after) journal.recordSet(index, after, source);
     }
   }
 }

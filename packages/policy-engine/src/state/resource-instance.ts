@@ -7,7 +7,7 @@ import type { NodeInstance } from './node-instance.ts';
 import { NodeSet } from './node-set.ts';
 import { NodeTable } from './node-table.ts';
 import type { OperationConfig } from './operation-config.ts';
-import type { PartCache } from './part-cache.ts';
+import type { ChildCache } from './part-cache.ts';
 import { Role } from './role.ts';
 
 export type ResourceKind = 'primitive' | 'group' | 'clone' | 'bundle';
@@ -80,7 +80,7 @@ export class ResourceInstance {
   interleave = false;
   allowMigrate = false;
   /** False for a group with `collocated=false` whose first member's node does not count as the group's. */
-  hasPlace = true;
+  hasSingleNode = true;
   /** Copy of `ClusterState.pacemakerCompatible` for the colocation lists, which have no access to the state. */
   pacemakerCompatible = false;
   fenceDevice = false;
@@ -154,7 +154,7 @@ export class ResourceInstance {
   /** Change clock time at which the flags of an action of this resource or a descendant last changed. */
   changedAt = 0;
   /** For a group, clone or bundle, cached lookups over its children. */
-  partCache: PartCache | undefined = undefined;
+  childCache: ChildCache | undefined = undefined;
   /** Nodes on which a probe of the resource is scheduled. */
   readonly probedOn: NodeSet;
   /** All actions of this resource, in creation order. */

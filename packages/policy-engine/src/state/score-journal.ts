@@ -18,7 +18,7 @@ export class ScoreJournal {
   readonly #root: ScoreJournal;
   #changes: ScoreChange[][] = [];
   /** Snapshot of the changes when a node was last chosen, plus the capacity bans made during that choice. */
-  #settled: ScoreChange[][] | undefined = undefined;
+  #snapshot: ScoreChange[][] | undefined = undefined;
 
   /** Creates an empty journal, or a copy of `original` for a copy of its table. */
   constructor(original?: ScoreJournal) {
@@ -32,29 +32,29 @@ export class ScoreJournal {
   }
 
   /** Takes a snapshot just before a node is chosen. Later changes do not explain that choice. */
-  settle(): void {
-    this.#settled = this.#changes.map((list) => [...list]);
+  snapshot(): void {
+    this.#snapshot = this.#changes.map((list) => [...list]);
   }
 
   /** Returns the changes that applied when a node was last chosen. */
-  placing(index: number): readonly ScoreChange[] {
-    return this.#settled === undefined ? this.changes(index) : (this.#settled[index] ?? []);
+  changesAtAssignment(index: number): readonly ScoreChange[] {
+    return this.#snapshot === undefined ? this.changes(index) : (this.#snapshot[index] ?? []);
   }
 
   /** Records an added score. A ban is recorded even on a banned node, because it would suffice on its own. */
-  added(index: number, score: number, source: string): void {
+  recordAdd(index: number, score: number, source: string): void {
     if (score !== 0) this.#list(index).push({ source, score });
   }
 
   /** Records that a score was set to a new value. */
-  became(index: number, after: number, source: string): void {
+  recordSet(index: number, after: number, source: string): void {
     const before = sum(this.changes(index));
     const isBan = after <= -INFINITY_SCORE;
     if (before === after && !isBan) return;
     if (isBan) {
       this.#list(index).push({ source, score: after });
-      if (source === CAPACITY_SOURCE && this.#settled) {
-        this.#settled[index] = [...(this.#settled[index] ?? []), { source, score: after }];
+      if (source === CAPACITY_SOURCE && this.#snapshot) {
+        this.#snapshot[index] = [...(this.#snapshot[index] ?? []), { source, score: after }];
       }
     } else if (Math.abs(before) < INFINITY_SCORE && after < INFINITY_SCORE)
       this.#list(index).push({ source, score: after - before });

@@ -6,7 +6,7 @@ import type { ResourceInstance } from '../state/resource-instance.ts';
 import { Role } from '../state/role.ts';
 import { canFence } from './fence-action.ts';
 import { fenceNode } from './fence-node.ts';
-import type { WantedAction } from './new-action.ts';
+import type { ActionSpec } from './new-action.ts';
 import { newAction } from './new-action.ts';
 
 /** Returns the key that identifies an operation: `RSC_TASK_INTERVALMS`. */
@@ -25,7 +25,7 @@ export function notifyKey(id: string, type: string, task: string): string {
  */
 export function createAction(
   state: ClusterState,
-  init: WantedAction & {
+  init: ActionSpec & {
     /** Skips the lookup. The caller guarantees that no action with this key is on this node or without a node. */
     isNew?: boolean;
   },
@@ -41,7 +41,7 @@ export function createAction(
     } else if (!init.optional) {
       action.flags &= ~ActionFlag.optional;
     }
-    judgeRunnable(state, action, resource);
+    updateRunnable(state, action, resource);
   } else if (!init.optional) {
     action.flags &= ~ActionFlag.optional;
   }
@@ -92,7 +92,7 @@ function findExisting(
 }
 
 /** Sets or clears `runnable` by node state and quorum. */
-function judgeRunnable(state: ClusterState, action: Action, resource: ResourceInstance): void {
+function updateRunnable(state: ClusterState, action: Action, resource: ResourceInstance): void {
   if (action.flags & ActionFlag.pseudo) return;
   const { node } = action;
   if (node === undefined) {
@@ -124,7 +124,7 @@ function judgeRunnable(state: ClusterState, action: Action, resource: ResourceIn
     }
     return;
   }
-  judgeByQuorum(state, action, resource);
+  applyQuorumPolicy(state, action, resource);
 }
 
 /**
@@ -143,7 +143,7 @@ function effectivePolicy(state: ClusterState, resource: ResourceInstance): NoQuo
   return 'ignore';
 }
 
-function judgeByQuorum(state: ClusterState, action: Action, resource: ResourceInstance): void {
+function applyQuorumPolicy(state: ClusterState, action: Action, resource: ResourceInstance): void {
   const policy = effectivePolicy(state, resource);
   if (policy === 'stop') {
     action.flags &= ~ActionFlag.runnable;

@@ -5,7 +5,7 @@ import type { ClusterState } from '../state/cluster-state.ts';
 import type { NodeInstance } from '../state/node-instance.ts';
 import type { ResourceInstance } from '../state/resource-instance.ts';
 import { findOperation, operationTimeout } from './operation-meta.ts';
-import { isParameter, keptDigest, keptRecurringDigest, parameterDigest } from './parameter-digest.ts';
+import { cachedDigest, cachedRecurringDigest, isParameter, parameterDigest } from './parameter-digest.ts';
 import { readParameters } from './read-parameters.ts';
 
 /** The result of comparing recorded parameter digests with the current parameters. */
@@ -57,7 +57,8 @@ export function resourceParameters(
   node: NodeInstance | undefined,
 ): ReadonlyMap<string, string> {
   resource.parametersVary ??= parametersVary(resource);
-  const plain = resource.parametersVary || needsHostAddress(resource) ? undefined : plainParameters(resource);
+  const plain =
+    resource.parametersVary || needsHostAddress(resource) ? undefined : staticParameters(resource);
   if (plain !== undefined) return plain;
   const index = resource.parametersVary && node !== undefined ? node.index : -1;
   const cached = resource.parameters.get(index);
@@ -77,21 +78,21 @@ export function resourceParameters(
 /** A minimal rule context for evaluating blocks that contain no rules. */
 const NO_RULES = { nowSeconds: 0 };
 
-const plainSets = new WeakMap<readonly AttributeBlock[], ReadonlyMap<string, string>>();
+const staticParameterCache = new WeakMap<readonly AttributeBlock[], ReadonlyMap<string, string>>();
 
 /**
  * Returns parameters that depend only on the resource's own blocks. They are cached across transitions, and so are
  * their digests. Returns undefined if an ancestor has parameters too, or if a pair is an `id-ref`.
  */
-function plainParameters(resource: ResourceInstance): ReadonlyMap<string, string> | undefined {
+function staticParameters(resource: ResourceInstance): ReadonlyMap<string, string> | undefined {
   for (let r = resource.parent; r !== undefined; r = r.parent)
     if (r.configured.params.length > 0) return undefined;
   const blocks = resource.configured.params;
-  let known = plainSets.get(blocks);
+  let known = staticParameterCache.get(blocks);
   if (known === undefined) {
     if (blocks.some(({ pairs }) => pairs.some(({ idRef }) => idRef !== undefined))) return undefined;
     known = evaluateBlocks(blocks, NO_RULES);
-    plainSets.set(blocks, known);
+    staticParameterCache.set(blocks, known);
   }
   return known;
 }
@@ -124,12 +125,12 @@ export function compareDigests(
   const parameters = operationParameters(state, resource, { node, task, intervalMs: record.intervalMs });
   const isHarmless = (): boolean => {
     const known = securedParameters(parameters, resourceParameters(state, resource, node), resource, record);
-    return isUntold(known, record) || (!privateCounts && onlyPrivateDiffers(known, record));
+    return isMaskedBySecrets(known, record) || (!privateCounts && onlyPrivateDiffers(known, record));
   };
   if (record.opRestartDigest !== undefined && record.intervalMs === 0) {
     const restart = restartParameters(parameters, record);
     // Caching the digest is worthwhile only if the parameter map itself is cached.
-    const digest = restart === parameters ? keptDigest(restart) : parameterDigest(restart);
+    const digest = restart === parameters ? cachedDigest(restart) : parameterDigest(restart);
     if (digest !== record.opRestartDigest && !isHarmless()) {
       return 'restart';
     }
@@ -139,7 +140,8 @@ export function compareDigests(
     const config = findOperation(resource, task, record.intervalMs, true);
     timeout = operationTimeout(state, resource, { node, task, intervalMs: record.intervalMs, config });
   }
-  const digest = timeout === undefined ? keptDigest(parameters) : keptRecurringDigest(parameters, timeout);
+  const digest =
+    timeout === undefined ? cachedDigest(parameters) : cachedRecurringDigest(parameters, timeout);
   if (digest === record.opDigest || isHarmless()) return 'match';
   // A reload cannot apply operation-specific parameters, so an operation that has any needs a restart.
   const own = findOperation(resource, task, record.intervalMs, true)?.definition.params ?? [];
@@ -150,11 +152,11 @@ export function compareDigests(
  * Returns whether masked secrets make a parameter change undetectable. Inputs saved for replay have their secrets
  * masked, so they can only be compared with a recorded digest that omits those secrets.
  */
-function isUntold(parameters: ReadonlyMap<string, string>, record: OperationRecord): boolean {
-  const untold = [...parameters].filter(([, value]) => value === HIDDEN_VALUE).map(([name]) => name);
-  if (untold.length === 0) return false;
+function isMaskedBySecrets(parameters: ReadonlyMap<string, string>, record: OperationRecord): boolean {
+  const masked = [...parameters].filter(([, value]) => value === HIDDEN_VALUE).map(([name]) => name);
+  if (masked.length === 0) return false;
   const named = new Set(record.opSecureParams?.split(/\s+/));
-  return !untold.every((name) => named.has(name)) || onlyPrivateDiffers(parameters, record);
+  return !masked.every((name) => named.has(name)) || onlyPrivateDiffers(parameters, record);
 }
 
 /** Returns whether the secure digest matches. It omits private parameters, which the input may mask. */
@@ -177,18 +179,19 @@ function securedParameters(
 ): ReadonlyMap<string, string> {
   const version = extra?.['crm_feature_set'];
   if (version === undefined || compareVersions(version, CLUSTER_PARAMETERS_SINCE) >= 0) return parameters;
-  return fenceDevice ? new Map([...own].filter(([name]) => !isForCluster(name))) : own;
+  return fenceDevice ? new Map([...own].filter(([name]) => !isClusterParameter(name))) : own;
 }
 
 /** Returns whether a fence device parameter is interpreted by the cluster instead of the agent. */
-function isForCluster(name: string): boolean {
+function isClusterParameter(name: string): boolean {
   if (name === 'provides' || name === 'stonith-timeout') return true;
   return (
-    /^pcmk_(host_(argument|map|list|check)|delay_(max|base)|action_limit)$/.test(name) || OF_ACTION.test(name)
+    /^pcmk_(host_(argument|map|list|check)|delay_(max|base)|action_limit)$/.test(name) ||
+    PER_ACTION_PARAMETER.test(name)
   );
 }
 
-const OF_ACTION = /^pcmk_[^_]*_(action|timeout|retries)$/;
+const PER_ACTION_PARAMETER = /^pcmk_[^_]*_(action|timeout|retries)$/;
 
 /** Returns the parameters whose change requires a restart, as listed in the record. */
 function restartParameters(

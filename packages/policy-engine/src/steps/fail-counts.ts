@@ -2,7 +2,7 @@ import { addScores, INFINITY_SCORE, integerOr, type OperationRecord, scoreOr } f
 import type { ClusterState } from '../state/cluster-state.ts';
 import type { NodeInstance } from '../state/node-instance.ts';
 import type { ResourceInstance } from '../state/resource-instance.ts';
-import { hasLastingFailure } from './lasting-failure.ts';
+import { hasBlockingFailure } from './lasting-failure.ts';
 
 export interface FailCount {
   readonly count: number;
@@ -20,7 +20,7 @@ export function hasFailures(node: NodeInstance): boolean {
 /**
  * Returns a resource's fail count on a node, summed over its `fail-count-RSC#OP_INTERVAL` attributes. With `effective`,
  * the whole count expires once the last failure is older than `failure-timeout`. A failure with `on-fail=block`
- * disables that timeout; see `hasLastingFailure` for the role of `record`.
+ * disables that timeout; see `hasBlockingFailure` for the role of `record`.
  */
 export function failCount(
   state: ClusterState,
@@ -37,10 +37,10 @@ export function failCount(
   let lastFailure = 0;
   for (const name of failureNames(node).get(id) ?? []) {
     const value = node.attributes.get(name);
-    if (name.startsWith(COUNT)) count = addScores(count, scoreOr(value, 0));
+    if (name.startsWith(FAIL_COUNT_PREFIX)) count = addScores(count, scoreOr(value, 0));
     else lastFailure = Math.max(lastFailure, integerOr(value, 0));
   }
-  if (count > 0 && resource.failureTimeoutMs > 0 && hasLastingFailure(state, resource, node, options.record))
+  if (count > 0 && resource.failureTimeoutMs > 0 && hasBlockingFailure(state, resource, node, options.record))
     resource.failureTimeoutMs = 0;
   if (options.effective && lastFailure > 0 && resource.failureTimeoutMs > 0) {
     if (state.nowSeconds > lastFailure + Math.trunc(resource.failureTimeoutMs / 1000)) count = 0;
@@ -57,17 +57,18 @@ export function failCount(
   return { count, lastFailure };
 }
 
-const COUNT = 'fail-count-';
-const LAST = 'last-failure-';
+const FAIL_COUNT_PREFIX = 'fail-count-';
+const LAST_FAILURE_PREFIX = 'last-failure-';
 /** Suffix for a resource id that matches any instance number. */
 const ANY_INSTANCE = ':';
 /** Matches `RSC#OP_INTERVAL`. An attribute without operation and interval is not a failure attribute. */
-const COUNTED = /^(.+)#.+_\d+$/;
+const FAILURE_KEY = /^(.+)#.+_\d+$/;
 
 /** Returns a node's failure attribute names by resource id. Cached, because every resource looks them up. */
 function failureNames(node: NodeInstance): ReadonlyMap<string, readonly string[]> {
   const { attributes } = node;
-  if (node.failureNames !== undefined && node.failureNamesOf === attributes.size) return node.failureNames;
+  if (node.failureNames !== undefined && node.failureNamesAttributeCount === attributes.size)
+    return node.failureNames;
   const names = new Map<string, string[]>();
   const add = (id: string, name: string): void => {
     const list = names.get(id);
@@ -75,14 +76,18 @@ function failureNames(node: NodeInstance): ReadonlyMap<string, readonly string[]
     else list.push(name);
   };
   for (const name of attributes.keys()) {
-    const prefix = name.startsWith(COUNT) ? COUNT : name.startsWith(LAST) ? LAST : undefined;
+    const prefix = name.startsWith(FAIL_COUNT_PREFIX)
+      ? FAIL_COUNT_PREFIX
+      : name.startsWith(LAST_FAILURE_PREFIX)
+        ? LAST_FAILURE_PREFIX
+        : undefined;
     if (prefix === undefined) continue;
-    const id = COUNTED.exec(name.slice(prefix.length))?.[1];
+    const id = FAILURE_KEY.exec(name.slice(prefix.length))?.[1];
     if (id === undefined) continue;
     add(id, name);
     add(`${id.replace(/:\d+$/, '')}${ANY_INSTANCE}`, name);
   }
   node.failureNames = names;
-  node.failureNamesOf = attributes.size;
+  node.failureNamesAttributeCount = attributes.size;
   return names;
 }

@@ -8,7 +8,7 @@ import { expectedRc } from './expected-rc.ts';
  * True if an operation with on-fail=block is recorded to have failed on a node: that stays until an operator clears it,
  * whatever the failure timeout.
  */
-export function hasLastingFailure(
+export function hasBlockingFailure(
   state: ClusterState,
   resource: ResourceInstance,
   node: NodeInstance,
@@ -22,27 +22,31 @@ export function hasLastingFailure(
   // Pacemaker lets the failure expire for an instance of a unique clone, or after an earlier failure.
   if (state.pacemakerCompatible && historyId !== configured.id) return false;
   const failed =
-    !state.pacemakerCompatible || record === undefined ? keptFailures(node, historyId) : keptOf([record]);
+    !state.pacemakerCompatible || record === undefined
+      ? failedOperationsOn(node, historyId)
+      : failedOperationsIn([record]);
   return blocking.some(({ name, intervalMs }) => failed.has(`${name} ${intervalMs}`));
 }
 
 /** Returns the failed operations in a history. Cached, because this is called for each of its many records. */
-function keptFailures(node: NodeInstance, historyId: string): ReadonlySet<string> {
-  let kept = node.keptFailures.get(historyId);
-  if (kept === undefined) {
-    kept = keptOf(node.status?.resources.findLast(({ id }) => id === historyId)?.operations ?? []);
-    node.keptFailures.set(historyId, kept);
+function failedOperationsOn(node: NodeInstance, historyId: string): ReadonlySet<string> {
+  let failures = node.recordedFailures.get(historyId);
+  if (failures === undefined) {
+    failures = failedOperationsIn(
+      node.status?.resources.findLast(({ id }) => id === historyId)?.operations ?? [],
+    );
+    node.recordedFailures.set(historyId, failures);
   }
-  return kept;
+  return failures;
 }
 
-function keptOf(records: readonly OperationRecord[]): ReadonlySet<string> {
-  const kept = records.filter(isKeptFailure);
-  return new Set(kept.map(({ operation, intervalMs }) => `${operation} ${intervalMs}`));
+function failedOperationsIn(records: readonly OperationRecord[]): ReadonlySet<string> {
+  const failures = records.filter(isFailureRecord);
+  return new Set(failures.map(({ operation, intervalMs }) => `${operation} ${intervalMs}`));
 }
 
 /** Returns whether a record is a failure: the `last_failure` entry, or a recurring operation's only entry. */
-function isKeptFailure(record: OperationRecord): boolean {
+function isFailureRecord(record: OperationRecord): boolean {
   if (record.id.endsWith('_last_failure_0')) return true;
   return record.id === record.operationKey && record.rcCode !== expectedRc(record);
 }

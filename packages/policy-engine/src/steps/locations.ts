@@ -24,7 +24,8 @@ export function addLocation(
     nodes: init.nodes
       // Pacemaker lets node health or a rule for all nodes place unrelated resources in a bundle replica.
       .filter(
-        ({ node }) => state.pacemakerCompatible || !node.bundleNode || isInside(init.resource, init.role),
+        ({ node }) =>
+          state.pacemakerCompatible || !node.bundleNode || targetsBundleContents(init.resource, init.role),
       )
       .map(({ node, score }) => ({ index: node.index, score })),
   };
@@ -36,7 +37,7 @@ export function addLocation(
 }
 
 /** Returns whether a location targets a bundle's contents: one of its children, or the bundle with a role. */
-function isInside(resource: ResourceInstance, role: Role = Role.unknown): boolean {
+function targetsBundleContents(resource: ResourceInstance, role: Role = Role.unknown): boolean {
   const top = resource.top(true);
   return top.isBundle && (top !== resource || role >= Role.unpromoted);
 }
@@ -80,10 +81,10 @@ export function applyLocation(resource: ResourceInstance, location: Location): v
 function applyTo(resource: ResourceInstance, location: Location, nodes: Location['nodes']): void {
   switch (resource.kind) {
     case 'primitive':
-      applyHere(resource, location, nodes);
+      applyToOwnScores(resource, location, nodes);
       return;
     case 'group': {
-      applyHere(resource, location, nodes);
+      applyToOwnScores(resource, location, nodes);
       let given = nodes;
       for (const member of resource.children) {
         applyTo(member, location, given);
@@ -92,7 +93,7 @@ function applyTo(resource: ResourceInstance, location: Location, nodes: Location
       return;
     }
     case 'clone':
-      applyHere(resource, location, nodes);
+      applyToOwnScores(resource, location, nodes);
       for (const instance of resource.children) applyTo(instance, location, nodes);
       return;
     case 'bundle':
@@ -102,7 +103,7 @@ function applyTo(resource: ResourceInstance, location: Location, nodes: Location
 
 /** Applies a bundle's location to its containers and, for the promoted role, to the bundled resource. */
 function applyToBundle(bundle: ResourceInstance, location: Location, nodes: Location['nodes']): void {
-  applyHere(bundle, location, nodes);
+  applyToOwnScores(bundle, location, nodes);
   for (const replica of bundle.bundle?.replicas ?? []) {
     if (replica.container) applyTo(replica.container, location, nodes);
     if (replica.ip) applyTo(replica.ip, location, nodes);
@@ -114,7 +115,7 @@ function applyToBundle(bundle: ResourceInstance, location: Location, nodes: Loca
   }
 }
 
-function applyHere(resource: ResourceInstance, location: Location, nodes: Location['nodes']): void {
+function applyToOwnScores(resource: ResourceInstance, location: Location, nodes: Location['nodes']): void {
   // At this stage only `target-role` has set next roles. Role-specific locations are applied during promotion.
   if (location.role > Role.unknown && location.role !== resource.nextRole) return;
   // A child of a bundle becomes exclusive only if the location has nodes. The bundle itself always does.

@@ -4,7 +4,7 @@ import type { NodeInstance } from '../state/node-instance.ts';
 import type { ResourceInstance } from '../state/resource-instance.ts';
 
 /** The identity of an action to create, and whether it is optional. */
-export interface WantedAction {
+export interface ActionSpec {
   resource?: ResourceInstance | undefined;
   key: string;
   task: string;
@@ -14,7 +14,7 @@ export interface WantedAction {
 }
 
 /** Creates and registers an action, without looking for an existing one or judging whether it can run. */
-export function newAction(state: ClusterState, init: WantedAction): Action {
+export function newAction(state: ClusterState, init: ActionSpec): Action {
   const { resource, node, key, task } = init;
   const action = new Action({
     id: state.actionId++,
@@ -34,7 +34,7 @@ export function newAction(state: ClusterState, init: WantedAction): Action {
   resource.actions.push(action);
   push(resource.actionsByKey, key, action);
   push(resource.actionsByTask, task, action);
-  for (let each = resource.parent; each !== undefined; each = each.parent) each.partCache = undefined;
+  for (let each = resource.parent; each !== undefined; each = each.parent) each.childCache = undefined;
   action.needs = needsOf(resource, task);
   return action;
 }

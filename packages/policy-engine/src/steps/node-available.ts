@@ -9,7 +9,7 @@ export function isAvailable(node: NodeInstance): boolean {
 }
 
 /** Returns whether a node has requested shutdown through its `shutdown` attribute. */
-export function isAskedToLeave({ attributes }: NodeInstance): boolean {
+export function isShutdownRequested({ attributes }: NodeInstance): boolean {
   const since = attributes.get('shutdown');
   return since !== undefined && since !== '0';
 }
@@ -41,6 +41,12 @@ export function effectiveScore(node: NodeInstance, table: NodeTable): number {
  * Returns a node's own configured score, or -INFINITY for a cluster node that is offline or shutting down. Remote and
  * guest nodes keep their score, because they may be reconnected.
  */
-export function standing({ online, unattended, shutdown, baseScore, isRemoteKind }: NodeInstance): number {
+export function effectiveBaseScore({
+  online,
+  unattended,
+  shutdown,
+  baseScore,
+  isRemoteKind,
+}: NodeInstance): number {
   return isRemoteKind || unattended || (online && !shutdown) ? baseScore : -INFINITY_SCORE;
 }

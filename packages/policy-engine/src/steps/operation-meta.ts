@@ -100,7 +100,7 @@ function computeMeta(
     if (timeout !== undefined) meta.set('timeout', timeout);
   }
   evaluateBlocks(state.input.configuration.operationDefaults, rule, { references, into: meta });
-  if (task === 'demote' && !meta.has('on-fail')) followPromotedMonitor(resource, meta);
+  if (task === 'demote' && !meta.has('on-fail')) inheritPromotedOnFail(resource, meta);
   if (!allowsOnFail(meta, task, intervalMs)) meta.delete('on-fail');
   normalise(state, meta, task, intervalMs, resource);
   return meta;
@@ -110,7 +110,7 @@ function computeMeta(
  * Gives a demote without `on-fail` the value written on the monitor of the promoted role. Operation defaults for
  * monitors are not inherited.
  */
-function followPromotedMonitor(resource: ResourceInstance, meta: Map<string, string>): void {
+function inheritPromotedOnFail(resource: ResourceInstance, meta: Map<string, string>): void {
   for (const { name, intervalMs, enabled, definition } of resource.operations) {
     if (name !== 'monitor' || intervalMs === 0 || !enabled) continue;
     const { role, 'on-fail': onFail } = definition.attributes;

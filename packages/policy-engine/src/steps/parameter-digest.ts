@@ -20,26 +20,26 @@ export function parameterDigest(parameters: ReadonlyMap<string, string>): string
   return digestOf(`${text}/>\n`);
 }
 
-const remembered = new WeakMap<ReadonlyMap<string, string>, string>();
+const digestCache = new WeakMap<ReadonlyMap<string, string>, string>();
 
 /** Returns the cached digest of an immutable parameter set, which many history records are compared with. */
-export function keptDigest(parameters: ReadonlyMap<string, string>): string {
-  let digest = remembered.get(parameters);
+export function cachedDigest(parameters: ReadonlyMap<string, string>): string {
+  let digest = digestCache.get(parameters);
   if (digest === undefined) {
     digest = parameterDigest(parameters);
-    remembered.set(parameters, digest);
+    digestCache.set(parameters, digest);
   }
   return digest;
 }
 
-const withTimeout = new WeakMap<ReadonlyMap<string, string>, Map<string, string>>();
+const recurringDigestCache = new WeakMap<ReadonlyMap<string, string>, Map<string, string>>();
 
 /** Returns the cached digest of an immutable parameter set plus the timeout of a recurring operation. */
-export function keptRecurringDigest(parameters: ReadonlyMap<string, string>, timeout: string): string {
-  let byTimeout = withTimeout.get(parameters);
+export function cachedRecurringDigest(parameters: ReadonlyMap<string, string>, timeout: string): string {
+  let byTimeout = recurringDigestCache.get(parameters);
   if (byTimeout === undefined) {
     byTimeout = new Map();
-    withTimeout.set(parameters, byTimeout);
+    recurringDigestCache.set(parameters, byTimeout);
   }
   let digest = byTimeout.get(timeout);
   if (digest === undefined) {
@@ -51,11 +51,11 @@ export function keptRecurringDigest(parameters: ReadonlyMap<string, string>, tim
 
 const digests = new Map<string, string>();
 const MAX_DIGESTS = 1000;
-const MAX_TEXT = 200;
+const MAX_CACHED_LENGTH = 200;
 
 /** Returns the MD5 of a string. Short strings are cached, as many resources share the same few parameters. */
 function digestOf(text: string): string {
-  if (text.length > MAX_TEXT) return hexMd5(text);
+  if (text.length > MAX_CACHED_LENGTH) return hexMd5(text);
   let digest = digests.get(text);
   if (digest === undefined) {
     digest = hexMd5(text);

@@ -4,12 +4,12 @@ import type { Bundle } from '@holdfast/model';
  * Paths that containers are started with. They are part of the parameter digest, so changing them would make every
  * running container look modified.
  */
-const LOG_FOLDER = '/var/log/pacemaker/bundles';
+const LOG_DIRECTORY = '/var/log/pacemaker/bundles';
 const AUTHENTICATION_KEY = '/etc/pacemaker/authkey';
 const REMOTE_EXECUTOR = '/usr/sbin/pacemaker-remoted';
 const DEFAULT_PORT = '3121';
 
-export interface ContainerPlace {
+export interface ReplicaIdentity {
   readonly offset: number;
   /** Name of the replica, `BUNDLE-OFFSET`. */
   readonly name: string;
@@ -19,16 +19,16 @@ export interface ContainerPlace {
 }
 
 /** Returns the parameters of the container agent for one replica. */
-export function containerParameters(bundle: Bundle, place: ContainerPlace): Record<string, string> {
+export function containerParameters(bundle: Bundle, replica: ReplicaIdentity): Record<string, string> {
   const { attributes, runtime } = bundle.container;
   const command = attributes['run-command'] ?? (bundle.child === undefined ? undefined : REMOTE_EXECUTOR);
-  const mounts = containerMounts(bundle, place.name);
+  const mounts = containerMounts(bundle, replica.name);
   return {
     ...(attributes['image'] === undefined ? {} : { image: attributes['image'] }),
     allow_pull: 'true',
     force_kill: 'false',
     reuse: 'false',
-    run_opts: runOptions(bundle, place, runtime === 'docker', mounts),
+    run_opts: runOptions(bundle, replica, runtime === 'docker', mounts),
     mount_points: mounts.flatMap(({ source, owned }) => (owned ? [source] : [])).join(','),
     ...(command === undefined ? {} : { run_cmd: command }),
     monitor_cmd: '/bin/true',
@@ -56,38 +56,38 @@ function containerMounts(bundle: Bundle, name: string): Mount[] {
   return [
     ...configured,
     { source: AUTHENTICATION_KEY, target: AUTHENTICATION_KEY, owned: false },
-    { source: `${LOG_FOLDER}/${name}`, target: '/var/log', owned: true },
+    { source: `${LOG_DIRECTORY}/${name}`, target: '/var/log', owned: true },
   ];
 }
 
 function runOptions(
   bundle: Bundle,
-  place: ContainerPlace,
+  replica: ReplicaIdentity,
   docker: boolean,
   mounts: readonly Mount[],
 ): string {
   const { network: mode, options } = bundle.container.attributes;
   const { 'control-port': controlPort, 'ip-range-start': range } = bundle.network?.attributes ?? {};
-  const address = place.addresses[place.offset];
-  const words: string[] = [];
-  if (docker) words.push('--restart=no');
+  const address = replica.addresses[replica.offset];
+  const args: string[] = [];
+  if (docker) args.push('--restart=no');
   // A container with its own IP address also gets its own hostname.
-  if (range !== undefined) words.push(`-h ${place.name}`);
-  words.push('-e PCMK_stderr=1');
-  if (mode !== undefined) words.push(`--net=${mode}`);
-  words.push(`-e PCMK_remote_port=${controlPort ?? DEFAULT_PORT}`);
+  if (range !== undefined) args.push(`-h ${replica.name}`);
+  args.push('-e PCMK_stderr=1');
+  if (mode !== undefined) args.push(`--net=${mode}`);
+  args.push(`-e PCMK_remote_port=${controlPort ?? DEFAULT_PORT}`);
   for (const mount of mounts) {
-    words.push(`-v ${mount.source}:${mount.target}${mount.options === undefined ? '' : `:${mount.options}`}`);
+    args.push(`-v ${mount.source}:${mount.target}${mount.options === undefined ? '' : `:${mount.options}`}`);
   }
   for (const { host, inside } of containerPorts(bundle)) {
-    if (address !== undefined) words.push(`-p ${address}:${host}:${inside}`);
-    else if (mode !== 'host') words.push(`-p ${host}:${inside}`);
+    if (address !== undefined) args.push(`-p ${address}:${host}:${inside}`);
+    else if (mode !== 'host') args.push(`-p ${host}:${inside}`);
   }
-  if (options !== undefined) words.push(options);
-  const hosts = place.addHost
-    ? place.addresses.map((each, offset) => ` --add-host=${bundle.id}-${offset}:${each}`).join('')
+  if (options !== undefined) args.push(options);
+  const hosts = replica.addHost
+    ? replica.addresses.map((each, offset) => ` --add-host=${bundle.id}-${offset}:${each}`).join('')
     : '';
-  return ` ${words.join(' ')} ${hosts}`;
+  return ` ${args.join(' ')} ${hosts}`;
 }
 
 function containerPorts(bundle: Bundle): { host: string; inside: string }[] {

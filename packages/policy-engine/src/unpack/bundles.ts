@@ -41,7 +41,7 @@ export function unpackBundle(context: UnpackContext, configured: Bundle): Resour
     const child = clone?.children[replica.offset];
     // If the agent supports only anonymous instances there is at most one per node, so extra replicas would be empty.
     if (clone !== undefined && child === undefined) {
-      forgetReplica(context, replica);
+      dropReplica(context, replica);
       continue;
     }
     bundle.bundle.replicas.push(unpackReplica(context, bundle, replica, child));
@@ -50,7 +50,7 @@ export function unpackBundle(context: UnpackContext, configured: Bundle): Resour
 }
 
 /** Handles a replica without an instance. An unconfigured node of that name can only be an orphaned remote node. */
-function forgetReplica({ state }: UnpackContext, { name }: ReplicaParts): void {
+function dropReplica({ state }: UnpackContext, { name }: ReplicaParts): void {
   const node = state.nodesByName.get(name);
   if (node === undefined || node.configured !== undefined) return;
   node.bundleNode = false;
@@ -73,7 +73,7 @@ function unpackReplica(
   const ip = implicit(parts.ip);
   const container = implicit(parts.container);
   const node = context.state.nodesByName.get(parts.name);
-  if (node !== undefined && parts.connection !== undefined) node.replicaRead = true;
+  if (node !== undefined && parts.connection !== undefined) node.replicaUnpacked = true;
   const remote = implicit(parts.connection);
   const replica: ReplicaState = {
     offset: parts.offset,

@@ -10,7 +10,7 @@ import { orderActions } from '../steps/order-actions.ts';
 import type { OperationHistory, UnpackContext } from './unpack-context.ts';
 
 /** Probe exit codes that describe the resource's state and therefore never expire. */
-const LASTING_PROBE_CODES: ReadonlySet<number> = new Set([
+const NON_EXPIRING_PROBE_CODES: ReadonlySet<number> = new Set([
   OCF.ok,
   OCF.notRunning,
   OCF.promoted,
@@ -56,7 +56,7 @@ export function isExpired(context: UnpackContext, history: OperationHistory): bo
     expired &&
     history.intervalMs === 0 &&
     history.task === 'monitor' &&
-    LASTING_PROBE_CODES.has(history.record.rcCode)
+    NON_EXPIRING_PROBE_CODES.has(history.record.rcCode)
   ) {
     expired = false;
   }

@@ -20,7 +20,7 @@ const SEVERITY: readonly OnFail[] = [
 ];
 
 /** Returns the more severe of two `on-fail` values. */
-export function harderReaction(a: OnFail, b: OnFail): OnFail {
+export function moreSevereOnFail(a: OnFail, b: OnFail): OnFail {
   return SEVERITY.indexOf(b) > SEVERITY.indexOf(a) ? b : a;
 }
 

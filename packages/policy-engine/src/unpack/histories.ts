@@ -10,10 +10,10 @@ import { expectedRc } from '../steps/expected-rc.ts';
 import { failCount } from '../steps/fail-counts.ts';
 import { parameterDigest } from '../steps/parameter-digest.ts';
 import { setNextRole } from '../steps/set-next-role.ts';
-import { findHistoryResource, tieRemovedToContainers } from './history-resource.ts';
+import { findHistoryResource, linkOrphansToContainers } from './history-resource.ts';
 import { readRemoteState } from './node-status.ts';
-import { type Reading, unpackOperation } from './operation-result.ts';
-import { rememberRecurring } from './recurring-history.ts';
+import { type FailureState, unpackOperation } from './operation-result.ts';
+import { unpackActiveRecurring } from './recurring-history.ts';
 import { targetRole } from './resource-options.ts';
 import { applyHistoryState } from './resource-state.ts';
 import { unpackShutdownLock } from './shutdown-lock.ts';
@@ -62,8 +62,8 @@ function readRound(context: UnpackContext, statuses: readonly NodeState[], evenI
     }
     node.unpacked = true;
     const compared = status.resources.filter((history) => !unpackHistory(context, node, history));
-    if (status === node.status) node.compared = compared;
-    tieRemovedToContainers(context);
+    if (status === node.status) node.historiesToCompare = compared;
+    linkOrphansToContainers(context);
     read = true;
   }
   return read;
@@ -138,7 +138,7 @@ function unpackHistory(context: UnpackContext, node: NodeInstance, history: Reso
   }
   if (state.options.shutdownLock) unpackShutdownLock(context, history, resource, node);
   const savedRole = resource.role;
-  const isAbsent = isAbsence(history) && resource.failureTimeoutMs === 0;
+  const isAbsent = isOnlyStoppedProbe(history) && resource.failureTimeoutMs === 0;
   if (isAbsent) {
     resource.degraded = false;
     resource.role = Role.stopped;
@@ -147,9 +147,9 @@ function unpackHistory(context: UnpackContext, node: NodeInstance, history: Reso
   } else {
     resource.role = Role.unknown;
     const operations = sortOperations(history.operations);
-    const reading: Reading = { lastFailure: undefined, onFail: 'ignore' };
+    const reading: FailureState = { lastFailure: undefined, onFail: 'ignore' };
     for (const record of operations) unpackOperation(context, resource, node, record, reading);
-    rememberRecurring(context, resource, node, operations);
+    unpackActiveRecurring(context, resource, node, operations);
     applyHistoryState(context, resource, node, reading.onFail);
   }
   const wanted = targetRole(resource);
@@ -167,7 +167,7 @@ function unpackHistory(context: UnpackContext, node: NodeInstance, history: Reso
  * Returns whether a history holds only a probe that found the resource stopped, as expected. In a large cluster nearly
  * all histories do. Unpacking them in full gives the same result, unless there is a `failure-timeout`.
  */
-function isAbsence({ operations }: ResourceHistory): boolean {
+function isOnlyStoppedProbe({ operations }: ResourceHistory): boolean {
   const record = operations[0];
   return (
     operations.length === 1 &&

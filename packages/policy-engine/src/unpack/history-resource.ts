@@ -3,7 +3,7 @@ import { INFINITY_SCORE } from '@holdfast/model';
 import type { NodeInstance } from '../state/node-instance.ts';
 import type { ResourceInstance } from '../state/resource-instance.ts';
 import { adjustScoreEverywhere } from '../steps/locations.ts';
-import { keptOperations } from './kept-operations.ts';
+import { orphanOperations } from './kept-operations.ts';
 import { readMeta } from './meta.ts';
 import { readResourceOptions } from './resource-options.ts';
 import { addCloneInstance, createInstance, markRemoved, readOperations } from './resources.ts';
@@ -17,7 +17,7 @@ export function findHistoryResource(
 ): ResourceInstance | undefined {
   const found = findConfigured(context, node, history.id);
   if (found === undefined && history.operations.length === 0) return undefined;
-  const resource = found ?? createRemoved(context, history);
+  const resource = found ?? createOrphan(context, history);
   const { container } = history;
   if (container !== undefined && resource.removed && resource.launcher === undefined) {
     resource.removedFiller = true;
@@ -71,8 +71,8 @@ function resourceIndex(context: UnpackContext): Map<string, ResourceInstance> {
   for (let i = context.resourcesIndexed; i < allResources.length; i++) {
     const resource = allResources[i] as ResourceInstance;
     const known = index.get(resource.id);
-    const isLeftover = known?.removed === true && known.parent === undefined;
-    if (known === undefined || (isLeftover && resource.parent !== undefined))
+    const isTopLevelOrphan = known?.removed === true && known.parent === undefined;
+    if (known === undefined || (isTopLevelOrphan && resource.parent !== undefined))
       index.set(resource.id, resource);
   }
   context.resourcesIndexed = allResources.length;
@@ -137,7 +137,7 @@ function findAnonymous(
     // An unclean node must not use up an instance that could start elsewhere.
     found = undefined;
   }
-  return found ?? removedInstance(context, clone, base);
+  return found ?? createOrphanInstance(context, clone, base);
 }
 
 /** Returns whether an instance or any of its members has an operation pending on another node. */
@@ -165,7 +165,11 @@ function memberByBase(instance: ResourceInstance, base: string): ResourceInstanc
   return instance.children.find((member) => member.configured.id === base);
 }
 
-function removedInstance(context: UnpackContext, clone: ResourceInstance, base: string): ResourceInstance {
+function createOrphanInstance(
+  context: UnpackContext,
+  clone: ResourceInstance,
+  base: string,
+): ResourceInstance {
   const instance = addCloneInstance(context, clone);
   markRemoved(instance);
   return memberByBase(instance, base) ?? instance;
@@ -175,7 +179,7 @@ function removedInstance(context: UnpackContext, clone: ResourceInstance, base: 
  * Links orphans to the containers they ran in. This runs after all of a node's histories are unpacked, because the
  * container's history may come later. An unknown container is skipped, since the orphan's next history names it again.
  */
-export function tieRemovedToContainers(context: UnpackContext): void {
+export function linkOrphansToContainers(context: UnpackContext): void {
   for (const { resource, container: id } of context.removedFillers.splice(0)) {
     const container = resourceIndex(context).get(id);
     if (container === undefined) continue;
@@ -184,7 +188,7 @@ export function tieRemovedToContainers(context: UnpackContext): void {
   }
 }
 
-function createRemoved(context: UnpackContext, history: ResourceHistory): ResourceInstance {
+function createOrphan(context: UnpackContext, history: ResourceHistory): ResourceInstance {
   const { state } = context;
   const configured: Primitive = {
     kind: 'primitive',
@@ -195,7 +199,7 @@ function createRemoved(context: UnpackContext, history: ResourceHistory): Resour
     meta: [],
     params: [],
     utilization: [],
-    operations: keptOperations(history),
+    operations: orphanOperations(history),
   };
   const resource = createInstance(context, { kind: 'primitive', configured, parent: undefined });
   resource.standard = history.class;

@@ -1,7 +1,7 @@
 import type { OperationDefinition, ResourceHistory } from '@holdfast/model';
 
 /** Returns the operation definitions of an orphan, from the options stored when its instance was started. */
-export function keptOperations({ id, copy }: ResourceHistory): OperationDefinition[] {
+export function orphanOperations({ id, copy }: ResourceHistory): OperationDefinition[] {
   return Object.entries(copy?.options ?? {}).map(([name, { timeout, ...others }]) => ({
     id: `${id}-${name}`,
     name,

@@ -95,7 +95,7 @@ function isUnknownOn(context: UnpackContext, resource: ResourceInstance, nodeNam
 }
 
 /** Returns a migration's source and target. Undefined if the record lacks them or names another node. */
-function partners(
+function migrationEndpoints(
   { node, record }: OperationHistory,
   own: 'source' | 'target',
 ): { source: string; target: string } | undefined {
@@ -106,7 +106,7 @@ function partners(
 }
 
 /** Marks the resource as failed, so that it is recovered by stop and start instead of another migration. */
-function giveUpMigration(resource: ResourceInstance): void {
+function abortMigration(resource: ResourceInstance): void {
   resource.failed = true;
   resource.stopByFailure = true;
   resource.allowMigrate = false;
@@ -114,7 +114,7 @@ function giveUpMigration(resource: ResourceInstance): void {
 
 export function migrateToSucceeded(context: UnpackContext, history: OperationHistory): void {
   const { resource, node, record } = history;
-  const names = partners(history, 'source');
+  const names = migrationEndpoints(history, 'source');
   if (names === undefined) return;
   const { state } = context;
   const sourceNewer = stateChangedAfter(context, resource, names.source, record, true);
@@ -141,7 +141,7 @@ export function migrateToSucceeded(context: UnpackContext, history: OperationHis
   const activeOnTarget = !targetNewer && target?.online === true;
   if (from !== undefined && from.opStatus !== -1) {
     if (activeOnTarget) addRunning(context, resource, target, true);
-    else giveUpMigration(resource);
+    else abortMigration(resource);
     return;
   }
   if (target?.online && isUnknownOn(context, resource, names.target)) return;
@@ -153,13 +153,13 @@ export function migrateToSucceeded(context: UnpackContext, history: OperationHis
       resource.partialMigrationSource = source;
     }
   } else if (!sourceNewer) {
-    giveUpMigration(resource);
+    abortMigration(resource);
   }
 }
 
 export function migrateToFailed(context: UnpackContext, history: OperationHistory): void {
   const { resource, node, record } = history;
-  const names = partners(history, 'source');
+  const names = migrationEndpoints(history, 'source');
   if (names === undefined) return;
   resource.role = Role.started;
   const from = findRecord(context, resource, {
@@ -182,7 +182,7 @@ export function migrateToFailed(context: UnpackContext, history: OperationHistor
 
 export function migrateFromFailed(context: UnpackContext, history: OperationHistory): void {
   const { resource, record } = history;
-  const names = partners(history, 'target');
+  const names = migrationEndpoints(history, 'target');
   if (names === undefined) return;
   resource.role = Role.started;
   const to = findRecord(context, resource, {

@@ -2,8 +2,8 @@ import { integerOr, isTrue, type NodeState } from '@holdfast/model';
 import { evaluateBlocks } from '../rules/evaluate-blocks.ts';
 import type { NodeInstance } from '../state/node-instance.ts';
 import { fenceNode } from '../steps/fence-node.ts';
-import { isAskedToLeave } from '../steps/node-available.ts';
-import { attributeIsTrue, setOwnAttributes, setSiteName } from './nodes.ts';
+import { isShutdownRequested } from '../steps/node-available.ts';
+import { attributeIsTrue, setBuiltInAttributes, setSiteName } from './nodes.ts';
 import type { UnpackContext } from './unpack-context.ts';
 
 /** Unpacks each node's status: attributes, membership, standby, maintenance and shutdown. */
@@ -38,7 +38,7 @@ function findNode(context: UnpackContext, status: NodeState): NodeInstance | und
 }
 
 function readTransientAttributes(context: UnpackContext, node: NodeInstance, status: NodeState): void {
-  setOwnAttributes(context.state, node);
+  setBuiltInAttributes(context.state, node);
   const rule = { ...context.baseRule, nodeAttributes: node.attributes };
   const { references } = context;
   const values = evaluateBlocks(status.transientAttributes, rule, { references });
@@ -53,7 +53,7 @@ function readTransientAttributes(context: UnpackContext, node: NodeInstance, sta
 function readFlags(node: NodeInstance): void {
   if (attributeIsTrue(node, 'standby')) node.standby = true;
   if (attributeIsTrue(node, 'maintenance')) node.maintenance = true;
-  if (isAskedToLeave(node)) node.shutdown = true;
+  if (isShutdownRequested(node)) node.shutdown = true;
 }
 
 /**
@@ -70,7 +70,7 @@ export function readRemoteState(context: UnpackContext, node: NodeInstance, stat
     // The flag is recorded as a number. Any other value counts as false.
     node.remoteMaintenance = integerOr(status.extra?.node_in_maintenance, 0) > 0;
   }
-  if (isAskedToLeave(node)) node.shutdown = true;
+  if (isShutdownRequested(node)) node.shutdown = true;
   if (attributeIsTrue(node, 'standby')) node.standby = true;
   if (attributeIsTrue(node, 'maintenance') || node.connection?.managed === false) node.maintenance = true;
   // Only remote nodes can disable probes, and only with fencing enabled, in case a resource is active there after all.
@@ -126,7 +126,7 @@ function onlineWithFencing(context: UnpackContext, node: NodeInstance, status: N
     if (member <= 0 && peer <= 0 && (join ?? 'down') === 'down') return false;
     fenceNode(context, node, 'fencing was requested', false);
   } else if ((status.expected ?? 'down') === 'down') {
-    judgeUnexpected(context, node, member, peer);
+    handleExpectedDown(context, node, member, peer);
   } else if (member <= 0) {
     fenceNode(context, node, 'peer is no longer part of the cluster', true);
   } else if (peer <= 0) {
@@ -141,7 +141,7 @@ function onlineWithFencing(context: UnpackContext, node: NodeInstance, status: N
 }
 
 /** Handles a node that is not expected to be up: it is down, pending, or fenced for being pending too long. */
-function judgeUnexpected(context: UnpackContext, node: NodeInstance, member: number, peer: number): void {
+function handleExpectedDown(context: UnpackContext, node: NodeInstance, member: number, peer: number): void {
   if (member <= 0 && peer <= 0) return;
   const { options, nowSeconds } = context.state;
   const timeout = Math.trunc(options.nodePendingTimeoutMs / 1000);

@@ -16,7 +16,7 @@ import { replicaCount } from './replica-count.ts';
 import { mergeTemplate } from './templates.ts';
 import type { UnpackContext } from './unpack-context.ts';
 
-interface PlannedNode {
+interface NodeSpec {
   readonly id: string;
   readonly name: string;
   readonly kind: NodeKind;
@@ -32,20 +32,20 @@ interface PlannedNode {
  */
 export function unpackNodes(context: UnpackContext): void {
   const { state } = context;
-  const planned = planNodes(state.input, context);
-  planned.sort((a, b) => compareNodeNames(a.name, b.name));
-  for (const plan of planned) {
-    const node = new NodeInstance({ index: state.nodes.length, ...plan });
-    node.bundleNode = plan.bundle;
+  const specs = collectNodeSpecs(state.input, context);
+  specs.sort((a, b) => compareNodeNames(a.name, b.name));
+  for (const spec of specs) {
+    const node = new NodeInstance({ index: state.nodes.length, ...spec });
+    node.bundleNode = spec.bundle;
     // For colocations, Pacemaker treats all remote nodes that it has never seen as one node.
-    if (!state.pacemakerCompatible) node.place = node.name;
-    if (plan.bundle) state.haveBundleNodes = true;
-    if (plan.bundle) node.baseScore = -1_000_000;
-    else node.baseScore = scoreOr(plan.configured?.score, 0);
+    if (!state.pacemakerCompatible) node.colocationKey = node.name;
+    if (spec.bundle) state.haveBundleNodes = true;
+    if (spec.bundle) node.baseScore = -1_000_000;
+    else node.baseScore = scoreOr(spec.configured?.score, 0);
     state.nodes.push(node);
     state.nodesById.set(node.id, node);
     if (!state.nodesByName.has(node.name)) state.nodesByName.set(node.name, node);
-    if (plan.configured !== undefined || (!plan.bundle && !plan.late)) context.nodesSeen++;
+    if (spec.configured !== undefined || (!spec.bundle && !spec.late)) context.nodesSeen++;
     initializeNode(context, node);
   }
 }
@@ -63,7 +63,7 @@ function initializeNode(context: UnpackContext, node: NodeInstance): void {
   node.attributes.set('#kind', node.kind === 'remote' ? 'remote' : 'cluster');
   // A remote node that is not in the node configuration has no attributes until its status is unpacked.
   if (node.configured === undefined) return;
-  setOwnAttributes(state, node);
+  setBuiltInAttributes(state, node);
   const rule = { ...context.baseRule, nodeAttributes: node.attributes };
   const { references } = context;
   evaluateBlocks(node.configured?.attributes ?? [], rule, { references, into: node.attributes });
@@ -73,9 +73,9 @@ function initializeNode(context: UnpackContext, node: NodeInstance): void {
 }
 
 /** Sets the built-in node attributes that rules can use, such as `#uname` and `#id`. */
-export function setOwnAttributes(state: ClusterState, node: NodeInstance): void {
+export function setBuiltInAttributes(state: ClusterState, node: NodeInstance): void {
   node.attributes.set('#uname', node.name);
-  node.place = node.name;
+  node.colocationKey = node.name;
   node.attributes.set('#id', node.id);
   node.attributes.set('#is_dc', node.isDc ? 'true' : 'false');
   if (state.options.clusterName !== undefined)
@@ -88,13 +88,13 @@ export function setSiteName(state: ClusterState, node: NodeInstance): void {
   if (site !== undefined) node.attributes.set('#site-name', site);
 }
 
-function planNodes(input: ClusterInformation, context: UnpackContext): PlannedNode[] {
-  const planned = new Map<string, PlannedNode>();
+function collectNodeSpecs(input: ClusterInformation, context: UnpackContext): NodeSpec[] {
+  const specs = new Map<string, NodeSpec>();
   const byName = new Set<string>();
-  const add = (plan: PlannedNode): void => {
-    if (byName.has(plan.name) || planned.has(plan.id)) return;
-    planned.set(plan.id, plan);
-    byName.add(plan.name);
+  const add = (spec: NodeSpec): void => {
+    if (byName.has(spec.name) || specs.has(spec.id)) return;
+    specs.set(spec.id, spec);
+    byName.add(spec.name);
   };
   for (const configured of input.configuration.nodes) {
     if (configured.type === 'ping') continue;
@@ -115,8 +115,8 @@ function planNodes(input: ClusterInformation, context: UnpackContext): PlannedNo
     if (resource.kind !== 'bundle') continue;
     for (const name of bundleNodeNames(context, resource)) {
       // A replica may already be listed as a configured node, to hold permanent attributes.
-      const configured = [...planned.values()].find((plan) => plan.name === name);
-      if (configured) planned.set(configured.id, { ...configured, kind: 'remote', bundle: true });
+      const configured = [...specs.values()].find((spec) => spec.name === name);
+      if (configured) specs.set(configured.id, { ...configured, kind: 'remote', bundle: true });
       else remote(name, true);
     }
   }
@@ -128,7 +128,7 @@ function planNodes(input: ClusterInformation, context: UnpackContext): PlannedNo
         add({ id, name: id, kind: 'remote', configured: undefined, bundle: false, late: true });
     }
   }
-  return [...planned.values()];
+  return [...specs.values()];
 }
 
 /** Returns the histories of remote connections. Those without operations do not count, even if they hold a lock. */

@@ -1,9 +1,9 @@
 import {
-  foundBy,
   INFINITY_SCORE,
   OCF,
   OP_STATUS,
   type OperationRecord,
+  stateOfExitCode,
   withoutDegradation,
 } from '@holdfast/model';
 import type { OnFail } from '../state/action.ts';
@@ -16,18 +16,18 @@ import { canFence } from '../steps/fence-action.ts';
 import { adjustScore, adjustScoreEverywhere } from '../steps/locations.ts';
 import { setNextRole } from '../steps/set-next-role.ts';
 import { isExpired } from './expired-failure.ts';
-import { failureStrategy, harderReaction, isAtMost } from './failure-strategy.ts';
+import { failureStrategy, isAtMost, moreSevereOnFail } from './failure-strategy.ts';
 import { migrateFromFailed, migrateToFailed, migrateToSucceeded } from './migration-history.ts';
 import type { OperationHistory, UnpackContext } from './unpack-context.ts';
 
-export interface Reading {
+export interface FailureState {
   /** The latest failure so far. */
   lastFailure: OperationRecord | undefined;
   onFail: OnFail;
 }
 
 /** Operations whose results determine a resource's state. Nodes record a successful reload as a start. */
-const TELLING: ReadonlySet<string> = new Set([
+const STATE_TASKS: ReadonlySet<string> = new Set([
   'monitor',
   'asyncmon',
   'start',
@@ -44,11 +44,11 @@ export function unpackOperation(
   resource: ResourceInstance,
   node: NodeInstance,
   record: OperationRecord,
-  reading: Reading,
+  failures: FailureState,
 ): void {
   const task = record.operation;
   // A cancelled operation is ignored too, whatever its exit code.
-  if (!TELLING.has(task) || record.opStatus === OP_STATUS.cancelled) return;
+  if (!STATE_TASKS.has(task) || record.opStatus === OP_STATUS.cancelled) return;
   const history: OperationHistory = {
     resource,
     node,
@@ -66,8 +66,8 @@ export function unpackOperation(
   // A missing agent does not appear by itself, so that failure never expires.
   const expired = history.status !== OP_STATUS.notInstalled && isExpired(context, history);
   remapResult(history, isMasked);
-  if (isFinished(history, isMasked)) takeEffect(context, history, reading, { expired, isMasked });
-  if (expired && isForgotten(context, history, isMasked)) return;
+  if (isFinished(history, isMasked)) applyExitCode(context, history, failures, { expired, isMasked });
+  if (expired && discardExpired(context, history, isMasked)) return;
   if (isMasked) {
     // A masked probe failure means stopped and banned here, regardless of `on-fail` and the execution status.
     resource.role = Role.stopped;
@@ -77,10 +77,10 @@ export function unpackOperation(
   }
   switch (history.status) {
     case OP_STATUS.pending:
-      if (!hasFailedSince(record, reading.lastFailure)) unpackPending(context, history);
+      if (!hasFailedSince(record, failures.lastFailure)) unpackPending(context, history);
       return;
     case OP_STATUS.done:
-      applyResult(context, history, history.rc, reading);
+      applyResult(context, history, history.rc, failures);
       return;
     case OP_STATUS.notInstalled: {
       const strategy = failureStrategy(context.state, resource, history);
@@ -90,7 +90,7 @@ export function unpackOperation(
         history,
         strategy.onFail === 'ignore' ? 'ban' : strategy.onFail,
         strategy.failRole,
-        reading,
+        failures,
       );
       return;
     }
@@ -101,11 +101,11 @@ export function unpackOperation(
       }
       break;
   }
-  unpackFailure(context, history, reading);
+  unpackFailure(context, history, failures);
 }
 
 /** Returns whether an expired result is ignored. Only failures are; a success stays valid at any age. */
-function isForgotten(context: UnpackContext, history: OperationHistory, isMasked: boolean): boolean {
+function discardExpired(context: UnpackContext, history: OperationHistory, isMasked: boolean): boolean {
   const { resource, node, record } = history;
   if (isMasked && record.rcCode !== history.expectedRc) {
     // Without this probe result the resource's state is unknown, so it is probed again.
@@ -120,22 +120,26 @@ function isForgotten(context: UnpackContext, history: OperationHistory, isMasked
 }
 
 /** Statuses that a retry on the same node cannot fix, such as a missing fence device or secret. */
-const HARD: ReadonlySet<number> = new Set([OP_STATUS.hard, OP_STATUS.noFenceDevice, OP_STATUS.noSecrets]);
+const HARD_STATUSES: ReadonlySet<number> = new Set([
+  OP_STATUS.hard,
+  OP_STATUS.noFenceDevice,
+  OP_STATUS.noSecrets,
+]);
 
-function unpackFailure(context: UnpackContext, history: OperationHistory, reading: Reading): void {
+function unpackFailure(context: UnpackContext, history: OperationHistory, failures: FailureState): void {
   const { resource } = history;
   const strategy = failureStrategy(context.state, resource, history);
   if (strategy.onFail === 'ignore' || (strategy.onFail === 'restart-container' && history.task === 'stop')) {
     // Treat the failure as if the operation had returned the expected result.
-    applyResult(context, history, history.expectedRc, reading);
+    applyResult(context, history, history.expectedRc, failures);
     resource.ignoreFailure = true;
-    if (strategy.onFail === 'restart-container' && isAtMost(reading.onFail, 'restart')) {
-      reading.onFail = strategy.onFail;
+    if (strategy.onFail === 'restart-container' && isAtMost(failures.onFail, 'restart')) {
+      failures.onFail = strategy.onFail;
     }
     return;
   }
-  recordFailure(context, history, strategy.onFail, strategy.failRole, reading);
-  if (HARD.has(history.status)) banForHardError(history);
+  recordFailure(context, history, strategy.onFail, strategy.failRole, failures);
+  if (HARD_STATUSES.has(history.status)) banForHardError(history);
   else if (history.status === OP_STATUS.fatal) {
     adjustScoreEverywhere(context.state, banTarget(resource), -INFINITY_SCORE, 'fatal-error');
   }
@@ -172,7 +176,8 @@ function isMaskedProbe(history: OperationHistory): boolean {
  * failure (no node can help).
  */
 function remapResult(history: OperationHistory, isMasked: boolean): void {
-  if (history.task === 'monitor') history.resource.degraded = foundBy(history.rc)?.condition === 'degraded';
+  if (history.task === 'monitor')
+    history.resource.degraded = stateOfExitCode(history.rc)?.condition === 'degraded';
   else if (history.task === 'start' || history.task === 'stop') history.resource.degraded = false;
   history.rc = withoutDegradation(history.rc);
   if (isMasked) {
@@ -220,10 +225,10 @@ function statusByCode(history: OperationHistory): number {
 }
 
 /** Applies what an exit code implies about the resource, for any operation. Expired failures are ignored. */
-function takeEffect(
+function applyExitCode(
   context: UnpackContext,
   history: OperationHistory,
-  reading: Reading,
+  failures: FailureState,
   { expired, isMasked }: { expired: boolean; isMasked: boolean },
 ): void {
   const { resource } = history;
@@ -232,9 +237,9 @@ function takeEffect(
       if (history.status !== OP_STATUS.done) return;
       resource.role = Role.stopped;
       // A masked probe did not check anything, so a resource that failed to stop may still be running.
-      if (isMasked && reading.lastFailure?.operation === 'stop') return;
+      if (isMasked && failures.lastFailure?.operation === 'stop') return;
       // The resource was found cleanly stopped, so earlier failures no longer need recovery.
-      reading.onFail = 'ignore';
+      failures.onFail = 'ignore';
       setNextRole(resource, Role.unknown, 'not running');
       return;
     case OCF.promoted:
@@ -291,19 +296,24 @@ function setActive(resource: ResourceInstance): void {
 }
 
 /** Sets the role that a successful operation leads to, and clears the earlier failures that it resolves. */
-function applyResult(context: UnpackContext, history: OperationHistory, rc: number, reading: Reading): void {
+function applyResult(
+  context: UnpackContext,
+  history: OperationHistory,
+  rc: number,
+  failures: FailureState,
+): void {
   const { resource, task } = history;
-  let cures = false;
+  let clearsFailures = false;
   if (rc === OCF.notInstalled) {
     resource.role = Role.stopped;
   } else if (rc === OCF.notRunning) {
     // The role is not set here. An ignored failure does not prove that the resource is stopped, so it is probed again.
-    cures = true;
+    clearsFailures = true;
   } else {
-    cures = applyTask(context, history, reading);
+    clearsFailures = applyTask(context, history, failures);
   }
-  if (!cures) return;
-  switch (reading.onFail) {
+  if (!clearsFailures) return;
+  switch (failures.onFail) {
     case 'stop':
     case 'ban':
     case 'fence':
@@ -313,19 +323,19 @@ function applyResult(context: UnpackContext, history: OperationHistory, rc: numb
       if (resource.remoteReconnectMs !== 0) return;
       break;
   }
-  if (reading.onFail !== 'ignore' || task !== 'monitor') {
-    reading.onFail = 'ignore';
+  if (failures.onFail !== 'ignore' || task !== 'monitor') {
+    failures.onFail = 'ignore';
     setNextRole(resource, Role.unknown, 'clear past failures');
   }
 }
 
 /** Sets the role after a successful operation. Returns whether the success resolves earlier failures. */
-function applyTask(context: UnpackContext, history: OperationHistory, reading: Reading): boolean {
+function applyTask(context: UnpackContext, history: OperationHistory, failures: FailureState): boolean {
   const { resource, task } = history;
   switch (task) {
     case 'monitor':
       if (resource.role < Role.started) setActive(resource);
-      return reading.lastFailure !== undefined && reading.lastFailure.operationKey === history.key;
+      return failures.lastFailure !== undefined && failures.lastFailure.operationKey === history.key;
     case 'start':
     case 'migrate_from':
       // A promotable instance is also just started here. Only a demote or a monitor makes it unpromoted.
@@ -339,7 +349,7 @@ function applyTask(context: UnpackContext, history: OperationHistory, reading: R
       return true;
     case 'demote':
       resource.role = Role.unpromoted;
-      return reading.onFail === 'demote';
+      return failures.onFail === 'demote';
     case 'migrate_to':
       migrateToSucceeded(context, history);
       return false;
@@ -355,11 +365,11 @@ function recordFailure(
   history: OperationHistory,
   onFail: OnFail,
   failRole: Role,
-  reading: Reading,
+  failures: FailureState,
 ): void {
   const { resource, node, task } = history;
-  reading.lastFailure = history.record;
-  reading.onFail = harderReaction(reading.onFail, onFail);
+  failures.lastFailure = history.record;
+  failures.onFail = moreSevereOnFail(failures.onFail, onFail);
   context.state.failedOperations.push({ resource, node, record: history.record });
   if (task === 'stop') {
     adjustScore(resource, node, -INFINITY_SCORE, 'stop failed');

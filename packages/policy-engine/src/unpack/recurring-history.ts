@@ -8,7 +8,7 @@ import type { UnpackContext } from './unpack-context.ts';
  * Creates optional actions for the recurring operations that a node's history shows as active, so that later stages can
  * see them. An operation is active if it was recorded after the last start and the last stop.
  */
-export function rememberRecurring(
+export function unpackActiveRecurring(
   context: UnpackContext,
   resource: ResourceInstance,
   node: NodeInstance,

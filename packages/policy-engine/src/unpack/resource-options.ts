@@ -55,14 +55,14 @@ export function readResourceOptions(context: UnpackContext, resource: ResourceIn
   readTargetRole(resource);
   // In an opt-in cluster a guest connection is allowed on all nodes, so that it can follow its container.
   if (!state.options.symmetric) {
-    if (resource.isRemoteConnection && meta('container') !== undefined) openAllNodes(context, resource);
+    if (resource.isRemoteConnection && meta('container') !== undefined) allowAllNodes(context, resource);
     return;
   }
   // In an opt-out cluster all nodes known so far are allowed, except bundle replicas.
   for (const node of state.nodes) {
     if (node.late) continue;
     if (!node.bundleNode) adjustScore(resource, node, 0, 'symmetric default');
-    else if (isStillOrdinary(context, resource, node)) {
+    else if (countsAsOrdinaryNode(context, resource, node)) {
       // Resources unpacked before a bundle are banned from its replicas, but the bundle's own parts are not.
       const banned = !isPartOf(context, resource.parent, node);
       resource.allowed.set(node.index, banned ? -INFINITY_SCORE : 0, 'inside of a bundle');
@@ -70,9 +70,9 @@ export function readResourceOptions(context: UnpackContext, resource: ResourceIn
   }
 }
 
-function openAllNodes({ state }: UnpackContext, resource: ResourceInstance): void {
+function allowAllNodes({ state }: UnpackContext, resource: ResourceInstance): void {
   for (const node of state.nodes) {
-    const known = !node.bundleNode || node.replicaRead || node.configured !== undefined;
+    const known = !node.bundleNode || node.replicaUnpacked || node.configured !== undefined;
     if (known) adjustScore(resource, node, 0, 'beside its container');
   }
 }
@@ -81,8 +81,12 @@ function openAllNodes({ state }: UnpackContext, resource: ResourceInstance): voi
  * Returns whether a replica still counts as an ordinary node for a resource. A replica that is listed in the node
  * configuration does so until it is unpacked.
  */
-function isStillOrdinary(context: UnpackContext, resource: ResourceInstance, node: NodeInstance): boolean {
-  if (node.configured === undefined || node.replicaRead) return false;
+function countsAsOrdinaryNode(
+  context: UnpackContext,
+  resource: ResourceInstance,
+  node: NodeInstance,
+): boolean {
+  if (node.configured === undefined || node.replicaUnpacked) return false;
   return !isPartOf(context, resource, node);
 }
 
@@ -124,8 +128,9 @@ function readNeeds(
   let value = text?.toLowerCase();
   if (value === 'unfencing' && resource.fenceDevice) value = 'quorum';
   // Pacemaker keeps `requires=fencing` when fencing is disabled; Holdfast reads it as `quorum`.
-  const isVoid = value === 'unfencing' || (value === 'fencing' && !context.state.pacemakerCompatible);
-  if (isVoid && !options.fencingEnabled) value = 'quorum';
+  const dependsOnFencing =
+    value === 'unfencing' || (value === 'fencing' && !context.state.pacemakerCompatible);
+  if (dependsOnFencing && !options.fencingEnabled) value = 'quorum';
   switch (value) {
     case 'nothing':
     case 'quorum':

@@ -6,7 +6,7 @@ import { Role } from '../state/role.ts';
 import { demoteAction, stopAction } from '../steps/create-action.ts';
 import { fenceNode } from '../steps/fence-node.ts';
 import { adjustScore } from '../steps/locations.ts';
-import { standing } from '../steps/node-available.ts';
+import { effectiveBaseScore } from '../steps/node-available.ts';
 import { setNextRole } from '../steps/set-next-role.ts';
 import type { UnpackContext } from './unpack-context.ts';
 
@@ -15,7 +15,7 @@ export function applyHistoryState(
   context: UnpackContext,
   resource: ResourceInstance,
   node: NodeInstance,
-  asked: OnFail,
+  requestedOnFail: OnFail,
 ): void {
   const knownActive = resource.role > Role.stopped;
   if (resource.role !== Role.unknown) {
@@ -28,25 +28,25 @@ export function applyHistoryState(
     fenceBecauseActive(context, resource, node);
   }
   // A node that will be fenced needs no other recovery.
-  const onFail = node.unclean ? 'ignore' : asked;
-  react(context, resource, node, onFail, knownActive);
+  const onFail = node.unclean ? 'ignore' : requestedOnFail;
+  applyOnFail(context, resource, node, onFail, knownActive);
   if (resource.failed && resource.isRemoteConnection) {
     const { nodesByName, options } = context.state;
     const remote = nodesByName.get(resource.id);
     // The node of an orphaned connection is not fenced, but its state is as uncertain as that of an unclean node.
-    const isUnsure =
+    const isUncertain =
       remote?.unclean || (resource.removed && options.startupFencing && options.fencingEnabled);
-    if (remote && isUnsure) remote.unseen = false;
+    if (remote && isUncertain) remote.unseen = false;
   }
   if (resource.role > Role.stopped) {
-    addRunning(context, resource, node, asked !== 'ignore');
+    addRunning(context, resource, node, requestedOnFail !== 'ignore');
     if (onFail === 'demote' || onFail === 'block') resource.failed = true;
     else if (onFail !== 'ignore') {
       resource.failed = true;
       resource.stopByFailure = true;
     }
   } else {
-    forgetNumber(resource);
+    resetNumberedHistoryId(resource);
     // The resource ended up stopped here, so stops scheduled while unpacking its history become optional.
     const stops = resource.actions.length === 0 ? undefined : resource.actionsByTask.get('stop');
     for (const stop of stops ?? []) if (stop.node === node) stop.flags |= ActionFlag.optional;
@@ -66,7 +66,7 @@ export function applyHistoryState(
  * Drops the numbered history id of a stopped instance, so it does not affect the next start. Only old histories have
  * such ids.
  */
-function forgetNumber(resource: ResourceInstance): void {
+function resetNumberedHistoryId(resource: ResourceInstance): void {
   if (!resource.historyKnown || !resource.historyId.includes(':')) return;
   resource.historyKnown = false;
   resource.historyId = resource.unique ? resource.id : resource.configured.id;
@@ -89,7 +89,7 @@ function fenceBecauseActive(context: UnpackContext, resource: ResourceInstance, 
   fenceNode(context, node, reason, false);
 }
 
-function react(
+function applyOnFail(
   context: UnpackContext,
   resource: ResourceInstance,
   node: NodeInstance,
@@ -191,7 +191,7 @@ export function addRunning(
     // An unmanaged resource is pinned to the node. Its ancestors are active there too, but are not pinned.
     const { allowed } = resource;
     // In an opt-in cluster this also allows the node, unless the node is down.
-    if (!allowed.has(node.index)) allowed.set(node.index, standing(node), 'node-score');
+    if (!allowed.has(node.index)) allowed.set(node.index, effectiveBaseScore(node), 'node-score');
     adjustScore(resource, node, INFINITY_SCORE, 'not managed');
     // Ancestors list the node once per unmanaged member, which matters because instances with more entries are assigned
     // later. A member on an offline node does not make its ancestors active.

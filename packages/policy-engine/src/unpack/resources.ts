@@ -86,12 +86,12 @@ function unpackPrimitive(
   for (const [name, value] of readUtilization(context, configured)) {
     resource.utilization.set(name, integerOr(value, 0));
   }
-  if (number !== undefined || parent?.parent !== undefined) nameInHistory(resource, configured.id);
+  if (number !== undefined || parent?.parent !== undefined) setHistoryId(resource, configured.id);
   return resource;
 }
 
 /** Sets an instance's history id. Anonymous instances appear in histories under the configured id. */
-function nameInHistory(resource: ResourceInstance, configuredId: string): void {
+function setHistoryId(resource: ResourceInstance, configuredId: string): void {
   resource.historyId = resource.unique ? resource.id : configuredId;
 }
 
@@ -121,9 +121,9 @@ function unpackGroup(
   const group = createInstance(context, { kind: 'group', configured, parent, number });
   readMeta(context, group, configured.meta);
   // Pacemaker does not count a cloned group with `collocated=false` towards the limits of the clone.
-  group.hasPlace = group.isCollocated || !context.state.pacemakerCompatible;
+  group.hasSingleNode = group.isCollocated || !context.state.pacemakerCompatible;
   readResourceOptions(context, group);
-  if (number !== undefined) nameInHistory(group, configured.id);
+  if (number !== undefined) setHistoryId(group, configured.id);
   for (const member of configured.members) {
     if (parent?.promotable && !canPromote(context, member)) continue;
     group.children.push(unpackPrimitive(context, member, group, number));
@@ -142,9 +142,9 @@ function unpackClone(
   clone.promotable = isTrue(clone.meta.get('promotable'));
   const meta = (name: string): string | undefined => clone.meta.get(name);
   const nodeMax = instanceCount(meta('clone-node-max'), 1);
-  const saysUnique = meta('globally-unique') !== undefined;
+  const hasExplicitUnique = meta('globally-unique') !== undefined;
   // Several instances per node only make sense if the clone is globally unique.
-  if (!saysUnique && nodeMax > 1) clone.meta.set('globally-unique', 'true');
+  if (!hasExplicitUnique && nodeMax > 1) clone.meta.set('globally-unique', 'true');
   clone.unique = isTrue(meta('globally-unique'));
   const anonymousOnly =
     clone.unique && !agentClasses(context, configured).every((each) => UNIQUE_CLASSES.has(each));
@@ -164,10 +164,11 @@ function unpackClone(
     promotedCount: 0,
     nextNumber: 0,
     choosingRoles: false,
-    colocationsMerged: false,
+    promotionScoresAdded: false,
     notifications: [],
     // In a unique clone of a group with mixed agents, Pacemaker keeps the members of one instance unique.
-    apart: anonymousOnly && context.state.pacemakerCompatible ? (saysUnique ? 'last' : 'first') : undefined,
+    uniqueInstance:
+      anonymousOnly && context.state.pacemakerCompatible ? (hasExplicitUnique ? 'last' : 'first') : undefined,
   };
   readResourceOptions(context, clone);
   // A clone with `clone-max=0` still needs one instance to identify its agent. That instance never runs.
@@ -181,8 +182,9 @@ function unpackClone(
  * a unique clone of a group with mixed agent classes. It affects the first instance if `clone-node-max` implied
  * uniqueness, and otherwise the newest instance, which may be an orphan created from a history.
  */
-function setApart({ clone, children }: ResourceInstance): void {
-  if (clone?.apart === undefined || (clone.apart === 'first' && children.length > 1)) return;
+function makeOneInstanceUnique({ clone, children }: ResourceInstance): void {
+  if (clone?.uniqueInstance === undefined || (clone.uniqueInstance === 'first' && children.length > 1))
+    return;
   for (const member of children.at(-2)?.children ?? []) {
     member.unique = false;
     if (!member.historyKnown) member.historyId = member.configured.id;
@@ -212,6 +214,6 @@ export function addCloneInstance(context: UnpackContext, clone: ResourceInstance
   if (options === undefined) throw new TypeError(`${clone.id} is no clone`);
   const instance = unpackResource(context, configured.child, clone, options.nextNumber++);
   clone.children.push(instance);
-  setApart(clone);
+  makeOneInstanceUnique(clone);
   return instance;
 }

@@ -52,7 +52,7 @@ async function startMember(harness: TransportHarness, name: string): Promise<Mem
   const changes: LinkState[] = [];
   const started = await harness.start(name, {
     onMessage: (from, link, bytes) => messages.push({ from, link, text: decode(bytes) }),
-    onRequest: (from, protocol, bytes, signal) => answer(from, protocol, decode(bytes), signal),
+    onRequest: (from, protocol, bytes, signal) => handleRequest(from, protocol, decode(bytes), signal),
     onGossip: (from, topic, bytes) => gossip.push({ from, topic, text: decode(bytes) }),
     onLinkChange: (state) => changes.push(state),
   });
@@ -60,7 +60,12 @@ async function startMember(harness: TransportHarness, name: string): Promise<Mem
 }
 
 /** Handles a test request: `refuse` rejects, `hang` waits for the abort, and all else is echoed. */
-function answer(from: string, protocol: string, text: string, signal: AbortSignal): Promise<Uint8Array> {
+function handleRequest(
+  from: string,
+  protocol: string,
+  text: string,
+  signal: AbortSignal,
+): Promise<Uint8Array> {
   if (text === 'refuse') return Promise.reject(new Error('refused by the handler'));
   if (text !== 'hang') return Promise.resolve(encode(`${from} ${protocol} ${text}`));
   return new Promise((_resolve, reject) => {
@@ -141,10 +146,10 @@ const STEPS: Readonly<Record<string, Step>> = {
   'a request is answered, and its handler knows who asks what': async (harness) => {
     const [a] = await connect(harness, 'a', 'b');
     assert(a, 'a member');
-    const ask = (text: string) =>
+    const sendRequest = (text: string) =>
       a.transport.request({ to: 'b', protocol: '/test/1', bytes: encode(text), timeoutMs: 5000 });
-    const answers = await Promise.all(['one', 'two', 'three'].map(ask));
-    expectSame(answers.map(decode), ['a /test/1 one', 'a /test/1 two', 'a /test/1 three'], 'answers');
+    const responses = await Promise.all(['one', 'two', 'three'].map(sendRequest));
+    expectSame(responses.map(decode), ['a /test/1 one', 'a /test/1 two', 'a /test/1 three'], 'answers');
   },
 
   'a request rejects when it is refused, too slow, given up, or its peer is unknown': async (harness) => {

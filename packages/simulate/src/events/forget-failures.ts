@@ -1,43 +1,43 @@
-import { type ClusterInformation, foundBy, type NodeState } from '@holdfast/model';
+import { type ClusterInformation, type NodeState, stateOfExitCode } from '@holdfast/model';
 
 /** Selects the failures to clear. An absent field matches everything. */
-export interface ForgottenFailures {
+export interface FailureFilter {
   /** Configured ids of primitives. */
   readonly resources?: readonly string[];
   readonly node?: string;
 }
 
 /** Returns the cluster as it would be after a cleanup, without the selected failed results and fail counts. */
-export function forgetFailures(
+export function simulateCleanup(
   input: ClusterInformation,
-  { resources, node }: ForgottenFailures,
+  { resources, node }: FailureFilter,
 ): ClusterInformation {
-  const isMeant = (instance: string): boolean =>
+  const isSelected = (instance: string): boolean =>
     resources === undefined || resources.includes(instance.replace(/:\d+$/, ''));
   const nodes = input.status.nodes.map((each) =>
-    node === undefined || each.name === node ? withoutFailures(each, isMeant) : each,
+    node === undefined || each.name === node ? withoutFailures(each, isSelected) : each,
   );
   return { ...input, status: { ...input.status, nodes } };
 }
 
-function withoutFailures(node: NodeState, isMeant: (instance: string) => boolean): NodeState {
+function withoutFailures(node: NodeState, isSelected: (instance: string) => boolean): NodeState {
   const resources = node.resources.map((history) =>
-    isMeant(history.id)
-      ? { ...history, operations: history.operations.filter(({ rcCode }) => saysHowItIs(rcCode)) }
+    isSelected(history.id)
+      ? { ...history, operations: history.operations.filter(({ rcCode }) => isNonFailureCode(rcCode)) }
       : history,
   );
   const transientAttributes = node.transientAttributes.map((block) => ({
     ...block,
     pairs: block.pairs.filter(({ name = '' }) => {
       const counted = /^(?:fail-count|last-failure)-(.+?)(?:#.*)?$/.exec(name);
-      return counted?.[1] === undefined || !isMeant(counted[1]);
+      return counted?.[1] === undefined || !isSelected(counted[1]);
     }),
   }));
   return { ...node, resources, transientAttributes };
 }
 
 /** Returns whether an exit code is not a failure: running, not running, promoted or degraded. */
-function saysHowItIs(rcCode: number): boolean {
-  const found = foundBy(rcCode);
+function isNonFailureCode(rcCode: number): boolean {
+  const found = stateOfExitCode(rcCode);
   return found !== undefined && found.condition !== 'failed';
 }

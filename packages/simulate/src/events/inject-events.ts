@@ -56,7 +56,7 @@ export function injectEvents(
     editor,
     events,
     modifications,
-    delaysReturns(configured.configuration) ? String(nowSeconds) : 'true',
+    usesFailbackDelay(configured.configuration) ? String(nowSeconds) : 'true',
   );
   injectTickets(editor, events, modifications);
   for (const text of events.operations ?? []) {
@@ -101,7 +101,7 @@ function setOption(configuration: Configuration, value: string): readonly Attrib
 }
 
 /** Returns whether `move-back-after` is used. It needs node join times, which Pacemaker does not inject. */
-function delaysReturns({ resources, resourceDefaults, templates }: Configuration): boolean {
+function usesFailbackDelay({ resources, resourceDefaults, templates }: Configuration): boolean {
   const metas = [...resources, ...resources.flatMap(primitivesOf), ...templates].flatMap(({ meta }) => meta);
   return [...resourceDefaults, ...metas].some(({ pairs }) =>
     pairs.some(({ name }) => name === 'move-back-after'),
@@ -118,14 +118,14 @@ function injectNodes(
   for (const name of events.nodesUp ?? []) {
     modifications.push({ kind: 'node', action: 'Online', node: name });
     const node = editor.node(name);
-    const isThere = joined !== 'true' && node.inCcm !== undefined && node.inCcm !== 'false';
-    const inCcm = isThere ? node.inCcm : joined;
+    const isAlreadyMember = joined !== 'true' && node.inCcm !== undefined && node.inCcm !== 'false';
+    const inCcm = isAlreadyMember ? node.inCcm : joined;
     Object.assign(node, { inCcm, crmd: 'online', join: 'member', expected: 'member' });
   }
   for (const name of events.nodesDown ?? []) {
     modifications.push({ kind: 'node', action: 'Offline', node: name });
     Object.assign(editor.node(name), { inCcm: 'false', crmd: 'offline', join: 'down', expected: 'down' });
-    editor.forgetAll(name);
+    editor.clearNode(name);
   }
   for (const name of events.nodesFail ?? []) {
     modifications.push({ kind: 'node', action: 'Failing', node: name });

@@ -28,7 +28,7 @@ export function recordIds(result: {
 }
 
 /** A mutable copy of a node's histories, with the index of the first history for each id. */
-interface OwnHistories {
+interface MutableHistories {
   readonly list: ResourceHistory[];
   readonly places: Map<string, number>;
 }
@@ -40,7 +40,7 @@ export class StatusEditor {
   #header: Record<string, string>;
   readonly #original: ClusterInformation;
   /** Mutable histories by node. An entry is valid only while the node's `resources` is that same list. */
-  readonly #own = new Map<NodeState, OwnHistories>();
+  readonly #mutable = new Map<NodeState, MutableHistories>();
 
   constructor(information: ClusterInformation) {
     this.#nodes = information.status.nodes.map((node) => ({ ...node }));
@@ -52,7 +52,7 @@ export class StatusEditor {
   /** Returns the cluster information with all changes so far. */
   result(): ClusterInformation {
     // The result shares the history lists, so later edits must copy them first.
-    this.#own.clear();
+    this.#mutable.clear();
     return {
       ...this.#original,
       header: { ...this.#header },
@@ -88,14 +88,14 @@ export class StatusEditor {
   }
 
   /** Returns a node's mutable histories. They are copied only once, as there may be one result per history. */
-  #historiesOf(node: Editable<NodeState>): OwnHistories {
-    const known = this.#own.get(node);
+  #historiesOf(node: Editable<NodeState>): MutableHistories {
+    const known = this.#mutable.get(node);
     if (known !== undefined && known.list === node.resources) return known;
     const list = [...node.resources];
     const places = new Map<string, number>();
-    for (const [place, { id }] of list.entries()) if (!places.has(id)) places.set(id, place);
+    for (const [index, { id }] of list.entries()) if (!places.has(id)) places.set(id, index);
     const own = { list, places };
-    this.#own.set(node, own);
+    this.#mutable.set(node, own);
     node.resources = list;
     return own;
   }
@@ -117,8 +117,8 @@ export class StatusEditor {
   ): void {
     const node = this.node(nodeName, nodeId);
     const { list, places } = this.#historiesOf(node);
-    const place = places.get(resource) ?? list.length;
-    const before = list[place];
+    const index = places.get(resource) ?? list.length;
+    const before = list[index];
     const { provider } = agent;
     const history: ResourceHistory = {
       ...(before ?? {
@@ -129,18 +129,18 @@ export class StatusEditor {
       }),
       operations: [...(before?.operations.filter(({ id }) => id !== operation.id) ?? []), operation],
     };
-    list[place] = history;
-    places.set(resource, place);
+    list[index] = history;
+    places.set(resource, index);
     node.hasHistory = true;
   }
 
-  forgetHistory(nodeName: string, resource: string): void {
+  deleteHistory(nodeName: string, resource: string): void {
     const node = this.#nodes.find(({ name }) => name === nodeName);
     if (node) node.resources = node.resources.filter(({ id }) => id !== resource);
   }
 
   /** Removes the history and the transient attributes of a node. */
-  forgetAll(nodeName: string): void {
+  clearNode(nodeName: string): void {
     const node = this.#nodes.find(({ name }) => name === nodeName);
     if (!node) return;
     node.resources = [];

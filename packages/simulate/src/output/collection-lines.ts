@@ -91,13 +91,13 @@ function addInstance(
     return;
   }
   if (!partlyActive) return;
-  const odd = some(
+  const needsOwnLine = some(
     instance,
     (each) =>
       each.removed || !each.managed || each.failed || (context.pending && each.pendingTask !== undefined),
   );
   const node = isActive(instance, true) ? singleLocation(instance) : undefined;
-  if (odd || node === undefined || (!node.online && node.unclean)) {
+  if (needsOwnLine || node === undefined || (!node.online && node.unclean)) {
     lists.full.push(formatResource(instance, context));
     return;
   }
@@ -110,7 +110,7 @@ function stoppedLines(clone: ResourceInstance, disabled: boolean, context: Statu
   const running = new Set(clone.children.flatMap((instance) => [...locations(instance)]));
   const first = clone.children[0] ?? clone;
   for (const node of [...context.state.nodes].sort((a, b) => compareNames(a.name, b.name))) {
-    if (!mayHold(clone, node, context) || running.has(node)) continue;
+    if (!mayListAsStopped(clone, node, context) || running.has(node)) continue;
     const probe = failedProbeText(first, node.name, context);
     const text = probe === undefined ? (disabled ? 'Stopped (disabled)' : 'Stopped') : `Stopped (${probe})`;
     byText.set(text, [...(byText.get(text) ?? []), node]);
@@ -122,7 +122,7 @@ function stoppedLines(clone: ResourceInstance, disabled: boolean, context: Statu
  * Returns whether a clone may be listed as stopped on a node: any node known when it was unpacked in a symmetric
  * cluster, otherwise only nodes with a history of it. Bundle replicas are never listed.
  */
-function mayHold(clone: ResourceInstance, node: NodeInstance, { state }: StatusContext): boolean {
+function mayListAsStopped(clone: ResourceInstance, node: NodeInstance, { state }: StatusContext): boolean {
   if (node.connection?.replica !== undefined) return false;
   return (state.options.symmetric && !node.late) || some(clone, (each) => each.knownOn.has(node.index));
 }

@@ -3,7 +3,7 @@ import { formatHeading, formatItems } from './status-line.ts';
 
 /** Formats the transition summary, with one line per decision and aligned columns. */
 export function formatDecisions(decisions: readonly Decision[], plain = false): string {
-  const details = decisions.map((decision) => (isFencing(decision) ? '' : placeText(decision)));
+  const details = decisions.map((decision) => (isFencing(decision) ? '' : formatRoleAndNode(decision)));
   const nameWidth = widthFor(decisions.filter((each) => !isFencing(each)).map(({ subject }) => subject));
   const placeWidth = Math.max(5, ...details.map((detail) => detail.length));
   const lines = decisions.map((decision, index) => {
@@ -30,7 +30,7 @@ function isFencing(decision: Decision): boolean {
 }
 
 /** Formats the node and role before and after a decision. Unchanged values appear only once. */
-function placeText({ fromRole, toRole, fromNode, toNode }: Decision): string {
+function formatRoleAndNode({ fromRole, toRole, fromNode, toNode }: Decision): string {
   if (toNode === undefined) return [fromRole, fromNode].filter((part) => part !== undefined).join(' ');
   const from = fromNode ?? toNode;
   const to = toNode;

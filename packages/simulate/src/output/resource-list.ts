@@ -5,11 +5,11 @@ import { type StatusContext, type StatusLine, statusLine } from './status-line.t
 
 /** Returns false for the implicit connections of guest nodes, and for removed resources that have stopped. */
 export function isShown(resource: ResourceInstance): boolean {
-  return resource.meta.get('internal_rsc') !== 'true' && (!resource.removed || isAnywhere(resource));
+  return resource.meta.get('internal_rsc') !== 'true' && (!resource.removed || isActiveAnywhere(resource));
 }
 
-function isAnywhere(resource: ResourceInstance): boolean {
-  return resource.runningOn.length > 0 || resource.children.some(isAnywhere);
+function isActiveAnywhere(resource: ResourceInstance): boolean {
+  return resource.runningOn.length > 0 || resource.children.some(isActiveAnywhere);
 }
 
 /** Lists all resources, or only the active or the inactive ones. */

@@ -1,29 +1,30 @@
-import { heldBackBy, type PolicyResult, type ResourceInstance } from '@holdfast/policy-engine';
+import { type PolicyResult, type ResourceInstance, startBlockedBy } from '@holdfast/policy-engine';
 import { printedId } from '../output/primitive-line.ts';
-import { isAbout } from './plan-of.ts';
+import { matchesSubject } from './plan-of.ts';
 
 /** Sorts inactive resources after their colocation primaries and blockers, so that root causes come first. */
-export function causesFirst(
-  idle: readonly IdleResource[],
+export function sortCausesFirst(
+  idle: readonly InactiveResource[],
   { state, explanation }: PolicyResult,
-): IdleResource[] {
+): InactiveResource[] {
   if (idle.length < 2) return [...idle];
   const names = new Set(idle.map(({ resource }) => resource));
-  const leads = new Map<string, Set<string>>();
-  const follow = (follower: string, lead: string): void => {
-    if (follower !== lead && names.has(follower) && names.has(lead))
-      leads.set(follower, (leads.get(follower) ?? new Set()).add(lead));
+  const dependencies = new Map<string, Set<string>>();
+  const addDependency = (dependentName: string, dependency: string): void => {
+    if (dependentName !== dependency && names.has(dependentName) && names.has(dependency))
+      dependencies.set(dependentName, (dependencies.get(dependentName) ?? new Set()).add(dependency));
   };
   for (const { score, dependent, primary } of state.colocations)
     if (score > 0)
-      for (const name of namesIn(dependent)) for (const lead of namesIn(primary)) follow(name, lead);
+      for (const name of namesIn(dependent))
+        for (const dependency of namesIn(primary)) addDependency(name, dependency);
   for (const { resource } of idle) {
-    const own = explanation.find((each) => isAbout(each.resource, resource));
-    const needed = own && heldBackBy(own);
-    const lead = state.allResources.find(({ id }) => id === needed);
-    if (lead) for (const name of namesIn(lead)) follow(resource, name);
+    const own = explanation.find((each) => matchesSubject(each.resource, resource));
+    const needed = own && startBlockedBy(own);
+    const dependency = state.allResources.find(({ id }) => id === needed);
+    if (dependency) for (const name of namesIn(dependency)) addDependency(resource, name);
   }
-  return sorted(idle, leads);
+  return sortTopologically(idle, dependencies);
 }
 
 /** Returns the displayed ids of the primitives in a resource. */
@@ -33,17 +34,17 @@ function namesIn(resource: ResourceInstance): Set<string> {
 }
 
 /** Sorts resources topologically. Within a cycle, any of them may come first. */
-function sorted(
-  idle: readonly IdleResource[],
-  leads: ReadonlyMap<string, ReadonlySet<string>>,
-): IdleResource[] {
-  const found: IdleResource[] = [];
+function sortTopologically(
+  idle: readonly InactiveResource[],
+  dependencies: ReadonlyMap<string, ReadonlySet<string>>,
+): InactiveResource[] {
+  const found: InactiveResource[] = [];
   const seen = new Set<string>();
-  const visit = (each: IdleResource): void => {
+  const visit = (each: InactiveResource): void => {
     if (seen.has(each.resource)) return;
     seen.add(each.resource);
-    const own = leads.get(each.resource);
-    if (own) for (const lead of idle) if (own.has(lead.resource)) visit(lead);
+    const own = dependencies.get(each.resource);
+    if (own) for (const dependency of idle) if (own.has(dependency.resource)) visit(dependency);
     found.push(each);
   };
   for (const each of idle) visit(each);
@@ -54,7 +55,7 @@ function sorted(
  * A resource that is not active on any node, or has no promoted instance. Fence devices are excluded, because they only
  * need to be reachable.
  */
-export interface IdleResource {
+export interface InactiveResource {
   readonly resource: string;
   /** Set if the resource is active but none of its instances is promoted. @default false */
   readonly unpromoted?: true;

@@ -1,5 +1,5 @@
 /** Operations that change a resource's role or node, as opposed to monitors, cleanups and notifications. */
-export const CHANGING_OPERATIONS: ReadonlySet<string> = new Set([
+export const STATE_CHANGING_OPERATIONS: ReadonlySet<string> = new Set([
   'start',
   'stop',
   'promote',

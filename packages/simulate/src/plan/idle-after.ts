@@ -1,46 +1,48 @@
 import type { ClusterInformation } from '@holdfast/model';
 import { unpackCluster } from '@holdfast/policy-engine';
 import { executionDate } from '../effective-time.ts';
-import type { IdleResource } from './causes-first.ts';
-import { causesFirst } from './causes-first.ts';
-import { whyNowhere } from './plan-of.ts';
-import { type Activity, activityOf, type Settled, settling } from './settle.ts';
+import type { InactiveResource } from './causes-first.ts';
+import { sortCausesFirst } from './causes-first.ts';
+import { whyInactive } from './plan-of.ts';
+import { type Activity, activityOf, type Settled, settleStepwise } from './settle.ts';
 import { whyUnpromoted } from './why-unpromoted.ts';
 
 /**
  * Returns the currently inactive resources, without reasons. No transition is simulated, because an idle cluster may
  * still run resources that its next transition, whatever triggers it, would stop.
  */
-export function idleNow(input: ClusterInformation): IdleResource[] {
+export function inactiveNow(input: ClusterInformation): InactiveResource[] {
   const active = activityOf(unpackCluster(input, { nowSeconds: executionDate(input) ?? 0 }));
-  return [...active].flatMap(([resource, activity]) => idleOf(resource, activity, () => true));
+  return [...active].flatMap(([resource, activity]) => asInactive(resource, activity, () => true));
 }
 
 /**
  * Returns the resources that would be inactive once the cluster settles, root causes first. Instances that may still
  * run on the lost node do not count as active. Yields between scheduler runs so that urgent work can run.
- * @param lost the lost node, or null to return the result of `idleNow`
+ * @param lost the lost node, or null to return the result of `inactiveNow`
  */
-export function* idleAfter(
+export function* inactiveAfterLoss(
   input: ClusterInformation,
   lost: string | null,
-): Generator<undefined, IdleResource[]> {
-  if (lost === null) return idleNow(input);
+): Generator<undefined, InactiveResource[]> {
+  if (lost === null) return inactiveNow(input);
   // A node with a fencing confirmation needs no further fencing. If the lost node still does, it cannot be fenced.
-  const settled = yield* settling(input, executionDate(input) ?? 0, lost);
-  const isThere = (node: string): boolean => node !== lost;
-  const idle = [...settled.active].flatMap(([name, activity]) => idleOf(name, activity, isThere, settled));
-  return causesFirst(idle, settled.last);
+  const settled = yield* settleStepwise(input, executionDate(input) ?? 0, lost);
+  const isSurvivor = (node: string): boolean => node !== lost;
+  const idle = [...settled.active].flatMap(([name, activity]) =>
+    asInactive(name, activity, isSurvivor, settled),
+  );
+  return sortCausesFirst(idle, settled.last);
 }
 
-function idleOf(
+function asInactive(
   resource: string,
   { nodes, promoted, promotable, fences }: Activity,
-  isThere: (node: string) => boolean,
+  isSurvivor: (node: string) => boolean,
   settled?: Settled,
-): IdleResource[] {
+): InactiveResource[] {
   if (fences) return [];
-  if (!nodes.some(isThere)) return [{ resource, ...(settled ? whyNowhere(resource, settled.last) : {}) }];
-  if (!promotable || promoted.some(isThere)) return [];
+  if (!nodes.some(isSurvivor)) return [{ resource, ...(settled ? whyInactive(resource, settled.last) : {}) }];
+  if (!promotable || promoted.some(isSurvivor)) return [];
   return [{ resource, unpromoted: true, ...(settled ? whyUnpromoted(resource, settled.last) : {}) }];
 }

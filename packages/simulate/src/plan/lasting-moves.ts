@@ -7,14 +7,14 @@ import {
 } from '@holdfast/policy-engine';
 import { executionDate } from '../effective-time.ts';
 import { playGraph } from '../playback/play-graph.ts';
-import { CHANGING_OPERATIONS } from './changing-operations.ts';
+import { STATE_CHANGING_OPERATIONS } from './changing-operations.ts';
 
 /** Decisions that stop, demote or move an instance that has not failed. */
-const ENDING: ReadonlySet<string> = new Set(['Move', 'Migrate', 'Stop', 'Demote']);
+const DISRUPTIVE_VERBS: ReadonlySet<string> = new Set(['Move', 'Migrate', 'Stop', 'Demote']);
 /** Number of transitions to look ahead. No longer cycle has been observed. */
-const MOST_PLANS = 6;
+const MAX_PLANS = 6;
 /** Number of resources that the warning names. The rest are only counted. */
-const MOST_NAMED = 5;
+const MAX_NAMED = 5;
 const REASON = 'the next plans would undo it';
 
 /**
@@ -23,23 +23,25 @@ const REASON = 'the next plans would undo it';
  * cycle is stopped in the state with the most active instances. Transitions that reach a new state, or that involve
  * recovery or fencing, are never suppressed.
  */
-export function computeLasting(
+export function computeStableTransition(
   input: ClusterInformation,
   options: ComputeOptions = { explain: true, scores: false },
 ): PolicyResult {
   const result = computeTransition(input, options);
   // Pacemaker does not look ahead, and moves such resources in every transition.
   if (options.pacemakerCompatible) return result;
-  return mayBeUndone(result.decisions) && isUndone(input, result, options) ? new HeldBack(result) : result;
+  return mayOscillate(result.decisions) && oscillates(input, result, options)
+    ? new SuppressedTransition(result)
+    : result;
 }
 
 /**
  * Returns whether a transition could be part of a cycle. Recovery and fencing are exempt, because their results trigger
  * a new transition anyway.
  */
-function mayBeUndone(decisions: readonly Decision[]): boolean {
+function mayOscillate(decisions: readonly Decision[]): boolean {
   return (
-    decisions.some(({ verb, blocked }) => ENDING.has(verb) && !blocked) &&
+    decisions.some(({ verb, blocked }) => DISRUPTIVE_VERBS.has(verb) && !blocked) &&
     !decisions.some(({ verb }) => verb === 'Recover' || verb.startsWith('Fence'))
   );
 }
@@ -48,21 +50,26 @@ function mayBeUndone(decisions: readonly Decision[]): boolean {
  * Returns whether later transitions cycle back to this state and transition, and no state in the cycle has more active
  * instances.
  */
-function isUndone(input: ClusterInformation, first: PolicyResult, options: ComputeOptions): boolean {
+function oscillates(input: ClusterInformation, first: PolicyResult, options: ComputeOptions): boolean {
   const nowSeconds = options.nowSeconds ?? executionDate(input) ?? 0;
-  const asked = { ...options, explain: false, scores: false, nowSeconds };
-  const beginning = stateOf(first);
+  const lookaheadOptions = { ...options, explain: false, scores: false, nowSeconds };
+  const initialState = stateOf(first);
   let information = input;
   let next = first;
-  let isMoreElsewhere = false;
-  for (let plan = 1; plan <= MOST_PLANS; plan++) {
+  let hasBetterState = false;
+  for (let transition = 1; transition <= MAX_PLANS; transition++) {
     information = playGraph(next.graph, information, { nowSeconds, failures: [] }).information;
-    next = computeTransition(information, asked);
-    if (!next.graph.synapses.some(({ action }) => CHANGING_OPERATIONS.has(action.operation))) return false;
+    next = computeTransition(information, lookaheadOptions);
+    if (!next.graph.synapses.some(({ action }) => STATE_CHANGING_OPERATIONS.has(action.operation)))
+      return false;
     const state = stateOf(next);
-    if (state.length > beginning.length) isMoreElsewhere = true;
-    if (state.join() === beginning.join())
-      return (plan > 1 || startsAgain(first)) && !isMoreElsewhere && plansOf(next) === plansOf(first);
+    if (state.length > initialState.length) hasBetterState = true;
+    if (state.join() === initialState.join())
+      return (
+        (transition > 1 || onlySwapsInstances(first)) &&
+        !hasBetterState &&
+        decisionsKey(next) === decisionsKey(first)
+      );
   }
   return false;
 }
@@ -71,9 +78,9 @@ function isUndone(input: ClusterInformation, first: PolicyResult, options: Compu
  * Returns whether every stopped instance is replaced by another instance on the same node. This excludes a restart for
  * changed parameters, which also returns to the same state but is necessary.
  */
-function startsAgain({ decisions }: PolicyResult): boolean {
+function onlySwapsInstances({ decisions }: PolicyResult): boolean {
   const done = decisions.filter(({ blocked }) => !blocked);
-  const placesOf = (verb: string): string =>
+  const nodesFor = (verb: string): string =>
     done
       .flatMap((each) =>
         each.verb === verb ? [`${each.subject.replace(/:\d+$/, '')} ${each.toNode ?? each.fromNode}`] : [],
@@ -81,7 +88,7 @@ function startsAgain({ decisions }: PolicyResult): boolean {
       .sort()
       .join();
   return (
-    done.every(({ verb }) => verb === 'Start' || verb === 'Stop') && placesOf('Start') === placesOf('Stop')
+    done.every(({ verb }) => verb === 'Start' || verb === 'Stop') && nodesFor('Start') === nodesFor('Stop')
   );
 }
 
@@ -92,7 +99,7 @@ function stateOf({ instances }: PolicyResult): readonly string[] {
     .sort();
 }
 
-function plansOf({ decisions }: PolicyResult): string {
+function decisionsKey({ decisions }: PolicyResult): string {
   return decisions
     .map(({ verb, subject, fromNode, toNode }) => `${verb} ${subject} ${fromNode} ${toNode}`)
     .sort()
@@ -100,54 +107,54 @@ function plansOf({ decisions }: PolicyResult): string {
 }
 
 /** A transition with all state-changing actions removed and its decisions marked as blocked. */
-class HeldBack implements PolicyResult {
+class SuppressedTransition implements PolicyResult {
   readonly graph: PolicyResult['graph'];
   readonly decisions: PolicyResult['decisions'];
-  readonly #plan: PolicyResult;
+  readonly #transition: PolicyResult;
 
-  constructor(plan: PolicyResult) {
-    this.#plan = plan;
-    this.graph = withoutChanges(plan.graph);
-    this.decisions = plan.decisions.map((each) =>
+  constructor(transition: PolicyResult) {
+    this.#transition = transition;
+    this.graph = withoutChanges(transition.graph);
+    this.decisions = transition.decisions.map((each) =>
       each.blocked ? each : { ...each, blocked: true, reason: REASON },
     );
   }
 
   get instances(): PolicyResult['instances'] {
-    return this.#plan.instances;
+    return this.#transition.instances;
   }
 
   get nodes(): PolicyResult['nodes'] {
-    return this.#plan.nodes;
+    return this.#transition.nodes;
   }
 
   get state(): PolicyResult['state'] {
-    return this.#plan.state;
+    return this.#transition.state;
   }
 
   get warnings(): PolicyResult['warnings'] {
-    return [...this.#plan.warnings, warningOf(this.#plan.decisions)];
+    return [...this.#transition.warnings, warningOf(this.#transition.decisions)];
   }
 
   get scores(): PolicyResult['scores'] {
-    return this.#plan.scores;
+    return this.#transition.scores;
   }
 
   get placement(): PolicyResult['placement'] {
-    return this.#plan.placement;
+    return this.#transition.placement;
   }
 
   get explanation(): PolicyResult['explanation'] {
-    return this.#plan.explanation;
+    return this.#transition.explanation;
   }
 }
 
 function warningOf(decisions: readonly Decision[]): string {
   const subjects = decisions.flatMap(({ verb, subject, blocked }) =>
-    ENDING.has(verb) && !blocked ? [subject] : [],
+    DISRUPTIVE_VERBS.has(verb) && !blocked ? [subject] : [],
   );
-  const more = subjects.length - MOST_NAMED;
-  const named = [...subjects.slice(0, MOST_NAMED), ...(more > 0 ? [`${more} more`] : [])].join(', ');
+  const more = subjects.length - MAX_NAMED;
+  const named = [...subjects.slice(0, MAX_NAMED), ...(more > 0 ? [`${more} more`] : [])].join(', ');
   const help = `holdfast resource why ${subjects[0]?.replace(/:\d+$/, '')}`;
   const cause = 'Their constraints or the capacity of the nodes contradict each other';
   return `Left where they are, since each plan would undo the one before: ${named}. ${cause}: ${help}`;
@@ -156,7 +163,7 @@ function warningOf(decisions: readonly Decision[]): string {
 function withoutChanges(graph: ActionGraph): ActionGraph {
   const held = new Set<number>();
   for (const { action } of graph.synapses)
-    if (action.kind === 'resource' && CHANGING_OPERATIONS.has(action.operation)) held.add(action.id);
+    if (action.kind === 'resource' && STATE_CHANGING_OPERATIONS.has(action.operation)) held.add(action.id);
   for (let before = -1; before !== held.size; ) {
     before = held.size;
     for (const { action, inputs } of graph.synapses)

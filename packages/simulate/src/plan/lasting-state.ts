@@ -14,11 +14,11 @@ export function pendingAction(input: ClusterInformation, id: string): string | u
 /** Like `pendingAction`, but also counts the location preferences that `move-back-after` only postpones. */
 export function eventualAction(input: ClusterInformation, id: string): string | undefined {
   const settled = settle(input, executionDate(input) ?? 0);
-  const returns = settled.last.state.laterReturns.map(({ atSeconds }) => atSeconds);
+  const failbackTimes = settled.last.state.delayedFailbacks.map(({ atSeconds }) => atSeconds);
   const now = firstAction(settled, id);
-  return now !== undefined || returns.length === 0
+  return now !== undefined || failbackTimes.length === 0
     ? now
-    : firstAction(settle(input, Math.max(...returns)), id);
+    : firstAction(settle(input, Math.max(...failbackTimes)), id);
 }
 
 function firstAction({ decisions, first }: Settled, id: string): string | undefined {

@@ -1,34 +1,34 @@
 import type { ClusterInformation } from '@holdfast/model';
 import { executionDate } from '../effective-time.ts';
 import { injectEvents } from '../events/inject-events.ts';
-import type { IdleResource } from './causes-first.ts';
-import { idleAfter, idleNow } from './idle-after.ts';
+import type { InactiveResource } from './causes-first.ts';
+import { inactiveAfterLoss, inactiveNow } from './idle-after.ts';
 import { settle } from './settle.ts';
 
 /**
  * Returns a function that forecasts which resources would stay down if a node were lost and successfully fenced. The
  * forecast starts from the state in which the cluster has settled.
  */
-export function lossesIn(input: ClusterInformation): (node: string) => IdleResource[] {
+export function nodeLossForecast(input: ClusterInformation): (node: string) => InactiveResource[] {
   const nowSeconds = executionDate(input) ?? 0;
   const settled = settle(input, nowSeconds).information;
-  const anyway = new Set(idleNow(settled).map(keyOf));
+  const alreadyInactive = new Set(inactiveNow(settled).map(keyOf));
   // Witnesses run no resources and are not in the status. Injecting their loss would add them as nodes.
   const hosts = new Set(settled.status.nodes.map(({ name }) => name));
   return (node) => {
     if (!hosts.has(node)) return [];
     const { information } = injectEvents(settled, { nodesDown: [node] }, nowSeconds);
-    return finish(idleAfter(information, node)).filter(
-      (each) => !anyway.has(keyOf(each)) && !anyway.has(each.resource),
+    return runToCompletion(inactiveAfterLoss(information, node)).filter(
+      (each) => !alreadyInactive.has(keyOf(each)) && !alreadyInactive.has(each.resource),
     );
   };
 }
 
-function keyOf({ resource, unpromoted }: IdleResource): string {
+function keyOf({ resource, unpromoted }: InactiveResource): string {
   return unpromoted ? `${resource} promoted` : resource;
 }
 
-function finish<Value>(steps: Generator<undefined, Value>): Value {
+function runToCompletion<Value>(steps: Generator<undefined, Value>): Value {
   for (;;) {
     const { done, value } = steps.next();
     if (done) return value;

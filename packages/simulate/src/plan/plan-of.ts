@@ -1,8 +1,13 @@
 import { type ClusterInformation, INFINITY_SCORE, removedPrimitives } from '@holdfast/model';
-import { type Decision, type NodeExplanation, type PolicyResult, whyHeldBack } from '@holdfast/policy-engine';
+import {
+  type Decision,
+  describeBlockedStart,
+  type NodeExplanation,
+  type PolicyResult,
+} from '@holdfast/policy-engine';
 import { executionDate } from '../effective-time.ts';
 import { awaitedFencing } from './awaited-fencing.ts';
-import type { Plan, PlanStep } from './plan.ts';
+import type { PreviewStep, TransitionPreview } from './plan.ts';
 import { type Activity, type Settled, settle } from './settle.ts';
 import { whyUnpromoted } from './why-unpromoted.ts';
 
@@ -10,8 +15,8 @@ import { whyUnpromoted } from './why-unpromoted.ts';
 type WhyNot = (subject: string, active: readonly string[]) => { readonly reason?: string };
 
 const REMOVED = 'it is removed';
-const NOWHERE: Activity = { nodes: [], promoted: [], promotable: false, fences: false };
-const ORDER: readonly PlanStep['kind'][] = [
+const INACTIVE: Activity = { nodes: [], promoted: [], promotable: false, fences: false };
+const ORDER: readonly PreviewStep['kind'][] = [
   'fence',
   'stop',
   'demote',
@@ -28,25 +33,25 @@ const ORDER: readonly PlanStep['kind'][] = [
  * Previews a change by comparing the settled states reached from `now` and from `after`. Actions that would happen
  * without the change are left out.
  */
-export function planOf(now: ClusterInformation, after: ClusterInformation): Plan {
+export function computePreview(now: ClusterInformation, after: ClusterInformation): TransitionPreview {
   const nowSeconds = executionDate(after) ?? executionDate(now) ?? 0;
-  const otherwise = settle(now, nowSeconds);
+  const baseline = settle(now, nowSeconds);
   const then = settle(after, nowSeconds);
-  const steps = [...fencings(otherwise, then)];
+  const steps = [...fencings(baseline, then)];
   const removed = removedPrimitives(after.configuration.resources);
   const whyNot: WhyNot = (subject, active) =>
-    removed.has(subject) ? { reason: REMOVED } : whyNowhere(subject, then.last, active);
-  for (const name of new Set([...otherwise.active.keys(), ...then.active.keys()]))
-    steps.push(...stepsOf(name, otherwise, then, whyNot));
+    removed.has(subject) ? { reason: REMOVED } : whyInactive(subject, then.last, active);
+  for (const name of new Set([...baseline.active.keys(), ...then.active.keys()]))
+    steps.push(...stepsOf(name, baseline, then, whyNot));
   return { steps: steps.sort((a, b) => ORDER.indexOf(a.kind) - ORDER.indexOf(b.kind)) };
 }
 
-function fencings(otherwise: Settled, then: Settled): PlanStep[] {
+function fencings(baseline: Settled, then: Settled): PreviewStep[] {
   const isFencing = ({ verb }: Decision): boolean => /^Fence \((?!on\))/.test(verb);
-  const anyway = new Set(otherwise.decisions.filter(isFencing).map(({ subject }) => subject));
+  const inBaseline = new Set(baseline.decisions.filter(isFencing).map(({ subject }) => subject));
   const own = new Map(
     then.decisions
-      .filter((each) => isFencing(each) && !anyway.has(each.subject))
+      .filter((each) => isFencing(each) && !inBaseline.has(each.subject))
       .map((each) => [each.subject, each]),
   );
   return [...own.values()].map(({ subject, verb, reason }) => ({
@@ -58,16 +63,16 @@ function fencings(otherwise: Settled, then: Settled): PlanStep[] {
   }));
 }
 
-function stepsOf(subject: string, otherwise: Settled, then: Settled, whyNot: WhyNot): PlanStep[] {
-  const before = otherwise.active.get(subject) ?? NOWHERE;
-  const after = then.active.get(subject) ?? NOWHERE;
+function stepsOf(subject: string, baseline: Settled, then: Settled, whyNot: WhyNot): PreviewStep[] {
+  const before = baseline.active.get(subject) ?? INACTIVE;
+  const after = then.active.get(subject) ?? INACTIVE;
   const left = without(before.nodes, after.nodes);
   const taken = without(after.nodes, before.nodes);
-  const steps: PlanStep[] = [];
-  const decisions = then.decisions.filter((each) => isAbout(each.subject, subject));
+  const steps: PreviewStep[] = [];
+  const decisions = then.decisions.filter((each) => matchesSubject(each.subject, subject));
   /** Without the change the resource would keep running, so a restart that waits for fencing counts as disruptive. */
-  const interruption = (): Pick<PlanStep, 'reason' | 'hurts'> => {
-    const fenced = awaitedFencing(then.first.graph, (instance) => isAbout(instance, subject));
+  const interruption = (): Pick<PreviewStep, 'reason' | 'hurts'> => {
+    const fenced = awaitedFencing(then.first.graph, (instance) => matchesSubject(instance, subject));
     if (fenced.length === 0) return { hurts: false };
     return {
       reason: `only once ${fenced.join(' and ')} ${fenced.length > 1 ? 'are' : 'is'} proven to be off`,
@@ -77,8 +82,8 @@ function stepsOf(subject: string, otherwise: Settled, then: Settled, whyNot: Why
   for (const from of left) {
     const to = taken.shift();
     if (to !== undefined) {
-      const alive = decisions.some(({ verb, toNode }) => verb === 'Migrate' && toNode === to);
-      if (alive) steps.push({ kind: 'migrate', subject, from, to, hurts: false });
+      const isLiveMigration = decisions.some(({ verb, toNode }) => verb === 'Migrate' && toNode === to);
+      if (isLiveMigration) steps.push({ kind: 'migrate', subject, from, to, hurts: false });
       else steps.push({ kind: 'move', subject, from, to, ...interruption() });
     } else {
       const hurts = !after.fences || !canFence(subject, then.last);
@@ -86,12 +91,12 @@ function stepsOf(subject: string, otherwise: Settled, then: Settled, whyNot: Why
     }
   }
   for (const to of taken) steps.push({ kind: 'start', subject, to, hurts: false });
-  if (before.nodes.length === 0 && after.nodes.length === 0 && !otherwise.active.has(subject))
+  if (before.nodes.length === 0 && after.nodes.length === 0 && !baseline.active.has(subject))
     steps.push({ kind: 'no-place', subject, ...whyNot(subject, []), hurts: false });
   const stayed = after.nodes.filter((node) => before.nodes.includes(node));
   return [
     ...steps,
-    ...restarts(stayed, decisions, otherwise).map((each) => ({
+    ...restarts(stayed, decisions, baseline).map((each) => ({
       ...each,
       subject,
       ...(each.kind === 'restart' ? interruption() : {}),
@@ -111,16 +116,16 @@ function canFence(device: string, { state }: PolicyResult): boolean {
 function restarts(
   stayed: readonly string[],
   decisions: readonly Decision[],
-  otherwise: Settled,
-): Omit<PlanStep, 'subject'>[] {
+  baseline: Settled,
+): Omit<PreviewStep, 'subject'>[] {
   const key = ({ verb, subject, fromNode }: Decision): string => `${verb} ${subject} ${fromNode}`;
-  const anyway = new Set(otherwise.decisions.map(key));
-  return stayed.flatMap((node): Omit<PlanStep, 'subject'>[] => {
+  const inBaseline = new Set(baseline.decisions.map(key));
+  return stayed.flatMap((node): Omit<PreviewStep, 'subject'>[] => {
     const own = decisions.find(
       (each) =>
         ['Restart', 'Recover', 'Reload', 'Stop', 'Move'].includes(each.verb) &&
         each.fromNode === node &&
-        !anyway.has(key(each)),
+        !inBaseline.has(key(each)),
     );
     if (own === undefined) return [];
     const kind = own.verb === 'Reload' ? 'reload' : 'restart';
@@ -129,10 +134,10 @@ function restarts(
   });
 }
 
-function promotions(subject: string, before: Activity, after: Activity, then: Settled): PlanStep[] {
+function promotions(subject: string, before: Activity, after: Activity, then: Settled): PreviewStep[] {
   const lost = without(before.promoted, after.promoted);
   const gained = without(after.promoted, before.promoted);
-  const steps: PlanStep[] = gained.map((to) => {
+  const steps: PreviewStep[] = gained.map((to) => {
     const from = lost.shift();
     return { kind: 'promote', subject, ...(from === undefined ? {} : { from }), to, hurts: false };
   });
@@ -149,14 +154,14 @@ function promotions(subject: string, before: Activity, after: Activity, then: Se
  * Returns why a resource cannot run on each node, stating a reason shared by all nodes only once.
  * @param active nodes to omit because other instances run there
  */
-export function whyNowhere(
+export function whyInactive(
   subject: string,
   last: PolicyResult,
   active: readonly string[] = [],
 ): { readonly reason?: string } {
-  const found = last.explanation.find(({ resource }) => isAbout(resource, subject));
+  const found = last.explanation.find(({ resource }) => matchesSubject(resource, subject));
   if (found === undefined) return { reason: REMOVED };
-  const held = whyHeldBack(found);
+  const held = describeBlockedStart(found);
   if (held !== undefined) return { reason: held };
   return reasonOf(found.nodes.filter(({ node }) => !active.includes(node)));
 }
@@ -169,13 +174,13 @@ function reasonOf(nodes: readonly NodeExplanation[]): { readonly reason?: string
   const reasons = [...byReason.keys()];
   const [first] = reasons;
   if (first === undefined) return {};
-  const asked = reasons.find((each) => each.includes('(target-role)'));
-  if (asked !== undefined || reasons.length === 1) return { reason: asked ?? first };
+  const targetRoleReason = reasons.find((each) => each.includes('(target-role)'));
+  if (targetRoleReason !== undefined || reasons.length === 1) return { reason: targetRoleReason ?? first };
   return { reason: [...byReason].map(([why, names]) => `${names.join(', ')}: ${why}`).join('; ') };
 }
 
 /** Returns whether an instance id matches a subject, either exactly or without its instance number. */
-export function isAbout(instance: string, subject: string): boolean {
+export function matchesSubject(instance: string, subject: string): boolean {
   return instance === subject || instance.replace(/:\d+$/, '') === subject;
 }
 

@@ -1,5 +1,5 @@
 /** One consequence of a change. */
-export interface PlanStep {
+export interface PreviewStep {
   readonly kind:
     | 'fence'
     | 'stop'
@@ -22,16 +22,16 @@ export interface PlanStep {
 }
 
 /** All consequences of a change, with the disruptive ones first. */
-export interface Plan {
-  readonly steps: readonly PlanStep[];
+export interface TransitionPreview {
+  readonly steps: readonly PreviewStep[];
 }
 
 /** Formats a preview as one sentence per step. */
-export function planLines({ steps }: Plan): string[] {
+export function previewLines({ steps }: TransitionPreview): string[] {
   return steps.map(sentence);
 }
 
-function sentence({ kind, subject, from, to, reason }: PlanStep): string {
+function sentence({ kind, subject, from, to, reason }: PreviewStep): string {
   const why = reason === undefined ? '' : `: ${reason}`;
   switch (kind) {
     case 'fence':

@@ -8,7 +8,7 @@ import {
 } from '@holdfast/policy-engine';
 import { printedId } from '../output/primitive-line.ts';
 import { playGraph } from '../playback/play-graph.ts';
-import { computeLasting } from './lasting-moves.ts';
+import { computeStableTransition } from './lasting-moves.ts';
 
 /** The nodes on which a resource is active, combining all instances of an anonymous clone. */
 export interface Activity {
@@ -21,7 +21,7 @@ export interface Activity {
   readonly fences: boolean;
 }
 
-type Places = 'nodes' | 'promoted';
+type NodeListKey = 'nodes' | 'promoted';
 
 /** The state of a cluster once no actions remain, and the transitions that led to it. */
 export interface Settled {
@@ -36,11 +36,11 @@ export interface Settled {
 }
 
 /** Limit on simulated transitions. A few normally suffice, but some configurations never settle. */
-const MOST_ROUNDS = 8;
+const MAX_ROUNDS = 8;
 
 /** Simulates transitions until no actions remain. */
 export function settle(input: ClusterInformation, nowSeconds: number): Settled {
-  const steps = settling(input, nowSeconds);
+  const steps = settleStepwise(input, nowSeconds);
   for (;;) {
     const { done, value } = steps.next();
     if (done) return value;
@@ -51,22 +51,22 @@ export function settle(input: ClusterInformation, nowSeconds: number): Settled {
  * Generator version of `settle` that yields between scheduler runs.
  * @param unfenceable a node that no device can fence
  */
-export function* settling(
+export function* settleStepwise(
   input: ClusterInformation,
   nowSeconds: number,
   unfenceable?: string,
 ): Generator<undefined, Settled> {
   const decisions: Decision[] = [];
-  const playing = { nowSeconds, failures: [], ...(unfenceable === undefined ? {} : { unfenceable }) };
+  const playbackOptions = { nowSeconds, failures: [], ...(unfenceable === undefined ? {} : { unfenceable }) };
   let information = input;
   let first: PolicyResult | undefined;
   for (let round = 1; ; round++) {
-    const result = computeLasting(information, { scores: false, nowSeconds });
+    const result = computeStableTransition(information, { scores: false, nowSeconds });
     first ??= result;
     decisions.push(...result.decisions);
     const isDone = result.graph.synapses.every(({ action }) => action.kind === 'pseudo');
-    const played = isDone ? undefined : playGraph(result.graph, information, playing);
-    if (!played?.executed.some(({ kind }) => kind !== 'pseudo') || round === MOST_ROUNDS)
+    const played = isDone ? undefined : playGraph(result.graph, information, playbackOptions);
+    if (!played?.executed.some(({ kind }) => kind !== 'pseudo') || round === MAX_ROUNDS)
       return {
         active: activityOf(result.state),
         information,
@@ -81,7 +81,7 @@ export function* settling(
 
 /** Returns the nodes where each resource is active, by displayed id. Inactive resources have no nodes. */
 export function activityOf(state: ClusterState): ReadonlyMap<string, Activity> {
-  const found = new Map<string, Omit<Activity, Places> & Record<Places, Set<string>>>();
+  const found = new Map<string, Omit<Activity, NodeListKey> & Record<NodeListKey, Set<string>>>();
   for (const resource of state.allResources) {
     if (!resource.isPrimitive) continue;
     const name = printedId(resource);

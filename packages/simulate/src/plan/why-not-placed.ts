@@ -3,7 +3,7 @@ import { executionDate } from '../effective-time.ts';
 import { type Settled, settle } from './settle.ts';
 
 /** A requested placement of resources. */
-export interface WantedPlace {
+export interface RequestedPlacement {
   /** Primitives, at least one of which should be active on the requested node. */
   readonly resources: readonly string[];
   /** The requested node. If absent, any node except `notOn` qualifies. */
@@ -15,17 +15,17 @@ export interface WantedPlace {
  * Returns why none of the resources would be on the requested node once the cluster settles, or undefined if one would
  * be.
  */
-export function whyNotPlaced(input: ClusterInformation, wanted: WantedPlace): string | undefined {
+export function whyNotPlaced(input: ClusterInformation, wanted: RequestedPlacement): string | undefined {
   const settled = settle(input, executionDate(input) ?? 0);
   const { resources, node, notOn } = wanted;
-  const isThere = (at: string): boolean => (node === undefined ? at !== notOn : at === node);
-  if (resources.some((each) => settled.active.get(each)?.nodes.some(isThere))) return undefined;
+  const isRequestedNode = (at: string): boolean => (node === undefined ? at !== notOn : at === node);
+  if (resources.some((each) => settled.active.get(each)?.nodes.some(isRequestedNode))) return undefined;
   const reasons = resources.flatMap((each) => reasonsAgainst(each, settled));
   if (node !== undefined)
     return reasons.find((each) => each.node === node)?.whyNot ?? `there is no node ${node}`;
   const others = reasons.filter((each) => each.node !== notOn);
-  const told = [...new Set(others.map((each) => `${each.node}: ${each.whyNot}`))];
-  return told.length > 0 ? told.join('; ') : 'there is no other node';
+  const messages = [...new Set(others.map((each) => `${each.node}: ${each.whyNot}`))];
+  return messages.length > 0 ? messages.join('; ') : 'there is no other node';
 }
 
 function reasonsAgainst(name: string, { last }: Settled): { node: string; whyNot: string }[] {

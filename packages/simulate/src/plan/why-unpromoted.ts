@@ -7,24 +7,29 @@ import { printedId } from '../output/primitive-line.ts';
  * location constraints. Gives no reason if an operator has disabled promotion.
  */
 export function whyUnpromoted(subject: string, { state }: PolicyResult): { readonly reason?: string } {
-  const copies = state.allResources.filter(
+  const instances = state.allResources.filter(
     (each) => each.isPrimitive && each.assignedTo !== undefined && printedId(each) === subject,
   );
   const isRefused = ({ priority }: ResourceInstance) => priority < 0 && priority > -INFINITY_SCORE;
-  if (copies.length === 0) return {};
-  if (copies.every(isRefused)) return { reason: 'its agent lets no other copy be promoted now' };
-  const reasons = copies.map((copy) => {
-    const why = isRefused(copy) ? 'its agent does not let it be promoted' : bansOf(copy, state.locations);
-    return why === undefined ? undefined : `${copy.assignedTo?.name}: ${why}`;
+  if (instances.length === 0) return {};
+  if (instances.every(isRefused)) return { reason: 'its agent lets no other copy be promoted now' };
+  const reasons = instances.map((instance) => {
+    const why = isRefused(instance)
+      ? 'its agent does not let it be promoted'
+      : bansOf(instance, state.locations);
+    return why === undefined ? undefined : `${instance.assignedTo?.name}: ${why}`;
   });
   return reasons.includes(undefined) ? {} : { reason: reasons.join('; ') };
 }
 
 /** Describes the locations that ban an instance's promotion on its node, or returns undefined if none do. */
-function bansOf(copy: ResourceInstance, locations: PolicyResult['state']['locations']): string | undefined {
-  const { assignedTo } = copy;
+function bansOf(
+  instance: ResourceInstance,
+  locations: PolicyResult['state']['locations'],
+): string | undefined {
+  const { assignedTo } = instance;
   const ids = locations
-    .filter(({ resource, role }) => role === Role.promoted && resource === copy.top())
+    .filter(({ resource, role }) => role === Role.promoted && resource === instance.top())
     .filter(({ nodes }) =>
       nodes.some(({ index, score }) => index === assignedTo?.index && score <= -INFINITY_SCORE),
     )

@@ -5,7 +5,7 @@ import type { Modification } from '../events/modification.ts';
 import { recordIds, type StatusEditor } from '../events/status-editor.ts';
 
 /** An operation that is made to fail during playback: `RSC_TASK_INTERVALMS@NODE=RC`. */
-export interface PlannedFailure {
+export interface InjectedFailure {
   readonly resource: string;
   readonly task: string;
   readonly intervalMs: number;
@@ -16,7 +16,7 @@ export interface PlannedFailure {
 /** The simulated time of a playback, and the operations that fail during it. */
 export interface ExecuteOptions {
   readonly nowSeconds: number;
-  readonly failures: readonly PlannedFailure[];
+  readonly failures: readonly InjectedFailure[];
   /** A node that no device can fence. Actions that wait for its fencing never run. */
   readonly unfenceable?: string;
 }
@@ -84,7 +84,7 @@ function executeClusterAction(action: GraphAction, editor: StatusEditor): Execut
   if (direction !== 'on') {
     const node = editor.node(onNode, onNodeUuid);
     Object.assign(node, { inCcm: 'false', crmd: 'offline', join: 'down', expected: 'down' });
-    editor.forgetAll(onNode);
+    editor.clearNode(onNode);
   }
   return { kind: 'fencing', task: direction, node: onNode, failed: false };
 }
@@ -100,7 +100,7 @@ function executeResourceAction(
   // An anonymous instance is recorded under the configured id if any history uses it, else under its instance id.
   const name = longId === undefined || options.historyNames.has(id) ? id : longId;
   const executed = { kind: 'resource', task: operation, node: onNode, resource: name, intervalMs } as const;
-  if (operation === 'delete') editor.forgetHistory(onNode, name);
+  if (operation === 'delete') editor.deleteHistory(onNode, name);
   if (operation === 'delete' || operation === 'cancel' || operation === 'notify' || resource === undefined) {
     return { ...executed, failed: false };
   }

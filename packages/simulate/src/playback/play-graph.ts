@@ -36,7 +36,11 @@ export function playGraph(
     const blocked: typeof waiting = [];
     for (const synapse of waiting) {
       const aborted = failed && (synapse.priority ?? 0) < INFINITY_SCORE;
-      if (aborted || isVain(synapse.action, options) || !synapse.inputs.every((id) => done.has(id))) {
+      if (
+        aborted ||
+        targetsUnfenceableNode(synapse.action, options) ||
+        !synapse.inputs.every((id) => done.has(id))
+      ) {
         blocked.push(synapse);
         continue;
       }
@@ -52,6 +56,9 @@ export function playGraph(
   return { executed, lines: executed.map(formatExecuted), information: editor.result(), outcome };
 }
 
-function isVain({ kind, operation, onNode }: GraphAction, { unfenceable }: ExecuteOptions): boolean {
+function targetsUnfenceableNode(
+  { kind, operation, onNode }: GraphAction,
+  { unfenceable }: ExecuteOptions,
+): boolean {
   return unfenceable !== undefined && onNode === unfenceable && kind !== 'pseudo' && operation === 'stonith';
 }

@@ -4,17 +4,17 @@ import type { Envelope } from '@holdfast/protocol';
 import type { ClusterDesign } from '../workload/cluster-design.ts';
 import { DATABASE, PROMOTED_DATABASE } from '../workload/extras.ts';
 import type { SimulatedHost } from '../world/host.ts';
-import { Beliefs } from './beliefs.ts';
+import { LeaderKnowledge } from './beliefs.ts';
 import type { Finding, Report } from './finding.ts';
 import { NeedlessStopChecker } from './l3-needless-stop.ts';
-import { PlanRateChecker } from './l5-plans.ts';
+import { TransitionRateChecker } from './l5-plans.ts';
 import { Removals } from './removals.ts';
 import { ExclusiveChecker } from './s1-exclusive.ts';
 import { FenceBeforeRecoverChecker } from './s2-fence-before-recover.ts';
 import { AcknowledgedWritesChecker } from './s3-acknowledged-survives.ts';
-import { StatusLabelChecker } from './s4-status-label.ts';
+import { StatusAgeChecker } from './s4-status-label.ts';
 import { LogChecker } from './s5-log.ts';
-import { type Mark, ObedienceChecker } from './s6-obedience.ts';
+import { type CommandStamp, StaleCommandChecker } from './s6-obedience.ts';
 import { OneLeaderChecker } from './s6-one-leader.ts';
 import { OrderChecker } from './s7-order.ts';
 import { QuorumChecker } from './s8-quorum.ts';
@@ -40,18 +40,18 @@ export class Checkers {
   readonly quorum: QuorumChecker;
   readonly authority: ZeroAuthorityChecker;
   readonly losing: LosingSideChecker;
-  readonly obedience: ObedienceChecker;
+  readonly obedience: StaleCommandChecker;
   readonly proofs: ProofChecker;
   readonly needless: NeedlessStopChecker;
   readonly removals = new Removals();
-  readonly labels: StatusLabelChecker;
-  readonly plans: PlanRateChecker;
-  readonly #beliefs: Beliefs;
+  readonly labels: StatusAgeChecker;
+  readonly transitions: TransitionRateChecker;
+  readonly #knowledge: LeaderKnowledge;
   readonly #livingIncarnation: (host: string) => number | undefined;
   readonly #now: () => number;
   readonly #design: ClusterDesign;
   /** Resources that may be active on at most one node. */
-  readonly #once: ReadonlySet<string>;
+  readonly #exclusiveResources: ReadonlySet<string>;
 
   constructor(options: {
     design: ClusterDesign;
@@ -62,9 +62,9 @@ export class Checkers {
   }) {
     this.#now = options.now;
     this.#design = options.design;
-    this.#once = new Set([...options.design.exclusive, PROMOTED_DATABASE]);
+    this.#exclusiveResources = new Set([...options.design.exclusive, PROMOTED_DATABASE]);
     this.#livingIncarnation = options.livingIncarnation;
-    this.#beliefs = new Beliefs({ leaveAlone: !options.design.fencing });
+    this.#knowledge = new LeaderKnowledge({ leaveAlone: !options.design.fencing });
     const report: Report = (checker, message) => {
       this.findings.push({ checker, atMs: this.#now(), message });
     };
@@ -74,22 +74,23 @@ export class Checkers {
     this.log = new LogChecker(report, (entry) => this.#committed(entry));
     this.leaders = new OneLeaderChecker(report);
     this.needless = new NeedlessStopChecker(report);
-    this.labels = new StatusLabelChecker(report);
-    this.plans = new PlanRateChecker(report);
+    this.labels = new StatusAgeChecker(report);
+    this.transitions = new TransitionRateChecker(report);
     this.order = new OrderChecker({
       dependencies: options.design.dependencies,
       isActive: (resource) => this.exclusive.hostsOf(resource).length > 0,
-      mayBelieve: (leader, resource) => this.#beliefs.mayBelieve(leader, resource),
+      mayBelieve: (leader, resource) => this.#knowledge.mayBelieve(leader, resource),
       report,
     });
     this.quorum = new QuorumChecker({ graceMs: LEASE_GRACE_MS, report });
     this.authority = new ZeroAuthorityChecker(report);
     this.losing = new LosingSideChecker(report);
-    this.obedience = new ObedienceChecker(report);
+    this.obedience = new StaleCommandChecker(report);
     this.proofs = new ProofChecker({
       livingIncarnation: options.livingIncarnation,
       identityOf: options.identityOf,
-      runsAnything: (host) => [...this.#once].some((each) => this.exclusive.hostsOf(each).includes(host)),
+      runsAnything: (host) =>
+        [...this.#exclusiveResources].some((each) => this.exclusive.hostsOf(each).includes(host)),
       report,
     });
   }
@@ -105,7 +106,7 @@ export class Checkers {
 
   started(host: string, resource: string): void {
     // Dynamically configured resources are named `TYPE@LOCATION` and are exclusive too.
-    if (this.#once.has(resource) || resource.includes('@'))
+    if (this.#exclusiveResources.has(resource) || resource.includes('@'))
       this.exclusive.started(host, resource, this.#now());
   }
 
@@ -121,56 +122,57 @@ export class Checkers {
   /** Called when a node sends a message. */
   sent(from: string, to: string, { parts }: Envelope): void {
     for (const part of parts) {
-      if (part.kind === 'report') this.#beliefs.reportSent(from, part, this.#now());
+      if (part.kind === 'report') this.#knowledge.reportSent(from, part, this.#now());
       if (part.kind !== 'command' || part.action.operation !== 'start') continue;
       const resource = part.action.resource?.id ?? '';
-      this.order.startOrdered(from, resource, orderName(to, resource, part.token));
+      this.order.startOrdered(from, resource, commandId(to, resource, part.token));
     }
   }
 
   /** Called when a message reaches a node. */
   delivered(host: SimulatedHost, from: string, { parts }: Envelope): void {
     for (const part of parts) {
-      if (part.kind === 'report') this.#beliefs.reportHeard(host.name, from, part);
+      if (part.kind === 'report') this.#knowledge.reportReceived(host.name, from, part);
       else if (part.kind === 'command' || part.kind === 'barrier') this.obedience.delivered(host, part);
       if (part.kind !== 'command' || part.action.operation !== 'stop') continue;
       const { token, action } = part;
       const order = `${token.term}.${token.transition}.${action.id}`;
-      this.needless.stopOrdered(host.name, host.life, action.resource?.id ?? '', order);
+      this.needless.stopOrdered(host.name, host.generation, action.resource?.id ?? '', order);
     }
   }
 
   commanded(host: SimulatedHost, run: AgentRun): void {
-    if (run.operation === 'stop') this.needless.stops(host.name, host.life, run, this.#now());
+    if (run.operation === 'stop') this.needless.stops(host.name, host.generation, run, this.#now());
     const arrives = run.operation === 'migrate_from';
     const promotes = run.operation === 'promote';
     const subject = promotes ? PROMOTED_DATABASE : run.resource;
-    if ((run.operation !== 'start' && !arrives && !promotes) || !this.#once.has(subject)) return;
+    if ((run.operation !== 'start' && !arrives && !promotes) || !this.#exclusiveResources.has(subject))
+      return;
     // Process this step's commits first, because its outputs are executed before `stepped` is called.
     this.stepped(host);
     const now = this.#now();
     // Unsafe recovery needs no fencing confirmation, so only S1 is checked there, within its time bounds.
-    if (this.#design.shape !== 'unsafe') this.recovery.startCommanded(host.name, host.life, subject);
+    if (this.#design.shape !== 'unsafe') this.recovery.startCommanded(host.name, host.generation, subject);
     // During a live migration the service and its dependencies stay active, so there is no order to check.
     if (!arrives && !promotes) this.#checkOrder(host, run);
     this.quorum.acts(host.name, `${run.operation} of ${run.resource}`, now);
     const incarnation = host.node?.inspect().incarnation ?? 0;
     this.authority.startCommanded(host.name, incarnation, subject);
-    this.obedience.executed(host.name, host.life, run);
-    this.losing.startCommanded(host.name, host.life, subject);
+    this.obedience.executed(host.name, host.generation, run);
+    this.losing.startCommanded(host.name, host.generation, subject);
   }
 
-  #checkOrder({ name, life }: SimulatedHost, run: AgentRun): void {
-    const mark = this.obedience.orderOf(name, life, run);
-    this.order.startCommanded(name, run.resource, mark && orderName(name, run.resource, mark));
+  #checkOrder({ name, generation }: SimulatedHost, run: AgentRun): void {
+    const mark = this.obedience.commandFor(name, generation, run);
+    this.order.startCommanded(name, run.resource, mark && commandId(name, run.resource, mark));
   }
 
   /** Records an agent result as the executor saw it: evidence that an instance is stopped or running. */
-  answered(host: string, run: AgentRun, rcCode: number): void {
+  agentReturned(host: string, run: AgentRun, rcCode: number): void {
     const saysActive = rcCode === 0 && FINDS_ACTIVE.has(run.operation);
     const incarnation = this.#livingIncarnation(host) ?? 0;
     if (run.operation !== 'meta-data')
-      this.#beliefs.answered(host, run.resource, { saysActive, incarnation, atMs: this.#now() });
+      this.#knowledge.recordResult(host, run.resource, { saysActive, incarnation, atMs: this.#now() });
     const stopped = (run.operation === 'stop' || run.operation === 'migrate_to') && rcCode === 0;
     const foundStopped = run.operation === 'monitor' && rcCode === 7;
     if (stopped || foundStopped) this.recovery.foundStopped(host, run.resource);
@@ -195,8 +197,8 @@ export class Checkers {
     if (view.role !== 'leader' || view.term === seen.leaderTerm) return;
     seen.leaderTerm = view.term;
     this.leaders.leads(host.name, view.term);
-    this.obedience.leads(host.name, host.life);
-    this.needless.leads(host.name, host.life);
+    this.obedience.leads(host.name, host.generation);
+    this.needless.leads(host.name, host.generation);
   }
 
   /** Called when a batch has been synced to a host's disk. */
@@ -211,7 +213,7 @@ export class Checkers {
     if (entry.kind !== 'command') return;
     const { commands } = entry.payload as { commands: readonly ReplicatedCommand[] };
     for (const command of commands) {
-      this.#beliefs.committed(command);
+      this.#knowledge.committed(command);
       if (command.kind === 'admit') {
         this.authority.admit(command.node, command.incarnation);
         this.proofs.admitted(command.node, command.incarnation);
@@ -222,6 +224,6 @@ export class Checkers {
   }
 }
 
-function orderName(host: string, resource: string, { term, transition }: Mark): string {
+function commandId(host: string, resource: string, { term, transition }: CommandStamp): string {
   return `${host} ${resource} ${term}.${transition}`;
 }

@@ -2,7 +2,7 @@ import type { ReplicatedCommand } from '@holdfast/node';
 import type { MemberReport } from '@holdfast/protocol';
 
 /** An agent's result for a resource on one host. It may be false. */
-interface Answer {
+interface ObservedResult {
   readonly saysActive: boolean;
   /** Incarnation of the daemon that received the result. */
   readonly incarnation: number;
@@ -10,7 +10,7 @@ interface Answer {
 }
 
 /** A node's membership state according to the replicated log. */
-interface Standing {
+interface MembershipState {
   readonly incarnation: number;
   readonly status: 'admitted' | 'lost' | 'gone';
 }
@@ -21,15 +21,15 @@ interface Standing {
  * a node report that was first sent after it. Results from a lost node do not count, except without fencing, when its
  * resources are left alone (rule 17).
  */
-export class Beliefs {
+export class LeaderKnowledge {
   readonly #leaveAlone: boolean;
   /** Agent results by resource and host, oldest first. Only changes are kept. */
-  readonly #answers = new Map<string, Map<string, Answer[]>>();
+  readonly #results = new Map<string, Map<string, ObservedResult[]>>();
   /** Time at which each report was first sent. A retransmission contains nothing newer. */
   readonly #sentMs = new Map<string, number>();
   /** By leader and node, the send time of the latest report that the leader has received. */
-  readonly #heardMs = new Map<string, Map<string, number>>();
-  readonly #standings = new Map<string, Standing>();
+  readonly #receivedMs = new Map<string, Map<string, number>>();
+  readonly #memberships = new Map<string, MembershipState>();
 
   /** @param options.leaveAlone whether a lost node's resources are left alone because there is no fencing */
   constructor(options: { leaveAlone: boolean }) {
@@ -37,13 +37,13 @@ export class Beliefs {
   }
 
   /** Records an agent result that reached a host's executor. */
-  answered(host: string, resource: string, answer: Answer): void {
-    const hosts = this.#answers.get(resource) ?? new Map<string, Answer[]>();
-    this.#answers.set(resource, hosts);
+  recordResult(host: string, resource: string, result: ObservedResult): void {
+    const hosts = this.#results.get(resource) ?? new Map<string, ObservedResult[]>();
+    this.#results.set(resource, hosts);
     const known = hosts.get(host) ?? [];
     hosts.set(host, known);
     const last = known.at(-1);
-    if (last?.saysActive !== answer.saysActive || last.incarnation !== answer.incarnation) known.push(answer);
+    if (last?.saysActive !== result.saysActive || last.incarnation !== result.incarnation) known.push(result);
   }
 
   reportSent(from: string, report: MemberReport, nowMs: number): void {
@@ -51,28 +51,28 @@ export class Beliefs {
     if (!this.#sentMs.has(key)) this.#sentMs.set(key, nowMs);
   }
 
-  reportHeard(by: string, from: string, report: MemberReport): void {
+  reportReceived(by: string, from: string, report: MemberReport): void {
     const sentMs = this.#sentMs.get(reportKey(from, report));
     if (sentMs === undefined) return;
-    const heard = this.#heardMs.get(by) ?? new Map<string, number>();
-    this.#heardMs.set(by, heard);
-    heard.set(from, Math.max(sentMs, heard.get(from) ?? 0));
+    const received = this.#receivedMs.get(by) ?? new Map<string, number>();
+    this.#receivedMs.set(by, received);
+    received.set(from, Math.max(sentMs, received.get(from) ?? 0));
   }
 
   /** Applies a committed log command. Must be called in log order. */
   committed(command: ReplicatedCommand): void {
     switch (command.kind) {
       case 'admit':
-        this.#standings.set(command.node, { incarnation: command.incarnation, status: 'admitted' });
+        this.#memberships.set(command.node, { incarnation: command.incarnation, status: 'admitted' });
         return;
       case 'lost':
-        this.#follow(command.node, command.incarnation, command.unsafe ? 'gone' : 'lost');
+        this.#setStatus(command.node, command.incarnation, command.unsafe ? 'gone' : 'lost');
         return;
       case 'left':
-        this.#follow(command.node, command.incarnation, 'gone');
+        this.#setStatus(command.node, command.incarnation, 'gone');
         return;
       case 'proof':
-        this.#follow(command.target, command.targetIncarnation, 'gone');
+        this.#setStatus(command.target, command.targetIncarnation, 'gone');
         return;
       default:
         return;
@@ -81,23 +81,23 @@ export class Beliefs {
 
   /** Returns true if the leader may consider the resource active on some node. */
   mayBelieve(leader: string, resource: string): boolean {
-    for (const [host, answers] of this.#answers.get(resource) ?? []) {
-      const standing = this.#standings.get(host);
-      if (!standing || standing.status === 'gone') continue;
-      if (standing.status === 'lost' && !this.#leaveAlone) continue;
+    for (const [host, results] of this.#results.get(resource) ?? []) {
+      const membership = this.#memberships.get(host);
+      if (!membership || membership.status === 'gone') continue;
+      if (membership.status === 'lost' && !this.#leaveAlone) continue;
       const upToMs =
-        host === leader ? Number.POSITIVE_INFINITY : (this.#heardMs.get(leader)?.get(host) ?? -1);
-      const newest = answers.findLast(({ atMs }) => atMs <= upToMs);
-      if (newest?.saysActive && newest.incarnation === standing.incarnation) return true;
+        host === leader ? Number.POSITIVE_INFINITY : (this.#receivedMs.get(leader)?.get(host) ?? -1);
+      const newest = results.findLast(({ atMs }) => atMs <= upToMs);
+      if (newest?.saysActive && newest.incarnation === membership.incarnation) return true;
     }
     return false;
   }
 
   /** Updates a node's state, ignoring commands about an older incarnation. */
-  #follow(node: string, incarnation: number, status: Standing['status']): void {
-    const known = this.#standings.get(node);
+  #setStatus(node: string, incarnation: number, status: MembershipState['status']): void {
+    const known = this.#memberships.get(node);
     if (known && known.incarnation <= incarnation)
-      this.#standings.set(node, { incarnation: known.incarnation, status });
+      this.#memberships.set(node, { incarnation: known.incarnation, status });
   }
 }
 

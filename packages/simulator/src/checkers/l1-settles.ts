@@ -2,7 +2,7 @@ import { PROMOTED_DATABASE } from '../workload/extras.ts';
 import type { World } from '../world/world.ts';
 
 /** The longest monitor interval plus the agent's run time, in milliseconds. */
-const WATCHED_WITHIN_MS = 45_000;
+const MONITORED_WITHIN_MS = 45_000;
 
 /**
  * L1: after the faults stop, a majority elects one leader, and every resource runs once and is monitored. Called at the
@@ -42,14 +42,14 @@ export function checkSettled(world: World): void {
         `${resource} runs on ${hosts.length} hosts after two quiet minutes`,
       );
     }
-    if (resource !== PROMOTED_DATABASE) for (const host of hosts) checkWatched(world, host, resource);
+    if (resource !== PROMOTED_DATABASE) for (const host of hosts) checkMonitored(world, host, resource);
   }
 }
 
 /** Checks that a running resource has had a recurring monitor recently on its host. */
-export function checkWatched({ services, queue, checkers }: World, host: string, resource: string): void {
-  const sinceMs = queue.nowMs - (services.get(host)?.watchedAtMs.get(resource) ?? 0);
-  if (sinceMs <= WATCHED_WITHIN_MS) return;
+export function checkMonitored({ services, queue, checkers }: World, host: string, resource: string): void {
+  const sinceMs = queue.nowMs - (services.get(host)?.monitoredAtMs.get(resource) ?? 0);
+  if (sinceMs <= MONITORED_WITHIN_MS) return;
   const text = `${resource} runs on ${host}, and nothing has watched it for ${Math.round(sinceMs / 1000)} s`;
   checkers.report('L1-settles', text);
 }

@@ -13,36 +13,38 @@ export class NeedlessStopChecker {
   /** Stop commands not yet executed, by `host#generation resource`. A new leader sends its own. */
   readonly #ordered = new Map<string, Set<string>>();
   readonly #led = new Set<string>();
-  readonly #wellSinceMs = new Map<string, number>();
+  readonly #connectedSinceMs = new Map<string, number>();
   readonly #report: Report;
 
   constructor(report: Report) {
     this.#report = report;
   }
 
-  leads(host: string, life: number): void {
-    this.#led.add(`${host}#${life}`);
+  leads(host: string, generation: number): void {
+    this.#led.add(`${host}#${generation}`);
   }
 
   /** @param order identifies the command across retransmissions */
-  stopOrdered(host: string, life: number, resource: string, order: string): void {
-    const key = `${host}#${life} ${resource}`;
+  stopOrdered(host: string, generation: number, resource: string, order: string): void {
+    const key = `${host}#${generation} ${resource}`;
     this.#ordered.set(key, (this.#ordered.get(key) ?? new Set()).add(order));
   }
 
   /** Called several times a second with the hosts that are currently well connected to a majority. */
-  observe(nowMs: number, well: ReadonlySet<string>): void {
-    for (const host of this.#wellSinceMs.keys()) if (!well.has(host)) this.#wellSinceMs.delete(host);
-    for (const host of well) if (!this.#wellSinceMs.has(host)) this.#wellSinceMs.set(host, nowMs);
+  observe(nowMs: number, connected: ReadonlySet<string>): void {
+    for (const host of this.#connectedSinceMs.keys())
+      if (!connected.has(host)) this.#connectedSinceMs.delete(host);
+    for (const host of connected)
+      if (!this.#connectedSinceMs.has(host)) this.#connectedSinceMs.set(host, nowMs);
   }
 
-  stops(host: string, life: number, run: AgentRun, nowMs: number): void {
-    const orders = this.#ordered.get(`${host}#${life} ${run.resource}`);
+  stops(host: string, generation: number, run: AgentRun, nowMs: number): void {
+    const orders = this.#ordered.get(`${host}#${generation} ${run.resource}`);
     const [order] = orders ?? [];
-    if ((order !== undefined && orders?.delete(order)) || this.#led.has(`${host}#${life}`)) return;
-    const wellMs = nowMs - (this.#wellSinceMs.get(host) ?? nowMs);
-    if (wellMs < SETTLED_MS) return;
-    const seconds = (wellMs / 1000).toFixed(1);
+    if ((order !== undefined && orders?.delete(order)) || this.#led.has(`${host}#${generation}`)) return;
+    const connectedMs = nowMs - (this.#connectedSinceMs.get(host) ?? nowMs);
+    if (connectedMs < SETTLED_MS) return;
+    const seconds = (connectedMs / 1000).toFixed(1);
     this.#report('L3-needless-stop', `${host} stops ${run.resource} after ${seconds} s with a majority`);
   }
 }

@@ -2,13 +2,13 @@ import type { Report } from './finding.ts';
 
 const WINDOW_MS = 10_000;
 /** Limit per window. Even constant failures justify only a few transitions a second, and retries back off. */
-const MOST = 400;
+const MAX_TRANSITIONS = 400;
 
 /** L5: a transition that cannot be executed is not recomputed without a backoff. */
-export class PlanRateChecker {
+export class TransitionRateChecker {
   readonly #report: Report;
   #sinceMs = 0;
-  #plans = 0;
+  #transitions = 0;
 
   constructor(report: Report) {
     this.#report = report;
@@ -17,9 +17,9 @@ export class PlanRateChecker {
   computes(nowMs: number): void {
     if (nowMs - this.#sinceMs > WINDOW_MS) {
       this.#sinceMs = nowMs;
-      this.#plans = 0;
+      this.#transitions = 0;
     }
-    if (++this.#plans === MOST)
-      this.#report('L5-plans', `${MOST} plans in ${Math.round(nowMs - this.#sinceMs)} ms`);
+    if (++this.#transitions === MAX_TRANSITIONS)
+      this.#report('L5-plans', `${MAX_TRANSITIONS} plans in ${Math.round(nowMs - this.#sinceMs)} ms`);
   }
 }

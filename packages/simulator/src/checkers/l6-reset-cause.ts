@@ -55,7 +55,12 @@ export class ResetCauseChecker implements ResetObserver {
       return;
     }
     // A shutdown may time out while a service cannot stop or no leader can release the node.
-    if (wasLeaving && !site.causes.hasTrouble && site.servicesOn(host).length === 0 && site.world.isOn(host))
+    if (
+      wasLeaving &&
+      !site.causes.hasFaultyNode &&
+      site.servicesOn(host).length === 0 &&
+      site.world.isOn(host)
+    )
       this.#report(`${host} runs nothing, and its shutdown failed in a healthy cluster: ${reason}`);
     site.noteFailure(host);
   }
@@ -104,13 +109,13 @@ export class ResetCauseChecker implements ResetObserver {
 
   #objectionToReset(host: string): string | undefined {
     if (this.#exitedCleanly.has(host)) return 'after its daemon exited with code 0';
-    return this.#site.causes.troubleSinceMs(host) === undefined ? 'although it is healthy' : undefined;
+    return this.#site.causes.faultySinceMs(host) === undefined ? 'although it is healthy' : undefined;
   }
 
   /** Returns true if maintenance started before the target failed. An earlier failure may still be fenced. */
   #wasInMaintenance(actor: string, target: string): boolean {
     const sinceMs = this.#maintenanceSinceMs.get(actor);
-    return sinceMs !== undefined && sinceMs < (this.#site.causes.troubleSinceMs(target) ?? this.#site.nowMs);
+    return sinceMs !== undefined && sinceMs < (this.#site.causes.faultySinceMs(target) ?? this.#site.nowMs);
   }
 
   #winsTieWhileLeaving(from: string, target: string): boolean {

@@ -59,9 +59,9 @@ export class StopCauseChecker implements AgentObserver {
     if (operation !== 'stop' && operation !== 'demote') return;
     if (!site.servicesOn(host).includes(operation === 'stop' ? service : PROMOTED_DATABASE)) return;
     site.observe();
-    const deed = `${host} runs ${operation} of ${resource}`;
-    if (this.#isUnmanaged(host, resource)) checkers.report('L6-stop-cause', `${deed}, which is unmanaged`);
-    else if (!this.#hasCause(host, service)) checkers.report('L6-stop-cause', `${deed} without a cause`);
+    const action = `${host} runs ${operation} of ${resource}`;
+    if (this.#isUnmanaged(host, resource)) checkers.report('L6-stop-cause', `${action}, which is unmanaged`);
+    else if (!this.#hasCause(host, service)) checkers.report('L6-stop-cause', `${action} without a cause`);
   }
 
   #isUnmanaged(host: string, resource: string): boolean {
@@ -92,14 +92,14 @@ export class StopCauseChecker implements AgentObserver {
 
   #isDisturbed(service: string): boolean {
     const { causes } = this.#site;
-    const isTroubled = (host: string) => causes.troubleSinceMs(host) !== undefined;
-    return causes.services.has(service) || this.#site.hostsRunning(service).some(isTroubled);
+    const isFaulty = (host: string) => causes.faultySinceMs(host) !== undefined;
+    return causes.services.has(service) || this.#site.hostsRunning(service).some(isFaulty);
   }
 
   /** Returns true if a failed start may move the group. Faults delay that, and a restart clears fail counts. */
   #mayMoveGroup(): boolean {
     const { causes, nowMs } = this.#site;
     if (this.#failedOn.size === 0) return false;
-    return nowMs < this.#groupMayMoveUntilMs || causes.hasTrouble || causes.evacuated.size > 0;
+    return nowMs < this.#groupMayMoveUntilMs || causes.hasFaultyNode || causes.evacuated.size > 0;
   }
 }

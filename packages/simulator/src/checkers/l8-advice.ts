@@ -1,7 +1,16 @@
 import { problemsOf } from '@holdfast/client';
 import { setManaged, setNodeSwitch, setResourceMaintenance } from '@holdfast/formats';
 import type { ApiResponse, StatusReport } from '@holdfast/protocol';
-import { ask, concerns, edit, load, ORIGIN, setTicket, switchOff, terminal } from '../operator/commands.ts';
+import {
+  allowStopOf,
+  edit,
+  load,
+  ORIGIN,
+  pickOperatorNode,
+  sendRequest,
+  setTicket,
+  switchOff,
+} from '../operator/commands.ts';
 import { type Script, waitFor } from '../operator/script.ts';
 import type { Site } from '../operator/site.ts';
 import { serviceOf } from '../world/service-name.ts';
@@ -37,7 +46,7 @@ export class AdviceChecker {
   /** Runs the commands that one node's status suggests. Returns true if any of them changed something. */
   *follow(): Script<boolean> {
     const site = this.#site;
-    const host = terminal(site);
+    const host = pickOperatorNode(site);
     if (host === undefined) return false;
     let hasActed = false;
     for (const command of commandsIn(site.statusOf(host))) {
@@ -102,14 +111,14 @@ export class AdviceChecker {
     switch (`${noun} ${verb}`) {
       case 'node confirm':
         switchOff(site, name, 'the operator pulls its plug');
-        return yield* ask(
+        return yield* sendRequest(
           site,
           { kind: 'confirmFenced', node: name, operator: ORIGIN, reason: 'seen off' },
           host,
         );
       case 'resource cleanup':
-        if (subject !== undefined) concerns(site, serviceOf(subject));
-        return yield* ask(
+        if (subject !== undefined) allowStopOf(site, serviceOf(subject));
+        return yield* sendRequest(
           site,
           { kind: 'cleanup', ...(subject ? { resource: subject } : {}), origin: ORIGIN },
           host,
@@ -118,7 +127,7 @@ export class AdviceChecker {
         // Check the leader's status too, because another node's may not show a recent grant yet.
         if (
           site.ticket === 'granted' &&
-          !site.causes.hasTrouble &&
+          !site.causes.hasFaultyNode &&
           commandsIn(site.statusOf(site.leader())).includes(command)
         )
           site.world.checkers.report(

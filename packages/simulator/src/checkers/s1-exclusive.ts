@@ -1,7 +1,7 @@
 import type { Report } from './finding.ts';
 
 /** Grace period after the cluster discovers an instance, in which actions already in flight may complete. */
-const LEARNING_MS = 30_000;
+const DISCOVERY_GRACE_MS = 30_000;
 
 /** S1: an exclusive resource never has two active instances, judged by the services' actual state. */
 export class ExclusiveChecker {
@@ -18,7 +18,7 @@ export class ExclusiveChecker {
     this.#hostSet(resource).add(host);
     const known = this.hostsOf(resource).filter((other) => {
       const foundMs = this.#foundMs.get(`${resource}@${other}`) ?? Number.NEGATIVE_INFINITY;
-      return other === host || nowMs - foundMs > LEARNING_MS;
+      return other === host || nowMs - foundMs > DISCOVERY_GRACE_MS;
     });
     if (known.length > 1) this.#report('S1-exclusive', `${resource} is active on ${known.join(' and ')}`);
   }

@@ -1,8 +1,8 @@
 import type { Report } from './finding.ts';
 
-interface Holding {
+interface PossibleOwner {
   readonly host: string;
-  readonly life: number;
+  readonly generation: number;
 }
 
 /**
@@ -11,33 +11,33 @@ interface Holding {
  * the nodes' state.
  */
 export class FenceBeforeRecoverChecker {
-  readonly #holdings = new Map<string, Map<string, Holding>>();
+  readonly #owners = new Map<string, Map<string, PossibleOwner>>();
   readonly #report: Report;
 
   constructor(report: Report) {
     this.#report = report;
   }
 
-  startCommanded(host: string, life: number, resource: string): void {
-    const holders = this.#holdings.get(resource) ?? new Map<string, Holding>();
-    this.#holdings.set(resource, holders);
-    for (const holding of holders.values()) {
-      if (holding.host !== host) {
+  startCommanded(host: string, generation: number, resource: string): void {
+    const holders = this.#owners.get(resource) ?? new Map<string, PossibleOwner>();
+    this.#owners.set(resource, holders);
+    for (const owner of holders.values()) {
+      if (owner.host !== host) {
         this.#report(
           'S2-fence-before-recover',
-          `start of ${resource} on ${host} while ${holding.host} may still hold it`,
+          `start of ${resource} on ${host} while ${owner.host} may still hold it`,
         );
       }
     }
-    holders.set(host, { host, life });
+    holders.set(host, { host, generation });
   }
 
   /** Called when a stop succeeded or a probe found the resource not running. */
   foundStopped(host: string, resource: string): void {
-    this.#holdings.get(resource)?.delete(host);
+    this.#owners.get(resource)?.delete(host);
   }
 
   powerLost(host: string): void {
-    for (const holders of this.#holdings.values()) holders.delete(host);
+    for (const holders of this.#owners.values()) holders.delete(host);
   }
 }

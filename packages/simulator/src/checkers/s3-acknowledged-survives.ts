@@ -46,33 +46,33 @@ export class AcknowledgedWritesChecker {
   }
 
   /** Checks the values that a read returned against the `floor` taken when it started. */
-  read(who: string, floor: ReadFloor, values: Values): void {
+  read(reader: string, floor: ReadFloor, values: Values): void {
     for (const [key, least] of floor.acknowledged) {
       const found = values.get(key) ?? 0;
       if (found < least)
-        this.#report('S3-acknowledged-survives', `${who} read ${key}=${found}, acknowledged was ${least}`);
+        this.#report('S3-acknowledged-survives', `${reader} read ${key}=${found}, acknowledged was ${least}`);
     }
     for (const [key, least] of floor.observed) {
       const found = values.get(key) ?? 0;
       if (found < least)
-        this.#report('S4-linearizable', `${who} read ${key}=${found}, an earlier read returned ${least}`);
+        this.#report('S4-linearizable', `${reader} read ${key}=${found}, an earlier read returned ${least}`);
     }
     for (const [key, found] of values) {
       const most = this.#attempted.get(key) ?? 0;
       if (found > most)
-        this.#report('S4-linearizable', `${who} read ${key}=${found}, never written (highest ${most})`);
+        this.#report('S4-linearizable', `${reader} read ${key}=${found}, never written (highest ${most})`);
       this.#observed.set(key, Math.max(found, this.#observed.get(key) ?? 0));
     }
-    this.#compareOrder(who, values);
+    this.#compareOrder(reader, values);
   }
 
   /** Checks that reads are totally ordered. Concurrent reads may differ, but one must include the other. */
-  #compareOrder(who: string, values: Values): void {
+  #compareOrder(reader: string, values: Values): void {
     for (const other of this.#reads) {
       if (contains(values, other.values) || contains(other.values, values)) continue;
-      this.#report('S4-linearizable', `${who} and ${other.who} saw writes in different orders`);
+      this.#report('S4-linearizable', `${reader} and ${other.who} saw writes in different orders`);
     }
-    this.#reads = [...this.#reads, { who, values }].slice(-KEPT_READS);
+    this.#reads = [...this.#reads, { who: reader, values }].slice(-KEPT_READS);
   }
 }
 

@@ -17,11 +17,11 @@ const HORIZON_MS = 60_000;
  * S4, second half: a status may be stale but must report its age correctly. Its index was the applied index of some
  * node at the time that the age implies, and is never ahead of every node.
  */
-export class StatusLabelChecker {
+export class StatusAgeChecker {
   readonly #history = new Map<string, Applied[]>();
   readonly #report: Report;
   #newest = 0;
-  answers = 0;
+  responses = 0;
 
   constructor(report: Report) {
     this.#report = report;
@@ -37,8 +37,8 @@ export class StatusLabelChecker {
   }
 
   /** @param heldMs how long the daemon may have been paused; it measures ages from when it resumed */
-  answered(host: string, status: StatusReport, nowMs: number, heldMs: number): void {
-    this.answers++;
+  checkResponse(host: string, status: StatusReport, nowMs: number, heldMs: number): void {
+    this.responses++;
     const { appliedIndex, ageMs } = status;
     if (appliedIndex > this.#newest) {
       this.#report(

@@ -2,7 +2,7 @@ import type { Report } from './finding.ts';
 
 /**
  * S7: a dependent resource does not start before its dependency is actually active. A start is judged by what the
- * leader could know when it first sent the command (see `Beliefs`). A dependency that stopped later, or whose failure
+ * leader could know when it first sent the command (see `LeaderKnowledge`). A dependency that stopped later, or whose failure
  * had not been reported yet, is no violation. There is no grace period.
  */
 export class OrderChecker {

@@ -15,15 +15,15 @@ export class LosingSideChecker {
     this.#report = report;
   }
 
-  startCommanded(host: string, life: number, resource: string): void {
-    this.#startedIn.set(`${host}/${resource}`, life);
+  startCommanded(host: string, generation: number, resource: string): void {
+    this.#startedIn.set(`${host}/${resource}`, generation);
   }
 
   /** Called every second for each running daemon, with the time for which it has had no quorum. */
-  look(host: string, life: number, withoutQuorumMs: number, active: readonly string[]): void {
+  check(host: string, generation: number, withoutQuorumMs: number, active: readonly string[]): void {
     if (withoutQuorumMs < STOP_BOUND_MS) return;
     for (const resource of active) {
-      if (this.#startedIn.get(`${host}/${resource}`) !== life) continue;
+      if (this.#startedIn.get(`${host}/${resource}`) !== generation) continue;
       const seconds = Math.round(withoutQuorumMs / 1000);
       this.#report('S8-losing-side', `${host} still runs ${resource} after ${seconds} s without quorum`);
     }

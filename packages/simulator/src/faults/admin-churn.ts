@@ -31,17 +31,17 @@ export class AdminChurn {
   }
 
   /** Changes a reloadable parameter of a resource, and sometimes one that needs a restart. */
-  reparameter(): void {
-    this.#change([this.#newParameters(this.#single())]);
+  changeParameters(): void {
+    this.#change([this.#newParameters(this.#pickPrimitive())]);
   }
 
   /** Changes the parameters of one resource twice concurrently, as two independent operators would. */
-  reparameterTwice(): void {
-    const primitive = this.#single();
+  changeParametersTwice(): void {
+    const primitive = this.#pickPrimitive();
     for (let operator = 0; operator < 2; operator++) this.#change([this.#newParameters(primitive)]);
   }
 
-  #single(): Primitive {
+  #pickPrimitive(): Primitive {
     const singles = this.#world.design.resources.filter(
       (each): each is Primitive => each.kind === 'primitive' && each.class !== 'stonith',
     );
@@ -57,7 +57,7 @@ export class AdminChurn {
   }
 
   /** Undoes maintenance and moves at the start of the quiet phase. */
-  calm(): void {
+  undoAll(): void {
     for (const name of this.#world.design.hostNames) this.#maintain(name, false);
     this.#maintained.clear();
     // Delete the constraints separately, because deleting one that does not exist fails the whole change.
@@ -68,14 +68,14 @@ export class AdminChurn {
 
   #maintain(node: string, on: boolean): void {
     const value = on ? 'true' : null;
-    this.#ask({ kind: 'attribute', node, name: 'maintenance', value, lifetime: 'forever', origin: 'churn' });
+    this.#send({ kind: 'attribute', node, name: 'maintenance', value, lifetime: 'forever', origin: 'churn' });
   }
 
   #change(operations: readonly unknown[]): void {
-    this.#ask({ kind: 'change', change: { operations }, origin: 'churn' });
+    this.#send({ kind: 'change', change: { operations }, origin: 'churn' });
   }
 
-  #ask(request: ApiRequest): void {
+  #send(request: ApiRequest): void {
     this.#world.request(this.#random.pick(this.#world.design.hostNames), request, () => undefined);
   }
 }

@@ -1,6 +1,6 @@
 import { SeededRandom } from '../world/random.ts';
 import type { World } from '../world/world.ts';
-import { nowAndThen } from './now-and-then.ts';
+import { repeatRandomly } from './now-and-then.ts';
 import type { WorldFaultTarget } from './world-target.ts';
 
 /** Mean time between two changes. Milliseconds. */
@@ -17,7 +17,7 @@ export class AgentChurn {
   readonly #world: World;
   readonly #target: WorldFaultTarget;
   readonly #random: SeededRandom;
-  readonly #movable = new Set<string>();
+  readonly #migratable = new Set<string>();
 
   /** @param seed seed of the run, from which a separate random stream is derived */
   constructor(world: World, target: WorldFaultTarget, seed: number) {
@@ -25,14 +25,14 @@ export class AgentChurn {
     this.#target = target;
     this.#random = new SeededRandom(seed ^ STREAM);
     for (const each of world.design.resources)
-      if (each.kind === 'primitive' && each.meta.length > 0) this.#movable.add(each.id);
+      if (each.kind === 'primitive' && each.meta.length > 0) this.#migratable.add(each.id);
   }
 
   start(untilMs: number): void {
     const pauses = { random: this.#random, meanMs: MEAN_PAUSE_MS, untilMs };
-    nowAndThen(this.#world, pauses, () => {
+    repeatRandomly(this.#world, pauses, () => {
       if (this.#random.chance(0.6)) this.#removeAgent();
-      else this.#changeMovable();
+      else this.#toggleAllowMigrate();
     });
   }
 
@@ -53,12 +53,12 @@ export class AgentChurn {
     queue.after(forMs, () => on.uninstalled.delete(resource));
   }
 
-  #changeMovable(): void {
+  #toggleAllowMigrate(): void {
     const { design } = this.#world;
     const singles = design.resources.filter((each) => each.kind === 'primitive' && each.class !== 'stonith');
     const primitive = this.#random.pick(singles);
-    const movable = !this.#movable.delete(primitive.id);
-    if (movable) this.#movable.add(primitive.id);
+    const movable = !this.#migratable.delete(primitive.id);
+    if (movable) this.#migratable.add(primitive.id);
     const id = `${primitive.id}-meta`;
     const pairs = [{ id: `${id}-allow-migrate`, name: 'allow-migrate', value: String(movable) }];
     const value = { ...primitive, meta: [{ id, rules: [], pairs }] };

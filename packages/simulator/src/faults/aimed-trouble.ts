@@ -1,7 +1,7 @@
 import type { ReplicatedCommand } from '@holdfast/node';
 import type { StoredEntry } from '@holdfast/ports';
 import { FEATURE_LEVEL } from '@holdfast/protocol';
-import type { Moments } from '../world/moments.ts';
+import type { FaultHooks } from '../world/moments.ts';
 import { SeededRandom } from '../world/random.ts';
 import type { World } from '../world/world.ts';
 import type { WorldFaultTarget } from './world-target.ts';
@@ -21,7 +21,7 @@ const SWITCH_STREAM = 0x706f7274;
  * lose messages in one direction. Two nodes are replaced at once. A rolling upgrade runs. The only network switch
  * restarts, and its ports return one by one.
  */
-export class AimedTrouble implements Moments {
+export class TargetedFaults implements FaultHooks {
   readonly #world: World;
   readonly #target: WorldFaultTarget;
   readonly #random: SeededRandom;
@@ -44,7 +44,7 @@ export class AimedTrouble implements Moments {
 
   start(untilMs: number): void {
     this.#untilMs = untilMs;
-    this.#world.moments = this;
+    this.#world.faultHooks = this;
     this.#next();
     this.#upgrade([...this.#world.hosts.keys()]);
     this.#nextRestart();
@@ -66,12 +66,12 @@ export class AimedTrouble implements Moments {
   }
 
   /** May inject concurrent configuration changes while a node is being fenced. */
-  fences(name: string): void {
+  fencingStarted(name: string): void {
     const { queue } = this.#world;
     if (queue.nowMs >= this.#untilMs || !this.#random.chance(0.5)) return;
     queue.after(this.#random.unit() * 1000, () => {
       this.#world.note(`fault: two operators change things while ${name} is fenced`);
-      this.#target.admin.reparameterTwice();
+      this.#target.admin.changeParametersTwice();
     });
   }
 
@@ -80,7 +80,7 @@ export class AimedTrouble implements Moments {
     queue.after(this.#random.exponential(MEAN_PAUSE_MS), () => {
       if (queue.nowMs >= this.#untilMs) return;
       const kind = this.#random.pick(['links', 'oneWayLoss', 'replace'] as const);
-      if (kind === 'links') this.#failInTurn();
+      if (kind === 'links') this.#failLinksSequentially();
       else if (kind === 'oneWayLoss') this.#loseOneWay();
       else this.#replaceTwo();
       this.#next();
@@ -100,8 +100,8 @@ export class AimedTrouble implements Moments {
   #restartSwitch(): void {
     const { hostNames } = this.#world.design;
     const random = this.#switchRandom;
-    const darkMs = 1000 + random.exponential(8000);
-    const backMs = () => darkMs + random.unit() * 3000;
+    const outageMs = 1000 + random.exponential(8000);
+    const backMs = () => outageMs + random.unit() * 3000;
     const ports = hostNames.map((name) => ({ name, lastsMs: backMs() }));
     this.#world.note('fault: the switch restarts');
     for (const from of ports)
@@ -113,7 +113,7 @@ export class AimedTrouble implements Moments {
   }
 
   /** Cuts each link between all hosts in turn, at about the time that the previous one recovers. */
-  #failInTurn(): void {
+  #failLinksSequentially(): void {
     const { queue, design } = this.#world;
     const lastsMs = 500 + this.#random.exponential(5000);
     const gapMs = this.#random.pick([-100, 0, 50, 500]);
@@ -121,7 +121,7 @@ export class AimedTrouble implements Moments {
     for (let turn = 0; turn < 3; turn++) {
       const link = turn % design.linkCount;
       queue.after(turn * (lastsMs + gapMs), () => {
-        if (this.#target.calm) return;
+        if (this.#target.isQuietPhase) return;
         for (const from of design.hostNames)
           for (const to of design.hostNames) if (from !== to) this.#target.cut({ from, to, link, lastsMs });
       });
@@ -132,11 +132,11 @@ export class AimedTrouble implements Moments {
   #loseOneWay(): void {
     const { design, network, queue } = this.#world;
     const [from = '', ...others] = this.#random.shuffled(design.hostNames);
-    const deaf = this.#random.chance(0.5) ? others : others.slice(0, 1);
+    const receivers = this.#random.chance(0.5) ? others : others.slice(0, 1);
     const loss = this.#random.pick([0.3, 0.6, 0.9]);
     const lastsMs = 2000 + this.#random.exponential(15_000);
-    this.#world.note(`fault: of what ${from} says to ${deaf.join()} ${loss * 100} % are lost`);
-    for (const to of deaf)
+    this.#world.note(`fault: of what ${from} says to ${receivers.join()} ${loss * 100} % are lost`);
+    for (const to of receivers)
       for (const link of this.#world.linkNumbers()) {
         const quality = network.quality(from, to, link);
         quality.loss = loss;

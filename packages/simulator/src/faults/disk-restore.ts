@@ -3,7 +3,7 @@ import type { World } from '../world/world.ts';
 
 /** Downtime before the restart with the old disk, long enough for peers to persist the node's durable state. */
 const SPREAD_MS = 1500;
-const LOOK_MS = 1000;
+const POLL_MS = 1000;
 
 /** Callbacks that coordinate a disk restore with other faults. */
 export interface RestoreHooks {
@@ -36,7 +36,7 @@ export class DiskRestore {
     const { peerId } = host;
     // Skip an empty disk (see `replaceDisk`) and a sole voter, which has no peer that could detect a rollback.
     if ((host.node?.inspect().voters.length ?? 0) < 2) return;
-    const copy = host.disk.load();
+    const backup = host.disk.load();
     const { admitted } = host;
     world.queue.after(ageMs, () => {
       // The durable state is known only once it is synced, so skip the fault while a write is in flight.
@@ -45,23 +45,23 @@ export class DiskRestore {
       world.observeQuorum();
       const { incarnation } = host.node?.inspect() ?? { incarnation: 0 };
       hooks.struck(true);
-      host.endDaemon('killed', false);
+      host.terminateDaemon('killed', false);
       world.queue.after(SPREAD_MS, () => {
         const isKnown = this.#isKnown(incarnation, pledge) && this.#knowsAnyone(admitted);
-        if (isKnown && !host.node && host.peerId === peerId) this.#restore(copy);
+        if (isKnown && !host.node && host.peerId === peerId) this.#restore(backup);
         world.startDaemon(name);
         this.#watch(hooks);
       });
     });
   }
 
-  #restore(copy: StoredState): void {
+  #restore(backup: StoredState): void {
     const world = this.#world;
     const name = this.#name;
     const host = world.host(name);
     world.note(`${name}: an old copy of the store is restored`);
-    host.disk.restore(copy);
-    world.services.get(name)?.things.storeLost();
+    host.disk.restore(backup);
+    world.services.get(name)?.dynamicResources.storeLost();
     // The node's own history no longer constrains it. Only its peers' records of it do.
     world.checkers.log.wiped(name);
   }
@@ -92,7 +92,7 @@ export class DiskRestore {
   #watch(hooks: RestoreHooks): void {
     const world = this.#world;
     const name = this.#name;
-    world.queue.after(LOOK_MS, () => {
+    world.queue.after(POLL_MS, () => {
       const isBack = world.host(name).node?.inspect().authority === true;
       const isOutdated = world.isOutdated(name);
       if (isOutdated) hooks.outdated();

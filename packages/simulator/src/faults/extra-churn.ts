@@ -2,7 +2,7 @@ import { withWatchdog } from '../workload/extras.ts';
 import type { SeededRandom } from '../world/random.ts';
 import type { World } from '../world/world.ts';
 import type { AdminChurn } from './admin-churn.ts';
-import { nowAndThen } from './now-and-then.ts';
+import { repeatRandomly } from './now-and-then.ts';
 
 /** Mean time between two changes. Milliseconds. */
 const MEAN_PAUSE_MS = 15_000;
@@ -28,7 +28,7 @@ export class ExtraChurn {
 
   start(untilMs: number): void {
     const pauses = { random: this.#random, meanMs: MEAN_PAUSE_MS, untilMs };
-    nowAndThen(this.#world, pauses, () => this.#change());
+    repeatRandomly(this.#world, pauses, () => this.#change());
   }
 
   #change(): void {

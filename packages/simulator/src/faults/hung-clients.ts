@@ -1,19 +1,19 @@
 import type { ApiRequest, ApiResponse } from '@holdfast/protocol';
 import { SeededRandom } from '../world/random.ts';
 import type { World } from '../world/world.ts';
-import { nowAndThen } from './now-and-then.ts';
+import { repeatRandomly } from './now-and-then.ts';
 
 /** Mean time between two bursts of hung clients, in milliseconds. */
 const MEAN_PAUSE_MS = 10_000;
 /** Maximum response time: that of a fencing request plus a pause of the daemon. */
-const LONGEST_MS = 60_000;
+const MAX_RESPONSE_MS = 60_000;
 const STREAM = 0x68756e67;
 /** Maximum clients per burst. Exceeds the number of slots for staged changes. */
-const MOST_AT_ONCE = 20;
+const MAX_AT_ONCE = 20;
 
-interface Asked {
+interface PendingRequest {
   readonly host: string;
-  readonly life: unknown;
+  readonly generation: unknown;
   readonly what: string;
   readonly atMs: number;
 }
@@ -26,8 +26,8 @@ interface Asked {
 export class HungClients {
   readonly #world: World;
   readonly #random: SeededRandom;
-  readonly #owed = new Set<Asked>();
-  #begun = 0;
+  readonly #pending = new Set<PendingRequest>();
+  #lastId = 0;
   #outcome = 'no answer';
 
   /** @param seed seed of the run, from which a separate random stream is derived */
@@ -38,17 +38,17 @@ export class HungClients {
 
   start(untilMs: number): void {
     const pauses = { random: this.#random, meanMs: MEAN_PAUSE_MS, untilMs };
-    nowAndThen(this.#world, pauses, () => this.#hang());
+    repeatRandomly(this.#world, pauses, () => this.#hang());
   }
 
   /** Submits a staged change from a well-behaved client, for the final check. */
   finish(): void {
     const id = this.#newId();
     const [host] = this.#world.design.hostNames;
-    this.#ask(host!, part(id), (staged) => {
+    this.#send(host!, part(id), (staged) => {
       this.#outcome = describe(staged);
       if (!staged.ok) return;
-      this.#ask(
+      this.#send(
         host!,
         { kind: 'changeStaged', id, parts: 1, dryRun: true, origin: 'healthy' },
         (response) => {
@@ -62,33 +62,33 @@ export class HungClients {
     const { checkers, queue, hosts } = this.#world;
     const report = (text: string) => checkers.report('L5-clients', text);
     if (this.#outcome !== 'done') report(`a large change after clients that hung: ${this.#outcome}`);
-    for (const { host, life, what, atMs } of this.#owed) {
-      if (hosts.get(host)?.life === life && queue.nowMs - atMs > LONGEST_MS)
+    for (const { host, generation, what, atMs } of this.#pending) {
+      if (hosts.get(host)?.generation === generation && queue.nowMs - atMs > MAX_RESPONSE_MS)
         report(`${host} has not answered ${what} of ${Math.round(atMs)} ms`);
     }
   }
 
   #hang(): void {
     const host = this.#random.pick(this.#world.design.hostNames);
-    const count = this.#random.integer(1, MOST_AT_ONCE);
+    const count = this.#random.integer(1, MAX_AT_ONCE);
     const begins = this.#random.chance(0.5);
     this.#world.note(`fault: ${count} clients of ${host} hang`);
     for (let each = 0; each < count; each++)
-      this.#ask(host, begins ? part(this.#newId()) : { kind: 'configuration' }, () => undefined);
+      this.#send(host, begins ? part(this.#newId()) : { kind: 'configuration' }, () => undefined);
   }
 
   #newId(): string {
-    return `hung-${++this.#begun}`;
+    return `hung-${++this.#lastId}`;
   }
 
-  #ask(host: string, request: ApiRequest, onAnswer: (response: ApiResponse) => void): void {
+  #send(host: string, request: ApiRequest, onResponse: (response: ApiResponse) => void): void {
     const { queue, hosts } = this.#world;
-    const asked = { host, life: hosts.get(host)?.life, what: request.kind, atMs: queue.nowMs };
+    const pending = { host, generation: hosts.get(host)?.generation, what: request.kind, atMs: queue.nowMs };
     const accepted = this.#world.request(host, request, (response) => {
-      this.#owed.delete(asked);
-      onAnswer(response);
+      this.#pending.delete(pending);
+      onResponse(response);
     });
-    if (accepted) this.#owed.add(asked);
+    if (accepted) this.#pending.add(pending);
   }
 }
 

@@ -10,7 +10,7 @@ export class Nemesis {
   readonly #faults: FaultSet;
   #active = true;
   /** Number of injected faults of each kind, for the run's report. */
-  readonly strikes = new Map<FaultKind, number>();
+  readonly injected = new Map<FaultKind, number>();
 
   constructor(options: { world: FaultTarget; random: SeededRandom; faults: FaultSet }) {
     this.#world = options.world;
@@ -31,14 +31,14 @@ export class Nemesis {
     this.#world.after(this.#random.exponential(this.#faults.meanIntervalMs), () => {
       if (!this.#active) return;
       const kind = this.#random.pick([...this.#faults.kinds]);
-      this.strikes.set(kind, (this.strikes.get(kind) ?? 0) + 1);
+      this.injected.set(kind, (this.injected.get(kind) ?? 0) + 1);
       this.#world.trace(`fault: ${kind}`);
-      this.#strike(kind);
+      this.#inject(kind);
       this.#scheduleNext();
     });
   }
 
-  #strike(kind: FaultKind): void {
+  #inject(kind: FaultKind): void {
     const world = this.#world;
     const random = this.#random;
     const lastsMs = 500 + random.exponential(12_000);
@@ -90,13 +90,13 @@ export class Nemesis {
         world.slowDisk(host, random.pick([5, 30, 200]), lastsMs);
         return;
       default:
-        if (this.#strikeByHand(kind, host) || this.#strikeNetwork(kind, lastsMs)) return;
-        this.#strikeAgents(kind, lastsMs);
+        if (this.#injectOperatorAction(kind, host) || this.#injectNetworkFault(kind, lastsMs)) return;
+        this.#injectAgentFault(kind, lastsMs);
     }
   }
 
   /** Performs an operator action. Returns false if the fault kind is not one. */
-  #strikeByHand(kind: FaultKind, host: string): boolean {
+  #injectOperatorAction(kind: FaultKind, host: string): boolean {
     const world = this.#world;
     switch (kind) {
       case 'standby':
@@ -112,14 +112,14 @@ export class Nemesis {
         world.admin.move(host);
         return true;
       case 'reparameter':
-        world.admin.reparameter();
+        world.admin.changeParameters();
         return true;
       default:
         return false;
     }
   }
 
-  #strikeNetwork(kind: FaultKind, lastsMs: number): boolean {
+  #injectNetworkFault(kind: FaultKind, lastsMs: number): boolean {
     const world = this.#world;
     const random = this.#random;
     switch (kind) {
@@ -139,7 +139,7 @@ export class Nemesis {
         bridge(world, random, lastsMs);
         return true;
       case 'deaf':
-        world.deafen(random.pick(world.hostNames), lastsMs);
+        world.dropInbound(random.pick(world.hostNames), lastsMs);
         return true;
       case 'linkCut':
         singleLinkCut(world, random, lastsMs);
@@ -164,7 +164,7 @@ export class Nemesis {
     }
   }
 
-  #strikeAgents(kind: FaultKind, lastsMs: number): void {
+  #injectAgentFault(kind: FaultKind, lastsMs: number): void {
     const world = this.#world;
     const random = this.#random;
     const probability = random.pick([0.05, 0.3, 1]);

@@ -2,18 +2,18 @@ import type { SeededRandom } from '../world/random.ts';
 import type { World } from '../world/world.ts';
 
 /** The mean interval between repeated actions, and the time at which they stop. */
-export interface Pauses {
+export interface RandomSchedule {
   readonly random: SeededRandom;
   readonly meanMs: number;
   readonly untilMs: number;
 }
 
 /** Runs an action repeatedly at exponentially distributed intervals. */
-export function nowAndThen(world: World, pauses: Pauses, act: () => void): void {
+export function repeatRandomly(world: World, schedule: RandomSchedule, act: () => void): void {
   const { queue } = world;
-  queue.after(pauses.random.exponential(pauses.meanMs), () => {
-    if (queue.nowMs >= pauses.untilMs) return;
+  queue.after(schedule.random.exponential(schedule.meanMs), () => {
+    if (queue.nowMs >= schedule.untilMs) return;
     act();
-    nowAndThen(world, pauses, act);
+    repeatRandomly(world, schedule, act);
   });
 }

@@ -27,7 +27,7 @@ export interface FaultTarget {
   /** Starves the host of CPU time: its daemon runs for 200 ms of each second. */
   starve(host: string, lastsMs: number): void;
   /** Drops 80 % of the messages sent to the host. */
-  deafen(host: string, lastsMs: number): void;
+  dropInbound(host: string, lastsMs: number): void;
   /** Additional operator actions. */
   readonly admin: AdminChurn;
   cleanLeave(host: string, restartMs: number): void;

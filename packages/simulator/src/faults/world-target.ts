@@ -1,5 +1,5 @@
 import { survives } from '../workload/cluster-shape.ts';
-import { Joining } from '../workload/joining.ts';
+import { JoinProcedure } from '../workload/joining.ts';
 import type { FenceFaults } from '../world/fence-device.ts';
 import { HEALTHY_FENCING } from '../world/fence-device.ts';
 import type { LinkQuality } from '../world/network.ts';
@@ -39,7 +39,7 @@ export class WorldFaultTarget implements FaultTarget {
     const host = this.#world.host(name);
     if (!host.node) return;
     this.#world.observeQuorum();
-    host.endDaemon('killed', false);
+    host.terminateDaemon('killed', false);
     this.after(restartMs, () => this.#world.startDaemon(name));
   }
 
@@ -54,28 +54,28 @@ export class WorldFaultTarget implements FaultTarget {
     world.observeQuorum();
     if (powerOff) world.powerOff(name, 'its disk is replaced');
     world.note(`${name}: the store is lost`);
-    this.#joinAnew(name);
+    this.#wipeAndRejoin(name);
   }
 
   restoreDisk(name: string, ageMs: number): void {
     new DiskRestore(this.#world, name).start(ageMs, {
-      mayStrike: () => !this.calm && this.#mayLoseStore(),
+      mayStrike: () => !this.isQuietPhase && this.#mayLoseStore(),
       struck: (since) => {
         this.#restoring = since;
       },
-      outdated: () => this.#joinAnew(name),
+      outdated: () => this.#wipeAndRejoin(name),
     });
   }
 
   /** Gives a host an empty disk and a new identity, and has the operator rejoin it. */
-  #joinAnew(name: string): void {
+  #wipeAndRejoin(name: string): void {
     const world = this.#world;
     world.host(name).replaceDisk();
     world.checkers.log.wiped(name);
     this.rejoining.add(name);
     const others = this.hostNames.filter((each) => each !== name);
     const via = () => this.#random.pick(others);
-    const join = new Joining({ world, name, via, onJoined: () => this.rejoining.delete(name) });
+    const join = new JoinProcedure({ world, name, via, onJoined: () => this.rejoining.delete(name) });
     this.after(5000 + this.#random.exponential(5000), () => {
       // A node that left in maintenance with running services is not fenced, so the operator confirms it later.
       this.after(world.design.fencing ? 30_000 : 0, () => this.#confirmOff(name, via));
@@ -100,31 +100,31 @@ export class WorldFaultTarget implements FaultTarget {
     host.input((nowMs) => ({ kind: 'shutdown', nowMs, timeoutMs: 20_000 }));
     this.after(21_000, () => {
       // A node that could not leave cleanly may still be needed for quorum, so the operator keeps it.
-      if (this.calm || !this.#hasLeft(name)) {
+      if (this.isQuietPhase || !this.#hasLeft(name)) {
         this.#leaving--;
         this.#world.startDaemon(name);
         return;
       }
       const others = this.hostNames.filter((each) => each !== name);
       let isOver = false;
-      const goOn = () => {
+      const proceed = () => {
         if (isOver) return;
         isOver = true;
         this.#leaving--;
-        this.#joinAnew(name);
+        this.#wipeAndRejoin(name);
       };
       this.#world.request(
         this.#random.pick(others),
         { kind: 'removeMember', node: name, origin: 'nemesis' },
-        goOn,
+        proceed,
       );
       // Wait for the removal, because one still in flight would remove the new machine of the same name.
-      this.after(40_000, goOn);
+      this.after(40_000, proceed);
     });
   }
 
   /** Whether the quiet phase has started, which cancels faults that are still scheduled. */
-  calm = false;
+  isQuietPhase = false;
 
   /** Whether a disk restore is in progress and its outcome is not known yet. */
   #restoring = false;
@@ -144,7 +144,7 @@ export class WorldFaultTarget implements FaultTarget {
   }
 
   crashLoop(name: string, times: number): void {
-    if (times === 0 || this.calm) return;
+    if (times === 0 || this.isQuietPhase) return;
     this.killDaemon(name, 100);
     this.after(150 + this.#random.exponential(500), () => this.crashLoop(name, times - 1));
   }
@@ -188,9 +188,9 @@ export class WorldFaultTarget implements FaultTarget {
     if (!host.node || host.paused) return;
     this.#world.observeQuorum();
     host.pause();
-    const life = host.life;
+    const generation = host.generation;
     this.after(lastsMs, () => {
-      if (host.life !== life) return;
+      if (host.generation !== generation) return;
       this.#world.note(`${name} goes on`);
       host.resume();
     });
@@ -200,7 +200,7 @@ export class WorldFaultTarget implements FaultTarget {
     const host = this.#world.host(name);
     const endMs = this.#world.queue.nowMs + lastsMs;
     const turn = () => {
-      host.starved = !this.calm && this.#world.queue.nowMs < endMs;
+      host.starved = !this.isQuietPhase && this.#world.queue.nowMs < endMs;
       if (!host.starved) return;
       this.pause(name, 800);
       this.after(1000, turn);
@@ -208,7 +208,7 @@ export class WorldFaultTarget implements FaultTarget {
     turn();
   }
 
-  deafen(name: string, lastsMs: number): void {
+  dropInbound(name: string, lastsMs: number): void {
     for (const { from, to, link } of this.#directions()) {
       if (to !== name) continue;
       const quality = this.#world.network.quality(from, to, link);
@@ -294,7 +294,7 @@ export class WorldFaultTarget implements FaultTarget {
     for (const { from, to, link } of this.#directions()) {
       if (!this.#random.chance(0.3)) continue;
       this.after(this.#random.unit() * lastsMs, () => {
-        if (this.calm) return;
+        if (this.isQuietPhase) return;
         this.#world.observeQuorum();
         this.#world.network.quality(from, to, link).clogged = true;
       });

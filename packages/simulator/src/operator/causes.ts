@@ -22,12 +22,12 @@ export class Causes {
   arbiterFailed = false;
 
   /** Returns when a node first failed or was isolated, or undefined if it has been healthy. */
-  troubleSinceMs(host: string): number | undefined {
+  faultySinceMs(host: string): number | undefined {
     const times = [this.failed.get(host), this.isolated.get(host)].filter((each) => each !== undefined);
     return times.length === 0 ? undefined : Math.min(...times);
   }
 
-  get hasTrouble(): boolean {
+  get hasFaultyNode(): boolean {
     return this.failed.size > 0 || this.isolated.size > 0;
   }
 

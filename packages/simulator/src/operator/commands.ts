@@ -1,7 +1,7 @@
 import { ConfigurationDraft, parseStatements } from '@holdfast/formats';
-import { ConfigurationReading, changeToJson, diffConfigurations } from '@holdfast/model';
+import { changeToJson, diffConfigurations, StreamableConfiguration } from '@holdfast/model';
 import type { ApiRequest, ApiResponse } from '@holdfast/protocol';
-import { Joining } from '../workload/joining.ts';
+import { JoinProcedure } from '../workload/joining.ts';
 import { serviceOf } from '../world/service-name.ts';
 import { isUnmanaged, primitiveIds, servicesOfPrimitive } from './configured-services.ts';
 import { type Script, waitFor } from './script.ts';
@@ -9,32 +9,36 @@ import type { Site } from './site.ts';
 import { TICKET, TICKET_SERVICE } from './site-design.ts';
 
 /** The operator's response timeout in milliseconds, slightly longer than a daemon's request timeout. */
-const ANSWER_MS = 21_000;
+const RESPONSE_TIMEOUT_MS = 21_000;
 /** The `stopTimeoutMs` of every daemon. */
 const STOP_TIMEOUT_MS = 20_000;
 export const ORIGIN = 'operator';
 
 /** Picks the node on which the operator runs a command, preferring one with authority. */
-export function terminal(site: Site): string | undefined {
+export function pickOperatorNode(site: Site): string | undefined {
   const preferred = site.hosts.filter((host) => site.hasAuthority(host));
   const hosts = preferred.length > 0 ? preferred : site.hosts.filter((host) => site.isResponsive(host));
   return hosts.length > 0 ? site.random.pick(hosts) : undefined;
 }
 
 /** Sends a request. Returns undefined if no response arrives, in which case the outcome is unknown. */
-export function* ask(
+export function* sendRequest(
   site: Site,
   request: ApiRequest,
-  host = terminal(site),
+  host = pickOperatorNode(site),
 ): Script<ApiResponse | undefined> {
   if (host === undefined) return undefined;
   let response: ApiResponse | undefined;
-  const { life } = site.world.host(host);
-  const isSent = site.world.request(host, request, (answer) => {
-    response = answer;
+  const { generation } = site.world.host(host);
+  const isSent = site.world.request(host, request, (reply) => {
+    response = reply;
   });
   if (isSent)
-    yield* waitFor(() => response !== undefined || site.world.host(host).life !== life, ANSWER_MS, 20);
+    yield* waitFor(
+      () => response !== undefined || site.world.host(host).generation !== generation,
+      RESPONSE_TIMEOUT_MS,
+      20,
+    );
   if (response?.ok === false)
     site.world.note(`operator: ${request.kind} is refused: ${response.error.message}`);
   return response;
@@ -45,11 +49,11 @@ export function* edit(
   site: Site,
   description: string,
   change: (draft: ConfigurationDraft) => void,
-  host = terminal(site),
+  host = pickOperatorNode(site),
 ): Script<ApiResponse | undefined> {
   site.world.note(`operator: ${description}`);
-  const reading = yield* ask(site, { kind: 'configuration' }, host);
-  if (!reading?.ok || !(reading.value instanceof ConfigurationReading)) return reading;
+  const reading = yield* sendRequest(site, { kind: 'configuration' }, host);
+  if (!reading?.ok || !(reading.value instanceof StreamableConfiguration)) return reading;
   const { configuration, revisions } = reading.value.state;
   const draft = new ConfigurationDraft(configuration);
   change(draft);
@@ -59,7 +63,7 @@ export function* edit(
     (key) => revisions.get(key) ?? 0,
   );
   if (difference.operations.length === 0) return reading;
-  return yield* ask(site, { kind: 'change', change: changeToJson(difference), origin: ORIGIN }, host);
+  return yield* sendRequest(site, { kind: 'change', change: changeToJson(difference), origin: ORIGIN }, host);
 }
 
 /** Returns the edit that `configure load update` makes for the given statements. */
@@ -73,13 +77,13 @@ export function idOf(draft: ConfigurationDraft, service: string): string | undef
 }
 
 /** Records that a command justifies stopping a service and the rest of its group. */
-export function concerns(site: Site, service: string): void {
+export function allowStopOf(site: Site, service: string): void {
   const services = service === 'vip' || service === 'app' ? ['vip', 'app'] : servicesOfPrimitive(service);
   for (const each of services) site.causes.services.add(each);
 }
 
 /** Records that a command moves the managed services off a node. */
-export function evacuates(site: Site, host: string): void {
+export function recordEvacuation(site: Site, host: string): void {
   site.causes.evacuated.add(host);
   const configuration = site.configurationOf(host);
   if (!configuration) return;
@@ -93,7 +97,7 @@ export function evacuates(site: Site, host: string): void {
 export function signalStop(site: Site, host: string): void {
   if (!site.isUp(host)) return;
   site.world.note(`operator: stop the daemon of ${host}`);
-  evacuates(site, host);
+  recordEvacuation(site, host);
   site.world.stopped.add(host);
   if (!site.shutdowns.has(host)) site.shutdowns.set(host, site.nowMs);
   site.world.host(host).input((nowMs) => ({ kind: 'shutdown', nowMs, timeoutMs: STOP_TIMEOUT_MS }));
@@ -139,19 +143,19 @@ export function rejoin(site: Site, name: string): void {
   world.checkers.log.wiped(name);
   world.stopped.delete(name);
   const via = () => site.leader() ?? site.random.pick(site.hosts.filter((host) => host !== name));
-  new Joining({ world, name, via, onJoined: () => site.joining.delete(name) }).start();
+  new JoinProcedure({ world, name, via, onJoined: () => site.joining.delete(name) }).start();
 }
 
 export function* setTicket(
   site: Site,
   granted: boolean,
-  host = terminal(site),
+  host = pickOperatorNode(site),
 ): Script<ApiResponse | undefined> {
   site.world.note(`operator: ${granted ? 'grant' : 'revoke'} the ticket`);
   site.ticket = 'unknown';
-  concerns(site, TICKET_SERVICE);
+  allowStopOf(site, TICKET_SERVICE);
   const change = { granted: String(granted) };
-  const response = yield* ask(site, { kind: 'siteTicket', id: TICKET, change, origin: ORIGIN }, host);
+  const response = yield* sendRequest(site, { kind: 'siteTicket', id: TICKET, change, origin: ORIGIN }, host);
   // A start that was ordered before the revocation may still be in flight.
   if (response?.ok && !granted) yield 1000;
   if (response?.ok && site.hosts.some((each) => site.hasAuthority(each)))
@@ -167,5 +171,5 @@ export function* forceSnapshot(site: Site): Script {
     { kind: 'put', entity: { kind: 'operation-defaults', value: { id: 'padding', rules: [], pairs } } },
     { kind: 'delete', entityKind: 'operation-defaults', id: 'padding' },
   ];
-  yield* ask(site, { kind: 'change', change: { operations }, origin: ORIGIN });
+  yield* sendRequest(site, { kind: 'change', change: { operations }, origin: ORIGIN });
 }

@@ -1,6 +1,6 @@
 import type { Configuration } from '@holdfast/model';
 import { serviceOf } from '../world/service-name.ts';
-import { concerns, edit } from './commands.ts';
+import { allowStopOf, edit } from './commands.ts';
 import { primitiveIds } from './configured-services.ts';
 import { type EventOdds, type EventPair, FAULT_ODDS, PROCEDURE_ODDS } from './events.ts';
 import { FAULTS, type FaultName } from './faults.ts';
@@ -9,16 +9,16 @@ import { type Script, spawn, waitFor } from './script.ts';
 import type { Site } from './site.ts';
 
 /** Upper bound on the duration of any procedure or fault, in milliseconds. */
-const LONGEST_MS = 900_000;
+const MAX_DURATION_MS = 900_000;
 
 function draw<Name extends string>(site: Site, odds: Readonly<Record<Name, EventOdds>>): Name {
-  const lots = (Object.keys(odds) as Name[]).flatMap((name) => {
+  const weighted = (Object.keys(odds) as Name[]).flatMap((name) => {
     const { needs, worstFeature } = odds[name];
     const weight =
       odds[name].weight * (worstFeature !== undefined && site.features.has(worstFeature) ? 3 : 1);
     return needs === undefined || site.features.has(needs) ? Array.from({ length: weight }, () => name) : [];
   });
-  return site.random.pick(lots);
+  return site.random.pick(weighted);
 }
 
 /** One or two operator procedures on a settled cluster, usually with a fault timed to disrupt them. */
@@ -57,7 +57,7 @@ export class Episode {
       running.push(spawn(site.world.queue, this.perform(name, PROCEDURES[name](site, this))));
       yield site.random.integer(0, 2000);
     }
-    for (const { isDone } of running) yield* waitFor(isDone, LONGEST_MS);
+    for (const { isDone } of running) yield* waitFor(isDone, MAX_DURATION_MS);
     yield* this.awaitFault(site.random.pick(site.hosts));
   }
 
@@ -70,14 +70,14 @@ export class Episode {
   }
 
   /** Marks a point at which a fault on this node or the leader is most harmful, and usually injects it. */
-  *exposes(host: string): Script {
-    if (this.#isAimed || this.#site.random.chance(0.7)) yield* this.#strike(host);
+  *faultPoint(host: string): Script {
+    if (this.#isAimed || this.#site.random.chance(0.7)) yield* this.#injectFault(host);
   }
 
   /** Injects the fault if it is still pending, and waits until it is over. */
   *awaitFault(host: string): Script {
-    yield* this.#strike(host);
-    if (this.#fault) yield* waitFor(this.#fault.isDone, LONGEST_MS);
+    yield* this.#injectFault(host);
+    if (this.#fault) yield* waitFor(this.#fault.isDone, MAX_DURATION_MS);
   }
 
   /** Restores a configuration as `configure restore` does, keeping the counters of the write workload. */
@@ -86,14 +86,14 @@ export class Episode {
     yield* edit(site, 'restore an earlier configuration', (draft) => {
       const present = draft.configuration();
       const restored = primitiveIds(version);
-      for (const id of primitiveIds(present)) if (!restored.includes(id)) concerns(site, serviceOf(id));
+      for (const id of primitiveIds(present)) if (!restored.includes(id)) allowStopOf(site, serviceOf(id));
       // A member that is restored to a group may force the group to move.
-      if (restored.length !== primitiveIds(present).length) concerns(site, 'vip');
-      draft.become({ ...version, resourceDefaults: present.resourceDefaults });
+      if (restored.length !== primitiveIds(present).length) allowStopOf(site, 'vip');
+      draft.resetTo({ ...version, resourceDefaults: present.resourceDefaults });
     });
   }
 
-  *#strike(exposed: string): Script {
+  *#injectFault(exposed: string): Script {
     const site = this.#site;
     const name = this.#pendingFault;
     if (name === undefined) return;

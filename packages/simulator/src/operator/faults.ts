@@ -42,7 +42,7 @@ function* powerLoss(site: Site, host: string): Script {
 
 function* crash(site: Site, host: string): Script {
   if (site.isUp(host)) site.noteFailure(host);
-  site.world.host(host).endDaemon('killed', false);
+  site.world.host(host).terminateDaemon('killed', false);
   site.observe();
   yield site.random.pick([200, 2000, 8000]);
   site.world.startDaemon(host);

@@ -11,15 +11,15 @@ import type { RemoveMemberAnswer } from '@holdfast/protocol';
 import { DATABASE } from '../workload/extras.ts';
 import { renamedId, serviceOf } from '../world/service-name.ts';
 import {
-  ask,
-  concerns,
+  allowStopOf,
   edit,
-  evacuates,
   forceSnapshot,
   idOf,
   load,
   ORIGIN,
+  recordEvacuation,
   rejoin,
+  sendRequest,
   setTicket,
   signalStop,
   startAndWait,
@@ -33,7 +33,7 @@ import { type Script, waitFor } from './script.ts';
 import type { Site } from './site.ts';
 import { FOREIGN_MACHINE } from './site-design.ts';
 
-/** An operator task. It calls `exposes` on the episode wherever a fault would be most harmful. */
+/** An operator task. It calls `faultPoint` on the episode wherever a fault would be most harmful. */
 type Procedure = (site: Site, episode: Episode) => Script;
 
 /** A service, and a node that runs it or its promoted instance. */
@@ -46,10 +46,10 @@ function drawPlacement(site: Site, except: readonly string[] = []): Placement {
   const configuration = site.configuration();
   const services = configuration ? primitiveIds(configuration).map(serviceOf) : [];
   // Favour the database, because the promoted role has the most failure modes.
-  const lots = services
+  const weighted = services
     .filter((each) => !except.includes(each))
     .flatMap((each) => (each === DATABASE ? [each, each, each] : each));
-  const service = lots.length > 0 ? site.random.pick(lots) : 'store';
+  const service = weighted.length > 0 ? site.random.pick(weighted) : 'store';
   const hosts = site.hostsRunning(servicesOfPrimitive(service).at(-1) ?? service);
   return { service, host: site.random.pick(hosts.length > 0 ? hosts : site.hosts) };
 }
@@ -67,23 +67,23 @@ function* editService(
 }
 
 function* rename(site: Site, episode: Episode, { service, host } = drawPlacement(site)): Script {
-  concerns(site, service);
+  allowStopOf(site, service);
   const version = site.random.integer(1, 1_000_000);
   yield* editService(site, 'rename', service, (draft, id) => draft.rename(id, renamedId(id, version)));
-  yield* episode.exposes(host);
+  yield* episode.faultPoint(host);
 }
 
 function* remove(site: Site, episode: Episode, { service, host } = drawPlacement(site)): Script {
-  concerns(site, service);
+  allowStopOf(site, service);
   yield* editService(site, 'delete', service, (draft, id) =>
     draft.delete([...new Set([commandTarget(draft, id), id])]),
   );
-  yield* episode.exposes(host);
+  yield* episode.faultPoint(host);
 }
 
 function* restore(site: Site, episode: Episode): Script {
   yield* episode.restore(site.random.pick(episode.versions));
-  yield* episode.exposes(site.random.pick(site.hosts));
+  yield* episode.faultPoint(site.random.pick(site.hosts));
 }
 
 function* restartDaemons(site: Site, episode: Episode, hosts = site.random.shuffled(site.hosts)): Script {
@@ -92,7 +92,7 @@ function* restartDaemons(site: Site, episode: Episode, hosts = site.random.shuff
     yield* stopDaemon(site, host);
     yield site.random.integer(100, 1000);
     startNode(site, host);
-    yield* episode.exposes(host);
+    yield* episode.faultPoint(host);
     yield* startAndWait(site, host);
   }
 }
@@ -102,7 +102,7 @@ function* shutdown(site: Site, episode: Episode): Script {
   site.stopMs.set(host, site.random.pick([300, 3000, 8000, 8000]));
   signalStop(site, host);
   yield site.random.pick([0, 200, 700, 700, 1200]);
-  yield* episode.exposes(host);
+  yield* episode.faultPoint(host);
   yield* stopDaemon(site, host);
   site.stopMs.delete(host);
   if (site.random.chance(0.5)) yield* startAndWait(site, host);
@@ -113,7 +113,7 @@ function* workWithoutDaemon(site: Site, episode: Episode, placement: Placement, 
   const { random } = site;
   const { host } = placement;
   yield* stopDaemon(site, host);
-  yield* episode.exposes(host);
+  yield* episode.faultPoint(host);
   yield random.pick([500, 4000]);
   const change = random.pick(['rename', 'rename', 'delete', 'delete', 'none'] as const);
   if (random.chance(change === 'delete' ? 0.85 : 0.15) && !site.isUp(host)) switchOff(site, host, 'repair');
@@ -152,9 +152,9 @@ function maintenance(set: (site: Site, placement: Placement, on: boolean) => Scr
 
 function* standby(site: Site, episode: Episode): Script {
   const { host } = drawPlacement(site);
-  evacuates(site, host);
+  recordEvacuation(site, host);
   yield* edit(site, `standby ${host}`, (draft) => setNodeSwitch(draft, host, 'standby', true));
-  yield* episode.exposes(host);
+  yield* episode.faultPoint(host);
   yield 2000;
 }
 
@@ -164,13 +164,13 @@ function* move(
   { service, host } = drawPlacement(site, [DATABASE, 'worker']),
 ): Script {
   const node = site.random.pick(site.hosts.filter((each) => each !== host));
-  concerns(site, service);
+  allowStopOf(site, service);
   const top = (draft: ConfigurationDraft, id: string) => commandTarget(draft, id);
   yield* editService(site, `move to ${node}:`, service, (draft, id) =>
     preferNode(draft, top(draft, id), { node }),
   );
   if (service === 'vm') yield* waitFor(() => site.migration !== undefined, 1000);
-  yield* episode.exposes(site.random.pick([host, host, node]));
+  yield* episode.faultPoint(site.random.pick([host, host, node]));
   yield 3000;
   yield* editService(site, 'clear', service, (draft, id) => clearMoves(draft, top(draft, id)));
 }
@@ -185,17 +185,17 @@ function* migrate(site: Site, episode: Episode): Script {
 function* removeAndRejoin(site: Site, episode: Episode): Script {
   const { host: node } = drawPlacement(site);
   site.world.note(`operator: remove ${node}`);
-  evacuates(site, node);
+  recordEvacuation(site, node);
   for (let attempt = 0; attempt < 20; attempt++) {
     const via = site.random.pick(site.hosts.filter((host) => host !== node));
-    const response = yield* ask(site, { kind: 'removeMember', node, origin: ORIGIN }, via);
+    const response = yield* sendRequest(site, { kind: 'removeMember', node, origin: ORIGIN }, via);
     if (!response?.ok) return;
     if ((response.value as RemoveMemberAnswer).state === 'removed') {
       rejoin(site, node);
-      yield* episode.exposes(via);
+      yield* episode.faultPoint(via);
       return;
     }
-    if (attempt === 0) yield* episode.exposes(node);
+    if (attempt === 0) yield* episode.faultPoint(node);
     yield 500;
   }
 }
@@ -213,9 +213,9 @@ function* stopAll(site: Site, episode: Episode): Script {
   const slowMs = site.random.pick([300, 9000, 9000]);
   for (const host of site.hosts)
     site.stopMs.set(host, host === leader && site.random.chance(0.7) ? 30 : slowMs);
-  const response = yield* ask(site, { kind: 'stopAll', origin: ORIGIN });
+  const response = yield* sendRequest(site, { kind: 'stopAll', origin: ORIGIN });
   yield site.random.integer(0, 1500);
-  yield* episode.exposes(leader ?? site.random.pick(site.hosts));
+  yield* episode.faultPoint(leader ?? site.random.pick(site.hosts));
   if (response?.ok) yield* waitFor(() => !site.hosts.some((host) => site.isUp(host)), 30_000);
   site.stopMs.clear();
   yield 1000;
@@ -229,7 +229,7 @@ function* stopAll(site: Site, episode: Episode): Script {
 function* stopOneByOne(site: Site, episode: Episode): Script {
   for (const host of site.random.shuffled(site.hosts)) {
     signalStop(site, host);
-    yield* episode.exposes(host);
+    yield* episode.faultPoint(host);
     yield* stopDaemon(site, host);
     yield site.random.pick([0, 1000]);
   }
@@ -242,8 +242,8 @@ function* fenceNode(site: Site, episode: Episode): Script {
   site.world.note(`operator: fence ${node}`);
   site.causes.fenceRequests.add(node);
   site.noteFailure(node);
-  yield* episode.exposes(site.random.pick(site.hosts));
-  yield* ask(site, { kind: 'fence', node, action: 'reboot', origin: ORIGIN });
+  yield* episode.faultPoint(site.random.pick(site.hosts));
+  yield* sendRequest(site, { kind: 'fence', node, action: 'reboot', origin: ORIGIN });
 }
 
 /** Deploys a release of the group's last member that cannot start anywhere, beyond the first retry. */
@@ -255,7 +255,7 @@ function* badDeployment(site: Site, episode: Episode): Script {
   site.causes.services.add('app');
   site.world.services.get(host)?.crash('app');
   yield 6000;
-  yield* episode.exposes(host);
+  yield* episode.faultPoint(host);
   yield 14_000;
   site.unstartable.delete('app');
 }
@@ -264,7 +264,7 @@ function* badDeployment(site: Site, episode: Episode): Script {
 function* addRemoteNode(site: Site, episode: Episode): Script {
   const text = `primitive ${FOREIGN_MACHINE} ocf:pacemaker:remote params server=192.0.2.1`;
   yield* edit(site, 'configure a remote node', load(text));
-  yield* episode.exposes(site.random.pick(site.hosts));
+  yield* episode.faultPoint(site.random.pick(site.hosts));
   yield 1000;
   yield* edit(site, 'delete the remote node', (draft) => {
     if (draft.find(FOREIGN_MACHINE)) draft.delete([FOREIGN_MACHINE]);

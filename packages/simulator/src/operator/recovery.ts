@@ -3,14 +3,14 @@ import { clearMoves, commandTarget } from '@holdfast/formats';
 import type { AdviceChecker } from '../checkers/l8-advice.ts';
 import { HEALTHY_FENCING } from '../world/fence-device.ts';
 import { serviceOf } from '../world/service-name.ts';
-import { ask, edit, ORIGIN, rejoin, setTicket, startNode, terminal } from './commands.ts';
+import { edit, ORIGIN, pickOperatorNode, rejoin, sendRequest, setTicket, startNode } from './commands.ts';
 import { primitiveIds, servicesOfPrimitive } from './configured-services.ts';
 import { type Script, waitFor } from './script.ts';
 import type { Site } from './site.ts';
 import { TICKET_SERVICE } from './site-design.ts';
 
 /** Milliseconds that the operator waits for automatic recovery before reading the status. */
-const PATIENCE_MS = 4000;
+const OPERATOR_DELAY_MS = 4000;
 /** Upper bound in milliseconds for automatic recovery: the boot grace period, then a watchdog timeout. */
 const SELF_RECOVERY_MS = 40_000;
 /** Time within which a cluster with all of its nodes settles. Milliseconds. */
@@ -25,7 +25,7 @@ function missingServices(site: Site): string[] | undefined {
 }
 
 function statusText(site: Site): string {
-  const status = site.statusOf(terminal(site));
+  const status = site.statusOf(pickOperatorNode(site));
   if (!status) return '';
   const problems = problemsOf(status).map(({ subjects, text, cause }) =>
     [...subjects, text, cause ?? ''].join(' '),
@@ -65,7 +65,7 @@ function* recoverWithoutRepair(site: Site, advice: AdviceChecker): Script {
   const allRun = () => missingServices(site)?.length === 0;
   if (down().length === 0 || down().length === site.hosts.length) return;
   for (let round = 0; round < 4; round++) {
-    yield* waitFor(allRun, PATIENCE_MS, 500);
+    yield* waitFor(allRun, OPERATOR_DELAY_MS, 500);
     if (!(yield* advice.follow())) break;
   }
   const namesMachine = () => down().length === 0 || down().some((host) => statusText(site).includes(host));
@@ -115,5 +115,6 @@ export function* tidyUp(site: Site): Script {
     for (const id of primitiveIds(draft.configuration())) clearMoves(draft, commandTarget(draft, id));
   });
   if (site.features.has('ticket') && site.ticket !== 'granted') yield* setTicket(site, true);
-  if (site.statusOf(site.leader())?.failures.length) yield* ask(site, { kind: 'cleanup', origin: ORIGIN });
+  if (site.statusOf(site.leader())?.failures.length)
+    yield* sendRequest(site, { kind: 'cleanup', origin: ORIGIN });
 }

@@ -8,11 +8,11 @@ import type { SeedResult } from '../run-seed.ts';
 import { Bootstrap } from '../workload/bootstrap.ts';
 import { NO_EXTRAS } from '../workload/extras.ts';
 import { FinalReads } from '../workload/final-reads.ts';
-import { Operator } from '../workload/operator.ts';
+import { CounterClient } from '../workload/operator.ts';
 import { ObjectStore } from '../world/object-store.ts';
 import { SeededRandom } from '../world/random.ts';
 import { World } from '../world/world.ts';
-import { concerns } from './commands.ts';
+import { allowStopOf } from './commands.ts';
 import { Episode } from './episode.ts';
 import { assignedPair } from './events.ts';
 import { recover, tidyUp } from './recovery.ts';
@@ -34,7 +34,7 @@ const STREAM = 0x6f706572;
 const EPISODES = 4;
 const OBSERVATION_MS = 250;
 /** Upper bound on the duration of a run, in milliseconds. */
-const LONGEST_RUN_MS = 3_600_000;
+const MAX_RUN_MS = 3_600_000;
 
 function createSite({ seed, computePolicy, traceLines = 0 }: OperatorSeedOptions): Site {
   const random = new SeededRandom(seed ^ STREAM);
@@ -50,7 +50,7 @@ function createSite({ seed, computePolicy, traceLines = 0 }: OperatorSeedOptions
     keepsCleanExits: true,
   });
   world.objects = new ObjectStore(world.queue, random.fork());
-  world.objects.isWell = true;
+  world.objects.isHealthy = true;
   // Most non-atomic object stores pass the health check, and show their race only when they stall.
   world.objects.isAtomic = !(features.has('non-atomic store') && random.chance(0.3));
   world.note(`features: ${[...features].join(', ')}`);
@@ -62,7 +62,7 @@ function observeTicket(site: Site, resets: ResetCauseChecker): void {
   if (resets.hasAdmittedDaemon) return;
   if (!site.hosts.some((host) => site.world.isOn(host))) site.ticket = 'revoked';
   else if (site.ticket === 'granted') site.ticket = 'unknown';
-  concerns(site, TICKET_SERVICE);
+  allowStopOf(site, TICKET_SERVICE);
 }
 
 /** Connects the checkers to the world and lets them observe it for the rest of the run. */
@@ -83,14 +83,14 @@ function* observe(site: Site, stops: StopCauseChecker): Script {
   }
 }
 
-function startWrites({ world, random, hosts }: Site): Operator {
-  const writer = new Operator({
+function startWrites({ world, random, hosts }: Site): CounterClient {
+  const writer = new CounterClient({
     name: 'a',
     access: {
       hostNames: hosts,
       after: (delayMs, action) => world.queue.after(delayMs, action),
       nowMs: () => world.queue.nowMs,
-      request: (host, request, onAnswer) => world.request(host, request, onAnswer),
+      request: (host, request, onResponse) => world.request(host, request, onResponse),
     },
     random: random.fork(),
     writes: world.checkers.writes,
@@ -139,7 +139,7 @@ export function runOperatorSeed(options: OperatorSeedOptions): SeedResult {
   const { checkers } = world;
   const run = spawn(world.queue, operate(site, options));
   const isOver = () => checkers.findings.length > 0 || run.isDone();
-  world.queue.runUntil(LONGEST_RUN_MS, isOver);
+  world.queue.runUntil(MAX_RUN_MS, isOver);
   if (!isOver()) checkers.report('L4-answers', 'the run did not end within an hour');
   return {
     seed: options.seed,

@@ -1,7 +1,7 @@
 import { FIRST_RECORD_KEY, type FirstRecord } from '@holdfast/node';
 import { CLUSTER_UUID, type World } from '../world/world.ts';
 import { designChange } from './cluster-design.ts';
-import { Joining } from './joining.ts';
+import { JoinProcedure } from './joining.ts';
 
 /**
  * Sets up a cluster as an operator would: bootstraps one node, joins the others with tokens, then writes the
@@ -40,7 +40,12 @@ export class Bootstrap {
     }
     const world = this.#world;
     const founder = this.#founder;
-    new Joining({ world, name, via: () => founder, onJoined: () => this.#joinNext(rest.slice(1)) }).start();
+    new JoinProcedure({
+      world,
+      name,
+      via: () => founder,
+      onJoined: () => this.#joinNext(rest.slice(1)),
+    }).start();
   }
 
   #configure(): void {
@@ -51,14 +56,14 @@ export class Bootstrap {
       origin: 'bootstrap',
     } as const;
     let answered = false;
-    const again = () => {
+    const retry = () => {
       if (answered) return;
       answered = true;
       this.#world.queue.after(300, () => this.#configure());
     };
     this.#world.request(this.#founder, request, (response) => {
       if (!response.ok) {
-        again();
+        retry();
         return;
       }
       answered = true;
@@ -66,6 +71,6 @@ export class Bootstrap {
       this.done = true;
       this.#world.note('configuration is written');
     });
-    this.#world.queue.after(5000, again);
+    this.#world.queue.after(5000, retry);
   }
 }

@@ -2,7 +2,7 @@ import { FIRST_RECORD_KEY } from '@holdfast/node';
 import type { ApiRequest, ApiResponse, JoinGrant } from '@holdfast/protocol';
 import { CLUSTER_UUID, type World } from '../world/world.ts';
 
-export interface JoiningOptions {
+export interface JoinProcedureOptions {
   readonly world: World;
   /** Name of the joining host, whose disk is empty. */
   readonly name: string;
@@ -16,12 +16,12 @@ const ATTEMPT_MS = 25_000;
 const PAUSE_MS = 500;
 
 /** Joins a host as an operator would: gets a token, joins and writes the first record. Retries on failure. */
-export class Joining {
-  readonly #options: JoiningOptions;
+export class JoinProcedure {
+  readonly #options: JoinProcedureOptions;
   #attempt = 0;
   #joined = false;
 
-  constructor(options: JoiningOptions) {
+  constructor(options: JoinProcedureOptions) {
     this.#options = options;
   }
 
@@ -32,18 +32,18 @@ export class Joining {
     const ticketPeerId = `ticket-${name}-${attempt}`;
     const { voter, witness } = world.design.roles.get(name) ?? { voter: true, witness: false };
     const origin = 'operator';
-    const ask = (request: ApiRequest, onSuccess: (response: ApiResponse) => void) => {
+    const send = (request: ApiRequest, onSuccess: (response: ApiResponse) => void) => {
       const sent = world.request(via, request, (response) => {
         if (attempt !== this.#attempt || this.#joined) return;
         if (response.ok) onSuccess(response);
-        else this.#again(attempt);
+        else this.#retry(attempt);
       });
-      if (!sent) this.#again(attempt);
+      if (!sent) this.#retry(attempt);
     };
-    world.queue.after(ATTEMPT_MS, () => this.#again(attempt));
-    ask({ kind: 'token', ticketPeerId, name, voter, witness, validMs: 7_200_000, origin }, () => {
+    world.queue.after(ATTEMPT_MS, () => this.#retry(attempt));
+    send({ kind: 'token', ticketPeerId, name, voter, witness, validMs: 7_200_000, origin }, () => {
       const { peerId, addresses } = world.contact(name);
-      ask({ kind: 'join', ticketPeerId, peerId, name, addresses }, (response) => {
+      send({ kind: 'join', ticketPeerId, peerId, name, addresses }, (response) => {
         this.#finish((response as { value: unknown }).value as JoinGrant);
       });
     });
@@ -64,7 +64,7 @@ export class Joining {
     onJoined();
   }
 
-  #again(attempt: number): void {
+  #retry(attempt: number): void {
     if (attempt !== this.#attempt || this.#joined) return;
     this.#attempt++;
     this.#options.world.queue.after(PAUSE_MS, () => {

@@ -1,16 +1,16 @@
-import { ConfigurationReading } from '@holdfast/model';
+import { StreamableConfiguration } from '@holdfast/model';
 import { assert } from '@holdfast/ports';
 import type { ApiRequest, ApiResponse } from '@holdfast/protocol';
 import type { AcknowledgedWritesChecker } from '../checkers/s3-acknowledged-survives.ts';
 import type { SeededRandom } from '../world/random.ts';
 
 /** A client's access to the simulated cluster and its clock. */
-export interface OperatorAccess {
+export interface ClusterAccess {
   readonly hostNames: readonly string[];
   after(delayMs: number, action: () => void): void;
   nowMs(): number;
   /** Sends a request. Returns false if the host's daemon is down. The response may never arrive. */
-  request(host: string, request: ApiRequest, onAnswer: (response: ApiResponse) => void): boolean;
+  request(host: string, request: ApiRequest, onResponse: (response: ApiResponse) => void): boolean;
 }
 
 /**
@@ -18,11 +18,11 @@ export interface OperatorAccess {
  * checker. It has one write in flight at a time. A write with an unknown outcome may still take effect, so it then
  * switches to a new counter. Every counter therefore only increases.
  */
-export class Operator {
+export class CounterClient {
   readonly #name: string;
   #generation = 1;
   #writing = false;
-  readonly #access: OperatorAccess;
+  readonly #access: ClusterAccess;
   readonly #random: SeededRandom;
   readonly #writes: AcknowledgedWritesChecker;
   readonly #meanPauseMs: number;
@@ -31,7 +31,7 @@ export class Operator {
 
   constructor(options: {
     name: string;
-    access: OperatorAccess;
+    access: ClusterAccess;
     random: SeededRandom;
     writes: AcknowledgedWritesChecker;
     meanPauseMs: number;
@@ -97,7 +97,7 @@ export class Operator {
 /** Extracts the counters from a configuration response. */
 export function countersIn(value: unknown): Map<string, number> {
   const counters = new Map<string, number>();
-  assert(value instanceof ConfigurationReading, 'a configuration is answered as a reading');
+  assert(value instanceof StreamableConfiguration, 'a configuration is answered as a reading');
   for (const block of value.state.configuration.resourceDefaults) {
     const text = block.pairs.find((pair) => pair.name === 'counter')?.value;
     if (block.id && text) counters.set(block.id, Number(text));

@@ -16,12 +16,12 @@ export class StatusReader {
     const { queue, checkers, design } = this.#world;
     queue.after(this.#random.exponential(5000), () => {
       const name = this.#random.pick(design.hostNames);
-      const askedMs = queue.nowMs;
+      const sentMs = queue.nowMs;
       this.#world.request(name, { kind: 'status' }, (response) => {
         if (!response.ok) return;
         // A paused daemon responds only when it resumes, so accept any state since the request was sent.
-        const heldMs = queue.nowMs - askedMs + this.#world.host(name).heldMs();
-        checkers.labels.answered(name, response.value as StatusReport, queue.nowMs, heldMs);
+        const heldMs = queue.nowMs - sentMs + this.#world.host(name).heldMs();
+        checkers.labels.checkResponse(name, response.value as StatusReport, queue.nowMs, heldMs);
       });
       this.start();
     });

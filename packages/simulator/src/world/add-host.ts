@@ -1,14 +1,14 @@
 import type { NodeOptions } from '@holdfast/node';
 import type { Envelope } from '@holdfast/protocol';
 import { DATABASE } from '../workload/extras.ts';
-import { type HostSurroundings, SimulatedHost } from './host.ts';
+import { type HostEnvironment, SimulatedHost } from './host.ts';
 import { HEALTHY_AGENTS, HostServices, type ServiceObserver } from './services.ts';
 import { SimulatedWatchdog } from './simulated-watchdog.ts';
 import type { World } from './world.ts';
 
 /** State and callbacks shared by all hosts of a world. */
 export interface SharedParts
-  extends Pick<HostSurroundings, 'codec' | 'flushesOnCleanExit' | 'carryOut' | 'daemonEnded'> {
+  extends Pick<HostEnvironment, 'codec' | 'flushesOnCleanExit' | 'carryOut' | 'daemonEnded'> {
   readonly clusterUuid: string;
   /** Services that are between `migrate_to` and `migrate_from`. */
   readonly migrating: Set<string>;
@@ -33,9 +33,9 @@ export function addHost(world: World, name: string, shared: SharedParts): void {
     world.scheduleBoot(name, 'reboot');
   });
   world.watchdogs.set(name, watchdog);
-  const surroundings = surroundingsOf(world, name, services, shared);
+  const environment = hostEnvironmentOf(world, name, services, shared);
   const makeOptions = (host: SimulatedHost) => nodeOptionsOf(world, host, shared.clusterUuid);
-  world.hosts.set(name, new SimulatedHost(name, surroundings, makeOptions));
+  world.hosts.set(name, new SimulatedHost(name, environment, makeOptions));
 }
 
 /** Simulates `migrate_to` of a virtual machine, which resumes on the target if that is reachable. */
@@ -64,15 +64,15 @@ function observerOf(world: World): ServiceObserver {
       world.note(`${host}: ${resource} is found active`);
       world.checkers.found(host, resource);
     },
-    misled: (host, problem) => world.checkers.report('S20-changes', `on ${host}: ${problem}`),
+    wrongParameters: (host, problem) => world.checkers.report('S20-changes', `on ${host}: ${problem}`),
     commanded: (host, run) => {
       world.note(`${host}: ${run.operation} ${run.resource}`);
       world.observeQuorum();
       world.checkers.commanded(world.host(host), run);
     },
-    answered: (host, run, rcCode) => {
-      world.checkers.answered(host, run, rcCode);
-      if (run.resource === DATABASE) world.scores.tell(host);
+    agentReturned: (host, run, rcCode) => {
+      world.checkers.agentReturned(host, run, rcCode);
+      if (run.resource === DATABASE) world.scores.publish(host);
     },
   };
 }
@@ -90,17 +90,17 @@ function nodeOptionsOf(world: World, host: SimulatedHost, clusterUuid: string): 
     maxParallelActions: 0,
     cores: 2,
     bootId: `boot-${host.boots}`,
-    lifeId: `${host.name}-${host.life}`,
+    incarnationId: `${host.name}-${host.generation}`,
     ...(host.featureLevel === undefined ? {} : { featureLevel: host.featureLevel }),
   };
 }
 
-function surroundingsOf(
+function hostEnvironmentOf(
   world: World,
   name: string,
   services: HostServices,
   shared: SharedParts,
-): HostSurroundings {
+): HostEnvironment {
   const mark = world.trace.markOf(name);
   const messageMark = world.trace.markOf('message');
   return {
@@ -110,17 +110,17 @@ function surroundingsOf(
     codec: shared.codec,
     flushesOnCleanExit: shared.flushesOnCleanExit,
     carryOut: shared.carryOut,
-    daemonEnds: () => world.observeQuorum(),
+    beforeDaemonExit: () => world.observeQuorum(),
     daemonEnded: shared.daemonEnded,
     coreFailed: (host, error) => {
       const text = error instanceof Error ? `${error.message}\n${error.stack ?? ''}` : String(error);
       world.checkers.report('assertion', `${host.name}: ${text}`);
     },
-    fed: (kind, nowMs) => {
+    inputReceived: (kind, nowMs) => {
       world.trace.mix(world.queue.nowMs, mark);
       world.trace.mix(nowMs, world.trace.markOf(kind));
     },
-    heard: (host, { nowMs, from, message }) => {
+    messageReceived: (host, { nowMs, from, message }) => {
       world.trace.mix(world.queue.nowMs, mark);
       world.trace.mix(nowMs, messageMark);
       world.checkers.delivered(host, from, message as Envelope);
@@ -130,7 +130,7 @@ function surroundingsOf(
     persisted: ({ name }, operation) => {
       if (operation.op === 'append') {
         world.checkers.log.appended(name, operation.entries);
-        world.moments?.appended(name, operation.entries);
+        world.faultHooks?.appended(name, operation.entries);
       } else if (operation.op === 'truncateFrom') world.checkers.log.truncated(name, operation.index);
     },
   };

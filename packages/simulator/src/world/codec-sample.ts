@@ -1,9 +1,9 @@
 import type { Envelope, PeerMessage } from '@holdfast/protocol';
 
 /** Number of messages of each shape that are serialized before sampling starts. */
-const FIRST = 100;
+const UNSAMPLED_COUNT = 100;
 /** Sampling interval for frequent messages: one in this many is serialized. */
-const EACH = 10;
+const SAMPLE_INTERVAL = 10;
 
 /** Trie node for a sequence of message kinds in an envelope, with how often it was sent. */
 interface Composition {
@@ -19,7 +19,7 @@ interface Composition {
 export class CodecSample {
   readonly #root: Composition = { next: new Map(), count: 0 };
 
-  takes({ parts }: Envelope): boolean {
+  shouldEncode({ parts }: Envelope): boolean {
     let at = this.#root;
     for (const part of parts) {
       const kind = kindOf(part);
@@ -31,7 +31,7 @@ export class CodecSample {
       at = next;
     }
     at.count++;
-    return at.count <= FIRST || at.count % EACH === 0;
+    return at.count <= UNSAMPLED_COUNT || at.count % SAMPLE_INTERVAL === 0;
   }
 }
 

@@ -1,13 +1,13 @@
 import type { SimulatedHost } from './host.ts';
 
-const NOBODY: ReadonlySet<string> = new Set();
+const NO_PEERS: ReadonlySet<string> = new Set();
 
 /** The connection from one host to another. */
 export class Connection {
   readonly sender: SimulatedHost;
   readonly receiver: SimulatedHost;
-  #senderAdmits = NOBODY;
-  #receiverAdmits = NOBODY;
+  #senderAdmits = NO_PEERS;
+  #receiverAdmits = NO_PEERS;
   #senderId = '';
   #receiverId = '';
   #known = false;

@@ -36,7 +36,7 @@ function quorateHosts(
 }
 
 /** Computes which hosts have quorum, caching the result until connectivity, a daemon or a voter list changes. */
-export class QuorumWatch {
+export class QuorumTracker {
   readonly #hostList: readonly SimulatedHost[];
   readonly #network: SimulatedNetwork;
   readonly #links: readonly number[];
@@ -101,13 +101,13 @@ export function hostsWithMajority(
     if (!isFit(host)) continue;
     const { name } = host;
     const voters = host.node?.inspect().voters ?? [];
-    const heard = voters.filter(
+    const reachable = voters.filter(
       (other) =>
         other === name ||
         (isFit(hosts.get(other)) &&
           links.some((link) => carries(name, other, link) && carries(other, name, link))),
     );
-    if (heard.length * 2 > voters.length) result.add(name);
+    if (reachable.length * 2 > voters.length) result.add(name);
   }
   return result;
 }

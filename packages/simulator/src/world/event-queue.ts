@@ -17,11 +17,11 @@ export class EventQueue {
   readonly #heap: QueuedEvent[] = [];
   #sequence = 0;
   #atOnce = 0;
-  readonly #standsStill: () => void;
+  readonly #onLivelock: () => void;
 
   /** @param onLivelock called when events keep running without virtual time advancing */
-  constructor(standsStill: () => void = () => undefined) {
-    this.#standsStill = standsStill;
+  constructor(onLivelock: () => void = () => undefined) {
+    this.#onLivelock = onLivelock;
   }
 
   /**
@@ -63,7 +63,7 @@ export class EventQueue {
     if (!next || next.atMs > untilMs) return false;
     this.#removeFirst();
     this.#atOnce = next.atMs === this.nowMs ? this.#atOnce + 1 : 0;
-    if (this.#atOnce === MAX_AT_ONCE) this.#standsStill();
+    if (this.#atOnce === MAX_AT_ONCE) this.#onLivelock();
     this.nowMs = next.atMs;
     this.executed++;
     next.run(next.subject);

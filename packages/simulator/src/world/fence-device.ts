@@ -54,13 +54,13 @@ export class FenceDevice {
 
   /** @param from the host on which the agent runs */
   run(from: string, run: FenceRun, onResult: (result: FenceResult) => void): void {
-    const beganMs = this.#queue.nowMs;
+    const startMs = this.#queue.nowMs;
     const finish = (rcCode: number | undefined, output = '') => {
       onResult({
         runId: run.runId,
         ...(rcCode === undefined ? {} : { rcCode }),
         timedOut: rcCode === undefined,
-        execTimeMs: Math.round(this.#queue.nowMs - beganMs),
+        execTimeMs: Math.round(this.#queue.nowMs - startMs),
         output,
       });
     };
@@ -79,7 +79,7 @@ export class FenceDevice {
       return;
     }
     if (run.action !== 'off' && run.action !== 'reboot') {
-      this.#queue.after(delayMs, () => finish(this.#answer(run)));
+      this.#queue.after(delayMs, () => finish(this.#queryExitCode(run)));
       return;
     }
     const target = run.target ?? '';
@@ -113,7 +113,7 @@ export class FenceDevice {
     this.supplies.switchOn(target, supply);
   }
 
-  #answer(run: FenceRun): number {
+  #queryExitCode(run: FenceRun): number {
     if (run.action === 'status' && run.target) return this.#power.isOn(run.target) ? 0 : 2;
     return 0;
   }

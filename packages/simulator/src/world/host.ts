@@ -9,7 +9,7 @@ import type { HostServices } from './services.ts';
 import { WriteQueue } from './write-queue.ts';
 
 /** The simulation services and callbacks that a host uses. */
-export interface HostSurroundings {
+export interface HostEnvironment {
   readonly queue: EventQueue;
   readonly random: SeededRandom;
   /** Whether disk writes are round-tripped through JSON. */
@@ -20,7 +20,7 @@ export interface HostSurroundings {
   /** Executes every node output except timers, persistence and agent runs. */
   carryOut(host: SimulatedHost, output: NodeOutput): void;
   /** Called just before the daemon exits. */
-  daemonEnds(host: SimulatedHost): void;
+  beforeDaemonExit(host: SimulatedHost): void;
   /** Called after the daemon has exited, failed an assertion or been killed. */
   daemonEnded(host: SimulatedHost, reason: string, clean: boolean): void;
   /** Called when the node core throws, which is always a finding. */
@@ -30,9 +30,9 @@ export interface HostSurroundings {
   /** Called when a batch has been synced to the disk. */
   synced(host: SimulatedHost, batch: readonly StoreOperation[]): void;
   /** Called for every node input except messages, for the digest of the run. */
-  fed(kind: NodeInput['kind'], nowMs: number): void;
+  inputReceived(kind: NodeInput['kind'], nowMs: number): void;
   /** Called for every message that reaches a node, for the digest and the checkers. */
-  heard(host: SimulatedHost, message: Extract<NodeInput, { kind: 'message' }>): void;
+  messageReceived(host: SimulatedHost, message: Extract<NodeInput, { kind: 'message' }>): void;
   /** Called after every step, for the checkers. */
   stepped(host: SimulatedHost): void;
 }
@@ -41,7 +41,7 @@ export interface HostSurroundings {
  * Errors on which a daemon exits by design: its store was rolled back (rule 16), or its software is too old for the
  * next log entry (S14).
  */
-const ENDING: ReadonlySet<string> = new Set(['STORE_OUTDATED', 'MEMBER_TOO_OLD']);
+const EXPECTED_EXIT_ERRORS: ReadonlySet<string> = new Set(['STORE_OUTDATED', 'MEMBER_TOO_OLD']);
 /** Value of the local monotonic clock when a daemon starts. */
 const FIRST_MS = 1000;
 
@@ -72,7 +72,7 @@ export class SimulatedHost {
   diskDelayMs = 1;
   wallOffsetMs = 0;
   /** Incremented at each daemon start and exit, so that events for an earlier daemon can be discarded. */
-  life = 0;
+  generation = 0;
   /** Incremented whenever the daemon starts, exits, is paused or resumes. */
   version = 0;
   /** The state that the checkers last saw in this incarnation, so that they process only changes. */
@@ -84,30 +84,26 @@ export class SimulatedHost {
   #pausedAtMs = 0;
   /** End time and duration of the last pause. */
   #lastPause = { endMs: Number.NEGATIVE_INFINITY, lengthMs: 0 };
-  readonly #surroundings: HostSurroundings;
+  readonly #environment: HostEnvironment;
   readonly #makeOptions: (host: SimulatedHost) => NodeOptions;
   #waiting: ((nowMs: number) => NodeInput)[] = [];
   #writes: WriteQueue;
   #writing = false;
   #timerAtMs = Number.POSITIVE_INFINITY;
 
-  constructor(
-    name: string,
-    surroundings: HostSurroundings,
-    makeOptions: (host: SimulatedHost) => NodeOptions,
-  ) {
+  constructor(name: string, environment: HostEnvironment, makeOptions: (host: SimulatedHost) => NodeOptions) {
     this.name = name;
     this.peerId = `peer-${name}-1`;
-    this.#surroundings = surroundings;
-    this.disk = new SimulatedDisk({ codec: surroundings.codec });
-    this.#writes = new WriteQueue(this.disk, surroundings.random);
+    this.#environment = environment;
+    this.disk = new SimulatedDisk({ codec: environment.codec });
+    this.#writes = new WriteQueue(this.disk, environment.random);
     this.#makeOptions = makeOptions;
   }
 
   /** Returns the local monotonic time, which restarts with each daemon. */
   localNowMs(): number {
     const { atMs, localMs } = this.#clockSet;
-    return localMs + (this.#surroundings.queue.nowMs - atMs) * this.#clockRate;
+    return localMs + (this.#environment.queue.nowMs - atMs) * this.#clockRate;
   }
 
   /** The daemon's uptime by the local clock. */
@@ -117,25 +113,25 @@ export class SimulatedHost {
 
   /** Changes the rate of the local clock without making it jump. */
   setClockRate(rate: number): void {
-    this.#clockSet = { atMs: this.#surroundings.queue.nowMs, localMs: this.localNowMs() };
+    this.#clockSet = { atMs: this.#environment.queue.nowMs, localMs: this.localNowMs() };
     this.#clockRate = rate;
     this.#timerAtMs = Number.POSITIVE_INFINITY;
     this.#armTimer();
   }
 
   wallMs(): number {
-    return 1_900_000_000_000 + this.#surroundings.queue.nowMs + this.wallOffsetMs;
+    return 1_900_000_000_000 + this.#environment.queue.nowMs + this.wallOffsetMs;
   }
 
   startDaemon(): void {
     if (this.node || !this.powered) return;
-    this.life++;
+    this.generation++;
     this.version++;
     this.seen = nothingSeen();
-    this.#clockSet = { atMs: this.#surroundings.queue.nowMs, localMs: FIRST_MS };
+    this.#clockSet = { atMs: this.#environment.queue.nowMs, localMs: FIRST_MS };
     this.paused = false;
     this.#waiting = [];
-    this.#writes = new WriteQueue(this.disk, this.#surroundings.random);
+    this.#writes = new WriteQueue(this.disk, this.#environment.random);
     this.#writing = false;
     this.#timerAtMs = Number.POSITIVE_INFINITY;
     this.node = new ClusterNode(this.#makeOptions(this));
@@ -144,16 +140,16 @@ export class SimulatedHost {
   }
 
   /** Terminates the daemon, whether it was killed or exits by itself. Services keep running. */
-  endDaemon(reason: string, clean: boolean): void {
+  terminateDaemon(reason: string, clean: boolean): void {
     if (!this.node) return;
-    this.#surroundings.daemonEnds(this);
-    if (clean && this.#surroundings.flushesOnCleanExit) this.#writes.sync();
+    this.#environment.beforeDaemonExit(this);
+    if (clean && this.#environment.flushesOnCleanExit) this.#writes.sync();
     else this.#writes.crash();
     this.node = null;
-    this.life++;
+    this.generation++;
     this.version++;
-    this.#surroundings.services.daemonDied();
-    this.#surroundings.daemonEnded(this, reason, clean);
+    this.#environment.services.daemonDied();
+    this.#environment.daemonEnded(this, reason, clean);
   }
 
   switchOn(): void {
@@ -164,27 +160,27 @@ export class SimulatedHost {
 
   powerOff(reason: string): void {
     if (!this.powered) return;
-    this.endDaemon(reason, false);
-    this.#surroundings.services.powerLost();
+    this.terminateDaemon(reason, false);
+    this.#environment.services.powerLost();
     this.powered = false;
   }
 
   /** Kills the daemon and gives the host an empty disk and a new identity. */
   replaceDisk(): void {
-    this.endDaemon('killed', false);
+    this.terminateDaemon('killed', false);
     this.disk.wipe();
-    this.#surroundings.services.things.storeLost();
+    this.#environment.services.dynamicResources.storeLost();
     this.peerId = `peer-${this.name}-${Number(this.peerId.split('-').at(-1)) + 1}`;
   }
 
   /** Returns the length of a recent pause, during which queued inputs aged without the daemon noticing. */
   heldMs(): number {
     const { endMs, lengthMs } = this.#lastPause;
-    return this.#surroundings.queue.nowMs - endMs < 60_000 ? lengthMs : 0;
+    return this.#environment.queue.nowMs - endMs < 60_000 ? lengthMs : 0;
   }
 
   pause(): void {
-    if (!this.paused) this.#pausedAtMs = this.#surroundings.queue.nowMs;
+    if (!this.paused) this.#pausedAtMs = this.#environment.queue.nowMs;
     this.paused = true;
     this.version++;
   }
@@ -193,7 +189,7 @@ export class SimulatedHost {
     if (!this.paused) return;
     this.paused = false;
     this.version++;
-    const { nowMs } = this.#surroundings.queue;
+    const { nowMs } = this.#environment.queue;
     const before = this.heldMs();
     this.#lastPause = { endMs: nowMs, lengthMs: Math.max(before, nowMs - this.#pausedAtMs) };
     const waiting = this.#waiting;
@@ -219,14 +215,14 @@ export class SimulatedHost {
       return;
     }
     const input = { kind: 'message', nowMs: this.localNowMs(), from, link, message } as const;
-    this.#surroundings.heard(this, input);
+    this.#environment.messageReceived(this, input);
     this.#run(input);
   }
 
   #step(input: NodeInput): void {
     if (!this.node) return;
-    if (input.kind === 'message') this.#surroundings.heard(this, input);
-    else this.#surroundings.fed(input.kind, input.nowMs);
+    if (input.kind === 'message') this.#environment.messageReceived(this, input);
+    else this.#environment.inputReceived(input.kind, input.nowMs);
     this.#run(input);
   }
 
@@ -240,24 +236,24 @@ export class SimulatedHost {
       this.#failed(error);
       return;
     }
-    const life = this.life;
+    const generation = this.generation;
     for (const output of outputs) {
-      if (this.life !== life) return;
+      if (this.generation !== generation) return;
       this.#perform(output);
     }
-    if (this.life !== life) return;
-    this.#surroundings.stepped(this);
+    if (this.generation !== generation) return;
+    this.#environment.stepped(this);
     this.#armTimer();
   }
 
-  /** Terminates the daemon after an exception, which is a finding unless it is in `ENDING`. */
+  /** Terminates the daemon after an exception, which is a finding unless it is in `EXPECTED_EXIT_ERRORS`. */
   #failed(error: unknown): void {
-    if (error instanceof HoldfastError && ENDING.has(error.code)) {
-      this.endDaemon(error.message, false);
+    if (error instanceof HoldfastError && EXPECTED_EXIT_ERRORS.has(error.code)) {
+      this.terminateDaemon(error.message, false);
       return;
     }
-    this.#surroundings.coreFailed(this, error);
-    this.endDaemon('assertion', false);
+    this.#environment.coreFailed(this, error);
+    this.terminateDaemon('assertion', false);
   }
 
   #perform(output: NodeOutput): void {
@@ -266,28 +262,28 @@ export class SimulatedHost {
         this.#persist(output.token, output.batch);
         return;
       case 'runAgent': {
-        const life = this.life;
-        this.#surroundings.services.run(output.run, (result) => {
-          if (life !== this.life) return;
+        const generation = this.generation;
+        this.#environment.services.run(output.run, (result) => {
+          if (generation !== this.generation) return;
           this.input((nowMs) => ({ kind: 'agentResult', nowMs, wallMs: this.wallMs(), result }));
         });
         return;
       }
       case 'cancelAgent':
-        this.#surroundings.services.cancel(output.runId);
+        this.#environment.services.cancel(output.runId);
         return;
       case 'exit':
-        this.endDaemon(output.reason, output.clean);
+        this.terminateDaemon(output.reason, output.clean);
         return;
       default:
-        this.#surroundings.carryOut(this, output);
+        this.#environment.carryOut(this, output);
     }
   }
 
   #persist(token: number, batch: readonly StoreOperation[]): void {
-    for (const operation of batch) this.#surroundings.persisted(this, operation);
+    for (const operation of batch) this.#environment.persisted(this, operation);
     this.#writes.add(batch, () => {
-      this.#surroundings.synced(this, batch);
+      this.#environment.synced(this, batch);
       this.input((nowMs) => ({ kind: 'persisted', nowMs, token }));
     });
     if (!this.#writing) this.#scheduleWrite();
@@ -295,32 +291,32 @@ export class SimulatedHost {
 
   #scheduleWrite(): void {
     this.#writing = true;
-    const life = this.life;
-    const { queue, random } = this.#surroundings;
+    const generation = this.generation;
+    const { queue, random } = this.#environment;
     const hungMs = Math.max(0, this.diskHungUntilMs - queue.nowMs);
     queue.after(hungMs + 0.05 + random.exponential(this.diskDelayMs), () => {
-      if (life !== this.life) return;
+      if (generation !== this.generation) return;
       if (queue.nowMs < this.diskHungUntilMs) {
         this.#scheduleWrite();
         return;
       }
       if (this.diskFull) {
         // Rule 3: the store reports the error and the process exits.
-        this.endDaemon('a write failed', false);
+        this.terminateDaemon('a write failed', false);
         return;
       }
       let done: readonly (() => void)[];
       try {
         done = this.#writes.sync();
       } catch (error) {
-        this.#surroundings.coreFailed(this, error);
+        this.#environment.coreFailed(this, error);
         return;
       }
-      for (const tell of done) {
-        if (life !== this.life) return;
-        tell();
+      for (const callback of done) {
+        if (generation !== this.generation) return;
+        callback();
       }
-      if (life !== this.life) return;
+      if (generation !== this.generation) return;
       this.#writing = false;
       if (!this.#writes.isEmpty) this.#scheduleWrite();
     });
@@ -332,14 +328,14 @@ export class SimulatedHost {
     const localMs = node.nextDeadlineMs();
     if (!Number.isFinite(localMs)) return;
     const atMs = this.#clockSet.atMs + (localMs - this.#clockSet.localMs) / this.#clockRate + 0.01;
-    const { queue } = this.#surroundings;
+    const { queue } = this.#environment;
     // Keep the existing timer if it fires early enough.
     if (this.#timerAtMs > queue.nowMs && this.#timerAtMs <= atMs) return;
-    const life = this.life;
+    const generation = this.generation;
     this.#timerAtMs = Math.max(atMs, queue.nowMs);
     const firesAtMs = this.#timerAtMs;
     queue.at(firesAtMs, () => {
-      if (life !== this.life || this.#timerAtMs !== firesAtMs) return;
+      if (generation !== this.generation || this.#timerAtMs !== firesAtMs) return;
       this.#timerAtMs = Number.POSITIVE_INFINITY;
       if (this.paused) return;
       const nowMs = this.localNowMs();

@@ -32,7 +32,9 @@ export class Messenger {
     this.#world.checkers.sent(host.name, to, message as Envelope);
     const best = link ?? this.#bestLink(host.name, to);
     const { peerId } = host;
-    const content = this.#sample?.takes(message as Envelope) ? encodeEnvelope(message as Envelope) : message;
+    const content = this.#sample?.shouldEncode(message as Envelope)
+      ? encodeEnvelope(message as Envelope)
+      : message;
     const frame: Frame = { connection, link: best, peerId, content };
     this.#world.network.send(host.name, to, best, frame);
   }
@@ -63,9 +65,9 @@ export class Messenger {
     for (const other of hosts.values()) {
       if (other === host || !other.node || !network.isConnected(host.name, other.name, 0)) continue;
       if (!this.#connection(host, other.name)?.open) continue;
-      const life = other.life;
+      const life = other.generation;
       queue.after(5 + random.exponential(30), () => {
-        if (other.life !== life) return;
+        if (other.generation !== life) return;
         other.input((nowMs) => ({ kind: 'gossip', nowMs, from: host.name, topic, payload }));
       });
     }

@@ -1,9 +1,9 @@
 import type { StoredEntry } from '@holdfast/ports';
 
 /** Hooks at the points where a targeted fault can be injected. */
-export interface Moments {
+export interface FaultHooks {
   /** Called when a node has queued log entries for its disk. */
   appended(host: string, entries: readonly StoredEntry[]): void;
   /** Called when the fencing of a node starts. */
-  fences(target: string): void;
+  fencingStarted(target: string): void;
 }

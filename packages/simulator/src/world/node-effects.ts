@@ -1,7 +1,7 @@
 import type { ClusterInformation } from '@holdfast/model';
-import type { NodeInput, NodeOutput, ObjectQuestion, PolicyAnswer } from '@holdfast/node';
+import type { NodeInput, NodeOutput, PolicyAnswer, WitnessRequest } from '@holdfast/node';
 import type { ApiRequest, ApiResponse } from '@holdfast/protocol';
-import { answerForecast } from './forecast.ts';
+import { deliverForecast } from './forecast.ts';
 import type { SimulatedHost } from './host.ts';
 import type { Messenger } from './messenger.ts';
 import { ObjectStore } from './object-store.ts';
@@ -12,7 +12,7 @@ export class NodeEffects {
   readonly #world: World;
   readonly #messenger: Messenger;
   readonly #computePolicy: (input: ClusterInformation) => PolicyAnswer;
-  readonly #answers = new Map<string, (response: ApiResponse) => void>();
+  readonly #callbacks = new Map<string, (response: ApiResponse) => void>();
   #requestId = 0;
 
   constructor(
@@ -26,10 +26,10 @@ export class NodeEffects {
   }
 
   /** Sends an API request to a node. Returns false if its daemon is down. */
-  request(host: SimulatedHost, request: ApiRequest, onAnswer: (response: ApiResponse) => void): boolean {
+  request(host: SimulatedHost, request: ApiRequest, onResponse: (response: ApiResponse) => void): boolean {
     if (!host.node) return false;
     const requestId = ++this.#requestId;
-    this.#answers.set(`${host.name}/${host.life}/${requestId}`, onAnswer);
+    this.#callbacks.set(`${host.name}/${host.generation}/${requestId}`, onResponse);
     host.input((nowMs) => ({ kind: 'request', nowMs, wallMs: host.wallMs(), requestId, request }));
     return true;
   }
@@ -55,16 +55,16 @@ export class NodeEffects {
         this.#compute(host, output.token, output.input);
         return;
       case 'foresee':
-        answerForecast(this.#world, host, output);
+        deliverForecast(this.#world, host, output);
         return;
       case 'watchdog':
         this.#useWatchdog(host, output.action, output.timeoutMs ?? 0);
         return;
       case 'witnessObject':
-        this.#askStore(host, output.question);
+        this.#queryObjectStore(host, output.question);
         return;
       case 'answer':
-        this.#answer(host, output.requestId, output.response);
+        this.#respond(host, output.requestId, output.response);
         return;
       case 'log':
         this.#world.note(`${host.name}: [${output.record.level}] ${output.record.message}`);
@@ -83,24 +83,24 @@ export class NodeEffects {
     }
     this.#world.note(`${host.name}: the watchdog is ${action}ed (${timeoutMs} ms)`);
     if (action === 'arm') watchdog.arm(timeoutMs);
-    else watchdog.end();
+    else watchdog.disarm();
     const armedTimeoutMs = action === 'arm' ? timeoutMs : null;
     this.#feedBack(host, (deliver) =>
       this.#world.queue.after(1, () => deliver((nowMs) => ({ kind: 'watchdog', nowMs, armedTimeoutMs }))),
     );
   }
 
-  #askStore(host: SimulatedHost, question: ObjectQuestion): void {
+  #queryObjectStore(host: SimulatedHost, question: WitnessRequest): void {
     const world = this.#world;
     // Fork the random stream lazily, so that seeds without an object store are unaffected.
     world.objects ??= new ObjectStore(world.queue, world.random.fork());
     const { action, object } = question;
-    const { life } = host;
+    const { generation } = host;
     this.#feedBack(host, (deliver) =>
-      world.objects?.ask(
+      world.objects?.query(
         host.name,
         question,
-        () => host.life === life,
+        () => host.generation === generation,
         (answer) => {
           world.note(`${host.name}: ${action} ${object.name}: ${answer.owner ?? answer.problem ?? 'nobody'}`);
           deliver((nowMs) => ({
@@ -119,7 +119,7 @@ export class NodeEffects {
   #runFence(host: SimulatedHost, run: Extract<NodeOutput, { kind: 'runFence' }>['run']): void {
     if (run.action === 'off' || run.action === 'reboot') {
       this.#world.note(`${host.name}: fence ${run.action} ${run.target ?? '?'}`);
-      this.#world.moments?.fences(run.target ?? '?');
+      this.#world.faultHooks?.fencingStarted(run.target ?? '?');
       this.#world.resetObserver?.fencing(host.name, run.target ?? '?');
       this.#world.observeQuorum();
       // Rule 9: with two voters, each may fence the other.
@@ -141,7 +141,7 @@ export class NodeEffects {
 
   #compute(host: SimulatedHost, token: number, input: ClusterInformation): void {
     this.#world.computations++;
-    this.#world.checkers.plans.computes(this.#world.queue.nowMs);
+    this.#world.checkers.transitions.computes(this.#world.queue.nowMs);
     const result = this.#computePolicy(input);
     this.#feedBack(host, (deliver) =>
       this.#world.queue.after(0.5 + this.#world.random.exponential(3), () =>
@@ -152,17 +152,17 @@ export class NodeEffects {
 
   /** Runs an asynchronous effect, and drops its result if the daemon has exited in the meantime. */
   #feedBack(host: SimulatedHost, run: (deliver: (make: (nowMs: number) => NodeInput) => void) => void): void {
-    const life = host.life;
+    const generation = host.generation;
     run((make) => {
-      if (host.life === life) host.input(make);
+      if (host.generation === generation) host.input(make);
     });
   }
 
-  #answer(host: SimulatedHost, requestId: number, response: ApiResponse): void {
-    const key = `${host.name}/${host.life}/${requestId}`;
-    const onAnswer = this.#answers.get(key);
-    this.#answers.delete(key);
+  #respond(host: SimulatedHost, requestId: number, response: ApiResponse): void {
+    const key = `${host.name}/${host.generation}/${requestId}`;
+    const onResponse = this.#callbacks.get(key);
+    this.#callbacks.delete(key);
     // Defer the callback, so that the other outputs of this step are executed first.
-    if (onAnswer) this.#world.queue.after(0.1, () => onAnswer(response));
+    if (onResponse) this.#world.queue.after(0.1, () => onResponse(response));
   }
 }

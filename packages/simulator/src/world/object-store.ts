@@ -1,8 +1,8 @@
 import {
-  type ObjectAnswer,
-  type ObjectQuestion,
   type StoreReply,
   type StoreRequest,
+  type WitnessRequest,
+  type WitnessResponse,
   witnessExchange,
 } from '@holdfast/node';
 import type { EventQueue } from './event-queue.ts';
@@ -16,16 +16,16 @@ const WRITE_MS = 10;
 
 /** Fault probabilities per step of an exchange with a remote object store. */
 const FAULTS = { unreachable: 0.025, answerLost: 0.0125, late: 0.0125 };
-const NO_ANSWER: StoreReply = { status: 'failed', problem: 'no answer in 5 s' };
+const TIMEOUT_REPLY: StoreReply = { status: 'failed', problem: 'no answer in 5 s' };
 
 /** A simulated object store (S3) for witness objects. It is driven by the nodes' real witness protocol. */
 export class ObjectStore {
   readonly #queue: EventQueue;
   readonly #random: SeededRandom;
   readonly #objects = new Map<string, string>();
-  #questions = 0;
+  #nextNonce = 0;
   /** Whether random faults are disabled, so that every request gets a prompt response. */
-  isWell = false;
+  isHealthy = false;
   /** If false, a conditional PUT checks and writes in separate steps, so concurrent creates all succeed. */
   isAtomic = true;
   /** Until this time the store queues requests, and then handles them concurrently. */
@@ -42,19 +42,19 @@ export class ObjectStore {
   }
 
   /** @param isAlive returns false once the requesting daemon has exited, which stops further requests */
-  ask(
+  query(
     from: string,
-    question: ObjectQuestion,
+    question: WitnessRequest,
     isAlive: () => boolean,
-    answer: (answer: ObjectAnswer) => void,
+    answer: (answer: WitnessResponse) => void,
   ): void {
-    const exchange = witnessExchange(question, { self: from, at: '', nonce: String(this.#questions++) });
+    const exchange = witnessExchange(question, { self: from, at: '', nonce: String(this.#nextNonce++) });
     const deadlineMs = this.#queue.nowMs + TIMEOUT_MS;
     const resume = (replies: readonly StoreReply[]): void => {
       if (!isAlive()) return;
       const step = exchange.next(replies);
       if (step.done) answer(step.value);
-      else if (this.#queue.nowMs >= deadlineMs) resume(step.value.map(() => NO_ANSWER));
+      else if (this.#queue.nowMs >= deadlineMs) resume(step.value.map(() => TIMEOUT_REPLY));
       else this.#send(step.value, deadlineMs - this.#queue.nowMs, resume);
     };
     resume([]);
@@ -65,14 +65,14 @@ export class ObjectStore {
     leftMs: number,
     resume: (replies: readonly StoreReply[]) => void,
   ): void {
-    const fate = this.isWell ? 1 : this.#random.unit();
+    const roll = this.isHealthy ? 1 : this.#random.unit();
     const { unreachable, answerLost, late } = FAULTS;
-    const isLate = fate >= unreachable + answerLost && fate < unreachable + answerLost + late;
+    const isLate = roll >= unreachable + answerLost && roll < unreachable + answerLost + late;
     const stalledMs = this.stalledUntilMs - this.#queue.nowMs;
     const delayMs = stalledMs > 0 ? stalledMs : 10 + this.#random.exponential(isLate ? 4000 : 20);
-    const isAnswered = fate >= unreachable + answerLost && delayMs + WRITE_MS < leftMs;
-    if (!isAnswered) this.#queue.after(leftMs + 1, () => resume(requests.map(() => NO_ANSWER)));
-    if (fate < unreachable) return;
+    const isAnswered = roll >= unreachable + answerLost && delayMs + WRITE_MS < leftMs;
+    if (!isAnswered) this.#queue.after(leftMs + 1, () => resume(requests.map(() => TIMEOUT_REPLY)));
+    if (roll < unreachable) return;
     this.#queue.after(delayMs, () => {
       const replies = requests.map((request) => this.#serve(request));
       if (isAnswered) this.#queue.after(WRITE_MS, () => resume(replies));

@@ -7,10 +7,10 @@ export class PromotionScores {
   readonly #scores = new Map<string, number>();
   /** The resource id under which each host last ran the database agent, which changes on a rename. */
   readonly ids = new Map<string, string>();
-  readonly #ask: (host: string, request: ApiRequest) => void;
+  readonly #send: (host: string, request: ApiRequest) => void;
 
-  constructor(ask: (host: string, request: ApiRequest) => void) {
-    this.#ask = ask;
+  constructor(send: (host: string, request: ApiRequest) => void) {
+    this.#send = send;
   }
 
   /** Changes a host's promotion score, starting with the agent's next run. */
@@ -18,10 +18,10 @@ export class PromotionScores {
     this.#scores.set(host, score);
   }
 
-  tell(node: string): void {
+  publish(node: string): void {
     const value = String(this.#scores.get(node) ?? 10);
     const name = `master-${this.ids.get(node) ?? DATABASE}`;
     const attribute = { node, name, value, lifetime: 'reboot' } as const;
-    this.#ask(node, { kind: 'attribute', ...attribute, origin: 'agent' });
+    this.#send(node, { kind: 'attribute', ...attribute, origin: 'agent' });
   }
 }

@@ -3,7 +3,7 @@ import { DATABASE, type Extras, PROMOTED_DATABASE } from '../workload/extras.ts'
 import type { EventQueue } from './event-queue.ts';
 import type { SeededRandom } from './random.ts';
 import { serviceOf } from './service-name.ts';
-import { isThing, THING_METADATA, Things } from './things.ts';
+import { DYNAMIC_METADATA, DynamicResources, isDynamicResource } from './things.ts';
 
 /** Fault probabilities of the simulated agents, per run. */
 export interface AgentFaults {
@@ -45,7 +45,7 @@ const METADATA =
 const NOISE = `warning: nothing\u0000 ${METADATA.slice(0, 150)}<parameter name="<<<&&`;
 
 function metadataOf(run: AgentRun): string {
-  return isThing(run) ? THING_METADATA : METADATA;
+  return isDynamicResource(run) ? DYNAMIC_METADATA : METADATA;
 }
 
 /** Operations that are reported to the checkers when they start. */
@@ -75,9 +75,9 @@ export interface ServiceObserver {
   /** Called when a monitor finds an instance that an agent had falsely reported as stopped. */
   found(host: string, resource: string): void;
   /** Called when an agent gets other parameters than those that its instance was started with. */
-  misled(host: string, problem: string): void;
+  wrongParameters(host: string, problem: string): void;
   /** Called when an agent's result reaches the executor. */
-  answered(host: string, run: AgentRun, rcCode: number): void;
+  agentReturned(host: string, run: AgentRun, rcCode: number): void;
 }
 
 /** Behavior of particular agents on one host. Each method returns undefined to keep the common behavior. */
@@ -112,26 +112,26 @@ export class HostServices {
   /** Instances still running after a falsely successful stop, until a monitor finds them. */
   readonly #hidden = new Set<string>();
   /** When the current daemon last ran a recurring monitor of each resource. */
-  readonly watchedAtMs = new Map<string, number>();
+  readonly monitoredAtMs = new Map<string, number>();
   /** Resources that operators create and change while they are running. */
-  readonly things: Things;
+  readonly dynamicResources: DynamicResources;
   readonly #options: HostServicesOptions;
   /** Probability that an agent run takes seconds. */
   slow: number;
   /** Cancellation callbacks of the runs in flight, by run id. */
   readonly #running = new Map<number, () => void>();
   /** Incremented when the daemon dies, so that its runs in flight never report. */
-  #daemonLife = 0;
+  #daemonGeneration = 0;
 
   constructor(options: HostServicesOptions) {
     this.#options = options;
     this.faults = options.faults;
     this.slow = options.extras.slow;
     const { host, observer, queue } = options;
-    this.things = new Things(() => queue.nowMs, {
-      started: (thing) => observer.started(host, thing),
-      stopped: (thing) => observer.stopped(host, thing),
-      misled: (problem) => observer.misled(host, problem),
+    this.dynamicResources = new DynamicResources(() => queue.nowMs, {
+      started: (name) => observer.started(host, name),
+      stopped: (name) => observer.stopped(host, name),
+      wrongParameters: (problem) => observer.wrongParameters(host, problem),
     });
   }
 
@@ -154,33 +154,34 @@ export class HostServices {
     const durationMs = this.behavior?.begin(issued);
     const { queue, random, host, observer } = this.#options;
     if (COMMANDED.has(run.operation)) observer.commanded(host, run);
-    if (run.operation === 'monitor' && run.intervalMs > 0) this.watchedAtMs.set(run.resource, queue.nowMs);
-    const life = this.#daemonLife;
-    const beganMs = queue.nowMs;
-    let ended = false;
+    if (run.operation === 'monitor' && run.intervalMs > 0) this.monitoredAtMs.set(run.resource, queue.nowMs);
+    const generation = this.#daemonGeneration;
+    const startMs = queue.nowMs;
+    let finished = false;
     const finish = (rcCode: number, opStatus: number, output?: string) => {
-      if (life !== this.#daemonLife || ended) return;
-      ended = true;
+      if (generation !== this.#daemonGeneration || finished) return;
+      finished = true;
       this.#running.delete(run.runId);
       if (run.operation === 'monitor' && rcCode === 0) this.#find(run.resource);
       // A cancelled monitor has no result, and the node ignores it.
-      if (run.operation !== 'monitor' || opStatus !== STATUS_CANCELLED) observer.answered(host, run, rcCode);
+      if (run.operation !== 'monitor' || opStatus !== STATUS_CANCELLED)
+        observer.agentReturned(host, run, rcCode);
       onResult({
         runId: run.runId,
         rcCode,
         opStatus,
-        execTimeMs: Math.round(queue.nowMs - beganMs),
+        execTimeMs: Math.round(queue.nowMs - startMs),
         queueTimeMs: 0,
         ...(output === undefined ? {} : { output }),
       });
     };
     if (this.uninstalled.has(run.resource)) {
-      this.#later(life, 1, () => finish(OCF_NOT_INSTALLED, STATUS_NOT_INSTALLED));
+      this.#later(generation, 1, () => finish(OCF_NOT_INSTALLED, STATUS_NOT_INSTALLED));
       return;
     }
     if (run.operation === 'meta-data') {
       const delayMs = 1 + random.exponential(this.faults.meanDelayMs);
-      this.#later(life, delayMs, () => {
+      this.#later(generation, delayMs, () => {
         const noise = random.chance(this.faults.garbage);
         finish(0, STATUS_DONE, noise ? NOISE.slice(0, random.integer(0, NOISE.length)) : metadataOf(run));
       });
@@ -195,14 +196,16 @@ export class HostServices {
     if (random.chance(this.faults.hang)) {
       // A hanging start may still have brought the service up.
       if (run.operation === 'start' && random.chance(0.5))
-        this.#later(life, 5, () => (isThing(run) ? this.things.execute(run) : this.#activate(run.resource)));
+        this.#later(generation, 5, () =>
+          isDynamicResource(run) ? this.dynamicResources.execute(run) : this.#activate(run.resource),
+        );
       queue.after(run.timeoutMs, () => finish(1, STATUS_TIMEOUT));
       return;
     }
     const meanMs = random.chance(this.slow) ? SLOW_MS : this.faults.meanDelayMs;
     const delayMs = Math.min(durationMs ?? 1 + random.exponential(meanMs), run.timeoutMs - 1);
-    this.#later(life, delayMs, () => {
-      if (ended) return;
+    this.#later(generation, delayMs, () => {
+      if (finished) return;
       const rcCode = this.#execute(run);
       finish(random.chance(this.faults.garbage) ? random.pick(GARBAGE) : rcCode, STATUS_DONE);
     });
@@ -211,7 +214,7 @@ export class HostServices {
   /** Cancels a run after a short delay. */
   cancel(runId: number): void {
     const end = this.#running.get(runId);
-    if (end) this.#later(this.#daemonLife, 1 + this.#options.random.exponential(50), end);
+    if (end) this.#later(this.#daemonGeneration, 1 + this.#options.random.exponential(50), end);
   }
 
   /** Activates a service that was live-migrated from another host. */
@@ -221,16 +224,16 @@ export class HostServices {
 
   /** Drops the runs in flight when the daemon dies. Services keep running. */
   daemonDied(): void {
-    this.#daemonLife++;
+    this.#daemonGeneration++;
     this.#running.clear();
-    this.watchedAtMs.clear();
-    this.things.daemonDied();
+    this.monitoredAtMs.clear();
+    this.dynamicResources.daemonDied();
   }
 
   /** Stops all services when the host loses power. */
   powerLost(): void {
     this.daemonDied();
-    this.things.powerLost();
+    this.dynamicResources.powerLost();
     this.behavior?.powerLost();
     for (const resource of [...this.#active]) this.#deactivate(resource);
   }
@@ -242,15 +245,15 @@ export class HostServices {
     return true;
   }
 
-  #later(life: number, delayMs: number, action: () => void): void {
+  #later(generation: number, delayMs: number, action: () => void): void {
     this.#options.queue.after(delayMs, () => {
-      if (life === this.#daemonLife) action();
+      if (generation === this.#daemonGeneration) action();
     });
   }
 
   #execute(run: AgentRun): number {
     const { random } = this.#options;
-    if (isThing(run)) return this.#executeThing(run);
+    if (isDynamicResource(run)) return this.#executeDynamic(run);
     const rcCode = this.behavior?.execute(run);
     if (rcCode !== undefined) return rcCode;
     switch (run.operation) {
@@ -274,9 +277,9 @@ export class HostServices {
         this.#deactivate(PROMOTED_DATABASE);
         return 0;
       case 'migrate_to':
-        return this.#sendAway(run);
+        return this.#migrateTo(run);
       case 'migrate_from':
-        return this.#takeIn(run);
+        return this.#migrateFrom(run);
       case 'monitor':
         if (this.#active.has(run.resource) && random.chance(this.faults.monitorFailure)) return 1;
         if (!this.#active.has(run.resource) && random.chance(this.faults.monitorLie)) {
@@ -290,18 +293,18 @@ export class HostServices {
     }
   }
 
-  #executeThing(run: AgentRun): number {
+  #executeDynamic(run: AgentRun): number {
     const { startFailure, stopFailure, monitorFailure } = this.faults;
     const chances: Record<string, number> = {
       start: startFailure,
       stop: stopFailure,
       monitor: monitorFailure,
     };
-    return this.#options.random.chance(chances[run.operation] ?? 0) ? 1 : this.things.execute(run);
+    return this.#options.random.chance(chances[run.operation] ?? 0) ? 1 : this.dynamicResources.execute(run);
   }
 
   /** Simulates `migrate_to`. Unless `lifelike` is set, the service runs nowhere until `migrate_from`. */
-  #sendAway({ resource, attributes }: AgentRun): number {
+  #migrateTo({ resource, attributes }: AgentRun): number {
     const { random, migrating, extras } = this.#options;
     if (!this.#active.has(resource) || random.chance(this.faults.stopFailure)) return 1;
     if (extras.lifelike) {
@@ -315,7 +318,7 @@ export class HostServices {
   }
 
   /** Simulates `migrate_from`, which succeeds only after a `migrate_to`. */
-  #takeIn({ resource }: AgentRun): number {
+  #migrateFrom({ resource }: AgentRun): number {
     const { random, migrating, extras } = this.#options;
     if (extras.lifelike)
       return this.#active.has(resource) && !random.chance(this.faults.startFailure) ? 0 : 1;

@@ -29,7 +29,7 @@ export class SimulatedWatchdog {
   }
 
   /** Stops the timer, when the watchdog is disarmed or the machine is powered off. */
-  end(): void {
+  disarm(): void {
     this.#timeoutMs = 0;
     this.#round++;
   }

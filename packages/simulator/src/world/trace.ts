@@ -1,15 +1,15 @@
 /** The trace of one run: a bounded list of lines with virtual times, printed when a checker fails. */
 export class Trace {
   readonly #kept: string[] = [];
-  readonly #most: number;
+  readonly #maxLines: number;
   readonly #marks = new Map<string, number>();
   #newestName = '';
   #newestMark = 0;
   /** Hash of the whole trace, which is equal for two runs of the same seed. */
   digest = 0;
 
-  constructor(most: number) {
-    this.#most = most;
+  constructor(maxLines: number) {
+    this.#maxLines = maxLines;
   }
 
   /** Adds an event to the digest without a trace line. Its time and name hash suffice to tell runs apart. */
@@ -21,13 +21,13 @@ export class Trace {
     const line = `${nowMs.toFixed(1).padStart(10)} ${text}`;
     for (let i = 0; i < line.length; i++)
       this.digest = (Math.imul(this.digest, 31) + line.charCodeAt(i)) >>> 0;
-    if (this.#most === 0) return;
+    if (this.#maxLines === 0) return;
     this.#kept.push(line);
-    if (this.#kept.length > 2 * this.#most) this.#kept.splice(0, this.#kept.length - this.#most);
+    if (this.#kept.length > 2 * this.#maxLines) this.#kept.splice(0, this.#kept.length - this.#maxLines);
   }
 
   lines(): readonly string[] {
-    return this.#kept.slice(-this.#most);
+    return this.#kept.slice(-this.#maxLines);
   }
 
   /** Returns the hash of a name. Cached, because there are few names and every event uses them. */

@@ -5,13 +5,13 @@ import { Checkers } from '../checkers/all-checkers.ts';
 import type { ClusterDesign } from '../workload/cluster-design.ts';
 import { type Extras, NO_EXTRAS } from '../workload/extras.ts';
 import { addHost, type SharedParts } from './add-host.ts';
-import { hostsWithMajority, QuorumWatch } from './connectivity.ts';
+import { hostsWithMajority, QuorumTracker } from './connectivity.ts';
 import { EventQueue } from './event-queue.ts';
 import { FenceDevice, HEALTHY_FENCING, type PowerSwitch } from './fence-device.ts';
-import type { Foresee } from './forecast.ts';
+import type { ForecastLoss } from './forecast.ts';
 import type { SimulatedHost } from './host.ts';
 import { Messenger } from './messenger.ts';
-import type { Moments } from './moments.ts';
+import type { FaultHooks } from './moments.ts';
 import { type Deliver, SimulatedNetwork } from './network.ts';
 import { NodeEffects } from './node-effects.ts';
 import type { ObjectStore } from './object-store.ts';
@@ -64,9 +64,9 @@ export class World implements PowerSwitch {
   );
   readonly watchdogs = new Map<string, SimulatedWatchdog>();
   /** Computes which services could not run if a node were lost; undefined disables forecasts. */
-  foresee: Foresee | undefined;
+  foresee: ForecastLoss | undefined;
   /** Hooks for injecting targeted faults; undefined if there are none. */
-  moments: Moments | undefined;
+  faultHooks: FaultHooks | undefined;
   /** The object store, created on first use. */
   objects: ObjectStore | undefined;
   /** Machines that do not boot even when they are powered on. */
@@ -79,7 +79,7 @@ export class World implements PowerSwitch {
   #majoritiesWatched = false;
   readonly #aliveSinceMs = new Map<string, number>();
   readonly #links: readonly number[];
-  readonly #quorum: QuorumWatch;
+  readonly #quorum: QuorumTracker;
 
   constructor(options: WorldOptions) {
     this.random = options.random;
@@ -114,7 +114,7 @@ export class World implements PowerSwitch {
       daemonEnded: (host, reason, clean) => this.#daemonEnded(host, reason, clean),
     };
     for (const name of this.design.hostNames) addHost(this, name, shared);
-    this.#quorum = new QuorumWatch({ hosts: this.hosts, network: this.network, links: this.#links });
+    this.#quorum = new QuorumTracker({ hosts: this.hosts, network: this.network, links: this.#links });
   }
 
   host(name: string): SimulatedHost {
@@ -150,7 +150,7 @@ export class World implements PowerSwitch {
       const aliveMs = nowMs - (this.#aliveSinceMs.get(host.name) ?? 0);
       const aloneMs = Math.min(aliveMs, this.checkers.quorum.withoutQuorumMs(host.name, nowMs));
       const active = this.services.get(host.name)?.activeResources() ?? [];
-      this.checkers.losing.look(host.name, host.life, aloneMs, active);
+      this.checkers.losing.check(host.name, host.generation, aloneMs, active);
     }
     this.queue.after(1000, () => this.watchLosingSides());
   }
@@ -163,8 +163,8 @@ export class World implements PowerSwitch {
   }
 
   #observeMajorities(): void {
-    const well = hostsWithMajority(this.hosts, this.network, this.#links);
-    this.checkers.needless.observe(this.queue.nowMs, well);
+    const connected = hostsWithMajority(this.hosts, this.network, this.#links);
+    this.checkers.needless.observe(this.queue.nowMs, connected);
   }
 
   linkNumbers(): readonly number[] {
@@ -172,8 +172,8 @@ export class World implements PowerSwitch {
   }
 
   /** Sends an API request to a node. Returns false if its daemon is down. */
-  request(name: string, request: ApiRequest, onAnswer: (response: ApiResponse) => void): boolean {
-    return this.#effects.request(this.host(name), request, onAnswer);
+  request(name: string, request: ApiRequest, onResponse: (response: ApiResponse) => void): boolean {
+    return this.#effects.request(this.host(name), request, onResponse);
   }
 
   isOn(name: string): boolean {
@@ -186,7 +186,7 @@ export class World implements PowerSwitch {
     this.observeQuorum();
     this.note(`${name} loses power: ${reason}`);
     host.powerOff(reason);
-    this.watchdogs.get(name)?.end();
+    this.watchdogs.get(name)?.disarm();
     this.checkers.recovery.powerLost(name);
   }
 

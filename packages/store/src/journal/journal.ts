@@ -1,6 +1,6 @@
 import { appendFile, mkdir, rm } from 'node:fs/promises';
-import { formatLine, type JournalLine, readLongText } from './journal-line.ts';
-import { Lane } from './lane.ts';
+import { formatLine, type JournalLine, readLinesInChunks } from './journal-line.ts';
+import { SerialQueue } from './lane.ts';
 import { SegmentFiles } from './segment-files.ts';
 
 /** The location and size limits of a journal. */
@@ -13,18 +13,18 @@ export interface JournalOptions {
   /** Size at which a segment is compressed and the next one is started. @default 1 MiB */
   readonly segmentBytes?: number;
   /** A queue shared with other file I/O, so that together they use only one thread. @default not shared */
-  readonly lane?: Lane;
+  readonly lane?: SerialQueue;
   /** Called when writes start failing, and not again until one succeeds. Lines are lost in the meantime. */
   readonly onProblem: (problem: string) => void;
 }
 
-interface Place {
+interface WritePosition {
   readonly number: number;
   readonly bytes: number;
 }
 
 /** How long lines are buffered so that they can be written together. Milliseconds. */
-const GATHER_MS = 100;
+const FLUSH_DELAY_MS = 100;
 /** Maximum characters buffered for writing; further lines are dropped. */
 const MAX_WAITING_CHARS = 16 * 1024 * 1024;
 const SEGMENT_BYTES = 1024 * 1024;
@@ -32,7 +32,7 @@ const SEGMENT_BYTES = 1024 * 1024;
  * How much newer than its file's mtime a line may be. The kernel takes the mtime from its last tick, and lines from
  * other nodes carry those nodes' timestamps. Milliseconds.
  */
-const CLOCKS_APART_MS = 60_000;
+const MAX_CLOCK_SKEW_MS = 60_000;
 
 /**
  * An append-only log for operators, kept in files of bounded size. Unlike the store it is best effort: appending never
@@ -41,17 +41,17 @@ const CLOCKS_APART_MS = 60_000;
 export class Journal {
   readonly #options: JournalOptions;
   readonly #files: SegmentFiles;
-  readonly #lane: Lane;
+  readonly #queue: SerialQueue;
   #waiting: string[] = [];
   #waitingChars = 0;
   #timer: NodeJS.Timeout | undefined;
   /** The segment being written; undefined before the first write and after an error. */
-  #current: Place | undefined;
+  #current: WritePosition | undefined;
   #hasProblem = false;
 
   constructor(options: JournalOptions) {
     this.#options = options;
-    this.#lane = options.lane ?? new Lane();
+    this.#queue = options.lane ?? new SerialQueue();
     this.#files = new SegmentFiles(options.folder, options.name);
   }
 
@@ -60,23 +60,23 @@ export class Journal {
     const text = formatLine(line);
     this.#waiting.push(text);
     this.#waitingChars += text.length;
-    this.#timer ??= setTimeout(() => void this.flush(), GATHER_MS);
+    this.#timer ??= setTimeout(() => void this.flush(), FLUSH_DELAY_MS);
   }
 
   /** Resolves when all lines appended so far have been written or dropped. */
   flush(): Promise<void> {
     clearTimeout(this.#timer);
     this.#timer = undefined;
-    return this.#lane.run(() => this.#write());
+    return this.#queue.run(() => this.#write());
   }
 
   /** Yields the lines of each segment, newest segment first. Lines within a segment are in write order. */
   async *read(sinceMs = 0): AsyncGenerator<readonly JournalLine[]> {
     await this.flush();
-    const segments = await this.#lane.run(() => this.#files.list()).catch(() => []);
+    const segments = await this.#queue.run(() => this.#files.list()).catch(() => []);
     for (const segment of segments.reverse())
-      if (segment.changedMs + CLOCKS_APART_MS >= sinceMs)
-        yield await readLongText(await this.#lane.run(() => this.#files.read(segment)));
+      if (segment.changedMs + MAX_CLOCK_SKEW_MS >= sinceMs)
+        yield await readLinesInChunks(await this.#queue.run(() => this.#files.read(segment)));
   }
 
   async #write(): Promise<void> {
@@ -97,28 +97,28 @@ export class Journal {
   async #writeTo(text: string): Promise<void> {
     const known = this.#current;
     this.#current = undefined;
-    const { number, bytes } = await this.#room(known);
+    const { number, bytes } = await this.#writableSegment(known);
     // A previous writer may have crashed in the middle of a line.
     await appendFile(this.#files.pathOf(number), known ? text : `\n${text}`, { mode: 0o600 });
     this.#current = { number, bytes: bytes + Buffer.byteLength(text) };
   }
 
   /** Returns the segment to write to, rotating to a new one if the current one is full. */
-  async #room(known: Place | undefined): Promise<Place> {
+  async #writableSegment(known: WritePosition | undefined): Promise<WritePosition> {
     const { segmentBytes = SEGMENT_BYTES } = this.#options;
     const { number, bytes } = known ?? (await this.#open());
     if (bytes < segmentBytes) return { number, bytes };
-    await this.#files.pack(number);
+    await this.#files.compress(number);
     await this.#prune();
     return { number: number + 1, bytes: 0 };
   }
 
-  async #open(): Promise<Place> {
+  async #open(): Promise<WritePosition> {
     await mkdir(this.#options.folder, { recursive: true, mode: 0o700 });
     await this.#files.clean();
     const newest = (await this.#files.list()).at(-1);
     if (!newest) return { number: 1, bytes: 0 };
-    return newest.isPacked ? { number: newest.number + 1, bytes: 0 } : newest;
+    return newest.isCompressed ? { number: newest.number + 1, bytes: 0 } : newest;
   }
 
   async #prune(): Promise<void> {

@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto';
 import { randomNumbers } from '../../random-numbers.ts';
 
 /** Reproducible random choices. Each name has its own sequence, so timing in one step cannot change another step. */
-export class Choices {
+export class RandomChoices {
   readonly #name: string;
   readonly #next: () => number;
 
@@ -12,8 +12,8 @@ export class Choices {
   }
 
   /** Returns an independent sequence. */
-  fork(name: string): Choices {
-    return new Choices(`${this.#name}/${name}`);
+  fork(name: string): RandomChoices {
+    return new RandomChoices(`${this.#name}/${name}`);
   }
 
   /** Returns an integer from `least` up to, but not including, `limit`. */

@@ -1,8 +1,8 @@
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Machine } from '../../namespaces/machine.ts';
-import { ownMariadb } from '../own-mariadb.ts';
-import { ownPostgres } from '../own-postgres.ts';
+import { holdfastMariadb } from '../own-mariadb.ts';
+import { holdfastPostgres } from '../own-postgres.ts';
 import { PROGRAMS } from '../postgres.ts';
 import type { ReplicatedDatabase } from '../replicated-database.ts';
 
@@ -46,10 +46,10 @@ const postgres: Engine = {
   name: 'PostgreSQL',
   server: `${PROGRAMS}/postgres`,
   database: {
-    ...ownPostgres,
+    ...holdfastPostgres,
     // Clients that wait for a commit must not use up the connections that are reserved for superusers.
     client: (address) => {
-      const [program, ...words] = ownPostgres.client(address);
+      const [program, ...words] = holdfastPostgres.client(address);
       const user = address === undefined ? 'user=postgres' : 'user=writer dbname=postgres';
       return [program, ...words.map((word) => word.replace('user=postgres', user))];
     },
@@ -83,7 +83,7 @@ const postgres: Engine = {
 const mariadb: Engine = {
   name: 'MariaDB',
   server: '/usr/sbin/mariadbd',
-  database: ownMariadb,
+  database: holdfastMariadb,
   dataDirectory: 'mysql',
   configurationFile: 'my.cnf',
   statementOption: '-e',
@@ -92,7 +92,7 @@ const mariadb: Engine = {
   readServer: `select unix_timestamp() - variable_value, @@max_connections
     from information_schema.global_status where variable_name = 'uptime'`,
   delayReplica: async (_query, replica) => {
-    const report = replica.converse(...ownMariadb.client());
+    const report = replica.spawnInteractive(...holdfastMariadb.client());
     report.stdin?.write('lock tables app.written read;\n');
     return async () => report.stdin?.end();
   },
@@ -102,7 +102,7 @@ const mariadb: Engine = {
     for (const replica of replicas)
       await query(replica, `set sql_log_bin = 0; insert into app.conflicts values (${id}, true)`);
     // Write as the application's user, who cannot write if this server has become a replica meanwhile.
-    const client = ownMariadb.client(primary.options.addresses[0]);
+    const client = holdfastMariadb.client(primary.options.addresses[0]);
     await primary.exec('timeout', '15', ...client, '-e', `insert into conflicts values (${id}, false)`);
   },
   repairReplica: 'set sql_log_bin = 0; delete from app.conflicts where is_local',

@@ -1,7 +1,7 @@
 import type { Machine } from '../../namespaces/machine.ts';
 import { pause, until } from '../../namespaces/run-command.ts';
 import { ACTIONS, type PreparedCommand } from './actions.ts';
-import type { Choices } from './choices.ts';
+import type { RandomChoices } from './choices.ts';
 import { FAULTS, type Fault, NOTICE_MS, type Repairs, type Step } from './faults.ts';
 import type { EpisodePlan } from './plan.ts';
 import type { RunReport } from './run-report.ts';
@@ -16,14 +16,14 @@ const REACTION_MS = 2.5 * DETECTION_MS;
 export class Episode {
   readonly #cluster: TestedCluster;
   readonly #report: RunReport;
-  readonly #choices: Choices;
+  readonly #choices: RandomChoices;
   readonly #repairs: Repairs = { transient: [], hardware: [], manual: [] };
   /** Time of the last fault in epoch milliseconds, or 0 before the first. */
   #lastFaultMs = 0;
   /** Time from which the status must reflect every fault. Epoch milliseconds. */
   #noticedMs = 0;
 
-  constructor(cluster: TestedCluster, report: RunReport, choices: Choices) {
+  constructor(cluster: TestedCluster, report: RunReport, choices: RandomChoices) {
     this.#cluster = cluster;
     this.#report = report;
     this.#choices = choices;
@@ -135,7 +135,9 @@ export class Episode {
     }
     // Check before the node returns, because it might bring back commits that only it has.
     const count = cluster.commits.length;
-    const values = await until('the values', RECOVERY_MS, () => cluster.ask(`${cluster.engine.readValues};`));
+    const values = await until('the values', RECOVERY_MS, () =>
+      cluster.queryPrimary(`${cluster.engine.readValues};`),
+    );
     const { length } = cluster.missingFrom(values, count);
     if (length > 0) report.violate(`${length} acknowledged commits are missing without ${claim.name}`);
   }

@@ -2,13 +2,13 @@ import { basename } from 'node:path';
 import type { Machine } from '../../namespaces/machine.ts';
 import { pause, until } from '../../namespaces/run-command.ts';
 import type { Network } from '../../namespaces/switch.ts';
-import type { Choices } from './choices.ts';
+import type { RandomChoices } from './choices.ts';
 import { RECOVERY_MS, type TestedCluster } from './tested-cluster.ts';
 
 /** The context of one step of an episode. The roles are those at the start of the episode. */
 export interface Step {
   readonly cluster: TestedCluster;
-  readonly choices: Choices;
+  readonly choices: RandomChoices;
   readonly primary: Machine;
   readonly replicas: readonly Machine[];
   readonly log: (message: string) => void;

@@ -1,5 +1,5 @@
 import { ACTIONS } from './actions.ts';
-import type { Choices } from './choices.ts';
+import type { RandomChoices } from './choices.ts';
 import { FAULTS } from './faults.ts';
 
 /** When to power off a node that the status reports as safe to lose. */
@@ -24,7 +24,7 @@ const LOSS_CHECKS: readonly LossCheck[] = [
 ];
 
 /** Plans an episode from the seed and its number alone. Each kind comes first in one episode per round. */
-export function planEpisode(seed: Choices, number: number): EpisodePlan {
+export function planEpisode(seed: RandomChoices, number: number): EpisodePlan {
   const round = Math.floor((number - 1) / KINDS.length);
   const first = seed.fork(`round ${round}`).shuffle(KINDS)[(number - 1) % KINDS.length] ?? '';
   const choices = seed.fork(`plan ${number}`);

@@ -2,13 +2,13 @@ import { randomUUID } from 'node:crypto';
 import { mkdirSync, statfsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Machine } from '../../namespaces/machine.ts';
-import { MachineRoom } from '../../namespaces/machine-room.ts';
+import { NamespaceCluster } from '../../namespaces/machine-room.ts';
 import { run, until } from '../../namespaces/run-command.ts';
 
 const DISK_BYTES = 3 * 1024 ** 3;
 
 /** A cluster in which each node has its own small file system, which survives power loss and can be filled. */
-export class SmallDiskRoom extends MachineRoom {
+export class SmallDiskCluster extends NamespaceCluster {
   /** If true, the logs and the data are kept after the test. */
   keepsFiles = Boolean(process.env.HOLDFAST_KEEP);
   readonly #mounts: string[] = [];

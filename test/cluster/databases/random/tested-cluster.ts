@@ -2,11 +2,11 @@ import { readdirSync, rmSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import type { Machine } from '../../namespaces/machine.ts';
 import { pause, run, until } from '../../namespaces/run-command.ts';
-import type { Conversation } from '../conversation.ts';
-import { DatabaseRoom, type PromisedWrite } from '../database-room.ts';
+import type { ReconnectingClient } from '../conversation.ts';
+import { type AcknowledgedWrite, DatabaseCluster } from '../database-room.ts';
 import { WriteObserver } from '../write-observer.ts';
 import type { Engine, Query } from './engines.ts';
-import { SmallDiskRoom } from './small-disk-room.ts';
+import { SmallDiskCluster } from './small-disk-room.ts';
 
 /** The detection timeout, long enough that a busy host is not mistaken for a lost node. */
 export const DETECTION_MS = 4000;
@@ -32,15 +32,15 @@ export interface DatabaseStatus {
 }
 
 /** A replicated database on three nodes, with clients that record every acknowledged commit. */
-export class TestedCluster extends DatabaseRoom {
-  override readonly room = new SmallDiskRoom();
+export class TestedCluster extends DatabaseCluster {
+  override readonly room = new SmallDiskCluster();
   readonly engine: Engine;
-  readonly commits: PromisedWrite[] = [];
+  readonly commits: AcknowledgedWrite[] = [];
   /** The `max_connections` in the configuration files, once the test has set it. */
   maxConnections: number | undefined;
   /** The number of commits that every server must have, as of the last health check. */
   replicatedCommits = 0;
-  #writers: readonly Conversation[] = [];
+  #writers: readonly ReconnectingClient[] = [];
   #observer: WriteObserver | undefined;
 
   constructor(engine: Engine) {
@@ -105,7 +105,7 @@ export class TestedCluster extends DatabaseRoom {
   }
 
   /** Returns the acknowledged commits among the first `count` that are missing from the `readValues` output. */
-  missingFrom(output: string, count: number): PromisedWrite[] {
+  missingFrom(output: string, count: number): AcknowledgedWrite[] {
     const present = new Set(output.split(/\s+/).map(Number));
     return this.commits.slice(0, count).filter(({ value }) => !present.has(value));
   }

@@ -1,11 +1,11 @@
 import { readXml } from '@holdfast/formats';
 import { currentOptionName } from '@holdfast/model';
-import { CASE_FOLDERS, listCases, readInput } from '../case-files.ts';
+import { CASE_DIRECTORIES, listCases, readInput } from '../case-files.ts';
 import { documentOf } from '../fuzz/compare-clusters.ts';
 import { generateCluster } from '../fuzz/generate-cluster.ts';
-import { knownThings } from './known-things.ts';
-import { REASONS_FOR_NONE } from './reasons-for-none.ts';
-import { thingsIn } from './things-in.ts';
+import { knownFeatures } from './known-things.ts';
+import { COVERAGE_EXCEPTIONS } from './reasons-for-none.ts';
+import { featuresIn } from './things-in.ts';
 
 /** The number of generated clusters to examine, starting at seed 1. */
 const GENERATED = 2000;
@@ -22,12 +22,14 @@ export interface Coverage {
 
 /** Counts the uses of every known feature. Returns undefined if a case directory is missing. */
 export function measureCoverage(): Coverage[] | undefined {
-  const folders = CASE_FOLDERS.map(listCases);
-  if (folders.includes(undefined)) return undefined;
-  const recorded = countThings(folders.flatMap((list) => list ?? []).map((test) => () => readInput(test)));
+  const directories = CASE_DIRECTORIES.map(listCases);
+  if (directories.includes(undefined)) return undefined;
+  const recorded = countFeatures(
+    directories.flatMap((list) => list ?? []).map((test) => () => readInput(test)),
+  );
   const seeds = Array.from({ length: GENERATED }, (_unused, index) => index + 1);
-  const generated = countThings(seeds.map((seed) => () => documentOf(generateCluster(seed))));
-  return Object.entries(knownThings()).flatMap(([section, things]) =>
+  const generated = countFeatures(seeds.map((seed) => () => documentOf(generateCluster(seed))));
+  return Object.entries(knownFeatures()).flatMap(([section, things]) =>
     things.map((thing) => ({
       section,
       thing,
@@ -37,10 +39,10 @@ export function measureCoverage(): Coverage[] | undefined {
   );
 }
 
-function countThings(documents: readonly (() => string | Uint8Array)[]): ReadonlyMap<string, number> {
+function countFeatures(documents: readonly (() => string | Uint8Array)[]): ReadonlyMap<string, number> {
   const counts = new Map<string, number>();
   for (const read of documents) {
-    const things = new Set([...thingsIn(readXml(read()))].map(withCurrentName));
+    const things = new Set([...featuresIn(readXml(read()))].map(withCurrentName));
     for (const thing of things) counts.set(thing, (counts.get(thing) ?? 0) + 1);
   }
   return counts;
@@ -56,7 +58,7 @@ export function formatCoverage(coverage: readonly Coverage[]): string {
     const rows = coverage
       .filter((each) => each.section === section)
       .map(({ thing, cases, generated }) => {
-        const reason = REASONS_FOR_NONE[thing] ?? '';
+        const reason = COVERAGE_EXCEPTIONS[thing] ?? '';
         return `| \`${thing}\` | ${cases} | ${generated} | ${reason} |`;
       });
     return `## ${section}\n\n| | cases | generated | why none |\n| --- | --: | --: | --- |\n${rows.join('\n')}\n`;

@@ -11,7 +11,7 @@ const ROLES = ['Started', 'Stopped', 'Promoted', 'Unpromoted', 'Master', 'Slave'
 const ACTIONS = ['start', 'stop', 'promote', 'demote'];
 
 /** The CIB elements and attributes that the scheduler reads, by their schema names; see `things-in.ts`. */
-const WRITTEN: Readonly<Record<string, Names>> = {
+const CIB_FEATURES: Readonly<Record<string, Names>> = {
   Resources: {
     'primitive class': ['ocf', 'stonith', 'systemd', 'service', 'lsb'],
     'primitive template': [],
@@ -173,7 +173,7 @@ const INTERNAL: ReadonlySet<string> = new Set([
 ]);
 
 /** Returns every input feature that the scheduler supports, by section. */
-export function knownThings(): Readonly<Record<string, readonly string[]>> {
+export function knownFeatures(): Readonly<Record<string, readonly string[]>> {
   const source = engineSource();
   const readBy = (scope: string, names: ReadonlyMap<string, unknown>): string[] =>
     [...names]
@@ -185,7 +185,7 @@ export function knownThings(): Readonly<Record<string, readonly string[]>> {
     'Cluster options': readBy('option', CLUSTER_OPTIONS),
     'Meta attributes': readBy('meta', RESOURCE_META),
     ...Object.fromEntries(
-      Object.entries(WRITTEN).map(([section, names]) => [
+      Object.entries(CIB_FEATURES).map(([section, names]) => [
         section,
         Object.entries(names).flatMap(([name, values]) =>
           values.length === 0 ? [name] : values.map((value) => `${name}=${value}`),
@@ -195,10 +195,10 @@ export function knownThings(): Readonly<Record<string, readonly string[]>> {
   };
 }
 
-/** Returns the attribute names that the engine's source reads but `knownThings` does not list. */
-export function namesLeftOut(): string[] {
+/** Returns the attribute names that the engine's source reads but `knownFeatures` does not list. */
+export function unlistedNames(): string[] {
   const listed = new Set(
-    Object.values(knownThings())
+    Object.values(knownFeatures())
       .flat()
       .map((thing) => thing.replace(/=.*/, '').split(' ').at(-1)),
   );

@@ -1,7 +1,7 @@
 const GONE = 'gone since 3.0; `older-settings.test.ts` of the engine has it';
 
 /** The features that no recorded case or generated cluster exercises, each with the reason. */
-export const REASONS_FOR_NONE: Readonly<Record<string, string>> = {
+export const COVERAGE_EXCEPTIONS: Readonly<Record<string, string>> = {
   'option remove-after-stop': GONE,
   lifetime: GONE,
   'bundle > rkt': 'gone since 3.0; read like `docker`',

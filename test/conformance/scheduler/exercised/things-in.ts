@@ -4,7 +4,7 @@ import type { XmlElement } from '@holdfast/formats';
  * Returns the features that a CIB uses: elements (`group`), nestings (`clone > group`), attributes (`rsc_order kind`)
  * and their values (`rsc_order kind=Serialize`). An nvpair name is prefixed with its scope (`option`, `meta`, `op`).
  */
-export function thingsIn(cib: XmlElement): ReadonlySet<string> {
+export function featuresIn(cib: XmlElement): ReadonlySet<string> {
   const found = new Set<string>();
   visit(cib, [], found);
   return found;

@@ -5,8 +5,8 @@ import { effectiveTime, formatDecisions, simulateDocument } from '@holdfast/simu
 import type { CaseOutput } from '../case-files.ts';
 import { differenceOf, factsOf, type Level, type LevelDifference } from '../levels.ts';
 import { withoutDropped } from './dropped-settings.ts';
-import { inOlderWords } from './older-words.ts';
-import type { ReferenceSimulator } from './reference-simulator.ts';
+import { withLegacyNames } from './older-words.ts';
+import type { PacemakerSimulator } from './reference-simulator.ts';
 
 /**
  * Returns the CIB for Holdfast's simulator. Pacemaker gets the same CIB with legacy names. The feature set is fixed
@@ -22,7 +22,7 @@ export function documentOf(cluster: ClusterInformation): string {
  * the CIB is validated only when the results differ.
  */
 function uncheckedDocumentOf(cluster: ClusterInformation): string {
-  const older = inOlderWords(cluster);
+  const older = withLegacyNames(cluster);
   return documentOf({ ...older, header: { ...older.header, 'validate-with': 'none' } });
 }
 
@@ -37,12 +37,12 @@ export interface Comparison {
  * Returns for each cluster whether Holdfast and Pacemaker agree at the given levels (at most 3), or whether Pacemaker
  * produced no output. It is fast because no graph is executed and Pacemaker starts only once.
  */
-export function compareAhead(
+export function compareBatch(
   clusters: readonly ClusterInformation[],
-  reference: ReferenceSimulator,
+  pacemaker: PacemakerSimulator,
   levels: readonly Level[] = [1, 2],
 ): ('alike' | 'differs' | 'refused')[] {
-  const answers = reference.decideAll(clusters.map(uncheckedDocumentOf));
+  const answers = pacemaker.decideAll(clusters.map(uncheckedDocumentOf));
   return clusters.map((cluster, index) => {
     const expected = answers[index];
     if (expected === undefined) return 'refused';
@@ -66,11 +66,11 @@ export function compareAhead(
  */
 export function compareCluster(
   cluster: ClusterInformation,
-  reference: ReferenceSimulator,
+  pacemaker: PacemakerSimulator,
   levels: readonly Level[],
   { alsoEqual = false }: { readonly alsoEqual?: boolean } = {},
 ): Comparison[] | 'refused' {
-  const expected = reference.run(uncheckedDocumentOf(cluster));
+  const expected = pacemaker.run(uncheckedDocumentOf(cluster));
   if (expected === undefined) return 'refused';
   const actual: CaseOutput = simulateDocument(documentOf(cluster), { pacemakerCompatible: true });
   const compared = levels.map((level) => ({
@@ -81,7 +81,7 @@ export function compareCluster(
   const differing = compared.filter(
     ({ difference }) => difference.missing.length + difference.extra.length > 0,
   );
-  if (differing.length > 0 && reference.run(documentOf(inOlderWords(cluster))) === undefined)
+  if (differing.length > 0 && pacemaker.run(documentOf(withLegacyNames(cluster))) === undefined)
     return 'refused';
   return alsoEqual ? compared : differing;
 }

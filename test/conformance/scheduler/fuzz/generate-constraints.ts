@@ -41,14 +41,14 @@ export function generateConstraints(
   const count = random.integer(0, dense ? 8 : 4) + (features.sets ? 1 : 0) + (features.tickets ? 1 : 0);
   return Array.from({ length: count }, (_unused, index) =>
     generateConstraint(context, `c${index + 1}`),
-  ).flatMap((each) => withoutOwnParts(each, resources));
+  ).flatMap((each) => withoutSelfReferences(each, resources));
 }
 
 /**
  * Keeps only one reference to each top-level resource, because real clusters do not colocate or order a group with its
  * own members, or the members with each other. Drops the constraint if fewer than two resources remain.
  */
-function withoutOwnParts(constraint: Constraint, resources: readonly Resource[]): Constraint[] {
+function withoutSelfReferences(constraint: Constraint, resources: readonly Resource[]): Constraint[] {
   if (constraint.kind !== 'colocation' && constraint.kind !== 'order') return [constraint];
   const seen = new Set<Resource>();
   const isFirst = (name: string): boolean => {

@@ -1,7 +1,7 @@
 import type { Clone } from '@holdfast/model';
 
 /** The node and role of an instance before or after a decision. */
-interface End {
+interface Placement {
   readonly node: string;
   /** `Promoted` or empty. Started and Unpromoted are equivalent in a promotable clone. */
   readonly role: string;
@@ -10,8 +10,8 @@ interface End {
 /** A parsed decision about a clone instance, in the form that the comparison levels use. */
 interface InstanceDecision {
   readonly verb: string;
-  readonly from: End | undefined;
-  readonly to: End | undefined;
+  readonly from: Placement | undefined;
+  readonly to: Placement | undefined;
   /** The suffix: `(blocked)` or empty. */
   readonly rest: string;
 }
@@ -22,15 +22,18 @@ const ROLE = '(Promoted|Unpromoted|Started|Stopped)?';
 function readInstanceDecision(name: string, decision: string): InstanceDecision | undefined {
   const about = new RegExp(`^\\*([A-Z][a-z-]*?)${name}\\((.*?)\\)(.*)$`);
   const [, verb, place = '', rest = ''] = about.exec(decision) ?? [];
-  return verb === undefined ? undefined : { verb, ...endsOf(verb, place), rest };
+  return verb === undefined ? undefined : { verb, ...placementsOf(verb, place), rest };
 }
 
-function endsOf(verb: string, place: string): { from: End | undefined; to: End | undefined } {
+function placementsOf(
+  verb: string,
+  place: string,
+): { from: Placement | undefined; to: Placement | undefined } {
   const change = new RegExp(`^${ROLE}(.*?)->${ROLE}(.*?)(Promoted|Unpromoted)?$`).exec(place);
   if (change === null) {
     const [, role, node = ''] = new RegExp(`^${ROLE}(.*)$`).exec(place) ?? [];
-    const end = { node, role: roleOf(role) };
-    return { from: verb === 'Start' ? undefined : end, to: verb === 'Stop' ? undefined : end };
+    const placement = { node, role: roleOf(role) };
+    return { from: verb === 'Start' ? undefined : placement, to: verb === 'Stop' ? undefined : placement };
   }
   const [, before, fromNode = '', after, toNode = '', both] = change;
   const to = { node: toNode, role: roleOf(after ?? both) };

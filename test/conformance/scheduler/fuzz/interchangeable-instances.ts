@@ -6,7 +6,7 @@ import { effectOf, factAbout, leavesOf, sameNet } from './instance-decisions.ts'
  * Removes the differences in anonymous clones that consist only of instance numbers: the same number of instances
  * arrive at and leave each node in the same roles, and the actions are equal apart from the numbers.
  */
-export function withoutNumbers(
+export function withoutRenumbering(
   { configuration }: ClusterInformation,
   decisions: LevelDifference,
   difference: LevelDifference,

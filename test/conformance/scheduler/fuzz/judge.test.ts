@@ -1,6 +1,6 @@
 import { parseCib } from '@holdfast/formats';
 import { describe, expect, test } from 'vitest';
-import { judge } from './judge.ts';
+import { classifyDifferences } from './judge.ts';
 
 /** A cluster in which `c` is ordered after either `a-clone` or `b`. */
 const CLUSTER = parseCib(`<cib validate-with="pacemaker-3.9" have-quorum="1" execution-date="1700000000">
@@ -36,19 +36,19 @@ function unexplained(missing: readonly string[], renumbered = false): readonly s
     { level: 1, difference: decisions, expected: [] },
     { level: 2, difference: { missing, extra: [] }, expected: [] },
   ] as const;
-  return judge(CLUSTER, levels).unexplained?.left.missing ?? [];
+  return classifyDifferences(CLUSTER, levels).unexplained?.left.missing ?? [];
 }
 
 describe('a missing one-or-more pseudo-action', () => {
-  const mark = 'pseudo_event one-or-more:o-set1';
+  const pseudoAction = 'pseudo_event one-or-more:o-set1';
 
   test('is explained by an accepted difference in the decision about one of its resources', () => {
-    expect(unexplained([mark], true)).toEqual([]);
+    expect(unexplained([pseudoAction], true)).toEqual([]);
   });
 
   test('stays unexplained without such a difference, or if another action differs', () => {
-    expect(unexplained([mark])).toEqual([mark]);
-    expect(unexplained(['pseudo_event b_start_0', mark])).toContain(mark);
+    expect(unexplained([pseudoAction])).toEqual([pseudoAction]);
+    expect(unexplained(['pseudo_event b_start_0', pseudoAction])).toContain(pseudoAction);
   });
 });
 
@@ -65,6 +65,6 @@ test('an accepted node-attribute difference in promotion also covers the actions
     { level: 1, difference: { missing: [], extra: ['*Demotea:0(Promoted->Unpromotedn1)'] }, expected: [] },
     { level: 2, difference: { missing: [], extra: demotion }, expected: [] },
   ] as const;
-  expect(judge(cluster, levels).unexplained).toBeUndefined();
-  expect(judge(CLUSTER, levels).unexplained?.left.extra).toEqual(levels[0].difference.extra);
+  expect(classifyDifferences(cluster, levels).unexplained).toBeUndefined();
+  expect(classifyDifferences(CLUSTER, levels).unexplained?.left.extra).toEqual(levels[0].difference.extra);
 });

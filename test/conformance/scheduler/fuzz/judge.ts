@@ -2,22 +2,25 @@ import type { ClusterInformation } from '@holdfast/model';
 import type { LevelDifference } from '../levels.ts';
 import { isAbout, namesOf } from './affected-resources.ts';
 import type { Comparison } from './compare-clusters.ts';
-import { REASONS } from './reasons.ts';
+import { ACCEPTED_DIFFERENCES } from './reasons.ts';
 
 /** The differences from Pacemaker, split into unexplained facts and the accepted differences that applied. */
-export interface Judged {
+export interface Classification {
   /** The unexplained facts at the first level that has any. */
   readonly unexplained: (Comparison & { readonly left: LevelDifference }) | undefined;
   readonly reasons: readonly string[];
 }
 
 /** Checks the levels in order, decisions first, until one has facts that no accepted difference explains. */
-export function judge(cluster: ClusterInformation, comparisons: readonly Comparison[]): Judged {
+export function classifyDifferences(
+  cluster: ClusterInformation,
+  comparisons: readonly Comparison[],
+): Classification {
   const reasons = new Set<string>();
   const decided = comparisons.find(({ level }) => level === 1);
   const decisions = decided?.difference ?? { missing: [], extra: [] };
   for (const comparison of comparisons) {
-    const left = withoutReasons(cluster, decisions, comparison, reasons);
+    const left = withoutAccepted(cluster, decisions, comparison, reasons);
     if (size(left) > 0) return { unexplained: { ...comparison, left }, reasons: [...reasons] };
   }
   return { unexplained: undefined, reasons: [...reasons] };
@@ -28,14 +31,14 @@ function size({ missing, extra }: LevelDifference): number {
 }
 
 /** Returns the facts that no accepted difference explains, and adds the ones that applied to `found`. */
-function withoutReasons(
+function withoutAccepted(
   cluster: ClusterInformation,
   decisions: LevelDifference,
   comparison: Comparison,
   found: Set<string>,
 ): LevelDifference {
   let left = comparison.difference;
-  for (const reason of REASONS) {
+  for (const reason of ACCEPTED_DIFFERENCES) {
     if (size(left) === 0) return left;
     if (!reason.applies(cluster)) continue;
     const before = size(left);
@@ -48,7 +51,7 @@ function withoutReasons(
     ...missing.filter((fact) => !left.missing.includes(fact)),
     ...extra.filter((fact) => !left.extra.includes(fact)),
   ];
-  return withoutMarksOfConstraints(cluster, [...decisions.missing, ...decisions.extra, ...explained], left);
+  return withoutOneOrMoreActions(cluster, [...decisions.missing, ...decisions.extra, ...explained], left);
 }
 
 /**
@@ -57,7 +60,7 @@ function withoutReasons(
  *
  * @param differing the differing decisions, and the other facts that an accepted difference explains
  */
-function withoutMarksOfConstraints(
+function withoutOneOrMoreActions(
   { configuration }: ClusterInformation,
   differing: readonly string[],
   { missing, extra }: LevelDifference,

@@ -6,25 +6,25 @@
  */
 import { compareCluster } from './compare-clusters.ts';
 import { generateCluster } from './generate-cluster.ts';
-import { judge } from './judge.ts';
+import { classifyDifferences } from './judge.ts';
 import { RandomChoices } from './random.ts';
-import { ReferenceSimulator } from './reference-simulator.ts';
+import { PacemakerSimulator } from './reference-simulator.ts';
 
-const words = process.argv.slice(2);
+const args = process.argv.slice(2);
 
 function option(name: string, fallback: number): number {
-  const at = words.indexOf(name);
-  return at < 0 ? fallback : Number(words[at + 1]);
+  const at = args.indexOf(name);
+  return at < 0 ? fallback : Number(args[at + 1]);
 }
 
 const first = option('--seed', 1);
 const count = option('--count', 500);
-const reference = new ReferenceSimulator();
+const pacemaker = new PacemakerSimulator();
 const hidden = new Map<string, number>();
 let made = 0;
 for (let seed = first; seed < first + count; seed++) {
   const cluster = generateCluster(seed);
-  const found = compareCluster(cluster, reference, [1], { alsoEqual: true });
+  const found = compareCluster(cluster, pacemaker, [1], { alsoEqual: true });
   const [comparison] = found === 'refused' ? [] : found;
   // Clusters that already differ are skipped, because the injected fault could be a valid consequence.
   if (
@@ -34,7 +34,7 @@ for (let seed = first; seed < first + count; seed++) {
     continue;
   if (comparison.expected.length === 0) continue;
   const fault = new RandomChoices(seed).pick(comparison.expected);
-  const { unexplained, reasons } = judge(cluster, [
+  const { unexplained, reasons } = classifyDifferences(cluster, [
     { ...comparison, difference: { missing: [fault], extra: [] } },
   ]);
   made += 1;
@@ -42,6 +42,6 @@ for (let seed = first; seed < first + count; seed++) {
   const [reason = ''] = reasons;
   hidden.set(reason, (hidden.get(reason) ?? 0) + 1);
 }
-reference.dispose();
+pacemaker.dispose();
 console.log(`${made} clusters with one decision left out; it goes unnoticed in`);
 for (const [reason, times] of [...hidden].sort(([, a], [, b]) => b - a)) console.log(`${times}: ${reason}`);

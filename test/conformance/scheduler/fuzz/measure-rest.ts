@@ -7,9 +7,9 @@
 import { parseArgs } from 'node:util';
 import type { ClusterInformation } from '@holdfast/model';
 import type { ComputeOptions } from '@holdfast/policy-engine';
-import { computeLasting } from '@holdfast/simulate';
+import { computeStableTransition } from '@holdfast/simulate';
 import { generateCluster } from './generate-cluster.ts';
-import { plansWithoutEnd } from './plans-without-end.ts';
+import { endlessTransitions } from './plans-without-end.ts';
 
 const { values } = parseArgs({
   options: {
@@ -22,13 +22,13 @@ const { values } = parseArgs({
 const first = Number(values.seed);
 const count = Number(values.count);
 const compute = (input: ClusterInformation, options: ComputeOptions) =>
-  computeLasting(input, { ...options, scores: false, pacemakerCompatible: values.reference });
-let restless = 0;
+  computeStableTransition(input, { ...options, scores: false, pacemakerCompatible: values.reference });
+let nonConverging = 0;
 for (let seed = first; seed < first + count; seed++) {
-  const plans = plansWithoutEnd(generateCluster(seed), compute);
-  if (plans === undefined) continue;
-  restless++;
+  const transitions = endlessTransitions(generateCluster(seed), compute);
+  if (transitions === undefined) continue;
+  nonConverging++;
   console.log(`--- seed ${seed}`);
-  for (const plan of plans) console.log(`  ${plan}`);
+  for (const transition of transitions) console.log(`  ${transition}`);
 }
-console.log(`${restless} of ${count} clusters never come to rest`);
+console.log(`${nonConverging} of ${count} clusters never come to rest`);

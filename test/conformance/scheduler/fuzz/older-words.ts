@@ -14,7 +14,7 @@ const OLD_NAMES: Readonly<Record<string, string>> = {
  * Translates a cluster to the option names and values of Pacemaker 3.0.0, which lacks the later ones and has dropped
  * some older ones. The results can then be compared without an accepted difference.
  */
-export function inOlderWords(cluster: ClusterInformation): ClusterInformation {
+export function withLegacyNames(cluster: ClusterInformation): ClusterInformation {
   const { header, configuration } = cluster;
   return {
     ...cluster,
@@ -22,13 +22,13 @@ export function inOlderWords(cluster: ClusterInformation): ClusterInformation {
     configuration: {
       ...configuration,
       options: configuration.options.map(withOldNames),
-      resources: configuration.resources.map(withNewLimit),
+      resources: configuration.resources.map(withPromotedMax),
     },
   };
 }
 
 /** Replaces `masters` with `promoted-max`, the only name that Pacemaker 3.0.0 accepts in a bundle. */
-function withNewLimit(resource: Resource): Resource {
+function withPromotedMax(resource: Resource): Resource {
   if (resource.kind !== 'bundle') return resource;
   const { masters, ...attributes } = resource.container.attributes;
   if (masters === undefined) return resource;
@@ -41,9 +41,11 @@ function withNewLimit(resource: Resource): Resource {
 
 function withOldNames(block: AttributeBlock): AttributeBlock {
   // If an option is `#default` under its new name, the value under its old name applies.
-  const said = block.pairs.filter(({ name = '', value }) => value !== '#default' || !(name in OLD_NAMES));
-  const replaced = new Set(said.map(({ name = '' }) => OLD_NAMES[name]));
-  const pairs = said
+  const effective = block.pairs.filter(
+    ({ name = '', value }) => value !== '#default' || !(name in OLD_NAMES),
+  );
+  const replaced = new Set(effective.map(({ name = '' }) => OLD_NAMES[name]));
+  const pairs = effective
     .filter(({ name }) => !replaced.has(name))
     .map(({ name = '', value, ...pair }) => ({
       ...pair,

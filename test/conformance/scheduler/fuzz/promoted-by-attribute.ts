@@ -18,7 +18,7 @@ export function promotedByAttribute({ configuration }: ClusterInformation): Read
 }
 
 /** Matches the facts that can depend on whether an instance is promoted. */
-const FOLLOWING = /promot|demot|^\*(Start|Stop|Demote|Restart)|_monitor_[1-9]/i;
+const PROMOTION_DEPENDENT = /promot|demot|^\*(Start|Stop|Demote|Restart)|_monitor_[1-9]/i;
 
 /**
  * Removes the facts about resources promoted by `node-attribute` and, if any of them differ, about their dependents.
@@ -31,6 +31,6 @@ export function withoutPromotedByAttribute(
   const own = promotedByAttribute(cluster);
   const differing = [decisions, difference].flatMap(({ missing, extra }) => [...missing, ...extra]);
   const names = differing.some((fact) => isAbout(fact, own)) ? withDependents(cluster, own) : own;
-  const isOther = (fact: string): boolean => !FOLLOWING.test(fact) || !isAbout(fact, names);
+  const isOther = (fact: string): boolean => !PROMOTION_DEPENDENT.test(fact) || !isAbout(fact, names);
   return { missing: difference.missing.filter(isOther), extra: difference.extra.filter(isOther) };
 }

@@ -8,13 +8,13 @@ import type { CaseOutput } from '../case-files.ts';
  * The path of Pacemaker's `crm_simulate`, by default Debian's. It is a full path because under npm Holdfast's command
  * of the same name comes first in `PATH`.
  */
-export const REFERENCE_SIMULATOR = process.env['HOLDFAST_REFERENCE'] ?? '/usr/sbin/crm_simulate';
+export const CRM_SIMULATE = process.env['HOLDFAST_REFERENCE'] ?? '/usr/sbin/crm_simulate';
 
-/** Returns why the comparison cannot run, or undefined if `REFERENCE_SIMULATOR` is Pacemaker 3.0. */
-export function missingReference(): string | undefined {
+/** Returns why the comparison cannot run, or undefined if `CRM_SIMULATE` is Pacemaker 3.0. */
+export function missingPacemaker(): string | undefined {
   let version = 'none';
   try {
-    const text = execFileSync(REFERENCE_SIMULATOR, ['--version'], { encoding: 'utf8' });
+    const text = execFileSync(CRM_SIMULATE, ['--version'], { encoding: 'utf8' });
     version = /Pacemaker (\S+)/.exec(text)?.[1] ?? 'another program';
   } catch {
     // The program is missing or does not start.
@@ -28,17 +28,17 @@ export function hasCompiler(): boolean {
 }
 
 /** Runs Pacemaker's `crm_simulate` on CIB documents in a temporary directory. */
-export class ReferenceSimulator {
-  readonly #folder = mkdtempSync(join(tmpdir(), 'scheduler-fuzz-'));
+export class PacemakerSimulator {
+  readonly #directory = mkdtempSync(join(tmpdir(), 'scheduler-fuzz-'));
   #manyRuns: string | undefined;
 
   /** Returns the output for a CIB, or undefined if Pacemaker rejects it. */
   run(document: string): CaseOutput | undefined {
-    const input = join(this.#folder, 'input.xml');
-    const graph = join(this.#folder, 'graph.xml');
+    const input = join(this.#directory, 'input.xml');
+    const graph = join(this.#directory, 'graph.xml');
     writeFileSync(input, document);
-    const words = ['-x', input, '-S', '-s', '-G', graph];
-    const result = spawnSync(REFERENCE_SIMULATOR, words, {
+    const args = ['-x', input, '-S', '-s', '-G', graph];
+    const result = spawnSync(CRM_SIMULATE, args, {
       env: this.#environment(),
       encoding: 'utf8',
       timeout: 30_000,
@@ -52,42 +52,42 @@ export class ReferenceSimulator {
    * undefined for a CIB that produces no output. Requires a C compiler.
    */
   decideAll(documents: readonly string[]): (CaseOutput | undefined)[] {
-    const folders = documents.map((document, index) => {
-      const folder = join(this.#folder, String(index));
-      rmSync(folder, { recursive: true, force: true });
-      mkdirSync(folder);
-      writeFileSync(join(folder, 'input.xml'), document);
-      return folder;
+    const directories = documents.map((document, index) => {
+      const directory = join(this.#directory, String(index));
+      rmSync(directory, { recursive: true, force: true });
+      mkdirSync(directory);
+      writeFileSync(join(directory, 'input.xml'), document);
+      return directory;
     });
-    spawnSync(REFERENCE_SIMULATOR, ['-x', 'input.xml', '-R', '-G', 'graph.xml'], {
+    spawnSync(CRM_SIMULATE, ['-x', 'input.xml', '-R', '-G', 'graph.xml'], {
       env: { ...this.#environment(), LD_PRELOAD: this.#preloaded(), RUNS: String(documents.length) },
-      cwd: this.#folder,
+      cwd: this.#directory,
       stdio: 'ignore',
       timeout: 30_000 * documents.length,
     });
-    return folders.map((folder) => {
-      if (!existsSync(join(folder, 'status'))) return undefined;
+    return directories.map((directory) => {
+      if (!existsSync(join(directory, 'status'))) return undefined;
       const [summary, graph] = ['output', 'graph.xml'].map((name) =>
-        readFileSync(join(folder, name), 'utf8'),
+        readFileSync(join(directory, name), 'utf8'),
       );
       return { summary: summary ?? '', graph: withoutVersion(graph ?? ''), scores: '' };
     });
   }
 
   dispose(): void {
-    rmSync(this.#folder, { recursive: true, force: true });
+    rmSync(this.#directory, { recursive: true, force: true });
   }
 
   #environment(): NodeJS.ProcessEnv {
-    const schemas = join(dirname(REFERENCE_SIMULATOR), '../share/pacemaker');
-    const own = { CIB_shadow_dir: this.#folder, PCMK_schema_directory: schemas };
+    const schemas = join(dirname(CRM_SIMULATE), '../share/pacemaker');
+    const own = { CIB_shadow_dir: this.#directory, PCMK_schema_directory: schemas };
     return { ...process.env, ...own, LC_ALL: 'C', TZ: 'UTC' };
   }
 
   /** Builds the `LD_PRELOAD` library that lets one start of `crm_simulate` process many CIBs, and returns its path. */
   #preloaded(): string {
     if (this.#manyRuns === undefined) {
-      this.#manyRuns = join(this.#folder, 'many-runs.so');
+      this.#manyRuns = join(this.#directory, 'many-runs.so');
       const source = join(import.meta.dirname, 'many-runs.c');
       execFileSync('cc', ['-O1', '-shared', '-fPIC', '-o', this.#manyRuns, source, '-ldl']);
     }

@@ -11,18 +11,18 @@
 import { readFileSync } from 'node:fs';
 import type { ClusterInformation } from '@holdfast/model';
 import { ALL_LEVELS, type Level } from '../levels.ts';
-import { compareAhead, compareCluster, documentOf } from './compare-clusters.ts';
+import { compareBatch, compareCluster, documentOf } from './compare-clusters.ts';
 import { generateCluster, generateDenseCluster } from './generate-cluster.ts';
-import { type Judged, judge } from './judge.ts';
-import { hasCompiler, missingReference, ReferenceSimulator } from './reference-simulator.ts';
+import { type Classification, classifyDifferences } from './judge.ts';
+import { hasCompiler, missingPacemaker, PacemakerSimulator } from './reference-simulator.ts';
 import { shrink } from './shrink.ts';
 import { varyCase } from './vary-case.ts';
 
-const words = process.argv.slice(2);
+const args = process.argv.slice(2);
 
 function option(name: string, fallback: string): string {
-  const at = words.indexOf(name);
-  return at < 0 ? fallback : (words[at + 1] ?? fallback);
+  const at = args.indexOf(name);
+  return at < 0 ? fallback : (args[at + 1] ?? fallback);
 }
 
 const first = Number(option('--seed', '1'));
@@ -34,18 +34,18 @@ const limit = Number(option('--limit', '10'));
 
 /** Returns the cluster for a seed, either generated or mutated from a recorded case. */
 function clusterOf(seed: number): ClusterInformation {
-  if (words.includes('--cases')) return varyCase(seed).cluster;
-  return words.includes('--dense') ? generateDenseCluster(seed) : generateCluster(seed);
+  if (args.includes('--cases')) return varyCase(seed).cluster;
+  return args.includes('--dense') ? generateDenseCluster(seed) : generateCluster(seed);
 }
 
-if (words.includes('--show')) {
+if (args.includes('--show')) {
   console.log(documentOf(clusterOf(Number(option('--show', '1')))));
   process.exit(0);
 }
 
 /** Yields consecutive seeds or, with `--again`, the seeds that differed in an earlier output. */
 function* seeds(): Generator<number> {
-  if (!words.includes('--again')) {
+  if (!args.includes('--again')) {
     for (let seed = first; seed < first + count; seed++) yield seed;
     return;
   }
@@ -53,18 +53,18 @@ function* seeds(): Generator<number> {
     yield Number(seed);
 }
 
-const missing = missingReference();
+const missing = missingPacemaker();
 if (missing !== undefined) {
   console.error(`${missing}; see the README`);
   process.exit(69);
 }
-const reference = new ReferenceSimulator();
+const pacemaker = new PacemakerSimulator();
 
 /** Returns the unexplained facts at a level. Lower levels are also compared because they may explain them. */
-function unexplainedAt(cluster: ClusterInformation, level: Level): Judged['unexplained'] {
+function unexplainedAt(cluster: ClusterInformation, level: Level): Classification['unexplained'] {
   const upToThere = levels.filter((each) => each <= level);
-  const found = compareCluster(cluster, reference, upToThere);
-  const unexplained = found === 'refused' ? undefined : judge(cluster, found).unexplained;
+  const found = compareCluster(cluster, pacemaker, upToThere);
+  const unexplained = found === 'refused' ? undefined : classifyDifferences(cluster, found).unexplained;
   return unexplained?.level === level ? unexplained : undefined;
 }
 
@@ -77,28 +77,28 @@ const AS_RECORDED = 'the recorded case itself has another answer than that of 3.
 function differsAsRecorded(seed: number): boolean {
   const { recorded, varies } = varyCase(seed);
   if (!varies) return false;
-  const found = compareCluster(recorded, reference, levels);
-  return found === 'refused' || judge(recorded, found).unexplained !== undefined;
+  const found = compareCluster(recorded, pacemaker, levels);
+  return found === 'refused' || classifyDifferences(recorded, found).unexplained !== undefined;
 }
 
 /** The batch size for the quick comparison, which needs a C compiler. Most clusters show no difference. */
-const AHEAD = levels.every((level) => level <= 3) && hasCompiler() ? 50 : 1;
+const BATCH_SIZE = levels.every((level) => level <= 3) && hasCompiler() ? 50 : 1;
 
 /** Yields each seed with its cluster and the result of the quick batch comparison. */
 function* clusters(): Generator<{ seed: number; cluster: ClusterInformation; known: string }> {
   const all = [...seeds()];
-  for (let from = 0; from < all.length; from += AHEAD) {
-    const some = all.slice(from, from + AHEAD).map((seed) => ({ seed, cluster: clusterOf(seed) }));
+  for (let from = 0; from < all.length; from += BATCH_SIZE) {
+    const some = all.slice(from, from + BATCH_SIZE).map((seed) => ({ seed, cluster: clusterOf(seed) }));
     const made = some.map(({ cluster }) => cluster);
-    const known = AHEAD === 1 ? [] : compareAhead(made, reference, levels);
+    const known = BATCH_SIZE === 1 ? [] : compareBatch(made, pacemaker, levels);
     for (const [index, each] of some.entries()) yield { ...each, known: known[index] ?? 'differs' };
   }
 }
 
 /** Returns for each cluster whether the quick comparison leaves a difference possible. */
 function mayDiffer(some: readonly ClusterInformation[]): boolean[] {
-  if (AHEAD === 1) return some.map(() => true);
-  return compareAhead(some, reference, levels).map((known) => known === 'differs');
+  if (BATCH_SIZE === 1) return some.map(() => true);
+  return compareBatch(some, pacemaker, levels).map((known) => known === 'differs');
 }
 
 const startedMs = performance.now();
@@ -110,31 +110,31 @@ for (const { seed, cluster, known } of clusters()) {
   if (differing >= limit) break;
   done += 1;
   if (known === 'alike') continue;
-  const found = known === 'refused' ? known : compareCluster(cluster, reference, levels);
+  const found = known === 'refused' ? known : compareCluster(cluster, pacemaker, levels);
   if (found === 'refused') {
     refused += 1;
     continue;
   }
-  const { unexplained, reasons } = judge(cluster, found);
+  const { unexplained, reasons } = classifyDifferences(cluster, found);
   for (const reason of reasons) explained.set(reason, (explained.get(reason) ?? 0) + 1);
   if (unexplained === undefined) continue;
-  if (words.includes('--cases') && differsAsRecorded(seed)) {
+  if (args.includes('--cases') && differsAsRecorded(seed)) {
     explained.set(AS_RECORDED, (explained.get(AS_RECORDED) ?? 0) + 1);
     continue;
   }
   differing += 1;
-  const small = words.includes('--whole')
+  const small = args.includes('--whole')
     ? cluster
     : shrink(cluster, (smaller) => unexplainedAt(smaller, unexplained.level) !== undefined, mayDiffer);
   const shown = unexplainedAt(small, unexplained.level) ?? unexplained;
   console.log(
-    `--- seed ${seed}, level ${shown.level}${words.includes('--cases') ? `, case ${varyCase(seed).name}` : ''}`,
+    `--- seed ${seed}, level ${shown.level}${args.includes('--cases') ? `, case ${varyCase(seed).name}` : ''}`,
   );
   for (const line of shown.left.missing) console.log(`- ${line}`);
   for (const line of shown.left.extra) console.log(`+ ${line}`);
-  if (!words.includes('--brief')) console.log(documentOf(small));
+  if (!args.includes('--brief')) console.log(documentOf(small));
 }
-reference.dispose();
+pacemaker.dispose();
 const seconds = (performance.now() - startedMs) / 1000;
 console.log(
   `${done} clusters in ${seconds.toFixed(0)} s (${(done / seconds).toFixed(1)} a second): ` +

@@ -1,7 +1,7 @@
 import type { AttributeBlock, ClusterInformation, NodeState, Resource } from '@holdfast/model';
 
 /** The number of candidates that are passed to `mayFail` at once. */
-const PORTION = 20;
+const BATCH_SIZE = 20;
 
 /**
  * Shrinks a cluster while `fails` stays true, by dropping constraints, resources, histories and options. A part that
@@ -18,7 +18,7 @@ export function shrink(
   for (let improved = true; improved; ) {
     improved = false;
     for (let kept = 0; ; ) {
-      const candidates = [...smallerClusters(current)].slice(kept, kept + PORTION);
+      const candidates = [...smallerClusters(current)].slice(kept, kept + BATCH_SIZE);
       if (candidates.length === 0) break;
       const worthwhile = mayFail(candidates);
       const found = candidates.findIndex((candidate, index) => worthwhile[index] && fails(candidate));

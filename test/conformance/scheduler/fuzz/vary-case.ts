@@ -1,6 +1,6 @@
 import { parseCib } from '@holdfast/formats';
 import type { ClusterInformation } from '@holdfast/model';
-import { CASE_FOLDERS, listCases, readInput, type SchedulerCase } from '../case-files.ts';
+import { CASE_DIRECTORIES, listCases, readInput, type SchedulerCase } from '../case-files.ts';
 import { GENERATED_NOW } from './generated-now.ts';
 import { RandomChoices } from './random.ts';
 import type { Cluster } from './variations/changeable.ts';
@@ -11,7 +11,7 @@ let cases: readonly SchedulerCase[] | undefined;
 
 /** Returns all recorded cases in list order. */
 function allCases(): readonly SchedulerCase[] {
-  cases ??= CASE_FOLDERS.flatMap((folder) => listCases(folder) ?? []);
+  cases ??= CASE_DIRECTORIES.flatMap((directory) => listCases(directory) ?? []);
   return cases;
 }
 

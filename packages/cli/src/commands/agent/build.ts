@@ -22,7 +22,7 @@ export class AgentBuild extends HoldfastCommand {
   override async run(): Promise<{ file: string }> {
     const { args, flags } = await this.parse(AgentBuild);
     const file = buildAgent(args.file, flags.out);
-    this.say(relative(process.cwd(), file));
+    this.printLines(relative(process.cwd(), file));
     return { file };
   }
 }

@@ -1,10 +1,10 @@
 import { basename } from 'node:path';
 import { describeAgent } from '@holdfast/admin';
-import { tellLocalAgents } from '@holdfast/crmsh-pcs';
+import { useLocalAgents } from '@holdfast/crmsh-pcs';
 import { type AgentMetadata, parseAgentMetadata } from '@holdfast/formats';
 import { HoldfastError } from '@holdfast/model';
 import { Args, Flags } from '@oclif/core';
-import { agentPage } from '../../agents/agent-page.ts';
+import { agentMarkdown } from '../../agents/agent-page.ts';
 import { AgentProgram } from '../../agents/agent-program.ts';
 import { type ConnectionFlags, HoldfastCommand } from '../../command/holdfast-command.ts';
 
@@ -26,13 +26,13 @@ export class AgentDocs extends HoldfastCommand {
     const { args, flags } = await this.parse(AgentDocs);
     const isFile = args.agent.includes('/');
     const name = isFile ? `ocf:${flags.provider}:${basename(args.agent)}` : args.agent;
-    const page = agentPage(name, await this.#metadata(args.agent, isFile, flags));
-    this.say(page.trimEnd());
+    const page = agentMarkdown(name, await this.#metadata(args.agent, isFile, flags));
+    this.printLines(page.trimEnd());
     return { page };
   }
 
   async #metadata(agent: string, isFile: boolean, flags: ConnectionFlags): Promise<AgentMetadata> {
-    if (!isFile) return describeAgent(tellLocalAgents(this.client(flags), this.fileOf(flags)), agent);
+    if (!isFile) return describeAgent(useLocalAgents(this.client(flags), this.fileOf(flags)), agent);
     const program = new AgentProgram({ file: agent, parameters: {} });
     try {
       const problem = program.fileProblem();

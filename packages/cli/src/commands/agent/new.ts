@@ -33,8 +33,8 @@ export class AgentNew extends HoldfastCommand {
       throw new HoldfastError('USAGE', {
         problem: `"${name}" is no name for an agent: letters, digits, - and _`,
       });
-    makeProject({ folder, name, promotable: flags.promotable, sdk: sdkFolder() });
-    this.say(
+    makeProject({ folder, name, promotable: flags.promotable, sdk: sdkDirectory() });
+    this.printLines(
       `${join(args.folder, 'agent.ts')} is an agent that works. Next:`,
       `  cd ${args.folder}`,
       '  npm install',
@@ -46,9 +46,9 @@ export class AgentNew extends HoldfastCommand {
 }
 
 /** Finds the SDK package by searching upwards from this file, which works in every installation. */
-function sdkFolder(): string {
-  let folder = dirname(fileURLToPath(import.meta.url));
-  while (dirname(folder) !== folder && !existsSync(join(folder, 'packages/agent-sdk')))
-    folder = dirname(folder);
-  return join(folder, 'packages/agent-sdk');
+function sdkDirectory(): string {
+  let directory = dirname(fileURLToPath(import.meta.url));
+  while (dirname(directory) !== directory && !existsSync(join(directory, 'packages/agent-sdk')))
+    directory = dirname(directory);
+  return join(directory, 'packages/agent-sdk');
 }

@@ -1,5 +1,5 @@
 import { describeAgent, seconds, wrapText } from '@holdfast/admin';
-import { tellLocalAgents } from '@holdfast/crmsh-pcs';
+import { useLocalAgents } from '@holdfast/crmsh-pcs';
 import type { AgentMetadata, AgentParameter } from '@holdfast/formats';
 import { Args } from '@oclif/core';
 import { HoldfastCommand } from '../../command/holdfast-command.ts';
@@ -14,20 +14,20 @@ export class AgentShow extends HoldfastCommand {
 
   override async run(): Promise<AgentMetadata> {
     const { args, flags } = await this.parse(AgentShow);
-    const client = tellLocalAgents(this.client(flags), this.fileOf(flags));
+    const client = useLocalAgents(this.client(flags), this.fileOf(flags));
     const metadata = await describeAgent(client, args.agent);
     const { name, shortText, longText, parameters, actions } = metadata;
-    this.say(`${shortText || name} (${args.agent})`, '', ...paragraph(longText, ''));
-    this.say('', 'Parameters (*: required, []: default):');
-    for (const each of parameters) this.say('', `${headOf(each)}`, ...paragraph(textOf(each), '    '));
-    this.say('', "Operations' defaults (advised minimum):", '');
+    this.printLines(`${shortText || name} (${args.agent})`, '', ...paragraph(longText, ''));
+    this.printLines('', 'Parameters (*: required, []: default):');
+    for (const each of parameters) this.printLines('', `${headOf(each)}`, ...paragraph(textOf(each), '    '));
+    this.printLines('', "Operations' defaults (advised minimum):", '');
     for (const { name: action, timeoutMs, intervalMs, role } of actions) {
       const times = [
         timeoutMs === undefined ? '' : ` timeout=${seconds(timeoutMs)}`,
         intervalMs === undefined ? '' : ` interval=${seconds(intervalMs)}`,
         role === undefined ? '' : ` role=${role}`,
       ];
-      this.say(`    ${action}${times.join('')}`);
+      this.printLines(`    ${action}${times.join('')}`);
     }
     return metadata;
   }

@@ -2,7 +2,7 @@ import { programOf } from '@holdfast/crmsh-pcs';
 import { EXIT, HoldfastError } from '@holdfast/model';
 import { Args, Flags } from '@oclif/core';
 import { AgentProgram } from '../../agents/agent-program.ts';
-import { OcfRules, type RuleResult } from '../../agents/ocf-rules.ts';
+import { OcfTester, type RuleResult } from '../../agents/ocf-rules.ts';
 import { HoldfastCommand } from '../../command/holdfast-command.ts';
 
 /** `holdfast agent test FILE [NAME=VALUE...]`. */
@@ -31,12 +31,12 @@ export class AgentTest extends HoldfastCommand {
       parameters: readParameters((argv as string[]).slice(1)),
     });
     const results: RuleResult[] = [];
-    const tell = (result: RuleResult) => {
+    const onResult = (result: RuleResult) => {
       results.push(result);
-      if (result.problem !== undefined) this.say(`FAILED  ${result.rule}: ${result.problem}`);
-      else if (!flags.quiet) this.say(`ok      ${result.rule}`);
+      if (result.problem !== undefined) this.printLines(`FAILED  ${result.rule}: ${result.problem}`);
+      else if (!flags.quiet) this.printLines(`ok      ${result.rule}`);
     };
-    const rules = new OcfRules(agent, tell);
+    const rules = new OcfTester(agent, onResult);
     const interrupt = () => rules.interrupt();
     process.once('SIGINT', interrupt);
     try {
@@ -47,7 +47,8 @@ export class AgentTest extends HoldfastCommand {
     }
     const broken = results.filter(({ problem }) => problem !== undefined).length;
     if (broken > 0) process.exitCode = EXIT.error;
-    if (broken > 0 || !flags.quiet) this.say('', `${results.length - broken} rules kept, ${broken} broken`);
+    if (broken > 0 || !flags.quiet)
+      this.printLines('', `${results.length - broken} rules kept, ${broken} broken`);
     return { file: agent.file, results };
   }
 }

@@ -17,10 +17,10 @@ export class AlertTestCommand extends HoldfastCommand {
     const results = await this.client(flags).testAlerts(args.alert);
     if (results.length === 0 && args.alert !== undefined)
       throw new HoldfastError('NO_SUCH_OBJECT', { kind: 'alert', id: args.alert });
-    if (results.length === 0) this.say('No alerts are configured: see docs/monitoring.md.');
+    if (results.length === 0) this.printLines('No alerts are configured: see docs/monitoring.md.');
     for (const { alert, recipient, problem, tookMs } of results) {
       const who = recipient === null ? alert : `${alert} to ${recipient}`;
-      this.say(`${who}: ${problem === null ? `told within ${tookMs} ms` : `NOT reached: ${problem}`}`);
+      this.printLines(`${who}: ${problem === null ? `told within ${tookMs} ms` : `NOT reached: ${problem}`}`);
     }
     if (results.some(({ problem }) => problem !== null)) process.exitCode = EXIT.error;
     return results;

@@ -2,8 +2,8 @@ import { fetchConfiguration, withoutNode } from '@holdfast/admin';
 import { namedAgents } from '@holdfast/model';
 import { Flags } from '@oclif/core';
 import { checkCluster, type Finding } from '../../cluster/check-cluster.ts';
-import { type FencingTrial, tryFencing } from '../../cluster/try-fencing.ts';
-import { PlannedCommand } from '../../command/planned-command.ts';
+import { type FencingTestResult, testFencing } from '../../cluster/try-fencing.ts';
+import { PreviewableCommand } from '../../command/planned-command.ts';
 
 const MARKS: Readonly<Record<Finding['level'], string>> = {
   good: 'ok',
@@ -11,13 +11,13 @@ const MARKS: Readonly<Record<Finding['level'], string>> = {
   problem: 'PROBLEM',
 };
 
-interface CheckAnswer {
+interface CheckResult {
   readonly findings: readonly Finding[];
-  readonly trial?: FencingTrial;
+  readonly trial?: FencingTestResult;
 }
 
 /** `holdfast cluster check`. */
-export class ClusterCheck extends PlannedCommand {
+export class ClusterCheck extends PreviewableCommand {
   static override summary =
     'Look at members, links, clocks, versions, agents, fencing, watchdogs and alerts.';
   static override description =
@@ -29,16 +29,19 @@ export class ClusterCheck extends PlannedCommand {
     }),
   };
 
-  override async run(): Promise<CheckAnswer | undefined> {
+  override async run(): Promise<CheckResult | undefined> {
     const { flags } = await this.parse(ClusterCheck);
     const client = this.client(flags);
     const { fence: node } = flags;
-    let trial: FencingTrial | undefined;
+    let trial: FencingTestResult | undefined;
     if (node !== undefined) {
       const reboots = { kind: 'fence', subject: node, to: 'reboot', hurts: true } as const;
-      if (!(await this.mayGoOn(flags, (now) => withoutNode(now, node), [reboots]))) return undefined;
-      trial = await tryFencing(client, node, (line) => this.say(line));
-      this.say(`fencing of ${node} works: it was back after ${Math.round(trial.backAfterMs / 1000)} s`, '');
+      if (!(await this.previewOrConfirm(flags, (now) => withoutNode(now, node), [reboots]))) return undefined;
+      trial = await testFencing(client, node, (line) => this.printLines(line));
+      this.printLines(
+        `fencing of ${node} works: it was back after ${Math.round(trial.backAfterMs / 1000)} s`,
+        '',
+      );
     }
     const status = await client.status();
     // Without quorum there is no leader to return the configuration, but the other checks must still run.
@@ -46,13 +49,13 @@ export class ClusterCheck extends PlannedCommand {
     const machines = await client.machines(configuration ? [...namedAgents(configuration).keys()] : []);
     const alerts = configuration && { alerts: configuration.alerts.length };
     const findings = checkCluster({ status, machines, ...alerts });
-    for (const finding of findings) this.#sayFinding(finding);
+    for (const finding of findings) this.#printFinding(finding);
     if (findings.some(({ level }) => level === 'problem')) process.exitCode = 1;
     return trial ? { findings, trial } : { findings };
   }
 
-  #sayFinding({ level, subject, text, action }: Finding): void {
-    this.say(`${MARKS[level].padEnd(8)} ${subject.padEnd(8)} ${text}`);
-    if (action !== undefined) this.say(`${' '.repeat(18)}-> ${action}`);
+  #printFinding({ level, subject, text, action }: Finding): void {
+    this.printLines(`${MARKS[level].padEnd(8)} ${subject.padEnd(8)} ${text}`);
+    if (action !== undefined) this.printLines(`${' '.repeat(18)}-> ${action}`);
   }
 }

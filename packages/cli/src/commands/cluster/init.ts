@@ -1,8 +1,8 @@
-import { readCondition, waitForStatus, writeFirstDefaults } from '@holdfast/admin';
+import { readCondition, waitForStatus, writeInitialDefaults } from '@holdfast/admin';
 import { type ControlClient, type DaemonReport, TOKEN_LIMITS } from '@holdfast/client';
 import { HoldfastError } from '@holdfast/model';
 import { Flags } from '@oclif/core';
-import { ownAddresses } from '../../cluster/own-address.ts';
+import { localAddresses } from '../../cluster/own-address.ts';
 import { prepareMachine } from '../../cluster/prepare-machine.ts';
 import { HoldfastCommand } from '../../command/holdfast-command.ts';
 
@@ -48,7 +48,7 @@ export class ClusterInit extends HoldfastCommand {
       client,
       given: { name: flags.node, addresses: flags.address },
       findAddresses: async () => [addressOfDefaultRoute()],
-      say: (...lines) => this.say(...lines),
+      log: (...lines) => this.printLines(...lines),
     });
     const report = await client.init({ clusterName: flags.name });
     const condition = readCondition(`${report.name}=online`);
@@ -58,16 +58,16 @@ export class ClusterInit extends HoldfastCommand {
       operation: `the first member, ${report.name}`,
       problem: condition.problem,
     });
-    if (flags.defaults) await writeFirstDefaults(client);
-    this.say(`cluster ${flags.name} is created; its first member is ${report.name}`);
+    if (flags.defaults) await writeInitialDefaults(client);
+    this.printLines(`cluster ${flags.name} is created; its first member is ${report.name}`);
     if (flags.machines > 0 && !this.jsonEnabled())
-      await this.#sayJoinLine(client, flags.machines, flags['valid-for']);
+      await this.#printJoinCommand(client, flags.machines, flags['valid-for']);
     return report;
   }
 
-  async #sayJoinLine(client: ControlClient, machines: number, minutes: number): Promise<void> {
+  async #printJoinCommand(client: ControlClient, machines: number, minutes: number): Promise<void> {
     const { token } = await client.token({ machines, validMs: minutes * 60_000 });
-    this.say(
+    this.printLines(
       `on each further machine, up to ${machines}, within ${minutes} minutes (as secret as a password until then):`,
       '',
       `holdfast cluster join ${token}`,
@@ -79,7 +79,7 @@ export class ClusterInit extends HoldfastCommand {
 
 /** @throws HoldfastError USAGE if the host has no network address */
 function addressOfDefaultRoute(): string {
-  const [first] = ownAddresses();
+  const [first] = localAddresses();
   if (first) return first.address;
   throw new HoldfastError('USAGE', {
     problem: 'this machine has no address yet: set one up, or use --address IP',

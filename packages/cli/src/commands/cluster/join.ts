@@ -3,7 +3,7 @@ import { HoldfastError } from '@holdfast/model';
 import { Args, Flags } from '@oclif/core';
 import { addressTowards } from '../../cluster/own-address.ts';
 import { prepareMachine } from '../../cluster/prepare-machine.ts';
-import { untilItTakesPart } from '../../cluster/take-part.ts';
+import { waitUntilOnline } from '../../cluster/take-part.ts';
 import { HoldfastCommand } from '../../command/holdfast-command.ts';
 import { readToken } from '../../command/read-token.ts';
 
@@ -48,12 +48,12 @@ export class ClusterJoin extends HoldfastCommand {
       given: { name: flags.node, addresses: flags.address },
       findAddresses: () => addressesTowards(members[0]?.addresses ?? []),
       timing,
-      say: (...lines) => this.say(...lines),
+      log: (...lines) => this.printLines(...lines),
     });
     const report = await client.join(token);
-    this.say(`${report.name} is a member of cluster ${report.clusterName ?? ''}`);
-    const problem = await untilItTakesPart(client, report.name);
-    this.say(problem === undefined ? 'see: holdfast status' : `it does not take part yet: ${problem}`);
+    this.printLines(`${report.name} is a member of cluster ${report.clusterName ?? ''}`);
+    const problem = await waitUntilOnline(client, report.name);
+    this.printLines(problem === undefined ? 'see: holdfast status' : `it does not take part yet: ${problem}`);
     return report;
   }
 }

@@ -2,7 +2,7 @@ import { userInfo } from 'node:os';
 import { type ControlClient, type DaemonReport, listed } from '@holdfast/client';
 import { HoldfastError } from '@holdfast/model';
 import { Flags } from '@oclif/core';
-import { listensAt } from '../../cluster/listens-at.ts';
+import { acceptsConnections } from '../../cluster/listens-at.ts';
 import { HoldfastCommand } from '../../command/holdfast-command.ts';
 
 /** `holdfast cluster recover`: lets an operator override the loss of a majority (rule 10). */
@@ -36,7 +36,7 @@ confirmed with "node confirm".`;
     const client = this.client(flags);
     if (!flags.force) await refuseIfOthersLive(client);
     const report = await client.recover({ survivor, operator, reason });
-    this.say(
+    this.printLines(
       `recorded: ${operator} made ${survivor} the only voter of ${report.clusterName ?? ''} (${report.clusterUuid ?? ''})`,
       'next:',
       '  holdfast status                                    what runs, and what is blocked',
@@ -54,14 +54,15 @@ confirmed with "node confirm".`;
  */
 async function refuseIfOthersLive(client: ControlClient): Promise<void> {
   const { name: self, reach = [] } = await client.daemon();
-  const asked = reach.map(async ({ name, addresses }) => {
-    const isThere = name !== self && (await Promise.all(addresses.map(listensAt))).includes(true);
-    return isThere ? [name] : [];
+  const probes = reach.map(async ({ name, addresses }) => {
+    const isReachable =
+      name !== self && (await Promise.all(addresses.map(acceptsConnections))).includes(true);
+    return isReachable ? [name] : [];
   });
-  const living = (await Promise.all(asked)).flat();
-  if (living.length === 0) return;
+  const reachable = (await Promise.all(probes)).flat();
+  if (reachable.length === 0) return;
   const problem =
-    `${listed(living)} still take${living.length === 1 ? 's' : ''} connections; this member may have been removed ` +
+    `${listed(reachable)} still take${reachable.length === 1 ? 's' : ''} connections; this member may have been removed ` +
     `from the cluster, or replaced: see holdfast status there (--force, if that is no member any more)`;
   throw new HoldfastError('RECOVERY_REFUSED', { problem });
 }

@@ -3,7 +3,7 @@ import { HoldfastError } from '@holdfast/model';
 import { Args, Flags } from '@oclif/core';
 import { HoldfastCommand } from '../../command/holdfast-command.ts';
 
-const LOOK_AGAIN_MS = 500;
+const POLL_MS = 500;
 
 /** `holdfast cluster remove NODE`. */
 export class ClusterRemove extends HoldfastCommand {
@@ -22,25 +22,25 @@ export class ClusterRemove extends HoldfastCommand {
     if (file !== undefined) return this.config.runCommand('configure:delete', [args.node, '--file', file]);
     const client = this.client(flags);
     const untilMs = performance.now() + flags.within * 1000;
-    let told = false;
+    let isAnnounced = false;
     while (performance.now() < untilMs) {
       const answer = await client.removeMember(args.node).catch((error: unknown) => {
-        const isGone = told && error instanceof HoldfastError && error.code === 'NOT_CONNECTED';
+        const isGone = isAnnounced && error instanceof HoldfastError && error.code === 'NOT_CONNECTED';
         if (!isGone) throw error;
         this.error(`${args.node} is this machine, and has left: run the same command on another member`, {
           exit: 1,
         });
       });
       if (answer.state === 'removed') {
-        this.say(
+        this.printLines(
           `${args.node} is no member any more`,
           `on that machine: apt purge holdfast, or empty /var/lib/holdfast and join it anew`,
         );
         return answer;
       }
-      if (!told) this.say(`resources move away from ${args.node}, then its daemon ends`);
-      told = true;
-      await sleep(LOOK_AGAIN_MS);
+      if (!isAnnounced) this.printLines(`resources move away from ${args.node}, then its daemon ends`);
+      isAnnounced = true;
+      await sleep(POLL_MS);
     }
     const problem = 'its resources have not moved away';
     throw new HoldfastError('TIMEOUT', { operation: 'remove', timeoutMs: flags.within * 1000, problem });

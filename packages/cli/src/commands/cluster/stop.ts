@@ -1,13 +1,13 @@
 import { withEverythingStopped, withoutNode } from '@holdfast/admin';
 import { Flags } from '@oclif/core';
-import { waitForEnd } from '../../cluster/wait-for-end.ts';
-import { PlannedCommand } from '../../command/planned-command.ts';
+import { waitForShutdown } from '../../cluster/wait-for-end.ts';
+import { PreviewableCommand } from '../../command/planned-command.ts';
 
 /** Longer than any reasonable sum of stop timeouts. The daemons exit on their own. Milliseconds. */
-const LONGEST_MS = 3_600_000;
+const SHUTDOWN_TIMEOUT_MS = 3_600_000;
 
 /** `holdfast cluster stop`. */
-export class ClusterStop extends PlannedCommand {
+export class ClusterStop extends PreviewableCommand {
   static override summary =
     'Move resources away from this machine and end its daemon; with --all, stop the cluster.';
   static override flags = {
@@ -24,31 +24,38 @@ export class ClusterStop extends PlannedCommand {
     const { flags } = await this.parse(ClusterStop);
     const client = this.client(flags);
     const { answeredBy, resources } = await client.status();
-    const kept = resources.filter(({ managed, blocked, nodes }) => !managed && !blocked && nodes.length > 0);
-    if (!flags.all) await this.tellWithout(flags, answeredBy, 'left');
-    const goesOn = await this.mayGoOn(flags, (now) =>
+    const unmanaged = resources.filter(
+      ({ managed, blocked, nodes }) => !managed && !blocked && nodes.length > 0,
+    );
+    if (!flags.all) await this.warnAboutNodeLoss(flags, answeredBy, 'left');
+    const proceeds = await this.previewOrConfirm(flags, (now) =>
       flags.all ? withEverythingStopped(now) : withoutNode(now, answeredBy),
     );
-    if (!goesOn) return undefined;
+    if (!proceeds) return undefined;
     if (flags.all) {
       const answer = await client.stopAll();
-      this.say('every resource stops, then every member ends');
+      this.printLines('every resource stops, then every member ends');
       if (!flags.wait) return answer;
-      const end = await waitForEnd(client, { withinMs: LONGEST_MS, say: (line) => this.say(line) });
-      const goOn = kept.map(({ id }) => id).join(', ');
-      if (end.cutOff)
+      const outcome = await waitForShutdown(client, {
+        withinMs: SHUTDOWN_TIMEOUT_MS,
+        log: (line) => this.printLines(line),
+      });
+      const leftRunning = unmanaged.map(({ id }) => id).join(', ');
+      if (outcome.cutOff)
         this.error('this node lost contact with the cluster before it had stopped: check the other nodes', {
           exit: 1,
         });
-      if (end.ended)
-        this.say(
-          goOn ? `the cluster has stopped; not managed, and running on: ${goOn}` : 'the cluster has stopped',
+      if (outcome.ended)
+        this.printLines(
+          leftRunning
+            ? `the cluster has stopped; not managed, and running on: ${leftRunning}`
+            : 'the cluster has stopped',
         );
-      else this.error(`still there: ${[...end.members, ...end.active].join(', ')}`, { exit: 1 });
-      return end;
+      else this.error(`still there: ${[...outcome.members, ...outcome.active].join(', ')}`, { exit: 1 });
+      return outcome;
     }
     const answer = await client.leave({ timeoutMs: flags.within * 1000 });
-    this.say('resources move away, then the daemon ends');
+    this.printLines('resources move away, then the daemon ends');
     return answer;
   }
 }

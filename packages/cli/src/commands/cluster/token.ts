@@ -38,7 +38,7 @@ export class ClusterToken extends HoldfastCommand {
     // Only the join command goes to standard output, so that scripts can capture it.
     const where = flags.machines === 1 ? 'the machine that is to join' : `up to ${flags.machines} machines`;
     this.logToStderr(`run this on ${where}, within ${flags['valid-for']} minutes:`);
-    this.say(`holdfast cluster join ${answer.token}`);
+    this.printLines(`holdfast cluster join ${answer.token}`);
     return answer;
   }
 }

@@ -5,12 +5,12 @@ import { EXIT, HoldfastError } from '@holdfast/model';
 import { Args, Flags } from '@oclif/core';
 import { type ChangeFlags, EditCommand } from '../../command/edit-command.ts';
 import { readKey } from '../../witness/read-key.ts';
-import { putStore, storeIn } from '../../witness/witness-options.ts';
+import { configuredObjectStore, setObjectStore } from '../../witness/witness-options.ts';
 
 /** Time for the leader to check the object store and commit a voter list that names it. Milliseconds. */
-const COUNTS_WITHIN_MS = 20_000;
+const ACTIVATION_TIMEOUT_MS = 20_000;
 
-interface WitnessAnswer extends Partial<StoreTrialsReport> {
+interface WitnessResult extends Partial<StoreTrialsReport> {
   /** URL of the object store; null if no witness object is configured. */
   readonly store: string | null;
   /** Whether the witness object currently acts as the tiebreaker between the two voters. */
@@ -41,7 +41,7 @@ export class ClusterWitness extends EditCommand {
     remove: Flags.boolean({ description: 'do without the object, and forget its key', default: false }),
   };
 
-  override async run(): Promise<WitnessAnswer> {
+  override async run(): Promise<WitnessResult> {
     const { args, flags } = await this.parse(ClusterWitness);
     const path = this.fileOf(flags);
     if (path !== undefined) throw new HoldfastError('NEEDS_CLUSTER', { problem: 'a witness object', path });
@@ -49,7 +49,7 @@ export class ClusterWitness extends EditCommand {
     if (remove && (args.store !== undefined || source !== undefined))
       throw new HoldfastError('USAGE', { problem: '--remove goes with neither a store nor a key' });
     const client = this.client(flags);
-    const known = storeIn((await fetchConfiguration(client)).configuration);
+    const known = configuredObjectStore((await fetchConfiguration(client)).configuration);
     if (remove) return this.#remove(flags);
     if (args.store === undefined && source === undefined) return this.#show(client, known);
     const store = args.store?.trim() ?? known?.store;
@@ -57,30 +57,32 @@ export class ClusterWitness extends EditCommand {
     return this.#set(flags, { ...known, store, ...(source === undefined ? {} : await readKey(source)) });
   }
 
-  async #remove(flags: ChangeFlags): Promise<WitnessAnswer> {
+  async #remove(flags: ChangeFlags): Promise<WitnessResult> {
     const done =
       'there is no witness object: of two machines neither goes on without a proof that the other is off';
-    await this.change(flags, (draft) => putStore(draft, undefined), done);
+    await this.change(flags, (draft) => setObjectStore(draft, undefined), done);
     return { store: null, decides: false };
   }
 
-  async #show(client: ControlClient, known: StoreTrialRequest | undefined): Promise<WitnessAnswer> {
+  async #show(client: ControlClient, known: StoreTrialRequest | undefined): Promise<WitnessResult> {
     if (known === undefined) {
-      this.say('There is no witness object. To set one: holdfast cluster witness STORE --key-file FILE');
+      this.printLines(
+        'There is no witness object. To set one: holdfast cluster witness STORE --key-file FILE',
+      );
       return { store: null, decides: false };
     }
     const { store, keyId } = known;
-    this.say(`${store}${keyId === undefined ? ', without a key' : `, key ${keyId}`}`);
+    this.printLines(`${store}${keyId === undefined ? ', without a key' : `, key ${keyId}`}`);
     const report = await client.tryWitnessStore(known);
-    this.#sayTrials(report);
+    this.#printHealthChecks(report);
     if (report.trials.some(({ problem }) => problem !== null)) process.exitCode = EXIT.error;
     const status = await client.status();
-    this.say(standing(status, store, report));
+    this.printLines(describeTiebreaker(status, store, report));
     return { store, decides: status.votes.object === store, ...report };
   }
 
   /** @throws HoldfastError WITNESS_REFUSED */
-  async #set(flags: ChangeFlags, wanted: StoreTrialRequest): Promise<WitnessAnswer> {
+  async #set(flags: ChangeFlags, wanted: StoreTrialRequest): Promise<WitnessResult> {
     const { store } = wanted;
     const client = this.client(flags);
     const report = await client.tryWitnessStore(wanted);
@@ -89,27 +91,27 @@ export class ClusterWitness extends EditCommand {
       const problem = refused.map((each) => `${each.node}: ${each.problem}`).join('; ');
       throw new HoldfastError('WITNESS_REFUSED', { store, problem });
     }
-    this.#sayTrials(report);
-    await this.change(flags, (draft) => putStore(draft, wanted), 'the store is set');
-    const status = flags['dry-run'] ? await client.status() : await untilItCounts(client, store);
-    if (!flags['dry-run']) this.say(standing(status, store, report));
+    this.#printHealthChecks(report);
+    await this.change(flags, (draft) => setObjectStore(draft, wanted), 'the store is set');
+    const status = flags['dry-run'] ? await client.status() : await waitForTiebreaker(client, store);
+    if (!flags['dry-run']) this.printLines(describeTiebreaker(status, store, report));
     return { store, decides: status.votes.object === store, ...report };
   }
 
-  #sayTrials({ trials, unheard }: StoreTrialsReport): void {
+  #printHealthChecks({ trials, unheard }: StoreTrialsReport): void {
     for (const { node, problem, tookMs } of trials)
-      this.say(
+      this.printLines(
         problem === null ? `${node}: can use it (${tookMs} ms)` : `${node}: can NOT use it: ${problem}`,
       );
-    for (const node of unheard) this.say(`${node}: has not answered, so that nobody knows`);
+    for (const node of unheard) this.printLines(`${node}: has not answered, so that nobody knows`);
   }
 }
 
 /** Waits until the witness object is in effect. On timeout, returns the latest status, which has the reason. */
-async function untilItCounts(client: ControlClient, store: string): Promise<StatusReport> {
+async function waitForTiebreaker(client: ControlClient, store: string): Promise<StatusReport> {
   const isOver = ({ votes, nodes }: StatusReport) =>
     votes.object === store || votersOf({ nodes }).length !== 2;
-  const options = { timeoutMs: COUNTS_WITHIN_MS, operation: 'the witness object', problem: () => '' };
+  const options = { timeoutMs: ACTIVATION_TIMEOUT_MS, operation: 'the witness object', problem: () => '' };
   try {
     return await waitForStatus(client, isOver, options);
   } catch (error) {
@@ -123,7 +125,7 @@ function votersOf({ nodes }: Pick<StatusReport, 'nodes'>): string[] {
 }
 
 /** Describes in one sentence whether the object store currently acts as a tiebreaker. */
-function standing(status: StatusReport, store: string, { trials }: StoreTrialsReport): string {
+function describeTiebreaker(status: StatusReport, store: string, { trials }: StoreTrialsReport): string {
   const voters = votersOf(status);
   const able = trials.filter(({ problem }) => problem === null).map(({ node }) => node);
   if (status.votes.object === store) {
@@ -135,6 +137,6 @@ function standing(status: StatusReport, store: string, { trials }: StoreTrialsRe
   }
   if (voters.length !== 2)
     return `It decides nothing now: it counts with two votes, and there are ${voters.length}.`;
-  const told = warningsOf(status).find(({ code }) => code.startsWith('WITNESS_OBJECT_'))?.text;
-  return told ?? 'It does not count yet: see holdfast status.';
+  const warning = warningsOf(status).find(({ code }) => code.startsWith('WITNESS_OBJECT_'))?.text;
+  return warning ?? 'It does not count yet: see holdfast status.';
 }

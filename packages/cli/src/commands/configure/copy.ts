@@ -30,7 +30,7 @@ export class ConfigureCopy extends HoldfastCommand {
     const { args, flags } = await this.parse(ConfigureCopy);
     const { action, name } = args;
     if (action === 'list') {
-      this.say(...shadowNames());
+      this.printLines(...shadowNames());
       return shadowNames();
     }
     if (name === undefined) throw new HoldfastError('USAGE', { problem: 'the name of the copy is missing' });
@@ -40,14 +40,14 @@ export class ConfigureCopy extends HoldfastCommand {
     switch (action) {
       case 'delete':
         deleteShadow(name);
-        this.say(`the copy ${name} is deleted`);
+        this.printLines(`the copy ${name} is deleted`);
         return undefined;
       case 'diff': {
         const { configuration } = await fetchConfiguration(client);
-        const copy = readShadow(name);
-        const isSecret = await secretParameters(client, configuration, copy);
-        const lines = configurationDifference(configuration, copy, isSecret);
-        this.say(...(lines.length > 0 ? lines : ['they are the same']));
+        const shadow = readShadow(name);
+        const isSecret = await secretParameters(client, configuration, shadow);
+        const lines = configurationDifference(configuration, shadow, isSecret);
+        this.printLines(...(lines.length > 0 ? lines : ['they are the same']));
         return lines;
       }
       case 'commit': {
@@ -61,7 +61,7 @@ export class ConfigureCopy extends HoldfastCommand {
       default: {
         // The shadow is stored as crmsh statements, because CIB XML would lose the comments.
         const text = printConfiguration((await fetchConfiguration(client)).configuration);
-        this.say(`${name} is a copy: ${writeShadow(name, text, { isNew: action === 'new' })}`);
+        this.printLines(`${name} is a copy: ${writeShadow(name, text, { isNew: action === 'new' })}`);
         return undefined;
       }
     }

@@ -22,7 +22,7 @@ export class ConfigureDiff extends HoldfastCommand {
     const before = await fetchVersion(client, args.from);
     const after = await fetchVersion(client, args.to);
     const lines = configurationDifference(before, after, await secretParameters(client, before, after));
-    this.say(...(lines.length > 0 ? lines : ['they are the same']));
+    this.printLines(...(lines.length > 0 ? lines : ['they are the same']));
     return lines;
   }
 }

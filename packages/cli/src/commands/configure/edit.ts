@@ -27,7 +27,7 @@ export class ConfigureEdit extends EditCommand {
     const ids = selectedIds(configuration, words);
     const edited = editText(text, process.env.VISUAL ?? process.env.EDITOR ?? 'vi');
     if (edited.text === text) {
-      this.say('nothing was changed');
+      this.printLines('nothing was changed');
       return undefined;
     }
     this.sourceText = edited.text;

@@ -1,6 +1,6 @@
 import type { EditResult } from '@holdfast/admin';
 import { readInput, statementText, takeFlags } from '@holdfast/admin';
-import { OF_THE_DRAFT } from '@holdfast/crmsh-pcs';
+import { DRAFT_COMMANDS } from '@holdfast/crmsh-pcs';
 import { readStatements } from '@holdfast/formats';
 import { HoldfastError } from '@holdfast/model';
 import { EditCommand } from '../../command/edit-command.ts';
@@ -25,7 +25,7 @@ export class Configure extends EditCommand {
     const { flags: own, words } = takeFlags(this.argv);
     const { flags } = await this.parse(Configure, own);
     const fromInput = words.length === 0 && process.stdin.isTTY !== true;
-    refuseDraftWord(words[0] ?? '');
+    refuseDraftCommand(words[0] ?? '');
     const text = fromInput ? await readInput('-') : statementText(words);
     if (text.trim() === '') throw new HoldfastError('USAGE', { problem: 'a statement is missing' });
     this.sourceText = text;
@@ -35,8 +35,8 @@ export class Configure extends EditCommand {
 }
 
 /** Rejects crmsh commands that act on a draft. @throws HoldfastError USAGE naming the equivalent command */
-function refuseDraftWord(word: string): void {
-  if (!OF_THE_DRAFT.has(word)) return;
+function refuseDraftCommand(word: string): void {
+  if (!DRAFT_COMMANDS.has(word)) return;
   const instead = word === 'save' ? 'holdfast configure show > FILE' : `holdfast crm configure ${word}`;
   throw new HoldfastError('USAGE', { problem: `"${word}" is no statement; instead: ${instead}` });
 }

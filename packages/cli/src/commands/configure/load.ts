@@ -1,5 +1,10 @@
 import { type EditResult, fetchConfiguration, readInput } from '@holdfast/admin';
-import { type ConfigurationDraft, keepingRecords, readStatements, statementId } from '@holdfast/formats';
+import {
+  type ConfigurationDraft,
+  preserveRuntimeRecords,
+  readStatements,
+  statementId,
+} from '@holdfast/formats';
 import { HoldfastError } from '@holdfast/model';
 import { Args, Flags } from '@oclif/core';
 import { confirm, isTerminal } from '../../command/consent.ts';
@@ -8,7 +13,7 @@ import { type ChangeFlags, EditCommand } from '../../command/edit-command.ts';
 /** The load methods. As in crmsh, `push` is like `replace` but keeps options that the file does not set. */
 const METHODS = ['update', 'replace', 'push'];
 /** The file that a user loads to erase the configuration deliberately. */
-const NOTHING = '/dev/null';
+const NULL_DEVICE = '/dev/null';
 
 /** `holdfast configure load FILE`: loads statements or a CIB from a file in one transaction. */
 export class ConfigureLoad extends EditCommand {
@@ -40,14 +45,14 @@ export class ConfigureLoad extends EditCommand {
     const text = await readInput(file);
     this.sourceText = text;
     const statements = readStatements(text, { source: file });
-    const isWhole = method !== 'update';
-    if (isWhole && statements.length === 0 && file !== NOTHING) await this.#confirmEmpty(flags, file);
+    const isReplace = method !== 'update';
+    if (isReplace && statements.length === 0 && file !== NULL_DEVICE) await this.#confirmEmpty(flags, file);
     return this.change(
       flags,
       (draft) =>
-        keepingRecords(draft, () => {
+        preserveRuntimeRecords(draft, () => {
           const ids = idsOf(draft, flags['keep-nodes']);
-          if (isWhole) draft.replaceSelection(ids, statements, { keepsOptions: method === 'push' });
+          if (isReplace) draft.replaceSelection(ids, statements, { keepsOptions: method === 'push' });
           else draft.update(statements);
         }),
       `${file} is loaded`,

@@ -34,12 +34,12 @@ export class ConfigureRestore extends EditCommand {
     const namesAll = now.nodes.every(({ name }) => version.nodes.some((node) => node.name === name));
     const wasMember = namesAll ? () => true : await fetchMembership(client, args.version);
     const wanted = withRecordsOf(now, withNodesOf(now, version, wasMember));
-    this.say(...configurationDifference(now, wanted, await secretParameters(client, now, wanted)));
+    this.printLines(...configurationDifference(now, wanted, await secretParameters(client, now, wanted)));
     const change = diffConfigurations(now, wanted);
     if (!flags['dry-run'] && change.operations.length > 0)
-      this.sayPlan(await planChange(client, changeToJson(change)));
+      this.printPreview(await planChange(client, changeToJson(change)));
     const done = `the configuration is that of version ${args.version}`;
-    return this.change(flags, (draft) => draft.become(wanted), { done, base });
+    return this.change(flags, (draft) => draft.resetTo(wanted), { done, base });
   }
 }
 

@@ -19,10 +19,10 @@ export class ConfigureVersions extends HoldfastCommand {
     const sinceMs = flags.since === undefined ? 0 : readTime(flags.since, Date.now());
     const versions = (await fetchVersions(this.client(flags), sinceMs)).slice(-flags.last);
     for (const { version, atMs, who, reason, difference } of versions) {
-      this.say(`${String(version).padStart(5)}  ${timeText(atMs)}  ${who}${reason && `: ${reason}`}`);
-      this.say(...difference.map((line) => `         ${line}`));
+      this.printLines(`${String(version).padStart(5)}  ${timeText(atMs)}  ${who}${reason && `: ${reason}`}`);
+      this.printLines(...difference.map((line) => `         ${line}`));
     }
-    if (versions.length === 0) this.say('no change is kept');
+    if (versions.length === 0) this.printLines('no change is kept');
     return versions;
   }
 }

@@ -28,12 +28,12 @@ export class DashboardAuthority extends HoldfastCommand {
       return null;
     }
     if (args.action === 'show') {
-      this.say(known.certificate.trimEnd());
+      this.printLines(known.certificate.trimEnd());
       this.logToStderr(describe(known));
       return known;
     }
     await client.endPageAuthority();
-    this.say(
+    this.printLines(
       'Open pages get a certificate of another authority within a minute, the others with their next visitor.',
       `Then have browsers trust that one: ${this.config.bin} dashboard authority show`,
     );

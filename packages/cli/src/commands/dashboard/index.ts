@@ -1,5 +1,5 @@
 import { hostname } from 'node:os';
-import { servePage } from '@holdfast/admin';
+import { spawnDashboard } from '@holdfast/admin';
 import { HoldfastError } from '@holdfast/model';
 import { Flags } from '@oclif/core';
 import { HoldfastCommand } from '../../command/holdfast-command.ts';
@@ -27,24 +27,24 @@ export class Dashboard extends HoldfastCommand {
       throw new HoldfastError('USAGE', { problem: 'the page shows a running cluster, and no file' });
     const { socketPath } = this.client(flags);
     let opened = 0;
-    const page = servePage({
+    const server = spawnDashboard({
       sockets: [socketPath],
       port: flags.port,
       onAddress: (address) => {
         opened += 1;
-        if (opened === 1) this.#welcome(address);
-        else this.say(`It was opened. For another window: ${address}`);
+        if (opened === 1) this.#printFirstUrl(address);
+        else this.printLines(`It was opened. For another window: ${address}`);
       },
     });
-    const code = await new Promise<number | null>((resolve) => page.once('exit', resolve));
+    const code = await new Promise<number | null>((resolve) => server.once('exit', resolve));
     process.exitCode = code ?? 0;
   }
 
-  #welcome(address: string): void {
-    this.say(`The page: ${address}`);
+  #printFirstUrl(address: string): void {
+    this.printLines(`The page: ${address}`);
     const { port } = new URL(address);
     if (process.env.SSH_CONNECTION)
-      this.say(`On your own machine, first: ssh -N -L ${port}:127.0.0.1:${port} ${hostname()}`);
-    this.say('Ctrl-C ends it.');
+      this.printLines(`On your own machine, first: ssh -N -L ${port}:127.0.0.1:${port} ${hostname()}`);
+    this.printLines('Ctrl-C ends it.');
   }
 }

@@ -39,7 +39,7 @@ export class DashboardToken extends HoldfastCommand {
     const client = this.client(flags);
     if (action === 'list') {
       const tokens = await client.pageTokens();
-      this.say(...(tokens.length === 0 ? ['nobody has a token'] : tokens.map(lineOf)));
+      this.printLines(...(tokens.length === 0 ? ['nobody has a token'] : tokens.map(lineOf)));
       return tokens;
     }
     if (subject === undefined) {
@@ -48,7 +48,7 @@ export class DashboardToken extends HoldfastCommand {
     }
     if (action === 'revoke') {
       await client.revokePageToken(subject);
-      this.say(`${subject} opens nothing any more`);
+      this.printLines(`${subject} opens nothing any more`);
       return { revoked: subject };
     }
     const made = await client.addPageToken({
@@ -56,34 +56,34 @@ export class DashboardToken extends HoldfastCommand {
       roles: flags.role ?? [],
       validMs: flags.days * DAY_MS,
     });
-    this.say(made.token);
+    this.printLines(made.token);
     this.logToStderr(
-      `for ${subject}, until ${dayOf(made.expiresAtMs)}; to take it back: ${this.#undo(made.id)}`,
+      `for ${subject}, until ${dayOf(made.expiresAtMs)}; to take it back: ${this.#revokeCommand(made.id)}`,
     );
-    this.logToStderr(await placesOf(client));
+    this.logToStderr(await describeDashboardUrls(client));
     return made;
   }
 
-  #undo(id: string): string {
+  #revokeCommand(id: string): string {
     return `${this.config.bin} dashboard token revoke ${id}`;
   }
 }
 
 /** Returns a message that lists the URLs at which a token holder can reach the dashboard. */
-async function placesOf(client: ControlClient): Promise<string> {
+async function describeDashboardUrls(client: ControlClient): Promise<string> {
   const { machines } = await client.machines([]);
-  const pages = machines.flatMap(({ dashboard }) =>
+  const urls = machines.flatMap(({ dashboard }) =>
     dashboard === undefined ? [] : [`https://${dashboard}/`],
   );
-  return pages.length > 0
-    ? `to be used at ${pages.join(' ')}`
+  return urls.length > 0
+    ? `to be used at ${urls.join(' ')}`
     : 'no member serves the page on the network yet: that takes "dashboard" in its local configuration';
 }
 
 function lineOf({ id, name, roles, expiresAtMs, madeBy }: PageTokenReport): string {
   const rights = roles.length > 0 ? roles.join(', ') : `as acl_target ${name}`;
-  const isOver = expiresAtMs < Date.now();
-  return `${id}  ${name}  ${rights}  ${isOver ? 'ended' : 'until'} ${dayOf(expiresAtMs)}  made by ${madeBy}`;
+  const isExpired = expiresAtMs < Date.now();
+  return `${id}  ${name}  ${rights}  ${isExpired ? 'ended' : 'until'} ${dayOf(expiresAtMs)}  made by ${madeBy}`;
 }
 
 function dayOf(atMs: number): string {

@@ -29,7 +29,7 @@ export class DbReinit extends DatabaseCommand {
             (hasFailed || now.nodes.includes(node) ? undefined : `it does not run on ${node}`)
           );
         });
-        if (flags['dry-run']) return this.say(`it would copy the data of ${state.primary} to ${node}`);
+        if (flags['dry-run']) return this.printLines(`it would copy the data of ${state.primary} to ${node}`);
         await reinitReplica(procedure, state, node);
       },
     );

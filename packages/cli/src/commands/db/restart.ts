@@ -1,4 +1,4 @@
-import { describeStep, planRestart, type RestartStep, restartInTurn } from '@holdfast/admin';
+import { describeStep, planRestart, type RestartStep, runRollingRestart } from '@holdfast/admin';
 import { DATABASE_ARGUMENT, DatabaseCommand, databaseFlags } from '../../command/database-command.ts';
 
 /** `holdfast db restart [ID]`. */
@@ -15,10 +15,10 @@ export class DbRestart extends DatabaseCommand {
     let steps: RestartStep[] = [];
     await this.withDatabase(flags, { name: 'the restart', id: args.id }, async (procedure) => {
       steps = await planRestart(procedure);
-      this.say(...steps.map((step, index) => `${index + 1}. ${describeStep(step)}`));
-      if (flags['dry-run']) return this.say('nothing was done');
-      const primary = await restartInTurn(procedure, steps);
-      this.say(`${procedure.id} is restarted; ${primary} is the primary`);
+      this.printLines(...steps.map((step, index) => `${index + 1}. ${describeStep(step)}`));
+      if (flags['dry-run']) return this.printLines('nothing was done');
+      const primary = await runRollingRestart(procedure, steps);
+      this.printLines(`${procedure.id} is restarted; ${primary} is the primary`);
     });
     return { steps };
   }

@@ -8,7 +8,7 @@ import {
   withForecast,
   withMaintenance,
 } from '@holdfast/admin';
-import { HoldfastError, visibleData } from '@holdfast/model';
+import { escapeControlCharactersDeep, HoldfastError } from '@holdfast/model';
 import { Args } from '@oclif/core';
 import { HoldfastCommand } from '../../command/holdfast-command.ts';
 
@@ -29,9 +29,10 @@ export class DbStatus extends HoldfastCommand {
     const databases = all.filter(({ id }) => args.id === undefined || id === args.id);
     if (args.id !== undefined && databases.length === 0)
       throw new HoldfastError('NO_SUCH_OBJECT', { kind: 'replicated database', id: args.id });
-    if (databases.length === 0) this.say('no agent of a replicated database has said anything');
+    if (databases.length === 0) this.printLines('no agent of a replicated database has said anything');
     const colours = paint(wantsColour(process.stdout, process.env));
-    for (const each of databases) this.sayPainted(...formatDatabase(visibleData(each), nowMs, colours));
+    for (const each of databases)
+      this.printColoured(...formatDatabase(escapeControlCharactersDeep(each), nowMs, colours));
     return databases.map(databaseAsJson);
   }
 }

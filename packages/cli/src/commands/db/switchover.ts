@@ -22,13 +22,14 @@ export class DbSwitchover extends DatabaseCommand {
       { name: 'the switchover', id: args.id, node: flags.to },
       async (procedure) => {
         primary = (await procedure.require(() => undefined)).primary ?? '';
-        if (primary === flags.to) return this.say(`${primary} is already the primary of ${procedure.id}`);
+        if (primary === flags.to)
+          return this.printLines(`${primary} is already the primary of ${procedure.id}`);
         const { state, plan } = await requireSwitchover(
           (check) => procedure.require(check),
           procedure,
           flags.to,
         );
-        if (flags['dry-run']) return this.say(`it would switch over from ${plan.from} to ${plan.to}`);
+        if (flags['dry-run']) return this.printLines(`it would switch over from ${plan.from} to ${plan.to}`);
         await switchOver(procedure, state, plan);
         primary = plan.to;
       },

@@ -2,12 +2,12 @@ import { nodesOf, withoutNode } from '@holdfast/admin';
 import { DRILL_KINDS, type DrillAnswer, type DrillReport } from '@holdfast/client';
 import { EXIT, HoldfastError } from '@holdfast/model';
 import { Args, Flags } from '@oclif/core';
-import { PlannedCommand } from '../../command/planned-command.ts';
+import { PreviewableCommand } from '../../command/planned-command.ts';
 import { clockText, reportLines } from '../../drill/drill-reports.ts';
 import { followDrill } from '../../drill/follow-drill.ts';
 
 /** `holdfast drill RESOURCE`: runs a failover test and compares the result with the forecast. */
-export class Drill extends PlannedCommand {
+export class Drill extends PreviewableCommand {
   static override summary =
     'Disturb a service on purpose, measure how long it does not answer, put everything back.';
   static override description =
@@ -52,8 +52,9 @@ export class Drill extends PlannedCommand {
       if (node === undefined)
         throw new HoldfastError('DRILL_REFUSED', { problem: `${resource} runs nowhere` });
       const reset = { kind: 'fence', subject: node, to: 'reboot', hurts: true } as const;
-      const asked = { ...flags, ask: true };
-      if (!(await this.mayGoOn(asked, (now) => withoutNode(now, node), [reset]))) return undefined;
+      const confirmFlags = { ...flags, ask: true };
+      if (!(await this.previewOrConfirm(confirmFlags, (now) => withoutNode(now, node), [reset])))
+        return undefined;
     }
     const command = flags.command === undefined ? undefined : `command: ${flags.command}`;
     const answer = await client.drill({
@@ -65,16 +66,20 @@ export class Drill extends PlannedCommand {
     });
     if ('planned' in answer) {
       const { name, zone, when, nextMs } = answer.planned;
-      this.say(`${name} runs ${when} (${zone}), next ${clockText(nextMs)} by the clock here`);
+      this.printLines(`${name} runs ${when} (${zone}), next ${clockText(nextMs)} by the clock here`);
       return answer;
     }
-    this.say('forecast:', ...answer.forecast.map((line) => `  ${line}`), `watched from ${answer.runner}`);
+    this.printLines(
+      'forecast:',
+      ...answer.forecast.map((line) => `  ${line}`),
+      `watched from ${answer.runner}`,
+    );
     const report = await followDrill(client, answer.id, {
-      onPhase: (phase) => this.say(`  ${phase}`),
+      onPhase: (phase) => this.printLines(`  ${phase}`),
       onStop: () =>
         this.logToStderr('ends early, and puts everything back; Ctrl-C again leaves that to the cluster'),
     });
-    this.say(...reportLines(report));
+    this.printLines(...reportLines(report));
     if (report.outcome !== 'done' || report.differences.length > 0) process.exitCode = EXIT.error;
     return report;
   }

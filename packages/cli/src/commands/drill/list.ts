@@ -1,6 +1,6 @@
 import type { DrillReport, DrillsReport } from '@holdfast/client';
 import { HoldfastCommand } from '../../command/holdfast-command.ts';
-import { clockText, fetchReports, silentText } from '../../drill/drill-reports.ts';
+import { clockText, downtimeText, fetchReports } from '../../drill/drill-reports.ts';
 
 /** `holdfast drill list`. */
 export class DrillList extends HoldfastCommand {
@@ -11,15 +11,15 @@ export class DrillList extends HoldfastCommand {
     const client = this.client(flags);
     const { running, planned } = await client.drills();
     const ended = await fetchReports(client);
-    if (running) this.say(`${running.id}: ${running.phase} (from ${running.runner})`);
+    if (running) this.printLines(`${running.id}: ${running.phase} (from ${running.runner})`);
     for (const { name, when, zone, nextMs, by } of planned)
-      this.say(`${name}: ${when} (${zone}), next ${clockText(nextMs)}, asked for by ${by}`);
+      this.printLines(`${name}: ${when} (${zone}), next ${clockText(nextMs)}, asked for by ${by}`);
     for (const report of ended) {
       const differs = report.differences.length > 0 ? ', not as forecast' : '';
-      this.say(`${report.id}: ${report.outcome}, ${silentText(report)}${differs}`);
+      this.printLines(`${report.id}: ${report.outcome}, ${downtimeText(report)}${differs}`);
     }
     if (!running && planned.length + ended.length === 0)
-      this.say('There was no drill yet: holdfast drill --help');
+      this.printLines('There was no drill yet: holdfast drill --help');
     return { running, planned, ended };
   }
 }

@@ -19,7 +19,7 @@ export class DrillShow extends HoldfastCommand {
     const reports = await fetchReports(this.client(flags));
     const found = reports.findLast(({ id, resource }) => id === args.id || resource === args.id);
     if (!found) throw new HoldfastError('NOT_KEPT', { kind: 'drill', id: args.id });
-    this.say(...reportLines(found));
+    this.printLines(...reportLines(found));
     return found;
   }
 }

@@ -10,7 +10,7 @@ export class DrillStop extends HoldfastCommand {
   override async run(): Promise<{ stopped: string }> {
     const { args, flags } = await this.parse(DrillStop);
     await this.client(flags).stopDrill(args.name);
-    this.say(`${args.name}: stopped`);
+    this.printLines(`${args.name}: stopped`);
     return { stopped: args.name };
   }
 }

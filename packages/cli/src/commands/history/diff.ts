@@ -1,4 +1,9 @@
-import { configurationDifference, fetchMoment, secretParameters, statusDifference } from '@holdfast/admin';
+import {
+  configurationDifference,
+  fetchHistoricalState,
+  secretParameters,
+  statusDifference,
+} from '@holdfast/admin';
 import { withoutSecrets } from '@holdfast/model';
 import { Args } from '@oclif/core';
 import { HoldfastCommand } from '../../command/holdfast-command.ts';
@@ -22,7 +27,10 @@ export class HistoryDiff extends HoldfastCommand {
   override async run(): Promise<readonly string[]> {
     const { args, flags } = await this.parse(HistoryDiff);
     const client = this.client(flags);
-    const [before, after] = [await fetchMoment(client, args.from), await fetchMoment(client, args.to)];
+    const [before, after] = [
+      await fetchHistoricalState(client, args.from),
+      await fetchHistoricalState(client, args.to),
+    ];
     const isSecret = await secretParameters(client, before.configuration, after.configuration);
     // Recorded transition inputs have their secrets masked, so both sides must be masked to be comparable.
     const shown = ({ configuration }: typeof after) => withoutSecrets(configuration, isSecret);
@@ -32,7 +40,7 @@ export class HistoryDiff extends HoldfastCommand {
         : []),
       ...configurationDifference(shown(before), shown(after), isSecret),
     ];
-    this.say(...(lines.length > 0 ? lines : ['they are the same']));
+    this.printLines(...(lines.length > 0 ? lines : ['they are the same']));
     return lines;
   }
 }

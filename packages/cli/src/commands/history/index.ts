@@ -26,7 +26,7 @@ export class History extends HoldfastCommand {
     const { flags } = await this.parse(History);
     const history = await fetchHistory(this.client(flags), flags);
     const rows = process.stdout.isTTY && !flags.all ? process.stdout.rows : undefined;
-    this.say(...historyLines(history, rows, flags.all));
+    this.printLines(...historyLines(history, rows, flags.all));
     return history;
   }
 }

@@ -15,7 +15,7 @@ export class HistoryShow extends HoldfastCommand {
     const { args, flags } = await this.parse(HistoryShow);
     const client = this.client(flags);
     const story = args.id === undefined ? await lastStory(client) : await findStory(client, args.id);
-    this.say(...(story ? storyDetails(story) : ['nothing happened in the last 24 hours']));
+    this.printLines(...(story ? storyDetails(story) : ['nothing happened in the last 24 hours']));
     return story;
   }
 }

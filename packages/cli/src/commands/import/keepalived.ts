@@ -29,7 +29,7 @@ export class ImportKeepalived extends ImportCommand {
     if (hosts.length === 0) refuse('name each machine with its file: n1=/etc/keepalived/keepalived.conf');
     const twice = hosts.find(({ name }, at) => hosts.findIndex((each) => each.name === name) !== at);
     if (twice) refuse(`${twice.name} is named twice`);
-    return this.tell(importKeepalived(hosts), flags.out);
+    return this.outputResult(importKeepalived(hosts), flags.out);
   }
 
   async #host(word: string): Promise<KeepalivedHost> {

@@ -1,7 +1,7 @@
 import { type ForeignFile, type ImportResult, importPacemaker } from '@holdfast/importers';
 import { Args, Flags } from '@oclif/core';
 import { ImportCommand } from '../../import/import-command.ts';
-import { addressesOf, ownCib, ownFiles } from '../../import/pacemaker-files.ts';
+import { addressesOf, localClusterFiles, readLocalCib } from '../../import/pacemaker-files.ts';
 
 /** `holdfast import pacemaker [CIB]`. */
 export class ImportPacemaker extends ImportCommand {
@@ -32,7 +32,7 @@ export class ImportPacemaker extends ImportCommand {
     const { args, flags } = await this.parse(ImportPacemaker);
     const path = args.cib ?? this.fileOf(flags);
     // This host's Corosync, sbd and booth files apply only when its own CIB is imported.
-    const own = path === undefined ? ownFiles() : { booth: [] };
+    const own = path === undefined ? localClusterFiles() : { booth: [] };
     const { corosync = own.corosync, sbd = own.sbd, booth = own.booth } = flags;
     const cib = path === undefined ? this.#ownCib(flags.timeout) : await this.read(path);
     const files = {
@@ -46,11 +46,11 @@ export class ImportPacemaker extends ImportCommand {
     importPacemaker({ ...files, resolve: (name) => void names.add(name) });
     const addresses = await addressesOf(names);
     const result = importPacemaker({ ...files, resolve: (name) => addresses.get(name) });
-    return this.tell(result, flags.out, path === undefined ? [cib] : []);
+    return this.outputResult(result, flags.out, path === undefined ? [cib] : []);
   }
 
   #ownCib(timeoutSeconds: number): ForeignFile {
-    const { text, isLive } = ownCib(timeoutSeconds * 1000);
+    const { text, isLive } = readLocalCib(timeoutSeconds * 1000);
     if (!isLive)
       this.logToStderr('Pacemaker does not answer here: this is what it has saved, without promotion scores');
     return { name: 'cib.xml', text };

@@ -1,6 +1,6 @@
 import { Args } from '@oclif/core';
 import { linkAddress } from '../../cluster/link-address.ts';
-import { listensAt } from '../../cluster/listens-at.ts';
+import { acceptsConnections } from '../../cluster/listens-at.ts';
 import { HoldfastCommand } from '../../command/holdfast-command.ts';
 
 /** `holdfast node address NODE ADDRESS...`. */
@@ -22,10 +22,10 @@ export class NodeAddress extends HoldfastCommand {
     const { args, flags, argv } = await this.parse(NodeAddress);
     const addresses = argv.slice(1).map((each) => linkAddress(String(each)));
     const client = this.client(flags);
-    const isThere = (await Promise.all(addresses.map(listensAt))).includes(true);
+    const isListening = (await Promise.all(addresses.map(acceptsConnections))).includes(true);
     const answer = await client.memberAddresses(args.node, addresses);
-    this.say(`${args.node} is expected at ${addresses.join(', ')}`);
-    if (!isThere)
+    this.printLines(`${args.node} is expected at ${addresses.join(', ')}`);
+    if (!isListening)
       this.logToStderr(
         `nobody listens there yet: change "links" in /etc/holdfast/holdfast.json on ${args.node} and restart its daemon. ` +
           'The links that there are go on until then, but are not made anew.',

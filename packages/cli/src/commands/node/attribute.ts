@@ -20,7 +20,7 @@ export class NodeAttribute extends NodeEditCommand {
       const found = configured && findInBlocks(configured.attributes, name);
       if (found === undefined)
         throw new HoldfastError('NO_SUCH_OBJECT', { kind: `attribute ${name} of`, id: node });
-      this.say(found);
+      this.printLines(found);
       return { value: found };
     }
     const wanted = wantedValue(args);

@@ -14,6 +14,6 @@ export class NodeClearstate extends HoldfastCommand {
       throw new HoldfastError('USAGE', { problem: `that ${args.node} is off is stated with: ${way}` });
     }
     await this.client(flags).confirmFenced({ node: args.node, operator: 'file', reason: 'clearstate' });
-    this.say(`the state of ${args.node} is forgotten`);
+    this.printLines(`the state of ${args.node} is forgotten`);
   }
 }

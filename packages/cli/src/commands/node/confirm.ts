@@ -2,10 +2,10 @@ import { userInfo } from 'node:os';
 import { withoutNode } from '@holdfast/admin';
 import { HoldfastError } from '@holdfast/model';
 import { Args, Flags } from '@oclif/core';
-import { PlannedCommand } from '../../command/planned-command.ts';
+import { PreviewableCommand } from '../../command/planned-command.ts';
 
 /** `holdfast node confirm NODE`: manually confirms that a node is fenced. */
-export class NodeConfirm extends PlannedCommand {
+export class NodeConfirm extends PreviewableCommand {
   static override summary =
     'State that you have seen a node powered off, so that its resources are recovered.';
   static override description =
@@ -25,14 +25,15 @@ export class NodeConfirm extends PlannedCommand {
     const { leader } = await this.client(flags).status();
     // The survivor of a two-node cluster has no leader to compute a preview until it gets this confirmation.
     const isPlanned = leader !== null || flags['dry-run'];
-    if (isPlanned && !(await this.mayGoOn(flags, (now) => withoutNode(now, args.node)))) return undefined;
+    if (isPlanned && !(await this.previewOrConfirm(flags, (now) => withoutNode(now, args.node))))
+      return undefined;
     const operator = userInfo().username;
     const answer = await this.client(flags).confirmFenced({
       node: args.node,
       operator,
       reason: flags.reason,
     });
-    this.say(`recorded: ${operator} saw ${args.node} powered off`);
+    this.printLines(`recorded: ${operator} saw ${args.node} powered off`);
     return answer;
   }
 }

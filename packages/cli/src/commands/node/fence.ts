@@ -1,10 +1,10 @@
 import { withoutNode } from '@holdfast/admin';
 import { Args, Flags } from '@oclif/core';
 import { followFencing } from '../../cluster/follow-fencing.ts';
-import { PlannedCommand } from '../../command/planned-command.ts';
+import { PreviewableCommand } from '../../command/planned-command.ts';
 
 /** `holdfast node fence NODE`. */
-export class NodeFence extends PlannedCommand {
+export class NodeFence extends PreviewableCommand {
   static override summary = 'Have a node powered off or reset by its fence devices.';
   static override description =
     'Waits until a device has confirmed it, however slow that is. With --timeout the wait ends sooner, not the fencing.';
@@ -18,21 +18,21 @@ export class NodeFence extends PlannedCommand {
     const { node } = args;
     const action = flags.off ? 'off' : 'reboot';
     const reboots = { kind: 'fence', subject: node, to: action, hurts: true } as const;
-    await this.tellWithout(flags, node, 'fenced');
-    if (!(await this.mayGoOn(flags, (now) => withoutNode(now, node), [reboots]))) return undefined;
+    await this.warnAboutNodeLoss(flags, node, 'fenced');
+    if (!(await this.previewOrConfirm(flags, (now) => withoutNode(now, node), [reboots]))) return undefined;
     const isLimited = !metadata.flags.timeout?.setFromDefault;
     const { device, tookMs } = await followFencing(
       this.client(flags),
       { node, action },
       {
         // Progress goes only to a terminal. Other readers, such as the dashboard, need only the result.
-        say: (line) => process.stderr.isTTY && this.logToStderr(line),
+        log: (line) => process.stderr.isTTY && this.logToStderr(line),
         ...(isLimited ? { timeoutMs: flags.timeout * 1000 } : {}),
       },
     );
-    const deed = flags.off ? 'switched off' : 'reset';
-    this.say(
-      `${node} was ${deed}${device === null ? '' : ` by ${device}`} after ${(tookMs / 1000).toFixed(1)} s`,
+    const verb = flags.off ? 'switched off' : 'reset';
+    this.printLines(
+      `${node} was ${verb}${device === null ? '' : ` by ${device}`} after ${(tookMs / 1000).toFixed(1)} s`,
     );
     return { node, action, device, tookMs };
   }

@@ -1,6 +1,6 @@
 import { formatNodes, paint, wantsColour } from '@holdfast/admin';
 import type { NodeReport } from '@holdfast/client';
-import { HoldfastError, visibleData } from '@holdfast/model';
+import { escapeControlCharactersDeep, HoldfastError } from '@holdfast/model';
 import { Args } from '@oclif/core';
 import { HoldfastCommand } from '../../command/holdfast-command.ts';
 
@@ -16,8 +16,12 @@ export class NodeList extends HoldfastCommand {
     const nodes = all.filter(({ name }) => args.node === undefined || name === args.node);
     if (args.node !== undefined && nodes.length === 0)
       throw new HoldfastError('NO_SUCH_OBJECT', { kind: 'node', id: args.node });
-    this.sayPainted(
-      ...formatNodes(visibleData(nodes), leader, paint(wantsColour(process.stdout, process.env))),
+    this.printColoured(
+      ...formatNodes(
+        escapeControlCharactersDeep(nodes),
+        leader,
+        paint(wantsColour(process.stdout, process.env)),
+      ),
     );
     return nodes;
   }

@@ -16,8 +16,8 @@ export class NodeOnline extends NodeEditCommand {
     const { argv, flags } = await this.parse(NodeOnline);
     const nodes = await this.nodesNamed(flags, argv);
     for (const node of nodes)
-      if (await this.#endUntilReboot(flags, node))
-        this.say(`the standby of ${node} until its next start has ended`);
+      if (await this.#clearTransientStandby(flags, node))
+        this.printLines(`the standby of ${node} until its next start has ended`);
     const edit = (draft: ConfigurationDraft): void => {
       for (const node of nodes) setNodeSwitch(draft, node, 'standby', false);
     };
@@ -25,7 +25,7 @@ export class NodeOnline extends NodeEditCommand {
   }
 
   /** Clears a standby with lifetime `reboot`, which is a transient attribute. Returns true if one was set. */
-  async #endUntilReboot(flags: ChangeFlags, node: string): Promise<boolean> {
+  async #clearTransientStandby(flags: ChangeFlags, node: string): Promise<boolean> {
     if (flags['dry-run']) return false;
     const client = this.client(flags);
     const states = (await previewChange(client))?.now.status.nodes ?? [];

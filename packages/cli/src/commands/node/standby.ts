@@ -25,21 +25,21 @@ export class NodeStandby extends NodeEditCommand {
     if (flags['until-reboot'] && !flags['dry-run']) {
       for (const node of nodes) {
         await this.client(flags).attribute({ node, name: 'standby', value: 'on', lifetime: 'reboot' });
-        this.say(`${node}: standby until its next start`);
+        this.printLines(`${node}: standby until its next start`);
       }
       const { configuration } = await fetchConfiguration(this.client(flags));
-      const lasting = configuration.nodes.filter(
+      const permanent = configuration.nodes.filter(
         ({ name, attributes }) => nodes.includes(name) && isTrue(findInBlocks(attributes, 'standby')),
       );
-      if (lasting.length === 0) return undefined;
+      if (permanent.length === 0) return undefined;
       // Remove any permanent standby, which would otherwise persist after the node restarts.
       const edit = (draft: ConfigurationDraft): void => {
-        for (const { name } of lasting) setNodeAttribute(draft, name, 'standby', null);
+        for (const { name } of permanent) setNodeAttribute(draft, name, 'standby', null);
       };
       return this.change(
         flags,
         edit,
-        `${lasting.map(({ name }) => name).join(' ')}: its standby for good has ended`,
+        `${permanent.map(({ name }) => name).join(' ')}: its standby for good has ended`,
       );
     }
     // Change all nodes in one transaction, so that no resource moves to a node that is about to be drained.

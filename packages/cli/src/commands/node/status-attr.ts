@@ -16,7 +16,7 @@ export class NodeStatusAttribute extends HoldfastCommand {
     const client = this.client(flags);
     if (action !== 'show') {
       await client.attribute({ node, name, value: wantedValue(args), lifetime: 'reboot' });
-      this.say('done');
+      this.printLines('done');
       return undefined;
     }
     const preview = await previewChange(client);
@@ -24,7 +24,7 @@ export class NodeStatusAttribute extends HoldfastCommand {
     const value = state && findInBlocks(state.transientAttributes, name);
     if (value === undefined)
       throw new HoldfastError('NO_SUCH_OBJECT', { kind: `attribute ${name} of`, id: node });
-    this.say(value);
+    this.printLines(value);
     return { value };
   }
 }

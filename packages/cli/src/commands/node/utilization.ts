@@ -22,7 +22,7 @@ export class NodeUtilization extends EditCommand {
     const value = configured && findInBlocks(configured.utilization, name);
     if (value === undefined)
       throw new HoldfastError('NO_SUCH_OBJECT', { kind: `capacity ${name} of`, id: node });
-    this.say(value);
+    this.printLines(value);
     return { value };
   }
 }

@@ -1,5 +1,5 @@
 import { formatPool, type PoolView, paint, previewChange, readPools, wantsColour } from '@holdfast/admin';
-import { HoldfastError, primitivesOf, visibleData } from '@holdfast/model';
+import { escapeControlCharactersDeep, HoldfastError, primitivesOf } from '@holdfast/model';
 import { Args } from '@oclif/core';
 import { HoldfastCommand } from '../../command/holdfast-command.ts';
 
@@ -14,14 +14,15 @@ export class PoolStatus extends HoldfastCommand {
     const preview = await previewChange(this.client(flags));
     const all = preview ? readPools(preview.now) : [];
     // The id may also name the clone that contains the pool.
-    const meant = preview?.now.configuration.resources.find(({ id }) => id === args.id);
-    const ids = new Set([args.id, ...(meant ? primitivesOf(meant).map(({ id }) => id) : [])]);
+    const resource = preview?.now.configuration.resources.find(({ id }) => id === args.id);
+    const ids = new Set([args.id, ...(resource ? primitivesOf(resource).map(({ id }) => id) : [])]);
     const pools = all.filter(({ id }) => args.id === undefined || ids.has(id));
     if (args.id !== undefined && pools.length === 0)
       throw new HoldfastError('NO_SUCH_OBJECT', { kind: 'running pool', id: args.id });
-    if (pools.length === 0) this.say('no pool of servers runs');
+    if (pools.length === 0) this.printLines('no pool of servers runs');
     const colours = paint(wantsColour(process.stdout, process.env));
-    for (const each of pools) this.sayPainted(...formatPool(visibleData(each), Date.now(), colours));
+    for (const each of pools)
+      this.printColoured(...formatPool(escapeControlCharactersDeep(each), Date.now(), colours));
     return pools;
   }
 }

@@ -1,5 +1,5 @@
 import type { EditResult } from '@holdfast/admin';
-import { endOf, isUnproven, LIFETIME_FLAGS, nodesOf, refuseStranger, reportsOf } from '@holdfast/admin';
+import { expiryOf, LIFETIME_FLAGS, mayStillRun, nodesOf, reportsOf, requireKnownNode } from '@holdfast/admin';
 import { banNode } from '@holdfast/formats';
 import { HoldfastError } from '@holdfast/model';
 import { Args } from '@oclif/core';
@@ -19,14 +19,14 @@ export class ResourceBan extends ResourceCommand {
     const { args, flags } = await this.parse(ResourceBan);
     const client = this.client(flags);
     const status = await client.status();
-    if (args.node !== undefined) refuseStranger(status, args.node);
+    if (args.node !== undefined) requireKnownNode(status, args.node);
     const node = args.node ?? nodesOf(status, args.id)[0];
     if (node === undefined)
       throw new HoldfastError('USAGE', { problem: `${args.id} runs nowhere, so a node must be named` });
-    const end = endOf(flags.for);
+    const expiry = expiryOf(flags.for);
     const edit = await this.change(
       flags,
-      (draft) => banNode(draft, args.id, { node, ...end }),
+      (draft) => banNode(draft, args.id, { node, ...expiry }),
       `${args.id} is kept from ${node}`,
     );
     if (edit.applied && this.waitOf(flags) > 0)
@@ -35,7 +35,7 @@ export class ResourceBan extends ResourceCommand {
         flags.wait,
         args.id,
         `moving ${args.id} away from ${node}`,
-        (each) => !nodesOf(each, args.id).includes(node) && !reportsOf(each, args.id).some(isUnproven),
+        (each) => !nodesOf(each, args.id).includes(node) && !reportsOf(each, args.id).some(mayStillRun),
       );
     return edit;
   }

@@ -1,9 +1,9 @@
 import { withoutFailures } from '@holdfast/admin';
 import { Args } from '@oclif/core';
-import { PlannedCommand } from '../../command/planned-command.ts';
+import { PreviewableCommand } from '../../command/planned-command.ts';
 
 /** `holdfast resource cleanup [ID] [NODE]`. */
-export class ResourceCleanup extends PlannedCommand {
+export class ResourceCleanup extends PreviewableCommand {
   static override summary = 'Forget failures, and try again what failed.';
   static override args = {
     id: Args.string({ description: 'the resource; without it, all' }),
@@ -18,13 +18,13 @@ export class ResourceCleanup extends PlannedCommand {
     const { node } = args;
     // An empty id means all resources, so that a node can be named without a resource.
     const id = args.id || undefined;
-    if (!(await this.mayGoOn(flags, (now) => withoutFailures(now, id, node)))) return undefined;
+    if (!(await this.previewOrConfirm(flags, (now) => withoutFailures(now, id, node)))) return undefined;
     const answer = await this.client(flags).cleanup({
       ...(id === undefined ? {} : { resource: id }),
       ...(node === undefined ? {} : { node }),
       ...(this.refresh ? { refresh: true } : {}),
     });
-    this.say(`failures of ${id ?? 'all resources'} on ${node ?? 'all nodes'} are forgotten`);
+    this.printLines(`failures of ${id ?? 'all resources'} on ${node ?? 'all nodes'} are forgotten`);
     return answer;
   }
 }

@@ -1,5 +1,5 @@
 import type { EditResult } from '@holdfast/admin';
-import { refuseStranger } from '@holdfast/admin';
+import { requireKnownNode } from '@holdfast/admin';
 import { type ConfigurationDraft, clearMoves } from '@holdfast/formats';
 import { Args } from '@oclif/core';
 import { EditCommand } from '../../command/edit-command.ts';
@@ -20,7 +20,7 @@ export class ResourceClear extends EditCommand {
     const edit = (draft: ConfigurationDraft): void => {
       // Constraints on a node that has left the cluster can still be cleared, so the node is validated last.
       const cleared = clearMoves(draft, args.id, node);
-      if (cleared.length === 0 && status && node !== undefined) refuseStranger(status, node);
+      if (cleared.length === 0 && status && node !== undefined) requireKnownNode(status, node);
     };
     return this.change(flags, edit, `${args.id} is free to move`);
   }

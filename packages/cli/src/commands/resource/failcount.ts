@@ -18,17 +18,17 @@ export class ResourceFailcount extends HoldfastCommand {
   override async run(): Promise<{ failcount: string }> {
     const { args, flags } = await this.parse(ResourceFailcount);
     const { id, action, node } = args;
-    const wanted = action === 'set' ? countIn(args.value) : '0';
+    const wanted = action === 'set' ? parseFailCount(args.value) : '0';
     const client = this.client(flags);
     const now = (await previewChange(client))?.now;
-    if (node === undefined) return this.#everywhere(action, id, now?.status.nodes ?? []);
+    if (node === undefined) return this.#showAllNodes(action, id, now?.status.nodes ?? []);
     const state = now?.status.nodes.find((each) => each.name === node);
     const isKnown = state !== undefined || now?.configuration.nodes.some((each) => each.name === node);
     if (!isKnown) throw new HoldfastError('NO_SUCH_OBJECT', { kind: 'node', id: node });
     const counts = countsOf(state, id);
     if (action === 'set' && wanted !== '0') {
       const failcount = sumOf(await setCounts(client, { id, node, counts, wanted }));
-      this.say(`failures of ${id} on ${node}: ${failcount}`);
+      this.printLines(`failures of ${id} on ${node}: ${failcount}`);
       return { failcount };
     }
     if (action !== 'show') {
@@ -36,23 +36,23 @@ export class ResourceFailcount extends HoldfastCommand {
         await client.attribute({ node, name, value: null, lifetime: 'reboot' });
       // Without a cleanup, the failed operation would remain in the history and in the status.
       if (!this.fileOf(flags)) await client.cleanup({ resource: id, node });
-      this.say(`failures of ${id} on ${node} are forgotten`);
+      this.printLines(`failures of ${id} on ${node} are forgotten`);
       return { failcount: '0' };
     }
     const failcount = sumOf(counts);
-    this.say(`scope=status  name=fail-count-${id} value=${failcount}`);
+    this.printLines(`scope=status  name=fail-count-${id} value=${failcount}`);
     return { failcount };
   }
 
-  #everywhere(action: string, id: string, nodes: readonly NodeState[]): { failcount: string } {
+  #showAllNodes(action: string, id: string, nodes: readonly NodeState[]): { failcount: string } {
     if (action !== 'show') throw new HoldfastError('USAGE', { problem: 'the node is missing' });
-    for (const each of nodes) this.say(`${each.name}: ${sumOf(countsOf(each, id))}`);
+    for (const each of nodes) this.printLines(`${each.name}: ${sumOf(countsOf(each, id))}`);
     return { failcount: sumOf(nodes.flatMap((each) => countsOf(each, id))) };
   }
 }
 
 /** Parses a fail count. @throws HoldfastError USAGE */
-function countIn(text = ''): string {
+function parseFailCount(text = ''): string {
   const count = parseScore(text);
   if (count !== undefined && count >= 0) return formatScore(count);
   throw new HoldfastError('USAGE', { problem: `"${text}" is no count: a whole number, or INFINITY` });

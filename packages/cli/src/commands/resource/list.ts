@@ -1,6 +1,6 @@
 import { formatResources, paint, wantsColour } from '@holdfast/admin';
 import type { ResourceReport } from '@holdfast/client';
-import { visibleData } from '@holdfast/model';
+import { escapeControlCharactersDeep } from '@holdfast/model';
 import { Flags } from '@oclif/core';
 import { HoldfastCommand } from '../../command/holdfast-command.ts';
 
@@ -15,11 +15,14 @@ export class ResourceList extends HoldfastCommand {
   override async run(): Promise<readonly ResourceReport[]> {
     const { flags } = await this.parse(ResourceList);
     const { resources: all } = await this.client(flags).status();
-    const isMeant = ({ agent }: ResourceReport): boolean =>
+    const isSelected = ({ agent }: ResourceReport): boolean =>
       flags.only === undefined || agent.startsWith('stonith:') === (flags.only === 'fencing');
-    const resources = all.filter(isMeant);
-    this.sayPainted(
-      ...formatResources(visibleData(resources), paint(wantsColour(process.stdout, process.env))),
+    const resources = all.filter(isSelected);
+    this.printColoured(
+      ...formatResources(
+        escapeControlCharactersDeep(resources),
+        paint(wantsColour(process.stdout, process.env)),
+      ),
     );
     return resources;
   }

@@ -1,4 +1,4 @@
-import { copiesOf, explainState, reportsOf } from '@holdfast/admin';
+import { explainState, instancesOf, reportsOf } from '@holdfast/admin';
 import { EXIT, HoldfastError } from '@holdfast/model';
 import { Args } from '@oclif/core';
 import { HoldfastCommand } from '../../command/holdfast-command.ts';
@@ -14,12 +14,12 @@ export class ResourceLocate extends HoldfastCommand {
     const reports = reportsOf(status, args.id);
     if (reports.length === 0) throw new HoldfastError('NO_SUCH_OBJECT', { kind: 'resource', id: args.id });
     const lines = reports
-      .flatMap(copiesOf)
+      .flatMap(instancesOf)
       .map(({ node, role }) => `${node}${role === 'Promoted' ? ' Promoted' : ''}`);
     const unique = [...new Set(lines)];
-    for (const each of unique) this.say(`resource ${args.id} is running on: ${each}`);
+    for (const each of unique) this.printLines(`resource ${args.id} is running on: ${each}`);
     if (unique.length === 0) {
-      this.say(`resource ${args.id} is NOT running: ${explainState(status, args.id)}`);
+      this.printLines(`resource ${args.id} is NOT running: ${explainState(status, args.id)}`);
       process.exitCode = EXIT.error;
     }
     return { id: args.id, nodes: [...new Set(reports.flatMap((each) => each.nodes))] };

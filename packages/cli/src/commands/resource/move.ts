@@ -1,7 +1,7 @@
 import {
   type Destination,
   editConfiguration,
-  endOf,
+  expiryOf,
   explainState,
   fetchConfiguration,
   isRunning,
@@ -9,9 +9,9 @@ import {
   MigrationWatch,
   nodesOf,
   previewChange,
-  refuseStranger,
-  refuseVainMove,
+  refuseImpossibleMove,
   reportsOf,
+  requireKnownNode,
 } from '@holdfast/admin';
 import type { ControlClient, StatusReport } from '@holdfast/client';
 import {
@@ -50,7 +50,7 @@ export class ResourceMove extends ResourceCommand {
     const { id } = args;
     const client = this.client(flags);
     const status = await client.status();
-    if (args.node !== undefined) refuseStranger(status, args.node);
+    if (args.node !== undefined) requireKnownNode(status, args.node);
     const from = nodesOf(status, id);
     const [source] = from;
     if (args.node === undefined && source === undefined)
@@ -61,27 +61,30 @@ export class ResourceMove extends ResourceCommand {
       ...(source ? { source } : {}),
     };
     let before: readonly Statement[] = [];
-    const end = endOf(flags.for);
+    const expiry = expiryOf(flags.for);
     const place = (draft: ConfigurationDraft): void => {
       before = movesOf(draft, id);
       clearMoves(draft, id);
-      if (args.node !== undefined) preferNode(draft, id, { node: args.node, ...end });
-      else banNode(draft, id, { node: source ?? '', ...end });
+      if (args.node !== undefined) preferNode(draft, id, { node: args.node, ...expiry });
+      else banNode(draft, id, { node: source ?? '', ...expiry });
     };
-    if (!flags.force && !this.fileOf(flags)) await refuseVainMove(client, place, target);
+    if (!flags.force && !this.fileOf(flags)) await refuseImpossibleMove(client, place, target);
     const edit = await this.change(flags, place, `${id}: asked to move`);
     if (!edit.applied || this.waitOf(flags) === 0)
       return { moved: id, nodes: from, constraintKept: edit.applied };
-    const nodes = await this.#arrival(flags, target, { before, migration: new MigrationWatch(id, status) });
-    this.say(`${id} runs on ${nodes.join(' ')}`);
-    if (end.until !== undefined) {
-      this.say(`the constraint ends at ${end.until}`);
+    const nodes = await this.#waitForMove(flags, target, {
+      before,
+      migration: new MigrationWatch(id, status),
+    });
+    this.printLines(`${id} runs on ${nodes.join(' ')}`);
+    if (expiry.until !== undefined) {
+      this.printLines(`the constraint ends at ${expiry.until}`);
       return { moved: id, nodes, constraintKept: true };
     }
     const need = flags.keep ? undefined : await whyConstraintStays(client, id);
-    if (need !== undefined) this.say(need);
+    if (need !== undefined) this.printLines(need);
     if (flags.keep || need !== undefined) {
-      this.say(`the constraint stays; remove it with: holdfast resource clear ${id}`);
+      this.printLines(`the constraint stays; remove it with: holdfast resource clear ${id}`);
       return { moved: id, nodes, constraintKept: true };
     }
     await editConfiguration(client, (draft) => void clearMoves(draft, id));
@@ -89,47 +92,50 @@ export class ResourceMove extends ResourceCommand {
   }
 
   /** Waits for the move. On failure, rolls back the constraint so that it cannot cause a move weeks later. */
-  async #arrival(
+  async #waitForMove(
     flags: ChangeFlags & { readonly wait: number },
     { id, node, source }: Destination,
     { before, migration }: { before: readonly Statement[]; migration: MigrationWatch },
   ): Promise<readonly string[]> {
     const client = this.client(flags);
-    const isThere = (nodes: readonly string[]): boolean =>
+    const isAtTarget = (nodes: readonly string[]): boolean =>
       node === undefined
         ? nodes.some((each) => each !== source) && !nodes.includes(source ?? '')
         : nodes.includes(node);
     // After a failed live migration, wait for the resource to recover on any node.
     const isOver = (status: StatusReport): boolean => {
       migration.observe(status);
-      return isRunning(status, id) && (migration.problem !== undefined || isThere(nodesOf(status, id)));
+      return isRunning(status, id) && (migration.problem !== undefined || isAtTarget(nodesOf(status, id)));
     };
     try {
       // Wait for the whole group: it moves together, and moves back if one member fails to start.
-      const [whole = id] = reportsOf(await client.status(), id)[0]?.parents ?? [];
-      const status = await this.waitFor(client, flags.wait, whole, `moving ${id}`, isOver);
+      const [topLevelId = id] = reportsOf(await client.status(), id)[0]?.parents ?? [];
+      const status = await this.waitFor(client, flags.wait, topLevelId, `moving ${id}`, isOver);
       if (migration.problem === undefined) return nodesOf(status, id);
     } catch (error) {
       if (migration.problem === undefined) {
-        await this.#takeBack(client, id, { before, isThere });
+        await this.#rollBack(client, id, { before, isAtTarget });
         throw error;
       }
     }
-    await this.#takeBack(client, id, { before, isThere });
+    await this.#rollBack(client, id, { before, isAtTarget });
     const state = explainState(await client.status(), id);
     throw new HoldfastError('MIGRATION_FAILED', { id, problem: migration.problem, state });
   }
 
-  async #takeBack(
+  async #rollBack(
     client: ControlClient,
     id: string,
-    { before, isThere }: { before: readonly Statement[]; isThere: (nodes: readonly string[]) => boolean },
+    {
+      before,
+      isAtTarget,
+    }: { before: readonly Statement[]; isAtTarget: (nodes: readonly string[]) => boolean },
   ): Promise<void> {
     const stays = `the constraint stays; remove it with: holdfast resource clear ${id}`;
     try {
       // If the resource has reached the target node, removing the constraint would only move it back.
       const status = await client.status();
-      if (isThere(nodesOf(status, id))) {
+      if (isAtTarget(nodesOf(status, id))) {
         this.logToStderr(isRunning(status, id) ? stays : `${id} is still on its way; ${stays}`);
         return;
       }

@@ -25,7 +25,7 @@ export class ResourceOperations extends HoldfastCommand {
         if (ids && !ids.includes(id.replace(/:\d+$/, ''))) continue;
         for (const each of [...operations].sort((a, b) => a.callId - b.callId)) {
           found.push(each);
-          this.say(operationLine(id, name, each));
+          this.printLines(operationLine(id, name, each));
         }
       }
     }

@@ -1,14 +1,14 @@
 import {
   editConfiguration,
   fetchConfiguration,
-  HeldStop,
   isPromoted,
   isRunning,
   isStopped,
+  TemporaryStop,
 } from '@holdfast/admin';
 import { ConfigurationDraft, commandTarget, setResourceValue } from '@holdfast/formats';
 import { HoldfastError } from '@holdfast/model';
-import type { PlanStep } from '@holdfast/simulate';
+import type { PreviewStep } from '@holdfast/simulate';
 import { Args } from '@oclif/core';
 import type { ChangeFlags } from '../../command/edit-command.ts';
 import { exitFor, orInterrupted } from '../../command/interruption.ts';
@@ -34,20 +34,20 @@ export class ResourceRestart extends ResourceCommand {
     const draft = new ConfigurationDraft((await fetchConfiguration(client)).configuration);
     const target = commandTarget(draft, args.id);
     if (flags['dry-run']) {
-      await this.#tell(flags, target);
+      await this.#previewRestart(flags, target);
       return { restarted: '' };
     }
     const wasPromoted = isPromoted(await client.status(), args.id);
-    const stop = new HeldStop(client, target);
+    const stop = new TemporaryStop(client, target);
     const signal = await orInterrupted(async () => {
       await stop.begin(waitS * 1000 + MARGIN_MS);
       await this.waitFor(client, waitS, args.id, `stopping ${args.id}`, (status) =>
         isStopped(status, args.id),
       );
-      this.say(`${args.id} is stopped`);
+      this.printLines(`${args.id} is stopped`);
     }).finally(() =>
       stop.release().catch((error) => {
-        this.logToStderr(`${args.id} ${stop.end}`);
+        this.logToStderr(`${args.id} ${stop.unreleasedOutcome}`);
         throw error;
       }),
     );
@@ -62,7 +62,7 @@ export class ResourceRestart extends ResourceCommand {
       `starting ${args.id}`,
       (status) => isRunning(status, args.id) && (!wasPromoted || isPromoted(status, args.id)),
     );
-    this.say(`${args.id} runs`);
+    this.printLines(`${args.id} runs`);
     return { restarted: args.id };
   }
 
@@ -70,17 +70,17 @@ export class ResourceRestart extends ResourceCommand {
    * Prints a preview of the restart. Dependent resources stop and start with the target, so their stops are shown as
    * restarts.
    */
-  async #tell(flags: ChangeFlags, target: string): Promise<void> {
+  async #previewRestart(flags: ChangeFlags, target: string): Promise<void> {
     const { plan } = await editConfiguration(
       this.client(flags),
       (draft) => setResourceValue(draft, target, 'meta', 'target-role', 'Stopped'),
       { dryRun: true },
     );
-    const steps = plan?.steps.map((step): PlanStep => {
+    const steps = plan?.steps.map((step): PreviewStep => {
       const { kind, subject, from } = step;
       return kind === 'stop' && from ? { kind: 'restart', subject, to: from, hurts: false } : step;
     });
-    this.say('nothing was applied');
-    this.sayPlan(steps && { steps });
+    this.printLines('nothing was applied');
+    this.printPreview(steps && { steps });
   }
 }

@@ -33,7 +33,7 @@ export class ResourceStart extends ResourceCommand {
           isRunning(status, id),
         );
         const isUnpromoted = reportsOf(reached, id).some(({ lacksPromoted }) => lacksPromoted);
-        this.say(isUnpromoted ? `${id} is started, but no instance is promoted yet` : `${id} runs`);
+        this.printLines(isUnpromoted ? `${id} is started, but no instance is promoted yet` : `${id} runs`);
       }
     return edit;
   }

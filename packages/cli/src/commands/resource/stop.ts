@@ -35,7 +35,7 @@ export class ResourceStop extends ResourceCommand {
         await this.waitFor(this.client(flags), flags.wait, id, `stopping ${id}`, (status) =>
           isStopped(status, id),
         );
-        this.say(`${id} is stopped`);
+        this.printLines(`${id} is stopped`);
       }
     return edit;
   }

@@ -1,4 +1,4 @@
-import { explainState, previewChange, reportsOf, whyNow } from '@holdfast/admin';
+import { explainPlacement, explainState, previewChange, reportsOf } from '@holdfast/admin';
 import type { ControlClient, StatusReport } from '@holdfast/client';
 import { noSuchObject } from '@holdfast/formats';
 import { formatExplanation, type ResourceExplanation } from '@holdfast/policy-engine';
@@ -34,20 +34,24 @@ export class ResourceWhy extends HoldfastCommand {
         status.resources.map(({ id }) => id),
       );
     const preview = flags.scores || this.jsonEnabled() ? undefined : await previewChange(client);
-    if (preview === undefined) return this.#lastPlan(client, status, args.id);
-    this.say(...whyNow({ id: args.id, status, now: preview.now }));
+    if (preview === undefined) return this.#explainLastTransition(client, status, args.id);
+    this.printLines(...explainPlacement({ id: args.id, status, now: preview.now }));
     return undefined;
   }
 
-  async #lastPlan(client: ControlClient, status: StatusReport, asked: string): Promise<Explained[]> {
-    const answers: Explained[] = [];
-    for (const { id } of reportsOf(status, asked)) {
-      const answer = (await client.explain({ resource: id })) as Explained;
-      answers.push(answer);
-      for (const each of explanationsOf(answer)) this.say(formatExplanation(each).trimEnd());
+  async #explainLastTransition(
+    client: ControlClient,
+    status: StatusReport,
+    requestedId: string,
+  ): Promise<Explained[]> {
+    const responses: Explained[] = [];
+    for (const { id } of reportsOf(status, requestedId)) {
+      const response = (await client.explain({ resource: id })) as Explained;
+      responses.push(response);
+      for (const each of explanationsOf(response)) this.printLines(formatExplanation(each).trimEnd());
     }
-    this.say(`now: ${explainState(status, asked)}`);
-    return answers;
+    this.printLines(`now: ${explainState(status, requestedId)}`);
+    return responses;
   }
 }
 

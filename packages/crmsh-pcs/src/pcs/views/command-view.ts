@@ -3,7 +3,7 @@ import { operationPairs, RUNTIMES, selectedResources } from './resource-view.ts'
 import { childrenOf, pairsIn } from './view-parts.ts';
 
 /** The container options of a bundle, in the order in which pcs prints them. */
-const OF_CONTAINER = [
+const CONTAINER_OPTIONS = [
   'image',
   'replicas',
   'replicas-per-host',
@@ -12,8 +12,8 @@ const OF_CONTAINER = [
   'network',
   'options',
 ];
-const OF_NETWORK = ['ip-range-start', 'control-port', 'host-interface', 'host-netmask', 'add-host'];
-const OF_MAPPING = [
+const NETWORK_OPTIONS = ['ip-range-start', 'control-port', 'host-interface', 'host-netmask', 'add-host'];
+const MAPPING_OPTIONS = [
   'source-dir',
   'source-dir-root',
   'target-dir',
@@ -70,7 +70,7 @@ function primitiveCommands(primitive: XmlElement, bundle?: string): Command[] {
     `pcs ${level} create --no-default-ops --force -- ${id} ${agent}`,
     ...line('', setOf(primitive, 'instance_attributes')),
     ...(operations.length > 0 ? ['  op'] : []),
-    ...operations.map((each) => `    ${each.attributes.name} ${texts(operationWords(each))}`),
+    ...operations.map((each) => `    ${each.attributes.name} ${quotedPairs(operationOptions(each))}`),
     ...line('meta ', setOf(primitive, 'meta_attributes')),
     ...(bundle === undefined ? [] : [`  bundle ${bundle}`]),
   ];
@@ -79,7 +79,7 @@ function primitiveCommands(primitive: XmlElement, bundle?: string): Command[] {
 }
 
 /** Returns an operation's options, with the interval first and the id second. */
-function operationWords(operation: XmlElement): Pair[] {
+function operationOptions(operation: XmlElement): Pair[] {
   const [interval = ['interval', '0s'], ...others] = operationPairs(operation);
   return [interval, ['id', operation.attributes.id ?? ''], ...others];
 }
@@ -103,12 +103,12 @@ function bundleCommand(bundle: XmlElement): Command {
   const mapped = (parent: string, name: string, word: string): string[] =>
     childrenOf(bundle, parent)
       .flatMap((each) => childrenOf(each, name))
-      .flatMap((each) => line(`${word} `, ordered(each, OF_MAPPING)));
+      .flatMap((each) => line(`${word} `, ordered(each, MAPPING_OPTIONS)));
   return [
     `pcs resource bundle create ${bundle.attributes.id}`,
     `  container ${container?.name}`,
-    ...(container ? [`    ${texts(ordered(container, OF_CONTAINER))}`] : []),
-    ...childrenOf(bundle, 'network').flatMap((each) => line('network ', ordered(each, OF_NETWORK))),
+    ...(container ? [`    ${quotedPairs(ordered(container, CONTAINER_OPTIONS))}`] : []),
+    ...childrenOf(bundle, 'network').flatMap((each) => line('network ', ordered(each, NETWORK_OPTIONS))),
     ...mapped('network', 'port-mapping', 'port-map'),
     ...mapped('storage', 'storage-mapping', 'storage-map'),
     ...line('meta ', setOf(bundle, 'meta_attributes')),
@@ -129,11 +129,11 @@ function ordered({ attributes }: XmlElement, names: readonly string[]): Pair[] {
 }
 
 function line(word: string, pairs: readonly Pair[]): string[] {
-  return pairs.length === 0 ? [] : [`  ${word}${texts(pairs)}`];
+  return pairs.length === 0 ? [] : [`  ${word}${quotedPairs(pairs)}`];
 }
 
 /** Formats pairs as shell-quoted `NAME=VALUE` arguments. */
-function texts(pairs: readonly Pair[]): string {
+function quotedPairs(pairs: readonly Pair[]): string {
   const quoted = (word: string): string =>
     /^[\w@%+=:,./-]+$/.test(word) ? word : `'${word.replaceAll("'", `'"'"'`)}'`;
   return pairs.map(([name, value]) => quoted(`${name}=${value}`)).join(' ');

@@ -1,6 +1,6 @@
 import type { XmlElement } from '@holdfast/formats';
 import { isTrue } from '@holdfast/model';
-import { misused } from '../pcs-words.ts';
+import { usageError } from '../pcs-words.ts';
 import { isExpired, ruleLines } from './rule-view.ts';
 import {
   childrenOf,
@@ -43,13 +43,13 @@ export function levelLines(configuration: XmlElement): string[] {
 }
 
 /** Formats the "Fencing Levels" section that follows the device list. Empty if there are no levels. */
-export function levelsBelow(configuration: XmlElement): string[] {
+export function fencingLevelsSection(configuration: XmlElement): string[] {
   const lines = levelLines(configuration);
   return lines.length === 0 ? [] : ['', 'Fencing Levels:', ...indented(lines, 1)];
 }
 
 /** Runs `stonith level verify`. @throws HoldfastError USAGE if a device or node does not exist */
-export function strangersInLevels(configuration: XmlElement): string[] {
+export function verifyLevels(configuration: XmlElement): string[] {
   const levels = sectionOf(configuration, 'fencing-topology').map(({ attributes }) => attributes);
   const devices = sectionOf(configuration, 'resources').map(({ attributes }) => attributes.id);
   const nodes = sectionOf(configuration, 'nodes').map(({ attributes }) => attributes.uname);
@@ -59,15 +59,15 @@ export function strangersInLevels(configuration: XmlElement): string[] {
     ...named.filter((id) => !devices.includes(id)).map((id) => `there is no fence device ${id}`),
     ...targets.filter((node) => !nodes.includes(node)).map((node) => `there is no node ${node}`),
   ];
-  if (missing.length > 0) throw misused([...new Set(missing)].join('; '));
+  if (missing.length > 0) throw usageError([...new Set(missing)].join('; '));
   return [];
 }
 
 /** Formats `tag config [ID]...`. @throws HoldfastError USAGE for an unknown tag */
 export function tagsView(configuration: XmlElement, ids: readonly string[]): string[] {
   const tags = sectionOf(configuration, 'tags');
-  const stranger = ids.find((id) => !tags.some(({ attributes }) => attributes.id === id));
-  if (stranger !== undefined) throw misused(`there is no tag ${stranger}`);
+  const unknownId = ids.find((id) => !tags.some(({ attributes }) => attributes.id === id));
+  if (unknownId !== undefined) throw usageError(`there is no tag ${unknownId}`);
   const shown = tags.filter(({ attributes }) => ids.length === 0 || ids.includes(attributes.id ?? ''));
   if (shown.length === 0) return [' No tags defined'];
   return shown.flatMap(({ attributes, children }) => [
@@ -102,7 +102,7 @@ function alertLines(alert: XmlElement): string[] {
 }
 
 /** Formats `acl config`: users and groups with their roles, and roles with their permissions. */
-export function accessView(configuration: XmlElement): string[] {
+export function aclView(configuration: XmlElement): string[] {
   const [options] = sectionOf(configuration, 'crm_config');
   const enabled = options && pairsIn(options).find(([name]) => name === 'enable-acl')?.[1];
   const head = isTrue(enabled) ? 'ACLs are enabled' : "ACLs are disabled, run 'pcs acl enable' to enable";
@@ -136,7 +136,7 @@ export function nodesView(
   const set = what === 'attribute' ? 'instance_attributes' : 'utilization';
   const nodes = sectionOf(configuration, 'nodes');
   if (wanted.node !== undefined && !nodes.some(({ attributes }) => attributes.uname === wanted.node))
-    throw misused(`there is no node ${wanted.node}`);
+    throw usageError(`there is no node ${wanted.node}`);
   const lines = nodes.flatMap((node) => {
     if (wanted.node !== undefined && node.attributes.uname !== wanted.node) return [];
     const pairs = childrenOf(node, set)
@@ -148,13 +148,13 @@ export function nodesView(
 }
 
 /** Formats `resource utilization [ID]`. @throws HoldfastError USAGE for an unknown resource */
-export function needsView(configuration: XmlElement, id: string | undefined): string[] {
+export function utilizationView(configuration: XmlElement, id: string | undefined): string[] {
   const inside = (element: XmlElement): XmlElement[] => [element, ...element.children.flatMap(inside)];
   const primitives = sectionOf(configuration, 'resources')
     .flatMap(inside)
     .filter(({ name }) => name === 'primitive');
   const known = primitives.filter(({ attributes }) => id === undefined || attributes.id === id);
-  if (id !== undefined && known.length === 0) throw misused(`there is no resource ${id}`);
+  if (id !== undefined && known.length === 0) throw usageError(`there is no resource ${id}`);
   const lines = known.flatMap((each) => {
     const pairs = childrenOf(each, 'utilization').flatMap(pairsIn);
     return pairs.length === 0 && id === undefined

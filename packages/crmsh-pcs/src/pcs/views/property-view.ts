@@ -1,7 +1,7 @@
 import { optionOrDefault } from '@holdfast/admin';
 import type { XmlElement } from '@holdfast/formats';
 import { OPTION_DEFAULTS } from '@holdfast/model';
-import { misused } from '../pcs-words.ts';
+import { usageError } from '../pcs-words.ts';
 import { pairsIn, sectionOf } from './view-parts.ts';
 
 /** The names that pcs shows for cluster options whose canonical Holdfast name differs. */
@@ -24,7 +24,8 @@ export function propertiesView(
   names: readonly string[],
   defaults?: ShownDefaults,
 ): string[] {
-  if (defaults && names.length > 0) throw misused(`--${defaults} shows every property: leave out the names`);
+  if (defaults && names.length > 0)
+    throw usageError(`--${defaults} shows every property: leave out the names`);
   const [set] = sectionOf(configuration, 'crm_config');
   const written = new Map(set ? pairsIn(set) : []);
   const known = new Map(
@@ -33,12 +34,12 @@ export function propertiesView(
       optionOrDefault([], each) ?? '',
     ]),
   );
-  const asked = names.flatMap((name) => {
+  const requested = names.flatMap((name) => {
     const value = written.get(name) ?? optionOrDefault([], name);
     return value === undefined ? [] : [[name, value] as const];
   });
   const shown = { all: [...known, ...written], defaults: [...known] };
-  const pairs = defaults ? new Map(shown[defaults]) : new Map(names.length > 0 ? asked : written);
+  const pairs = defaults ? new Map(shown[defaults]) : new Map(names.length > 0 ? requested : written);
   const sorted = [...pairs].sort(([a], [b]) => (a < b ? -1 : 1));
   return ['Cluster Properties:', ...sorted.map(([name, value]) => ` ${name}: ${value}`)];
 }

@@ -1,6 +1,6 @@
 import type { XmlElement } from '@holdfast/formats';
 import { isTrue } from '@holdfast/model';
-import { misused } from '../pcs-words.ts';
+import { usageError } from '../pcs-words.ts';
 import { levelLines } from './object-views.ts';
 import { ruleLines } from './rule-view.ts';
 import {
@@ -16,7 +16,7 @@ import {
 const KINDS = ['primitive', 'group', 'clone', 'master', 'bundle'];
 export const RUNTIMES = ['docker', 'podman', 'rkt'];
 /** Operation attributes in the order in which pcs prints them. Any others follow. */
-const OF_OPERATION = [
+const OPERATION_ATTRIBUTES = [
   'interval',
   'interval-origin',
   'start-delay',
@@ -27,7 +27,7 @@ const OF_OPERATION = [
   'on-fail',
 ];
 const BOOLEAN = ['enabled', 'record-pending'];
-const EVERYTHING: ViewOptions = { full: false, all: true, ageless: true };
+const EVERYTHING: ViewOptions = { full: false, all: true, noExpireCheck: true };
 
 /** Selects the elements for `resource|stonith config [ID]...`. @throws HoldfastError USAGE for an unknown id */
 export function selectedResources(
@@ -40,9 +40,9 @@ export function selectedResources(
   const known = (ids.length === 0 ? top : top.flatMap(inside)).filter(
     (each) => isDevice(each) === (kind === 'stonith'),
   );
-  const stranger = ids.find((id) => !known.some(({ attributes }) => attributes.id === id));
-  if (stranger !== undefined)
-    throw misused(`there is no ${kind === 'stonith' ? 'fence device' : kind} ${stranger}`);
+  const unknownId = ids.find((id) => !known.some(({ attributes }) => attributes.id === id));
+  if (unknownId !== undefined)
+    throw usageError(`there is no ${kind === 'stonith' ? 'fence device' : kind} ${unknownId}`);
   if (ids.length === 0) return known;
   return known
     .filter(({ attributes }) => ids.includes(attributes.id ?? ''))
@@ -113,7 +113,10 @@ function operationLines(operation: XmlElement): string[] {
 /** Returns an operation's attributes other than id and name, in the order of pcs. */
 export function operationPairs(operation: XmlElement): (readonly [name: string, value: string])[] {
   const { id: _, name: __, ...others } = operation.attributes;
-  const order = [...OF_OPERATION, ...Object.keys(others).filter((each) => !OF_OPERATION.includes(each))];
+  const order = [
+    ...OPERATION_ATTRIBUTES,
+    ...Object.keys(others).filter((each) => !OPERATION_ATTRIBUTES.includes(each)),
+  ];
   const values = order.flatMap((each) => {
     const value = others[each];
     if (value === undefined) return [];

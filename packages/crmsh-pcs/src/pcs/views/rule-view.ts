@@ -46,7 +46,7 @@ function conditionText({ name, attributes, children }: XmlElement): string {
 
 /** Whether a rule can never match again: any expression of an `and`, or all of an `or`, has expired. */
 export function isExpired(rule: XmlElement, options: ViewOptions): boolean {
-  if (options.ageless) return false;
+  if (options.noExpireCheck) return false;
   const isOver = (each: XmlElement): boolean =>
     each.name === 'rule' ? isExpired(each, options) : each.name === 'date_expression' && isPast(each);
   const { children, attributes } = rule;

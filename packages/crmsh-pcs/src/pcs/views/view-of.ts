@@ -1,30 +1,30 @@
-import { misused, type PcsView, type PcsWords, SHOWS } from '../pcs-words.ts';
+import { type PcsArguments, type PcsView, SHOW_COMMANDS, usageError } from '../pcs-words.ts';
 import { commandsView } from './command-view.ts';
 import { CONSTRAINT_KINDS, constraintsView, referencesView } from './constraint-view.ts';
 import { locationsByNode } from './location-nodes-view.ts';
 import {
-  accessView,
+  aclView,
   alertsView,
   defaultsView,
   groupsView,
   levelLines,
-  needsView,
   nodesView,
-  strangersInLevels,
   tagsView,
+  utilizationView,
+  verifyLevels,
 } from './object-views.ts';
 import { propertiesView, type ShownDefaults } from './property-view.ts';
 import { resourcesView } from './resource-view.ts';
-import { nodeStatesView, wholeView } from './whole-view.ts';
+import { configView, nodeStatesView } from './whole-view.ts';
 
 const SHOWS_RESOURCES = ['config', 'show'];
 
 /** Returns the formatter for a pcs command that shows configuration, or undefined for other commands. */
-export function viewOf({ words, options }: PcsWords): PcsView | undefined {
+export function viewOf({ words, options }: PcsArguments): PcsView | undefined {
   const [level = '', command = '', ...args] = words;
-  const ageless = options.has('no-expire-check');
-  const shown = { full: options.has('full'), all: options.has('all'), ageless };
-  const isShown = SHOWS.includes(command);
+  const noExpireCheck = options.has('no-expire-check');
+  const shown = { full: options.has('full'), all: options.has('all'), noExpireCheck };
+  const isShown = SHOW_COMMANDS.includes(command);
   const isWhole = isShown && ['alert', 'acl', 'config'].includes(level);
   refuseMore(isWhole || (level === 'status' && command === 'nodes') ? args : []);
   switch (level) {
@@ -38,14 +38,14 @@ export function viewOf({ words, options }: PcsWords): PcsView | undefined {
       if (isShown) return (configuration) => constraintsView(configuration, CONSTRAINT_KINDS, shown);
       if (command === 'ref' && args.length > 0) return (configuration) => referencesView(configuration, args);
       const [, by = 'resources', ...resources] = args;
-      if (!kind || !SHOWS.includes(args[0] ?? '')) return undefined;
+      if (!kind || !SHOW_COMMANDS.includes(args[0] ?? '')) return undefined;
       if (kind === 'location' && by === 'nodes')
         return (configuration) => locationsByNode(configuration, resources, shown);
       if (by !== 'resources') return undefined;
       return (configuration) => constraintsView(configuration, [kind], { ...shown, resources });
     }
     case 'config':
-      return isShown ? wholeView : undefined;
+      return isShown ? configView : undefined;
     case 'status':
       return command === 'nodes' ? (_, status) => nodeStatesView(status) : undefined;
     case 'property':
@@ -57,7 +57,7 @@ export function viewOf({ words, options }: PcsWords): PcsView | undefined {
     case 'alert':
       return isShown ? alertsView : undefined;
     case 'acl':
-      return isShown ? accessView : undefined;
+      return isShown ? aclView : undefined;
     case 'node': {
       const [node, ...pairs] = args;
       if ((command !== 'attribute' && command !== 'utilization') || pairs.length > 0) return undefined;
@@ -68,13 +68,13 @@ export function viewOf({ words, options }: PcsWords): PcsView | undefined {
   }
 }
 
-function defaultsIn(options: PcsWords['options']): ShownDefaults {
+function defaultsIn(options: PcsArguments['options']): ShownDefaults {
   return options.has('all') ? 'all' : options.has('defaults') ? 'defaults' : undefined;
 }
 
 /** Rejects surplus arguments. @throws HoldfastError USAGE */
 function refuseMore([surplus]: readonly string[]): void {
-  if (surplus !== undefined) throw misused(`"${surplus}" was not expected`);
+  if (surplus !== undefined) throw usageError(`"${surplus}" was not expected`);
 }
 
 function ofResources(
@@ -85,27 +85,27 @@ function ofResources(
 ): PcsView | undefined {
   const [first = '', ...rest] = args;
   const isWhole = ['op', 'defaults', 'level', 'group'].includes(command);
-  refuseMore(isWhole ? args.filter((each) => !['defaults', 'verify', ...SHOWS].includes(each)) : []);
+  refuseMore(isWhole ? args.filter((each) => !['defaults', 'verify', ...SHOW_COMMANDS].includes(each)) : []);
   switch (command) {
     case 'config':
     case 'show':
       return (configuration) => resourcesView(configuration, args, level);
     case 'defaults':
-      return SHOWS.includes(first)
+      return SHOW_COMMANDS.includes(first)
         ? (configuration) => defaultsView(configuration, 'rsc_defaults', shown)
         : undefined;
     case 'op':
-      return first === 'defaults' && SHOWS.includes(rest[0] ?? '')
+      return first === 'defaults' && SHOW_COMMANDS.includes(rest[0] ?? '')
         ? (configuration) => defaultsView(configuration, 'op_defaults', shown)
         : undefined;
     case 'level':
       if (level !== 'stonith') return undefined;
-      return first === 'verify' ? strangersInLevels : SHOWS.includes(first) ? levelLines : undefined;
+      return first === 'verify' ? verifyLevels : SHOW_COMMANDS.includes(first) ? levelLines : undefined;
     case 'group':
       return level === 'resource' && first === 'list' ? groupsView : undefined;
     case 'utilization':
       return level === 'resource' && rest.length === 0
-        ? (configuration) => needsView(configuration, first || undefined)
+        ? (configuration) => utilizationView(configuration, first || undefined)
         : undefined;
     default:
       return undefined;

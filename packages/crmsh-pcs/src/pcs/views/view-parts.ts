@@ -7,7 +7,7 @@ export interface ViewOptions {
   /** Whether expired constraints and sets are shown. */
   readonly all: boolean;
   /** Whether the expiry check is skipped, so that no rule counts as expired. */
-  readonly ageless: boolean;
+  readonly noExpireCheck: boolean;
 }
 
 /** Returns the direct children that have one of the given names. */

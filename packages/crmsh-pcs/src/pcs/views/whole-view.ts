@@ -6,10 +6,10 @@ import { propertiesView } from './property-view.ts';
 import { resourceLines, resourcesView, selectedResources } from './resource-view.ts';
 import { indented, type ViewOptions } from './view-parts.ts';
 
-const FULL: ViewOptions = { full: true, all: false, ageless: false };
+const FULL: ViewOptions = { full: true, all: false, noExpireCheck: false };
 
 /** Formats `pcs config`, which shows the entire configuration. */
-export function wholeView(configuration: XmlElement, { cluster, nodes }: StatusReport): string[] {
+export function configView(configuration: XmlElement, { cluster, nodes }: StatusReport): string[] {
   const blocks = [
     [`Cluster Name: ${cluster.name}`, 'Pacemaker Nodes:', ` ${nodes.map(({ name }) => name).join(' ')}`],
     ['Resources:', ...indented(resourcesView(configuration, [], 'resource'))],

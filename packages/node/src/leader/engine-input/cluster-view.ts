@@ -15,13 +15,13 @@ import { type ConfigurationFacts, holdingSubject } from '../../replicated/config
 import type { MemberRecord } from '../../replicated/member-record.ts';
 import type { ReplicatedState } from '../../replicated/replicated-state.ts';
 import type { Definition } from '../../replicated/service-identity.ts';
-import type { BoardEntry, MemberBoard } from '../members/member-board.ts';
-import { eachPrimitive } from './each-primitive.ts';
+import type { ReportedState, ReportRegistry } from '../members/member-board.ts';
+import { mapPrimitives } from './each-primitive.ts';
 import { sentByLostNodes } from './interrupted-migrations.ts';
 import { asNeverRan, neverRan } from './never-ran.ts';
-import { activeRetired, withoutProbesOfHeirs, withRemoved } from './removed-resources.ts';
+import { activeRetired, withoutProbesOfRenamed, withRemoved } from './removed-resources.ts';
 import { blockedByFormerNames, unattendedHistories } from './unattended.ts';
-import { withUnsureProbes } from './unsure-probes.ts';
+import { withAgentMissingFailures } from './unsure-probes.ts';
 import { withUnfencing } from './with-unfencing.ts';
 import { withoutUnsupported } from './without-unsupported.ts';
 
@@ -35,7 +35,7 @@ export interface ClusterViewOptions {
   readonly state: ViewedState;
   /** Facts derived from the configuration in `state`. */
   readonly facts: ConfigurationFacts;
-  readonly board: MemberBoard;
+  readonly reports: ReportRegistry;
   readonly leader: string;
   readonly wallMs: number;
   /** Whether fence devices exist and fencing is enabled. */
@@ -46,7 +46,7 @@ export interface ClusterViewOptions {
   /** Returns true if nodes must be unfenced with this fence agent. */
   readonly unfences: (agent: string) => boolean;
   /** Adjusts a history that a node reported before the policy engine sees it. @default unchanged */
-  readonly read?: (member: MemberRecord, entry: BoardEntry, history: ResourceHistory) => ResourceHistory;
+  readonly read?: (member: MemberRecord, entry: ReportedState, history: ResourceHistory) => ResourceHistory;
   /** UTC offset of this host. As in Pacemaker, dates in rules are in local time. */
   readonly utcOffsetSeconds: number;
 }
@@ -83,10 +83,10 @@ export function clusterView(options: ClusterViewOptions): ClusterInformation {
  * are unmanaged if it cannot be fenced (rule 17).
  */
 function effectiveConfiguration(options: ClusterViewOptions): Configuration {
-  const { state, facts, board, fencing, liveMigration, unfences } = options;
-  const removed = activeRetired(state, board);
+  const { state, facts, reports, fencing, liveMigration, unfences } = options;
+  const removed = activeRetired(state, reports);
   const stopping = withRemoved(state.configuration.configuration, removed);
-  const configured = withoutProbesOfHeirs(stopping, removed, state, board);
+  const configured = withoutProbesOfRenamed(stopping, removed, state, reports);
   const configuration = fencing ? withUnfencing(configured, unfences) : configured;
   const witnesses = new Set(
     [...state.members.values()].filter(({ witness }) => witness).map(({ name }) => name),
@@ -104,9 +104,9 @@ function effectiveConfiguration(options: ClusterViewOptions): Configuration {
     ...sentByLostNodes(state).map((instance) => holdingSubject(instance).resource),
     ...blockedByFormerNames(state, facts, fencing ? ['left'] : ['left', 'lost']).keys(),
   ]);
-  const leave = <T extends Definition>(each: T) =>
+  const unmanageIfBlocked = <T extends Definition>(each: T) =>
     blocked.has(each.id) ? override(each, 'is-managed') : each;
-  const stay = (each: Primitive) => (liveMigration ? each : withoutLiveMigration(each));
+  const restrictMigration = (each: Primitive) => (liveMigration ? each : withoutLiveMigration(each));
   const changes = blocked.size > 0 || !liveMigration;
   return {
     ...configuration,
@@ -114,7 +114,9 @@ function effectiveConfiguration(options: ClusterViewOptions): Configuration {
     options: overrides.size > 0 ? overrideOptions(configuration.options, overrides) : configuration.options,
     resources: changes
       ? configuration.resources.map((each) =>
-          each.kind === 'bundle' ? leave(each) : eachPrimitive(each, (one) => leave(stay(one))),
+          each.kind === 'bundle'
+            ? unmanageIfBlocked(each)
+            : mapPrimitives(each, (one) => unmanageIfBlocked(restrictMigration(one))),
         )
       : configuration.resources,
   };
@@ -140,10 +142,10 @@ export function heldBy(
 }
 
 function nodeState(options: ClusterViewOptions, member: MemberRecord): NodeState {
-  const { state, board, wallMs } = options;
+  const { state, reports, wallMs } = options;
   const { name, status, incarnation } = member;
   const base = { id: name, name };
-  const entry = board.current(name, incarnation);
+  const entry = reports.current(name, incarnation);
   if (status === 'admitted') {
     const transient = { ...(entry?.attributes ?? {}) };
     if (member.leaving) transient.shutdown = String(Math.floor(wallMs / 1000));
@@ -179,10 +181,10 @@ function nodeState(options: ClusterViewOptions, member: MemberRecord): NodeState
 function resourcesOf(
   { state, read = (_member, _entry, history) => history }: ClusterViewOptions,
   member: MemberRecord,
-  entry: BoardEntry,
+  entry: ReportedState,
 ): ResourceHistory[] {
-  return withUnsureProbes(state, member.name, entry).map((told) => {
-    const history = read(member, entry, told);
+  return withAgentMissingFailures(state, member.name, entry).map((reported) => {
+    const history = read(member, entry, reported);
     const failed = history.triedWith !== undefined;
     return failed && neverRan(state, member, entry, history) ? asNeverRan(history) : history;
   });

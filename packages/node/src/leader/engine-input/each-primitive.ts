@@ -1,7 +1,7 @@
 import type { Primitive, Resource } from '@holdfast/model';
 
 /** Returns the resource with `change` applied to every primitive in it. Bundles are returned unchanged. */
-export function eachPrimitive<T extends Resource>(
+export function mapPrimitives<T extends Resource>(
   resource: T,
   change: (primitive: Primitive) => Primitive,
 ): T {
@@ -9,9 +9,9 @@ export function eachPrimitive<T extends Resource>(
     case 'primitive':
       return change(resource) as T;
     case 'group':
-      return { ...resource, members: resource.members.map((each) => eachPrimitive(each, change)) };
+      return { ...resource, members: resource.members.map((each) => mapPrimitives(each, change)) };
     case 'clone':
-      return { ...resource, child: eachPrimitive(resource.child, change) };
+      return { ...resource, child: mapPrimitives(resource.child, change) };
     case 'bundle':
       return resource;
   }

@@ -3,10 +3,10 @@ import { newestRecord } from '../../member/operation-history.ts';
 import { holdingSubject } from '../../replicated/configuration-facts.ts';
 import type { MemberRecord } from '../../replicated/member-record.ts';
 import type { ReplicatedState } from '../../replicated/replicated-state.ts';
-import type { BoardEntry } from '../members/member-board.ts';
+import type { ReportedState } from '../members/member-board.ts';
 
 /** Lowest feature level at which a node reports which instances it knows to exist. */
-const TELLS_COPIES = 2;
+const REPORTS_INSTANCES_LEVEL = 2;
 
 /** OCF codes of an unusable agent: bad arguments, unimplemented, no permission, not installed, not configured. */
 const UNUSABLE: ReadonlySet<number> = new Set([2, 3, 4, 5, 6]);
@@ -22,15 +22,15 @@ const UNUSABLE: ReadonlySet<number> = new Set([2, 3, 4, 5, 6]);
 export function neverRan(
   { holdings }: Pick<ReplicatedState, 'holdings'>,
   { name, featureLevel }: Pick<MemberRecord, 'name' | 'featureLevel'>,
-  { bootSince }: Pick<BoardEntry, 'bootSince'>,
+  { bootSince }: Pick<ReportedState, 'bootSince'>,
   history: ResourceHistory,
 ): boolean {
-  if (featureLevel < TELLS_COPIES || history.copy !== undefined) return false;
+  if (featureLevel < REPORTS_INSTANCES_LEVEL || history.copy !== undefined) return false;
   return !holdings.wasGranted(holdingSubject(history.id).resource, name, bootSince);
 }
 
 /** Returns the failed stop or probe which shows that the agent cannot manage the resource on this node, if any. */
-export function unusable(history: ResourceHistory): OperationRecord | undefined {
+export function unusableAgentFailure(history: ResourceHistory): OperationRecord | undefined {
   const newest = newestRecord(history);
   if (!newest || newest.opStatus === OP_STATUS.pending) return undefined;
   if (newest.operation === 'stop')
@@ -44,7 +44,7 @@ export function unusable(history: ResourceHistory): OperationRecord | undefined 
  * stopped and unable to start, as if the agent were not installed.
  */
 export function asNeverRan(history: ResourceHistory): ResourceHistory {
-  const failure = unusable(history);
+  const failure = unusableAgentFailure(history);
   if (failure === undefined) return { ...history, neverRan: true };
   const [opStatus, rcCode] = [OP_STATUS.done, OCF.notInstalled];
   const probe: OperationRecord = {
@@ -63,10 +63,10 @@ export function asNeverRan(history: ResourceHistory): ResourceHistory {
 export function whyUnusable(
   state: Pick<ReplicatedState, 'holdings'>,
   member: Pick<MemberRecord, 'name' | 'featureLevel'>,
-  entry: Pick<BoardEntry, 'bootSince'>,
+  entry: Pick<ReportedState, 'bootSince'>,
   history: ResourceHistory,
 ): string | undefined {
-  const failure = history.triedWith === undefined ? undefined : unusable(history);
+  const failure = history.triedWith === undefined ? undefined : unusableAgentFailure(history);
   if (failure === undefined || !neverRan(state, member, entry, history)) return undefined;
   const { operation, rcCode, exitReason } = failure;
   return `${member.name}: ${exitReason ?? `its agent ends ${operation} with exit code ${rcCode}`}`;

@@ -5,7 +5,7 @@ import {
   type OrderConstraint,
   type Primitive,
   type Resource,
-  removedMark,
+  removalMarkerId,
 } from '@holdfast/model';
 import { provesStopped } from '../../member/operation-history.ts';
 import { holdingSubject } from '../../replicated/configuration-facts.ts';
@@ -13,7 +13,7 @@ import type { MemberRecord } from '../../replicated/member-record.ts';
 import type { ReplicatedState } from '../../replicated/replicated-state.ts';
 import { idsOf, namesIn, type Retired, type Retirement, wasPeer } from '../../replicated/retirement.ts';
 import { definitionsOf, serviceKeys } from '../../replicated/service-identity.ts';
-import type { MemberBoard } from '../members/member-board.ts';
+import type { ReportRegistry } from '../members/member-board.ts';
 import { hasRecord } from '../ownership/holding-evidence.ts';
 
 /** A transition orders the stops of at most this many deleted resources. The others are stopped in any order. */
@@ -31,7 +31,7 @@ export interface ActiveRetired extends Retired {
  */
 export function activeRetired(
   { retired, members, holders }: Pick<ReplicatedState, 'retired' | 'members' | 'holders'>,
-  board: MemberBoard,
+  reports: ReportRegistry,
 ): ReadonlyMap<string, ActiveRetired> {
   const active = new Map<string, ActiveRetired>();
   if (retired.size === 0) return active;
@@ -40,7 +40,7 @@ export function activeRetired(
   };
   for (const { name, status, incarnation } of members.values()) {
     if (status !== 'admitted') continue;
-    for (const history of board.current(name, incarnation)?.histories.values() ?? []) {
+    for (const history of reports.current(name, incarnation)?.histories.values() ?? []) {
       const { resource } = holdingSubject(history.id);
       const known = retired.get(resource);
       if (known && history.copy !== undefined && !provesStopped(history)) add(known);
@@ -49,15 +49,19 @@ export function activeRetired(
   for (const [instance, all] of holders) {
     const { resource } = holdingSubject(instance);
     const known = retired.get(resource);
-    if (known && all.some(({ node }) => saysNothing(members.get(node), board, instance)))
+    if (known && all.some(({ node }) => reportsNoHistory(members.get(node), reports, instance)))
       add({ ...known, needsProbe: true });
   }
   return active;
 }
 
 /** Returns true if the node is admitted and has reported, but has no history for the owned instance. */
-function saysNothing(member: MemberRecord | undefined, board: MemberBoard, holding: string): boolean {
-  const entry = member?.status === 'admitted' && board.current(member.name, member.incarnation);
+function reportsNoHistory(
+  member: MemberRecord | undefined,
+  reports: ReportRegistry,
+  holding: string,
+): boolean {
+  const entry = member?.status === 'admitted' && reports.current(member.name, member.incarnation);
   return entry ? !hasRecord(entry, holding) : false;
 }
 
@@ -86,7 +90,7 @@ export function withRemoved(
     ) {
       // The clone still exists with other children. The engine probes only configured instances, and only those can
       // be ordered to stop before their successors start.
-      const former = { ...top, id: `${removedMark(id)}-clone`, child: definition };
+      const former = { ...top, id: `${removalMarkerId(id)}-clone`, child: definition };
       added.set(former.id, stopped(former));
     }
   }
@@ -105,7 +109,7 @@ export function withRemoved(
     ...configuration,
     templates: withTemplates(configuration.templates, active),
     resources: [...configuration.resources, ...added.values()],
-    constraints: [...configuration.constraints, ...orders, ...heirs(configuration, active, present)],
+    constraints: [...configuration.constraints, ...orders, ...renameOrders(configuration, active, present)],
   };
 }
 
@@ -115,26 +119,26 @@ export function withRemoved(
  *
  * @param configuration the result of `withRemoved`
  */
-export function withoutProbesOfHeirs(
+export function withoutProbesOfRenamed(
   configuration: Configuration,
   active: ReadonlyMap<string, ActiveRetired>,
   { members, holders, configuration: stored }: Pick<ReplicatedState, 'members' | 'holders' | 'configuration'>,
-  board: MemberBoard,
+  reports: ReportRegistry,
 ): Configuration {
   if (active.size === 0) return configuration;
-  const heirsOf = heirFinder(stored.configuration, active);
+  const newNamesOf = renameFinder(stored.configuration, active);
   const running = new Map<string, Set<string>>();
   const note = (instance: string, node: string) => {
     const { resource } = holdingSubject(instance);
     running.set(resource, (running.get(resource) ?? new Set()).add(node));
   };
   for (const { name, incarnation } of members.values())
-    for (const history of board.current(name, incarnation)?.histories.values() ?? [])
+    for (const history of reports.current(name, incarnation)?.histories.values() ?? [])
       if (history.copy !== undefined && !provesStopped(history)) note(history.id, name);
-  const heirNodes = new Map(
+  const renamedNodes = new Map(
     [...active].map(([id, retired]) => [
       id,
-      heirsOf(retired).flatMap((heir) => [...(running.get(heir) ?? [])]),
+      newNamesOf(retired).flatMap((newName) => [...(running.get(newName) ?? [])]),
     ]),
   );
   for (const [instance, all] of holders) for (const { node } of all) note(instance, node);
@@ -143,13 +147,13 @@ export function withoutProbesOfHeirs(
     .filter(({ id }) => !configured.has(id))
     .flatMap((top) => {
       const ids = idsOf(top);
-      const nodes = new Set(ids.flatMap((id) => heirNodes.get(id) ?? []));
+      const nodes = new Set(ids.flatMap((id) => renamedNodes.get(id) ?? []));
       return [...nodes]
         .filter((node) => !ids.some((id) => running.get(id)?.has(node)))
         .map(
           (node): Constraint => ({
             kind: 'location',
-            id: `${removedMark(top.id)}-on-${node}`,
+            id: `${removalMarkerId(top.id)}-on-${node}`,
             resource: top.id,
             node,
             score: '-INFINITY',
@@ -191,20 +195,20 @@ function order(first: string, then: string, more: Partial<OrderConstraint> = {})
   return { kind: 'order', id, orderKind: 'Mandatory', first, then, sets: [], ...more };
 }
 
-function heirs(
+function renameOrders(
   configuration: Configuration,
   active: ReadonlyMap<string, Retired>,
   present: ReadonlySet<string>,
 ): Constraint[] {
   const stopFirst = { firstAction: 'stop', thenAction: 'start', symmetrical: 'false' };
-  const heirsOf = heirFinder(configuration, active);
+  const newNamesOf = renameFinder(configuration, active);
   return [...active]
     .filter(([id]) => present.has(id))
-    .flatMap(([id, retired]) => heirsOf(retired).map((heir) => order(id, heir, stopFirst)));
+    .flatMap(([id, retired]) => newNamesOf(retired).map((newName) => order(id, newName, stopFirst)));
 }
 
 /** Returns a lookup from a deleted resource to the configured resources that are the same service, renamed. */
-function heirFinder(
+function renameFinder(
   { resources }: Configuration,
   active: ReadonlyMap<string, Retired>,
 ): (retired: Retired) => string[] {
@@ -214,14 +218,14 @@ function heirFinder(
     for (const key of serviceKeys(each)) byKey.get(key)?.push(each.id);
   // Cache the result, because hundreds of deleted resources may share one key with hundreds of others.
   const found = new Map<Retirement, Map<string, readonly string[]>>();
-  const heirsBy = (retirement: Retirement, key: string): readonly string[] => {
+  const newNamesBy = (retirement: Retirement, key: string): readonly string[] => {
     const known = found.get(retirement) ?? new Map<string, readonly string[]>();
     const ids = known.get(key) ?? (byKey.get(key) ?? []).filter((id) => !wasPeer(retirement, key, id));
     found.set(retirement, known.set(key, ids));
     return ids;
   };
   return ({ definition, retirement }) => [
-    ...new Set(serviceKeys(definition).flatMap((key) => heirsBy(retirement, key))),
+    ...new Set(serviceKeys(definition).flatMap((key) => newNamesBy(retirement, key))),
   ];
 }
 
@@ -254,7 +258,7 @@ function stopped<T extends Resource>(resource: T): T {
 
 function toStop(resource: string): AttributeBlock {
   const values = { 'target-role': 'Stopped', 'is-managed': 'true', maintenance: 'false' };
-  const id = removedMark(resource);
+  const id = removalMarkerId(resource);
   const pairs = Object.entries(values).map(([name, value]) => ({ id: `${id}-${name}`, name, value }));
   return { id, score: 'INFINITY', rules: [], pairs };
 }

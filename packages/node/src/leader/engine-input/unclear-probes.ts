@@ -1,21 +1,21 @@
 import { type GraphAction, OCF, OP_STATUS, type ResourceHistory } from '@holdfast/model';
-import { isProbe, placeOf } from '@holdfast/transition';
+import { executingNode, isProbe } from '@holdfast/transition';
 import { isFailedProbe, newestRecord } from '../../member/operation-history.ts';
 import type { NodeContext } from '../../node-context.ts';
 import type { MemberRecord } from '../../replicated/member-record.ts';
-import type { BoardEntry, MemberBoard } from '../members/member-board.ts';
-import type { CopiesInCare } from './copies-in-care.ts';
-import { neverRan, unusable } from './never-ran.ts';
+import type { ReportedState, ReportRegistry } from '../members/member-board.ts';
+import type { TrackedInstances } from './copies-in-care.ts';
+import { neverRan, unusableAgentFailure } from './never-ran.ts';
 
-interface Question {
+interface ProbeRetry {
   pauseMs: number;
   /** When the probe is next retried; undefined while a retry is in flight. */
   dueAtMs: number | undefined;
 }
 
 /** Initial delay before a failed probe is retried, in milliseconds. Doubles with each retry. */
-const PAUSE_MS = 60_000;
-const LONGEST_PAUSE_MS = 15 * 60_000;
+const INITIAL_BACKOFF_MS = 60_000;
+const MAX_BACKOFF_MS = 15 * 60_000;
 
 /**
  * Handles probes that failed or timed out for a resource that another node owns. Pacemaker considers such a resource
@@ -23,53 +23,51 @@ const LONGEST_PAUSE_MS = 15 * 60_000;
  * service elsewhere. The log shows no second instance, so the resource counts as stopped on that node, and the probe is
  * retried until it gives a definite result.
  */
-export class UnclearProbes {
+export class FailedProbes {
   readonly #context: NodeContext;
-  readonly #board: MemberBoard;
-  readonly #care: CopiesInCare;
+  readonly #reports: ReportRegistry;
+  readonly #tracked: TrackedInstances;
   /** Pending retries, keyed by node, incarnation and resource. */
-  readonly #questions = new Map<string, Question>();
+  readonly #retries = new Map<string, ProbeRetry>();
 
-  constructor(context: NodeContext, board: MemberBoard, care: CopiesInCare) {
+  constructor(context: NodeContext, reports: ReportRegistry, tracked: TrackedInstances) {
     this.#context = context;
-    this.#board = board;
-    this.#care = care;
+    this.#reports = reports;
+    this.#tracked = tracked;
   }
 
   /** Returns the history for the policy engine, with an inconclusive probe replaced by "not running". */
-  readonly read = (member: MemberRecord, entry: BoardEntry, history: ResourceHistory): ResourceHistory =>
-    this.#isUnclear(member, entry, history) ? asStopped(history) : history;
+  readonly read = (member: MemberRecord, entry: ReportedState, history: ResourceHistory): ResourceHistory =>
+    this.#isInconclusive(member, entry, history) ? asStopped(history) : history;
 
   /** Returns true if the action is the retry of a failed probe. */
-  isAsked(action: GraphAction): boolean {
+  isRetry(action: GraphAction): boolean {
     const { resource } = action;
-    const member = placeOf(action);
+    const member = executingNode(action);
     const incarnation = this.#context.replica.state.members.get(member)?.incarnation ?? 0;
     return (
-      resource !== undefined &&
-      isProbe(action) &&
-      this.#questions.has(nameOf(member, incarnation, resource.id))
+      resource !== undefined && isProbe(action) && this.#retries.has(nameOf(member, incarnation, resource.id))
     );
   }
 
   /** Schedules a retry for each currently inconclusive probe, and drops the resolved ones. */
-  look(): void {
+  scan(): void {
     const { nowMs, replica } = this.#context;
     const unclear = new Set<string>();
     for (const member of replica.state.members.values()) {
-      const entry = this.#board.current(member.name, member.incarnation);
+      const entry = this.#reports.current(member.name, member.incarnation);
       if (member.status !== 'admitted' || !entry) continue;
       for (const history of entry.histories.values())
-        if (this.#isUnclear(member, entry, history))
+        if (this.#isInconclusive(member, entry, history))
           unclear.add(nameOf(member.name, member.incarnation, history.id));
     }
-    for (const [key, { dueAtMs }] of this.#questions)
-      if (!unclear.has(key) && (dueAtMs !== undefined || this.#isAnswered(key))) this.#questions.delete(key);
+    for (const [key, { dueAtMs }] of this.#retries)
+      if (!unclear.has(key) && (dueAtMs !== undefined || this.#hasResult(key))) this.#retries.delete(key);
     for (const key of unclear) {
-      const known = this.#questions.get(key);
+      const known = this.#retries.get(key);
       if (known?.dueAtMs !== undefined) continue;
-      const pauseMs = known ? Math.min(LONGEST_PAUSE_MS, 2 * known.pauseMs) : PAUSE_MS;
-      this.#questions.set(key, { pauseMs, dueAtMs: nowMs + pauseMs });
+      const pauseMs = known ? Math.min(MAX_BACKOFF_MS, 2 * known.pauseMs) : INITIAL_BACKOFF_MS;
+      this.#retries.set(key, { pauseMs, dueAtMs: nowMs + pauseMs });
     }
   }
 
@@ -78,11 +76,11 @@ export class UnclearProbes {
     const { nowMs, replica, outbox } = this.#context;
     if (this.nextDeadlineMs() > nowMs) return;
     const { term } = replica.consensus;
-    for (const [key, question] of this.#questions) {
-      if (question.dueAtMs === undefined || question.dueAtMs > nowMs) continue;
-      question.dueAtMs = undefined;
+    for (const [key, retry] of this.#retries) {
+      if (retry.dueAtMs === undefined || retry.dueAtMs > nowMs) continue;
+      retry.dueAtMs = undefined;
       const [name = '', , resource = ''] = key.split(' ');
-      this.#board.forget(name, resource);
+      this.#reports.forget(name, resource);
       const order = { kind: 'records', term, order: 'reprobe', resource, name: null, value: null } as const;
       outbox.send(name, { ...order, operation: null });
     }
@@ -90,25 +88,25 @@ export class UnclearProbes {
 
   nextDeadlineMs(): number {
     let soonestMs = Number.POSITIVE_INFINITY;
-    for (const { dueAtMs } of this.#questions.values()) soonestMs = Math.min(soonestMs, dueAtMs ?? soonestMs);
+    for (const { dueAtMs } of this.#retries.values()) soonestMs = Math.min(soonestMs, dueAtMs ?? soonestMs);
     return soonestMs;
   }
 
-  #isAnswered(key: string): boolean {
+  #hasResult(key: string): boolean {
     const [name = '', incarnation, resource = ''] = key.split(' ');
-    const entry = this.#board.current(name, Number(incarnation));
+    const entry = this.#reports.current(name, Number(incarnation));
     return entry === undefined || entry.histories.has(resource);
   }
 
-  #isUnclear(member: MemberRecord, entry: BoardEntry, history: ResourceHistory): boolean {
+  #isInconclusive(member: MemberRecord, entry: ReportedState, history: ResourceHistory): boolean {
     const { replica } = this.#context;
     return (
       history.triedWith !== undefined &&
       isFailedProbe(history) &&
       newestRecord(history)?.opStatus !== OP_STATUS.pending &&
-      unusable(history) === undefined &&
+      unusableAgentFailure(history) === undefined &&
       replica.facts.isExclusive(history.id) &&
-      this.#care.wasBeside(member.name, history.id) &&
+      this.#tracked.wasOwnedElsewhere(member.name, history.id) &&
       neverRan(replica.state, member, entry, history)
     );
   }

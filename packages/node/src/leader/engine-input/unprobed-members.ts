@@ -1,16 +1,16 @@
 import type { ActionGraph, ClusterInformation, Constraint, GraphAction } from '@holdfast/model';
-import { isProbe, placeOf } from '@holdfast/transition';
+import { executingNode, isProbe } from '@holdfast/transition';
 import type { NodeContext } from '../../node-context.ts';
 import { holdingSubject } from '../../replicated/configuration-facts.ts';
-import type { MemberBoard } from '../members/member-board.ts';
-import type { CopiesInCare } from './copies-in-care.ts';
+import type { ReportRegistry } from '../members/member-board.ts';
+import type { TrackedInstances } from './copies-in-care.ts';
 
 /**
  * Returns the nodes that have rejoined without resources and are still being probed, provided that other nodes are
  * ready. A probe may be slow or hang, and nothing starts on a node until all its probes have finished (rule 6).
  * Meanwhile, resources being recovered or moved must go elsewhere or stay where they are.
  */
-export function notYetPlaces({ replica }: NodeContext, board: MemberBoard): readonly string[] {
+export function nodesBeingProbed({ replica }: NodeContext, reports: ReportRegistry): readonly string[] {
   const all = [...replica.state.members.values()].filter(
     ({ status, witness }) => status === 'admitted' && !witness,
   );
@@ -19,7 +19,7 @@ export function notYetPlaces({ replica }: NodeContext, board: MemberBoard): read
   const holders = new Set([...replica.state.holders.values()].flat().map(({ node }) => node));
   return unprobed
     .filter(({ name, incarnation }) => {
-      const histories = board.current(name, incarnation)?.histories;
+      const histories = reports.current(name, incarnation)?.histories;
       if (histories === undefined || holders.has(name)) return false;
       return [...histories.values()].every(({ copy }) => copy === undefined);
     })
@@ -27,7 +27,7 @@ export function notYetPlaces({ replica }: NodeContext, board: MemberBoard): read
 }
 
 /** Returns the policy engine input with all resources banned from these nodes. The nodes are still probed. */
-export function withoutPlaces(input: ClusterInformation, members: readonly string[]): ClusterInformation {
+export function withNodesBanned(input: ClusterInformation, members: readonly string[]): ClusterInformation {
   if (members.length === 0) return input;
   const { configuration } = input;
   const bans = members.map(
@@ -51,34 +51,35 @@ export function withoutPlaces(input: ClusterInformation, members: readonly strin
  * Returns true if actions on other nodes need not wait for this probe of a rejoined node. That is so if any instance
  * that it finds was already running alongside the managed one, or is one of many.
  */
-export function isAside(
+export function isNonBlockingProbe(
   { replica }: NodeContext,
-  { care, board }: { care: CopiesInCare; board: MemberBoard },
+  { tracked, reports }: { tracked: TrackedInstances; reports: ReportRegistry },
   action: GraphAction,
 ): boolean {
-  const member = placeOf(action);
+  const member = executingNode(action);
   const { resource } = action;
   if (!resource || !isProbe(action) || replica.state.members.get(member)?.probed !== false) return false;
   const role = replica.facts.promotedRole(resource.id);
-  if (role !== undefined && !care.wasBeside(member, role)) return false;
-  if (replica.facts.isExclusive(resource.id)) return care.wasBeside(member, resource.id);
+  if (role !== undefined && !tracked.wasOwnedElsewhere(member, role)) return false;
+  if (replica.facts.isExclusive(resource.id)) return tracked.wasOwnedElsewhere(member, resource.id);
   // An instance that survived a restart of the daemon counts against clone-max.
-  const entry = board.get(member);
+  const entry = reports.get(member);
   const hasBooted = entry !== undefined && entry.bootSince === entry.incarnation;
   return hasBooted || replica.facts.runsEverywhere(holdingSubject(resource.id).resource);
 }
 
 /** Returns the graph without the edges that make actions on other nodes wait for the selected probes. */
-export function withoutWaits(graph: ActionGraph, isFree: (action: GraphAction) => boolean): ActionGraph {
-  const places = new Map<number, string>();
-  for (const { action } of graph.synapses) if (isFree(action)) places.set(action.id, placeOf(action));
-  if (places.size === 0) return graph;
+export function withoutProbeWaits(graph: ActionGraph, isFree: (action: GraphAction) => boolean): ActionGraph {
+  const probeNodes = new Map<number, string>();
+  for (const { action } of graph.synapses)
+    if (isFree(action)) probeNodes.set(action.id, executingNode(action));
+  if (probeNodes.size === 0) return graph;
   const synapses = graph.synapses.map((synapse) => {
     const { action, inputs } = synapse;
-    const place = placeOf(action);
+    const node = executingNode(action);
     const left = inputs.filter((input) => {
-      const probed = places.get(input);
-      return probed === undefined || probed === place;
+      const probed = probeNodes.get(input);
+      return probed === undefined || probed === node;
     });
     return left.length === inputs.length ? synapse : { ...synapse, inputs: left };
   });

@@ -2,7 +2,7 @@ import { OCF, OP_STATUS, type OperationRecord, type ResourceHistory } from '@hol
 import { isNotInstalled } from '../../member/operation-history.ts';
 import { holdingSubject } from '../../replicated/configuration-facts.ts';
 import type { ReplicatedState } from '../../replicated/replicated-state.ts';
-import type { BoardEntry } from '../members/member-board.ts';
+import type { ReportedState } from '../members/member-board.ts';
 
 const REASON = 'not installed any more, and it may still run here';
 
@@ -13,20 +13,20 @@ const REASON = 'not installed any more, and it may still run here';
  * during this boot, the software may have been removed after the start. The probe then counts as failed, so the
  * resource is stopped on the node, and the node is fenced if that fails too.
  */
-export function withUnsureProbes(
+export function withAgentMissingFailures(
   state: Pick<ReplicatedState, 'holders'>,
   node: string,
-  { histories: told, bootSince }: BoardEntry,
+  { histories: reported, bootSince }: ReportedState,
 ): readonly ResourceHistory[] {
-  const histories = [...told.values()];
+  const histories = [...reported.values()];
   if (!histories.some(isNotInstalled)) return histories;
   const held = new Set<string>();
   for (const [instance, holders] of state.holders)
     if (holders.some((each) => each.node === node && each.incarnation >= bootSince))
       held.add(holdingSubject(instance).resource);
   return histories.map((history) => {
-    const unsure = isNotInstalled(history) && held.has(holdingSubject(history.id).resource);
-    return unsure ? { ...history, operations: history.operations.map(failed) } : history;
+    const mayBeRunning = isNotInstalled(history) && held.has(holdingSubject(history.id).resource);
+    return mayBeRunning ? { ...history, operations: history.operations.map(failed) } : history;
   });
 }
 

@@ -1,5 +1,5 @@
 import { type AttributeBlock, type Configuration, type Primitive, primitivesOf } from '@holdfast/model';
-import { eachPrimitive } from './each-primitive.ts';
+import { mapPrimitives } from './each-primitive.ts';
 
 /**
  * Adds `provides=unfencing` to the fence devices whose agent metadata declares `automatic`, unless `provides` is
@@ -10,16 +10,16 @@ export function withUnfencing(
   unfences: (agent: string) => boolean,
 ): Configuration {
   const { resources } = configuration;
-  const isSilent = (each: Primitive) =>
-    each.class === 'stonith' && unfences(each.type ?? '') && !each.meta.some(saysWhatItProvides);
-  if (!resources.flatMap(primitivesOf).some(isSilent)) return configuration;
+  const needsProvides = (each: Primitive) =>
+    each.class === 'stonith' && unfences(each.type ?? '') && !each.meta.some(hasProvides);
+  if (!resources.flatMap(primitivesOf).some(needsProvides)) return configuration;
   const changed = resources.map((each) =>
-    eachPrimitive(each, (one) => (isSilent(one) ? { ...one, meta: [provides(one), ...one.meta] } : one)),
+    mapPrimitives(each, (one) => (needsProvides(one) ? { ...one, meta: [provides(one), ...one.meta] } : one)),
   );
   return { ...configuration, resources: changed };
 }
 
-function saysWhatItProvides({ pairs }: AttributeBlock): boolean {
+function hasProvides({ pairs }: AttributeBlock): boolean {
   return pairs.some(({ name }) => name === 'provides');
 }
 

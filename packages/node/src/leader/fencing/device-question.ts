@@ -2,35 +2,35 @@ import type { FenceDevice } from '@holdfast/fencing';
 import type { NodeContext } from '../../node-context.ts';
 
 /** Lowest feature level that supports device checks. Older nodes would report a check as their own fencing. */
-const KNOWS_QUESTIONS = 4;
+const DEVICE_CHECKS_LEVEL = 4;
 /** Margin added to the device's timeout before a response counts as lost, in milliseconds. */
-export const ANSWER_GRACE_MS = 2000;
+export const RESPONSE_GRACE_MS = 2000;
 
 /** A health check of a fence device, run by one node. It fences nothing. */
-export interface DeviceQuestion {
+export interface DeviceCheckRequest {
   readonly attempt: number;
   readonly member: string;
   readonly device: FenceDevice;
 }
 
 /** Returns true if every node can distinguish a device check from fencing. */
-export function mayAskDevices({ replica }: NodeContext): boolean {
-  return replica.state.featureLevel >= KNOWS_QUESTIONS;
+export function mayCheckDevices({ replica }: NodeContext): boolean {
+  return replica.state.featureLevel >= DEVICE_CHECKS_LEVEL;
 }
 
 /** Orders a node to check whether a fence device responds. */
-export function askDevice(context: NodeContext, question: DeviceQuestion): void {
-  tell(context, question, question.device.monitor.timeoutMs);
+export function startDeviceCheck(context: NodeContext, check: DeviceCheckRequest): void {
+  sendCheck(context, check, check.device.monitor.timeoutMs);
 }
 
 /** Cancels a check, because many devices allow only one session at a time and fencing may need it. */
-export function endQuestion(context: NodeContext, question: DeviceQuestion): void {
-  tell(context, question, 0);
+export function cancelDeviceCheck(context: NodeContext, check: DeviceCheckRequest): void {
+  sendCheck(context, check, 0);
 }
 
-function tell(
+function sendCheck(
   { outbox, replica }: NodeContext,
-  { attempt, member, device }: DeviceQuestion,
+  { attempt, member, device }: DeviceCheckRequest,
   timeoutMs: number,
 ): void {
   outbox.send(member, {

@@ -5,11 +5,11 @@ import type { NodeContext } from '../../node-context.ts';
 import type { TimedPart } from '../../timed-part.ts';
 import type { TransitionPlanner } from '../transitions/transition-planner.ts';
 import {
-  ANSWER_GRACE_MS,
-  askDevice,
-  type DeviceQuestion,
-  endQuestion,
-  mayAskDevices,
+  cancelDeviceCheck,
+  type DeviceCheckRequest,
+  mayCheckDevices,
+  RESPONSE_GRACE_MS,
+  startDeviceCheck,
 } from './device-question.ts';
 import type { FenceCoordinator } from './fence-coordinator.ts';
 import type { FenceHosts } from './fence-hosts.ts';
@@ -17,43 +17,43 @@ import type { FenceHosts } from './fence-hosts.ts';
 /** Minimum interval between starting two checks, and between scans for a due one. Milliseconds. */
 const PACE_MS = 1000;
 /** Pause after checks were cancelled for fencing, so that a flapping node cannot cause endless checks. Milliseconds. */
-const CALM_MS = 10_000;
+const COOLDOWN_MS = 10_000;
 /** Maximum number of concurrent checks. All but one of them are checks that hang. */
-const MOST_TRIALS = 8;
+const MAX_CHECKS = 8;
 /** First attempt id of these checks, far above any that fencing reaches in one term. */
 const FIRST_ATTEMPT = 2 ** 40;
 
 /** The leader components that the device health checks use. */
-export interface TrialSources {
+export interface HealthCheckSources {
   readonly fencing: FenceCoordinator;
   readonly hosts: FenceHosts;
   readonly planner: TransitionPlanner;
 }
 
-interface Trial extends DeviceQuestion {
+interface RunningCheck extends DeviceCheckRequest {
   readonly about: string;
   readonly beganAtMs: number;
   readonly deadlineMs: number;
   readonly round: number;
   /** When the device will be reported as unresponsive; undefined once it has been. */
-  tellAtMs: number | undefined;
+  overdueAtMs: number | undefined;
 }
 
 /**
  * Periodically has nodes check the fence devices that they may need but do not monitor. Checks run one at a time, apart
  * from those that hang, and only while the leader is idle. Fencing neither waits for a check nor depends on its result.
  */
-export class DeviceTrials implements TimedPart {
+export class DeviceHealthChecks implements TimedPart {
   readonly #context: NodeContext;
-  readonly #sources: TrialSources;
+  readonly #sources: HealthCheckSources;
   /** Checks in flight, by device id. */
-  readonly #running = new Map<string, Trial>();
+  readonly #running = new Map<string, RunningCheck>();
   #attempt = FIRST_ATTEMPT;
-  #lookAtMs = 0;
+  #nextScanMs = 0;
   /** Nodes whose fence devices remain to be considered in this round. */
   #targets: string[] = [];
 
-  constructor(context: NodeContext, sources: TrialSources) {
+  constructor(context: NodeContext, sources: HealthCheckSources) {
     this.#context = context;
     this.#sources = sources;
   }
@@ -65,60 +65,60 @@ export class DeviceTrials implements TimedPart {
 
   advance(): void {
     const { nowMs, replica } = this.#context;
-    for (const trial of this.#running.values()) this.#follow(trial);
+    for (const check of this.#running.values()) this.#checkDeadlines(check);
     if (this.#running.size > 0 && this.#isFencingNear()) {
-      for (const trial of this.#running.values()) this.#end(trial);
-      this.#lookAtMs = nowMs + CALM_MS;
+      for (const check of this.#running.values()) this.#cancel(check);
+      this.#nextScanMs = nowMs + COOLDOWN_MS;
     }
-    if (!this.#mayBegin() || nowMs < this.#lookAtMs) return;
-    this.#lookAtMs = nowMs + PACE_MS;
+    if (!this.#mayStart() || nowMs < this.#nextScanMs) return;
+    this.#nextScanMs = nowMs + PACE_MS;
     const isQuiet = this.#sources.planner.isAtRest && !this.#isFencingNear();
-    if (!mayAskDevices(this.#context) || !isQuiet) return;
+    if (!mayCheckDevices(this.#context) || !isQuiet) return;
     if (this.#targets.length === 0) this.#targets = [...replica.state.members.keys()];
     // Handle one target per scan, because in a large cluster each has many devices and candidate nodes.
     const [target = ''] = this.#targets;
-    if (this.#tryAgainst(target)) return;
+    if (this.#startDueCheck(target)) return;
     this.#targets.shift();
-    if (this.#targets.length === 0) this.#sources.hosts.answers.forgetOthers();
+    if (this.#targets.length === 0) this.#sources.hosts.health.pruneUnused();
   }
 
-  answered(attempt: number, ok: boolean, problem: string): void {
-    const trial = [...this.#running.values()].find((each) => each.attempt === attempt);
-    if (!trial) return;
-    const { member, device, about, beganAtMs } = trial;
+  handleResult(attempt: number, ok: boolean, problem: string): void {
+    const check = [...this.#running.values()].find((each) => each.attempt === attempt);
+    if (!check) return;
+    const { member, device, about, beganAtMs } = check;
     this.#running.delete(device.id);
-    const said = ok ? '' : withoutSecretValues(problem, device.parameters) || 'no reason given';
+    const message = ok ? '' : withoutSecretValues(problem, device.parameters) || 'no reason given';
     const { nowMs } = this.#context;
-    const answer = { member, device: device.id, problem: said };
-    this.#sources.hosts.answers.take(answer, about, { nowMs, tookMs: nowMs - beganAtMs });
+    const answer = { member, device: device.id, problem: message };
+    this.#sources.hosts.health.record(answer, about, { nowMs, tookMs: nowMs - beganAtMs });
   }
 
   nextDeadlineMs(): number {
-    const trials = [...this.#running.values()].map(({ tellAtMs = NEVER, deadlineMs }) =>
-      Math.min(tellAtMs, deadlineMs),
+    const checks = [...this.#running.values()].map(({ overdueAtMs = NEVER, deadlineMs }) =>
+      Math.min(overdueAtMs, deadlineMs),
     );
-    const isLooking = this.#sources.fencing.enabled && this.#mayBegin();
-    return Math.min(isLooking ? this.#lookAtMs : NEVER, ...trials);
+    const isScanning = this.#sources.fencing.enabled && this.#mayStart();
+    return Math.min(isScanning ? this.#nextScanMs : NEVER, ...checks);
   }
 
   /**
    * Returns true if another check may start. Several devices may be one power switch that allows a single session, so
    * the previous check must have finished or be considered hung.
    */
-  #mayBegin(): boolean {
-    const trials = [...this.#running.values()];
-    return trials.length < MOST_TRIALS && trials.every(({ tellAtMs }) => tellAtMs === undefined);
+  #mayStart(): boolean {
+    const checks = [...this.#running.values()];
+    return checks.length < MAX_CHECKS && checks.every(({ overdueAtMs }) => overdueAtMs === undefined);
   }
 
-  #follow(trial: Trial): void {
+  #checkDeadlines(check: RunningCheck): void {
     const { nowMs } = this.#context;
-    const { answers } = this.#sources.hosts;
-    const { attempt, member, device, about, deadlineMs, round, tellAtMs = NEVER } = trial;
-    if (deadlineMs <= nowMs) this.answered(attempt, false, 'no answer in time');
-    else if (round !== answers.round) this.#end(trial);
-    else if (tellAtMs <= nowMs) {
-      trial.tellAtMs = undefined;
-      answers.isSilent(device.id, member, about);
+    const { health } = this.#sources.hosts;
+    const { attempt, member, device, about, deadlineMs, round, overdueAtMs = NEVER } = check;
+    if (deadlineMs <= nowMs) this.handleResult(attempt, false, 'no answer in time');
+    else if (round !== health.round) this.#cancel(check);
+    else if (overdueAtMs <= nowMs) {
+      check.overdueAtMs = undefined;
+      health.markUnresponsive(device.id, member, about);
     }
   }
 
@@ -133,39 +133,48 @@ export class DeviceTrials implements TimedPart {
   }
 
   /** Cancels a check, which could otherwise block fencing on a device that allows only one session. */
-  #end(trial: Trial): void {
-    this.#running.delete(trial.device.id);
-    endQuestion(this.#context, trial);
+  #cancel(check: RunningCheck): void {
+    this.#running.delete(check.device.id);
+    cancelDeviceCheck(this.#context, check);
   }
 
   /** Starts the first due check of a device that fences this target. Returns whether it started one. */
-  #tryAgainst(target: string): boolean {
+  #startDueCheck(target: string): boolean {
     const { fencing, hosts } = this.#sources;
     const { state } = this.#context.replica;
     for (const step of fencing.levelsAgainst(target).flatMap((level) => levelSteps(level, 'reboot'))) {
       const { device } = step;
       for (const member of hosts.of(step, target)) {
-        if (member === target || hosts.watches(device.id, member)) continue;
-        const life = state.members.get(member)?.incarnation;
-        const about = JSON.stringify([life, device.agent, device.monitor, device.parameters]);
-        const isDue = hosts.answers.isDue(device.id, member, about, this.#context.nowMs);
+        if (member === target || hosts.monitors(device.id, member)) continue;
+        const incarnation = state.members.get(member)?.incarnation;
+        const about = JSON.stringify([incarnation, device.agent, device.monitor, device.parameters]);
+        const isDue = hosts.health.isDue(device.id, member, about, this.#context.nowMs);
         if (!isDue || this.#running.has(device.id)) continue;
-        this.#begin(device, member, about);
+        this.#start(device, member, about);
         return true;
       }
     }
     return false;
   }
 
-  #begin(device: FenceDevice, member: string, about: string): void {
+  #start(device: FenceDevice, member: string, about: string): void {
     const { timeoutMs } = device.monitor;
-    const { answers } = this.#sources.hosts;
+    const { health } = this.#sources.hosts;
     const { nowMs: beganAtMs } = this.#context;
-    const deadlineMs = beganAtMs + timeoutMs + ANSWER_GRACE_MS;
-    const tellAtMs = beganAtMs + answers.patienceMs(device.id, member);
-    const { round } = answers;
-    const trial = { attempt: this.#attempt++, member, device, about, beganAtMs, deadlineMs, round, tellAtMs };
-    this.#running.set(device.id, trial);
-    askDevice(this.#context, trial);
+    const deadlineMs = beganAtMs + timeoutMs + RESPONSE_GRACE_MS;
+    const overdueAtMs = beganAtMs + health.overdueAfterMs(device.id, member);
+    const { round } = health;
+    const check = {
+      attempt: this.#attempt++,
+      member,
+      device,
+      about,
+      beganAtMs,
+      deadlineMs,
+      round,
+      overdueAtMs,
+    };
+    this.#running.set(device.id, check);
+    startDeviceCheck(this.#context, check);
   }
 }

@@ -11,7 +11,7 @@ export function behindFabric(configuration: Configuration): (resource: string) =
   const byDefault = configuresUnfencing(configuration);
   const metaOf = metaValues(configuration);
   return (resource) => {
-    const said = metaOf(resource, 'requires')?.toLowerCase();
-    return said === undefined ? byDefault : said === 'unfencing';
+    const requires = metaOf(resource, 'requires')?.toLowerCase();
+    return requires === undefined ? byDefault : requires === 'unfencing';
   };
 }

@@ -6,11 +6,11 @@ import type { NodeContext } from '../../node-context.ts';
 interface Sent {
   readonly host: string;
   readonly command: FenceCommand;
-  againAtMs: number;
+  resendAtMs: number;
 }
 
 /** Lowest feature level at which nodes recognize a retransmitted command and do not run its agent twice. */
-const KNOWS_REPEATS = 2;
+const DEDUPLICATION_LEVEL = 2;
 
 /** Fence commands in flight. Each is retransmitted until it has a result or the executing node is lost. */
 export class FenceCommands {
@@ -26,7 +26,7 @@ export class FenceCommands {
     const { host } = attempt;
     const command = fenceCommand(attempt, replica.consensus.term);
     if (host !== replica.consensus.self)
-      this.#sent.set(attempt.attemptId, { host, command, againAtMs: nowMs + timing.repeatMs });
+      this.#sent.set(attempt.attemptId, { host, command, resendAtMs: nowMs + timing.repeatMs });
     outbox.send(host, command);
   }
 
@@ -42,9 +42,9 @@ export class FenceCommands {
       if (replica.state.members.get(each.host)?.status !== 'admitted') {
         this.#sent.delete(attempt);
         lost.push({ attempt, problem: `${each.host}, which ran the fence agent, is lost` });
-      } else if (each.againAtMs <= nowMs) {
-        each.againAtMs = nowMs + timing.repeatMs;
-        if (replica.state.featureLevel >= KNOWS_REPEATS) outbox.send(each.host, each.command);
+      } else if (each.resendAtMs <= nowMs) {
+        each.resendAtMs = nowMs + timing.repeatMs;
+        if (replica.state.featureLevel >= DEDUPLICATION_LEVEL) outbox.send(each.host, each.command);
       }
     }
     return lost;
@@ -52,7 +52,7 @@ export class FenceCommands {
 
   nextDeadlineMs(): number {
     let soonestMs = Number.POSITIVE_INFINITY;
-    for (const { againAtMs } of this.#sent.values()) soonestMs = Math.min(soonestMs, againAtMs);
+    for (const { resendAtMs } of this.#sent.values()) soonestMs = Math.min(soonestMs, resendAtMs);
     return soonestMs;
   }
 }

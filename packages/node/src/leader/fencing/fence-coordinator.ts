@@ -1,9 +1,9 @@
 import {
   type DeviceLevel,
-  FenceDesk,
   FenceLifecycle,
   type FenceOrder,
   type FenceOutcome,
+  FenceScheduler,
   fenceDevices,
 } from '@holdfast/fencing';
 import { type Configuration, optionValue } from '@holdfast/model';
@@ -11,12 +11,12 @@ import type { FenceReport, FencingNote } from '@holdfast/protocol';
 import type { NodeContext } from '../../node-context.ts';
 import type { ReplicatedCommand } from '../../replicated/command.ts';
 import { ConfigurationFacts, holdingSubject } from '../../replicated/configuration-facts.ts';
-import { mayAskDevices } from './device-question.ts';
-import { DeviceReturn } from './device-return.ts';
+import { mayCheckDevices } from './device-question.ts';
+import { PreRetryChecks } from './device-return.ts';
 import { behindFabric } from './fabric-scope.ts';
 import { FenceCommands } from './fence-commands.ts';
 import type { FenceHosts } from './fence-hosts.ts';
-import { FencingElsewhere } from './fencing-elsewhere.ts';
+import { ReportedFenceRuns } from './fencing-elsewhere.ts';
 import { ReturningMembers } from './returning-members.ts';
 
 /** Called when a fencing request finishes. `proven` is true if it succeeded and any confirmation is committed. */
@@ -33,22 +33,22 @@ type Proof = Extract<ReplicatedCommand, { kind: 'proof' }>;
 
 const KEPT_HISTORY = 50;
 /** Lowest feature level at which a fencing confirmation may leave some of the target's ownership records intact. */
-const KNOWS_KEEPS = 2;
+const PARTIAL_PROOF_LEVEL = 2;
 
 /** Fencing on the leader: accepts orders, has nodes run the fence agents, and commits the confirmation (rule 8). */
 export class FenceCoordinator {
-  readonly desk: FenceDesk;
+  readonly queue: FenceScheduler;
   readonly hosts: Pick<FenceHosts, 'of' | 'bans'>;
   readonly #context: NodeContext;
   readonly #commands: FenceCommands;
-  readonly #elsewhere: FencingElsewhere;
+  readonly #reportedRuns: ReportedFenceRuns;
   readonly #returning: ReturningMembers;
-  readonly #devicesBack: DeviceReturn;
+  readonly #preRetryChecks: PreRetryChecks;
   readonly #work = new Map<string, Work>();
   /** Recent fencing results, newest first. */
   readonly history: FenceReport[];
   /** Per power-fenced node, the newest incarnation seen when it was fenced, and the time. */
-  readonly #reset = new Map<string, { readonly life: number; readonly atMs: number }>();
+  readonly #reset = new Map<string, { readonly incarnation: number; readonly atMs: number }>();
 
   /** @param earlier the fencing history of the previous leader */
   constructor(
@@ -60,10 +60,10 @@ export class FenceCoordinator {
     this.hosts = hosts;
     this.history = [...earlier];
     this.#commands = new FenceCommands(context);
-    this.#elsewhere = new FencingElsewhere(context);
+    this.#reportedRuns = new ReportedFenceRuns(context);
     this.#returning = new ReturningMembers(context);
-    this.#devicesBack = new DeviceReturn(context);
-    this.desk = new FenceDesk({
+    this.#preRetryChecks = new PreRetryChecks(context);
+    this.queue = new FenceScheduler({
       random: context.random,
       hostsOf: (step, target) => this.hosts.of(step, target),
     });
@@ -78,7 +78,7 @@ export class FenceCoordinator {
   /** Returns the devices that would fence a node, by fencing level. Empty if fencing is disabled. */
   levelsAgainst(target: string): readonly DeviceLevel[] {
     if (!this.enabled) return [];
-    return this.#context.fenceSetup.levelsOf(this.desk, target, 'reboot');
+    return this.#context.fenceSetup.levelsOf(this.queue, target, 'reboot');
   }
 
   /** Returns true if fencing would be enabled under the given configuration. */
@@ -92,15 +92,17 @@ export class FenceCoordinator {
    * not count, because it stops together with the node.
    */
   isFencing(target: string): boolean {
-    if (this.desk.endsItself(target)) return false;
-    return this.#work.has(target) || this.#elsewhere.busyUntilMs(target) > this.#context.nowMs;
+    if (this.queue.isSelfFencing(target)) return false;
+    return this.#work.has(target) || this.#reportedRuns.busyUntilMs(target) > this.#context.nowMs;
   }
 
   /** Returns true if this incarnation predates a reset so recent that the node's silence cannot be detected yet. */
-  mayHaveReset(target: string, life: number): boolean {
+  mayHaveReset(target: string, incarnation: number): boolean {
     const { nowMs, timing } = this.#context;
     const known = this.#reset.get(target);
-    return known !== undefined && life <= known.life && nowMs <= known.atMs + timing.detectionMs;
+    return (
+      known !== undefined && incarnation <= known.incarnation && nowMs <= known.atMs + timing.detectionMs
+    );
   }
 
   /** Orders a node to be fenced or unfenced. `done` is called exactly once, unless this leader steps down first. */
@@ -132,12 +134,12 @@ export class FenceCoordinator {
     const work = { order, done: [done], lifecycle: new FenceLifecycle() };
     // Delay a retry, so that links that came back together with the device are noticed before it is used.
     const delayed = isRetry ? { ...work, order: { ...order, delayMs: timing.detectionMs } } : work;
-    if (action !== 'on' && this.#elsewhere.busyUntilMs(target) > nowMs) {
+    if (action !== 'on' && this.#reportedRuns.busyUntilMs(target) > nowMs) {
       delayed.lifecycle.send('awaitAgent');
       this.#work.set(target, delayed);
-    } else if (isRetry && mayAskDevices(this.#context) && this.desk.retryAtMs(target) <= nowMs)
-      this.#askFirst(work);
-    else this.#begin(delayed);
+    } else if (isRetry && mayCheckDevices(this.#context) && this.queue.retryAtMs(target) <= nowMs)
+      this.#checkBeforeRetry(work);
+    else this.#start(delayed);
   }
 
   #idOf(target: string, incarnation: number): string {
@@ -157,7 +159,7 @@ export class FenceCoordinator {
   #isRetry(order: Pick<FenceOrder, 'target' | 'action' | 'requestedBy'>): boolean {
     const { target, action, requestedBy } = order;
     const isOwn = requestedBy === this.#context.replica.consensus.self;
-    return isOwn && action !== 'on' && this.desk.backOff.failures(target) > 0;
+    return isOwn && action !== 'on' && this.queue.backOff.failures(target) > 0;
   }
 
   /** Returns true while an order for this node is in progress. */
@@ -165,10 +167,10 @@ export class FenceCoordinator {
     return this.#work.has(target);
   }
 
-  #begin(work: Work): void {
+  #start(work: Work): void {
     const { order, done, lifecycle } = work;
     const { target, targetIncarnation, action, requestedBy, reason } = order;
-    if (!this.#context.fenceSetup.request(this.desk, order, this.#context.nowMs, lifecycle)) {
+    if (!this.#context.fenceSetup.request(this.queue, order, this.#context.nowMs, lifecycle)) {
       this.#work.delete(target);
       for (const each of done) each(false, 'it failed lately and is tried again after a wait');
       return;
@@ -187,27 +189,27 @@ export class FenceCoordinator {
   advance(): void {
     const { nowMs } = this.#context;
     this.#followTargets();
-    if (this.desk.nextDeadlineMs() <= nowMs) this.desk.tick(nowMs);
+    if (this.queue.nextDeadlineMs() <= nowMs) this.queue.tick(nowMs);
     for (const { attempt, problem } of this.#commands.advance())
-      this.desk.answer(attempt, false, problem, nowMs);
-    for (const attempt of this.desk.takeAttempts(nowMs)) this.#commands.send(attempt);
-    for (const outcome of this.desk.takeOutcomes()) this.#settle(outcome);
+      this.queue.handleResult(attempt, false, problem, nowMs);
+    for (const attempt of this.queue.takeAttempts(nowMs)) this.#commands.send(attempt);
+    for (const outcome of this.queue.takeOutcomes()) this.#handleOutcome(outcome);
   }
 
-  answered(attempt: number, ok: boolean, problem: string): void {
-    if (this.#devicesBack.answered(attempt, ok)) return;
+  handleResult(attempt: number, ok: boolean, problem: string): void {
+    if (this.#preRetryChecks.handleResult(attempt, ok)) return;
     this.#commands.answered(attempt);
-    this.desk.answer(attempt, ok, problem, this.#context.nowMs);
+    this.queue.handleResult(attempt, ok, problem, this.#context.nowMs);
   }
 
   /** Records the fence agent runs that a node reports, including those ordered by an earlier leader. */
-  heard(from: string, notes: readonly FencingNote[]): void {
-    this.#elsewhere.heard(from, notes);
+  recordReportedRuns(from: string, notes: readonly FencingNote[]): void {
+    this.#reportedRuns.reported(from, notes);
   }
 
   /** Finishes the fencing of a target because an operator has confirmed that it is off. */
   confirmed(target: string): void {
-    this.desk.cancel(target);
+    this.queue.cancel(target);
     this.#finish(target, true, 'an operator confirmed it');
   }
 
@@ -217,13 +219,13 @@ export class FenceCoordinator {
 
   nextDeadlineMs(): number {
     let soonestMs = Math.min(
-      this.desk.nextDeadlineMs(),
+      this.queue.nextDeadlineMs(),
       this.#commands.nextDeadlineMs(),
-      this.#devicesBack.nextDeadlineMs(),
+      this.#preRetryChecks.nextDeadlineMs(),
     );
     for (const [target, { lifecycle }] of this.#work) {
       if (lifecycle.state === 'awaitingAgent')
-        soonestMs = Math.min(soonestMs, this.#elsewhere.busyUntilMs(target));
+        soonestMs = Math.min(soonestMs, this.#reportedRuns.busyUntilMs(target));
     }
     return soonestMs;
   }
@@ -239,26 +241,26 @@ export class FenceCoordinator {
         this.#withdraw(work, 'targetRestarted', 'it has come back with a new life');
       } else if (isRetry && lifecycle.can('targetReachable') && this.#returning.isReturning(target)) {
         this.#withdraw(work, 'targetReachable', 'it is heard again');
-      } else if (lifecycle.state === 'probingDevices' && this.#devicesBack.isOver(target)) {
-        this.#devicesBack.end(target);
-        this.#begin(work);
-      } else if (lifecycle.state === 'awaitingAgent' && this.#elsewhere.busyUntilMs(target) <= nowMs) {
-        if (!this.#elsewhere.proofOf(target, order.targetIncarnation)) this.#begin(work);
+      } else if (lifecycle.state === 'probingDevices' && this.#preRetryChecks.mayRetry(target)) {
+        this.#preRetryChecks.cancel(target);
+        this.#start(work);
+      } else if (lifecycle.state === 'awaitingAgent' && this.#reportedRuns.busyUntilMs(target) <= nowMs) {
+        if (!this.#reportedRuns.proofOf(target, order.targetIncarnation)) this.#start(work);
       }
     }
-    for (const { target, targetIncarnation, method, device } of this.#elsewhere.proofs()) {
+    for (const { target, targetIncarnation, method, device } of this.#reportedRuns.proofs()) {
       const work = this.#work.get(target);
       // Only a request that has not reached the devices adopts the proof of an earlier leader.
       if (method === null || (work && !work.lifecycle.can('begin'))) continue;
       const reason = 'an agent confirmed it to the leader before';
       const order = work?.order ?? this.#orderFor({ target, targetIncarnation, method }, reason);
-      this.#settle({ order, ok: true, method, device, reason });
+      this.#handleOutcome({ order, ok: true, method, device, reason });
     }
   }
 
   #withdraw({ order, lifecycle }: Work, event: 'targetRestarted' | 'targetReachable', reason: string): void {
     lifecycle.send(event);
-    this.desk.cancel(order.target);
+    this.queue.cancel(order.target);
     this.#finish(order.target, false, reason);
   }
 
@@ -266,7 +268,7 @@ export class FenceCoordinator {
    * Checks the devices before a retry. After one failure the retry follows soon. After several the network was probably
    * down, so it waits for the links to return.
    */
-  #askFirst(work: Work): void {
+  #checkBeforeRetry(work: Work): void {
     const { target } = work.order;
     const { detectionMs, linksReturnMs } = this.#context.timing;
     const devices = [...new Set(this.levelsAgainst(target).flat())].flatMap((device) => {
@@ -276,18 +278,18 @@ export class FenceCoordinator {
     });
     work.lifecycle.send('probeDevices');
     this.#work.set(target, work);
-    this.#devicesBack.ask(
+    this.#preRetryChecks.start(
       target,
       devices,
-      this.desk.backOff.failures(target) > 1 ? linksReturnMs : detectionMs,
+      this.queue.backOff.failures(target) > 1 ? linksReturnMs : detectionMs,
     );
   }
 
-  #settle(outcome: FenceOutcome): void {
+  #handleOutcome(outcome: FenceOutcome): void {
     const { order, ok, device, method, reason, tookMs } = outcome;
     const { outbox, wallMs, nowMs, membership } = this.#context;
     const report = this.#report(order, ok ? 'done' : 'failed', device);
-    this.#keep(ok ? report : { ...report, error: reason });
+    this.#addToHistory(ok ? report : { ...report, error: reason });
     const { target, targetIncarnation, action } = order;
     if (!ok) {
       outbox.log('error', 'fencing-failed', `fencing ${target} failed: ${reason}`, {
@@ -305,8 +307,8 @@ export class FenceCoordinator {
       this.#finish(target, true, reason);
       return;
     }
-    const life = membership.peer(target)?.incarnation ?? 0;
-    if (method !== 'fabric') this.#reset.set(target, { life, atMs: nowMs });
+    const incarnation = membership.peer(target)?.incarnation ?? 0;
+    if (method !== 'fabric') this.#reset.set(target, { incarnation, atMs: nowMs });
     const keeps = method === 'fabric' ? this.#notBehindFabric(target) : [];
     const took = tookMs === undefined ? {} : { tookMs };
     const proof = {
@@ -318,18 +320,18 @@ export class FenceCoordinator {
       atMs: wallMs,
       ...took,
     } as const;
-    this.#prove(order, keeps.length === 0 ? proof : { ...proof, keeps });
+    this.#commitProof(order, keeps.length === 0 ? proof : { ...proof, keeps });
   }
 
   /** Commits a confirmation obtained before this node was the leader, which is how it won a tie of two voters. */
   record(proof: Proof): void {
     const order = this.#orderFor(proof, `proven by ${proof.device}`);
-    this.#keep(this.#report(order, 'done', proof.device));
-    this.#prove(order, proof);
+    this.#addToHistory(this.#report(order, 'done', proof.device));
+    this.#commitProof(order, proof);
   }
 
   /** Commits a fencing confirmation. Meanwhile further orders wait, so that the node is not fenced twice. */
-  #prove(order: FenceOrder, proof: Proof): void {
+  #commitProof(order: FenceOrder, proof: Proof): void {
     const { target } = order;
     const known = this.#work.get(target);
     // A proof that the present request did not obtain, such as that of a withdrawn request, gets its own lifecycle.
@@ -337,7 +339,7 @@ export class FenceCoordinator {
     this.#work.set(target, { order, done: known?.done ?? [], lifecycle: lifecycle.send('propose') });
     this.#context.replica.propose([proof], (outcomes) => {
       if (outcomes !== null) this.#finish(target, true, 'proof is committed');
-      // The commit outcome is unknown. The requester watches the log for the confirmation (`RequestDesk`).
+      // The commit outcome is unknown. The requester watches the log for the confirmation (`RequestForwarder`).
       else this.#work.delete(target);
     });
   }
@@ -345,7 +347,7 @@ export class FenceCoordinator {
   /** Returns the instances owned by the target that fabric fencing does not stop (rule 18). */
   #notBehindFabric(target: string): string[] {
     const { state } = this.#context.replica;
-    if (state.featureLevel < KNOWS_KEEPS) return [];
+    if (state.featureLevel < PARTIAL_PROOF_LEVEL) return [];
     const isBehind = behindFabric(state.configuration.configuration);
     const held = [...state.holders].filter(([, holders]) => holders.some(({ node }) => node === target));
     return held.map(([instance]) => instance).filter((each) => !isBehind(holdingSubject(each).resource));
@@ -354,20 +356,20 @@ export class FenceCoordinator {
   #finish(target: string, proven: boolean, reason: string): void {
     const done = this.#work.get(target)?.done ?? [];
     this.#work.delete(target);
-    this.#devicesBack.end(target);
+    this.#preRetryChecks.cancel(target);
     for (const each of done) each(proven, reason);
   }
 
   #configure(): void {
     const { replica, fenceSetup } = this.#context;
     const { facts } = replica;
-    fenceSetup.configure(this.desk);
-    this.desk.backOff.maxAttempts = Math.max(1, facts.value('fencing-max-attempts'));
-    this.desk.backOff.recheckMs =
+    fenceSetup.configure(this.queue);
+    this.queue.backOff.maxAttempts = Math.max(1, facts.value('fencing-max-attempts'));
+    this.queue.backOff.recheckMs =
       facts.value('cluster-recheck-interval') || optionValue('cluster-recheck-interval', undefined);
   }
 
-  #keep(report: FenceReport): void {
+  #addToHistory(report: FenceReport): void {
     this.history.unshift(report);
     this.history.length = Math.min(this.history.length, KEPT_HISTORY);
   }

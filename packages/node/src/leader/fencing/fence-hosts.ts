@@ -1,8 +1,8 @@
 import { type FenceHost, type FenceStep, rankHosts } from '@holdfast/fencing';
 import { OCF, OP_STATUS, type ResourceHistory } from '@holdfast/model';
 import type { NodeContext } from '../../node-context.ts';
-import type { MemberBoard } from '../members/member-board.ts';
-import type { DeviceAnswers } from './device-answers.ts';
+import type { ReportRegistry } from '../members/member-board.ts';
+import type { DeviceHealth } from './device-answers.ts';
 
 /** Per fence device, the nodes from which location constraints ban it, as of the last transition. */
 export type FenceBans = Readonly<Record<string, readonly string[]>>;
@@ -11,33 +11,33 @@ export type FenceBans = Readonly<Record<string, readonly string[]>>;
 export class FenceHosts {
   bans: FenceBans = {};
   /** Health check results from nodes that do not monitor the device. */
-  readonly answers: DeviceAnswers;
+  readonly health: DeviceHealth;
   readonly #context: NodeContext;
-  readonly #board: MemberBoard;
+  readonly #reports: ReportRegistry;
 
-  constructor(context: NodeContext, board: MemberBoard, answers: DeviceAnswers) {
+  constructor(context: NodeContext, reports: ReportRegistry, health: DeviceHealth) {
     this.#context = context;
-    this.#board = board;
-    this.answers = answers;
+    this.#reports = reports;
+    this.health = health;
   }
 
   /** Returns the nodes, other than the target, that can run the step and have not seen its device fail. */
   reaching(step: FenceStep, target: string): string[] {
     const { id } = step.device;
     return this.of(step, target).filter((name) => {
-      const tried = this.watches(id, name) ? undefined : this.answers.reaches(id, name);
+      const tried = this.monitors(id, name) ? undefined : this.health.reaches(id, name);
       return name !== target && (tried ?? hasReached(this.#historyOf(id, name))) !== false;
     });
   }
 
   /** Returns true if a recurring monitor of the device is active on the node. */
-  watches(device: string, name: string): boolean {
+  monitors(device: string, name: string): boolean {
     return newestOf(this.#historyOf(device, name), ['start', 'stop'])?.operation === 'monitor';
   }
 
   #historyOf(device: string, name: string): ResourceHistory | undefined {
     const incarnation = this.#context.replica.state.members.get(name)?.incarnation ?? 0;
-    return this.#board.current(name, incarnation)?.histories.get(device);
+    return this.#reports.current(name, incarnation)?.histories.get(device);
   }
 
   /** Returns the reachable nodes that can run the step, best first. Ties go to the leader, which needs no message. */
@@ -46,7 +46,7 @@ export class FenceHosts {
     const { self } = replica.consensus;
     const hosts: FenceHost[] = [];
     for (const { name, status, incarnation } of replica.state.members.values()) {
-      const entry = this.#board.current(name, incarnation);
+      const entry = this.#reports.current(name, incarnation);
       const present = name === self || membership.stateOf(name) === 'alive';
       if (status !== 'admitted' || !present || (entry === undefined && name !== self)) continue;
       const reaches = hasReached(entry?.histories.get(device.id));

@@ -1,7 +1,7 @@
 import type { FencingNote } from '@holdfast/protocol';
 import type { NodeContext } from '../../node-context.ts';
 
-interface Heard {
+interface ReportedRun {
   readonly note: FencingNote;
   /** Time by which the agent must have exited. */
   readonly untilMs: number;
@@ -11,19 +11,19 @@ interface Heard {
  * Fence agent runs that nodes report but the log does not record. They were ordered by an earlier leader, which may
  * itself have been the target. The current leader waits for them to finish and commits what they confirmed.
  */
-export class FencingElsewhere {
+export class ReportedFenceRuns {
   readonly #context: NodeContext;
-  readonly #heardFrom = new Map<string, readonly Heard[]>();
+  readonly #runsByNode = new Map<string, readonly ReportedRun[]>();
 
   constructor(context: NodeContext) {
     this.#context = context;
   }
 
-  heard(from: string, notes: readonly FencingNote[]): void {
+  reported(from: string, notes: readonly FencingNote[]): void {
     const { nowMs } = this.#context;
-    if (notes.length === 0) this.#heardFrom.delete(from);
+    if (notes.length === 0) this.#runsByNode.delete(from);
     else
-      this.#heardFrom.set(
+      this.#runsByNode.set(
         from,
         notes.map((note) => ({ note, untilMs: nowMs + note.remainingMs })),
       );
@@ -32,9 +32,9 @@ export class FencingElsewhere {
   /** Returns until when an agent may be fencing this target, or 0 if none is. Only admitted nodes' runs count. */
   busyUntilMs(target: string): number {
     let untilMs = 0;
-    for (const [from, heard] of this.#heardFrom) {
+    for (const [from, reported] of this.#runsByNode) {
       if (this.#context.replica.state.members.get(from)?.status !== 'admitted') continue;
-      for (const each of heard) {
+      for (const each of reported) {
         if (!each.note.done && each.note.target === target) untilMs = Math.max(untilMs, each.untilMs);
       }
     }
@@ -47,13 +47,13 @@ export class FencingElsewhere {
 
   /** Returns the successful fencing runs against current incarnations that the log does not record yet. */
   proofs(): FencingNote[] {
-    if (this.#heardFrom.size === 0) return [];
+    if (this.#runsByNode.size === 0) return [];
     const { members } = this.#context.replica.state;
-    const done = [...this.#heardFrom.values()].flat().map(({ note }) => note);
+    const done = [...this.#runsByNode.values()].flat().map(({ note }) => note);
     return done.filter(({ target, targetIncarnation, done: ended, method }) => {
       const member = members.get(target);
-      const lives = member?.status === 'admitted' || member?.status === 'lost';
-      return ended && method !== null && lives && member.incarnation === targetIncarnation;
+      const isUnfenced = member?.status === 'admitted' || member?.status === 'lost';
+      return ended && method !== null && isUnfenced && member.incarnation === targetIncarnation;
     });
   }
 }

@@ -2,10 +2,10 @@ import type { NodeContext } from '../../node-context.ts';
 import type { FenceCoordinator } from './fence-coordinator.ts';
 
 /** Number of resets within `RECENT_MS` from which a node, or its network, counts as flapping. */
-const MANY = 15;
+const FLAPPING_RESETS = 15;
 const RECENT_MS = 600_000;
 /** How long a flapping node must stay reachable before it is admitted again, in milliseconds. */
-const WELL_MS = 45_000;
+const STABLE_MS = 45_000;
 
 /**
  * Delays the admission of a flapping node. If its link failed every few seconds, it would be reset and its services
@@ -25,21 +25,21 @@ export class RepeatedResets {
   /** Records whether a node that requests admission is reachable. Returns true if it must keep waiting. */
   mustWait(name: string, isAlive: boolean): boolean {
     const { nowMs } = this.#context;
-    if (!this.isOften(name)) return false;
+    if (!this.isFlapping(name)) return false;
     const sinceMs = isAlive ? (this.#waiting.get(name) ?? nowMs) : undefined;
     this.#waiting.set(name, sinceMs);
-    if (sinceMs === undefined || nowMs - sinceMs < WELL_MS) return true;
+    if (sinceMs === undefined || nowMs - sinceMs < STABLE_MS) return true;
     this.#waiting.delete(name);
     return false;
   }
 
   /** Returns true if the node was reset many times recently and has not been stable for long enough since. */
-  isOften(name: string): boolean {
+  isFlapping(name: string): boolean {
     if (this.#waiting.has(name)) return true;
     const { wallMs } = this.#context;
     const recent = this.#fencing.history.filter(
       ({ target, state, atMs }) => target === name && state === 'done' && Math.abs(wallMs - atMs) < RECENT_MS,
     );
-    return recent.length >= MANY;
+    return recent.length >= FLAPPING_RESETS;
   }
 }

@@ -1,7 +1,7 @@
 import type { NodeContext } from '../../node-context.ts';
 
 /** Time that a lost node gets to be admitted once it is reachable again, in detection timeouts. */
-const PATIENCE = 10;
+const GRACE_FACTOR = 10;
 
 /**
  * Tracks lost nodes that are reachable again. An unreachable fence device often comes back together with the links, and
@@ -19,14 +19,14 @@ export class ReturningMembers {
   /** Returns true while a lost node is reachable again and still within its grace period for admission. */
   isReturning(name: string): boolean {
     const { replica, membership, nowMs, timing } = this.#context;
-    const heardMs = membership.peer(name)?.lastHeardMs;
+    const receivedMs = membership.peer(name)?.lastHeardMs;
     const isLost = replica.state.members.get(name)?.status === 'lost';
-    if (!isLost || heardMs === undefined || nowMs - heardMs >= timing.detectionMs) {
+    if (!isLost || receivedMs === undefined || nowMs - receivedMs >= timing.detectionMs) {
       this.#sinceMs.delete(name);
       return false;
     }
     const sinceMs = this.#sinceMs.get(name) ?? nowMs;
     this.#sinceMs.set(name, sinceMs);
-    return nowMs < sinceMs + PATIENCE * timing.detectionMs;
+    return nowMs < sinceMs + GRACE_FACTOR * timing.detectionMs;
   }
 }

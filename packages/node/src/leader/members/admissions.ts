@@ -1,22 +1,22 @@
 import { findVoter } from '@holdfast/consensus';
 import { NEVER } from '@holdfast/ports';
 import type { Hello } from '@holdfast/protocol';
-import type { LeaseDesk } from '../../authority/lease-desk.ts';
+import type { LeaseGranter } from '../../authority/lease-desk.ts';
 import type { NodeContext } from '../../node-context.ts';
 import type { MemberRecord } from '../../replicated/member-record.ts';
 import type { FenceCoordinator } from '../fencing/fence-coordinator.ts';
 import { RepeatedResets } from '../fencing/repeated-resets.ts';
-import { type RemainsParts, remainsOf } from '../ownership/remains.ts';
-import type { PlanSchedule } from '../transitions/plan-schedule.ts';
-import { LossJudge } from './loss-judge.ts';
-import type { MemberBoard } from './member-board.ts';
-import { isPresent, leansOnWitness, VoterList } from './voter-list.ts';
+import { instancesLeftRunning, type LeftRunningParts } from '../ownership/remains.ts';
+import type { TransitionSchedule } from '../transitions/plan-schedule.ts';
+import { NodeLossPolicy } from './loss-judge.ts';
+import type { ReportRegistry } from './member-board.ts';
+import { isPresent, VoterReconciler, witnessHasVeto } from './voter-list.ts';
 
 /** The leader components that `Admissions` uses. */
-export interface AdmissionParts extends RemainsParts {
-  readonly leases: LeaseDesk;
+export interface AdmissionParts extends LeftRunningParts {
+  readonly leases: LeaseGranter;
   readonly fencing: FenceCoordinator;
-  readonly schedule: PlanSchedule;
+  readonly schedule: TransitionSchedule;
 }
 
 /** A node that may leave, with the instances that go on running there in maintenance. */
@@ -27,14 +27,14 @@ interface Leaver {
 
 /** Decides on the leader which nodes are admitted, declared lost or released (rules 6, 11, 13, 17). */
 export class Admissions {
-  readonly losses: LossJudge;
-  readonly voters: VoterList;
+  readonly losses: NodeLossPolicy;
+  readonly voters: VoterReconciler;
   readonly resets: RepeatedResets;
   readonly #context: NodeContext;
-  readonly #board: MemberBoard;
+  readonly #reports: ReportRegistry;
   readonly #fencing: FenceCoordinator;
-  readonly #schedule: PlanSchedule;
-  readonly #parts: RemainsParts;
+  readonly #schedule: TransitionSchedule;
+  readonly #parts: LeftRunningParts;
   /** The latest hello per node, with the peer id that the name had when it arrived. */
   readonly #hellos = new Map<string, { readonly hello: Hello; readonly peerId: string | undefined }>();
   /** Nodes for which a log entry is in flight. */
@@ -44,17 +44,20 @@ export class Admissions {
   /** Per node, when this leader first saw it recorded as lost. */
   readonly #lostHereSinceMs = new Map<string, number>();
   /** Per node that has not reported yet, when to request its report. */
-  readonly #askAtMs = new Map<string, number>();
-  #againAtMs = NEVER;
+  readonly #reportDueMs = new Map<string, number>();
+  #recheckAtMs = NEVER;
 
-  constructor(context: NodeContext, { board, leases, fencing, schedule, current, planner }: AdmissionParts) {
+  constructor(
+    context: NodeContext,
+    { reports, leases, fencing, schedule, current, planner }: AdmissionParts,
+  ) {
     this.#context = context;
-    this.#board = board;
+    this.#reports = reports;
     this.#fencing = fencing;
     this.#schedule = schedule;
-    this.#parts = { board, current, planner };
-    this.losses = new LossJudge(context, fencing, leases);
-    this.voters = new VoterList(context);
+    this.#parts = { reports, current, planner };
+    this.losses = new NodeLossPolicy(context, fencing, leases);
+    this.voters = new VoterReconciler(context);
     this.resets = new RepeatedResets(context, fencing);
   }
 
@@ -74,7 +77,7 @@ export class Admissions {
         node: name,
         problem,
       });
-      this.#again(0);
+      this.#recheckIn(0);
     });
   }
 
@@ -87,19 +90,19 @@ export class Admissions {
     }
     if (record.leaving || this.#busy.has(from)) return;
     this.#commit(from, { kind: 'leaving', node: from, incarnation, demote }, () => {
-      this.#schedule.renewed(`${from} wants to leave`);
+      this.#schedule.invalidateAndRetry(`${from} wants to leave`);
     });
   }
 
   advance(): void {
-    this.#againAtMs = NEVER;
+    this.#recheckAtMs = NEVER;
     const { state } = this.#context.replica;
     for (const record of [...state.members.values()]) {
       if (this.#busy.has(record.name)) continue;
       this.#considerHello(record);
       if (record.status === 'admitted') this.#considerLoss(record);
-      if (record.status === 'admitted') this.#askForReport(record);
-      if (record.status === 'lost' || this.#isHalfProven(record)) this.#considerWatchdog(record);
+      if (record.status === 'admitted') this.#requestReport(record);
+      if (record.status === 'lost' || this.#isPartlyFenced(record)) this.#considerWatchdog(record);
       else this.#lostHereSinceMs.delete(record.name);
       if (record.leaving && !state.stopAll && !this.#busy.has(record.name)) this.#considerRelease(record);
     }
@@ -108,18 +111,18 @@ export class Admissions {
   }
 
   nextDeadlineMs(): number {
-    return Math.min(this.#againAtMs, this.voters.nextDeadlineMs());
+    return Math.min(this.#recheckAtMs, this.voters.nextDeadlineMs());
   }
 
   #considerHello(record: MemberRecord): void {
-    const said = this.#hellos.get(record.name);
-    if (!said) return;
+    const received = this.#hellos.get(record.name);
+    if (!received) return;
     // The name now belongs to another identity, and this hello came from the previous one.
-    if (said.peerId !== record.peerId) {
+    if (received.peerId !== record.peerId) {
       this.#hellos.delete(record.name);
       return;
     }
-    const { hello } = said;
+    const { hello } = received;
     const { incarnation } = hello;
     const known = incarnation === record.incarnation;
     if (known && record.status === 'admitted' && hello.watchdogRound > record.watchdogRound) {
@@ -141,19 +144,19 @@ export class Admissions {
     // Fencing in progress finishes first, and a node that came back during it must show that it was not hit. A lost
     // incarnation is readmitted only once its links are healthy again.
     if (this.#fencing.isFencing(record.name) || this.#fencing.mayHaveReset(record.name, incarnation)) {
-      this.#again(this.#context.timing.heartbeatMs);
+      this.#recheckIn(this.#context.timing.heartbeatMs);
       return;
     }
     const { self } = this.#context.replica.consensus;
     const alive = record.name === self || this.#context.membership.stateOf(record.name) === 'alive';
     if (this.resets.mustWait(record.name, alive) || !alive) {
-      this.#again(this.#context.timing.heartbeatMs);
+      this.#recheckIn(this.#context.timing.heartbeatMs);
       return;
     }
     this.#hellos.delete(record.name);
     this.#parts.current.memberGone(record.name);
     const { featureLevel, life } = hello;
-    this.#board.admitting.add(record.name);
+    this.#reports.admitting.add(record.name);
     const admission = { node: record.name, incarnation, life, featureLevel, atMs: this.#context.wallMs };
     this.#commit(record.name, { kind: 'admit', ...admission }, () => {
       const { outbox } = this.#context;
@@ -161,24 +164,24 @@ export class Admissions {
         node: record.name,
         incarnation,
       });
-      this.#schedule.renewed(`${record.name} joined`);
+      this.#schedule.invalidateAndRetry(`${record.name} joined`);
     });
   }
 
   /** Requests a full report. A node that returned without a restart assumes that this leader still has its state. */
-  #askForReport({ name, incarnation }: MemberRecord): void {
-    if (this.#board.current(name, incarnation)) {
-      this.#askAtMs.delete(name);
+  #requestReport({ name, incarnation }: MemberRecord): void {
+    if (this.#reports.current(name, incarnation)) {
+      this.#reportDueMs.delete(name);
       return;
     }
     const { nowMs, timing, outbox, replica } = this.#context;
-    const askAtMs = this.#askAtMs.get(name) ?? nowMs + timing.repeatMs;
-    if (askAtMs <= nowMs) {
+    const reportDueMs = this.#reportDueMs.get(name) ?? nowMs + timing.repeatMs;
+    if (reportDueMs <= nowMs) {
       outbox.send(name, { kind: 'reportReceived', term: replica.consensus.term, incarnation, sequence: 0 });
     }
-    const nextMs = askAtMs <= nowMs ? nowMs + timing.repeatMs : askAtMs;
-    this.#askAtMs.set(name, nextMs);
-    this.#again(nextMs - nowMs);
+    const nextMs = reportDueMs <= nowMs ? nowMs + timing.repeatMs : reportDueMs;
+    this.#reportDueMs.set(name, nextMs);
+    this.#recheckIn(nextMs - nowMs);
   }
 
   #considerLoss(record: MemberRecord): void {
@@ -191,18 +194,18 @@ export class Admissions {
     }
     const dueMs = this.losses.lossDueMs(record, membership.stateOf(name));
     if (dueMs > nowMs) {
-      if (dueMs < NEVER) this.#again(dueMs - nowMs);
+      if (dueMs < NEVER) this.#recheckIn(dueMs - nowMs);
       return;
     }
     this.losses.declared(name);
     const unsafe = this.losses.releasesWithoutProof(record);
-    const heardMs = membership.peer(name)?.lastHeardMs;
-    const silence = heardMs === undefined ? {} : { silentMs: nowMs - heardMs };
+    const receivedMs = membership.peer(name)?.lastHeardMs;
+    const silence = receivedMs === undefined ? {} : { silentMs: nowMs - receivedMs };
     this.#commit(name, { kind: 'lost', node: name, incarnation, unsafe, atMs: wallMs }, () => {
       outbox.log('warn', 'member-lost', `${name} is lost`, { node: name, incarnation, unsafe, ...silence });
-      this.#board.drop(name);
+      this.#reports.drop(name);
       this.#parts.current.memberGone(name);
-      this.#schedule.renewed(`${name} is lost`);
+      this.#schedule.invalidateAndRetry(`${name} is lost`);
     });
   }
 
@@ -214,7 +217,7 @@ export class Admissions {
   }
 
   /** Returns true if the node was fabric-fenced but still owns instances that do not need the fabric (rule 18). */
-  #isHalfProven({ name, status, watchdogMs }: MemberRecord): boolean {
+  #isPartlyFenced({ name, status, watchdogMs }: MemberRecord): boolean {
     if (status !== 'fenced' || watchdogMs === null) return false;
     const all = [...this.#context.replica.state.holders.values()];
     return all.some((holders) => holders.some(({ node }) => node === name));
@@ -232,7 +235,7 @@ export class Admissions {
     this.#lostHereSinceMs.set(name, sinceMs);
     const dueMs = sinceMs + 2 * watchdogMs + timing.leaseMs;
     if (nowMs < dueMs) {
-      this.#again(dueMs - nowMs);
+      this.#recheckIn(dueMs - nowMs);
       return;
     }
     const proof = {
@@ -245,37 +248,37 @@ export class Admissions {
       const { target, targetIncarnation, device } = proof;
       const text = `${name} has been reset by its watchdog`;
       outbox.log('warn', 'fenced', text, { target, targetIncarnation, device, action: 'reboot' });
-      this.#schedule.renewed(`the watchdog of ${name} has ended it`);
+      this.#schedule.invalidateAndRetry(`the watchdog of ${name} has ended it`);
     });
   }
 
   #considerRelease(record: MemberRecord): void {
-    const keeps = remainsOf(record, this.#context, this.#parts);
+    const keeps = instancesLeftRunning(record, this.#context, this.#parts);
     if (!keeps) return;
     const { replica, nowMs, timing } = this.#context;
     const { name } = record;
     const { members } = replica.consensus.members;
     const isSelf = name === replica.consensus.self;
     const rest = members.voters.filter((voter) => voter.name !== name);
-    const heir = rest.find((voter) => !voter.witness && isPresent(this.#context, voter.name));
-    if (isSelf && heir) {
-      this.#again(timing.heartbeatMs);
-      replica.consensus.transferLeadership(heir.name, nowMs);
+    const successor = rest.find((voter) => !voter.witness && isPresent(this.#context, voter.name));
+    if (isSelf && successor) {
+      this.#recheckIn(timing.heartbeatMs);
+      replica.consensus.transferLeadership(successor.name, nowMs);
       return;
     }
     const votes = findVoter(members, name) !== undefined;
     // This also covers a node that started to leave in a cluster-wide stop that a later admission cancelled.
-    if (votes && !isSelf && !leansOnWitness(rest)) {
+    if (votes && !isSelf && !witnessHasVeto(rest)) {
       const refused = replica.proposeMembershipChange(
         { type: 'demote', member: name, details: 'leave' },
         nowMs,
       );
-      this.#again(timing.heartbeatMs);
+      this.#recheckIn(timing.heartbeatMs);
       if (refused && refused.reason !== 'no-majority-after' && refused.reason !== 'weight-not-one') return;
       if (!refused) return;
     }
     if (isSelf && this.#anyoneElsePresent(name)) {
-      this.#again(timing.heartbeatMs);
+      this.#recheckIn(timing.heartbeatMs);
       return;
     }
     this.#release([{ record, keeps }]);
@@ -290,7 +293,7 @@ export class Admissions {
     for (const record of this.#context.replica.state.members.values()) {
       if (record.status !== 'admitted') continue;
       if (!record.leaving || this.#busy.has(record.name)) return;
-      const keeps = remainsOf(record, this.#context, this.#parts);
+      const keeps = instancesLeftRunning(record, this.#context, this.#parts);
       if (!keeps) return;
       leavers.push({ record, keeps });
     }
@@ -314,11 +317,11 @@ export class Admissions {
           this.#busy.delete(node);
           if (outcomes === null || replica.state.members.get(node)?.status !== 'left') continue;
           outbox.log('info', 'member-left', `${node} left`, { node, incarnation });
-          this.#board.drop(node);
-          this.#schedule.renewed(`${node} left`);
+          this.#reports.drop(node);
+          this.#schedule.invalidateAndRetry(`${node} left`);
           outbox.send(node, { kind: 'released', incarnation });
         }
-        this.#again(0);
+        this.#recheckIn(0);
       },
     );
   }
@@ -332,7 +335,8 @@ export class Admissions {
     const { state, consensus } = this.#context.replica;
     for (const { name, witness, status } of state.members.values()) {
       if (name === self || witness) continue;
-      if (isPresent(this.#context, name) || (status === 'admitted' && consensus.follows(name))) return true;
+      if (isPresent(this.#context, name) || (status === 'admitted' && consensus.isActiveFollower(name)))
+        return true;
     }
     return false;
   }
@@ -345,13 +349,13 @@ export class Admissions {
     this.#busy.add(name);
     this.#context.replica.propose([command], (outcomes) => {
       this.#busy.delete(name);
-      this.#board.admitting.delete(name);
+      this.#reports.admitting.delete(name);
       if (outcomes !== null) done();
-      this.#again(0);
+      this.#recheckIn(0);
     });
   }
 
-  #again(afterMs: number): void {
-    this.#againAtMs = Math.min(this.#againAtMs, this.#context.nowMs + afterMs);
+  #recheckIn(afterMs: number): void {
+    this.#recheckAtMs = Math.min(this.#recheckAtMs, this.#context.nowMs + afterMs);
   }
 }

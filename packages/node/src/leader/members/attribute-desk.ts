@@ -2,13 +2,13 @@ import { NEVER } from '@holdfast/ports';
 import type { NodeContext } from '../../node-context.ts';
 import { attributeChanges, type OwnAttributes } from '../../replicated/told-attributes.ts';
 import { mattersForPlacement } from '../transitions/placement-attributes.ts';
-import type { PlanSchedule } from '../transitions/plan-schedule.ts';
-import type { MemberBoard } from './member-board.ts';
+import type { TransitionSchedule } from '../transitions/plan-schedule.ts';
+import type { ReportRegistry } from './member-board.ts';
 
 /** Lowest feature level at which transient node attributes are replicated in the log. */
 const LEVEL = 2;
 /** Attributes that stay out of the log: only the leader needs fail counts, and a burst of them would flood it. */
-const OWN_BUSINESS = /^(fail-count|last-failure)-/;
+const LEADER_ONLY = /^(fail-count|last-failure)-/;
 
 /** Pending values of a dampened attribute. They wait because other nodes may change theirs for the same reason. */
 interface Waiting {
@@ -21,17 +21,17 @@ interface Waiting {
  * Manages transient node attributes on the leader: applies dampening, triggers a transition if placement is affected,
  * and replicates the values so that agents on every node can read them.
  */
-export class AttributeDesk {
+export class AttributeCoordinator {
   readonly #context: NodeContext;
-  readonly #board: MemberBoard;
-  readonly #schedule: PlanSchedule;
+  readonly #reports: ReportRegistry;
+  readonly #schedule: TransitionSchedule;
   readonly #waiting = new Map<string, Waiting>();
   #proposing = false;
   #seen = '';
 
-  constructor(context: NodeContext, board: MemberBoard, schedule: PlanSchedule) {
+  constructor(context: NodeContext, reports: ReportRegistry, schedule: TransitionSchedule) {
     this.#context = context;
-    this.#board = board;
+    this.#reports = reports;
     this.#schedule = schedule;
   }
 
@@ -42,12 +42,12 @@ export class AttributeDesk {
    * @param before the previous attributes of this incarnation; if undefined, all values take effect at once
    * @param dampening the delay per attribute name, in milliseconds
    */
-  told(
+  reported(
     node: string,
     before: OwnAttributes | undefined,
     dampening: Readonly<Record<string, number>> = {},
   ): boolean {
-    const entry = this.#board.get(node);
+    const entry = this.#reports.get(node);
     if (!entry) return false;
     const effective = before ?? {};
     const changes = attributeChanges(effective, entry.attributes) ?? {};
@@ -69,7 +69,7 @@ export class AttributeDesk {
       else attributes[name] = old;
     }
     entry.attributes = attributes;
-    if (matters) this.#board.planVersion++;
+    if (matters) this.#reports.planVersion++;
     return matters;
   }
 
@@ -100,15 +100,15 @@ export class AttributeDesk {
       this.#waiting.delete(name);
       for (const [node, value] of values) this.#settle(node, name, value);
       if (values.size === 0) continue;
-      this.#board.version++;
+      this.#reports.version++;
       if (!mattersForPlacement(replica.state.configuration.configuration, name)) continue;
-      this.#board.planVersion++;
-      this.#schedule.renewed(`node attribute ${name} changed`);
+      this.#reports.planVersion++;
+      this.#schedule.invalidateAndRetry(`node attribute ${name} changed`);
     }
   }
 
   #settle(node: string, name: string, value: string | null): void {
-    const entry = this.#board.get(node);
+    const entry = this.#reports.get(node);
     if (!entry) return;
     const { [name]: _, ...others } = entry.attributes;
     entry.attributes = value === null ? others : { ...others, [name]: value };
@@ -118,15 +118,15 @@ export class AttributeDesk {
   #publish(): void {
     const { replica } = this.#context;
     const { state } = replica;
-    const now = `${this.#board.version}/${state.memberVersion}/${state.featureLevel}`;
+    const now = `${this.#reports.version}/${state.memberVersion}/${state.featureLevel}`;
     if (state.featureLevel < LEVEL || this.#proposing || this.#seen === now) return;
     this.#seen = now;
     const commands = [];
     for (const { name: node, incarnation, status } of state.members.values()) {
-      const entry = status === 'admitted' ? this.#board.current(node, incarnation) : undefined;
+      const entry = status === 'admitted' ? this.#reports.current(node, incarnation) : undefined;
       if (!entry) continue;
-      const told = Object.entries(entry.attributes).filter(([name]) => !OWN_BUSINESS.test(name));
-      const changes = attributeChanges(state.attributes.of(node), Object.fromEntries(told));
+      const reported = Object.entries(entry.attributes).filter(([name]) => !LEADER_ONLY.test(name));
+      const changes = attributeChanges(state.attributes.of(node), Object.fromEntries(reported));
       if (changes) commands.push({ kind: 'attributes', node, incarnation, changes } as const);
     }
     if (commands.length === 0) return;

@@ -1,24 +1,24 @@
 import { NEVER } from '@holdfast/ports';
 import type { NodeContext } from '../../node-context.ts';
-import type { MemberBoard } from './member-board.ts';
+import type { ReportRegistry } from './member-board.ts';
 
 /** How long a transition waits for the report of a node that owns nothing, in detection timeouts. */
-const PATIENCE = 3;
+const TIMEOUT_FACTOR = 3;
 
 /** Tracks the admitted nodes that have not yet reported to this leader. Transitions wait for their reports. */
 export class AwaitedReports {
   readonly #context: NodeContext;
-  readonly #board: MemberBoard;
+  readonly #reports: ReportRegistry;
   /** Per node incarnation, when the wait started. */
   readonly #sinceMs = new Map<string, number>();
 
-  constructor(context: NodeContext, board: MemberBoard) {
+  constructor(context: NodeContext, reports: ReportRegistry) {
     this.#context = context;
-    this.#board = board;
+    this.#reports = reports;
   }
 
   /** Returns true if every admitted node has reported, except those that own nothing and have timed out. */
-  areHere(): boolean {
+  areComplete(): boolean {
     const { replica, nowMs } = this.#context;
     const { members } = replica.state;
     // A leader that is not admitted itself, or counts as lost, must not schedule as if it were another node.
@@ -26,24 +26,24 @@ export class AwaitedReports {
     const before = new Map(this.#sinceMs);
     this.#sinceMs.clear();
     for (const { name, status, incarnation } of members.values()) {
-      if (status !== 'admitted' || this.#board.current(name, incarnation)) continue;
-      const life = `${name}#${incarnation}`;
-      this.#sinceMs.set(life, before.get(life) ?? nowMs);
+      if (status !== 'admitted' || this.#reports.current(name, incarnation)) continue;
+      const key = `${name}#${incarnation}`;
+      this.#sinceMs.set(key, before.get(key) ?? nowMs);
     }
     if (this.#sinceMs.size === 0) return true;
-    return this.nextDeadlineMs() === NEVER && !this.#mayHaveSomething();
+    return this.nextDeadlineMs() === NEVER && !this.#awaitsOwner();
   }
 
   /** Returns when the next wait times out. */
   nextDeadlineMs(): number {
     const { nowMs, timing } = this.#context;
-    const dueMs = [...this.#sinceMs.values()].map((sinceMs) => sinceMs + PATIENCE * timing.detectionMs);
+    const dueMs = [...this.#sinceMs.values()].map((sinceMs) => sinceMs + TIMEOUT_FACTOR * timing.detectionMs);
     return Math.min(...dueMs.filter((each) => each > nowMs));
   }
 
   /** Returns true if an awaited node owns an instance. Only its report can show whether that still runs. */
-  #mayHaveSomething(): boolean {
-    const awaited = new Set([...this.#sinceMs.keys()].map((life) => life.slice(0, life.lastIndexOf('#'))));
+  #awaitsOwner(): boolean {
+    const awaited = new Set([...this.#sinceMs.keys()].map((key) => key.slice(0, key.lastIndexOf('#'))));
     return [...this.#context.replica.state.holders.values()].some((all) =>
       all.some(({ node }) => awaited.has(node)),
     );

@@ -1,7 +1,7 @@
 import type { NodeContext } from '../../node-context.ts';
 import type { TimedPart } from '../../timed-part.ts';
-import type { TransitionsUnderWay } from '../transitions/transitions-under-way.ts';
-import type { MemberBoard } from './member-board.ts';
+import type { ActiveTransitions } from '../transitions/transitions-under-way.ts';
+import type { ReportRegistry } from './member-board.ts';
 
 /** Each node is resynchronized once per round. A longer round hides a missed update for longer. Milliseconds. */
 const ROUND_MS = 5 * 60_000;
@@ -10,16 +10,16 @@ const ROUND_MS = 5 * 60_000;
  * Requests a full report from each idle node in turn (anti-entropy). Normal reports carry only changes, so a missed one
  * would leave a service unmonitored while the status shows it as healthy.
  */
-export class BoardReview implements TimedPart {
+export class ReportResync implements TimedPart {
   readonly #context: NodeContext;
-  readonly #board: MemberBoard;
-  readonly #current: TransitionsUnderWay;
+  readonly #reports: ReportRegistry;
+  readonly #current: ActiveTransitions;
   #dueMs: number;
   #turn = 0;
 
-  constructor(context: NodeContext, board: MemberBoard, current: TransitionsUnderWay) {
+  constructor(context: NodeContext, reports: ReportRegistry, current: ActiveTransitions) {
     this.#context = context;
-    this.#board = board;
+    this.#reports = reports;
     this.#current = current;
     this.#dueMs = context.nowMs + this.#pauseMs;
   }
@@ -32,7 +32,7 @@ export class BoardReview implements TimedPart {
     const member = members[this.#turn++ % members.length];
     if (member?.status !== 'admitted' || this.#current.isBusy(member.name)) return;
     const { name, incarnation } = member;
-    if (!this.#board.current(name, incarnation)) return;
+    if (!this.#reports.current(name, incarnation)) return;
     // Acknowledging sequence 0 signals that the leader has no state, so the node sends a full report.
     outbox.send(name, { kind: 'reportReceived', term: replica.consensus.term, incarnation, sequence: 0 });
   }

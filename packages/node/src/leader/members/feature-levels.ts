@@ -19,9 +19,9 @@ export class FeatureLevels {
     const { replica, outbox } = this.#context;
     const needed = replica.state.featureLevel;
     if (featureLevel >= needed) return false;
-    const life = `${node}/${incarnation}`;
-    if (this.#refused.has(life)) return true;
-    this.#refused.add(life);
+    const key = `${node}/${incarnation}`;
+    if (this.#refused.has(key)) return true;
+    this.#refused.add(key);
     const fields = { node, incarnation, code: 'MEMBER_TOO_OLD', level: featureLevel, needed };
     outbox.log(
       'warn',

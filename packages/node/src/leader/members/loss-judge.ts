@@ -1,5 +1,5 @@
 import { NEVER } from '@holdfast/ports';
-import type { LeaseDesk } from '../../authority/lease-desk.ts';
+import type { LeaseGranter } from '../../authority/lease-desk.ts';
 import { majoritySinceMs } from '../../authority/majority-contact.ts';
 import type { NodeContext } from '../../node-context.ts';
 import type { MemberRecord } from '../../replicated/member-record.ts';
@@ -21,7 +21,7 @@ interface Silence {
   /** Whether the node had been admitted only shortly before. */
   readonly isEarly: boolean;
   /** Whether the node gets a grace period, because it is probably just busy or because waiting costs nothing. */
-  readonly isForgiven: boolean;
+  readonly hasGrace: boolean;
   /** End of the grace period after a network-wide outage; -Infinity if only this node's links failed. */
   readonly returnsUntilMs: number;
   /** Whether a `lost` entry for the node has been proposed. */
@@ -29,12 +29,12 @@ interface Silence {
 }
 
 /** Decides when an unreachable node may be declared lost, and whether its lease may be extended (rules 11, 17). */
-export class LossJudge {
+export class NodeLossPolicy {
   readonly #context: NodeContext;
   readonly #fencing: FenceCoordinator;
-  readonly #leases: LeaseDesk;
+  readonly #leases: LeaseGranter;
   readonly #silences = new Map<string, Silence>();
-  readonly #looked = new Set<string>();
+  readonly #evaluated = new Set<string>();
   /** Nodes that have not had healthy links since before this leader was able to decide. */
   readonly #inherited = new Set<string>();
   readonly #sinceMs: number;
@@ -45,7 +45,7 @@ export class LossJudge {
   /** Nodes whose previous incarnation was lost shortly after its admission. */
   readonly #lostEarly = new Set<string>();
 
-  constructor(context: NodeContext, fencing: FenceCoordinator, leases: LeaseDesk) {
+  constructor(context: NodeContext, fencing: FenceCoordinator, leases: LeaseGranter) {
     this.#context = context;
     this.#fencing = fencing;
     this.#leases = leases;
@@ -58,8 +58,8 @@ export class LossJudge {
   lossDueMs(record: MemberRecord, state: string | undefined): number {
     const { name } = record;
     const { nowMs, timing } = this.#context;
-    if (!this.#looked.has(name)) {
-      this.#looked.add(name);
+    if (!this.#evaluated.has(name)) {
+      this.#evaluated.add(name);
       this.#inherited.add(name);
     }
     if (state === 'alive' || state === 'suspected') {
@@ -80,17 +80,19 @@ export class LossJudge {
     if (this.#inherited.has(name) && this.#isBack(name, silence)) {
       // Once the node has responded, any further silence counts as a new one.
       const { consensus } = this.#context.replica;
-      if (!silence.isDeclared && consensus.follows(name)) this.#silences.delete(name);
+      if (!silence.isDeclared && consensus.isActiveFollower(name)) this.#silences.delete(name);
       return nowMs + timing.heartbeatMs;
     }
-    if (this.#hasNothing(record) && this.#isHeard(name)) {
+    if (this.#hasNothingToRecover(record) && this.#isReceivingFrom(name)) {
       // The node's messages arrive, but it receives none. Fencing would reset it repeatedly and gain nothing. Once it
       // receives again, it gets the usual grace period for its links to become healthy.
-      this.#silences.set(name, { ...silence, sinceMs: nowMs, isForgiven: true });
+      this.#silences.set(name, { ...silence, sinceMs: nowMs, hasGrace: true });
       return nowMs + timing.heartbeatMs;
     }
-    const factor = this.#context.replica.consensus.follows(name) ? FOLLOWING_FACTOR : UNREACHABLE_FACTOR;
-    const hasTime = state === 'unreachable' || silence.isForgiven;
+    const factor = this.#context.replica.consensus.isActiveFollower(name)
+      ? FOLLOWING_FACTOR
+      : UNREACHABLE_FACTOR;
+    const hasTime = state === 'unreachable' || silence.hasGrace;
     const silentMs = hasTime ? factor * timing.detectionMs : 0;
     const dueMs = Math.max(silence.sinceMs + silentMs, silence.returnsUntilMs);
     return this.isUnsafe() ? Math.max(dueMs, this.#unsafeDueMs(name)) : dueMs;
@@ -120,10 +122,10 @@ export class LossJudge {
     const { nowMs, wallMs, timing } = this.#context;
     const isEarly =
       sinceMs !== undefined && Math.abs(wallMs - sinceMs) < SETTLING_FACTOR * timing.detectionMs;
-    const isForgiven = this.#hasNothing(record) || (isEarly && this.#lostEarly.has(name));
+    const hasGrace = this.#hasNothingToRecover(record) || (isEarly && this.#lostEarly.has(name));
     const returnsUntilMs = this.#returnsUntilMs(name);
     if (returnsUntilMs > nowMs) this.#inherited.add(name);
-    return { sinceMs: nowMs, isEarly, isForgiven, returnsUntilMs, isDeclared: false };
+    return { sinceMs: nowMs, isEarly, hasGrace, returnsUntilMs, isDeclared: false };
   }
 
   /**
@@ -139,11 +141,11 @@ export class LossJudge {
   }
 
   /** Returns true if the node may not start resources yet and owns none from earlier incarnations. */
-  #hasNothing({ name, probed }: MemberRecord): boolean {
+  #hasNothingToRecover({ name, probed }: MemberRecord): boolean {
     return !probed && !this.#context.replica.state.holdings.mayHold(name);
   }
 
-  #isHeard(name: string): boolean {
+  #isReceivingFrom(name: string): boolean {
     const { membership, nowMs, timing } = this.#context;
     const { lastHeardMs = Number.NEGATIVE_INFINITY } = membership.peer(name) ?? {};
     return nowMs - lastHeardMs < timing.detectionMs;
@@ -156,8 +158,10 @@ export class LossJudge {
    */
   #isBack(name: string, { returnsUntilMs = this.#sinceMs }: Partial<Silence> = {}): boolean {
     const { replica, nowMs, timing } = this.#context;
-    if (replica.consensus.follows(name)) return true;
-    return nowMs < Math.max(this.#sinceMs, returnsUntilMs) + timing.detectionMs && this.#isHeard(name);
+    if (replica.consensus.isActiveFollower(name)) return true;
+    return (
+      nowMs < Math.max(this.#sinceMs, returnsUntilMs) + timing.detectionMs && this.#isReceivingFrom(name)
+    );
   }
 
   /** Returns true if `unsafe-recovery` (rule 17) applies. It never does while fencing is enabled. */
@@ -171,7 +175,7 @@ export class LossJudge {
    */
   releasesWithoutProof({ probed }: MemberRecord): boolean {
     const { state, facts } = this.#context.replica;
-    return this.isUnsafe() && facts.unsafeTerms !== null && state.unsafeKnown && probed;
+    return this.isUnsafe() && facts.unsafeRecoverySettings !== null && state.unsafeKnown && probed;
   }
 
   /**
@@ -200,7 +204,7 @@ export class LossJudge {
     const silence = this.#silences.get(name);
     if (record.status !== 'admitted' || silence?.isDeclared) return false;
     const isBack = this.#inherited.has(name) && this.#isBack(name, silence);
-    return this.#context.membership.stateOf(name) !== 'lost' || silence?.isForgiven === true || isBack;
+    return this.#context.membership.stateOf(name) !== 'lost' || silence?.hasGrace === true || isBack;
   }
 }
 

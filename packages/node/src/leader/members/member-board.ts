@@ -2,7 +2,7 @@ import type { ResourceHistory } from '@holdfast/model';
 import type { MemberReport } from '@holdfast/protocol';
 
 /** The accumulated reports of a node's current incarnation to this leader. */
-export interface BoardEntry {
+export interface ReportedState {
   readonly incarnation: number;
   /** The first incarnation since the host booted; no instance of an earlier one survives. 0 if unknown. */
   readonly bootSince: number;
@@ -19,10 +19,10 @@ export interface BoardEntry {
 export type ReportVerdict = 'new' | 'known' | 'repeated' | 'void';
 
 /** The leader's registry of node reports. It starts empty in each term, so that no stale state is trusted. */
-export class MemberBoard {
+export class ReportRegistry {
   /** Nodes whose new incarnation is being admitted. The reports of the previous one are stale. */
   readonly admitting = new Set<string>();
-  readonly #entries = new Map<string, BoardEntry>();
+  readonly #entries = new Map<string, ReportedState>();
   /** Incremented on every change. */
   version = 0;
   /** Incremented on every change that may affect a transition. */
@@ -30,25 +30,25 @@ export class MemberBoard {
   /** Per history id, the version in which it last changed. */
   readonly #changes = new Map<string, number>();
 
-  get(name: string): BoardEntry | undefined {
+  get(name: string): ReportedState | undefined {
     return this.#entries.get(name);
   }
 
   /** Returns the node's entry only if it belongs to the given incarnation. */
-  current(name: string, incarnation: number): BoardEntry | undefined {
+  current(name: string, incarnation: number): ReportedState | undefined {
     const entry = this.#entries.get(name);
     return entry?.incarnation === incarnation ? entry : undefined;
   }
 
-  take(from: string, told: MemberReport): ReportVerdict {
+  ingest(from: string, received: MemberReport): ReportVerdict {
     const known = this.#entries.get(from);
-    const sameLife = known?.incarnation === told.incarnation;
-    if (sameLife && told.sequence <= known.sequence) return 'repeated';
-    if (known && told.incarnation < known.incarnation) return 'void';
-    if (!told.full && !sameLife) return 'void';
-    const isKnown = told.full && sameLife && isSame(known.histories, told.histories);
-    const report = isKnown ? { ...told, full: false, histories: [] } : told;
-    const entry: BoardEntry =
+    const sameIncarnation = known?.incarnation === received.incarnation;
+    if (sameIncarnation && received.sequence <= known.sequence) return 'repeated';
+    if (known && received.incarnation < known.incarnation) return 'void';
+    if (!received.full && !sameIncarnation) return 'void';
+    const isKnown = received.full && sameIncarnation && isSame(known.histories, received.histories);
+    const report = isKnown ? { ...received, full: false, histories: [] } : received;
+    const entry: ReportedState =
       report.full || !known
         ? {
             incarnation: report.incarnation,
@@ -83,20 +83,20 @@ export class MemberBoard {
   }
 
   /** Returns a copy that contains only the selected histories. */
-  about(isAsked: (id: string) => boolean): MemberBoard {
-    const board = new MemberBoard();
+  filtered(isSelected: (id: string) => boolean): ReportRegistry {
+    const registry = new ReportRegistry();
     for (const [name, entry] of this.#entries) {
-      const histories = new Map([...entry.histories].filter(([id]) => isAsked(id)));
-      board.#entries.set(name, { ...entry, histories });
+      const histories = new Map([...entry.histories].filter(([id]) => isSelected(id)));
+      registry.#entries.set(name, { ...entry, histories });
     }
-    return board;
+    return registry;
   }
 
   /** Returns a copy without the given node. */
-  without(name: string): MemberBoard {
-    const board = new MemberBoard();
-    for (const [each, entry] of this.#entries) if (each !== name) board.#entries.set(each, entry);
-    return board;
+  without(name: string): ReportRegistry {
+    const registry = new ReportRegistry();
+    for (const [each, entry] of this.#entries) if (each !== name) registry.#entries.set(each, entry);
+    return registry;
   }
 
   /** Discards a resource's history on a node, so that no transition relies on it until it is reported again. */
@@ -117,8 +117,8 @@ export class MemberBoard {
 }
 
 /** Compares histories as JSON, which works because a node always serializes a history the same way. */
-function isSame(known: BoardEntry['histories'], told: readonly ResourceHistory[]): boolean {
-  const isTold = (history: ResourceHistory) =>
+function isSame(known: ReportedState['histories'], received: readonly ResourceHistory[]): boolean {
+  const isUnchanged = (history: ResourceHistory) =>
     JSON.stringify(known.get(history.id)) === JSON.stringify(history);
-  return known.size === told.length && told.every(isTold);
+  return known.size === received.length && received.every(isUnchanged);
 }

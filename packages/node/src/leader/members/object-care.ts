@@ -1,24 +1,24 @@
 import type { WitnessObject } from '@holdfast/consensus';
 import { NEVER } from '@holdfast/ports';
-import { LOOK_MS, WITNESS_MARKER_LEVEL, WITNESS_OBJECT_LEVEL } from '../../authority/witness-objects.ts';
+import { POLL_MS, WITNESS_MARKER_LEVEL, WITNESS_OBJECT_LEVEL } from '../../authority/witness-objects.ts';
 import type { NodeContext } from '../../node-context.ts';
 import type { TimedPart } from '../../timed-part.ts';
 
 /** How long the result of an `If-None-Match` test of the object store stays valid, in milliseconds. */
-const TRIED_MS = 3_600_000;
-const AGAIN_MS = 1000;
+const TEST_VALID_MS = 3_600_000;
+const RECHECK_MS = 1000;
 
 /**
  * Maintains the witness object of two voters (rule 19). The voter list names one for as long as the configuration asks
  * for it. A claimed object is replaced, because it would let only its owner win the next tie.
  */
-export class ObjectCare implements TimedPart {
+export class WitnessObjectRotation implements TimedPart {
   readonly #context: NodeContext;
   /** The object whose markers are being created. */
   #next: WitnessObject | undefined;
   /** Name of the last object whose deletion was logged. */
   #vanished = '';
-  #againAtMs = NEVER;
+  #recheckAtMs = NEVER;
 
   constructor(context: NodeContext) {
     this.#context = context;
@@ -26,7 +26,7 @@ export class ObjectCare implements TimedPart {
 
   advance(): void {
     const { replica, nowMs } = this.#context;
-    this.#againAtMs = NEVER;
+    this.#recheckAtMs = NEVER;
     const { members, index } = replica.consensus.members;
     if (members.voters.length !== 2 || members.voters.some(({ witness }) => witness)) return;
     const wanted = replica.facts.option('witness-object') || undefined;
@@ -37,11 +37,11 @@ export class ObjectCare implements TimedPart {
     if (object === undefined || (object === null && members.object === undefined)) return;
     const refused = replica.proposeMembershipChange({ type: 'object', object }, nowMs);
     if (refused === undefined) this.#next = undefined;
-    else this.#againAtMs = nowMs + AGAIN_MS;
+    else this.#recheckAtMs = nowMs + RECHECK_MS;
   }
 
   nextDeadlineMs(): number {
-    return this.#againAtMs;
+    return this.#recheckAtMs;
   }
 
   /** Returns true if the object can no longer decide a tie fairly: it is claimed, deleted, or has no markers. */
@@ -49,8 +49,8 @@ export class ObjectCare implements TimedPart {
     if (object === undefined) return false;
     const { replica, witnessObjects, outbox, nowMs } = this.#context;
     if (object.voters === undefined && replica.state.featureLevel >= WITNESS_MARKER_LEVEL) return true;
-    const answer = witnessObjects.ask('look', object, nowMs, LOOK_MS);
-    this.#againAtMs = nowMs + (answer === undefined || answer.problem !== undefined ? AGAIN_MS : LOOK_MS);
+    const answer = witnessObjects.query('look', object, nowMs, POLL_MS);
+    this.#recheckAtMs = nowMs + (answer === undefined || answer.problem !== undefined ? RECHECK_MS : POLL_MS);
     if (answer?.vanished && this.#vanished !== object.name) {
       this.#vanished = object.name;
       const text = `the witness object ${object.name} vanished from its store, and is being replaced`;
@@ -63,17 +63,22 @@ export class ObjectCare implements TimedPart {
   #newObject(store: string): WitnessObject | null | undefined {
     const { options, replica, witnessObjects, nowMs } = this.#context;
     const { term, lastIndex, members } = replica.consensus;
-    this.#againAtMs = nowMs + AGAIN_MS;
-    const trial = witnessObjects.ask('try', { store, name: `${options.clusterUuid}/try` }, nowMs, TRIED_MS);
-    if (trial?.unsafe) return null;
-    if (trial === undefined || trial.problem !== undefined) return undefined;
+    this.#recheckAtMs = nowMs + RECHECK_MS;
+    const testResult = witnessObjects.query(
+      'try',
+      { store, name: `${options.clusterUuid}/try` },
+      nowMs,
+      TEST_VALID_MS,
+    );
+    if (testResult?.unsafe) return null;
+    if (testResult === undefined || testResult.problem !== undefined) return undefined;
     // The name is unique, because a leader proposes at most one object per term and log index.
     const name = `${options.clusterUuid}/${term}-${lastIndex + 1}`;
     if (replica.state.featureLevel < WITNESS_MARKER_LEVEL) return { store, name };
     const voters = members.members.voters.map((voter) => voter.name);
     if (this.#next?.store !== store || this.#next.voters?.join() !== voters.join())
       this.#next = { store, name, voters };
-    const prepared = witnessObjects.ask('prepare', this.#next, nowMs, NEVER);
+    const prepared = witnessObjects.query('prepare', this.#next, nowMs, NEVER);
     return prepared === undefined || prepared.problem !== undefined ? undefined : this.#next;
   }
 }

@@ -15,32 +15,32 @@ export function isPresent({ replica, membership }: NodeContext, name: string): b
  * Returns true if a witness would have a veto among these voters. A leaving node then keeps its vote (rule 13): any two
  * of two nodes and a witness have quorum, so it does not matter which comes back first.
  */
-export function leansOnWitness(voters: readonly Voter[]): boolean {
+export function witnessHasVeto(voters: readonly Voter[]): boolean {
   const witnesses = voters.filter(({ witness }) => witness).length;
   return witnesses > 0 && witnesses * 2 >= voters.length;
 }
 
 /** Reconciles the Raft voter list with the node records, one change at a time (rules 4, 12, 13, 16). */
-export class VoterList {
+export class VoterReconciler {
   readonly #context: NodeContext;
   readonly #replacing = new Map<
     string,
     { readonly done: (removed: boolean) => void; readonly untilMs: number }
   >();
-  #againAtMs = NEVER;
+  #recheckAtMs = NEVER;
 
   constructor(context: NodeContext) {
     this.#context = context;
   }
 
   advance(): void {
-    this.#againAtMs = NEVER;
+    this.#recheckAtMs = NEVER;
     this.#considerReplacements();
     this.#considerVotes();
   }
 
   nextDeadlineMs(): number {
-    return this.#againAtMs;
+    return this.#recheckAtMs;
   }
 
   /**
@@ -66,7 +66,7 @@ export class VoterList {
       } else {
         const type = votes ? 'demote' : 'remove-learner';
         if (isListed) replica.proposeMembershipChange({ type, member: name, details: 'new identity' }, nowMs);
-        this.#again(Math.min(timing.heartbeatMs, 50));
+        this.#recheckIn(Math.min(timing.heartbeatMs, 50));
       }
     }
   }
@@ -86,7 +86,7 @@ export class VoterList {
       if (!votes && !learners.includes(name)) continue;
       const type = votes ? 'demote' : 'remove-learner';
       replica.proposeMembershipChange({ type, member: name, details: 'removed' }, nowMs);
-      this.#again(timing.heartbeatMs);
+      this.#recheckIn(timing.heartbeatMs);
       return;
     }
     for (const record of replica.state.members.values()) {
@@ -99,7 +99,7 @@ export class VoterList {
       if (isLost) {
         const type = 'demote';
         if (replica.proposeMembershipChange({ type, member: name, details: 'outdated store' }, nowMs)) {
-          this.#again(timing.heartbeatMs);
+          this.#recheckIn(timing.heartbeatMs);
           continue;
         }
       } else if (!votes && !learns) {
@@ -112,12 +112,12 @@ export class VoterList {
       } else {
         continue;
       }
-      this.#again(timing.heartbeatMs);
+      this.#recheckIn(timing.heartbeatMs);
       return;
     }
   }
 
-  #again(afterMs: number): void {
-    this.#againAtMs = Math.min(this.#againAtMs, this.#context.nowMs + afterMs);
+  #recheckIn(afterMs: number): void {
+    this.#recheckAtMs = Math.min(this.#recheckAtMs, this.#context.nowMs + afterMs);
   }
 }

@@ -5,9 +5,9 @@ import type { NodeContext } from '../../node-context.ts';
 import type { Holding } from '../../replicated/command.ts';
 import { readTransitionKey } from '../../transition-key.ts';
 import { isInterrupted, withFailedMigration } from '../engine-input/interrupted-migrations.ts';
-import type { BoardEntry, MemberBoard } from '../members/member-board.ts';
-import type { TransitionsUnderWay } from '../transitions/transitions-under-way.ts';
-import { judge } from './holding-evidence.ts';
+import type { ReportedState, ReportRegistry } from '../members/member-board.ts';
+import type { ActiveTransitions } from '../transitions/transitions-under-way.ts';
+import { assessOwnership } from './holding-evidence.ts';
 
 /**
  * Tracks what may have arrived on the targets of live migrations. `migrate_to` runs on the source, so a virtual machine
@@ -15,22 +15,22 @@ import { judge } from './holding-evidence.ts';
  * proves nothing. The only valid evidence is an operation that this leader ordered after no migration could be in
  * progress any more. If there is none, the target is reprobed.
  */
-export class Arrivals {
+export class MigrationTargets {
   readonly #context: NodeContext;
-  readonly #board: MemberBoard;
-  readonly #current: TransitionsUnderWay;
+  readonly #reports: ReportRegistry;
+  readonly #current: ActiveTransitions;
   /** Per ownership record name, the last transition that dispatched an action for it. */
   readonly #dispatched: ReadonlyMap<string, number>;
   /** Per ownership record name, the transition since which no migration to that node is in progress. */
   readonly #quietSince = new Map<string, number>();
-  readonly #askAtMs = new Map<string, number>();
+  readonly #reprobeAtMs = new Map<string, number>();
 
   constructor(
     context: NodeContext,
-    parts: { board: MemberBoard; current: TransitionsUnderWay; dispatched: ReadonlyMap<string, number> },
+    parts: { reports: ReportRegistry; current: ActiveTransitions; dispatched: ReadonlyMap<string, number> },
   ) {
     this.#context = context;
-    this.#board = parts.board;
+    this.#reports = parts.reports;
     this.#current = parts.current;
     this.#dispatched = parts.dispatched;
   }
@@ -44,7 +44,7 @@ export class Arrivals {
     const { members, holders } = this.#context.replica.state;
     const record = members.get(node);
     const here = record?.status === 'admitted' && record.incarnation === incarnation;
-    const entry = here ? this.#board.current(node, incarnation) : undefined;
+    const entry = here ? this.#reports.current(node, incarnation) : undefined;
     const holder = holders
       .get(instance)
       ?.find((each) => each.node === node && each.incarnation === incarnation && each.arriving);
@@ -54,7 +54,7 @@ export class Arrivals {
   }
 
   /** Returns true if the target's newest operation was ordered after the instance could last have arrived. */
-  isFresh(holding: Holding, entry: BoardEntry): boolean {
+  isFresh(holding: Holding, entry: ReportedState): boolean {
     const quietSince = this.#quietSince.get(holdingName(holding));
     if (quietSince === undefined) return false;
     const { term } = this.#context.replica.consensus;
@@ -65,19 +65,19 @@ export class Arrivals {
   }
 
   /** Returns true if a migration to this owner was interrupted, and no stop has succeeded there since. */
-  needsStop(holding: Holding, entry: BoardEntry): boolean {
+  needsStop(holding: Holding, entry: ReportedState): boolean {
     const history = entry.histories.get(holding.instance);
     const { state } = this.#context.replica;
     const source = state.members.get(holding.from?.node ?? '');
     const atSource =
-      source && this.#board.current(source.name, source.incarnation)?.histories.get(holding.instance);
+      source && this.#reports.current(source.name, source.incarnation)?.histories.get(holding.instance);
     if (!history || !isInterrupted(state, holding, history, atSource)) return false;
     const isStopped = provesStopped(history) && newestRecord(history)?.operation === 'stop';
     return !(isStopped && this.isFresh(holding, entry));
   }
 
   /** Returns a node's history for the policy engine, with a failure added if a migration to it was interrupted. */
-  read(member: string, entry: BoardEntry, history: ResourceHistory): ResourceHistory {
+  read(member: string, entry: ReportedState, history: ResourceHistory): ResourceHistory {
     const { holdings, holders } = this.#context.replica.state;
     if (!holdings.arriving.has(history.id)) return history;
     const holder = holders.get(history.id)?.find(({ node, from }) => node === member && from);
@@ -113,7 +113,7 @@ export class Arrivals {
 
   nextDeadlineMs(): number {
     let soonestMs = NEVER;
-    for (const atMs of this.#askAtMs.values()) soonestMs = Math.min(soonestMs, atMs);
+    for (const atMs of this.#reprobeAtMs.values()) soonestMs = Math.min(soonestMs, atMs);
     return soonestMs;
   }
 
@@ -122,33 +122,33 @@ export class Arrivals {
     const { instance, node } = holding;
     const name = holdingName(holding);
     const record = this.#context.replica.state.members.get(node);
-    const entry = record?.status === 'admitted' && this.#board.current(node, record.incarnation);
+    const entry = record?.status === 'admitted' && this.#reports.current(node, record.incarnation);
     if (!entry || !this.#isQuiet(holding, migrating)) {
       this.#forget(name);
       return false;
     }
     if (!this.#quietSince.has(name)) this.#quietSince.set(name, this.#current.newest);
-    if (judge(entry, instance) !== 'released' || this.needsStop(holding, entry)) {
-      this.#askAtMs.delete(name);
+    if (assessOwnership(entry, instance) !== 'released' || this.needsStop(holding, entry)) {
+      this.#reprobeAtMs.delete(name);
       return false;
     }
     if (this.isFresh(holding, entry)) {
-      this.#askAtMs.delete(name);
+      this.#reprobeAtMs.delete(name);
       return true;
     }
     const { nowMs, timing } = this.#context;
-    if ((this.#askAtMs.get(name) ?? nowMs) > nowMs) return false;
-    this.#askAtMs.set(name, nowMs + timing.repeatMs);
-    this.#forgetOn(node, instance);
+    if ((this.#reprobeAtMs.get(name) ?? nowMs) > nowMs) return false;
+    this.#reprobeAtMs.set(name, nowMs + timing.repeatMs);
+    this.#reprobe(node, instance);
     return false;
   }
 
   #forget(name: string): void {
     this.#quietSince.delete(name);
-    this.#askAtMs.delete(name);
+    this.#reprobeAtMs.delete(name);
   }
 
-  #forgetOn(node: string, resource: string): void {
+  #reprobe(node: string, resource: string): void {
     const { replica, outbox } = this.#context;
     const { term } = replica.consensus;
     outbox.send(node, {
@@ -175,7 +175,7 @@ export class Arrivals {
     }
     for (const { name, status, incarnation } of members.values()) {
       if (status !== 'admitted') continue;
-      const entry = this.#board.current(name, incarnation);
+      const entry = this.#reports.current(name, incarnation);
       if (!entry || entry.inFlight.includes(`${instance}_migrate_to_0`)) return false;
     }
     return true;
@@ -183,7 +183,7 @@ export class Arrivals {
 }
 
 /** Returns the term and transition that ordered the instance's newest operation. */
-function newestOrder(entry: BoardEntry, instance: string): ReturnType<typeof readTransitionKey> {
+function newestOrder(entry: ReportedState, instance: string): ReturnType<typeof readTransitionKey> {
   const history = entry.histories.get(instance);
   return readTransitionKey((history && newestRecord(history)?.transitionKey) ?? '');
 }

@@ -10,15 +10,15 @@ interface Outstanding {
 }
 
 /** Interval at which an acknowledged command is resent until it has finished, in milliseconds. */
-const ASK_AGAIN_MS = 1000;
+const RESEND_AFTER_ACK_MS = 1000;
 /** Lowest feature level at which a node distinguishes a resent command that it is executing from a stale one. */
-const KNOWS_ITS_WORK = 2;
+const RESEND_AFTER_ACK_LEVEL = 2;
 
 /**
  * Sends the commands of one transition and resends each until it has finished. A node ignores a duplicate of a running
  * command, repeats the result of a finished one, and starts or refuses one that it never received.
  */
-export class CommandDesk {
+export class CommandSender {
   readonly #context: NodeContext;
   readonly #outstanding = new Map<number, Outstanding>();
 
@@ -45,7 +45,7 @@ export class CommandDesk {
       if (!entry || entry.to !== from || entry.command.token.transition !== transition || entry.received)
         continue;
       entry.received = true;
-      entry.repeatAtMs = this.#context.nowMs + ASK_AGAIN_MS;
+      entry.repeatAtMs = this.#context.nowMs + RESEND_AFTER_ACK_MS;
     }
   }
 
@@ -64,7 +64,7 @@ export class CommandDesk {
     const { nowMs, timing, outbox } = this.#context;
     for (const entry of this.#outstanding.values()) {
       if (entry.repeatAtMs > nowMs || !this.#isRepeated(entry)) continue;
-      entry.repeatAtMs = nowMs + (entry.received ? ASK_AGAIN_MS : timing.repeatMs);
+      entry.repeatAtMs = nowMs + (entry.received ? RESEND_AFTER_ACK_MS : timing.repeatMs);
       outbox.send(entry.to, entry.command);
     }
   }
@@ -77,6 +77,6 @@ export class CommandDesk {
   }
 
   #isRepeated({ received }: Outstanding): boolean {
-    return !received || this.#context.replica.state.featureLevel >= KNOWS_ITS_WORK;
+    return !received || this.#context.replica.state.featureLevel >= RESEND_AFTER_ACK_LEVEL;
   }
 }

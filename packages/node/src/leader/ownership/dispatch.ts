@@ -1,21 +1,21 @@
 import type { GraphAction } from '@holdfast/model';
-import { type GraphWalker, placeOf } from '@holdfast/transition';
+import { executingNode, type GraphWalker } from '@holdfast/transition';
 import type { NodeContext } from '../../node-context.ts';
 import type { Holding, ReplicatedCommand } from '../../replicated/command.ts';
-import type { MemberBoard } from '../members/member-board.ts';
-import type { PlanSchedule } from '../transitions/plan-schedule.ts';
-import type { TransitionsUnderWay } from '../transitions/transitions-under-way.ts';
-import { CommandDesk } from './command-desk.ts';
-import { instanceOf, type OwnershipDesk } from './ownership-desk.ts';
-import { hasOpenProbe, type ProbeSurvey } from './probe-survey.ts';
+import type { ReportRegistry } from '../members/member-board.ts';
+import type { TransitionSchedule } from '../transitions/plan-schedule.ts';
+import type { ActiveTransitions } from '../transitions/transitions-under-way.ts';
+import { CommandSender } from './command-desk.ts';
+import { instanceOf, type OwnershipTracker } from './ownership-desk.ts';
+import { hasOpenProbe, type ProbeTracker } from './probe-survey.ts';
 
 /** The leader components that the dispatcher uses. */
 export interface DispatchParts {
-  readonly board: MemberBoard;
-  readonly current: TransitionsUnderWay;
-  readonly schedule: PlanSchedule;
-  readonly ownership: OwnershipDesk;
-  readonly survey: ProbeSurvey;
+  readonly reports: ReportRegistry;
+  readonly current: ActiveTransitions;
+  readonly schedule: TransitionSchedule;
+  readonly ownership: OwnershipTracker;
+  readonly survey: ProbeTracker;
 }
 
 interface Dispatched {
@@ -29,19 +29,19 @@ interface Dispatched {
 const STARTING: ReadonlySet<string> = new Set(['start', 'promote', 'migrate_to', 'migrate_from']);
 
 /** Operations that delete a resource's history on a node. */
-const FORGETTING: ReadonlySet<string> = new Set(['delete', 'lrm_delete']);
+const DELETES_HISTORY: ReadonlySet<string> = new Set(['delete', 'lrm_delete']);
 
 /** Sends a transition's actions to the nodes. A start waits for probes, the start gate and a committed grant. */
-export class Dispatch {
-  readonly commands: CommandDesk;
+export class ActionDispatcher {
+  readonly commands: CommandSender;
   /** Number of the transition being executed. */
   readonly #transition: number;
   readonly #context: NodeContext;
-  readonly #board: MemberBoard;
-  readonly #ownership: OwnershipDesk;
-  readonly #survey: ProbeSurvey;
-  readonly #current: TransitionsUnderWay;
-  readonly #schedule: PlanSchedule;
+  readonly #reports: ReportRegistry;
+  readonly #ownership: OwnershipTracker;
+  readonly #survey: ProbeTracker;
+  readonly #current: ActiveTransitions;
+  readonly #schedule: TransitionSchedule;
   /** `migrate_to` actions that wait for their target to acknowledge the grant. */
   #unannounced: Dispatched[] = [];
   /** Actions that found the same migration step already in progress. */
@@ -50,23 +50,26 @@ export class Dispatch {
   constructor(context: NodeContext, transition: number, parts: DispatchParts) {
     this.#transition = transition;
     this.#context = context;
-    this.#board = parts.board;
+    this.#reports = parts.reports;
     this.#ownership = parts.ownership;
     this.#survey = parts.survey;
     this.#current = parts.current;
     this.#schedule = parts.schedule;
-    this.commands = new CommandDesk(context);
+    this.commands = new CommandSender(context);
   }
 
   /** Dispatches actions that the walker has marked as in flight. Those that must wait are put back. */
-  begin(walker: GraphWalker, actions: readonly GraphAction[]): void {
+  dispatch(walker: GraphWalker, actions: readonly GraphAction[]): void {
     const unannounced = this.#unannounced;
     this.#unannounced = [];
-    for (const each of unannounced) this.#goOn(walker, each);
+    for (const each of unannounced) this.#resume(walker, each);
     const ready: Dispatched[] = [];
     const deferred: number[] = [];
     for (const action of actions) {
-      if (FORGETTING.has(action.operation) && this.#ownership.needsRecord(action, placeOf(action))) {
+      if (
+        DELETES_HISTORY.has(action.operation) &&
+        this.#ownership.needsHistory(action, executingNode(action))
+      ) {
         // The history is still needed. Skip the deletion; the next transition will schedule it again.
         walker.complete(action.id, true);
         continue;
@@ -85,7 +88,7 @@ export class Dispatch {
       else if (prepared === 'impossible') this.#fail(walker, action, 'its member is not there');
       else ready.push(prepared);
     }
-    for (const id of deferred) walker.putBack(id);
+    for (const id of deferred) walker.requeue(id);
     this.#survey.review(walker);
     this.#grantAndSend(walker, ready);
   }
@@ -94,18 +97,21 @@ export class Dispatch {
   #isInProgress(action: GraphAction): boolean {
     const { operation, resource } = action;
     if (!operation.startsWith('migrate_') || !resource) return false;
-    return this.#board.get(placeOf(action))?.inFlight.includes(`${resource.id}_${operation}_0`) === true;
+    return (
+      this.#reports.get(executingNode(action))?.inFlight.includes(`${resource.id}_${operation}_0`) === true
+    );
   }
 
   #fail(walker: GraphWalker, action: GraphAction, reason: string): void {
     walker.complete(action.id, false);
-    this.#schedule.changed(`${action.operationKey}: ${reason}`);
+    this.#schedule.invalidate(`${action.operationKey}: ${reason}`);
   }
 
   #prepare(walker: GraphWalker, action: GraphAction): Dispatched | 'wait' | 'impossible' {
-    const node = placeOf(action);
+    const node = executingNode(action);
     const record = this.#context.replica.state.members.get(node);
-    if (record?.status !== 'admitted' || !this.#board.current(node, record.incarnation)) return 'impossible';
+    if (record?.status !== 'admitted' || !this.#reports.current(node, record.incarnation))
+      return 'impossible';
     const { incarnation } = record;
     if (!STARTING.has(action.operation)) return { action, node, incarnation, holding: undefined };
     // Rule 6: nothing starts on a node until all probes of its current incarnation are recorded.
@@ -145,17 +151,17 @@ export class Dispatch {
       if (this.#current.find(this.#transition) === undefined) return;
       for (const each of free) {
         if (outcomes === null) this.#fail(walker, each.action, 'the grant was not committed');
-        else this.#goOn(walker, each);
+        else this.#resume(walker, each);
       }
     });
   }
 
   /** Sends an action that was waiting, unless it has timed out or its transition was aborted. */
-  #goOn(walker: GraphWalker, each: Dispatched): void {
+  #resume(walker: GraphWalker, each: Dispatched): void {
     const { id } = each.action;
     if (walker.stateOf(id) !== 'inFlight') return;
     // S7: the transition was aborted, possibly for a dependency of this start. The next one reuses the grant.
-    if (walker.phase === 'draining') walker.putBack(id);
+    if (walker.phase === 'draining') walker.requeue(id);
     else this.#sendAnnounced(walker, each);
   }
 
@@ -193,11 +199,12 @@ export class Dispatch {
     const reason = `it may still be active on ${names}`;
     const { instance: resource, node } = holding;
     const subject = action.resource ? instanceOf(action.resource) : resource;
-    const isOld = this.#current.refused.get(subject) === reason && this.#current.barred.delete(subject);
+    const isRepeatedRefusal =
+      this.#current.refused.get(subject) === reason && this.#current.barred.delete(subject);
     this.#current.refused.set(subject, reason);
     const text = `${action.operationKey} on ${node}: ${reason}`;
     this.#context.outbox.log('error', 'start-refused', text, { resource, node, rivals });
-    if (isOld) {
+    if (isRepeatedRefusal) {
       walker.complete(action.id, false);
       return false;
     }

@@ -6,10 +6,10 @@ import type { Holder, Holding } from '../../replicated/command.ts';
 import { holdingSubject } from '../../replicated/configuration-facts.ts';
 import { newlyExclusive } from '../../replicated/newly-exclusive.ts';
 import { neverRan } from '../engine-input/never-ran.ts';
-import type { BoardEntry, MemberBoard } from '../members/member-board.ts';
+import type { ReportedState, ReportRegistry } from '../members/member-board.ts';
 import { holdingName } from './arrivals.ts';
-import { judge } from './holding-evidence.ts';
-import type { OwnershipDesk } from './ownership-desk.ts';
+import { assessOwnership } from './holding-evidence.ts';
+import type { OwnershipTracker } from './ownership-desk.ts';
 
 /** Prefix of the audit record for a resource that was found active on two nodes. */
 export const RUNNING_TWICE = 'running-twice';
@@ -19,19 +19,19 @@ export const RUNNING_TWICE = 'running-twice';
  * hand, or a configuration change made it exclusive. The log must name their owner like any other (S2), or they would
  * be started elsewhere without fencing once the node is lost.
  */
-export class FoundCopies {
+export class DiscoveredInstances {
   readonly #context: NodeContext;
-  readonly #board: MemberBoard;
+  readonly #reports: ReportRegistry;
   /** Grants that are in flight. */
   readonly #granting = new Set<string>();
   /** Duplicate instances that have already been audited. */
-  readonly #told = new Set<string>();
-  readonly #ownership: OwnershipDesk;
+  readonly #audited = new Set<string>();
+  readonly #ownership: OwnershipTracker;
   #configuration: NodeContext['replica']['state']['configuration'];
 
-  constructor(context: NodeContext, board: MemberBoard, ownership: OwnershipDesk) {
+  constructor(context: NodeContext, reports: ReportRegistry, ownership: OwnershipTracker) {
     this.#context = context;
-    this.#board = board;
+    this.#reports = reports;
     this.#ownership = ownership;
     this.#configuration = context.replica.state.configuration;
   }
@@ -47,7 +47,7 @@ export class FoundCopies {
       if (role !== undefined) holdings.push(role);
       if (facts.isExclusive(id)) holdings.push(id);
     }
-    this.#look(member, holdings);
+    this.#grantIfActive(member, holdings);
   }
 
   /** Checks the resources that a configuration change made exclusive. Applying the entry covers the lost nodes. */
@@ -56,13 +56,14 @@ export class FoundCopies {
     this.#configuration = this.#context.replica.state.configuration;
     const holdings = newlyExclusive(before.configuration, this.#configuration.configuration, FEATURE_LEVEL);
     if (holdings.length === 0) return;
-    for (const member of this.#context.replica.state.members.keys()) this.#look(member, holdings, true);
+    for (const member of this.#context.replica.state.members.keys())
+      this.#grantIfActive(member, holdings, true);
   }
 
-  #look(member: string, instances: readonly string[], changed = false): void {
+  #grantIfActive(member: string, instances: readonly string[], changed = false): void {
     const { state, facts } = this.#context.replica;
     const record = state.members.get(member);
-    const entry = record?.status === 'admitted' && this.#board.current(member, record.incarnation);
+    const entry = record?.status === 'admitted' && this.#reports.current(member, record.incarnation);
     if (!entry) return;
     const { incarnation } = record;
     const found: Holding[] = [];
@@ -70,13 +71,13 @@ export class FoundCopies {
       const holders = state.holders.get(instance) ?? [];
       if (holders.some((each) => each.node === member && each.incarnation === incarnation)) continue;
       const isKnown = (history: ResourceHistory) => !neverRan(state, record, entry, history);
-      if (!isHere(entry, instance, isKnown)) continue;
+      if (!isActiveOnNode(entry, instance, isKnown)) continue;
       const holding = { instance, node: member, incarnation };
       found.push(holding);
       // Several instances are expected of a clone that was just deleted, or that a change has made exclusive.
       const isDeleted = facts.definitionOf(holdingSubject(instance).resource) === undefined;
       if (!changed && !isDeleted && !this.#granting.has(holdingName(holding)))
-        this.#noteTwice(instance, member, holders);
+        this.#auditDuplicate(instance, member, holders);
     }
     this.#grant(member, found);
   }
@@ -85,16 +86,16 @@ export class FoundCopies {
    * Audits a violation of S1, caused by a manual start or by the init system at boot. The next transition stops the
    * instances, so the incident must be recorded for later analysis.
    */
-  #noteTwice(instance: string, member: string, holders: readonly Holder[]): void {
+  #auditDuplicate(instance: string, member: string, holders: readonly Holder[]): void {
     const { replica, outbox, wallMs } = this.#context;
     const others = holders.filter(({ node, arriving }) => node !== member && !arriving);
     const active = others.filter(({ node, incarnation }) => {
-      const entry = this.#board.current(node, incarnation);
-      return entry !== undefined && isHere(entry, instance, () => true);
+      const entry = this.#reports.current(node, incarnation);
+      return entry !== undefined && isActiveOnNode(entry, instance, () => true);
     });
     const key = `${instance} ${member}`;
-    if (active.length === 0 || this.#told.has(key)) return;
-    this.#told.add(key);
+    if (active.length === 0 || this.#audited.has(key)) return;
+    this.#audited.add(key);
     const where = `found on ${member} while it ran on ${active.map(({ node }) => node).join(', ')}`;
     outbox.log('error', 'running-twice', `${instance} was ${where}`, { resource: instance, node: member });
     const who = replica.consensus.self;
@@ -120,8 +121,8 @@ export class FoundCopies {
  * probed, and neither is a failed stop with no known instance. A promoted role must have been observed, or an instance
  * that merely failed would block the promotion of all others.
  */
-function isHere(
-  entry: BoardEntry,
+function isActiveOnNode(
+  entry: ReportedState,
   instance: string,
   isKnown: (history: ResourceHistory) => boolean,
 ): boolean {
@@ -129,8 +130,10 @@ function isHere(
   if (!promotedRole) {
     const history = entry.histories.get(instance);
     if (history === undefined || isFailedProbe(history) || !isKnown(history)) return false;
-    return judge(entry, instance) === 'held';
+    return assessOwnership(entry, instance) === 'held';
   }
-  const copies = [...entry.histories.values()].filter(({ id }) => holdingSubject(id).resource === resource);
-  return copies.some(isFoundPromoted);
+  const instanceHistories = [...entry.histories.values()].filter(
+    ({ id }) => holdingSubject(id).resource === resource,
+  );
+  return instanceHistories.some(isFoundPromoted);
 }

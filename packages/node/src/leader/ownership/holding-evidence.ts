@@ -1,20 +1,21 @@
 import type { ResourceHistory } from '@holdfast/model';
 import { isNotInstalled, provesNotPromoted, provesStopped } from '../../member/operation-history.ts';
 import { holdingSubject } from '../../replicated/configuration-facts.ts';
-import type { BoardEntry } from '../members/member-board.ts';
+import type { ReportedState } from '../members/member-board.ts';
 
 /**
  * Checks an ownership record against its node's reports: `held` if the instance is there, `released` if it certainly is
  * not. A missing agent proves nothing, unless the record dates from an earlier boot of the host.
  *
- * @param life the incarnation named in the ownership record
+ * @param ownerIncarnation the incarnation named in the ownership record
  */
-export function judge(
-  entry: BoardEntry,
+export function assessOwnership(
+  entry: ReportedState,
   holding: string,
-  life = entry.incarnation,
+  ownerIncarnation = entry.incarnation,
 ): 'held' | 'released' | 'unknown' {
-  const isAbsent = (history: ResourceHistory) => isNotInstalled(history) && life < entry.bootSince;
+  const isAbsent = (history: ResourceHistory) =>
+    isNotInstalled(history) && ownerIncarnation < entry.bootSince;
   const { resource, promotedRole } = holdingSubject(holding);
   if (!promotedRole) {
     const history = entry.histories.get(holding);
@@ -33,7 +34,7 @@ export function judge(
 }
 
 /** Returns true if a node has reported a history for the owned instance or role. */
-export function hasRecord({ histories }: BoardEntry, holding: string): boolean {
+export function hasRecord({ histories }: ReportedState, holding: string): boolean {
   const { resource, promotedRole } = holdingSubject(holding);
   if (!promotedRole) return histories.has(holding);
   return [...histories.keys()].some((id) => holdingSubject(id).resource === resource);

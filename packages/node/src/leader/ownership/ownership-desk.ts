@@ -3,22 +3,22 @@ import type { NodeContext } from '../../node-context.ts';
 import type { Holding, ReplicatedCommand } from '../../replicated/command.ts';
 import { holdingSubject } from '../../replicated/configuration-facts.ts';
 import type { MemberRecord } from '../../replicated/member-record.ts';
-import { isHeir } from '../../replicated/retirement.ts';
+import { mayBeRenamedTo } from '../../replicated/retirement.ts';
 import { rivalsOf } from '../../replicated/start-gate.ts';
 import { hasArrived } from '../engine-input/interrupted-migrations.ts';
-import type { BoardEntry, MemberBoard } from '../members/member-board.ts';
-import type { TransitionsUnderWay } from '../transitions/transitions-under-way.ts';
-import { Arrivals, holdingName } from './arrivals.ts';
-import { hasRecord, judge } from './holding-evidence.ts';
+import type { ReportedState, ReportRegistry } from '../members/member-board.ts';
+import type { ActiveTransitions } from '../transitions/transitions-under-way.ts';
+import { holdingName, MigrationTargets } from './arrivals.ts';
+import { assessOwnership, hasRecord } from './holding-evidence.ts';
 
 /** Operations that make a resource active somewhere and so need a grant in the log first (S2). */
-const GRANTED: ReadonlySet<string> = new Set(['start', 'migrate_to', 'migrate_from', 'promote']);
+const NEEDS_GRANT: ReadonlySet<string> = new Set(['start', 'migrate_to', 'migrate_from', 'promote']);
 
 /** The two steps of a live migration. The target may receive the service without running any operation itself. */
 const MIGRATING: ReadonlySet<string> = new Set(['migrate_to', 'migrate_from']);
 const ARRIVING = { arriving: true } as const;
 /** Lowest feature level at which every leader records the completion of a migration whose source is in the log. */
-const RECORDS_SOURCE = 7;
+const MIGRATION_SOURCE_LEVEL = 7;
 
 /** The changes to ownership records that one node's reports call for. */
 interface Findings {
@@ -32,11 +32,11 @@ interface Findings {
 }
 
 /** Maintains the log's records of which node may run each exclusive instance, and checks starts against them. */
-export class OwnershipDesk {
-  readonly arrivals: Arrivals;
+export class OwnershipTracker {
+  readonly arrivals: MigrationTargets;
   readonly #context: NodeContext;
-  readonly #board: MemberBoard;
-  readonly #current: TransitionsUnderWay;
+  readonly #reports: ReportRegistry;
+  readonly #current: ActiveTransitions;
   /** Per ownership record name, the last transition that dispatched a start for it. */
   readonly #dispatched = new Map<string, number>();
   readonly #releasing = new Set<string>();
@@ -46,11 +46,11 @@ export class OwnershipDesk {
   readonly #held = new WeakSet<ResourceHistory>();
   #reviewed = '';
 
-  constructor(context: NodeContext, board: MemberBoard, current: TransitionsUnderWay) {
+  constructor(context: NodeContext, reports: ReportRegistry, current: ActiveTransitions) {
     this.#context = context;
-    this.#board = board;
+    this.#reports = reports;
     this.#current = current;
-    this.arrivals = new Arrivals(context, { board, current, dispatched: this.#dispatched });
+    this.arrivals = new MigrationTargets(context, { reports, current, dispatched: this.#dispatched });
   }
 
   advance(): void {
@@ -79,7 +79,7 @@ export class OwnershipDesk {
 
   /** Returns the ownership record that must be committed before this action, or undefined if it needs none. */
   holdingFor(action: GraphAction, node: string): Holding | undefined {
-    if (!GRANTED.has(action.operation) || !action.resource) return undefined;
+    if (!NEEDS_GRANT.has(action.operation) || !action.resource) return undefined;
     const { facts } = this.#context.replica;
     const own = instanceOf(action.resource);
     const role = action.operation === 'promote' ? facts.promotedRole(own) : undefined;
@@ -90,7 +90,7 @@ export class OwnershipDesk {
     const { members, featureLevel } = this.#context.replica.state;
     const on = (name: string) => ({ node: name, incarnation: members.get(name)?.incarnation ?? 0 });
     const from =
-      action.operation === 'migrate_to' && featureLevel >= RECORDS_SOURCE ? { from: on(node) } : {};
+      action.operation === 'migrate_to' && featureLevel >= MIGRATION_SOURCE_LEVEL ? { from: on(node) } : {};
     return { instance, ...on(holder), ...(MIGRATING.has(action.operation) ? ARRIVING : {}), ...from };
   }
 
@@ -130,8 +130,8 @@ export class OwnershipDesk {
       const { definition } = former;
       if (definition.kind !== 'primitive' || definition.type === successor.type) continue;
       const started = { ...successor, id: definition.id, params: definition.params };
-      if (!isHeir({ ...former, definition: started }, successor)) continue;
-      const typeOn = ({ node, instance }: Holding) => this.#board.get(node)?.histories.get(instance)?.type;
+      if (!mayBeRenamedTo({ ...former, definition: started }, successor)) continue;
+      const typeOn = ({ node, instance }: Holding) => this.#reports.get(node)?.histories.get(instance)?.type;
       rivals.push(...held.filter((each) => typeOn(each) === successor.type));
     }
     return rivals;
@@ -147,7 +147,7 @@ export class OwnershipDesk {
    * e.g. after a refused start of a resource that was later deleted. Without it the same service could never start
    * again.
    */
-  needsRecord({ resource: about }: GraphAction, member: string): boolean {
+  needsHistory({ resource: about }: GraphAction, member: string): boolean {
     if (!about) return false;
     const own = instanceOf(about);
     const { holdings, holders } = this.#context.replica.state;
@@ -169,7 +169,7 @@ export class OwnershipDesk {
     const { replica } = this.#context;
     const record = replica.state.members.get(member);
     if (record?.status !== 'admitted') return;
-    const entry = this.#board.current(member, record.incarnation);
+    const entry = this.#reports.current(member, record.incarnation);
     if (!entry) return;
     this.#awaitingBarrier.delete(member);
     const stopped: Holding[] = [];
@@ -192,8 +192,8 @@ export class OwnershipDesk {
           continue;
         const { since: _, ...held } = holder;
         const holding: Holding = { instance, ...held };
-        const isUnseen = this.#endedUnseen(holding, record, entry);
-        const evidence = isUnseen ? 'released' : judge(entry, instance, incarnation);
+        const isUnseen = this.#stoppedUnobserved(holding, record, entry);
+        const evidence = isUnseen ? 'released' : assessOwnership(entry, instance, incarnation);
         if (evidence === 'held' && history) this.#held.add(history);
         if (evidence === 'unknown' || this.#releasing.has(holdingName(holding))) continue;
         if (evidence === 'released') {
@@ -203,7 +203,11 @@ export class OwnershipDesk {
             (isUnseen
               ? arrivals.isQuiet(holding)
               : arrivals.isFresh(holding, entry) && !arrivals.needsStop(holding, entry));
-          if (fresh && this.#isSettled(holding, entry) && (isUnseen || !this.#isUnlooked(holding, entry)))
+          if (
+            fresh &&
+            this.#isSettled(holding, entry) &&
+            (isUnseen || !this.#hasUnprobedInstance(holding, entry))
+          )
             stopped.push(holding);
         } else if (!isNeeded) reported.push(holding);
         else if (incarnation < record.incarnation) moved.push(holding);
@@ -226,7 +230,11 @@ export class OwnershipDesk {
    * Returns true if the node has no history for an ownership record and will never get one. Unless released, the record
    * would block the same service under another name, and the node could never leave.
    */
-  #endedUnseen({ instance, incarnation }: Holding, { probed }: MemberRecord, entry: BoardEntry): boolean {
+  #stoppedUnobserved(
+    { instance, incarnation }: Holding,
+    { probed }: MemberRecord,
+    entry: ReportedState,
+  ): boolean {
     if (hasRecord(entry, instance)) return false;
     const { state, facts } = this.#context.replica;
     const { resource } = holdingSubject(instance);
@@ -241,7 +249,7 @@ export class OwnershipDesk {
    * Returns true if the promoted instance may be one that the node owns but has no history for, because an operator
    * cleared it. The histories of the other instances prove nothing about that one.
    */
-  #isUnlooked({ instance, node: member }: Holding, { histories }: BoardEntry): boolean {
+  #hasUnprobedInstance({ instance, node: member }: Holding, { histories }: ReportedState): boolean {
     const { resource, promotedRole } = holdingSubject(instance);
     if (!promotedRole) return false;
     const { holdings, holders } = this.#context.replica.state;
@@ -279,7 +287,7 @@ export class OwnershipDesk {
   /**
    * Returns true if no earlier start can still take effect on the node. Requests a barrier if one may be in transit.
    */
-  #isSettled(holding: Holding, entry: BoardEntry): boolean {
+  #isSettled(holding: Holding, entry: ReportedState): boolean {
     const { resource, promotedRole } = holdingSubject(holding.instance);
     const prefix = promotedRole ? resource : holding.instance;
     if (entry.inFlight.some((key) => key.startsWith(`${prefix}_`) || key.startsWith(`${prefix}:`)))

@@ -1,22 +1,22 @@
-import { type GraphWalker, isProbe, placeOf } from '@holdfast/transition';
+import { executingNode, type GraphWalker, isProbe } from '@holdfast/transition';
 import type { NodeContext } from '../../node-context.ts';
 import type { ReplicatedCommand } from '../../replicated/command.ts';
-import type { MemberBoard } from '../members/member-board.ts';
+import type { ReportRegistry } from '../members/member-board.ts';
 
 /**
  * Commits a `probed` entry once all probes of an incarnation are recorded. Only then may it start resources (rule 6).
  */
-export class ProbeSurvey {
+export class ProbeTracker {
   readonly #context: NodeContext;
-  readonly #board: MemberBoard;
+  readonly #reports: ReportRegistry;
   /** The nodes, with their incarnation, whose probes are part of the current transition. */
   readonly #unprobed = new Map<string, number>();
   /** Number of proposals in flight. */
   #recording = 0;
 
-  constructor(context: NodeContext, board: MemberBoard) {
+  constructor(context: NodeContext, reports: ReportRegistry) {
     this.#context = context;
-    this.#board = board;
+    this.#reports = reports;
   }
 
   /** Whether a `probed` entry is in flight. */
@@ -25,10 +25,10 @@ export class ProbeSurvey {
   }
 
   /** Called when a transition is computed. It contains the probes of every node that has reported but is unprobed. */
-  begin(): void {
+  start(): void {
     this.#unprobed.clear();
     for (const { name, status, probed, incarnation } of this.#context.replica.state.members.values()) {
-      const isKnown = this.#board.current(name, incarnation) !== undefined;
+      const isKnown = this.#reports.current(name, incarnation) !== undefined;
       if (status === 'admitted' && !probed && isKnown) this.#unprobed.set(name, incarnation);
     }
   }
@@ -56,5 +56,5 @@ export class ProbeSurvey {
 
 /** Returns true if the transition has an unfinished probe on this node. */
 export function hasOpenProbe(walker: GraphWalker, node: string): boolean {
-  return walker.hasOpen((action) => isProbe(action) && placeOf(action) === node);
+  return walker.hasOpen((action) => isProbe(action) && executingNode(action) === node);
 }

@@ -1,8 +1,8 @@
 import type { ActionGraph, Configuration } from '@holdfast/model';
-import { isProbe, placeOf } from '@holdfast/transition';
+import { executingNode, isProbe } from '@holdfast/transition';
 import { holdingSubject } from '../../replicated/configuration-facts.ts';
 import type { Holdings } from '../../replicated/holdings.ts';
-import { Families } from './independent-part.ts';
+import { ResourceFamilies } from './independent-part.ts';
 import { dependsOn } from './probed-last.ts';
 
 /**
@@ -10,7 +10,7 @@ import { dependsOn } from './probed-last.ts';
  * policy engine assumes that the instance is stopped, and would stop its dependents. A probe that finds it running
  * aborts the transition.
  */
-export function withHeldProbedFirst(
+export function withOwnedProbedFirst(
   graph: ActionGraph,
   holdings: Holdings,
   configuration: Configuration,
@@ -19,10 +19,10 @@ export function withHeldProbedFirst(
     ({ action }) =>
       isProbe(action) &&
       action.resource !== undefined &&
-      holdings.wasGranted(holdingSubject(action.resource.id).resource, placeOf(action), 0),
+      holdings.wasGranted(holdingSubject(action.resource.id).resource, executingNode(action), 0),
   );
   if (probes.length === 0) return graph;
-  const families = new Families(configuration);
+  const families = new ResourceFamilies(configuration);
   const byFamily = Map.groupBy(probes, ({ action }) => families.of(action.resource?.id ?? ''));
   byFamily.delete(undefined);
   const byId = new Map(graph.synapses.map((synapse) => [synapse.action.id, synapse]));

@@ -5,7 +5,7 @@ import {
   primitivesOf,
   type Resource,
 } from '@holdfast/model';
-import { placeOf } from '@holdfast/transition';
+import { executingNode } from '@holdfast/transition';
 import { holdingSubject } from '../../replicated/configuration-facts.ts';
 
 /** Operations that activate an instance. None may run on a node until all its probes are recorded (rule 6). */
@@ -15,16 +15,16 @@ const STARTING: ReadonlySet<string> = new Set(['start', 'promote', 'migrate_to',
  * Partitions resources into families (union-find): those connected by groups, clones, bundles, orders or colocations.
  * Tags and templates connect their resources only if such a constraint names them.
  */
-export class Families {
+export class ResourceFamilies {
   readonly #parents = new Map<string, string>();
   readonly #bundles: readonly string[];
 
   constructor({ resources, constraints, tags }: Configuration) {
     for (const resource of resources) this.#add(resource, resource.id);
     this.#bundles = resources.filter(({ kind }) => kind === 'bundle').map(({ id }) => id);
-    const stoodFor = new Map<string, readonly string[]>(tags.map(({ id, members }) => [id, members]));
+    const expansions = new Map<string, readonly string[]>(tags.map(({ id, members }) => [id, members]));
     for (const { id, template } of resources.flatMap(primitivesOf))
-      if (template !== undefined) stoodFor.set(template, [...(stoodFor.get(template) ?? []), id]);
+      if (template !== undefined) expansions.set(template, [...(expansions.get(template) ?? []), id]);
     for (const constraint of constraints) {
       if (constraint.kind !== 'order' && constraint.kind !== 'colocation') continue;
       const { id, sets } = constraint;
@@ -34,7 +34,7 @@ export class Families {
           : [constraint.resource, constraint.withResource];
       for (const end of [...ends, ...sets.flatMap(({ members }) => members)])
         if (end !== undefined)
-          for (const resource of this.#parents.has(end) ? [end] : (stoodFor.get(end) ?? [end]))
+          for (const resource of this.#parents.has(end) ? [end] : (expansions.get(end) ?? [end]))
             this.#join(`constraint ${id}`, resource);
     }
   }
@@ -70,14 +70,14 @@ export class Families {
 }
 
 /** Restrictions on the part of a transition that may run concurrently with those in progress. */
-export interface Untouchable {
-  readonly families: Families;
+export interface ConcurrencyLimits {
+  readonly families: ResourceFamilies;
   /** Actions of earlier transitions that are still in flight. */
   readonly underWay: readonly GraphAction[];
   /** Returns true if all probes of the node are recorded. */
   readonly isProbed: (member: string) => boolean;
   /** Returns true for a probe that no action on another node waits for. @default always false */
-  readonly isAside?: (action: GraphAction) => boolean;
+  readonly isNonBlocking?: (action: GraphAction) => boolean;
 }
 
 /**
@@ -87,22 +87,22 @@ export interface Untouchable {
  */
 export function independentPart(
   graph: ActionGraph,
-  { families, underWay, isProbed, isAside = () => false }: Untouchable,
+  { families, underWay, isProbed, isNonBlocking = () => false }: ConcurrencyLimits,
 ): ActionGraph | undefined {
-  const aside = new Set(underWay.filter(isAside).map(nameOf));
+  const nonBlocking = new Set(underWay.filter(isNonBlocking).map(nameOf));
   const busy = new Set(
     underWay
-      .filter((each) => !aside.has(nameOf(each)))
+      .filter((each) => !nonBlocking.has(nameOf(each)))
       .map(({ resource }) => resource && families.of(resource.id)),
   );
   const isHeld = (action: GraphAction) => {
     if (action.kind === 'pseudo') return false;
-    if (aside.has(nameOf(action))) return true;
+    if (nonBlocking.has(nameOf(action))) return true;
     const family = action.resource && families.of(action.resource.id);
     if (action.kind !== 'resource' || family === undefined || busy.has(family)) return true;
     // An action on a guest depends on the resource that is the guest.
-    if (placeOf(action) !== action.onNode) return true;
-    return STARTING.has(action.operation) && !isProbed(placeOf(action));
+    if (executingNode(action) !== action.onNode) return true;
+    return STARTING.has(action.operation) && !isProbed(executingNode(action));
   };
   const held = new Set(graph.synapses.filter(({ action }) => isHeld(action)).map(({ action }) => action.id));
   for (let before = -1; before !== held.size; ) {
@@ -115,5 +115,5 @@ export function independentPart(
 }
 
 function nameOf(action: GraphAction): string {
-  return `${action.operationKey} ${placeOf(action)}`;
+  return `${action.operationKey} ${executingNode(action)}`;
 }

@@ -6,8 +6,8 @@ import {
 } from '@holdfast/model';
 
 /** Prefixes of the node attributes that the policy engine reads regardless of the configuration. */
-const ALWAYS = /^(#|master-|fail-count-|last-failure-)/;
-const ALWAYS_WHOLE = new Set([
+const BUILT_IN_PREFIX = /^(#|master-|fail-count-|last-failure-)/;
+const BUILT_IN_NAMES = new Set([
   'standby',
   'maintenance',
   'shutdown',
@@ -23,21 +23,21 @@ const namesByList = new WeakMap<readonly unknown[], ReadonlySet<string>>();
 
 /** Returns true if placement may depend on this node attribute. Agents set many that only they read. */
 export function mattersForPlacement(configuration: Configuration, name: string): boolean {
-  if (ALWAYS.test(name) || ALWAYS_WHOLE.has(name)) return true;
+  if (BUILT_IN_PREFIX.test(name) || BUILT_IN_NAMES.has(name)) return true;
   const lists: readonly (readonly unknown[])[] = Object.values(configuration);
   return lists.some((list) => namesIn(list).has(name));
 }
 
 /** Returns true if two configurations differ only in agent records and node attributes that placement ignores. */
-export function placesAlike(before: Configuration, after: Configuration): boolean {
+export function hasSamePlacement(before: Configuration, after: Configuration): boolean {
   const lists = Object.keys(after) as (keyof Configuration)[];
-  const isApart = (list: keyof Configuration) => list === 'nodes' || list === 'options';
-  if (lists.some((list) => !isApart(list) && before[list] !== after[list])) return false;
+  const isComparedSeparately = (list: keyof Configuration) => list === 'nodes' || list === 'options';
+  if (lists.some((list) => !isComparedSeparately(list) && before[list] !== after[list])) return false;
   const [options, others] = [before.options, after.options].map((blocks) => blocks.filter(setsSomething));
   if (options?.length !== others?.length || options?.some((block, at) => block !== others?.[at]))
     return false;
   const matters = (name: string) => mattersForPlacement(after, name);
-  return textOf(before.nodes, matters) === textOf(after.nodes, matters);
+  return serializeNodes(before.nodes, matters) === serializeNodes(after.nodes, matters);
 }
 
 /** Returns false for a block that holds only the replication records that agents store among the cluster options. */
@@ -46,7 +46,7 @@ function setsSomething({ pairs }: AttributeBlock): boolean {
 }
 
 /** Serializes the nodes without irrelevant attributes, and without the blocks that this leaves empty. */
-function textOf(nodes: readonly ConfiguredNode[], matters: (name: string) => boolean): string {
+function serializeNodes(nodes: readonly ConfiguredNode[], matters: (name: string) => boolean): string {
   const kept = ({ pairs, ...block }: AttributeBlock) => ({
     ...block,
     pairs: pairs.filter(({ name }) => name === undefined || matters(name)),

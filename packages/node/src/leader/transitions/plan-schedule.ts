@@ -2,11 +2,11 @@ import { NEVER } from '@holdfast/ports';
 import { isProbe } from '@holdfast/transition';
 import type { PolicyAnswer } from '../../io.ts';
 import type { NodeContext } from '../../node-context.ts';
-import { PlanCauses } from './plan-causes.ts';
-import type { TransitionsUnderWay } from './transitions-under-way.ts';
+import { TransitionCauses } from './plan-causes.ts';
+import type { ActiveTransitions } from './transitions-under-way.ts';
 
 /** The outcome of a finished transition. */
-export interface Conclusion {
+export interface TransitionOutcome {
   /** Whether all actions were completed. */
   readonly complete: boolean;
   /** Whether the graph had any actions. */
@@ -18,19 +18,19 @@ export interface Conclusion {
 const BACK_OFF_MS = 100;
 const BACK_OFF_MAX_MS = 5000;
 /** Minimum interval between transitions that are caused only by configuration changes, in milliseconds. */
-const APART_MS = 100;
+const MIN_INTERVAL_MS = 100;
 /** Time that running transitions get to finish before a lookahead, in milliseconds. Doubles with each lookahead. */
-const PATIENCE_MS = 100;
-const PATIENCE_MAX_MS = 5000;
+const LOOKAHEAD_DELAY_MS = 100;
+const LOOKAHEAD_DELAY_MAX_MS = 5000;
 
 /**
  * Decides when the policy engine runs next. A transition is computed as soon as something has changed and none is in
  * progress. If an aborted transition is slow to finish, a lookahead computes the actions that need not wait for it.
  */
-export class PlanSchedule {
-  readonly causes = new PlanCauses();
+export class TransitionSchedule {
+  readonly causes = new TransitionCauses();
   readonly #context: NodeContext;
-  readonly #current: TransitionsUnderWay;
+  readonly #current: ActiveTransitions;
   #outdated = true;
   /** Whether a pending change must be acted on at once. */
   #urgent = true;
@@ -38,14 +38,14 @@ export class PlanSchedule {
   #computedAtMs = Number.NEGATIVE_INFINITY;
   /** Whether the last computed transition was discarded as stale. */
   #discarded = false;
-  #fruitless = 0;
+  #runsWithoutProgress = 0;
   /** Whether all changes since the last transition are probe results. */
   #onlyProbes = false;
   #recheckAtMs = NEVER;
-  #lookAtMs = NEVER;
-  #patienceMs = PATIENCE_MS;
+  #lookaheadAtMs = NEVER;
+  #lookaheadDelayMs = LOOKAHEAD_DELAY_MS;
 
-  constructor(context: NodeContext, current: TransitionsUnderWay) {
+  constructor(context: NodeContext, current: ActiveTransitions) {
     this.#context = context;
     this.#current = current;
   }
@@ -56,17 +56,17 @@ export class PlanSchedule {
   }
 
   /** Records a change, aborts the transitions in progress, and requests a new one. */
-  changed(reason: string): void {
+  invalidate(reason: string): void {
     this.#note(reason);
     this.#onlyProbes = false;
     for (const { walker } of this.#current.walks) walker.abort();
   }
 
   /** Handles an unexpected probe result. The remaining probes continue, so that all results are evaluated together. */
-  surprised(reason: string): void {
+  unexpectedProbeResult(reason: string): void {
     if (!this.#outdated) this.#onlyProbes = true;
     this.#note(reason);
-    for (const { walker } of this.#current.walks) walker.wind(isProbe);
+    for (const { walker } of this.#current.walks) walker.abortExcept(isProbe);
   }
 
   #note(reason: string): void {
@@ -76,22 +76,22 @@ export class PlanSchedule {
     this.#outdated = true;
     this.#urgent = true;
     this.causes.note(reason);
-    if (walks.length > 0) this.lookLater();
+    if (walks.length > 0) this.scheduleLookahead();
   }
 
   /** Handles a configuration change. Changes in quick succession are batched into one transition. */
   reconfigured(): void {
     const urgent = this.#urgent;
-    this.renewed('the configuration changed');
+    this.invalidateAndRetry('the configuration changed');
     this.#urgent = urgent;
   }
 
   /** Like `changed`, but also resets the backoff, so that failed actions may be retried at once. */
-  renewed(reason: string): void {
-    this.#fruitless = 0;
+  invalidateAndRetry(reason: string): void {
+    this.#runsWithoutProgress = 0;
     this.#notBeforeMs = 0;
     this.#current.refused.clear();
-    this.changed(reason);
+    this.invalidate(reason);
   }
 
   /** Requests a new transition when the recheck timer expires, because time-based conditions may have changed. */
@@ -99,27 +99,29 @@ export class PlanSchedule {
     if (this.#context.nowMs < this.#recheckAtMs) return;
     // Fire only once. The next transition sets the timer again.
     this.#recheckAtMs = NEVER;
-    this.changed('it is time to check again');
+    this.invalidate('it is time to check again');
   }
 
-  get isPlanDue(): boolean {
-    return this.#context.nowMs >= this.#planAtMs();
+  get isTransitionDue(): boolean {
+    return this.#context.nowMs >= this.#transitionDueMs();
   }
 
   /** @param waiting true if no transition is being computed or executed, so that only time delays the next one */
   nextDeadlineMs(waiting: boolean): number {
     const { nowMs } = this.#context;
-    const planAtMs = this.#outdated && waiting ? this.#planAtMs() : NEVER;
+    const dueMs = this.#outdated && waiting ? this.#transitionDueMs() : NEVER;
     return Math.min(
       this.#recheckAtMs,
-      this.isLookDue ? NEVER : this.#lookAtMs,
+      this.isLookaheadDue ? NEVER : this.#lookaheadAtMs,
       // A transition that is already due waits only for missing reports, which need no timer.
-      planAtMs > nowMs ? planAtMs : NEVER,
+      dueMs > nowMs ? dueMs : NEVER,
     );
   }
 
-  #planAtMs(): number {
-    return this.#urgent ? this.#notBeforeMs : Math.max(this.#notBeforeMs, this.#computedAtMs + APART_MS);
+  #transitionDueMs(): number {
+    return this.#urgent
+      ? this.#notBeforeMs
+      : Math.max(this.#notBeforeMs, this.#computedAtMs + MIN_INTERVAL_MS);
   }
 
   /** Records that the computation of a transition has started. */
@@ -146,9 +148,9 @@ export class PlanSchedule {
   }
 
   /** Records that a transition has started, and sets the recheck timer. */
-  begun({ graph }: PolicyAnswer): void {
+  started({ graph }: PolicyAnswer): void {
     const { nowMs, wallMs, replica } = this.#context;
-    this.causes.begun();
+    this.causes.started();
     this.#recheckAtMs = nowMs + replica.facts.value('cluster-recheck-interval');
     const byMs = Number(graph.header['recheck-by'] ?? Number.NaN) * 1000;
     if (Number.isFinite(byMs))
@@ -156,13 +158,13 @@ export class PlanSchedule {
   }
 
   /** Handles a finished transition. @param isRemoving whether a deleted resource still ran when it was computed */
-  ended({ complete, hadActions, progress }: Conclusion, isRemoving: boolean): void {
+  finished({ complete, hadActions, progress }: TransitionOutcome, isRemoving: boolean): void {
     if (this.#current.walks.length === 0) {
-      this.#lookAtMs = NEVER;
-      this.#patienceMs = PATIENCE_MS;
-    } else if (this.#outdated) this.lookLater();
+      this.#lookaheadAtMs = NEVER;
+      this.#lookaheadDelayMs = LOOKAHEAD_DELAY_MS;
+    } else if (this.#outdated) this.scheduleLookahead();
     if (complete) {
-      this.#fruitless = 0;
+      this.#runsWithoutProgress = 0;
       if (hadActions) this.#current.refused.clear();
       // A resource that was stopped because it depended on a deleted one may now start again.
       if (isRemoving && progress > 0) this.#outdated = true;
@@ -170,29 +172,29 @@ export class PlanSchedule {
     }
     this.#outdated = true;
     if (progress > 0) {
-      this.#fruitless = 0;
+      this.#runsWithoutProgress = 0;
       return;
     }
-    this.#fruitless++;
-    if (this.#fruitless > 1) {
-      const waitMs = Math.min(BACK_OFF_MAX_MS, BACK_OFF_MS * 2 ** (this.#fruitless - 2));
+    this.#runsWithoutProgress++;
+    if (this.#runsWithoutProgress > 1) {
+      const waitMs = Math.min(BACK_OFF_MAX_MS, BACK_OFF_MS * 2 ** (this.#runsWithoutProgress - 2));
       this.#notBeforeMs = this.#context.nowMs + waitMs;
     }
   }
 
   /** Schedules a lookahead, because something has changed while a transition is still in progress. */
-  lookLater(): void {
-    if (this.#lookAtMs === NEVER) this.#lookAtMs = this.#context.nowMs + this.#patienceMs;
+  scheduleLookahead(): void {
+    if (this.#lookaheadAtMs === NEVER) this.#lookaheadAtMs = this.#context.nowMs + this.#lookaheadDelayMs;
   }
 
   /** Whether it is time to compute what need not wait: fencing, and actions independent of those in flight. */
-  get isLookDue(): boolean {
-    return this.#lookAtMs <= this.#context.nowMs;
+  get isLookaheadDue(): boolean {
+    return this.#lookaheadAtMs <= this.#context.nowMs;
   }
 
   /** Whether something has changed since the last lookahead. */
-  get hasNews(): boolean {
-    return this.#lookAtMs !== NEVER;
+  get hasPendingChanges(): boolean {
+    return this.#lookaheadAtMs !== NEVER;
   }
 
   /** Whether only probe results have arrived and more probes are outstanding, so that a lookahead should wait. */
@@ -201,9 +203,9 @@ export class PlanSchedule {
   }
 
   /** Records that a lookahead has started, and doubles the delay before the next. */
-  looking(): void {
+  lookaheadStarted(): void {
     this.causes.planning();
-    this.#lookAtMs = NEVER;
-    this.#patienceMs = Math.min(PATIENCE_MAX_MS, this.#patienceMs * 2);
+    this.#lookaheadAtMs = NEVER;
+    this.#lookaheadDelayMs = Math.min(LOOKAHEAD_DELAY_MAX_MS, this.#lookaheadDelayMs * 2);
   }
 }

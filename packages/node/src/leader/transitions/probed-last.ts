@@ -1,14 +1,14 @@
 import type { ActionGraph, Synapse } from '@holdfast/model';
-import { isProbe, placeOf } from '@holdfast/transition';
+import { executingNode, isProbe } from '@holdfast/transition';
 import { type ConfigurationFacts, holdingSubject } from '../../replicated/configuration-facts.ts';
 import type { RetiredResources } from '../../replicated/retired-resources.ts';
-import { isHeir } from '../../replicated/retirement.ts';
+import { mayBeRenamedTo } from '../../replicated/retirement.ts';
 
 /**
  * Orders the probe of a possibly renamed resource after the stop under its old name. An earlier probe would find the
  * old instance, whose disappearance a moment later would look like a failure.
  */
-export function withHeirsProbedLast(
+export function withRenamedProbedLast(
   graph: ActionGraph,
   retired: RetiredResources,
   facts: ConfigurationFacts,
@@ -21,12 +21,12 @@ export function withHeirsProbedLast(
   const byId = new Map(graph.synapses.map((synapse) => [synapse.action.id, synapse]));
   const synapses = graph.synapses.map((synapse) => {
     const { action } = synapse;
-    const heir = isProbe(action) ? facts.definitionOf(subjectOf(action)) : undefined;
-    if (heir === undefined) return synapse;
+    const renamed = isProbe(action) ? facts.definitionOf(subjectOf(action)) : undefined;
+    if (renamed === undefined) return synapse;
     const before = stops.filter((stop) => {
       const old = retired.get(subjectOf(stop.action));
-      const isHere = placeOf(stop.action) === placeOf(action);
-      return isHere && old && isHeir(old, heir) && !dependsOn(byId, stop, action.id);
+      const isHere = executingNode(stop.action) === executingNode(action);
+      return isHere && old && mayBeRenamedTo(old, renamed) && !dependsOn(byId, stop, action.id);
     });
     if (before.length === 0) return synapse;
     const inputs = [...new Set([...synapse.inputs, ...before.map((stop) => stop.action.id)])];

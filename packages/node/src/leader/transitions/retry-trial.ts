@@ -6,7 +6,7 @@ import {
   OP_STATUS,
   type ResourceHistory,
 } from '@holdfast/model';
-import { placeOf } from '@holdfast/transition';
+import { executingNode } from '@holdfast/transition';
 
 /** Operations that interrupt or move an active resource. */
 const DISRUPTIVE: ReadonlySet<string> = new Set(['stop', 'demote', 'migrate_to']);
@@ -69,6 +69,6 @@ export function disruptedBy({ synapses }: ActionGraph): Set<string> {
 export function startsOn({ synapses }: ActionGraph, resource: string, node: string): boolean {
   return synapses.some(
     ({ action }) =>
-      action.operation === 'start' && action.resource?.id === resource && placeOf(action) === node,
+      action.operation === 'start' && action.resource?.id === resource && executingNode(action) === node,
   );
 }

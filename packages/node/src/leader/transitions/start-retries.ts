@@ -3,7 +3,7 @@ import { NEVER } from '@holdfast/ports';
 import type { PolicyAnswer } from '../../io.ts';
 import type { NodeContext } from '../../node-context.ts';
 import { holdingSubject } from '../../replicated/configuration-facts.ts';
-import { forgetFailures } from './forget-failures.ts';
+import { clearFailures } from './forget-failures.ts';
 import { afterCleanup, disruptedBy, nodesToClear, startsOn } from './retry-trial.ts';
 
 interface Retry {
@@ -21,7 +21,7 @@ interface Retry {
 }
 
 /** The simulation of one retry: the policy engine computes its effect for each candidate node in turn. */
-interface Trial {
+interface RetrySimulation {
   readonly resource: string;
   readonly input: ClusterInformation;
   /** The remaining candidate nodes. The first is being simulated. */
@@ -48,9 +48,9 @@ export interface RetryPlanner {
 }
 
 /** Longest pause between two attempts. Milliseconds. */
-const LONGEST_PAUSE_MS = 15 * 60_000;
+const MAX_PAUSE_MS = 15 * 60_000;
 /** How long a resource must run beyond its last pause before the backoff is reset, in milliseconds. */
-const WELL_MS = 60_000;
+const STABLE_MS = 60_000;
 
 /**
  * Implements `start-retry-interval`: retries a resource that has failed on every eligible node, with exponential
@@ -62,7 +62,7 @@ export class StartRetries {
   readonly #context: NodeContext;
   readonly #planner: RetryPlanner;
   readonly #retries = new Map<string, Retry>();
-  #trial: Trial | undefined;
+  #simulation: RetrySimulation | undefined;
 
   constructor(context: NodeContext, planner: RetryPlanner) {
     this.#context = context;
@@ -70,14 +70,14 @@ export class StartRetries {
   }
 
   /** Updates the retries from the newest transition's exhausted resources, and drops any simulation as stale. */
-  learn(exhausted: NonNullable<PolicyAnswer['exhausted']>): void {
+  update(exhausted: NonNullable<PolicyAnswer['exhausted']>): void {
     const { nowMs } = this.#context;
     const now = new Map(Object.entries(exhausted));
-    this.#trial = undefined;
+    this.#simulation = undefined;
     for (const [id, retry] of this.#retries) {
       const nodes = now.get(id);
       Object.assign(retry, nodes ? { seenAtMs: nowMs, nodes } : { dueAtMs: undefined, obstacle: undefined });
-      if (nowMs > retry.seenAtMs + retry.pauseMs + WELL_MS) this.#retries.delete(id);
+      if (nowMs > retry.seenAtMs + retry.pauseMs + STABLE_MS) this.#retries.delete(id);
     }
     for (const [id, nodes] of now) {
       const firstMs = this.#firstPauseMs(id);
@@ -106,12 +106,12 @@ export class StartRetries {
   advance(): void {
     const { nowMs, autonomy } = this.#context;
     for (const [resource, retry] of this.#retries) {
-      if (this.#trial) return;
+      if (this.#simulation) return;
       if (retry.dueAtMs === undefined || retry.dueAtMs > nowMs) continue;
       const nodes = retry.nodes.filter((node) => autonomy.mayRetryStart(resource, node));
       if (nodes.length === 0) retry.dueAtMs = undefined;
       else {
-        this.#trial = {
+        this.#simulation = {
           resource,
           input: this.#planner.view(),
           nodes,
@@ -119,7 +119,7 @@ export class StartRetries {
           disrupted: new Set(),
           token: 0,
         };
-        this.#ask(this.#trial);
+        this.#simulateNext(this.#simulation);
       }
     }
   }
@@ -129,18 +129,18 @@ export class StartRetries {
    * @param isCurrent false if something has changed since the simulation started
    */
   computed(token: number, { graph }: PolicyAnswer, isCurrent: boolean): boolean {
-    const trial = this.#trial;
-    if (trial?.token !== token) return false;
-    const node = trial.nodes.shift() ?? '';
+    const simulation = this.#simulation;
+    if (simulation?.token !== token) return false;
+    const node = simulation.nodes.shift() ?? '';
     const disrupted = disruptedBy(graph);
-    for (const each of disrupted) trial.disrupted.add(each);
-    if (disrupted.size === 0 && startsOn(graph, trial.resource, node)) trial.harmless.push(node);
-    if (isCurrent && trial.nodes.length > 0) {
-      this.#ask(trial);
+    for (const each of disrupted) simulation.disrupted.add(each);
+    if (disrupted.size === 0 && startsOn(graph, simulation.resource, node)) simulation.harmless.push(node);
+    if (isCurrent && simulation.nodes.length > 0) {
+      this.#simulateNext(simulation);
       return false;
     }
-    this.#trial = undefined;
-    return isCurrent && this.#conclude(trial);
+    this.#simulation = undefined;
+    return isCurrent && this.#conclude(simulation);
   }
 
   nextDeadlineMs(): number {
@@ -151,14 +151,14 @@ export class StartRetries {
     return soonestMs;
   }
 
-  #ask(trial: Trial): void {
-    const { input, resource, nodes } = trial;
-    trial.token = this.#planner.compute(
+  #simulateNext(simulation: RetrySimulation): void {
+    const { input, resource, nodes } = simulation;
+    simulation.token = this.#planner.compute(
       afterCleanup(input, resource, nodesToClear(input, resource, nodes[0] ?? '')),
     );
   }
 
-  #conclude({ resource, input, harmless, disrupted }: Trial): boolean {
+  #conclude({ resource, input, harmless, disrupted }: RetrySimulation): boolean {
     const { nowMs, outbox } = this.#context;
     const retry = this.#retries.get(resource);
     if (retry === undefined) return false;
@@ -178,7 +178,7 @@ export class StartRetries {
     const text = `${resource} has failed everywhere and is tried again on ${harmless.join(', ')}`;
     outbox.log('info', 'start-retried', text, { resource });
     for (const node of new Set(harmless.flatMap((each) => nodesToClear(input, resource, each))))
-      forgetFailures(this.#context, { resource, node });
+      clearFailures(this.#context, { resource, node });
     return true;
   }
 
@@ -188,6 +188,6 @@ export class StartRetries {
   }
 
   #doubled(id: string, { pauseMs }: Retry): number {
-    return Math.min(Math.max(LONGEST_PAUSE_MS, this.#firstPauseMs(id)), 2 * pauseMs);
+    return Math.min(Math.max(MAX_PAUSE_MS, this.#firstPauseMs(id)), 2 * pauseMs);
   }
 }

@@ -5,16 +5,21 @@ import type { NodeContext } from '../../node-context.ts';
 import { ConfigurationFacts } from '../../replicated/configuration-facts.ts';
 import type { ReplicatedState } from '../../replicated/replicated-state.ts';
 import { clusterView } from '../engine-input/cluster-view.ts';
-import { CopiesInCare } from '../engine-input/copies-in-care.ts';
+import { TrackedInstances } from '../engine-input/copies-in-care.ts';
 import { sentByLostNodes } from '../engine-input/interrupted-migrations.ts';
 import { activeRetired } from '../engine-input/removed-resources.ts';
-import { UnclearProbes } from '../engine-input/unclear-probes.ts';
-import { isAside, notYetPlaces, withoutPlaces, withoutWaits } from '../engine-input/unprobed-members.ts';
+import { FailedProbes } from '../engine-input/unclear-probes.ts';
+import {
+  isNonBlockingProbe,
+  nodesBeingProbed,
+  withNodesBanned,
+  withoutProbeWaits,
+} from '../engine-input/unprobed-members.ts';
 import type { FenceCoordinator } from '../fencing/fence-coordinator.ts';
 import { AwaitedReports } from '../members/awaited-reports.ts';
-import type { MemberBoard } from '../members/member-board.ts';
-import { ProbeSurvey } from '../ownership/probe-survey.ts';
-import { Families, independentPart } from './independent-part.ts';
+import type { ReportRegistry } from '../members/member-board.ts';
+import { ProbeTracker } from '../ownership/probe-survey.ts';
+import { independentPart, ResourceFamilies } from './independent-part.ts';
 import { plannedSteps } from './planned-steps.ts';
 import { StartRetries } from './start-retries.ts';
 import { TransitionWalk, type WalkParts } from './transition-walk.ts';
@@ -34,7 +39,7 @@ interface Computing {
   readonly input: ClusterInformation;
   readonly boardVersion: number;
   /** Whether this is a lookahead during running transitions, used only for fencing and independent actions. */
-  readonly beside: boolean;
+  readonly isLookahead: boolean;
 }
 
 /** The leader components that the planner uses. */
@@ -44,9 +49,9 @@ export interface PlannerParts extends Omit<WalkParts, 'survey'> {
 
 const KEPT = 10;
 /** Maximum number of transitions executed concurrently. */
-const MOST_WALKS = 8;
+const MAX_WALKS = 8;
 /** Lowest feature level at which a node distinguishes a resent command that it is executing from a stale one. */
-const KNOWS_ITS_WORK = 2;
+const CONCURRENT_TRANSITIONS_LEVEL = 2;
 
 /**
  * Computes transitions with the policy engine, one at a time, and executes them. A change aborts a transition by
@@ -60,12 +65,12 @@ export class TransitionPlanner {
   readonly retries: StartRetries;
   readonly #context: NodeContext;
   readonly #parts: PlannerParts;
-  readonly #survey: ProbeSurvey;
-  readonly #reports: AwaitedReports;
-  readonly #care: CopiesInCare;
-  readonly #unclear: UnclearProbes;
+  readonly #probes: ProbeTracker;
+  readonly #awaited: AwaitedReports;
+  readonly #tracked: TrackedInstances;
+  readonly #failedProbes: FailedProbes;
   /** Nodes on which the newest transition places nothing because they are still being probed. */
-  #notYet: readonly string[] = [];
+  #beingProbed: readonly string[] = [];
   /** Transitions in progress, oldest first. */
   #walks: readonly TransitionWalk[] = [];
   #computing: Computing | undefined;
@@ -79,13 +84,13 @@ export class TransitionPlanner {
     this.#context = context;
     this.#parts = parts;
     this.retries = new StartRetries(context, {
-      view: () => withoutPlaces(this.view(), this.#notYet),
+      view: () => withNodesBanned(this.view(), this.#beingProbed),
       compute: (input) => this.#emit(input),
     });
-    this.#survey = new ProbeSurvey(context, parts.board);
-    this.#reports = new AwaitedReports(context, parts.board);
-    this.#care = new CopiesInCare(context);
-    this.#unclear = new UnclearProbes(context, parts.board, this.#care);
+    this.#probes = new ProbeTracker(context, parts.reports);
+    this.#awaited = new AwaitedReports(context, parts.reports);
+    this.#tracked = new TrackedInstances(context);
+    this.#failedProbes = new FailedProbes(context, parts.reports, this.#tracked);
   }
 
   get state(): 'idle' | 'computing' | 'running' | 'blocked' {
@@ -103,30 +108,30 @@ export class TransitionPlanner {
   /** Whether no transition is being computed, executed or due. One that keeps failing is due only after its backoff. */
   get #isQuiet(): boolean {
     const { schedule } = this.#parts;
-    return this.#walks.length === 0 && !this.#computing && !(schedule.isOutdated && schedule.isPlanDue);
+    return this.#walks.length === 0 && !this.#computing && !(schedule.isOutdated && schedule.isTransitionDue);
   }
 
   /** Advances the running transitions and starts the next computation if one is due. */
   advance(): void {
     const { schedule, planned } = this.#parts;
     schedule.advance();
-    this.#unclear.advance();
+    this.#failedProbes.advance();
     for (const walk of this.#walks) walk.advance();
     for (const walk of this.#walks) if (walk.walker.ended) this.#conclude(walk);
     this.#noteProbed();
     this.#noteFencedSources();
     if (this.#isQuiet) this.retries.advance();
-    if (!schedule.isOutdated || this.#computing || !this.#reports.areHere()) return;
+    if (!schedule.isOutdated || this.#computing || !this.#awaited.areComplete()) return;
     if (this.#walks.length === 0) {
-      if (schedule.isPlanDue && !this.#survey.isRecording) this.#compute();
-    } else if (schedule.isLookDue) {
-      schedule.looking();
+      if (schedule.isTransitionDue && !this.#probes.isRecording) this.#compute();
+    } else if (schedule.isLookaheadDue) {
+      schedule.lookaheadStarted();
       if (schedule.waitsForProbes) {
-        schedule.lookLater();
+        schedule.scheduleLookahead();
         return;
       }
-      planned.looking();
-      this.#ask(true);
+      planned.snapshotNodeStates();
+      this.#runEngine(true);
     }
   }
 
@@ -135,24 +140,24 @@ export class TransitionPlanner {
       this.#parts.schedule.nextDeadlineMs(this.#walks.length === 0 && !this.#computing),
       ...this.#walks.map((walk) => walk.nextDeadlineMs()),
       this.retries.nextDeadlineMs(),
-      this.#unclear.nextDeadlineMs(),
-      this.#reports.nextDeadlineMs(),
+      this.#failedProbes.nextDeadlineMs(),
+      this.#awaited.nextDeadlineMs(),
     );
   }
 
   computed(token: number, answer: PolicyAnswer): void {
     if (this.retries.computed(token, answer, this.#isQuiet))
-      this.#parts.schedule.renewed('what failed everywhere is tried again');
+      this.#parts.schedule.invalidateAndRetry('what failed everywhere is tried again');
     const computing = this.#computing;
     if (computing?.token !== token) return;
     this.#computing = undefined;
     const { schedule, planned } = this.#parts;
     if (answer.error === undefined) {
-      planned.learn(answer);
-      this.retries.learn(answer.exhausted ?? {});
+      planned.updateFromResult(answer);
+      this.retries.update(answer.exhausted ?? {});
     }
-    if (computing.beside) {
-      if (this.#walks.length > 0 && answer.error === undefined) this.#beside(computing, answer);
+    if (computing.isLookahead) {
+      if (this.#walks.length > 0 && answer.error === undefined) this.#applyLookahead(computing, answer);
       return;
     }
     this.problem = answer.error;
@@ -162,15 +167,15 @@ export class TransitionPlanner {
       return;
     }
     if (schedule.discards()) return;
-    this.#begin(computing, answer, this.#withoutWaits(answer.graph));
-    schedule.begun(answer);
+    this.#start(computing, answer, this.#withoutWaits(answer.graph));
+    schedule.started(answer);
   }
 
   /**
    * Returns the active resources on a node that are unmanaged or in maintenance, according to an up-to-date transition.
    * Resources that are blocked by a failure are not included.
    */
-  leftAlone(member: string): readonly string[] {
+  unmanagedOn(member: string): readonly string[] {
     const instances = this.state === 'idle' ? (this.kept[0]?.answer.instances ?? []) : [];
     return instances
       .filter(({ node, managed, blocked }) => node === member && !managed && !blocked)
@@ -180,17 +185,17 @@ export class TransitionPlanner {
   /** Requests a transition once nodes that were being probed can accept resources. */
   #noteProbed(): void {
     const { members } = this.#context.replica.state;
-    const probed = this.#notYet.filter((name) => members.get(name)?.probed !== false);
+    const probed = this.#beingProbed.filter((name) => members.get(name)?.probed !== false);
     if (probed.length === 0) return;
-    this.#notYet = this.#notYet.filter((name) => !probed.includes(name));
-    this.#parts.schedule.changed(`${probed.join(', ')} can take services now`);
+    this.#beingProbed = this.#beingProbed.filter((name) => !probed.includes(name));
+    this.#parts.schedule.invalidate(`${probed.join(', ')} can take services now`);
   }
 
   #noteFencedSources(): void {
     if (this.#heldMigrations === 0) return;
     const held = sentByLostNodes(this.#context.replica.state).length;
     if (held < this.#heldMigrations)
-      this.#parts.schedule.renewed('the source of a live migration was fenced');
+      this.#parts.schedule.invalidateAndRetry('the source of a live migration was fenced');
     this.#heldMigrations = held;
   }
 
@@ -198,30 +203,32 @@ export class TransitionPlanner {
    * Applies the result of a lookahead: fences nodes at once, and starts the actions that are independent of the
    * transitions in progress.
    */
-  #beside(computing: Computing, answer: PolicyAnswer): void {
+  #applyLookahead(computing: Computing, answer: PolicyAnswer): void {
     const { current, schedule, planned } = this.#parts;
     const { state } = this.#context.replica;
-    const fences = planned.answered(answer);
+    const fences = planned.fenceEarly(answer);
     const mayBegin =
-      !schedule.hasNews && this.#walks.length < MOST_WALKS && state.featureLevel >= KNOWS_ITS_WORK;
+      !schedule.hasPendingChanges &&
+      this.#walks.length < MAX_WALKS &&
+      state.featureLevel >= CONCURRENT_TRANSITIONS_LEVEL;
     const part = mayBegin
       ? independentPart(this.#withoutWaits(answer.graph), {
-          families: new Families(computing.input.configuration),
+          families: new ResourceFamilies(computing.input.configuration),
           underWay: current.inFlight(),
           isProbed: (member) => state.members.get(member)?.probed === true,
-          isAside: this.#isAside,
+          isNonBlocking: this.#isNonBlocking,
         })
       : undefined;
-    if (part) this.#begin(computing, answer, part);
+    if (part) this.#start(computing, answer, part);
     else if (fences) this.#keep(++current.newest, computing, answer);
   }
 
-  #begin(computing: Computing, answer: PolicyAnswer, graph: PolicyAnswer['graph']): void {
-    const { current, board, schedule } = this.#parts;
+  #start(computing: Computing, answer: PolicyAnswer, graph: PolicyAnswer['graph']): void {
+    const { current, reports, schedule } = this.#parts;
     const number = ++current.newest;
     this.#keep(number, computing, answer);
     // A concurrent transition has only some of the probes, so it cannot show that a node is fully probed.
-    const survey = this.#walks.length === 0 ? this.#survey : new ProbeSurvey(this.#context, board);
+    const survey = this.#walks.length === 0 ? this.#probes : new ProbeTracker(this.#context, reports);
     const walk = new TransitionWalk(this.#context, { ...this.#parts, survey }, { number, graph });
     current.number = number;
     this.#setWalks([...this.#walks, walk]);
@@ -239,19 +246,19 @@ export class TransitionPlanner {
   #conclude(ended: TransitionWalk): void {
     const conclusion = ended.conclude();
     this.#setWalks(this.#walks.filter((walk) => walk !== ended));
-    this.#parts.schedule.ended(conclusion, this.#isRemoving);
+    this.#parts.schedule.finished(conclusion, this.#isRemoving);
     // The log is about to record these nodes as probed, so another transition is needed.
-    if (this.#walks.length === 0 && this.#notYet.length > 0)
-      this.#parts.schedule.changed('members were probed');
+    if (this.#walks.length === 0 && this.#beingProbed.length > 0)
+      this.#parts.schedule.invalidate('members were probed');
   }
 
-  readonly #isAside = (action: GraphAction): boolean =>
-    isAside(this.#context, { care: this.#care, board: this.#parts.board }, action) ||
-    this.#unclear.isAsked(action);
+  readonly #isNonBlocking = (action: GraphAction): boolean =>
+    isNonBlockingProbe(this.#context, { tracked: this.#tracked, reports: this.#parts.reports }, action) ||
+    this.#failedProbes.isRetry(action);
 
   /** Removes the waits for probes of a rejoined node, so that they do not delay recovery on other nodes. */
   #withoutWaits(graph: ActionGraph): ActionGraph {
-    return withoutWaits(graph, this.#isAside);
+    return withoutProbeWaits(graph, this.#isNonBlocking);
   }
 
   #setWalks(walks: readonly TransitionWalk[]): void {
@@ -268,20 +275,20 @@ export class TransitionPlanner {
 
   #compute(): void {
     this.#parts.schedule.planning();
-    this.#survey.begin();
-    this.#ask(false);
+    this.#probes.start();
+    this.#runEngine(false);
   }
 
-  #ask(beside: boolean): void {
-    const { board } = this.#parts;
+  #runEngine(isLookahead: boolean): void {
+    const { reports } = this.#parts;
     const { replica } = this.#context;
-    this.#care.look();
-    this.#unclear.look();
-    this.#notYet = notYetPlaces(this.#context, board);
-    const input = withoutPlaces(this.view(), this.#notYet);
+    this.#tracked.scan();
+    this.#failedProbes.scan();
+    this.#beingProbed = nodesBeingProbed(this.#context, reports);
+    const input = withNodesBanned(this.view(), this.#beingProbed);
     this.#heldMigrations = sentByLostNodes(replica.state).length;
-    this.#isRemoving = activeRetired(replica.state, board).size > 0;
-    this.#computing = { token: this.#emit(input), input, boardVersion: board.version, beside };
+    this.#isRemoving = activeRetired(replica.state, reports).size > 0;
+    this.#computing = { token: this.#emit(input), input, boardVersion: reports.version, isLookahead };
   }
 
   #emit(input: ClusterInformation): number {
@@ -298,21 +305,21 @@ export class TransitionPlanner {
     const members = new Map(this.#context.replica.state.members);
     const record = members.get(member);
     if (record) members.set(member, { ...record, status: proof ? 'fenced' : 'lost' });
-    return this.view(undefined, { members, board: this.#parts.board.without(member) });
+    return this.view(undefined, { members, reports: this.#parts.reports.without(member) });
   }
 
   /**
    * Returns the current policy engine input or, given a configuration, the input if that were committed.
-   * @param imagined hypothetical node records and reports to use instead of the real ones
+   * @param hypothetical hypothetical node records and reports to use instead of the real ones
    */
   view(
     configuration?: RevisionedConfiguration,
-    imagined?: { readonly members: ReplicatedState['members']; readonly board: MemberBoard },
+    hypothetical?: { readonly members: ReplicatedState['members']; readonly reports: ReportRegistry },
   ): ClusterInformation {
     const { fencing } = this.#parts;
     const { replica, wallMs } = this.#context;
     const { state } = replica;
-    const { members, board } = imagined ?? { members: state.members, board: this.#parts.board };
+    const { members, reports } = hypothetical ?? { members: state.members, reports: this.#parts.reports };
     const isFencing = configuration ? fencing.enabledBy(configuration.configuration) : fencing.enabled;
     const facts = configuration ? new ConfigurationFacts(configuration.configuration) : replica.facts;
     const { holders, holdings, stopAll, siteTickets } = state;
@@ -330,14 +337,18 @@ export class TransitionPlanner {
         configuration: configuration ?? state.configuration,
       },
       facts,
-      board,
+      reports,
       leader: replica.consensus.self,
       wallMs,
       fencing: isFencing,
       haveWatchdog: false,
       liveMigration: isFencing || !facts.value('unsafe-recovery'),
       read: (member, entry, history) =>
-        this.#parts.ownership.arrivals.read(member.name, entry, this.#unclear.read(member, entry, history)),
+        this.#parts.ownership.arrivals.read(
+          member.name,
+          entry,
+          this.#failedProbes.read(member, entry, history),
+        ),
       unfences: (agent) => this.#context.fenceAgents.traitsOf(agent).unfences,
       utcOffsetSeconds: utcOffsetOf(this.#context),
     });

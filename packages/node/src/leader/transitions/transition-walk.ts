@@ -1,33 +1,33 @@
 import type { GraphAction } from '@holdfast/model';
 import type { CommandResult } from '@holdfast/protocol';
-import { GraphWalker, isProbe, placeOf } from '@holdfast/transition';
+import { executingNode, GraphWalker, isProbe } from '@holdfast/transition';
 import type { PolicyAnswer } from '../../io.ts';
 import type { NodeContext } from '../../node-context.ts';
-import type { PlannedFencing } from '../fencing/planned-fencing.ts';
-import { Dispatch, type DispatchParts } from '../ownership/dispatch.ts';
-import { withHeldProbedFirst } from './held-probes.ts';
+import type { TransitionFencing } from '../fencing/planned-fencing.ts';
+import { ActionDispatcher, type DispatchParts } from '../ownership/dispatch.ts';
+import { withOwnedProbedFirst } from './held-probes.ts';
 import { withNumberedStops } from './numbered-instances.ts';
-import { withPatience } from './patience.ts';
-import type { Conclusion } from './plan-schedule.ts';
-import { withHeirsProbedLast } from './probed-last.ts';
-import type { UnderWay } from './transitions-under-way.ts';
+import { withOriginalTimeouts } from './patience.ts';
+import type { TransitionOutcome } from './plan-schedule.ts';
+import { withRenamedProbedLast } from './probed-last.ts';
+import type { ActiveTransition } from './transitions-under-way.ts';
 
 /** The leader components that execute a transition. */
 export interface WalkParts extends DispatchParts {
-  readonly planned: PlannedFencing;
+  readonly planned: TransitionFencing;
 }
 
 /** Probe exit codes that give a definite state: running, not running, promoted. */
-const TELLING: ReadonlySet<number> = new Set([0, 7, 8]);
+const CONCLUSIVE_CODES: ReadonlySet<number> = new Set([0, 7, 8]);
 
 /** Executes one transition: sends each action to its node as soon as it may run, and records the results. */
-export class TransitionWalk implements UnderWay {
+export class TransitionWalk implements ActiveTransition {
   readonly number: number;
   readonly walker: GraphWalker;
   readonly #context: NodeContext;
   readonly #parts: WalkParts;
-  readonly #dispatch: Dispatch;
-  readonly #beganAtMs: number;
+  readonly #dispatcher: ActionDispatcher;
+  readonly #startedAtMs: number;
   #progress = 0;
 
   constructor(
@@ -43,13 +43,13 @@ export class TransitionWalk implements UnderWay {
     this.#context = context;
     this.#parts = parts;
     this.number = number;
-    this.#beganAtMs = context.nowMs;
-    this.#dispatch = new Dispatch(context, number, parts);
+    this.#startedAtMs = context.nowMs;
+    this.#dispatcher = new ActionDispatcher(context, number, parts);
     const { holdings, retired, configuration } = replica.state;
-    const patient = withPatience(withNumberedStops(graph, parts.board), parts.board);
-    const ordered = withHeirsProbedLast(patient, retired, facts);
+    const withTimeouts = withOriginalTimeouts(withNumberedStops(graph, parts.reports), parts.reports);
+    const ordered = withRenamedProbedLast(withTimeouts, retired, facts);
     this.walker = new GraphWalker({
-      graph: withHeldProbedFirst(ordered, holdings, configuration.configuration),
+      graph: withOwnedProbedFirst(ordered, holdings, configuration.configuration),
       limits: {
         batchLimit: Number(graph.header['batch-limit'] ?? 0) || 0,
         migrationLimit: Number(graph.header['migration-limit'] ?? 0) || 0,
@@ -64,55 +64,56 @@ export class TransitionWalk implements UnderWay {
   /** Expires overdue actions and dispatches those that are ready. */
   advance(): void {
     const { walker } = this;
-    this.#dispatch.commands.advance();
+    this.#dispatcher.commands.advance();
     if (walker.ended) return;
     const { nowMs } = this.#context;
     if (walker.nextDeadlineMs() <= nowMs) this.#expire();
     const forMembers = walker
       .next(nowMs)
       .filter((action) => action.kind !== 'cluster' || !this.#clusterAction(action));
-    this.#dispatch.begin(walker, forMembers);
+    this.#dispatcher.dispatch(walker, forMembers);
   }
 
   nextDeadlineMs(): number {
-    return Math.min(this.#dispatch.commands.nextDeadlineMs(), this.walker.nextDeadlineMs());
+    return Math.min(this.#dispatcher.commands.nextDeadlineMs(), this.walker.nextDeadlineMs());
   }
 
   received(from: string, actions: readonly number[]): void {
-    this.#dispatch.commands.received(from, this.number, actions);
+    this.#dispatcher.commands.received(from, this.number, actions);
   }
 
   result(from: string, result: CommandResult): void {
     const { walker } = this;
     const { schedule } = this.#parts;
     const action = walker.action(result.action);
-    if (!action || placeOf(action) !== from) return;
-    this.#dispatch.commands.settle(result.action);
+    if (!action || executingNode(action) !== from) return;
+    this.#dispatcher.commands.settle(result.action);
     // A failed notification does not count as a failure, although nodes of older versions report it as one.
     const done = result.outcome === 'done' || (action.operation === 'notify' && result.outcome === 'failed');
-    const tells = isProbe(action) && result.outcome !== 'refused' && TELLING.has(result.rcCode);
+    const isConclusiveProbe =
+      isProbe(action) && result.outcome !== 'refused' && CONCLUSIVE_CODES.has(result.rcCode);
     // Cancelling a monitor is not progress: its failure record stays, so every transition cancels it again.
-    if ((done && action.operation !== 'cancel') || tells) this.#progress++;
+    if ((done && action.operation !== 'cancel') || isConclusiveProbe) this.#progress++;
     walker.complete(result.action, done);
     if (done) return;
     const text = `${action.operationKey} on ${from}: ${result.outcome} (${result.reason ?? result.rcCode})`;
-    if (tells) schedule.surprised(text);
-    else schedule.changed(text);
+    if (isConclusiveProbe) schedule.unexpectedProbeResult(text);
+    else schedule.invalidate(text);
   }
 
   openOn(member: string): readonly number[] {
-    return this.#dispatch.commands.openOn(member);
+    return this.#dispatcher.commands.openOn(member);
   }
 
   memberGone(member: string): void {
     for (const id of this.openOn(member)) {
-      this.#dispatch.commands.settle(id);
+      this.#dispatcher.commands.settle(id);
       this.walker.complete(id, false);
     }
   }
 
   /** Finishes the transition: records which nodes are now probed, and returns the outcome. */
-  conclude(): Conclusion {
+  conclude(): TransitionOutcome {
     const { size, phase, doneCount: done, failedCount: failed } = this.walker;
     this.#parts.survey.review(this.walker);
     const transition = this.#parts.current.idOf(this.number);
@@ -122,7 +123,7 @@ export class TransitionWalk implements UnderWay {
         phase,
         done,
         failed,
-        tookMs: this.#context.nowMs - this.#beganAtMs,
+        tookMs: this.#context.nowMs - this.#startedAtMs,
       });
     return { complete: phase === 'complete', hadActions: size > 0, progress: this.#progress };
   }
@@ -130,9 +131,9 @@ export class TransitionWalk implements UnderWay {
   #expire(): void {
     const { current, schedule } = this.#parts;
     for (const action of this.walker.expire(this.#context.nowMs)) {
-      const node = placeOf(action);
-      this.#dispatch.commands.settle(action.id);
-      schedule.changed(`${action.operationKey} on ${node} gave no answer in time`);
+      const node = executingNode(action);
+      this.#dispatcher.commands.settle(action.id);
+      schedule.invalidate(`${action.operationKey} on ${node} gave no answer in time`);
       // A command that was delayed in transit must not take effect later.
       current.barrier(node);
     }
@@ -147,7 +148,7 @@ export class TransitionWalk implements UnderWay {
       this.walker.complete(action.id, success);
     };
     if (action.operation === 'stonith') {
-      planned.carryOut(action, complete);
+      planned.execute(action, complete);
       return true;
     }
     if (action.operation === 'clear_failcount' || action.operation === 'lrm_delete') return false;

@@ -4,7 +4,7 @@ import { type GraphWalker, InFlightCounts } from '@holdfast/transition';
 import type { NodeContext } from '../../node-context.ts';
 
 /** A transition in progress, as seen by the components that handle its actions. */
-export interface UnderWay {
+export interface ActiveTransition {
   readonly number: number;
   readonly walker: GraphWalker;
   /** Returns the ids of the unfinished actions that were sent to a node. */
@@ -17,9 +17,9 @@ export interface UnderWay {
 }
 
 /** The transitions that the leader is executing concurrently, and the transition numbers issued in its term. */
-export class TransitionsUnderWay {
+export class ActiveTransitions {
   /** The transitions in progress, oldest first. */
-  walks: readonly UnderWay[] = [];
+  walks: readonly ActiveTransition[] = [];
   /** In-flight counts shared by all transitions, so that limits apply to their total. */
   readonly counts = new InFlightCounts();
   /** Number of the most recently started transition. */
@@ -53,7 +53,7 @@ export class TransitionsUnderWay {
   }
 
   /** Returns the transition with this number, unless it has finished. */
-  find(number: number): UnderWay | undefined {
+  find(number: number): ActiveTransition | undefined {
     return this.walks.find((walk) => walk.number === number);
   }
 
@@ -72,7 +72,7 @@ export class TransitionsUnderWay {
 
   /** Maps each waiting action to an action in flight that it waits for. */
   waits(): ReadonlyMap<GraphAction, GraphAction> {
-    return new Map(this.walks.flatMap(({ walker }) => [...walker.waits()]));
+    return new Map(this.walks.flatMap(({ walker }) => [...walker.blockedActions()]));
   }
 
   /** Returns the instances with a `migrate_to` or `migrate_from` in flight. */

@@ -1,5 +1,5 @@
 import { createTransport } from 'nodemailer';
-import { type AlertMessage, isBad, linesOf } from './message.ts';
+import { type AlertMessage, isSevere, linesOf } from './message.ts';
 
 /**
  * Sends the events as one mail. Uses the SMTP server in the `server` attribute (`HOST` or `HOST:PORT`), with `user` and
@@ -14,8 +14,8 @@ export async function sendMail(message: AlertMessage): Promise<void> {
   const transport =
     server === undefined
       ? createTransport({ sendmail: true })
-      : createTransport({ ...addressOf(server, user === undefined), ...auth });
-  const worst = events.find(isBad) ?? events[0];
+      : createTransport({ ...connectionOptions(server, user === undefined), ...auth });
+  const worst = events.find(isSevere) ?? events[0];
   const more = events.length > 1 ? ` (and ${events.length - 1} more)` : '';
   const mail = {
     from,
@@ -35,13 +35,13 @@ export async function sendMail(message: AlertMessage): Promise<void> {
  * Returns the SMTP connection options: implicit TLS on port 465, otherwise STARTTLS if offered. An open relay's
  * certificate is not verified, because it is usually self-signed and the alternative is clear text.
  */
-function addressOf(server: string, isOpen: boolean) {
+function connectionOptions(server: string, isOpenRelay: boolean) {
   const { hostname, port } = new URL(`smtp://${server}`);
   const secure = port === '465';
   return {
     host: hostname.replace(/^\[|\]$/g, ''),
     port: Number(port || 25),
     secure,
-    tls: { rejectUnauthorized: secure || !isOpen },
+    tls: { rejectUnauthorized: secure || !isOpenRelay },
   };
 }

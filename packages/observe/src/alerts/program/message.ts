@@ -22,7 +22,7 @@ export function linesOf({ events }: AlertMessage): string[] {
 }
 
 /** Whether the event needs an operator's attention: a lost node, fencing or a failed operation. */
-export function isBad({ kind, fields }: AlertMessage['events'][number]): boolean {
+export function isSevere({ kind, fields }: AlertMessage['events'][number]): boolean {
   if (kind === 'node') return fields.desc === 'lost';
   return kind === 'fencing' || (kind === 'resource' && fields.rc !== fields.target_rc);
 }

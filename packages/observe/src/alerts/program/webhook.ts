@@ -1,7 +1,7 @@
 import type { AlertMessage } from './message.ts';
 
 /** Maximum length of the response body quoted in an error message. */
-const MAX_ANSWER_CHARS = 200;
+const MAX_RESPONSE_CHARS = 200;
 
 /**
  * Posts the events as JSON. Slack, Mattermost and similar services display the `text` field. The `token` attribute is
@@ -33,6 +33,7 @@ export async function postWebhook({
     body: JSON.stringify(body),
     redirect: 'error',
   });
-  const answer = await response.text();
-  if (!response.ok) throw new Error(`${response.status} ${answer.trim().slice(0, MAX_ANSWER_CHARS)}`.trim());
+  const responseBody = await response.text();
+  if (!response.ok)
+    throw new Error(`${response.status} ${responseBody.trim().slice(0, MAX_RESPONSE_CHARS)}`.trim());
 }

@@ -15,8 +15,8 @@ interface Side {
   readonly role: Role;
   readonly sequential: boolean;
   /** The dependents of the next set, and the primaries of the previous set. A sequential set uses its ends. */
-  readonly following: readonly ResourceInstance[];
-  readonly leading: readonly ResourceInstance[];
+  readonly asDependents: readonly ResourceInstance[];
+  readonly asPrimaries: readonly ResourceInstance[];
 }
 
 /** Unpacks a colocation constraint between two resources or tags, or between resource sets. */
@@ -33,7 +33,7 @@ export function unpackColocation(
   const { resource: dependentId, withResource: primaryId } = constraint;
   if (dependentId === undefined || primaryId === undefined) return;
   const side = (id: string, role: string | undefined): Side => {
-    const list = resources.listed(id);
+    const list = resources.expandTagOrTemplate(id);
     return sideOf(resources, list ?? [id], role, list === undefined);
   };
   const dependent = side(dependentId, constraint.role);
@@ -54,13 +54,13 @@ export function unpackColocation(
 }
 
 /** Returns the constraint without `node-attribute` if it names a tag or template, as Pacemaker reads it. */
-export function withoutTagged(
+export function withoutAttributeIfTagged(
   resources: ConstraintResources,
   constraint: ColocationConstraint,
 ): ColocationConstraint {
   const { nodeAttribute, ...rest } = constraint;
   const names = [constraint.resource, constraint.withResource];
-  const isTagged = names.some((id) => id !== undefined && resources.listed(id) !== undefined);
+  const isTagged = names.some((id) => id !== undefined && resources.expandTagOrTemplate(id) !== undefined);
   return nodeAttribute !== undefined && isTagged ? rest : constraint;
 }
 
@@ -86,7 +86,7 @@ function unpackSets(
 ): void {
   let last: Side | undefined;
   const sets = constraint.sets.flatMap((set) => state.context.references.set(set) ?? []);
-  for (const { set, names } of resources.withNames(sets)) {
+  for (const { set, names } of resources.expandSets(sets)) {
     const { role, sequential } = set.attributes;
     const side = sideOf(resources, names, role, sequential === undefined || isTrue(sequential));
     const own = scoreOr(set.attributes.score, score);
@@ -112,8 +112,8 @@ function sideOf(
     names,
     role: colocationRole(role),
     sequential,
-    following: sequential ? resources.known(names.slice(0, 1)) : all,
-    leading: sequential ? resources.known(names.slice(-1)) : all,
+    asDependents: sequential ? resources.known(names.slice(0, 1)) : all,
+    asPrimaries: sequential ? resources.known(names.slice(-1)) : all,
   };
 }
 
@@ -145,8 +145,8 @@ function connect(
   primary: Side,
   score: number,
 ): void {
-  const dependents = dependent.following;
-  const primaries = primary.leading;
+  const dependents = dependent.asDependents;
+  const primaries = primary.asPrimaries;
   countPairs(state, constraint.id, dependents.length * primaries.length);
   for (const one of dependents) {
     for (const other of primaries) {

@@ -1,7 +1,7 @@
 import type { Constraint } from '@holdfast/model';
 import { evaluateRule } from '../../rules/evaluate-rule.ts';
 import type { ClusterState } from '../../state/cluster-state.ts';
-import { unpackColocation, withoutTagged } from './colocations.ts';
+import { unpackColocation, withoutAttributeIfTagged } from './colocations.ts';
 import { ConstraintResources } from './find-resource.ts';
 import { unpackLocation } from './locations.ts';
 import { unpackOrder } from './orders.ts';
@@ -21,7 +21,7 @@ export function unpackConstraints(state: ClusterState): void {
           state,
           resources,
           // Pacemaker ignores `node-attribute` in a colocation that names a tag or a template.
-          state.pacemakerCompatible ? withoutTagged(resources, constraint) : constraint,
+          state.pacemakerCompatible ? withoutAttributeIfTagged(resources, constraint) : constraint,
         );
         break;
       case 'order':

@@ -35,7 +35,7 @@ export class ConstraintResources {
   }
 
   /** Returns the resource with this id, or undefined. */
-  one(id: string): ResourceInstance | undefined {
+  findById(id: string): ResourceInstance | undefined {
     return this.#byId.get(id);
   }
 
@@ -44,27 +44,27 @@ export class ConstraintResources {
    * clone.
    */
   firstCloned(ids: readonly string[]): string | undefined {
-    return ids.flatMap((id) => this.listed(id) ?? [id]).find((id) => this.#cloned.has(id));
+    return ids.flatMap((id) => this.expandTagOrTemplate(id) ?? [id]).find((id) => this.#cloned.has(id));
   }
 
   /** Returns the members of a tag or the users of a template. Undefined if the id is neither. */
-  listed(id: string): readonly string[] | undefined {
+  expandTagOrTemplate(id: string): readonly string[] | undefined {
     return this.#byId.has(id) ? undefined : this.#lists.get(id);
   }
 
   /** Returns the resources that one id refers to. A tag is cut off at its first missing member. */
   named(id: string): ResourceInstance[] {
-    return this.beforeMissing(this.listed(id) ?? [id]).resources;
+    return this.beforeMissing(this.expandTagOrTemplate(id) ?? [id]).resources;
   }
 
   /** Returns the resources with these ids, skipping missing ones. */
   known(names: readonly string[]): ResourceInstance[] {
-    return names.flatMap((name) => this.one(name) ?? []);
+    return names.flatMap((name) => this.findById(name) ?? []);
   }
 
   /** Returns the resources before the first missing id, and that id. Most sets are cut off there. */
   beforeMissing(names: readonly string[]): { resources: ResourceInstance[]; missing: string | undefined } {
-    const at = names.findIndex((name) => this.one(name) === undefined);
+    const at = names.findIndex((name) => this.findById(name) === undefined);
     return { resources: this.known(at < 0 ? names : names.slice(0, at)), missing: names[at] };
   }
 
@@ -72,16 +72,19 @@ export class ConstraintResources {
    * Returns a constraint's sets with tags and templates expanded to resource ids. If any id in the constraint is
    * missing, nothing is expanded.
    */
-  withNames<S extends Pick<ResourceSet, 'members'>>(
+  expandSets<S extends Pick<ResourceSet, 'members'>>(
     sets: readonly S[],
   ): { set: S; names: readonly string[] }[] {
-    const full = sets.map((set) => ({ set, names: set.members.flatMap((id) => this.listed(id) ?? [id]) }));
-    const isComplete = full.every(({ names }) => names.every((name) => this.one(name) !== undefined));
+    const full = sets.map((set) => ({
+      set,
+      names: set.members.flatMap((id) => this.expandTagOrTemplate(id) ?? [id]),
+    }));
+    const isComplete = full.every(({ names }) => names.every((name) => this.findById(name) !== undefined));
     return isComplete ? full : sets.map((set) => ({ set, names: set.members }));
   }
 }
 
 /** Warns that a constraint is cut off at a missing id in a set. The part before that id still applies. */
-export function warnOfRest(state: ClusterState, id: string, missing: string): void {
+export function warnTruncated(state: ClusterState, id: string, missing: string): void {
   state.warnings.push(`Ignoring the rest of constraint '${id}' because '${missing}' does not exist`);
 }

@@ -9,7 +9,7 @@ import { parseRole, Role, roleName } from '../../state/role.ts';
 import { resourceParameters } from '../../steps/digests.ts';
 import { addLocation } from '../../steps/locations.ts';
 import { countPairs } from './count-pairs.ts';
-import { type ConstraintResources, warnOfRest } from './find-resource.ts';
+import { type ConstraintResources, warnTruncated } from './find-resource.ts';
 
 /** Unpacks a location constraint for a resource, tag, pattern or resource sets. */
 export function unpackLocation(
@@ -18,13 +18,13 @@ export function unpackLocation(
   constraint: LocationConstraint,
 ): void {
   const sets = constraint.sets.flatMap((set) => state.context.references.set(set) ?? []);
-  for (const { set, names } of resources.withNames(sets)) {
+  for (const { set, names } of resources.expandSets(sets)) {
     const { resources: members, missing } = resources.beforeMissing(names);
     countPairs(state, constraint.id, members.length);
     for (const resource of members)
       locate(state, constraint, resource, { score: set.attributes.score, role: set.attributes.role });
     if (missing !== undefined) {
-      warnOfRest(state, constraint.id, missing);
+      warnTruncated(state, constraint.id, missing);
       return;
     }
   }
@@ -59,7 +59,7 @@ function unpackPattern(state: ClusterState, constraint: LocationConstraint, patt
 }
 
 /** Number of pattern tests that count as one pair in `countPairs`. A test is much cheaper than a location. */
-const COMPARED_FOR_ONE = 10;
+const PATTERN_TESTS_PER_PAIR = 10;
 
 function matchingResources(
   state: ClusterState,
@@ -67,7 +67,7 @@ function matchingResources(
   pattern: Pattern,
   wanted: boolean,
 ): readonly ResourceInstance[] {
-  countPairs(state, id, Math.ceil(state.resources.length / COMPARED_FOR_ONE));
+  countPairs(state, id, Math.ceil(state.resources.length / PATTERN_TESTS_PER_PAIR));
   const matching = state.resources.filter((resource) => pattern.test(resource.id) === wanted);
   countPairs(state, id, matching.length);
   return matching;

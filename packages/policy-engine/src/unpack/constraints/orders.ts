@@ -6,7 +6,7 @@ import type { ResourceInstance } from '../../state/resource-instance.ts';
 import { addOrdering, orderResources } from '../../steps/add-ordering.ts';
 import { clusterPseudo } from '../../steps/create-action.ts';
 import { countPairs } from './count-pairs.ts';
-import { type ConstraintResources, warnOfRest } from './find-resource.ts';
+import { type ConstraintResources, warnTruncated } from './find-resource.ts';
 
 type Kind = 'Mandatory' | 'Optional' | 'Serialize';
 type Symmetry = 'asymmetric' | 'symmetric' | 'inverse';
@@ -38,15 +38,15 @@ export function unpackOrder(
   }
   const { first, then } = constraint;
   if (first === undefined || then === undefined) return;
-  const firstList = resources.listed(first);
-  const thenList = resources.listed(then);
+  const firstList = resources.expandTagOrTemplate(first);
+  const thenList = resources.expandTagOrTemplate(then);
   if (firstList !== undefined || thenList !== undefined) {
     unpackTags(state, resources, constraint, kind);
     return;
   }
   if (namesCloned(state, resources, constraint, [first, then])) return;
-  const firstResource = resources.one(first);
-  const thenResource = resources.one(then);
+  const firstResource = resources.findById(first);
+  const thenResource = resources.findById(then);
   if (firstResource === undefined || thenResource === undefined) {
     const missing = firstResource === undefined ? first : then;
     state.warnings.push(`Ignoring constraint '${constraint.id}' because '${missing}' does not exist`);
@@ -220,10 +220,10 @@ function unpackSets(
   const symmetry = readSymmetry(constraint.symmetrical, kind);
   const sets = constraint.sets.flatMap((set) => state.context.references.set(set) ?? []);
   let last: OrderSet | undefined;
-  for (const { set: resolved, names } of resources.withNames(sets)) {
+  for (const { set: resolved, names } of resources.expandSets(sets)) {
     const { resources: members, missing } = resources.beforeMissing(names);
     if (missing !== undefined) {
-      warnOfRest(state, constraint.id, missing);
+      warnTruncated(state, constraint.id, missing);
       return;
     }
     const set = readSet(members, resolved);
@@ -330,7 +330,7 @@ function unpackTags(
 ): void {
   const side = (id: string, task: string): OrderSet => ({
     id: `${constraint.id}-${id}`,
-    resources: resources.withNames([{ members: [id] }]).flatMap(({ names }) => resources.known(names)),
+    resources: resources.expandSets([{ members: [id] }]).flatMap(({ names }) => resources.known(names)),
     task,
     sequential: false,
     byEnds: false,

@@ -6,7 +6,7 @@ import { parseRole, Role } from '../../state/role.ts';
 import { fenceNode } from '../../steps/fence-node.ts';
 import { adjustScoreEverywhere } from '../../steps/locations.ts';
 import { findTicket, TICKET_SOURCES } from '../tickets.ts';
-import { type ConstraintResources, warnOfRest } from './find-resource.ts';
+import { type ConstraintResources, warnTruncated } from './find-resource.ts';
 
 /** Unpacks a ticket constraint for every resource that it names. */
 export function unpackTicketConstraint(
@@ -20,13 +20,13 @@ export function unpackTicketConstraint(
     }
   }
   const sets = constraint.sets.flatMap((set) => state.context.references.set(set) ?? []);
-  for (const { set, names } of resources.withNames(sets)) {
+  for (const { set, names } of resources.expandSets(sets)) {
     const { resources: members, missing } = resources.beforeMissing(names);
     for (const resource of members) {
       depend(state, constraint, resource, set.attributes.role ?? constraint.role);
     }
     if (missing !== undefined) {
-      warnOfRest(state, constraint.id, missing);
+      warnTruncated(state, constraint.id, missing);
       return;
     }
   }

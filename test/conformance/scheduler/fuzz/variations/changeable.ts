@@ -1,17 +1,17 @@
 import type { AttributeBlock, ClusterInformation, Primitive, Resource } from '@holdfast/model';
 
 /** A deeply mutable version of `T`. */
-export type Changeable<T> = T extends readonly (infer Item)[]
-  ? Changeable<Item>[]
+export type Mutable<T> = T extends readonly (infer Item)[]
+  ? Mutable<Item>[]
   : T extends object
-    ? { -readonly [Key in keyof T]: Changeable<T[Key]> }
+    ? { -readonly [Key in keyof T]: Mutable<T[Key]> }
     : T;
 
-export type Cluster = Changeable<ClusterInformation>;
+export type Cluster = Mutable<ClusterInformation>;
 
 /** Returns every resource, including the children of groups, clones and bundles. */
-export function allResources(cluster: Cluster): Changeable<Resource>[] {
-  const within = (resource: Changeable<Resource>): Changeable<Resource>[] => {
+export function allResources(cluster: Cluster): Mutable<Resource>[] {
+  const within = (resource: Mutable<Resource>): Mutable<Resource>[] => {
     if (resource.kind === 'group') return [resource, ...resource.members];
     if (resource.kind === 'clone') return [resource, ...within(resource.child)];
     return resource.kind === 'bundle' && resource.child ? [resource, resource.child] : [resource];
@@ -19,17 +19,12 @@ export function allResources(cluster: Cluster): Changeable<Resource>[] {
   return cluster.configuration.resources.flatMap(within);
 }
 
-export function allPrimitives(cluster: Cluster): Changeable<Primitive>[] {
+export function allPrimitives(cluster: Cluster): Mutable<Primitive>[] {
   return allResources(cluster).filter((each) => each.kind === 'primitive');
 }
 
 /** Sets an attribute in the first attribute set, creating the set if there is none. */
-export function setPair(
-  blocks: Changeable<AttributeBlock>[],
-  owner: string,
-  name: string,
-  value: string,
-): void {
+export function setPair(blocks: Mutable<AttributeBlock>[], owner: string, name: string, value: string): void {
   let [block] = blocks;
   if (block === undefined) {
     block = { id: owner, rules: [], pairs: [] };

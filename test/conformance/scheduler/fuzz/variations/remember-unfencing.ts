@@ -5,7 +5,7 @@ import { allPrimitives, type Cluster, setPair } from './changeable.ts';
 const NO_PARAMETERS = 'f2317cad3d54cec5d7d7aa7d0bf35cf8';
 
 /** Adds the node attributes that record an earlier unfencing and the device digests used for it. */
-export function rememberUnfencing(random: RandomChoices, cluster: Cluster): void {
+export function recordUnfencing(random: RandomChoices, cluster: Cluster): void {
   const devices = allPrimitives(cluster).filter(({ meta }) =>
     meta.some(({ pairs }) => pairs.some(({ name, value }) => name === 'provides' && value === 'unfencing')),
   );

@@ -1,12 +1,12 @@
 import type { ClusterInformation } from '@holdfast/model';
 import type { RandomChoices } from '../random.ts';
 import type { Cluster } from './changeable.ts';
-import { rememberUnfencing } from './remember-unfencing.ts';
+import { recordUnfencing } from './remember-unfencing.ts';
 import { addBlockByRule, addDefaultByAgent, addLocationByRule, varyConstraint } from './vary-constraints.ts';
 import {
+  addLastFailure,
+  addNotifyRecords,
   copyHistory,
-  keepFailure,
-  keepNotifications,
   lockToNode,
   shuffleHistory,
   varyResult,
@@ -24,7 +24,7 @@ import {
   varyOption,
   varyUnfencing,
 } from './vary-resources.ts';
-import { varyUnclear } from './vary-unclear.ts';
+import { varyMalformed } from './vary-unclear.ts';
 
 type Variation = (random: RandomChoices, cluster: Cluster) => void;
 
@@ -51,8 +51,8 @@ const VARIATIONS: readonly Variation[] = [
   varyResult,
   varyResult,
   varyTime,
-  keepFailure,
-  keepNotifications,
+  addLastFailure,
+  addNotifyRecords,
   shuffleHistory,
   copyHistory,
   lockToNode,
@@ -72,7 +72,7 @@ export function varyCluster(random: RandomChoices, cluster: ClusterInformation):
   const count = random.integer(1, 5);
   for (let i = 0; i < count; i++) random.pick(VARIATIONS)(random, varied);
   varyRare(random, varied);
-  varyUnclear(random, varied);
-  rememberUnfencing(random, varied);
+  varyMalformed(random, varied);
+  recordUnfencing(random, varied);
   return varied as ClusterInformation;
 }

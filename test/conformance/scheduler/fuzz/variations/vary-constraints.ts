@@ -1,13 +1,13 @@
 import type { Constraint, Rule, RuleExpression } from '@holdfast/model';
 import { GENERATED_NOW } from '../generated-now.ts';
 import type { RandomChoices } from '../random.ts';
-import { type Changeable, type Cluster, setPair } from './changeable.ts';
+import { type Cluster, type Mutable, setPair } from './changeable.ts';
 
 const iso = (offsetSeconds: number): string =>
   new Date((GENERATED_NOW + offsetSeconds) * 1000).toISOString().replace('.000Z', 'Z');
 
 /** Generates a date expression at its boundary, so that it is only just true or only just false. */
-function dateExpression(random: RandomChoices, id: string): Changeable<RuleExpression> {
+function dateExpression(random: RandomChoices, id: string): Mutable<RuleExpression> {
   const edge = random.pick([-1, 0, 1]);
   const unit = random.pick(['seconds', 'minutes', 'hours', 'days', 'weeks', 'months', 'years']);
   return {
@@ -38,7 +38,7 @@ const SPECS: readonly Record<string, string>[] = [
   { weekyears: '2022' },
 ];
 
-function expression(random: RandomChoices, id: string): Changeable<RuleExpression> {
+function expression(random: RandomChoices, id: string): Mutable<RuleExpression> {
   if (random.chance(0.5)) return dateExpression(random, id);
   const attribute = random.pick(['site', 'weight', '#kind', '#uname', '#site-name', '#is_dc', '#id']);
   return {
@@ -60,11 +60,11 @@ function expression(random: RandomChoices, id: string): Changeable<RuleExpressio
   };
 }
 
-function makeRule(random: RandomChoices, id: string): Changeable<Rule> {
+function makeRule(random: RandomChoices, id: string): Mutable<Rule> {
   const inner = Array.from({ length: random.integer(1, 2) }, (_unused, at) =>
     expression(random, `${id}-${at}`),
   );
-  const nested: Changeable<RuleExpression>[] = random.chance(0.2)
+  const nested: Mutable<RuleExpression>[] = random.chance(0.2)
     ? [{ kind: 'rule', id: `${id}-n`, booleanOp: 'or', expressions: [expression(random, `${id}-ne`)] }]
     : [];
   return {
@@ -111,7 +111,7 @@ export function addDefaultByAgent(random: RandomChoices, { configuration }: Clus
   const id = 'by-agent';
   if (configuration.operationDefaults.some((block) => block.id === id)) return;
   const [about] = [
-    random.pick<Changeable<RuleExpression>>([
+    random.pick<Mutable<RuleExpression>>([
       { kind: 'resource', id: `${id}-e`, class: 'ocf', provider: 'pacemaker', type: 'Dummy' },
       { kind: 'operation', id: `${id}-e`, name: random.pick(['monitor', 'start', 'stop']) },
       { kind: 'operation', id: `${id}-e`, name: 'monitor', interval: '10s' },
@@ -147,7 +147,7 @@ export function varyConstraint(random: RandomChoices, { configuration }: Cluster
   Object.assign(constraint, plainChange(random, constraint));
 }
 
-function plainChange(random: RandomChoices, { kind }: Changeable<Constraint>): object {
+function plainChange(random: RandomChoices, { kind }: Mutable<Constraint>): object {
   const role = random.pick(['Started', 'Promoted', 'Unpromoted', 'Stopped']);
   switch (kind) {
     case 'location':

@@ -1,12 +1,12 @@
 import type { OperationRecord, ResourceHistory } from '@holdfast/model';
 import { GENERATED_NOW } from '../generated-now.ts';
 import type { RandomChoices } from '../random.ts';
-import type { Changeable, Cluster } from './changeable.ts';
+import type { Cluster, Mutable } from './changeable.ts';
 import { setPair } from './changeable.ts';
 import { EXECUTION_STATES, EXIT_CODES } from './known-values.ts';
 
-type History = Changeable<ResourceHistory>;
-type Record = Changeable<OperationRecord>;
+type History = Mutable<ResourceHistory>;
+type Record = Mutable<OperationRecord>;
 
 function anyHistory(
   random: RandomChoices,
@@ -56,7 +56,7 @@ export function varyTime(random: RandomChoices, cluster: Cluster): void {
 }
 
 /** Adds a `last_failure` record next to a result. The operation may have been repeated since, or be pending. */
-export function keepFailure(random: RandomChoices, cluster: Cluster): void {
+export function addLastFailure(random: RandomChoices, cluster: Cluster): void {
   const found = anyHistory(random, cluster);
   const record = found && random.pick(found.history.operations);
   if (!found || !record || found.history.operations.some(({ id }) => id.endsWith('_last_failure_0'))) return;
@@ -73,7 +73,7 @@ export function keepFailure(random: RandomChoices, cluster: Cluster): void {
 }
 
 /** Adds notify records, which have no call ID. */
-export function keepNotifications(random: RandomChoices, cluster: Cluster): void {
+export function addNotifyRecords(random: RandomChoices, cluster: Cluster): void {
   const found = anyHistory(random, cluster);
   if (found === undefined) return;
   const { id, operations } = found.history;

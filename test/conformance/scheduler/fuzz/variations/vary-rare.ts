@@ -1,19 +1,19 @@
 import type { Constraint, OperationRecord } from '@holdfast/model';
 import type { RandomChoices } from '../random.ts';
-import { allPrimitives, type Changeable, type Cluster, setPair } from './changeable.ts';
+import { allPrimitives, type Cluster, type Mutable, setPair } from './changeable.ts';
 
 type Variation = (random: RandomChoices, cluster: Cluster) => void;
 
 /** Mutations for legacy syntax and rarely used schema features, each with its probability. */
 const RARE: readonly (readonly [Variation, number])[] = [
   [addOddConstraint, 0.08],
-  [watchAsBefore, 0.03],
-  [limitPromotionAsBefore, 0.02],
+  [useLegacyMonitorRole, 0.03],
+  [useLegacyPromotionLimits, 0.02],
   [limitLifetime, 0.02],
   [orderByScore, 0.02],
   [mapPorts, 0.4],
   [connectByPort, 0.1],
-  [keepOtherOperations, 0.04],
+  [addOtherOperation, 0.04],
   [failWithoutDevice, 0.02],
   [removeAfterStop, 0.02],
   [timeFenceMonitor, 0.05],
@@ -34,7 +34,7 @@ function addOddConstraint(random: RandomChoices, { configuration }: Cluster): vo
   const set = (attributes: Record<string, string>) => [
     { id: `${id}-set`, members: one === other ? [one] : [one, other], attributes },
   ];
-  const odd = random.pick<Changeable<Constraint>>([
+  const odd = random.pick<Mutable<Constraint>>([
     { kind: 'ticket', id, ticket: 'ticketA', resource: one, role, sets: [] },
     { kind: 'ticket', id, ticket: 'ticketA', sets: set({ role }) },
     { kind: 'colocation', id, resource: one, role, withResource: other, score, sets: [] },
@@ -45,7 +45,7 @@ function addOddConstraint(random: RandomChoices, { configuration }: Cluster): vo
   if (one !== other || odd.kind === 'ticket') constraints.push(odd);
 }
 
-function watchAsBefore(_random: RandomChoices, cluster: Cluster): void {
+function useLegacyMonitorRole(_random: RandomChoices, cluster: Cluster): void {
   for (const { type, operations } of allPrimitives(cluster)) {
     if (type !== 'Stateful') continue;
     for (const { attributes } of operations)
@@ -53,7 +53,7 @@ function watchAsBefore(_random: RandomChoices, cluster: Cluster): void {
   }
 }
 
-function limitPromotionAsBefore(random: RandomChoices, { configuration }: Cluster): void {
+function useLegacyPromotionLimits(random: RandomChoices, { configuration }: Cluster): void {
   for (const resource of configuration.resources) {
     if (resource.kind !== 'clone') continue;
     setPair(resource.meta, `${resource.id}-meta`, 'master-max', random.pick(['0', '1', '2']));
@@ -102,14 +102,14 @@ function connectByPort(_random: RandomChoices, cluster: Cluster): void {
       setPair(meta, `${id}-meta`, 'remote-port', '3122');
 }
 
-function anyRecord(random: RandomChoices, { status }: Cluster): Changeable<OperationRecord>[] | undefined {
+function anyRecord(random: RandomChoices, { status }: Cluster): Mutable<OperationRecord>[] | undefined {
   const lists = status.nodes.flatMap(({ resources }) => resources.map(({ operations }) => operations));
   const some = lists.filter(({ length }) => length > 0);
   return some.length === 0 ? undefined : random.pick(some);
 }
 
 /** Adds the record of an operation that does not change the state of the resource. */
-function keepOtherOperations(random: RandomChoices, cluster: Cluster): void {
+function addOtherOperation(random: RandomChoices, cluster: Cluster): void {
   const operations = anyRecord(random, cluster);
   const like = operations?.at(-1);
   if (operations === undefined || like === undefined) return;

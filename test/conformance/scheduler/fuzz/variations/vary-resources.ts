@@ -1,6 +1,6 @@
 import type { OperationDefinition } from '@holdfast/model';
 import type { RandomChoices } from '../random.ts';
-import { allPrimitives, allResources, type Changeable, type Cluster, setPair } from './changeable.ts';
+import { allPrimitives, allResources, type Cluster, type Mutable, setPair } from './changeable.ts';
 import {
   AGENT_CLASSES,
   CLONE_META,
@@ -31,7 +31,7 @@ export function varyMeta(random: RandomChoices, cluster: Cluster): void {
 }
 
 /** Returns an existing operation of a random primitive, or adds one that resources rarely define. */
-function anyOperation(random: RandomChoices, cluster: Cluster): Changeable<OperationDefinition> | undefined {
+function anyOperation(random: RandomChoices, cluster: Cluster): Mutable<OperationDefinition> | undefined {
   const candidates = allPrimitives(cluster).filter(({ template }) => template === undefined);
   if (candidates.length === 0) return undefined;
   const { id, operations } = random.pick(candidates);

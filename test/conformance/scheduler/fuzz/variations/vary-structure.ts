@@ -1,7 +1,7 @@
 import type { Constraint, Group, Primitive, Resource } from '@holdfast/model';
 import { GENERATED_NOW } from '../generated-now.ts';
 import type { RandomChoices } from '../random.ts';
-import { allPrimitives, type Changeable, type Cluster, setPair } from './changeable.ts';
+import { allPrimitives, type Cluster, type Mutable, setPair } from './changeable.ts';
 
 type Variation = (random: RandomChoices, cluster: Cluster) => void;
 
@@ -10,15 +10,15 @@ const STRUCTURAL: readonly Variation[] = [
   addConstraint,
   addConstraint,
   addConstraint,
-  placeByHand,
+  addCliConstraint,
   addMember,
   takeOutMember,
   reorderMembers,
-  cloneOrNot,
+  toggleClone,
   resizeBundle,
   addResource,
-  leaveMigration,
-  leaveNode,
+  addMigrationRecords,
+  takeNodeOffline,
   drainNode,
 ];
 
@@ -38,7 +38,7 @@ function addConstraint(random: RandomChoices, { configuration }: Cluster): void 
   const withRole = random.chance(0.2) ? { withRole: 'Promoted' } : {};
   const orderKind = random.pick(['Mandatory', 'Mandatory', 'Optional', 'Serialize']);
   const roles = random.chance(0.2) ? { firstAction: 'promote', thenAction: 'start' } : {};
-  const added: Changeable<Constraint>[] = random.pick([
+  const added: Mutable<Constraint>[] = random.pick([
     [{ kind: 'colocation', id, resource: one, withResource: other, score, sets: [], ...role, ...withRole }],
     [{ kind: 'order', id, first: one, then: other, orderKind, sets: [], ...roles }],
     [
@@ -50,7 +50,7 @@ function addConstraint(random: RandomChoices, { configuration }: Cluster): void 
 }
 
 /** Adds a location constraint like those that the `move`, `ban` and `prefer` commands create. */
-function placeByHand(random: RandomChoices, { configuration }: Cluster): void {
+function addCliConstraint(random: RandomChoices, { configuration }: Cluster): void {
   const { resources, nodes, constraints } = configuration;
   const resource = random.pick(resources).id;
   const node = random.pick(nodes).name;
@@ -60,14 +60,14 @@ function placeByHand(random: RandomChoices, { configuration }: Cluster): void {
   constraints.push({ kind: 'location', id, resource, node, score, sets: [], rules: [], ...role });
 }
 
-function groupsOf({ configuration }: Cluster): Changeable<Group>[] {
+function groupsOf({ configuration }: Cluster): Mutable<Group>[] {
   return configuration.resources.flatMap((each) => {
     if (each.kind === 'group') return [each];
     return each.kind === 'clone' && each.child.kind === 'group' ? [each.child] : [];
   });
 }
 
-function newPrimitive({ configuration }: Cluster): Changeable<Primitive> {
+function newPrimitive({ configuration }: Cluster): Mutable<Primitive> {
   const id = `added${configuration.resources.length}`;
   const monitor = {
     id: `${id}-monitor`,
@@ -93,7 +93,7 @@ function newPrimitive({ configuration }: Cluster): Changeable<Primitive> {
  * Returns whether a resource creates a remote or guest node. Pacemaker creates no node for a connection inside a group
  * or clone, and produces no output if that node is listed.
  */
-function bringsNode(resource: Changeable<Resource>): boolean {
+function createsNode(resource: Mutable<Resource>): boolean {
   return /"(remote|remote-node)"/.test(JSON.stringify(resource));
 }
 
@@ -104,7 +104,7 @@ function addMember(random: RandomChoices, cluster: Cluster): void {
   if (groups.length === 0) return;
   const group = random.pick(groups);
   const alone = configuration.resources.filter(
-    (each) => each.kind === 'primitive' && each.class !== 'stonith' && !bringsNode(each),
+    (each) => each.kind === 'primitive' && each.class !== 'stonith' && !createsNode(each),
   );
   const member = alone.length > 0 && random.chance(0.5) ? random.pick(alone) : newPrimitive(cluster);
   if (member.kind !== 'primitive' || group.members.some(({ id }) => id === member.id)) return;
@@ -125,18 +125,18 @@ function reorderMembers(random: RandomChoices, cluster: Cluster): void {
 }
 
 /** Clones or unclones a random resource and updates the constraints that name it. */
-function cloneOrNot(random: RandomChoices, { configuration }: Cluster): void {
+function toggleClone(random: RandomChoices, { configuration }: Cluster): void {
   const { resources, constraints } = configuration;
   const at = random.integer(0, resources.length - 1);
-  const resource = resources[at] as Changeable<Resource>;
+  const resource = resources[at] as Mutable<Resource>;
   if (resource.kind === 'clone') {
     const { id, child } = resource;
     resources[at] = child;
     const text = JSON.stringify(constraints).replaceAll(`"${id}"`, `"${child.id}"`);
     configuration.constraints = JSON.parse(text);
-  } else if (resource.kind !== 'bundle' && !bringsNode(resource)) {
+  } else if (resource.kind !== 'bundle' && !createsNode(resource)) {
     const id = `${resource.id}-clone`;
-    const clone: Changeable<Resource> = { kind: 'clone', id, meta: [], params: [], child: resource };
+    const clone: Mutable<Resource> = { kind: 'clone', id, meta: [], params: [], child: resource };
     setPair(clone.meta, `${id}-meta`, 'interleave', random.pick(['true', 'false']));
     resources[at] = clone;
     const text = JSON.stringify(constraints).replaceAll(`"${resource.id}"`, `"${id}"`);
@@ -161,7 +161,7 @@ function addResource(random: RandomChoices, cluster: Cluster): void {
 }
 
 /** Adds the records of a successful, failed or partial live migration of a resource. */
-function leaveMigration(random: RandomChoices, cluster: Cluster): void {
+function addMigrationRecords(random: RandomChoices, cluster: Cluster): void {
   const { status } = cluster;
   const members = status.nodes.filter(({ remoteNode }) => !remoteNode);
   const sources = members.filter(({ resources }) =>
@@ -202,7 +202,7 @@ function leaveMigration(random: RandomChoices, cluster: Cluster): void {
 }
 
 /** Takes a cluster node offline, either unexpectedly or by a clean shutdown. */
-function leaveNode(random: RandomChoices, { status }: Cluster): void {
+function takeNodeOffline(random: RandomChoices, { status }: Cluster): void {
   const members = status.nodes.filter(({ remoteNode }) => !remoteNode);
   if (members.length === 0) return;
   const expected = random.pick(['member', 'down']);

@@ -5,23 +5,23 @@ import { CLONE_META, CLUSTER_OPTIONS, RESOURCE_META } from './known-values.ts';
 type Variation = (random: RandomChoices, cluster: Cluster) => void;
 
 /** Mutations that imitate configuration mistakes, each with its probability. */
-const UNCLEAR: readonly (readonly [Variation, number])[] = [
-  [sayUnclearly, 0.06],
-  [nameCloned, 0.04],
-  [repeatOther, 0.03],
-  [forgetMembership, 0.02],
-  [forgetNode, 0.02],
+const MALFORMED: readonly (readonly [Variation, number])[] = [
+  [setMalformedValue, 0.06],
+  [constrainCloneChild, 0.04],
+  [addRecurringOperation, 0.03],
+  [dropMembershipField, 0.02],
+  [removeConfiguredNode, 0.02],
   [mixAgents, 0.02],
 ];
 
-export function varyUnclear(random: RandomChoices, cluster: Cluster): void {
-  for (const [vary, chance] of UNCLEAR) if (random.chance(chance)) vary(random, cluster);
+export function varyMalformed(random: RandomChoices, cluster: Cluster): void {
+  for (const [vary, chance] of MALFORMED) if (random.chance(chance)) vary(random, cluster);
 }
 
 const TEXTS = ['', 'never', '2', '-1', '1.5', '10 s', 'INFINITY', 'TRUE', 'stopped', '#default', '1min'];
 
 /** Sets an option or meta-attribute to a value that may be invalid for it. */
-function sayUnclearly(random: RandomChoices, cluster: Cluster): void {
+function setMalformedValue(random: RandomChoices, cluster: Cluster): void {
   const text = random.pick(TEXTS);
   if (random.chance(0.3)) {
     const name = random.pick(Object.keys(CLUSTER_OPTIONS));
@@ -36,7 +36,7 @@ function sayUnclearly(random: RandomChoices, cluster: Cluster): void {
 }
 
 /** Adds a constraint whose resource set names the child of a clone instead of the clone. */
-function nameCloned(random: RandomChoices, { configuration }: Cluster): void {
+function constrainCloneChild(random: RandomChoices, { configuration }: Cluster): void {
   const { resources, constraints } = configuration;
   const cloned = resources.flatMap((each) => (each.kind === 'clone' ? [each.child.id] : []));
   const others = resources.filter(({ kind }) => kind !== 'clone').map(({ id }) => id);
@@ -55,7 +55,7 @@ function nameCloned(random: RandomChoices, { configuration }: Cluster): void {
 }
 
 /** Adds a recurring operation that is not a monitor. */
-function repeatOther(random: RandomChoices, cluster: Cluster): void {
+function addRecurringOperation(random: RandomChoices, cluster: Cluster): void {
   const own = allPrimitives(cluster).filter(({ template }) => template === undefined);
   if (own.length === 0) return;
   const { id, operations } = random.pick(own);
@@ -63,13 +63,13 @@ function repeatOther(random: RandomChoices, cluster: Cluster): void {
   operations.push({ id: `${id}-${name}-20s`, name, attributes: { interval: '20s' }, params: [], meta: [] });
 }
 
-function forgetMembership(random: RandomChoices, { status }: Cluster): void {
+function dropMembershipField(random: RandomChoices, { status }: Cluster): void {
   const members = status.nodes.filter(({ remoteNode }) => !remoteNode);
   if (members.length > 0) delete random.pick(members)[random.pick(['join', 'expected', 'crmd'] as const)];
 }
 
 /** Removes a node from the configuration but keeps its node state. */
-function forgetNode(random: RandomChoices, { configuration }: Cluster): void {
+function removeConfiguredNode(random: RandomChoices, { configuration }: Cluster): void {
   if (configuration.nodes.length > 1)
     configuration.nodes.splice(random.integer(0, configuration.nodes.length - 1), 1);
 }
