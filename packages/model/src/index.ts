@@ -48,7 +48,7 @@ export * from './graph/action-graph.ts';
 export * from './hosted-agent.ts';
 export { changeFromJson, changeToJson } from './json/change-codec.ts';
 export * as codec from './json/codec.ts';
-export { configurationToJson } from './json/configuration-json.ts';
+export { configurationToJson } from './json/configuration-codec.ts';
 export * from './limits.ts';
 export { Pattern } from './pattern/pattern.ts';
 export * from './pool/pool-problem.ts';

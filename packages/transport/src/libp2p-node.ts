@@ -1,5 +1,12 @@
 import { identify } from '@libp2p/identify';
-import type { Connection, ConnectionGater, Libp2p, Listener } from '@libp2p/interface';
+import type {
+  ComponentLogger,
+  Connection,
+  ConnectionGater,
+  Libp2p,
+  Listener,
+  Logger,
+} from '@libp2p/interface';
 import { noise } from '@libp2p/noise';
 import { tcp } from '@libp2p/tcp';
 import { yamux } from '@libp2p/yamux';
@@ -7,8 +14,20 @@ import type { Multiaddr } from '@multiformats/multiaddr';
 import { createLibp2p } from 'libp2p';
 import type { MemberGossip } from './member-gossip.ts';
 import { noiseCrypto } from './noise-crypto.ts';
-import { quietLogger } from './quiet-logger.ts';
 import type { TransportOptions } from './transport-options.ts';
+
+const ignore = (): void => {};
+
+// A no-op logger, shared because libp2p creates a scope for each stream and logs each frame.
+const quiet: Logger = Object.assign(ignore, {
+  error: ignore,
+  trace: ignore,
+  enabled: false,
+  newScope: (): Logger => quiet,
+});
+
+/** Discards libp2p's own log output. This package logs the relevant events itself. */
+const quietLogger: ComponentLogger = { forComponent: () => quiet };
 
 const WINDOW_BYTES = 1024 * 1024;
 

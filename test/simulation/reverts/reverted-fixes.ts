@@ -162,8 +162,8 @@ export const REVERTED_FIXES: Readonly<Record<string, RevertedFix>> = {
     patches: [
       expression(
         'node/src/leader/transitions/start-retries.ts',
-        'forgetFailures(this.#context, { resource, node })',
-        'forgetFailures(this.#context, { resource })',
+        'clearFailures(this.#context, { resource, node })',
+        'clearFailures(this.#context, { resource })',
       ),
     ],
     finding: /^L6-stop-cause: .* stop of vip.* without a cause/,

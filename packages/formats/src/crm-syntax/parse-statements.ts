@@ -1,12 +1,11 @@
-import type { Annotated } from '@holdfast/model';
-import { HoldfastError } from '@holdfast/model';
+import { type Annotated, type Entity, HoldfastError } from '@holdfast/model';
+import { readEntities } from '../cib-xml/read-entity.ts';
 import { parseAclTarget, parseRole } from './parse-acl.ts';
 import { parseMonitor, parsePrimitive, parseTemplate } from './parse-agent.ts';
 import { parseAlert } from './parse-alert.ts';
 import { parseFencingTopology, parseNode, parseOptionSet, parseTag } from './parse-cluster.ts';
 import { parseBundle, parseClone, parseGroup } from './parse-collective.ts';
 import { parseColocation, parseLocation, parseOrder, parseTicket } from './parse-constraint.ts';
-import { parseXmlStatement } from './parse-xml.ts';
 import type { ParsedStatement, Statement } from './statement.ts';
 import { TokenCursor } from './token-cursor.ts';
 import { type TokenizedStatement, tokenize } from './tokenize.ts';
@@ -106,5 +105,23 @@ function withComments(statement: Statement, comments: readonly string[]): Statem
       return { ...statement, tag: note(statement.tag) };
     default:
       return statement;
+  }
+}
+
+/** Strips the quotes that an XML element needs when it is given on a shell command line. */
+function unquoted(text: string): string {
+  if (!/^(["']).*\1$/s.test(text)) return text;
+  const inner = text.slice(1, -1);
+  // Inside double quotes, the quotes of attribute values are escaped with a backslash.
+  return text.startsWith('"') ? inner.replace(/\\(["\\])/g, '$1') : inner;
+}
+
+/** Parses an `xml` statement, which gives one configuration element as XML. */
+function parseXmlStatement(cursor: TokenCursor): readonly Entity[] {
+  try {
+    return readEntities(unquoted(cursor.rest.trim()));
+  } catch (error) {
+    if (error instanceof HoldfastError) throw cursor.error(error.message);
+    throw error;
   }
 }

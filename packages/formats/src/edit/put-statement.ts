@@ -1,4 +1,5 @@
 import {
+  type AttributeBlock,
   currentOptionName,
   type FencingLevel,
   HoldfastError,
@@ -22,8 +23,6 @@ import { extendNode } from './extend-node.ts';
 import { mergeLevels } from './merge-levels.ts';
 import { type SetStatement, withoutMovedOptions } from './moved-options.ts';
 import type { DraftObjects } from './named-objects.ts';
-import { rejectNodeAttributeWithSets } from './refuse-attribute-of-sets.ts';
-import { rejectEmptyValues } from './refuse-empty.ts';
 import { rejectInvalidId } from './refuse-odd-id.ts';
 import { resourcesOf, withResourceReplaced } from './without-resource.ts';
 
@@ -209,4 +208,28 @@ function putLevels(
   const had = before?.kind === 'fencing-topology' && !isFirst ? before.levels : [];
   const nodes = objects.all().flatMap((each) => (each.kind === 'node' ? [each.node.name] : []));
   objects.store({ kind: 'fencing-topology', levels: mergeLevels(had, levels, { written, nodes }) });
+}
+
+/**
+ * Rejects `node-attribute` in a colocation with sets, because sets are always colocated by node.
+ * @throws HoldfastError CONFIG_SYNTAX
+ */
+function rejectNodeAttributeWithSets(statement: Statement, position: TextPosition): void {
+  if (statement.kind !== 'constraint' || statement.constraint.kind !== 'colocation') return;
+  const { nodeAttribute, sets } = statement.constraint;
+  if (nodeAttribute === undefined || sets.length === 0) return;
+  const problem = 'node-attribute is for two resources, not for sets';
+  throw new HoldfastError('CONFIG_SYNTAX', { problem }, position);
+}
+
+/**
+ * Rejects options and defaults without a value, because an empty value would be invalid.
+ * @throws HoldfastError CONFIG_SYNTAX
+ */
+function rejectEmptyValues({ pairs }: AttributeBlock, position: TextPosition): void {
+  const empty = pairs.find(({ idRef, value }) => idRef === undefined && (value ?? '') === '');
+  if (empty === undefined) return;
+  const name = empty.name ?? '';
+  const problem = `${name} has no value (expected ${name}=VALUE)`;
+  throw new HoldfastError('CONFIG_SYNTAX', { problem }, position);
 }

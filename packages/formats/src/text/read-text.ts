@@ -1,12 +1,21 @@
-import type { Configuration } from '@holdfast/model';
-import { formatPosition } from '@holdfast/model';
+import { type Configuration, formatPosition } from '@holdfast/model';
 import type { CibWarning } from '../cib-xml/element-reader.ts';
 import { parseCib } from '../cib-xml/parse-cib.ts';
 import { parseStatements } from '../crm-syntax/parse-statements.ts';
 import { showObjects } from '../crm-syntax/print-configuration.ts';
 import type { ParsedStatement } from '../crm-syntax/statement.ts';
 import { ConfigurationDraft } from '../edit/configuration-draft.ts';
-import { scriptStatements } from './script-text.ts';
+
+/** Matches crmsh script lines that navigate or commit. They are ignored, as a script is applied in one commit. */
+const SHELL_LINE = /^[ \t]*(?:configure|commit(?:[ \t]+force)?|verify|quit|exit|bye|end|up|cd\b.*)[ \t]*$/gm;
+
+/**
+ * Reduces a crmsh script to its statements. Shell control lines become empty lines, so that error positions still match
+ * the script.
+ */
+function scriptStatements(text: string): string {
+  return text.replace(SHELL_LINE, '');
+}
 
 /** Options for parsing crm statements, a crmsh script or CIB XML. */
 export interface ReadTextOptions {

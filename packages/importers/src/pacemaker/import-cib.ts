@@ -1,5 +1,6 @@
 import { ConfigurationDraft, findInBlocks, parseCib, resourcesOf } from '@holdfast/formats';
 import {
+  type ClusterStatus,
   type Configuration,
   type ConfiguredNode,
   primitivesOf,
@@ -11,8 +12,26 @@ import type { ForeignFile, ImportReport, NodeAttribute, Outcome } from '../impor
 import { type SourceObject, sourceObjects } from './cib-places.ts';
 import { convertOptions, optionOutcome, shownPair, withOption } from './cluster-options.ts';
 import { convertResource } from './own-resources.ts';
-import { transientAttributes } from './transient-attributes.ts';
 import { type DroppedObject, findUnsupportedResources, isSbdDevice } from './without-counterpart.ts';
+
+/** Attributes that Pacemaker uses internally to track nodes and failures. */
+const PACEMAKER_INTERNAL = /^(#|fail-count-|last-failure-|(shutdown|terminate|probe_complete)$)/;
+
+/**
+ * Returns the transient node attributes, chiefly promotion scores. Many agents set these only on start or promote, so a
+ * running primary that is taken over would otherwise have no score and be demoted.
+ */
+function transientAttributes({ nodes }: ClusterStatus): NodeAttribute[] {
+  return nodes.flatMap(({ name: node, transientAttributes: blocks }) =>
+    blocks.flatMap(({ pairs }) =>
+      pairs.flatMap(({ name, value }) =>
+        name === undefined || value === undefined || PACEMAKER_INTERNAL.test(name)
+          ? []
+          : [{ node, name, value }],
+      ),
+    ),
+  );
+}
 
 /** The result of importing a CIB, as input to the rest of the import. */
 export interface CibFacts {

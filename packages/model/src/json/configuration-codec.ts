@@ -274,3 +274,8 @@ export const CONFIGURATION_LISTS = Object.keys(configurationFields) as readonly 
 
 /** Codec for a whole configuration. */
 export const configurationCodec: Codec<Configuration> = object<Configuration>(configurationFields);
+
+/** Converts a configuration to plain JSON with a fixed key order. */
+export function configurationToJson(configuration: Configuration): unknown {
+  return configurationCodec.encode(configuration);
+}

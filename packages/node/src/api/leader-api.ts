@@ -1,3 +1,4 @@
+import { type Entity, findProposalErrors, HoldfastError } from '@holdfast/model';
 import type { ApiRequest, ReadIndexAnswer, ReadIndexRequest, SiteTicketChange } from '@holdfast/protocol';
 import type { Leadership } from '../leader/leadership.ts';
 import { clearFailures, historyIdsOf, orderReprobe } from '../leader/transitions/forget-failures.ts';
@@ -13,7 +14,6 @@ import { JoinHandler } from './join-desk.ts';
 import { MemberChanges } from './member-changes.ts';
 import { dashboardTokenCommand } from './page-token-changes.ts';
 import { dryRunChange, explainTransition, previewChange } from './plan-questions.ts';
-import { proposalError } from './proposal-error.ts';
 import { refusal } from './refusal.ts';
 import { authorshipOf, recordRequest } from './request-author.ts';
 import { siteTicketCommand } from './site-ticket-changes.ts';
@@ -245,4 +245,20 @@ function operationsOf(request: ApiRequest | ReadIndexRequest): unknown {
   if (request.kind === 'stage') return request.operations;
   if (request.kind !== 'change') return undefined;
   return (request.change as { readonly operations?: unknown } | null)?.operations;
+}
+
+/**
+ * Validates the operations of a change (as JSON) against rules that older versions do not have. This runs before the
+ * change is proposed, not when it is applied, because all nodes must apply an entry identically.
+ */
+function proposalError(operations: unknown): HoldfastError | undefined {
+  if (!Array.isArray(operations)) return undefined;
+  const entities = operations.flatMap((each: { readonly entity?: Entity } | null) => each?.entity ?? []);
+  try {
+    const [first] = findProposalErrors(entities);
+    return first && new HoldfastError('CONFIG_INVALID', { problem: first.problem, id: first.id });
+  } catch {
+    // Malformed operations are refused later, when the whole change is decoded.
+    return undefined;
+  }
 }

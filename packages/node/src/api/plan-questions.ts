@@ -1,7 +1,13 @@
-import { applyChange, changeFromJson, HoldfastError, type RevisionedConfiguration } from '@holdfast/model';
-import type { ApiRequest, ApiResponse } from '@holdfast/protocol';
+import {
+  applyChange,
+  type ClusterInformation,
+  type Configuration,
+  changeFromJson,
+  HoldfastError,
+  type RevisionedConfiguration,
+} from '@holdfast/model';
+import type { ApiRequest, ApiResponse, PreviewAnswer } from '@holdfast/protocol';
 import type { Leadership } from '../leader/leadership.ts';
-import { previewResponse } from './preview-answer.ts';
 import { refusal } from './refusal.ts';
 
 type Planner = Leadership['planner'];
@@ -57,4 +63,15 @@ export function explainTransition(
       ? explanation
       : all.filter((each) => each.resource === resource || each.resource.startsWith(`${resource}:`));
   return { ok: true, value: { transition: kept.id, summary, reasons, explanation: one } };
+}
+
+/** Encodes both policy engine inputs, the second as a delta because a configuration may be large. */
+function previewResponse(now: ClusterInformation, after: ClusterInformation | null): PreviewAnswer {
+  if (after === null) return { now, after };
+  const names = Object.keys(after.configuration) as (keyof Configuration)[];
+  const changed = names.filter((name) => after.configuration[name] !== now.configuration[name]);
+  const configuration = Object.fromEntries(changed.map((name) => [name, after.configuration[name]]));
+  // Operation histories do not depend on the configuration, but the set of nodes in the status does.
+  const status = changed.includes('nodes') ? { status: after.status } : {};
+  return { now, after: { configuration, ...status } };
 }

@@ -3,10 +3,9 @@ import type { ClusterState } from '../state/cluster-state.ts';
 import type { NodeInstance } from '../state/node-instance.ts';
 import { OrderFlag } from '../state/ordering.ts';
 import type { ResourceInstance } from '../state/resource-instance.ts';
-import { addOrdering } from '../steps/add-ordering.ts';
+import { addOrdering, orderActions } from '../steps/add-ordering.ts';
 import { createAction, findAction } from '../steps/create-action.ts';
 import { canFence, createFencing } from '../steps/fence-action.ts';
-import { orderActions } from '../steps/order-actions.ts';
 import { notifyAfterFencing } from './notifications.ts';
 
 /**

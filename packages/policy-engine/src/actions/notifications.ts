@@ -8,8 +8,8 @@ import type { NodeInstance } from '../state/node-instance.ts';
 import { OrderFlag } from '../state/ordering.ts';
 import type { ResourceInstance } from '../state/resource-instance.ts';
 import { Role } from '../state/role.ts';
+import { orderActions } from '../steps/add-ordering.ts';
 import { createAction, createPseudo, findAction, notifyKey } from '../steps/create-action.ts';
-import { orderActions } from '../steps/order-actions.ts';
 
 /*
  * With `notify=true`, every instance of a clone is notified before and after instances are started, stopped, promoted

@@ -5,9 +5,8 @@ import type { OperationConfig } from '../state/operation-config.ts';
 import { OrderFlag } from '../state/ordering.ts';
 import type { ResourceInstance } from '../state/resource-instance.ts';
 import { parseRole, Role } from '../state/role.ts';
-import { addOrdering } from '../steps/add-ordering.ts';
+import { addOrdering, orderActions } from '../steps/add-ordering.ts';
 import { createAction, operationKey, startAction } from '../steps/create-action.ts';
-import { orderActions } from '../steps/order-actions.ts';
 
 const NEVER_RECURRING = new Set([
   'start',

@@ -5,7 +5,7 @@ import type { ClusterState } from '../state/cluster-state.ts';
 import { OrderFlag, type Ordering } from '../state/ordering.ts';
 import type { ResourceInstance } from '../state/resource-instance.ts';
 import { Role } from '../state/role.ts';
-import { orderActions } from '../steps/order-actions.ts';
+import { orderActions } from '../steps/add-ordering.ts';
 
 /** An optional stop pseudo-action of a group or clone, with the probes that it must follow if it is required. */
 export interface OptionalStop {

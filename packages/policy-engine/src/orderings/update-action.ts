@@ -4,7 +4,7 @@ import type { ClusterState } from '../state/cluster-state.ts';
 import type { NodeInstance } from '../state/node-instance.ts';
 import { OrderFlag } from '../state/ordering.ts';
 import type { ResourceInstance } from '../state/resource-instance.ts';
-import { orderActions } from '../steps/order-actions.ts';
+import { orderActions } from '../steps/add-ordering.ts';
 import { changedAt, orderingFlags } from './action-state.ts';
 import { blockDependents } from './block-dependents.ts';
 import { Changed } from './update-ordered.ts';

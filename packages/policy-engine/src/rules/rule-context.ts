@@ -1,4 +1,11 @@
 import type { Rule } from '@holdfast/model';
+import type { ReferenceIndex } from './reference-index.ts';
+
+/** The context for evaluating the attribute blocks and rules of one configuration. */
+export interface EvaluationContext {
+  readonly references: ReferenceIndex;
+  readonly baseRule: RuleContext;
+}
 
 /**
  * The facts that `evaluateRule` evaluates a rule against. An expression that needs an absent field is false.

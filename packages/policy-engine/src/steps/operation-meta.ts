@@ -1,12 +1,12 @@
 import { type AttributeBlock, parseDurationMs } from '@holdfast/model';
 import { evaluateBlocks } from '../rules/evaluate-blocks.ts';
+import { parseTime } from '../rules/parse-time.ts';
 import type { RuleContext } from '../rules/rule-context.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import type { NodeInstance } from '../state/node-instance.ts';
 import type { OperationConfig } from '../state/operation-config.ts';
 import type { ResourceInstance } from '../state/resource-instance.ts';
 import { parseRole, Role } from '../state/role.ts';
-import { startDelayFromOrigin } from './interval-origin.ts';
 
 const DEFAULT_TIMEOUT_MS = 20_000;
 
@@ -183,4 +183,17 @@ function fenceMonitorTimeout(state: ClusterState, resource: ResourceInstance): n
     'pcmk_monitor_timeout',
   );
   return value === undefined ? undefined : parseDurationMs(value);
+}
+
+/**
+ * Returns the milliseconds until the next multiple of the interval after `origin` (`interval-origin`), so that a
+ * recurring operation runs at fixed times regardless of when it was started.
+ */
+function startDelayFromOrigin(origin: string, intervalMs: number, nowSeconds: number): number | undefined {
+  const originSeconds = parseTime(origin);
+  if (originSeconds === undefined) return undefined;
+  const intervalSeconds = Math.trunc(intervalMs / 1000);
+  if (intervalSeconds <= 0) return undefined;
+  const passed = (((nowSeconds - originSeconds) % intervalSeconds) + intervalSeconds) % intervalSeconds;
+  return passed === 0 ? 0 : (intervalSeconds - passed) * 1000;
 }

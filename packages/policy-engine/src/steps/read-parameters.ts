@@ -1,6 +1,5 @@
 import { evaluateBlocks } from '../rules/evaluate-blocks.ts';
-import type { EvaluationContext } from '../rules/evaluation-context.ts';
-import type { RuleContext } from '../rules/rule-context.ts';
+import type { EvaluationContext, RuleContext } from '../rules/rule-context.ts';
 import type { NodeInstance } from '../state/node-instance.ts';
 import type { ResourceInstance } from '../state/resource-instance.ts';
 

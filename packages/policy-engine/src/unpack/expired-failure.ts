@@ -2,11 +2,11 @@ import { OCF } from '@holdfast/model';
 import type { Action } from '../state/action.ts';
 import { OrderFlag } from '../state/ordering.ts';
 import type { ResourceInstance } from '../state/resource-instance.ts';
+import { orderActions } from '../steps/add-ordering.ts';
 import { clearFailCount } from '../steps/clear-fail-count.ts';
 import { compareDigests, needsHostAddress } from '../steps/digests.ts';
 import { failCount } from '../steps/fail-counts.ts';
 import { createFencing } from '../steps/fence-action.ts';
-import { orderActions } from '../steps/order-actions.ts';
 import type { OperationHistory, UnpackContext } from './unpack-context.ts';
 
 /** Probe exit codes that describe the resource's state and therefore never expire. */

@@ -1,9 +1,12 @@
-import type { Primitive, ResourceHistory } from '@holdfast/model';
-import { INFINITY_SCORE } from '@holdfast/model';
+import {
+  INFINITY_SCORE,
+  type OperationDefinition,
+  type Primitive,
+  type ResourceHistory,
+} from '@holdfast/model';
 import type { NodeInstance } from '../state/node-instance.ts';
 import type { ResourceInstance } from '../state/resource-instance.ts';
 import { adjustScoreEverywhere } from '../steps/locations.ts';
-import { orphanOperations } from './kept-operations.ts';
 import { readMeta } from './meta.ts';
 import { readResourceOptions } from './resource-options.ts';
 import { addCloneInstance, createInstance, markRemoved, readOperations } from './resources.ts';
@@ -230,4 +233,15 @@ function createOrphan(context: UnpackContext, history: ResourceHistory): Resourc
     resource.managed = false;
   }
   return resource;
+}
+
+/** Returns the operation definitions of an orphan, from the options stored when its instance was started. */
+function orphanOperations({ id, copy }: ResourceHistory): OperationDefinition[] {
+  return Object.entries(copy?.options ?? {}).map(([name, { timeout, ...others }]) => ({
+    id: `${id}-${name}`,
+    name,
+    attributes: { interval: '0', ...(timeout === undefined ? {} : { timeout: `${timeout}ms` }), ...others },
+    meta: [],
+    params: [],
+  }));
 }

@@ -4,6 +4,7 @@ import {
   type Group,
   integerOr,
   isTrue,
+  LIMITS,
   type Primitive,
   parseDurationMs,
   type Resource,
@@ -11,7 +12,6 @@ import {
 import type { OperationConfig } from '../state/operation-config.ts';
 import { ResourceInstance, type ResourceKind } from '../state/resource-instance.ts';
 import { ScoreJournal } from '../state/score-journal.ts';
-import { boundedInstances } from './instance-limit.ts';
 import { readMeta, readUtilization } from './meta.ts';
 import { readResourceOptions } from './resource-options.ts';
 import { mergeTemplate } from './templates.ts';
@@ -216,4 +216,19 @@ export function addCloneInstance(context: UnpackContext, clone: ResourceInstance
   clone.children.push(instance);
   makeOneInstanceUnique(clone);
   return instance;
+}
+
+/**
+ * Returns how many of a clone's requested instances to create. The number is capped because each instance costs memory
+ * and time per node, even if it cannot run, and nothing else limits it.
+ */
+function boundedInstances(context: UnpackContext, clone: Clone, wanted: number): number {
+  const { id, child } = clone;
+  const members = child.kind === 'group' ? Math.max(1, child.members.length) : 1;
+  const left = Math.floor((LIMITS.instancesTogether - context.instancesMade) / members);
+  const most = Math.max(context.nodesSeen, Math.floor(LIMITS.instances / members));
+  const made = Math.max(0, Math.min(wanted, most, left));
+  context.instancesMade += made * members;
+  if (made < wanted) context.state.warnings.push(`${id}: of ${wanted} instances only ${made} are considered`);
+  return made;
 }

@@ -1,5 +1,5 @@
 import type { OperationRecord, Template } from '@holdfast/model';
-import type { EvaluationContext } from '../rules/evaluation-context.ts';
+import type { EvaluationContext } from '../rules/rule-context.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import type { NodeInstance } from '../state/node-instance.ts';
 import type { ResourceInstance } from '../state/resource-instance.ts';

@@ -7,7 +7,16 @@ import {
 } from '@holdfast/policy-engine';
 import { executionDate } from '../effective-time.ts';
 import { playGraph } from '../playback/play-graph.ts';
-import { STATE_CHANGING_OPERATIONS } from './changing-operations.ts';
+
+/** Operations that change a resource's role or node, as opposed to monitors, cleanups and notifications. */
+export const STATE_CHANGING_OPERATIONS: ReadonlySet<string> = new Set([
+  'start',
+  'stop',
+  'promote',
+  'demote',
+  'migrate_to',
+  'migrate_from',
+]);
 
 /** Decisions that stop, demote or move an instance that has not failed. */
 const DISRUPTIVE_VERBS: ReadonlySet<string> = new Set(['Move', 'Migrate', 'Stop', 'Demote']);

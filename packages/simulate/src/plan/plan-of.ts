@@ -1,12 +1,17 @@
-import { type ClusterInformation, INFINITY_SCORE, removedPrimitives } from '@holdfast/model';
+import {
+  type ActionGraph,
+  type ClusterInformation,
+  INFINITY_SCORE,
+  removedPrimitives,
+} from '@holdfast/model';
 import {
   type Decision,
   describeBlockedStart,
+  FencingWaits,
   type NodeExplanation,
   type PolicyResult,
 } from '@holdfast/policy-engine';
 import { executionDate } from '../effective-time.ts';
-import { awaitedFencing } from './awaited-fencing.ts';
 import type { PreviewStep, TransitionPreview } from './plan.ts';
 import { type Activity, type Settled, settle } from './settle.ts';
 import { whyUnpromoted } from './why-unpromoted.ts';
@@ -186,4 +191,24 @@ export function matchesSubject(instance: string, subject: string): boolean {
 
 function without(all: readonly string[], others: readonly string[]): string[] {
   return all.filter((each) => !others.includes(each));
+}
+
+/**
+ * Returns the nodes whose fencing delays the restart of a resource that this graph stops at once. The resource stays
+ * down for as long as that fencing fails. Empty if the stop also waits for fencing.
+ * @param isInstance selects the instances of the resource
+ */
+function awaitedFencing(
+  { synapses }: ActionGraph,
+  isInstance: (instance: string) => boolean,
+): readonly string[] {
+  const waits = new FencingWaits(synapses);
+  if (waits.fencings.length === 0) return [];
+  const own = synapses.filter(
+    ({ action: { kind, resource } }) => kind === 'resource' && isInstance(resource?.id ?? ''),
+  );
+  const stops = own.some(({ action: { id, operation } }) => operation === 'stop' && !waits.has(id));
+  const starts = own.filter(({ action }) => action.operation === 'start');
+  if (!stops || starts.length === 0 || !starts.every(({ action }) => waits.has(action.id))) return [];
+  return synapses.flatMap(({ action }) => (waits.fencings.includes(action.id) ? [action.onNode ?? ''] : []));
 }

@@ -1,7 +1,29 @@
 import type { FenceResult, FenceRun } from '@holdfast/ports';
 import type { EventQueue } from './event-queue.ts';
-import { PowerSupplies } from './power-supplies.ts';
 import type { SeededRandom } from './random.ts';
+
+const SUPPLIES_PER_HOST = 2;
+
+/** The outlets of hosts with redundant power supplies. A host loses power only while all of its outlets are off. */
+class PowerSupplies {
+  readonly #off = new Map<string, Set<string>>();
+
+  switchOff(host: string, supply: string): void {
+    this.#off.set(host, (this.#off.get(host) ?? new Set()).add(supply));
+  }
+
+  switchOn(host: string, supply: string): void {
+    this.#off.get(host)?.delete(supply);
+  }
+
+  switchAllOn(host: string): void {
+    this.#off.delete(host);
+  }
+
+  areAllOff(host: string): boolean {
+    return this.#off.get(host)?.size === SUPPLIES_PER_HOST;
+  }
+}
 
 /** Fault probabilities of a fence device, per request. */
 export interface FenceFaults {
