@@ -8,11 +8,11 @@ import {
   NotConfiguredError,
   parameter,
 } from '@holdfast/agent-sdk';
-import { stopPostgres } from './end-server.ts';
 import { directoryState, makeDatabase } from './new-database.ts';
-import { configurationFile, makeSocketDirectory, socketDirectory } from './server-folders.ts';
+import { configurationFile, makeSocketDirectory, socketDirectory } from './server-paths.ts';
 import { postmasterPid, removeStaleLocks, serverProcesses } from './server-processes.ts';
 import { allGroups, identityOf, lastLine, programDirectory, runAsServerUser } from './server-programs.ts';
+import { stopPostgres } from './stop-postgres.ts';
 
 const PARAMETERS = {
   pgdata: parameter.string({

@@ -1,8 +1,8 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { AgentError, replication } from '@holdfast/agent-sdk';
-import { readReplicationState } from './copy-state.ts';
 import { binlogStateAt, includes, positionOf } from './gtid.ts';
+import { readReplicationState } from './replication-state.ts';
 import { quoted, type Sql } from './sql.ts';
 
 /** Prefixes of mariadb-backup's metadata files. The second is used since MariaDB 11.1. */

@@ -9,9 +9,9 @@ import { acceptPrimary, receiveFrames } from './backup-channel.ts';
 import { readBackupInfo } from './backup-position.ts';
 import { publishRequest, withdrawRequest } from './backup-requests.ts';
 import { exitOf, TRANSFER_MS } from './child-exit.ts';
-import { readReplicationState } from './copy-state.ts';
 import { findProgram, identityOf } from './data-directory.ts';
 import type { Context } from './parameters.ts';
+import { readReplicationState } from './replication-state.ts';
 import { quoted, Sql } from './sql.ts';
 
 /** Milliseconds allowed for the primary's next monitor to see the request and connect. */

@@ -7,9 +7,9 @@ import { AgentError, SupervisedProcess } from '@holdfast/agent-sdk';
 import { connectToReplica, FRAME, sendFrame } from './backup-channel.ts';
 import { readRequests } from './backup-requests.ts';
 import { exitOf, TRANSFER_MS } from './child-exit.ts';
-import { readReplicationState } from './copy-state.ts';
 import { findProgram, logFile } from './data-directory.ts';
 import type { Context } from './parameters.ts';
+import { readReplicationState } from './replication-state.ts';
 import { Sql } from './sql.ts';
 
 /** Command-line argument that runs this program as the backup sender. */

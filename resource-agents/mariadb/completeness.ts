@@ -1,7 +1,7 @@
 import { closeSync, existsSync, fsyncSync, openSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { ReplicationState } from './copy-state.ts';
 import type { Context } from './parameters.ts';
+import type { ReplicationState } from './replication-state.ts';
 
 /*
  * A semi-synchronous replica acknowledges a commit once it is in the relay log. With GTIDs, the server deletes the

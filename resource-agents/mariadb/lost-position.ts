@@ -2,14 +2,14 @@ import { existsSync, readFileSync, rmSync, statSync, utimesSync, writeFileSync }
 import { join } from 'node:path';
 import type { replication } from '@holdfast/agent-sdk';
 import { hasProof, recordProof } from './completeness.ts';
+import type { Context } from './parameters.ts';
 import {
   hasUnapplied,
   isAtDamagedEvent,
   type ReplicationState,
   readReplicationState,
   replicateFrom,
-} from './copy-state.ts';
-import type { Context } from './parameters.ts';
+} from './replication-state.ts';
 import { Sql } from './sql.ts';
 
 /** Prefix of the error that a replica reports on losing its position. Other replicas match on this text. */

@@ -1,7 +1,7 @@
 import { executeAction, runAgent } from '@holdfast/agent-sdk';
 import { SEND_BACKUP, sendBackup } from './backup-sender.ts';
-import { SEED_REPLICA, seedReplica } from './copying.ts';
 import { mariadb } from './mariadb.ts';
+import { SEED_REPLICA, seedReplica } from './seed-replica.ts';
 
 const detached = new Map([
   [SEED_REPLICA, seedReplica],

@@ -1,6 +1,6 @@
 import { defineAgent, NotConfiguredError } from '@holdfast/agent-sdk';
-import { MariadbInstance } from './copy.ts';
 import { findProgram, rejectMysqlData } from './data-directory.ts';
+import { MariadbInstance } from './mariadb-instance.ts';
 import { PARAMETERS } from './parameters.ts';
 import { demote, promote } from './promotion.ts';
 

@@ -1,9 +1,13 @@
 import { AgentError, replication } from '@holdfast/agent-sdk';
 import { diskFullReason } from '../database/disk-space.ts';
 import { stopSenders } from './backup-sender.ts';
-import { choosePrimary, refusalText, SCORE } from './choice.ts';
+import { choosePrimary, refusalText, SCORE } from './choose-primary.ts';
 import { hasProof, isProofValid, recordProof } from './completeness.ts';
-import type { MariadbInstance } from './copy.ts';
+import { isEmpty, markEmpty, markPopulated } from './data-directory.ts';
+import { FIRST_SERVER_ID, positionAfterPromotion, primaryServerId } from './gtid.ts';
+import { rememberWritable } from './last-role.ts';
+import type { MariadbInstance } from './mariadb-instance.ts';
+import type { Context } from './parameters.ts';
 import {
   closeClients,
   DiskExhaustedError,
@@ -13,12 +17,8 @@ import {
   readReplicationState,
   replicateFrom,
   waitForGtid,
-} from './copy-state.ts';
-import { isEmpty, markEmpty, markPopulated } from './data-directory.ts';
-import { startScheduler, stopScheduler } from './events.ts';
-import { FIRST_SERVER_ID, positionAfterPromotion, primaryServerId } from './gtid.ts';
-import { rememberWritable } from './last-role.ts';
-import type { Context } from './parameters.ts';
+} from './replication-state.ts';
+import { startScheduler, stopScheduler } from './scheduled-events.ts';
 import { killServer, replicaServerId } from './server.ts';
 import { quoted, RefusedError, Sql } from './sql.ts';
 

@@ -7,7 +7,7 @@ import {
   parameter,
 } from '@holdfast/agent-sdk';
 import { formatEndpoint, type PoolServer } from '@holdfast/model';
-import { PoolRegistry } from '../pool/pool-board.ts';
+import { PoolRegistry } from '../pool/pool-registry.ts';
 import { isInNetwork, type NetworkInterface } from '../vip/network.ts';
 import { openConnections } from './open-connections.ts';
 

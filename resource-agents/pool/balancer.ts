@@ -1,7 +1,7 @@
 import { execFile } from 'node:child_process';
 import type { PoolServer } from '@holdfast/model';
 import type { PoolSettings } from './pool-settings.ts';
-import type { Share } from './share-clients.ts';
+import type { Share } from './server-shares.ts';
 
 /** The supported load balancer backends. */
 export const BACKENDS = ['nftables', 'haproxy', 'ipvs'] as const;

@@ -1,6 +1,7 @@
 import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { type PoolServer, serverKey } from '@holdfast/model';
 import { type Balancer, type DesiredService, type PoolIdentity, runTool } from './balancer.ts';
+import { IpvsHostSettings, RULES } from './ipvs-host-settings.ts';
 import {
   changes,
   openConnections,
@@ -9,7 +10,6 @@ import {
   tableText,
   wantedTable,
 } from './ipvs-rules.ts';
-import { IpvsHostSettings, RULES } from './ipvs-surroundings.ts';
 
 /** Backend that uses IPVS, the kernel's load balancer. */
 export class IpvsBalancer implements Balancer {

@@ -3,8 +3,8 @@
 // and rewrites the file.
 import { readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { makeBalancer } from './make-balancer.ts';
-import { PoolRegistry } from './pool-board.ts';
-import { PoolController } from './pool-keeper.ts';
+import { PoolController } from './pool-controller.ts';
+import { PoolRegistry } from './pool-registry.ts';
 import type { PoolSettings } from './pool-settings.ts';
 
 const [settingsFile, readyFile] = process.argv.slice(2);

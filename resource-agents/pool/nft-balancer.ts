@@ -1,6 +1,6 @@
 import type { PoolServer } from '@holdfast/model';
 import { type Balancer, type DesiredService, type PoolIdentity, runTool } from './balancer.ts';
-import { countTrackedConnections } from './count-tracked.ts';
+import { countTrackedConnections } from './conntrack.ts';
 import {
   familyOf,
   type PresentParts,

@@ -16,10 +16,10 @@ import {
   recordForwardingState,
   startForwarding,
   stopForwarding,
-} from './forwarding.ts';
+} from './ip-forwarding.ts';
 import { everyBalancer, makeBalancer } from './make-balancer.ts';
-import { PoolRegistry } from './pool-board.ts';
 import { PARAMETERS } from './pool-parameters.ts';
+import { PoolRegistry } from './pool-registry.ts';
 import type { PoolSettings } from './pool-settings.ts';
 import { readSettings } from './read-settings.ts';
 

@@ -1,29 +1,29 @@
 import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { AgentError, SupervisedProcess } from '@holdfast/agent-sdk';
-import { stopPostgres } from '../database/end-server.ts';
 import { directoryState, isBeingCreated } from '../database/new-database.ts';
 import { postmasterPid } from '../database/server-processes.ts';
 import { setAside } from '../database/set-aside.ts';
+import { stopPostgres } from '../database/stop-postgres.ts';
+import { changeSettings, RECOVERY_SETTINGS } from './auto-conf.ts';
 import {
   type ClusterView,
   connectionTo,
   publishReport,
   readClusterView,
   streamSettings,
-} from './copy-board.ts';
+} from './cluster-view.ts';
 import { createReplica } from './create-replica.ts';
-import { pgdataFullReason, readControl } from './data-care.ts';
-import { recordLostWal } from './note-loss.ts';
-import { changeSettings, RECOVERY_SETTINGS } from './own-settings.ts';
+import { pgdataFullReason, readControl } from './data-files.ts';
+import { recordLostWal } from './lost-wal.ts';
 import type { Context } from './parameters.ts';
+import { type Repair, reconcileStandby, resetStallTimer } from './reconcile-standby.ts';
 import { prepareForRewind } from './remote-primary.ts';
 import { dropHalfRewound, isHalfRewound, rewindTo, setDataAside, wasShutDownCleanly } from './rewind.ts';
-import { becomeStandby, isStandby, readServerStatus } from './server-facts.ts';
 import { endOfServerLog, environmentErrorInLog } from './server-log.ts';
+import { becomeStandby, isStandby, readServerStatus } from './server-status.ts';
 import { acceptsQueries, logOf, startServer } from './start-server.ts';
 import { clearWaiting, offerStoppedPrimary } from './stopped-primary.ts';
-import { type Repair, reconcileStandby, resetStallTimer } from './tend-standby.ts';
 
 /** Polling interval of the bring-up loop. */
 const PAUSE_MS = 300;

@@ -10,11 +10,11 @@ import {
   programDirectory,
   runAsServerUser,
 } from '../database/server-programs.ts';
-import { COPY_MS, readControl } from './data-care.ts';
+import { COPY_MS, readControl } from './data-files.ts';
 import type { Context } from './parameters.ts';
 import { identifyPrimary, tablespacesOfPrimary } from './remote-primary.ts';
 import { clearRestoreMark, isRestorePending, markRestored } from './restored-replica.ts';
-import { becomeStandby } from './server-facts.ts';
+import { becomeStandby } from './server-status.ts';
 import { claimTablespaces, clearClaimedTablespaces, keepTablespaces } from './tablespaces.ts';
 
 /**

@@ -1,7 +1,7 @@
 import { replication } from '@holdfast/agent-sdk';
-import { type ClusterView, nodeOfStandby } from './copy-board.ts';
+import { type ClusterView, nodeOfStandby } from './cluster-view.ts';
 import type { Context } from './parameters.ts';
-import { positionOf, type ServerStatus } from './server-facts.ts';
+import { positionOf, type ServerStatus } from './server-status.ts';
 
 /** Returns how much data loss a failover may accept under this resource's parameters. */
 export function acceptedLoss({ parameters }: Context): replication.CopyChoice['acceptsLoss'] {

@@ -1,6 +1,6 @@
-import type { ClusterView } from './copy-board.ts';
+import type { ClusterView } from './cluster-view.ts';
 import type { Context } from './parameters.ts';
-import { query, type ServerStatus } from './server-facts.ts';
+import { query, type ServerStatus } from './server-status.ts';
 import { changeSettingsLocked } from './settings-locks.ts';
 import { isMemberSlot } from './slot-names.ts';
 

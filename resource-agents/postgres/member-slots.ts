@@ -1,12 +1,12 @@
 import { existsSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { replication } from '@holdfast/agent-sdk';
-import type { ClusterView } from './copy-board.ts';
+import type { ClusterView } from './cluster-view.ts';
 import type { Context } from './parameters.ts';
-import { positionOf, query, type ServerStatus } from './server-facts.ts';
-import type { Slot } from './slot-facts.ts';
+import { positionOf, query, type ServerStatus } from './server-status.ts';
 import { limitSlots } from './slot-limit.ts';
 import { isMemberSlot, slotName } from './slot-names.ts';
+import type { Slot } from './slot-status.ts';
 import { formatLsn } from './wal-position.ts';
 
 /*

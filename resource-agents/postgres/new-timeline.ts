@@ -2,7 +2,7 @@ import { lchownSync, readFileSync, renameSync, rmSync, statSync, writeFileSync }
 import { join } from 'node:path';
 import { AgentError, type replication } from '@holdfast/agent-sdk';
 import type { Context } from './parameters.ts';
-import { readReplayEnd } from './server-facts.ts';
+import { readReplayEnd } from './server-status.ts';
 import { formatLsn, historyName, newestTimeline } from './wal-position.ts';
 
 /** Maximum plausible number of promotions that this server has missed. Higher timeline IDs are ignored. */

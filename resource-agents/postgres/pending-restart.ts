@@ -1,5 +1,5 @@
 import type { replication } from '@holdfast/agent-sdk';
-import { HOT_STANDBY_LIMITS } from './ordered-settings.ts';
+import { HOT_STANDBY_LIMITS } from './hot-standby-limits.ts';
 
 /** A setting that only a restart can change, and whose running value may differ from the configured one. */
 export interface RestartSetting {

@@ -7,19 +7,19 @@ import {
   NotConfiguredError,
   ReplicationBoard,
 } from '@holdfast/agent-sdk';
-import { stopPostgres } from '../database/end-server.ts';
 import { postmasterPid, serverProcesses } from '../database/server-processes.ts';
 import { identityOf, programDirectory } from '../database/server-programs.ts';
+import { stopPostgres } from '../database/stop-postgres.ts';
+import { changeSettings } from './auto-conf.ts';
 import { bringUpProcess, failureOfBringUp, startBringUp, stopBringUp } from './bring-up.ts';
-import { readClusterView, standbyName } from './copy-board.ts';
-import { changeSettings } from './own-settings.ts';
+import { readClusterView, standbyName } from './cluster-view.ts';
 import { type Context, PARAMETERS } from './parameters.ts';
-import { promoteStandby } from './promote-copy.ts';
+import { promoteStandby } from './promote-standby.ts';
+import { awaitSyncStandby, reconcilePrimary } from './reconcile-primary.ts';
+import { reconcileStandby, stopWalReceiver } from './reconcile-standby.ts';
 import { honorReinitRequest } from './reinit.ts';
-import { becomeStandby, isStandby, readServerStatus, type ServerStatus } from './server-facts.ts';
+import { becomeStandby, isStandby, readServerStatus, type ServerStatus } from './server-status.ts';
 import { cleanShutdownOf, shutdownId, wakeStoppedPrimary } from './stopped-primary.ts';
-import { awaitSyncStandby, reconcilePrimary } from './tend-primary.ts';
-import { reconcileStandby, stopWalReceiver } from './tend-standby.ts';
 
 /** Maximum length of an `application_name`. PostgreSQL truncates longer ones. */
 const MAX_NAME_LENGTH = 63;

@@ -1,6 +1,6 @@
 import { ReplicationBoard } from '@holdfast/agent-sdk';
-import { stopPostgres } from '../database/end-server.ts';
 import { directoryState, isBeingCreated } from '../database/new-database.ts';
+import { stopPostgres } from '../database/stop-postgres.ts';
 import { stopBringUp } from './bring-up.ts';
 import type { Context } from './parameters.ts';
 import { setDataAside } from './rewind.ts';

@@ -1,7 +1,7 @@
 import { AgentError, type CommandResult } from '@holdfast/agent-sdk';
 import { lastLine, runAsServerUser } from '../database/server-programs.ts';
 import type { Context } from './parameters.ts';
-import type { ServerStatus } from './server-facts.ts';
+import type { ServerStatus } from './server-status.ts';
 import { parseLsn, segmentName } from './wal-position.ts';
 
 /* Queries to the primary, run as `replication_user`. None of them needs a superuser. */

@@ -2,14 +2,14 @@ import { existsSync, lchownSync, readFileSync, rmSync, statSync, writeFileSync }
 import { join } from 'node:path';
 import { AgentError, type CommandResult } from '@holdfast/agent-sdk';
 import { directoryState } from '../database/new-database.ts';
-import { configurationFile } from '../database/server-folders.ts';
+import { configurationFile } from '../database/server-paths.ts';
 import { removeStaleLocks } from '../database/server-processes.ts';
 import { lastLine, runAsServerUser } from '../database/server-programs.ts';
 import { setAside, siblingPath } from '../database/set-aside.ts';
-import { COPY_MS, copyOver, readControl } from './data-care.ts';
+import { COPY_MS, copyOver, readControl } from './data-files.ts';
 import type { Context } from './parameters.ts';
-import { becomeStandby, isStandby } from './server-facts.ts';
 import { environmentErrorIn } from './server-log.ts';
+import { becomeStandby, isStandby } from './server-status.ts';
 import { setTablespacesAside } from './tablespaces.ts';
 
 /** Errors that mean the connection to the primary was lost or never established. */

@@ -1,8 +1,8 @@
 import { join } from 'node:path';
-import { withFileLock } from './in-turn.ts';
-import { changeSettings } from './own-settings.ts';
+import { changeSettings } from './auto-conf.ts';
+import { withFileLock } from './file-lock.ts';
 import type { Context } from './parameters.ts';
-import type { ServerStatus } from './server-facts.ts';
+import type { ServerStatus } from './server-status.ts';
 
 /** Returns the lock file that a standby holds while it changes its upstream. */
 export function streamLock({ runFolder, instance }: Context): string {

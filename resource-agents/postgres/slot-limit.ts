@@ -3,10 +3,10 @@ import { join } from 'node:path';
 import { freeBytes } from '../database/disk-space.ts';
 import type { Context } from './parameters.ts';
 import { isInOptions } from './pending-restart.ts';
-import type { ServerStatus } from './server-facts.ts';
+import type { ServerStatus } from './server-status.ts';
 import { changeSettingsLocked } from './settings-locks.ts';
-import { OWN_LIMIT_SETTING } from './slot-facts.ts';
 import { isMemberSlot } from './slot-names.ts';
+import { OWN_LIMIT_SETTING } from './slot-status.ts';
 
 const MEGABYTE = 1024 * 1024;
 

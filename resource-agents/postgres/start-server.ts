@@ -1,12 +1,12 @@
 import { join } from 'node:path';
 import { AgentError } from '@holdfast/agent-sdk';
-import { configurationFile } from '../database/server-folders.ts';
+import { configurationFile } from '../database/server-paths.ts';
 import { removeStaleLocks } from '../database/server-processes.ts';
 import { allGroups, lastLine, runAsServerUser } from '../database/server-programs.ts';
-import { raisedSettings } from './ordered-settings.ts';
+import { raisedSettings } from './hot-standby-limits.ts';
 import type { Context } from './parameters.ts';
-import { isStandby, readServerStatus } from './server-facts.ts';
 import { configErrorIn } from './server-log.ts';
+import { isStandby, readServerStatus } from './server-status.ts';
 
 /** Starts the server without waiting for it. @throws AgentError if its configuration is invalid */
 export async function startServer(context: Context): Promise<void> {

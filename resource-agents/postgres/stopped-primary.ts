@@ -2,14 +2,14 @@ import { existsSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { AgentError, replication } from '@holdfast/agent-sdk';
 import { postmasterPid } from '../database/server-processes.ts';
-import { addressOf, type ClusterView, slotsOf } from './copy-board.ts';
-import { type ControlData, readControl, scanWal } from './data-care.ts';
-import { changeSettings, RECOVERY_SETTINGS } from './own-settings.ts';
+import { changeSettings, RECOVERY_SETTINGS } from './auto-conf.ts';
+import { addressOf, type ClusterView, slotsOf } from './cluster-view.ts';
+import { type ControlData, readControl, scanWal } from './data-files.ts';
 import type { Context } from './parameters.ts';
+import { initialStandbyNames } from './reconcile-primary.ts';
+import { SCORE, SCORE_DELAY_MS, scoreForDiskSpace } from './reconcile-standby.ts';
 import { endOfServerLog, environmentErrorInLog } from './server-log.ts';
 import { acceptsQueries, logOf, startServer } from './start-server.ts';
-import { initialStandbyNames } from './tend-primary.ts';
-import { SCORE, SCORE_DELAY_MS, scoreForDiskSpace } from './tend-standby.ts';
 import { formatPosition, newestTimelineStart, walPosition } from './wal-position.ts';
 
 /*

@@ -7,7 +7,7 @@ import { afterAll, describe, expect, test } from 'vitest';
 import type { DesiredService } from '../pool/balancer.ts';
 import { haproxyConfiguration, haproxyServers } from '../pool/haproxy-configuration.ts';
 import { isMissing } from './built-agents.ts';
-import { desiredService } from './wanted-service.ts';
+import { desiredService } from './desired-service.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'haproxy-configuration-'));
 afterAll(() => rmSync(directory, { recursive: true, force: true }));

@@ -6,9 +6,8 @@ import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { AgentContext, replication } from '@holdfast/agent-sdk';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { choosePrimary } from '../mariadb/choice.ts';
+import { choosePrimary } from '../mariadb/choose-primary.ts';
 import { isProofValid } from '../mariadb/completeness.ts';
-import { closeClients, hasLostPosition, type ReplicationState } from '../mariadb/copy-state.ts';
 import { findProgram } from '../mariadb/data-directory.ts';
 import {
   binlogStateAt,
@@ -18,6 +17,7 @@ import {
   primaryServerId,
 } from '../mariadb/gtid.ts';
 import type { Context } from '../mariadb/parameters.ts';
+import { closeClients, hasLostPosition, type ReplicationState } from '../mariadb/replication-state.ts';
 import { serverOn } from '../mariadb/server.ts';
 import { quoted, Sql } from '../mariadb/sql.ts';
 import { isMissing, isRoot, sh } from './built-agents.ts';

@@ -4,7 +4,7 @@ import { describe, expect, test } from 'vitest';
 import { checkServer } from '../pool/check-server.ts';
 import { readSettings } from '../pool/read-settings.ts';
 import { afterCheck, type ServerHealth } from '../pool/server-health.ts';
-import { computeShares } from '../pool/share-clients.ts';
+import { computeShares } from '../pool/server-shares.ts';
 
 const server = (text: string) => {
   const read = readServer(text);

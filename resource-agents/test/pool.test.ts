@@ -2,7 +2,7 @@ import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type PoolServer, readServer } from '@holdfast/model';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { countTrackedConnections } from '../pool/count-tracked.ts';
+import { countTrackedConnections } from '../pool/conntrack.ts';
 import { BuiltAgents, isMissing } from './built-agents.ts';
 import { PoolNetwork, poolNeeds, SERVICE } from './pool-network.ts';
 

@@ -19,19 +19,19 @@ import { join } from 'node:path';
 import { AgentContext, executeAction, parameter } from '@holdfast/agent-sdk';
 import { compareData, dataPositionFromText, dataPositionToText } from '@holdfast/model';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
-import { stopPostgres } from '../database/end-server.ts';
 import { directoryState } from '../database/new-database.ts';
 import { programDirectory, runAsServerUser } from '../database/server-programs.ts';
 import { setAside } from '../database/set-aside.ts';
-import { pgdataFullReason } from '../postgres/data-care.ts';
-import { withFileLock } from '../postgres/in-turn.ts';
+import { stopPostgres } from '../database/stop-postgres.ts';
+import { changeSettings } from '../postgres/auto-conf.ts';
+import { pgdataFullReason } from '../postgres/data-files.ts';
+import { withFileLock } from '../postgres/file-lock.ts';
 import { nextTimeline, prepareTimeline, withReserved } from '../postgres/new-timeline.ts';
-import { changeSettings } from '../postgres/own-settings.ts';
 import { type Context, PARAMETERS } from '../postgres/parameters.ts';
 import { postgres } from '../postgres/postgres.ts';
 import { dropHalfRewound, isHalfRewound, rewindTo } from '../postgres/rewind.ts';
-import { becomeStandby } from '../postgres/server-facts.ts';
 import { configErrorIn, endOfServerLog, environmentErrorInLog } from '../postgres/server-log.ts';
+import { becomeStandby } from '../postgres/server-status.ts';
 import { endOfWal, formatLsn, parseLsn, timelineHistory } from '../postgres/wal-position.ts';
 import { isRoot, sh } from './built-agents.ts';
 
@@ -212,7 +212,7 @@ test('the file lock admits one holder at a time and is released when its holder 
   };
   await Promise.all([withFileLock(lock, work('one')), withFileLock(lock, work('one'))]);
   expect(events).toEqual(['one begins', 'one ends', 'one begins', 'one ends']);
-  const module = join(import.meta.dirname, '../postgres/in-turn.ts');
+  const module = join(import.meta.dirname, '../postgres/file-lock.ts');
   const script = `import { withFileLock } from '${module}'; withFileLock('${lock}', () => new Promise(() => console.log('has it')));`;
   const other = spawn(process.execPath, [
     '--input-type=module',

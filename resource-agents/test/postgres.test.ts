@@ -4,10 +4,10 @@ import { join } from 'node:path';
 import { AgentContext, parameter } from '@holdfast/agent-sdk';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { serverProcesses } from '../database/server-processes.ts';
-import { changeSettings } from '../postgres/own-settings.ts';
+import { changeSettings } from '../postgres/auto-conf.ts';
 import { PARAMETERS } from '../postgres/parameters.ts';
 import { replicationError } from '../postgres/remote-primary.ts';
-import { asyncCommitHorizon } from '../postgres/server-facts.ts';
+import { asyncCommitHorizon } from '../postgres/server-status.ts';
 import {
   formatLsn,
   formatPosition,

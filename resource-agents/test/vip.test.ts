@@ -3,8 +3,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { SupervisedProcess } from '@holdfast/agent-sdk';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { findInConfiguration } from '../vip/host-address.ts';
 import { canonicalAddress, isInNetwork } from '../vip/network.ts';
-import { findInConfiguration } from '../vip/own-address.ts';
 import { BuiltAgents, isMissing, isRoot, sh } from './built-agents.ts';
 
 describe('IP addresses', () => {

@@ -10,6 +10,7 @@ import {
   PermissionError,
   parameter,
 } from '@holdfast/agent-sdk';
+import { forgetAdded, hostAddressSource, recordAdded } from './host-address.ts';
 import {
   type AddressOnInterface,
   announce,
@@ -18,7 +19,6 @@ import {
   type LocalHost,
 } from './neighbours.ts';
 import { canonicalAddress, type InterfaceAddress, isInNetwork, type NetworkInterface } from './network.ts';
-import { forgetAdded, hostAddressSource, recordAdded } from './own-address.ts';
 
 const PARAMETERS = {
   ip: parameter.string({

@@ -7,9 +7,9 @@ import { promisify } from 'node:util';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { clientOf, killMember } from '../../packages/lab/src/dev-faults.ts';
 import { freePort } from '../../packages/lab/src/free-address.ts';
+import { OWN_PORT } from './loopback-addresses.ts';
 import { ROOT, startLoopbackCluster } from './loopback-cluster.ts';
 import { until } from './namespaces/run-command.ts';
-import { OWN_PORT } from './own-places.ts';
 
 /** Pacemaker's unmodified sample alert agent. */
 const SAMPLE = '/usr/share/pacemaker/alerts/alert_file.sh.sample';

@@ -7,7 +7,7 @@ import { editConfiguration } from '../../packages/admin/src/configuration/edit-c
 import { isMissing } from '../../resource-agents/test/built-agents.ts';
 import { ROOT } from './loopback-cluster.ts';
 import type { Machine } from './namespaces/machine.ts';
-import { baseConfiguration, NamespaceCluster } from './namespaces/machine-room.ts';
+import { baseConfiguration, NamespaceCluster } from './namespaces/namespace-cluster.ts';
 import { pause, until } from './namespaces/run-command.ts';
 
 const skipped = isMissing(

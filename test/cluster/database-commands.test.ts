@@ -2,14 +2,14 @@ import { appendFileSync, existsSync, readdirSync, readFileSync, writeFileSync } 
 import { join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
-import { DatabaseCluster } from './databases/database-room.ts';
-import { holdfastMariadb } from './databases/own-mariadb.ts';
-import { holdfastPostgres } from './databases/own-postgres.ts';
+import { DatabaseCluster } from './databases/database-cluster.ts';
+import { holdfastMariadb } from './databases/holdfast-mariadb.ts';
+import { holdfastPostgres } from './databases/holdfast-postgres.ts';
 import { PROGRAMS } from './databases/postgres.ts';
 import { WriteObserver } from './databases/write-observer.ts';
 import type { Machine } from './namespaces/machine.ts';
-import { namespacesSkipReason } from './namespaces/no-namespaces.ts';
 import { until } from './namespaces/run-command.ts';
+import { namespacesSkipReason } from './namespaces/skip-reason.ts';
 
 const IS_SHORT = process.env.HOLDFAST_EVENTS !== 'all';
 const LONGEST_MS = 600_000;

@@ -1,9 +1,9 @@
 import { existsSync } from 'node:fs';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import type { DrillKind, DrillReport } from '../../packages/client/src/index.ts';
-import { baseConfiguration, NamespaceCluster, VIRTUAL_IP } from './namespaces/machine-room.ts';
-import { namespacesSkipReason } from './namespaces/no-namespaces.ts';
+import { baseConfiguration, NamespaceCluster, VIRTUAL_IP } from './namespaces/namespace-cluster.ts';
 import { until } from './namespaces/run-command.ts';
+import { namespacesSkipReason } from './namespaces/skip-reason.ts';
 
 const reason = namespacesSkipReason();
 if (reason) console.warn(`drills in network namespaces: skipped, ${reason}`);

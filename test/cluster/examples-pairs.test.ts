@@ -1,3 +1,3 @@
-import { EXAMPLE_GROUPS, testExampleGroup } from './example-designs.ts';
+import { EXAMPLE_GROUPS, testExampleGroup } from './example-suite.ts';
 
 testExampleGroup(EXAMPLE_GROUPS.pairs);

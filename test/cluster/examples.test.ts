@@ -6,18 +6,18 @@ import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { afterAll, describe, expect, test } from 'vitest';
 import { exampleNames } from '../../packages/admin/src/example/example-files.ts';
+import { readRunnableExample } from '../../packages/lab/src/machines/example-commands.ts';
+import { activeMachine, canBeLost, statusOf } from '../../packages/lab/src/machines/machine-status.ts';
+import { runArgv } from '../../packages/lab/src/machines/run-program.ts';
+import { disksOf } from '../../packages/lab/src/machines/serve-containers.ts';
+import { containerPrefix, controlContainer } from '../../packages/lab/src/machines/start-containers.ts';
+import { startExample } from '../../packages/lab/src/machines/start-example.ts';
 import {
   cgroupOf,
   removeContainerCgroup,
   whyNoContainers,
-} from '../../packages/lab/src/machines/installed-machine.ts';
-import { activeMachine, canBeLost, statusOf } from '../../packages/lab/src/machines/machine-status.ts';
-import { readRunnableExample } from '../../packages/lab/src/machines/run-design.ts';
-import { runArgv } from '../../packages/lab/src/machines/run-program.ts';
-import { disksOf } from '../../packages/lab/src/machines/serve-machines.ts';
-import { startExample } from '../../packages/lab/src/machines/start-design.ts';
-import { containerPrefix, controlContainer } from '../../packages/lab/src/machines/start-machines.ts';
-import { EXAMPLE_GROUPS, TABLE } from './example-designs.ts';
+} from '../../packages/lab/src/machines/systemd-container.ts';
+import { EXAMPLE_GROUPS, TABLE } from './example-suite.ts';
 import { ROOT } from './loopback-cluster.ts';
 import { until } from './namespaces/run-command.ts';
 

@@ -1,7 +1,7 @@
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
-import { baseConfiguration, NamespaceCluster } from './namespaces/machine-room.ts';
-import { namespacesSkipReason } from './namespaces/no-namespaces.ts';
+import { baseConfiguration, NamespaceCluster } from './namespaces/namespace-cluster.ts';
 import { pause, until } from './namespaces/run-command.ts';
+import { namespacesSkipReason } from './namespaces/skip-reason.ts';
 
 const reason = namespacesSkipReason();
 if (reason) console.warn(`cluster failures in network namespaces: skipped, ${reason}`);

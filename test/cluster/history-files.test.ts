@@ -1,8 +1,8 @@
 import { readdirSync, readFileSync, rmSync, truncateSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, describe, expect, test } from 'vitest';
+import { ownAddress } from './loopback-addresses.ts';
 import { until } from './namespaces/run-command.ts';
-import { ownAddress } from './own-places.ts';
 import { CAN_RUN_AS_UNIT, UnitDaemon } from './unit-daemon.ts';
 
 describe.runIf(CAN_RUN_AS_UNIT)('the history files of a node', () => {

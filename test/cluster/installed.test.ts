@@ -19,7 +19,7 @@ import {
   installImage,
   SystemdContainer,
 } from './namespaces/installed-machine.ts';
-import { PowerSwitch } from './namespaces/power-control.ts';
+import { PowerSwitch } from './namespaces/power-switch.ts';
 import { pause, run, until } from './namespaces/run-command.ts';
 import { addressOf, Switch } from './namespaces/switch.ts';
 

@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { clientOf, killMember } from '../../packages/lab/src/dev-faults.ts';
 import { loadConfiguration } from '../../packages/lab/src/load-configuration.ts';
-import { killService, processOf } from './killed-service.ts';
+import { killService, processOf } from './kill-service.ts';
 import { startLoopbackCluster } from './loopback-cluster.ts';
 import { pause, until } from './namespaces/run-command.ts';
 

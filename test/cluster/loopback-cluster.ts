@@ -7,7 +7,7 @@ import {
   type DevClusterOptions,
   startDevCluster,
 } from '../../packages/lab/src/dev-cluster.ts';
-import { OWN_PORT } from './own-places.ts';
+import { OWN_PORT } from './loopback-addresses.ts';
 
 /** Root of the repository. */
 export const ROOT = fileURLToPath(new URL('../..', import.meta.url)).replace(/\/$/, '');

@@ -1,12 +1,12 @@
 import { appendFileSync, chmodSync, existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
-import { DatabaseCluster } from './databases/database-room.ts';
-import { holdfastMariadb } from './databases/own-mariadb.ts';
+import { DatabaseCluster } from './databases/database-cluster.ts';
+import { holdfastMariadb } from './databases/holdfast-mariadb.ts';
 import { WriteObserver } from './databases/write-observer.ts';
 import type { Machine } from './namespaces/machine.ts';
-import { namespacesSkipReason } from './namespaces/no-namespaces.ts';
 import { pause, until } from './namespaces/run-command.ts';
+import { namespacesSkipReason } from './namespaces/skip-reason.ts';
 
 const reason =
   namespacesSkipReason() ??

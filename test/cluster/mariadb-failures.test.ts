@@ -1,9 +1,9 @@
 import { existsSync, readdirSync } from 'node:fs';
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
-import { DatabaseCluster } from './databases/database-room.ts';
-import { holdfastMariadb } from './databases/own-mariadb.ts';
-import { namespacesSkipReason } from './namespaces/no-namespaces.ts';
+import { DatabaseCluster } from './databases/database-cluster.ts';
+import { holdfastMariadb } from './databases/holdfast-mariadb.ts';
 import { pause, until } from './namespaces/run-command.ts';
+import { namespacesSkipReason } from './namespaces/skip-reason.ts';
 
 const reason =
   namespacesSkipReason() ??

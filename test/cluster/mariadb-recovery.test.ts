@@ -4,8 +4,8 @@ import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } fr
 import { ENGINES } from './databases/random/engines.ts';
 import { RECOVERY_MS, TestedCluster } from './databases/random/tested-cluster.ts';
 import type { Machine } from './namespaces/machine.ts';
-import { namespacesSkipReason } from './namespaces/no-namespaces.ts';
 import { pause, until } from './namespaces/run-command.ts';
+import { namespacesSkipReason } from './namespaces/skip-reason.ts';
 
 const reason =
   namespacesSkipReason() ??

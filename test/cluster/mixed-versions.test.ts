@@ -3,7 +3,7 @@ import { fileURLToPath } from 'node:url';
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
 import { viewSince } from './namespaces/client-view.ts';
 import type { Machine } from './namespaces/machine.ts';
-import { baseConfiguration, NamespaceCluster } from './namespaces/machine-room.ts';
+import { baseConfiguration, NamespaceCluster } from './namespaces/namespace-cluster.ts';
 import { buildReleased, hasReleased } from './namespaces/released-version.ts';
 import { pause, until } from './namespaces/run-command.ts';
 

@@ -4,9 +4,9 @@ import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
 import { MONGODB_DIRECTORY } from '../../resource-agents/test/installed-mongodb.ts';
 import type { Machine } from './namespaces/machine.ts';
-import { baseConfiguration, NamespaceCluster } from './namespaces/machine-room.ts';
-import { namespacesSkipReason } from './namespaces/no-namespaces.ts';
+import { baseConfiguration, NamespaceCluster } from './namespaces/namespace-cluster.ts';
 import { pause, run, until } from './namespaces/run-command.ts';
+import { namespacesSkipReason } from './namespaces/skip-reason.ts';
 
 const reason =
   namespacesSkipReason() ??

@@ -12,7 +12,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
 import { buildPackage } from './built-package.ts';
-import { ReconnectingClient } from './databases/conversation.ts';
+import { ReconnectingClient } from './databases/reconnecting-client.ts';
 import {
   type Disks,
   installedMachinesSkipReason,
@@ -20,7 +20,7 @@ import {
   SystemdContainer,
 } from './namespaces/installed-machine.ts';
 import { cibOf, corosyncConf, startPacemaker } from './namespaces/pacemaker-machines.ts';
-import { PowerSwitch } from './namespaces/power-control.ts';
+import { PowerSwitch } from './namespaces/power-switch.ts';
 import { run, until } from './namespaces/run-command.ts';
 import { addressOf, Switch } from './namespaces/switch.ts';
 

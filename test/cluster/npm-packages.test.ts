@@ -3,9 +3,9 @@ import { existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync 
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { OWN_PORT } from './loopback-addresses.ts';
 import { ROOT } from './loopback-cluster.ts';
 import { until } from './namespaces/run-command.ts';
-import { OWN_PORT } from './own-places.ts';
 
 /** An agent and a client as a third party would write them, outside this repository. */
 const PROGRAM = `

@@ -15,8 +15,8 @@ import { join, relative } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { buildPackage } from './built-package.ts';
+import { ownAddress } from './loopback-addresses.ts';
 import { until } from './namespaces/run-command.ts';
-import { ownAddress } from './own-places.ts';
 
 describe('the archive built by npm run package', () => {
   const directory = realpathSync(mkdtempSync(join(tmpdir(), 'holdfast-machine-')));

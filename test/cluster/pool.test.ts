@@ -2,9 +2,9 @@ import type { ChildProcess } from 'node:child_process';
 import { existsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
-import { baseConfiguration, NamespaceCluster, VIRTUAL_IP } from './namespaces/machine-room.ts';
-import { namespacesSkipReason } from './namespaces/no-namespaces.ts';
+import { baseConfiguration, NamespaceCluster, VIRTUAL_IP } from './namespaces/namespace-cluster.ts';
 import { until } from './namespaces/run-command.ts';
+import { namespacesSkipReason } from './namespaces/skip-reason.ts';
 import { startWebClient, WEB_SERVER } from './web-traffic.ts';
 
 const reason =

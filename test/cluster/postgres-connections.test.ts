@@ -2,12 +2,12 @@ import type { ChildProcess } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
-import { DatabaseCluster } from './databases/database-room.ts';
-import { holdfastPostgres } from './databases/own-postgres.ts';
+import { DatabaseCluster } from './databases/database-cluster.ts';
+import { holdfastPostgres } from './databases/holdfast-postgres.ts';
 import { PROGRAMS } from './databases/postgres.ts';
 import type { Machine } from './namespaces/machine.ts';
-import { namespacesSkipReason } from './namespaces/no-namespaces.ts';
 import { pause, until } from './namespaces/run-command.ts';
+import { namespacesSkipReason } from './namespaces/skip-reason.ts';
 
 const reason =
   namespacesSkipReason() ??

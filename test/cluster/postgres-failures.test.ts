@@ -1,10 +1,10 @@
 import { existsSync } from 'node:fs';
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
-import { DatabaseCluster } from './databases/database-room.ts';
-import { holdfastPostgres } from './databases/own-postgres.ts';
+import { DatabaseCluster } from './databases/database-cluster.ts';
+import { holdfastPostgres } from './databases/holdfast-postgres.ts';
 import { PROGRAMS } from './databases/postgres.ts';
-import { namespacesSkipReason } from './namespaces/no-namespaces.ts';
 import { pause, until } from './namespaces/run-command.ts';
+import { namespacesSkipReason } from './namespaces/skip-reason.ts';
 
 const reason =
   namespacesSkipReason() ??

@@ -1,12 +1,12 @@
 import { existsSync } from 'node:fs';
 import { describe, test } from 'vitest';
-import { RandomChoices } from './databases/random/choices.ts';
 import { ENGINES } from './databases/random/engines.ts';
 import { Episode } from './databases/random/episode.ts';
-import { describePlan, planEpisode } from './databases/random/plan.ts';
+import { describePlan, planEpisode } from './databases/random/episode-plan.ts';
+import { RandomChoices } from './databases/random/random-choices.ts';
 import { RunReport } from './databases/random/run-report.ts';
 import { TestedCluster } from './databases/random/tested-cluster.ts';
-import { namespacesSkipReason } from './namespaces/no-namespaces.ts';
+import { namespacesSkipReason } from './namespaces/skip-reason.ts';
 
 const MINUTES = Number(process.env.HOLDFAST_DATABASE_MINUTES ?? 0);
 /** The default run: a switchover, then the loss of the new primary as soon as the status reports it as safe. */

@@ -1,9 +1,9 @@
 import { readFileSync } from 'node:fs';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { namespacesSkipReason } from './namespaces/no-namespaces.ts';
 import { pause, until } from './namespaces/run-command.ts';
+import { namespacesSkipReason } from './namespaces/skip-reason.ts';
 import { type EpisodeContext, FAULTS, PROCEDURES } from './operations/episodes.ts';
-import { type ClusterSetup, LockCheckedCluster } from './operations/operated-room.ts';
+import { type ClusterSetup, LockCheckedCluster } from './operations/lock-checked-cluster.ts';
 import { randomNumbers } from './random-numbers.ts';
 
 const MINUTES = Number(process.env.HOLDFAST_OPERATION_MINUTES ?? 0);

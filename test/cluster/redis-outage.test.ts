@@ -1,11 +1,11 @@
 import { existsSync } from 'node:fs';
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
-import { DatabaseCluster } from './databases/database-room.ts';
-import { AGENTS } from './databases/keeps-promises.ts';
+import { DatabaseCluster } from './databases/database-cluster.ts';
+import { AGENTS } from './databases/durability-suite.ts';
 import { redis } from './databases/redis.ts';
 import type { Machine } from './namespaces/machine.ts';
-import { namespacesSkipReason } from './namespaces/no-namespaces.ts';
 import { until } from './namespaces/run-command.ts';
+import { namespacesSkipReason } from './namespaces/skip-reason.ts';
 
 const missing = ['/usr/bin/redis-server', `${AGENTS}/redis`].find((path) => !existsSync(path));
 const reason = namespacesSkipReason() ?? (missing && `${missing} is not installed`);

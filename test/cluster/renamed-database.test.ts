@@ -1,11 +1,11 @@
 import { existsSync } from 'node:fs';
 import { setTimeout as pause } from 'node:timers/promises';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { DatabaseCluster } from './databases/database-room.ts';
-import { holdfastPostgres } from './databases/own-postgres.ts';
+import { DatabaseCluster } from './databases/database-cluster.ts';
+import { holdfastPostgres } from './databases/holdfast-postgres.ts';
 import { PROGRAMS } from './databases/postgres.ts';
-import { namespacesSkipReason } from './namespaces/no-namespaces.ts';
 import { until } from './namespaces/run-command.ts';
+import { namespacesSkipReason } from './namespaces/skip-reason.ts';
 
 /** How long to watch for a wrong promotion. Without a record the agent would promote after 20 s. Milliseconds. */
 const WATCH_MS = 35_000;

@@ -1,12 +1,12 @@
 import { existsSync } from 'node:fs';
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
-import { DatabaseCluster } from './databases/database-room.ts';
-import { holdfastMariadb } from './databases/own-mariadb.ts';
-import { holdfastPostgres } from './databases/own-postgres.ts';
+import { DatabaseCluster } from './databases/database-cluster.ts';
+import { holdfastMariadb } from './databases/holdfast-mariadb.ts';
+import { holdfastPostgres } from './databases/holdfast-postgres.ts';
 import { PROGRAMS } from './databases/postgres.ts';
 import { WriteObserver } from './databases/write-observer.ts';
-import { namespacesSkipReason } from './namespaces/no-namespaces.ts';
 import { until } from './namespaces/run-command.ts';
+import { namespacesSkipReason } from './namespaces/skip-reason.ts';
 
 const DATABASES = [
   { name: 'PostgreSQL', database: holdfastPostgres, server: `${PROGRAMS}/postgres` },

@@ -1,7 +1,7 @@
-import { AGENTS, testDurability } from './databases/keeps-promises.ts';
+import { AGENTS, testDurability } from './databases/durability-suite.ts';
+import { holdfastMariadb } from './databases/holdfast-mariadb.ts';
 import { mariadb, stallReplica } from './databases/mariadb.ts';
 import { delayApply, mysql } from './databases/mysql.ts';
-import { holdfastMariadb } from './databases/own-mariadb.ts';
 
 const SERVER = '/usr/sbin/mariadbd';
 

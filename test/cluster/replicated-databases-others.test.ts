@@ -1,5 +1,5 @@
+import { AGENTS, testDurability } from './databases/durability-suite.ts';
 import { galera, PROVIDER } from './databases/galera.ts';
-import { AGENTS, testDurability } from './databases/keeps-promises.ts';
 import { rabbitmq } from './databases/rabbitmq.ts';
 import { redis } from './databases/redis.ts';
 

@@ -1,5 +1,5 @@
-import { AGENTS, testDurability } from './databases/keeps-promises.ts';
-import { holdfastPostgres } from './databases/own-postgres.ts';
+import { AGENTS, testDurability } from './databases/durability-suite.ts';
+import { holdfastPostgres } from './databases/holdfast-postgres.ts';
 import { paf } from './databases/paf.ts';
 import { PROGRAMS, postgres } from './databases/postgres.ts';
 

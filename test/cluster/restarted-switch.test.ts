@@ -1,8 +1,8 @@
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
 import { viewSince } from './namespaces/client-view.ts';
-import { baseConfiguration, NamespaceCluster } from './namespaces/machine-room.ts';
-import { namespacesSkipReason } from './namespaces/no-namespaces.ts';
+import { baseConfiguration, NamespaceCluster } from './namespaces/namespace-cluster.ts';
 import { pause, until } from './namespaces/run-command.ts';
+import { namespacesSkipReason } from './namespaces/skip-reason.ts';
 import { randomNumbers } from './random-numbers.ts';
 
 const ROUNDS = Number(process.env.HOLDFAST_SWITCHES ?? 20);

@@ -5,9 +5,9 @@ import { expect, test } from 'vitest';
 import { type DevCluster, startDevCluster } from '../../packages/lab/src/dev-cluster.ts';
 import { clientOf } from '../../packages/lab/src/dev-faults.ts';
 import { loadConfiguration } from '../../packages/lab/src/load-configuration.ts';
+import { OWN_PORT } from './loopback-addresses.ts';
 import { ROOT } from './loopback-cluster.ts';
 import { until } from './namespaces/run-command.ts';
-import { OWN_PORT } from './own-places.ts';
 
 test('a stopped development cluster resumes with its configuration changes', async () => {
   const directory = mkdtempSync(join(tmpdir(), 'holdfast-resumed-'));

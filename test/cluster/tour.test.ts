@@ -3,10 +3,10 @@ import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { runTour } from '../../packages/lab/src/tour.ts';
+import { runTour } from '../../packages/lab/src/failover-tour.ts';
+import { OWN_PORT } from './loopback-addresses.ts';
 import { ROOT } from './loopback-cluster.ts';
 import { pause, until } from './namespaces/run-command.ts';
-import { OWN_PORT } from './own-places.ts';
 
 test('the tour: a killed node is detected and fenced, its service fails over, and two instances never run', async () => {
   const directory = mkdtempSync(join(tmpdir(), 'holdfast-tour-'));

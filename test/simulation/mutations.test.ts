@@ -3,28 +3,28 @@ import { ClusterNode, type PolicyAnswer } from '@holdfast/node';
 import { type FaultKind, type FixedDesign, runSeed, SimulatedDisk, WriteQueue } from '@holdfast/simulator';
 import { afterEach, describe, expect, it } from 'vitest';
 import { TieBreak } from '../../packages/node/src/authority/tie-break.ts';
-import { MigrationTargets } from '../../packages/node/src/leader/ownership/arrivals.ts';
-import { OwnershipTracker } from '../../packages/node/src/leader/ownership/ownership-desk.ts';
-import { StagedChangeExpiry } from '../../packages/node/src/leader/staged-care.ts';
-import { RollbackDetector } from '../../packages/node/src/lives/life-check.ts';
+import { RollbackDetector } from '../../packages/node/src/incarnations/rollback-detector.ts';
+import { MigrationTargets } from '../../packages/node/src/leader/ownership/migration-targets.ts';
+import { OwnershipTracker } from '../../packages/node/src/leader/ownership/ownership-tracker.ts';
+import { StagedChangeExpiry } from '../../packages/node/src/leader/staged-change-expiry.ts';
 import { CommandGuard } from '../../packages/node/src/member/command-guard.ts';
 import { CommandIntake } from '../../packages/node/src/member/command-intake.ts';
 import { FenceExecutor } from '../../packages/node/src/member/fence-executor.ts';
 import { LocalMember } from '../../packages/node/src/member/local-member.ts';
+import { MonitorScheduler } from '../../packages/node/src/member/monitor-scheduler.ts';
 import { QuorumLoss } from '../../packages/node/src/member/quorum-loss.ts';
-import { MonitorScheduler } from '../../packages/node/src/member/recurring-desk.ts';
 import { ConfigurationFacts } from '../../packages/node/src/replicated/configuration-facts.ts';
 import { ReplicatedState } from '../../packages/node/src/replicated/replicated-state.ts';
-import { StatusPublisher } from '../../packages/node/src/status/status-board.ts';
+import { StatusPublisher } from '../../packages/node/src/status/status-publisher.ts';
 import { FenceDevice } from '../../packages/simulator/src/world/fence-device.ts';
 import { SimulatedNetwork } from '../../packages/simulator/src/world/network.ts';
 import { SimulatedWatchdog } from '../../packages/simulator/src/world/simulated-watchdog.ts';
 import { computePolicy } from './compute-policy.ts';
+import { commandsForEarlierIncarnation, overtakenCommands } from './delayed-commands.ts';
 import { electByForgottenVote } from './forgotten-vote.ts';
-import { commandsForEarlierIncarnation, overtakenCommands } from './late-orders.ts';
-import { recoverWithStaleProbe } from './old-probe.ts';
-import { pauseLeaderWithStalePeer } from './stale-list.ts';
-import { migrateToPartitionedNode } from './unheard-arrival.ts';
+import { migrateToPartitionedNode } from './migration-to-partitioned-node.ts';
+import { recoverWithStaleProbe } from './stale-probe.ts';
+import { pauseLeaderWithStalePeer } from './stale-voter-list.ts';
 
 /**
  * A checker that never fires proves nothing. Each test here deliberately breaks one rule, in this process only, and

@@ -1,7 +1,7 @@
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { cliText, errorsText, loadCommands } from './docs-text.ts';
+import { cliText, errorsText, loadCommands } from './generated-docs.ts';
 import { ROOT } from './source-files.ts';
 
 /** Compares a document with its expected content. With HOLDFAST_REWRITE=1, writes it first. */

@@ -5,7 +5,7 @@ import * as client from '@holdfast/client';
 import { CATALOGUE, CLUSTER_OPTIONS, EXIT } from '@holdfast/model';
 import * as protocol from '@holdfast/protocol';
 import { SETTINGS } from '../../packages/daemon/src/configuration/local-configuration.ts';
-import { loadCommands } from './docs-text.ts';
+import { loadCommands } from './generated-docs.ts';
 import { ROOT } from './source-files.ts';
 
 const LIBRARIES = {

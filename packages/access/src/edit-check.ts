@@ -1,5 +1,5 @@
-import type { EffectivePermissions } from './access-marks.ts';
 import type { AccessNode } from './access-node.ts';
+import type { EffectivePermissions } from './effective-permissions.ts';
 
 /**
  * Describes the first part of a change that its author may not make, or returns undefined if all of it is allowed.

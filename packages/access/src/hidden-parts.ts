@@ -1,6 +1,6 @@
 import type { XmlOutput } from '@holdfast/formats';
-import type { EffectivePermissions } from './access-marks.ts';
 import type { AccessNode } from './access-node.ts';
+import type { EffectivePermissions } from './effective-permissions.ts';
 
 /**
  * Restores the parts of a rewritten element that its author cannot see. Otherwise, a user who may not read a resource's

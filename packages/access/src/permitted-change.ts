@@ -8,12 +8,12 @@ import {
   HoldfastError,
   revisionedConfiguration,
 } from '@holdfast/model';
-import { EffectivePermissions } from './access-marks.ts';
 import type { AccessNode } from './access-node.ts';
-import type { AccessVerdict } from './access-questions.ts';
+import type { AccessVerdict } from './access-query.ts';
 import type { Permission } from './access-rules.ts';
 import { cibTree } from './cib-tree.ts';
 import { refusedEdit } from './edit-check.ts';
+import { EffectivePermissions } from './effective-permissions.ts';
 import { isFullyReadable, withHiddenParts } from './hidden-parts.ts';
 
 /**

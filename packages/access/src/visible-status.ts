@@ -1,6 +1,6 @@
 import { type StatusReport, warningFields } from '@holdfast/protocol';
-import type { EffectivePermissions } from './access-marks.ts';
 import type { AccessNode } from './access-node.ts';
+import type { EffectivePermissions } from './effective-permissions.ts';
 
 /**
  * Filters a status to the nodes and resources that a user may read. Fencing history, tickets and warnings require read

@@ -1,6 +1,6 @@
 import { type StatusReport, statusWarning, warningFields } from '@holdfast/protocol';
 import { expect, test } from 'vitest';
-import type { EffectivePermissions } from '../src/access-marks.ts';
+import type { EffectivePermissions } from '../src/effective-permissions.ts';
 import { visibleStatus } from '../src/visible-status.ts';
 
 const status = {

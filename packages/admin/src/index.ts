@@ -1,7 +1,8 @@
 /** @holdfast/admin: see README.md. */
 
 export { type AgentFindings, agentFindings } from './configuration/agent-findings.ts';
-export { planBetween, planChange, previewChange } from './configuration/change-plan.ts';
+export { planBetween, planChange, previewChange } from './configuration/change-preview.ts';
+export { expiryOf, LIFETIME_FLAGS } from './configuration/constraint-lifetime.ts';
 export {
   type CommitOptions,
   commitDraft,
@@ -10,9 +11,7 @@ export {
   fetchConfiguration,
 } from './configuration/edit-configuration.ts';
 export { type EditedText, editText } from './configuration/edit-text.ts';
-export { writeInitialDefaults } from './configuration/first-defaults.ts';
-export { TemporaryStop } from './configuration/held-stop.ts';
-export { withEverythingStopped, withoutFailures, withoutNode } from './configuration/imagined.ts';
+export { writeInitialDefaults } from './configuration/initial-defaults.ts';
 export {
   adviceOf,
   advisedActions,
@@ -20,16 +19,17 @@ export {
   installedAgents,
   seconds,
 } from './configuration/installed-agents.ts';
-export { expiryOf, LIFETIME_FLAGS } from './configuration/lifetime.ts';
-export { redundancyWarnings } from './configuration/lost-safety.ts';
 export { optionOrDefault } from './configuration/option-defaults.ts';
 export { primitivesIn } from './configuration/primitives-in.ts';
 export { readInput, readSecretInput, readStandardInput, readTextFile } from './configuration/read-input.ts';
-export { type Destination, refuseImpossibleMove } from './configuration/refuse-vain-move.ts';
+export { redundancyWarnings } from './configuration/redundancy-warnings.ts';
+export { type Destination, refuseImpossibleMove } from './configuration/refuse-impossible-move.ts';
 export { secretParameters } from './configuration/secret-parameters.ts';
 export { SHOWN_SCHEMA, selectedIds, showConfiguration, showXml } from './configuration/show-configuration.ts';
+export { withEverythingStopped, withoutFailures, withoutNode } from './configuration/simulated-states.ts';
 export { statementText } from './configuration/statement-text.ts';
 export { takeFlags } from './configuration/take-flags.ts';
+export { TemporaryStop } from './configuration/temporary-stop.ts';
 export { DatabaseProcedure } from './database/database-procedure.ts';
 export { readCluster } from './database/database-state.ts';
 export { formatDatabase } from './database/format-database.ts';
@@ -58,6 +58,7 @@ export {
   writeMemberConfiguration,
 } from './dev-cluster/dev-layout.ts';
 export { listMarkedProcesses, processStartTime, signalProcess } from './dev-cluster/marked-processes.ts';
+export { escapeForTerminal } from './escape-for-terminal.ts';
 export {
   collectValues,
   machinesText,
@@ -65,29 +66,35 @@ export {
   readMachines,
   supportsNodeCount,
 } from './example/collect-values.ts';
-export { TerminalPrompter } from './example/dialogue.ts';
 export { exampleDirectory, exampleNames, loadExample } from './example/example-files.ts';
 export { type ExampleValues, fillExample } from './example/fill-example.ts';
 export { refuseAddressConflict, requireMembers, restrictToNodes } from './example/place-in-cluster.ts';
 export { type Example, readExample } from './example/read-example.ts';
+export { TerminalPrompter } from './example/terminal-prompter.ts';
 export { configurationDifference } from './history/configuration-difference.ts';
+export {
+  fetchMembership,
+  fetchVersion,
+  fetchVersions,
+  type Version,
+} from './history/configuration-versions.ts';
 export { type FetchedHistory, fetchHistory, findStory } from './history/fetch-history.ts';
-export { historyLines, storyDetails, timeText } from './history/history-lines.ts';
-export { fetchHistoricalState } from './history/moments.ts';
+export { historyLines, storyDetails, timeText } from './history/format-history.ts';
+export { fetchHistoricalState } from './history/historical-state.ts';
 export { dayBefore, readTime } from './history/read-time.ts';
-export { collectSupportBundle } from './history/report-files.ts';
 export { statusDifference } from './history/status-difference.ts';
-export { fetchMembership, fetchVersion, fetchVersions, type Version } from './history/versions.ts';
-export { spawnDashboard } from './page-program.ts';
+export { collectSupportBundle } from './history/support-bundle.ts';
 export { readSimulationInput } from './simulation/read-input.ts';
 export type { SimulationRequest } from './simulation/simulation-request.ts';
+export { spawnDashboard } from './spawn-dashboard.ts';
 export { formatConfiguredNodes } from './status/configured-nodes.ts';
+export { explainPlacement } from './status/explain-placement.ts';
 export { formatPool, type PoolView, readPools } from './status/format-pool.ts';
 export { formatResources } from './status/format-resources.ts';
 export { formatNodes } from './status/format-status.ts';
 export { liveScores } from './status/live-scores.ts';
 export { MigrationWatch } from './status/migration-watch.ts';
-export { paint, wantsColour } from './status/paint.ts';
+export { CHECK_EXIT, checkExit } from './status/one-line-status.ts';
 export {
   explainState,
   instancesOf,
@@ -100,11 +107,9 @@ export {
   requireKnownNode,
 } from './status/resource-state.ts';
 export { type StatusView, showStatus } from './status/show-status.ts';
-export { CHECK_EXIT, checkExit } from './status/simple-line.ts';
+export { paint, wantsColour } from './status/terminal-colours.ts';
 export { readCondition } from './status/wait-condition.ts';
-export { waitUntilStable } from './status/wait-for-lasting.ts';
 export { waitForStatus } from './status/wait-for-status.ts';
 export { ticketUsers, waitForTicketRelease } from './status/wait-for-ticket.ts';
-export { explainPlacement } from './status/why-now.ts';
+export { waitUntilStable } from './status/wait-until-stable.ts';
 export { wrapText } from './status/wrap-text.ts';
-export { escapeForTerminal } from './text-for.ts';

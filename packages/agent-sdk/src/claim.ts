@@ -1,5 +1,5 @@
 import type { AgentContext } from './agent-context.ts';
-import { CLUSTER_EXIT, runClusterCommand } from './ask-cluster.ts';
+import { CLUSTER_EXIT, runClusterCommand } from './cluster-command.ts';
 
 /** The instance that holds a claim. */
 export interface ClaimOwner {

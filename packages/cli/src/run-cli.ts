@@ -1,6 +1,6 @@
 import { execute, settings } from '@oclif/core';
-import { takeLeadingFile } from './command/chosen-file.ts';
-import { exitOnBrokenPipe } from './command/end-quietly.ts';
+import { exitOnBrokenPipe } from './command/broken-pipe.ts';
+import { takeLeadingFile } from './command/cib-selection.ts';
 
 /** Runs a command through oclif, which exits the process itself on failure. */
 export async function runCli(argv: readonly string[]): Promise<void> {

@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { ClusterStop } from '../src/commands/cluster/stop.ts';
 import { NodeFence } from '../src/commands/node/fence.ts';
-import { FakeControlServer } from './control-server.ts';
+import { FakeControlServer } from './fake-control-server.ts';
 import { runAt } from './run-command.ts';
 
 let server: FakeControlServer;

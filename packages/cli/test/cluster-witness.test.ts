@@ -5,8 +5,8 @@ import { findInBlocks } from '@holdfast/formats';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { ClusterWitness } from '../src/commands/cluster/witness.ts';
 import { Configure } from '../src/commands/configure/index.ts';
-import { parseAccessKey } from '../src/witness/read-key.ts';
-import { FakeControlServer } from './control-server.ts';
+import { parseAccessKey } from '../src/witness/read-access-key.ts';
+import { FakeControlServer } from './fake-control-server.ts';
 import { runAt } from './run-command.ts';
 
 const STORE = 'https://store.example/shop/ha?region=here';

@@ -31,7 +31,7 @@ import { Status } from '../src/commands/status.ts';
 import { Ticket } from '../src/commands/ticket.ts';
 import { Verify } from '../src/commands/verify.ts';
 import { quickStatus } from '../src/status/quick-status.ts';
-import { FakeControlServer } from './control-server.ts';
+import { FakeControlServer } from './fake-control-server.ts';
 import { type Outcome, type Runnable, runAt, runCommand } from './run-command.ts';
 
 let server: FakeControlServer;

@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { DashboardAuthority } from '../src/commands/dashboard/authority.ts';
-import { FakeControlServer } from './control-server.ts';
+import { FakeControlServer } from './fake-control-server.ts';
 import { runAt } from './run-command.ts';
 
 /** A CA certificate that a real cluster generated, without its key. */

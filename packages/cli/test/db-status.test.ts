@@ -3,7 +3,7 @@ import { replicaReportToText, replicationRecordToText } from '@holdfast/model';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { withForecast } from '../../admin/src/database/read-databases.ts';
 import { DbStatus } from '../src/commands/db/status.ts';
-import { FakeControlServer } from './control-server.ts';
+import { FakeControlServer } from './fake-control-server.ts';
 import { runAt } from './run-command.ts';
 
 let server: FakeControlServer;

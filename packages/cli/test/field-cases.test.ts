@@ -6,7 +6,7 @@ import { ConfigureDelete } from '../src/commands/configure/delete.ts';
 import { ConfigureLoad } from '../src/commands/configure/load.ts';
 import { Simulate } from '../src/commands/simulate.ts';
 import { Verify } from '../src/commands/verify.ts';
-import { FakeControlServer } from './control-server.ts';
+import { FakeControlServer } from './fake-control-server.ts';
 import { type Outcome, type Runnable, runAt } from './run-command.ts';
 
 const SHARED = process.env.HOLDFAST_SHARED ?? join(import.meta.dirname, '../../../../shared');

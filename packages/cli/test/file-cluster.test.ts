@@ -2,7 +2,7 @@ import { chmodSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync }
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { cibFileOf, takeLeadingFile } from '../src/command/chosen-file.ts';
+import { cibFileOf, takeLeadingFile } from '../src/command/cib-selection.ts';
 import { ClusterStop } from '../src/commands/cluster/stop.ts';
 import { Configure } from '../src/commands/configure/index.ts';
 import { ConfigureShow } from '../src/commands/configure/show.ts';

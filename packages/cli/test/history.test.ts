@@ -6,7 +6,7 @@ import { Configure } from '../src/commands/configure/index.ts';
 import { ConfigureRestore } from '../src/commands/configure/restore.ts';
 import { History } from '../src/commands/history/index.ts';
 import { HistoryShow } from '../src/commands/history/show.ts';
-import { FakeControlServer } from './control-server.ts';
+import { FakeControlServer } from './fake-control-server.ts';
 import { type Outcome, type Runnable, runAt } from './run-command.ts';
 
 let server: FakeControlServer;

@@ -11,9 +11,9 @@ export {
   warningsOf,
 } from '@holdfast/protocol';
 export * from './control-client.ts';
-export { describeFailed } from './failure-words.ts';
+export { describeFailed } from './describe-failure.ts';
 export { countServices, headlineOf, isUnheard, type ServiceCount } from './headline.ts';
-export { durationText, eventText } from './history/event-words.ts';
+export { durationText, eventText } from './history/event-text.ts';
 export { isAbout, type Story, type Subject, storiesOf } from './history/stories.ts';
 export { listed } from './listed.ts';
 export { lossOf, lossSentence } from './loss-sentence.ts';

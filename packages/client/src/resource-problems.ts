@@ -6,7 +6,7 @@ import {
   type StatusReport,
   warningsOf,
 } from '@holdfast/protocol';
-import { describeFailed } from './failure-words.ts';
+import { describeFailed } from './describe-failure.ts';
 import { listed } from './listed.ts';
 import type { Problem, ProblemLevel } from './problem.ts';
 

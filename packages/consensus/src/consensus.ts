@@ -1,9 +1,11 @@
 import { assert } from '@holdfast/ports';
 import { ConsensusView } from './consensus-view.ts';
 import { appendEntry, becomeFollower, isWitness, resetElectionDeadline } from './core.ts';
-import { mayCampaign } from './deciding.ts';
+import { createCore } from './create-core.ts';
 import { countOwnVote, electionTimedOut, requestVotes, voteRetryAtMs } from './election.ts';
 import { type Entry, type Snapshot, smallEntryBytes } from './entry.ts';
+import { noteWriting, noteWritten, stepDownIfDiskHung } from './hung-disk.ts';
+import { mayCampaign } from './joint-quorum.ts';
 import {
   checkQuorum,
   hasCommittedOwnTerm,
@@ -21,7 +23,6 @@ import {
 import type { Message } from './message.ts';
 import type { ConsensusOptions } from './options.ts';
 import type { Outputs } from './outputs.ts';
-import { noteWriting, noteWritten, stepDownIfDiskHung } from './own-disk.ts';
 import type { PersistentState } from './persistent-state.ts';
 import { startPosition } from './pledge.ts';
 import { findVoter } from './quorum/voters.ts';
@@ -29,7 +30,6 @@ import { receive } from './receive.ts';
 import type { Refused } from './refusal.ts';
 import { confirmReads, flushReplication } from './replication.ts';
 import { commitSoleVoter, type SoleVoterFacts, type SoleVoterStarted } from './sole-voter.ts';
-import { createCore } from './starting-core.ts';
 
 /** A command to append to the log. */
 export interface Proposal {

@@ -1,3 +1,4 @@
+import { preferCandidate, preferSelf, waitForTurnMs } from './candidate-preference.ts';
 import {
   becomeFollower,
   type Core,
@@ -10,8 +11,7 @@ import {
   setRole,
   turnMs,
 } from './core.ts';
-import { mayCampaign, otherVoters, quorumTally } from './deciding.ts';
-import { preferCandidate, preferSelf, waitForTurnMs } from './election-turn.ts';
+import { mayCampaign, otherVoters, quorumTally } from './joint-quorum.ts';
 import { becomeLeader } from './leadership.ts';
 import type { PreVoteReply, PreVoteRequest, TimeoutNow, VoteReply, VoteRequest } from './message.ts';
 

@@ -10,8 +10,8 @@ import {
   setLeader,
   setRole,
 } from './core.ts';
-import { quorumValue } from './deciding.ts';
 import { smallEntryBytes } from './entry.ts';
+import { quorumValue } from './joint-quorum.ts';
 import type { Heartbeat, HeartbeatReply } from './message.ts';
 import { newProgress, type Progress, startProbing } from './progress.ts';
 import { findVoter } from './quorum/voters.ts';

@@ -7,7 +7,7 @@ import {
   onVoteReply,
   onVoteRequest,
 } from './election.ts';
-import { onAppendRequest, onCommitNotice, onHeartbeat } from './following.ts';
+import { onAppendRequest, onCommitNotice, onHeartbeat } from './follower.ts';
 import { maybeCommit, maybeTransferLeadership, onHeartbeatReply } from './leadership.ts';
 import type { Message } from './message.ts';
 import { onAppendRefusal, onAppendReply } from './replication.ts';

@@ -1,5 +1,5 @@
 import { type Core, emit } from './core.ts';
-import { quorumValue } from './deciding.ts';
+import { quorumValue } from './joint-quorum.ts';
 import type { AppendRefusal, AppendReply, CommitNotice } from './message.ts';
 import { advanceMatch, type Progress, startProbing } from './progress.ts';
 import { startSnapshot } from './snapshot-sending.ts';

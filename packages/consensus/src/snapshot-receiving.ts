@@ -1,7 +1,7 @@
 import { advanceCommit, announceMembers, type Core, emit, type IncomingSnapshot } from './core.ts';
 import { noteLeaderContact } from './election.ts';
 import type { Snapshot } from './entry.ts';
-import { acknowledge } from './following.ts';
+import { acknowledge } from './follower.ts';
 import type { SnapshotPart } from './message.ts';
 import { continueChecksum, emptyChecksum } from './snapshot-parts.ts';
 

@@ -1,6 +1,6 @@
 import type { DrillAuthor } from '@holdfast/protocol';
 import { expect, test } from 'vitest';
-import type { DrillCoordinator } from '../../observe/src/drills/drill-desk.ts';
+import type { DrillCoordinator } from '../../observe/src/drills/drill-coordinator.ts';
 import type { AccessControl } from '../src/access/access-control.ts';
 import { drillRoutes } from '../src/control/drill-routes.ts';
 

@@ -16,10 +16,10 @@ import type { EventFields, EventName, HistoryReport, SupportReport, VersionRepor
 import { Journal } from '@holdfast/store';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { EventSource } from '../../observe/src/event-source.ts';
-import { readEvents } from '../../observe/src/history/event-reading.ts';
 import { History } from '../../observe/src/history/history.ts';
+import { replicaNodesOf } from '../../observe/src/history/history-replicator.ts';
 import { packText, writeInput } from '../../observe/src/history/pack-input.ts';
-import { replicaNodesOf } from '../../observe/src/history/shared-lines.ts';
+import { readEvents } from '../../observe/src/history/read-events.ts';
 import type { JsonText } from '../../observe/src/json-text.ts';
 
 /** The nodes and their histories. A node that is not in this map does not respond. */

@@ -4,8 +4,8 @@ import type { AddressInfo } from 'node:net';
 import type { WitnessRequest } from '@holdfast/node';
 import { afterEach, describe, expect, it } from 'vitest';
 import { ObjectStore } from '../src/witness/object-store.ts';
-import { readStoreAddress } from '../src/witness/store-address.ts';
-import { SelfSignedCertificate } from './company-certificate.ts';
+import { readStoreAddress } from '../src/witness/object-store-address.ts';
+import { SelfSignedCertificate } from './self-signed-certificate.ts';
 
 type StoreBehaviour =
   | 'honest'

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { viewCluster } from '../src/view/view-cluster.ts';
-import { sampleStatus } from './some-status.ts';
+import { sampleStatus } from './sample-status.ts';
 
 describe('the cluster view of the dashboard', () => {
   it('contains the summary sentence and the placement', () => {

@@ -4,7 +4,7 @@ import type { AgentRunner, AlertRunner, FenceRunner, Logger } from '@holdfast/po
 import { AgentDescriptions } from './agents/agent-descriptions.ts';
 import { AgentLocator } from './agents/agent-locator.ts';
 import { HostAgentRunner } from './agents/host-agent-runner.ts';
-import { MetadataCache } from './agents/known-metadata.ts';
+import { MetadataCache } from './agents/metadata-cache.ts';
 import { FENCE_DIRECTORIES } from './agents/missing-agents.ts';
 import { HostAlertRunner } from './alerts/host-alert-runner.ts';
 import { HostFenceRunner } from './fencing/host-fence-runner.ts';

@@ -3,7 +3,7 @@ export { AgentDescriptions, type InstalledAgent } from './agents/agent-descripti
 export { type AgentDirectories, AgentLocator } from './agents/agent-locator.ts';
 export { type InstalledAgentDirectories, missingAgents } from './agents/missing-agents.ts';
 export { createHostExecutor, type HostExecutor, type HostExecutorOptions } from './host-executor.ts';
-export { dropOomProtection } from './spawner/memory-protection.ts';
-export { raisePriority, restorePriority } from './spawner/processor-priority.ts';
+export { raisePriority, restorePriority } from './spawner/cpu-priority.ts';
+export { dropOomProtection } from './spawner/oom-protection.ts';
 export { LinuxWatchdog, type LinuxWatchdogOptions } from './watchdog/linux-watchdog.ts';
 export { NoWatchdog } from './watchdog/no-watchdog.ts';

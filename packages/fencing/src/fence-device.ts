@@ -9,7 +9,7 @@ import {
   unconditionalBlocks,
 } from '@holdfast/model';
 import { type FenceAgentTraits, traitsByName } from './fence-agent-traits.ts';
-import { readHostList, readHostMap } from './host-argument.ts';
+import { readHostList, readHostMap } from './pcmk-parameters.ts';
 
 /** A fencing action. */
 export type FenceAction = 'off' | 'reboot' | 'on';

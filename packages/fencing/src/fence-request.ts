@@ -1,9 +1,9 @@
 import type { FenceAction } from './fence-device.ts';
 import type { FenceLifecycle } from './fence-machine.ts';
-import { type FenceStep, levelSteps } from './fence-plan.ts';
 import type { ProofMethod } from './fence-proof.ts';
+import { type FenceStep, levelSteps } from './fence-steps.ts';
 import type { DeviceLevel } from './fence-topology.ts';
-import { HostRotation } from './host-rounds.ts';
+import { HostRotation } from './host-rotation.ts';
 
 /** An order to fence one incarnation of the target. */
 export interface FenceOrder {

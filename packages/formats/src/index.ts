@@ -25,6 +25,7 @@ export { readEntities } from './cib-xml/read-entity.ts';
 export { MOVED_OPTIONS } from './cib-xml/upgrade/upgrade-legacy-options.ts';
 export { readXml, type XmlElement, type XmlLimits } from './cib-xml/xml-element.ts';
 export type { XmlEvents } from './cib-xml/xml-scanner.ts';
+export { canonicalStatement } from './crm-syntax/canonical-statement.ts';
 export {
   type ParseStatementsOptions,
   parseStatement,
@@ -40,18 +41,18 @@ export {
 } from './crm-syntax/print-configuration.ts';
 export { nameMatcher, type PrintOptions, printStatement } from './crm-syntax/print-statement.ts';
 export { assignment, assignments, quote } from './crm-syntax/print-values.ts';
-export { canonicalStatement } from './crm-syntax/same-statement.ts';
 export * from './crm-syntax/statement.ts';
 export { type AdvisedAction, adviseOperations } from './edit/advise-operations.ts';
-export { addWeakBond, shareTemplate } from './edit/assist.ts';
+export { addWeakBond, shareTemplate } from './edit/assist-commands.ts';
 export { configurationOf } from './edit/build-configuration.ts';
 export { commitEdit, type EditTarget } from './edit/commit-edit.ts';
 export { completeIds } from './edit/complete-ids.ts';
 export { ConfigurationDraft } from './edit/configuration-draft.ts';
+export { resourcesOf } from './edit/constraint-resources.ts';
 export { findInBlocks, findPair, type PairIds, setInBlocks } from './edit/edit-attributes.ts';
-export { preserveRuntimeRecords } from './edit/keeping-records.ts';
 export { type GroupPosition, modifyGroup } from './edit/modify-group.ts';
 export { noSuchObject } from './edit/no-such-object.ts';
+export { preserveRuntimeRecords } from './edit/preserve-runtime-records.ts';
 export type { PutMode } from './edit/put-statement.ts';
 export type { ResourceSection } from './edit/resource-blocks.ts';
 export * from './edit/resource-commands.ts';
@@ -60,7 +61,6 @@ export { setMetaValue, setPromotion } from './edit/set-meta-value.ts';
 export { setObjectValue } from './edit/set-object-value.ts';
 export { clearTimedStop, stopUntil } from './edit/timed-stop.ts';
 export * from './edit/trace-operations.ts';
-export { resourcesOf } from './edit/without-resource.ts';
 export { formatActionGraph } from './graph/format-action-graph.ts';
 export { parseActionGraph } from './graph/parse-action-graph.ts';
 export { decodeText } from './text/decode-text.ts';

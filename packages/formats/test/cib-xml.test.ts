@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { HoldfastError } from '@holdfast/model';
 import { describe, expect, it } from 'vitest';
 import { type CibWarning, formatCib, parseCib } from '../src/index.ts';
-import { cpuMsSince } from './computed-ms.ts';
+import { cpuMsSince } from './cpu-time.ts';
 
 const shared = process.env['HOLDFAST_SHARED'] ?? join(import.meta.dirname, '../../../../shared');
 

@@ -8,7 +8,7 @@ import {
   printConfiguration,
   printStatement,
 } from '../src/index.ts';
-import { cpuMsSince } from './computed-ms.ts';
+import { cpuMsSince } from './cpu-time.ts';
 
 fc.configureGlobal({ seed: 20_261_226 });
 

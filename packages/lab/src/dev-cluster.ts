@@ -16,14 +16,14 @@ import { clientOf } from './dev-faults.ts';
 import { DevSupervisor, killMembers } from './dev-supervisor.ts';
 import { formCluster, STEP_MS, waitForDaemons } from './form-cluster.ts';
 import { freePort, reserveSubnet } from './free-address.ts';
+import { loadConfiguration } from './load-configuration.ts';
 import {
   digestOf,
   readSavedCluster,
   requireFreeAddresses,
   type SavedCluster,
   saveCluster,
-} from './kept-cluster.ts';
-import { loadConfiguration } from './load-configuration.ts';
+} from './saved-cluster.ts';
 import { waitUntil } from './wait-until.ts';
 
 export interface DevClusterOptions {

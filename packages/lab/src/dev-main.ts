@@ -2,7 +2,7 @@
 
 import { escapeForTerminal } from '@holdfast/admin';
 import { HoldfastError } from '@holdfast/model';
-import { serveContainers } from './machines/serve-machines.ts';
+import { serveContainers } from './machines/serve-containers.ts';
 import { runDev } from './run-dev.ts';
 
 const [word, plan = ''] = process.argv.slice(2);

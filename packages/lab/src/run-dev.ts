@@ -15,18 +15,18 @@ import { EXIT, HoldfastError } from '@holdfast/model';
 import { type DevClusterOptions, MAX_MEMBERS, startDevCluster } from './dev-cluster.ts';
 import { cutMember, failResource, healMember, killMember, pauseMember, resumeMember } from './dev-faults.ts';
 import { killMembers } from './dev-supervisor.ts';
-import { clusterHints, exampleHints } from './hints.ts';
+import { runTour } from './failover-tour.ts';
 import { showLiveStatus } from './live-status.ts';
 import {
   enterNamespace,
   findExample,
   injectContainerFault,
   readRunnableExample,
-} from './machines/run-design.ts';
-import { type ExampleRunOptions, type RunnableExample, startExample } from './machines/start-design.ts';
-import { bootAndMeasureDowntime } from './machines/try-design.ts';
-import { openDashboard } from './open-page.ts';
-import { runTour } from './tour.ts';
+} from './machines/example-commands.ts';
+import { bootAndMeasureDowntime } from './machines/measure-downtime.ts';
+import { type ExampleRunOptions, type RunnableExample, startExample } from './machines/start-example.ts';
+import { openDashboard } from './open-dashboard.ts';
+import { clusterHints, exampleHints } from './usage-hints.ts';
 
 const USAGE = `usage: holdfast dev [start]        boot the example cluster here and show it live
        holdfast dev tour           show and measure one failover, then stop

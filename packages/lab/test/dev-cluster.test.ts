@@ -16,10 +16,10 @@ import {
 } from '../../admin/src/dev-cluster/dev-layout.ts';
 import { processStartTime } from '../../admin/src/dev-cluster/marked-processes.ts';
 import { fillTemplate } from '../src/dev-cluster.ts';
+import { TimelineRecorder } from '../src/failover-timeline.ts';
 import { runDev } from '../src/run-dev.ts';
 import { findOverlappingInstances, type PollSample } from '../src/service-poller.ts';
 import { statusLines } from '../src/status-line.ts';
-import { TimelineRecorder } from '../src/timeline.ts';
 
 describe('layout of a development cluster', () => {
   test('gives each node its own addresses, directory and process marker', () => {

@@ -1,7 +1,7 @@
 import type { StatusReport } from '@holdfast/client';
 import { expect, test } from 'vitest';
+import type { DevScenario } from '../src/machines/dev-scenario.ts';
 import { canBeLost } from '../src/machines/machine-status.ts';
-import type { DevScenario } from '../src/machines/read-trial.ts';
 
 const scenario = { active: 'address' } as DevScenario;
 

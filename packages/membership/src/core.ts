@@ -1,9 +1,9 @@
+import { noteLoss } from './flap-damping.ts';
 import type { Message } from './message.ts';
 import type { ResolvedMembershipOptions } from './options.ts';
 import type { MembershipEvent, OutboundMessage, PeerState } from './outputs.ts';
 import type { OwnHealthMonitor } from './own-health.ts';
 import { directContactMs, type Link, type Peer } from './peer.ts';
-import { noteLoss } from './return-window.ts';
 
 /** The complete failure detector state, on which this package's functions operate. Package-private. */
 export interface Core {

@@ -1,6 +1,6 @@
 import { assert } from '@holdfast/ports';
 import { type Core, send } from './core.ts';
-import { evaluatePeer } from './detection.ts';
+import { evaluatePeer } from './failure-detection.ts';
 import type { Message, OwnHealth } from './message.ts';
 import { type MembershipOptions, resolveOptions } from './options.ts';
 import type { LinkView, Outputs, PeerState, PeerView } from './outputs.ts';

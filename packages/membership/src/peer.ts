@@ -1,6 +1,6 @@
+import { type FlapDamping, newFlapDamping } from './flap-damping.ts';
 import type { OwnHealth } from './message.ts';
 import type { PeerState } from './outputs.ts';
-import { type FlapDamping, newFlapDamping } from './return-window.ts';
 
 const never = Number.NEGATIVE_INFINITY;
 

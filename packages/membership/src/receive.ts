@@ -1,5 +1,6 @@
 import { type Core, send, setState } from './core.ts';
-import { evaluatePeer } from './detection.ts';
+import { evaluatePeer } from './failure-detection.ts';
+import { hasBadLink, noteRestart, noteReturning } from './flap-damping.ts';
 import type { Goodbye, Heartbeat, Message, Probe, ProbeReply, ProbeRequest, ProbeResult } from './message.ts';
 import {
   bestLink,
@@ -10,7 +11,6 @@ import {
   provenContactMs,
   resetForIncarnation,
 } from './peer.ts';
-import { hasBadLink, noteRestart, noteReturning } from './return-window.ts';
 
 /** Handles one message. Messages from unknown peers, unknown links or older incarnations are dropped. */
 export function receive(core: Core, from: string, linkName: string, message: Message): void {

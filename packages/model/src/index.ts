@@ -1,7 +1,6 @@
 /** @holdfast/model: the data model of a cluster. See README.md. */
 export * from './change/apply-change.ts';
 export * from './change/configuration-change.ts';
-export { StreamableConfiguration } from './change/configuration-reading.ts';
 export * from './change/diff-configurations.ts';
 export * from './change/entity.ts';
 export {
@@ -9,12 +8,13 @@ export {
   configurationLists,
   listFromJsonChunks,
   listToJsonChunks,
-} from './change/list-texts.ts';
+} from './change/list-json-chunks.ts';
 export * from './change/overlay-map.ts';
 export { prepareChange } from './change/prepare-change.ts';
 export { parseInSlices, readConfigurationInSlices } from './change/read-in-slices.ts';
 export * from './change/revisioned-configuration.ts';
 export { OPERATIONS_PER_SLICE, runToCompletion } from './change/slices.ts';
+export { StreamableConfiguration } from './change/streamable-configuration.ts';
 export * from './configuration/attributes.ts';
 export {
   CLUSTER_OPTIONS,
@@ -28,20 +28,20 @@ export {
 } from './configuration/cluster-options.ts';
 export * from './configuration/configuration.ts';
 export * from './configuration/constraint.ts';
-export {
-  type BlockById,
-  resourceBlocks,
-  type UnconditionalBlocksOptions,
-  unconditionalBlocks,
-} from './configuration/plain-blocks.ts';
 export { primitivesOf } from './configuration/primitives-of.ts';
-export { removalMarkerId, removedPrimitives } from './configuration/removed-mark.ts';
+export { removalMarkerId, removedPrimitives } from './configuration/removal-marker.ts';
 export * from './configuration/resource.ts';
 export { metaValues, resourceValues } from './configuration/resource-values.ts';
 export * from './configuration/rule.ts';
 export * from './configuration/runtime-records.ts';
 export { inWrittenOrder, writtenOrder } from './configuration/section-order.ts';
-export { DRILL_CALENDAR_PREFIX, DRILLS_SET, RUNNING_DRILL } from './drills/drills-set.ts';
+export {
+  type BlockById,
+  resourceBlocks,
+  type UnconditionalBlocksOptions,
+  unconditionalBlocks,
+} from './configuration/unconditional-blocks.ts';
+export { DRILL_CALENDAR_PREFIX, DRILLS_SET, RUNNING_DRILL } from './drills/drill-property-set.ts';
 export * from './errors/catalogue.ts';
 export * from './errors/holdfast-error.ts';
 export * from './graph/action-graph.ts';
@@ -51,17 +51,17 @@ export * as codec from './json/codec.ts';
 export { configurationToJson } from './json/configuration-codec.ts';
 export * from './limits.ts';
 export { Pattern } from './pattern/pattern.ts';
-export * from './pool/pool-problem.ts';
 export * from './pool/pool-server.ts';
 export * from './pool/pool-state.ts';
 export type * from './pool/pool-state-types.ts';
+export * from './pool/validate-pool.ts';
 export * from './replication/acknowledgement.ts';
-export * from './replication/choose-copy.ts';
-export * from './replication/copy-report.ts';
 export * from './replication/data-position.ts';
 export type { MemberView, SetMember } from './replication/member-view.ts';
+export * from './replication/promotion-choice.ts';
 export * from './replication/reinit-request.ts';
 export { withRecordsRenamed } from './replication/renamed-databases.ts';
+export * from './replication/replica-report.ts';
 export * from './replication/replica-set.ts';
 export * from './replication/replication-record.ts';
 export {
@@ -77,7 +77,7 @@ export * from './status/cluster-status.ts';
 export * from './status/operation-record.ts';
 export * from './status/ticket-lapse.ts';
 export { factsOf } from './validate/entity-facts.ts';
-export { findProposalErrors } from './validate/errors-of-proposals.ts';
+export { findProposalErrors } from './validate/find-proposal-errors.ts';
 export { findSharedAddresses } from './validate/find-shared-addresses.ts';
 export type { Finding } from './validate/finding.ts';
 export { BUILT_IN_ALERTS, OPERATION_META, RESOURCE_META } from './validate/known-names.ts';
@@ -89,6 +89,7 @@ export {
   validateConfiguration,
 } from './validate/validate-configuration.ts';
 export * from './values/boolean.ts';
+export * from './values/control-characters.ts';
 export * from './values/duration.ts';
 export * from './values/edit-distance.ts';
 export * from './values/expand-variables.ts';
@@ -97,8 +98,7 @@ export * from './values/member-name.ts';
 export * from './values/node-attribute.ts';
 export * from './values/ocf-code.ts';
 export * from './values/operation-status.ts';
+export * from './values/quote-for-shell.ts';
 export * from './values/score.ts';
 export * from './values/secret-names.ts';
 export * from './values/secret-values.ts';
-export * from './values/shell-word.ts';
-export * from './values/visible-text.ts';

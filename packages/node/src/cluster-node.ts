@@ -3,15 +3,15 @@ import { assert, NEVER, type StoredState, type StoreOperation } from '@holdfast/
 import type { AuditRecord, PageAuthority, PageToken, StatusReport } from '@holdfast/protocol';
 import { refusal } from './api/refusal.ts';
 import { FIRST_RECORD_KEY, type FirstRecord } from './first-record.ts';
-import type { NodeInput, NodeInspection, NodeOptions, NodeOutput } from './io.ts';
-import { BOOT_KEY, type BootRecord, bootRecord } from './lives/boot-record.ts';
-import { OUTDATED_KEY } from './lives/life-check.ts';
+import { BOOT_KEY, type BootRecord, bootRecord } from './incarnations/boot-record.ts';
 import {
   appendIncarnation,
   INCARNATIONS_KEY,
   type IncarnationEntry,
   IncarnationHistory,
-} from './lives/lineage.ts';
+} from './incarnations/incarnation-history.ts';
+import { OUTDATED_KEY } from './incarnations/rollback-detector.ts';
+import type { NodeInput, NodeInspection, NodeOptions, NodeOutput } from './io.ts';
 import { Outbox } from './outbox.ts';
 import { AT_ONCE_CHARS } from './replicated/apply-queue.ts';
 import { type ReadSnapshot, readSnapshot } from './replicated/snapshot-data.ts';

@@ -10,7 +10,7 @@ import {
 import { type Configuration, optionValue, unconditionalBlocks } from '@holdfast/model';
 import type { FenceRun } from '@holdfast/ports';
 import type { FenceCommand } from '@holdfast/protocol';
-import type { FenceMetadataCache } from './member/fence-agent-knowledge.ts';
+import type { FenceMetadataCache } from './member/fence-metadata-cache.ts';
 import type { Replica } from './replicated/replica.ts';
 
 /**

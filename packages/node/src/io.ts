@@ -12,7 +12,7 @@ import type {
   TransportPeer,
 } from '@holdfast/ports';
 import type { ApiRequest, ApiResponse, AuditRecord, LostService, ReasonParts } from '@holdfast/protocol';
-import type { RememberedPeer } from './lives/peer-memory.ts';
+import type { RememberedPeer } from './incarnations/peer-memory.ts';
 
 /**
  * An input to a cluster node. `ClusterNode.step(input)` returns outputs in the order in which they must be carried out.

@@ -1,17 +1,17 @@
 import type { Membership } from '@holdfast/membership';
-import type { DirtyFlags } from './attention.ts';
 import type { Autonomy } from './authority/autonomy.ts';
-import type { TieState } from './authority/tie-standing.ts';
+import type { TieState } from './authority/tie-state.ts';
 import type { WitnessObjects } from './authority/witness-objects.ts';
-import type { WonWitnessObjects } from './authority/won-objects.ts';
-import type { OneWayPeers } from './deaf-peers.ts';
+import type { WonWitnessObjects } from './authority/won-witness-objects.ts';
+import type { DirtyFlags } from './dirty-flags.ts';
 import type { FenceSetup } from './fence-setup.ts';
 import type { NodeOptions } from './io.ts';
 import type { Lifecycle } from './lifecycle/lifecycle-machine.ts';
-import type { FenceMetadataCache } from './member/fence-agent-knowledge.ts';
-import type { LocalFenceRuns } from './member/fence-notes.ts';
+import type { FenceMetadataCache } from './member/fence-metadata-cache.ts';
+import type { LocalFenceRuns } from './member/local-fence-runs.ts';
+import type { OneWayPeers } from './one-way-peers.ts';
 import type { Outbox } from './outbox.ts';
-import type { MaintenanceScope } from './replicated/hands-off.ts';
+import type { MaintenanceScope } from './replicated/maintenance-scope.ts';
 import type { Replica } from './replicated/replica.ts';
 import type { Timing } from './timing.ts';
 

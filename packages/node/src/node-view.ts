@@ -1,6 +1,6 @@
 import { findVoter } from '@holdfast/consensus';
+import type { RollbackDetector } from './incarnations/rollback-detector.ts';
 import type { NodeInspection } from './io.ts';
-import type { RollbackDetector } from './lives/life-check.ts';
 import type { LocalMember } from './member/local-member.ts';
 import type { NodeContext } from './node-context.ts';
 

@@ -3,7 +3,7 @@ import { describe, expect, test } from 'vitest';
 import { AuditTrail } from '../src/replicated/audit-trail.ts';
 import type { ReplicatedCommand } from '../src/replicated/command.ts';
 import { ReplicatedState } from '../src/replicated/replicated-state.ts';
-import { primitive } from './small-cluster.ts';
+import { primitive } from './cluster-fixtures.ts';
 
 const BY = { user: 'alice', host: 'n1', command: 'holdfast configure' };
 

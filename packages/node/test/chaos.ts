@@ -1,6 +1,6 @@
 import { seededRandom } from '../src/random.ts';
-import { bootCluster, fenceDevice, primitive } from './small-cluster.ts';
-import { InMemoryWorld } from './small-world.ts';
+import { bootCluster, fenceDevice, primitive } from './cluster-fixtures.ts';
+import { InMemoryWorld } from './in-memory-world.ts';
 
 export interface ChaosResult {
   readonly problems: readonly string[];

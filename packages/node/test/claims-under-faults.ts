@@ -1,8 +1,8 @@
 import type { ClaimReport } from '@holdfast/protocol';
 import { seededRandom } from '../src/random.ts';
 import { heal, inject } from './chaos.ts';
-import { bootCluster, fenceDevice, primitive } from './small-cluster.ts';
-import { InMemoryWorld } from './small-world.ts';
+import { bootCluster, fenceDevice, primitive } from './cluster-fixtures.ts';
+import { InMemoryWorld } from './in-memory-world.ts';
 
 const NAMES = ['n1', 'n2', 'n3'];
 

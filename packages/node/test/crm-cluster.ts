@@ -4,8 +4,8 @@ import { computeTransition } from '@holdfast/policy-engine';
 import type { ApiRequest, ResourceReport, StatusReport } from '@holdfast/protocol';
 import { expect } from 'vitest';
 import { policyAnswer } from '../src/index.ts';
-import { bootCluster } from './small-cluster.ts';
-import { InMemoryWorld } from './small-world.ts';
+import { bootCluster } from './cluster-fixtures.ts';
+import { InMemoryWorld } from './in-memory-world.ts';
 
 export const NODES = ['n1', 'n2', 'n3'];
 export const FENCING = 'primitive power stonith:fence_test params port=1';

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { bootCluster, fenceDevice, primitive } from './small-cluster.ts';
-import { InMemoryWorld } from './small-world.ts';
+import { bootCluster, fenceDevice, primitive } from './cluster-fixtures.ts';
+import { InMemoryWorld } from './in-memory-world.ts';
 
 test("a password in an agent's exit reason is masked in the status and the log", () => {
   const world = new InMemoryWorld();

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { clusterWith, service } from './operated-cluster.ts';
+import { clusterWith, service } from './crm-fixtures.ts';
 
 test('the status omits the failures of a fenced node, because no cleanup could clear them', () => {
   const world = clusterWith(3, 'property fencing-enabled=false', service('db', 'n3'));

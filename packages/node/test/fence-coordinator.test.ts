@@ -5,7 +5,7 @@ import { FenceSetup } from '../src/fence-setup.ts';
 import { FenceCoordinator } from '../src/leader/fencing/fence-coordinator.ts';
 import type { NodeContext } from '../src/node-context.ts';
 import { ConfigurationFacts } from '../src/replicated/configuration-facts.ts';
-import { fenceDevice } from './small-cluster.ts';
+import { fenceDevice } from './cluster-fixtures.ts';
 
 function coordinator(): FenceCoordinator {
   const configuration = { ...EMPTY_CONFIGURATION, resources: [fenceDevice()] };

@@ -1,7 +1,7 @@
 import type { StatusReport } from '@holdfast/protocol';
 import { expect, test } from 'vitest';
-import { bootCluster, primitive } from './small-cluster.ts';
-import { InMemoryWorld } from './small-world.ts';
+import { bootCluster, primitive } from './cluster-fixtures.ts';
+import { InMemoryWorld } from './in-memory-world.ts';
 
 // Regression test: on a promote notification, Redis looked up the promoted instance in a stale status and followed no
 // primary.

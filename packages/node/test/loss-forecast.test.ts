@@ -1,9 +1,9 @@
 import type { LocationConstraint } from '@holdfast/model';
 import type { LossForecast, StatusReport } from '@holdfast/protocol';
 import { describe, expect, test } from 'vitest';
-import { forecastLoss } from './foresee.ts';
-import { bootCluster, fenceDevice, primitive } from './small-cluster.ts';
-import { InMemoryWorld } from './small-world.ts';
+import { bootCluster, fenceDevice, primitive } from './cluster-fixtures.ts';
+import { forecastLoss } from './forecast-loss.ts';
+import { InMemoryWorld } from './in-memory-world.ts';
 
 const NAMES = ['n1', 'n2', 'n3'];
 

@@ -3,8 +3,8 @@ import { describe, expect, test } from 'vitest';
 import { MemberChanges } from '../src/api/member-changes.ts';
 import type { Leadership } from '../src/leader/leadership.ts';
 import type { NodeContext } from '../src/node-context.ts';
-import { bootCluster, fenceDevice, joinMember, primitive } from './small-cluster.ts';
-import { InMemoryWorld } from './small-world.ts';
+import { bootCluster, fenceDevice, joinMember, primitive } from './cluster-fixtures.ts';
+import { InMemoryWorld } from './in-memory-world.ts';
 
 const NAMES = ['n1', 'n2', 'n3', 'n4'];
 

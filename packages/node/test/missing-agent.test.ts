@@ -1,8 +1,8 @@
 import type { AttributeBlock, Constraint, Primitive } from '@holdfast/model';
 import { describe, expect, test } from 'vitest';
-import { bootRecord } from '../src/lives/boot-record.ts';
-import { bootCluster, fenceDevice, primitive } from './small-cluster.ts';
-import { InMemoryWorld } from './small-world.ts';
+import { bootRecord } from '../src/incarnations/boot-record.ts';
+import { bootCluster, fenceDevice, primitive } from './cluster-fixtures.ts';
+import { InMemoryWorld } from './in-memory-world.ts';
 
 const NAMES = ['n1', 'n2', 'n3'];
 const NOT_INSTALLED = 5;

@@ -1,7 +1,7 @@
 import type { StoredEntry } from '@holdfast/ports';
 import { describe, expect, test } from 'vitest';
-import { bootCluster, joinMember } from './small-cluster.ts';
-import { InMemoryWorld } from './small-world.ts';
+import { bootCluster, joinMember } from './cluster-fixtures.ts';
+import { InMemoryWorld } from './in-memory-world.ts';
 
 const NAMES = ['n1', 'n2', 'n3'];
 

@@ -1,8 +1,8 @@
 import { type ClusterInformation, changeToJson, diffConfigurations } from '@holdfast/model';
 import type { PreviewAnswer } from '@holdfast/protocol';
 import { describe, expect, test } from 'vitest';
-import { bootCluster, fenceDevice, primitive } from './small-cluster.ts';
-import { InMemoryWorld } from './small-world.ts';
+import { bootCluster, fenceDevice, primitive } from './cluster-fixtures.ts';
+import { InMemoryWorld } from './in-memory-world.ts';
 
 const NAMES = ['n1', 'n2', 'n3'];
 

@@ -1,7 +1,7 @@
 import type { Constraint } from '@holdfast/model';
 import { describe, expect, test } from 'vitest';
-import { bootCluster, fenceDevice, primitive } from './small-cluster.ts';
-import { InMemoryWorld } from './small-world.ts';
+import { bootCluster, fenceDevice, primitive } from './cluster-fixtures.ts';
+import { InMemoryWorld } from './in-memory-world.ts';
 
 function prefers(resource: string, node: string): Constraint {
   return { kind: 'location', id: `${resource}-on`, resource, node, score: '100', sets: [], rules: [] };

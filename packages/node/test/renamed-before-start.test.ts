@@ -8,9 +8,9 @@ import {
 import { computeTransition } from '@holdfast/policy-engine';
 import { describe, expect, test } from 'vitest';
 import { policyAnswer } from '../src/index.ts';
+import { bootCluster, fenceDevice, primitive } from './cluster-fixtures.ts';
 import { CrmCluster, FENCING, service } from './crm-cluster.ts';
-import { bootCluster, fenceDevice, primitive } from './small-cluster.ts';
-import { InMemoryWorld } from './small-world.ts';
+import { InMemoryWorld } from './in-memory-world.ts';
 
 /** Returns a virtual IP whose agent identifies it by the parameter `at` alone. */
 function address(id: string): Primitive {

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { bootCluster, fenceDevice, primitive } from './small-cluster.ts';
-import { InMemoryWorld } from './small-world.ts';
+import { bootCluster, fenceDevice, primitive } from './cluster-fixtures.ts';
+import { InMemoryWorld } from './in-memory-world.ts';
 
 // Regression test: the node was reset every twelve seconds, and its services failed over and back each time.
 test.each([

@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { withRemoved } from '../src/leader/engine-input/removed-resources.ts';
 import { Holdings } from '../src/replicated/holdings.ts';
 import { RetiredResources } from '../src/replicated/retired-resources.ts';
-import { primitive } from './small-cluster.ts';
+import { primitive } from './cluster-fixtures.ts';
 
 function address(id: string, values: Record<string, string>): Primitive {
   const pairs = Object.entries(values).map(([name, value]) => ({ id: `${id}-${name}`, name, value }));

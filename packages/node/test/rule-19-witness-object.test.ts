@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest';
 import { type StoreReply, type StoreRequest, witnessExchange } from '../src/index.ts';
-import { configure, service } from './operated-cluster.ts';
-import { bootCluster } from './small-cluster.ts';
-import { InMemoryWorld } from './small-world.ts';
+import { bootCluster } from './cluster-fixtures.ts';
+import { configure, service } from './crm-fixtures.ts';
+import { InMemoryWorld } from './in-memory-world.ts';
 
 /** Two nodes with watchdogs and a witness object; `db` runs on n1. */
 class Pair extends InMemoryWorld {

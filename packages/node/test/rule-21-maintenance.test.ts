@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import { clusterWith, configure, POWER, resets, service, shutDown } from './operated-cluster.ts';
-import type { InMemoryWorld } from './small-world.ts';
+import { clusterWith, configure, POWER, resets, service, shutDown } from './crm-fixtures.ts';
+import type { InMemoryWorld } from './in-memory-world.ts';
 
 const WATCHDOG = 'property fencing-watchdog-timeout=2s';
 const CLUSTER_WIDE = {

@@ -1,9 +1,9 @@
 import { describe, expect, test } from 'vitest';
 import { AuthorityLease } from '../src/authority/authority-lease.ts';
-import { LeaseGranter, leaseBaseMs } from '../src/authority/lease-desk.ts';
+import { LeaseGranter, leaseBaseMs } from '../src/authority/lease-granter.ts';
 import { deriveTiming } from '../src/timing.ts';
-import { bootCluster, fenceDevice, primitive } from './small-cluster.ts';
-import { InMemoryWorld } from './small-world.ts';
+import { bootCluster, fenceDevice, primitive } from './cluster-fixtures.ts';
+import { InMemoryWorld } from './in-memory-world.ts';
 
 describe('rule 5: the authority lease', () => {
   test('starts when the node sent its request, not when the grant arrived', () => {

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import { clusterWith, configure, resets } from './operated-cluster.ts';
-import type { InMemoryWorld } from './small-world.ts';
+import { clusterWith, configure, resets } from './crm-fixtures.ts';
+import type { InMemoryWorld } from './in-memory-world.ts';
 
 const NO_DEVICE = 'property fencing-enabled=false';
 

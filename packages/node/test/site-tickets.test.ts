@@ -4,8 +4,8 @@ import { siteTicketCommand } from '../src/api/site-ticket-changes.ts';
 import type { NodeContext } from '../src/node-context.ts';
 import { ReplicatedState } from '../src/replicated/replicated-state.ts';
 import { readSnapshot } from '../src/replicated/snapshot-data.ts';
-import { bootCluster, fenceDevice, primitive } from './small-cluster.ts';
-import { InMemoryWorld } from './small-world.ts';
+import { bootCluster, fenceDevice, primitive } from './cluster-fixtures.ts';
+import { InMemoryWorld } from './in-memory-world.ts';
 
 const grant = { kind: 'siteTicket', id: 'siteA', change: { granted: 'true' }, origin: 'ann' } as const;
 

@@ -1,8 +1,8 @@
 import type { AttributeBlock } from '@holdfast/model';
 import { describe, expect, test } from 'vitest';
+import { bootCluster, primitive } from './cluster-fixtures.ts';
 import { CrmCluster, FENCING, service } from './crm-cluster.ts';
-import { bootCluster, primitive } from './small-cluster.ts';
-import { InMemoryWorld } from './small-world.ts';
+import { InMemoryWorld } from './in-memory-world.ts';
 
 const NAMES = ['n1', 'n2', 'n3'];
 

@@ -1,7 +1,7 @@
 import type { ApiRequest, StatusReport } from '@holdfast/protocol';
 import { expect, test } from 'vitest';
-import { bootCluster, fenceDevice, joinMember, primitive } from './small-cluster.ts';
-import { InMemoryWorld } from './small-world.ts';
+import { bootCluster, fenceDevice, joinMember, primitive } from './cluster-fixtures.ts';
+import { InMemoryWorld } from './in-memory-world.ts';
 
 const THREE = ['n1', 'n2', 'n3'];
 

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { clusterWith, configure, service } from './operated-cluster.ts';
+import { clusterWith, configure, service } from './crm-fixtures.ts';
 
 const device = (id: string) => `primitive ${id} stonith:fence_test params pcmk_host_check=none plug=${id}`;
 

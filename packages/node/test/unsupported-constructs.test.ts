@@ -4,8 +4,8 @@ import type { StatusReport } from '@holdfast/protocol';
 import { expect, test, vi } from 'vitest';
 import { unsupportedError } from '../src/api/unsupported-error.ts';
 import { policyAnswer } from '../src/index.ts';
-import { bootCluster, fenceDevice, primitive } from './small-cluster.ts';
-import { InMemoryWorld } from './small-world.ts';
+import { bootCluster, fenceDevice, primitive } from './cluster-fixtures.ts';
+import { InMemoryWorld } from './in-memory-world.ts';
 
 // The spy lets a test store a configuration that an earlier version accepted. Modules are reset because other test
 // files may share this process, and the modules that they loaded do not use the spy.

@@ -1,8 +1,8 @@
 import { type AttributeBlock, type Constraint, changeToJson } from '@holdfast/model';
 import type { Envelope } from '@holdfast/protocol';
 import { describe, expect, test } from 'vitest';
-import { bootCluster, primitive } from './small-cluster.ts';
-import { InMemoryWorld } from './small-world.ts';
+import { bootCluster, primitive } from './cluster-fixtures.ts';
+import { InMemoryWorld } from './in-memory-world.ts';
 
 const NAMES = ['n1', 'n2', 'n3'];
 const STANDBY = { name: 'standby', value: 'on', lifetime: 'forever', origin: 'test' } as const;

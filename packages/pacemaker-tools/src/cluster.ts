@@ -9,7 +9,7 @@ import type {
   StatusReport,
 } from '@holdfast/protocol';
 import { CommandFailure, EXIT } from './command-call.ts';
-import type { FenceQuery } from './fencing/fence-questions.ts';
+import type { FenceQuery } from './fencing/fence-query-runner.ts';
 import { timeText } from './time-text.ts';
 
 /** A node of the cluster. */

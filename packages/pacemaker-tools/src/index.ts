@@ -1,7 +1,5 @@
 /** @holdfast/pacemaker-tools: see README.md. */
 
-export { AGENT_QUESTIONS, PROGRAMS, routeOf, runProgram, STANDALONE } from './all-programs.ts';
-export { isXmlRequested, runWithOutputOptions } from './answer-form.ts';
 export { type Cluster, type ClusterNode, type CommandRequest, lastChangeIn, nodeNumber } from './cluster.ts';
 export {
   type CommandCall,
@@ -13,8 +11,10 @@ export {
   type ToolResult,
 } from './command-call.ts';
 export { isExpired } from './crm-resource/resource-moves.ts';
-export { FenceQueryRunner } from './fencing/fence-questions.ts';
+export { FenceQueryRunner } from './fencing/fence-query-runner.ts';
 export { nodeFlags, shownAttributes } from './node-view.ts';
+export { isXmlRequested, runWithOutputOptions } from './output-options.ts';
 export { type GivenOptions, type OptionRule, readLeadingOptions, readOptions } from './read-options.ts';
 export { resultXml } from './result-xml.ts';
+export { AGENT_QUESTIONS, PROGRAMS, routeOf, runProgram, STANDALONE } from './run-program.ts';
 export { timeText } from './time-text.ts';

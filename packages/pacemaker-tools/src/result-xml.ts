@@ -1,6 +1,6 @@
 import { formatXml, type XmlOutput } from '@holdfast/formats';
 import { type CommandCall, EXIT } from './command-call.ts';
-import { errorTexts } from './programs/error-texts.ts';
+import { errorTexts } from './programs/error-codes.ts';
 
 /** Version of Pacemaker's XML output schema that the tools follow. */
 const API_VERSION = '2.25';

@@ -1,6 +1,6 @@
 import { ConfigurationDraft, readStatements } from '@holdfast/formats';
 import { expect, test } from 'vitest';
-import { showValue } from '../src/crm-resource/resource-values.ts';
+import { showValue } from '../src/crm-resource/resource-parameters.ts';
 import { readOptions } from '../src/read-options.ts';
 
 const CONFIGURATION = `

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { routeOf, runProgram } from '../src/all-programs.ts';
+import { routeOf, runProgram } from '../src/run-program.ts';
 
 function callOf(line: string) {
   const [program = '', ...args] = line.split(' ');

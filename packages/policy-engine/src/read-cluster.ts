@@ -1,6 +1,6 @@
 import type { ClusterInformation } from '@holdfast/model';
 import { type InstanceState, instanceStates } from './explain/instance-state.ts';
-import { type NodeModes, readNodeModes } from './explain/node-standing.ts';
+import { type NodeModes, readNodeModes } from './explain/node-modes.ts';
 import type { ComputeOptions } from './result.ts';
 import { unpackCluster } from './unpack/cluster.ts';
 import { unpackConstraints } from './unpack/constraints/constraints.ts';

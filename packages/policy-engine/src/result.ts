@@ -1,6 +1,6 @@
 import type { ActionGraph, Configuration } from '@holdfast/model';
 import type { InstanceState } from './explain/instance-state.ts';
-import type { NodeModes } from './explain/node-standing.ts';
+import type { NodeModes } from './explain/node-modes.ts';
 import type { ClusterState, ScoreLine, UtilizationLine } from './state/cluster-state.ts';
 import type { ScoreChange } from './state/score-journal.ts';
 

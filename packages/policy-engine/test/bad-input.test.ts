@@ -2,7 +2,7 @@ import { parseCib } from '@holdfast/formats';
 import { simulateDocument } from '@holdfast/simulate';
 import { describe, expect, it } from 'vitest';
 import * as policy from '../src/index.ts';
-import { numbers, primitive } from './cib-text.ts';
+import { numbers, primitive } from './cib-xml.ts';
 
 function cib(resources: string, constraints: string, status = ''): string {
   const node = (id: number): string =>

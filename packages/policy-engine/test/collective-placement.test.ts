@@ -1,9 +1,8 @@
 import type { Constraint, Group } from '@holdfast/model';
 import { describe, expect, test } from 'vitest';
 import { computeTransition } from '../src/index.ts';
+import { bundle, clone } from './collective-resources.ts';
 import { location } from './constraints.ts';
-import { bundle, clone } from './containers.ts';
-import { HOLDFAST, PACEMAKER } from './planned.ts';
 import {
   attributes,
   cluster,
@@ -13,6 +12,7 @@ import {
   started,
   stopped,
 } from './small-cluster.ts';
+import { HOLDFAST, PACEMAKER } from './transition-queries.ts';
 
 type Input = ReturnType<typeof cluster>;
 

@@ -1,6 +1,6 @@
 import type { Constraint } from '@holdfast/model';
 import { describe, expect, test } from 'vitest';
-import { describeBans } from '../src/explain/source-text.ts';
+import { describeBans } from '../src/explain/score-source-text.ts';
 import { computeTransition, formatExplanation, type ResourceExplanation } from '../src/index.ts';
 import { colocation, location } from './constraints.ts';
 import { allStopped, cluster, primitive, started } from './small-cluster.ts';

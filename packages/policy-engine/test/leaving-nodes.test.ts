@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { computeTransition } from '../src/index.ts';
-import { clone } from './containers.ts';
+import { clone } from './collective-resources.ts';
 import { cluster, primitive, type SmallNode, started, stopped } from './small-cluster.ts';
 
 const running = { s: started('s') };

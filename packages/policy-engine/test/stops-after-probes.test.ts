@@ -1,8 +1,8 @@
 import type { Group, Resource } from '@holdfast/model';
 import { expect, test } from 'vitest';
 import { computeTransition } from '../src/index.ts';
+import { bundle, clone, group } from './collective-resources.ts';
 import { location } from './constraints.ts';
-import { bundle, clone, group } from './containers.ts';
 import { attributes, cluster, operation, primitive, type SmallNode, started } from './small-cluster.ts';
 
 /** Returns the keys of the actions that the action `key` on `node` waits for. */

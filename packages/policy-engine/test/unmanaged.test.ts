@@ -1,8 +1,8 @@
 import type { Constraint } from '@holdfast/model';
 import { describe, expect, test } from 'vitest';
 import { computeTransition } from '../src/index.ts';
-import { HOLDFAST, PACEMAKER } from './planned.ts';
 import { cluster, operation, primitive, started } from './small-cluster.ts';
+import { HOLDFAST, PACEMAKER } from './transition-queries.ts';
 
 const AFTER_BASE: Constraint = {
   kind: 'order',

@@ -1,7 +1,7 @@
 import type { ClusterInformation, ErrorCode } from '@holdfast/model';
 import type { Author } from './author.ts';
 import type { ClaimRequest } from './claim.ts';
-import type { PageTokenChange } from './page-token.ts';
+import type { PageTokenChange } from './dashboard-auth.ts';
 import type { SiteTicketChange } from './site-ticket.ts';
 
 /**

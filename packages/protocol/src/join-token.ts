@@ -1,6 +1,6 @@
 import { HoldfastError } from '@holdfast/model';
+import type { MemberContact } from './join-protocol.ts';
 import type { MemberTiming } from './member-timing.ts';
-import type { MemberContact } from './membership-answers.ts';
 
 /** The decoded content of a join token. */
 export interface JoinToken {

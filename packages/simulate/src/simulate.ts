@@ -3,8 +3,8 @@ import type { ClusterInformation } from '@holdfast/model';
 import { unpackCluster } from '@holdfast/policy-engine';
 import { effectiveTime } from './effective-time.ts';
 import { formatDot, formatScores } from './output/index.ts';
-import { computeStableTransition } from './plan/lasting-moves.ts';
 import { playGraph } from './playback/play-graph.ts';
+import { computeStableTransition } from './preview/stable-transition.ts';
 import { formatReport } from './report/simulation-report.ts';
 import type { SimulateOptions, Simulation } from './simulation.ts';
 

@@ -1,6 +1,6 @@
 import type { MemberReport } from '@holdfast/protocol';
 import { describe, expect, it } from 'vitest';
-import { LeaderKnowledge } from '../src/checkers/beliefs.ts';
+import { LeaderKnowledge } from '../src/checkers/leader-knowledge.ts';
 import { ExclusiveChecker } from '../src/checkers/s1-exclusive.ts';
 import { OrderChecker } from '../src/checkers/s7-order.ts';
 

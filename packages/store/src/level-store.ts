@@ -3,11 +3,11 @@ import { HoldfastError } from '@holdfast/model';
 import { assert, type Store, type StoredState, type StoreOperation } from '@holdfast/ports';
 import type { Level } from 'level';
 import type { AcknowledgedMark } from './acknowledged-mark.ts';
+import { BatchEncoder, type LevelOperation } from './batch-encoder.ts';
 import type { ReadResult } from './read-store.ts';
 import { HEAD_KEY } from './record-codec.ts';
 import { encodeHead, type StoreHead } from './store-head.ts';
 import type { StoreLock } from './store-lock.ts';
-import { BatchEncoder, type LevelOperation } from './store-plan.ts';
 
 interface PendingWrite {
   readonly operations: readonly LevelOperation[];

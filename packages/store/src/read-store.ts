@@ -1,9 +1,9 @@
 import type { StoredEntry, StoredState } from '@holdfast/ports';
 import type { Level } from 'level';
+import type { EncoderState } from './batch-encoder.ts';
 import { decodeEntry, nextChain, splitChain } from './log-chain.ts';
 import { parseKey, recordFingerprint, StoreDamage, unseal } from './record-codec.ts';
 import { decodeHead, EMPTY_HEAD, type StoreHead } from './store-head.ts';
-import type { EncoderState } from './store-plan.ts';
 
 /** The result of reading and verifying the whole store. */
 export interface ReadResult {

@@ -1,8 +1,8 @@
 import { type ActionGraph, type GraphAction, INFINITY_SCORE, type Synapse } from '@holdfast/model';
 import { assert } from '@holdfast/ports';
+import { isProbe, RankedQueue } from './ranked-queue.ts';
 import { executingNode, type InFlightCounts, Throttle, type ThrottleLimits } from './throttle.ts';
 import { TransitionLifecycle, type TransitionPhase } from './transition-lifecycle.ts';
-import { isProbe, RankedQueue } from './waiting-line.ts';
 
 /** The execution state of an action in the transition graph. */
 export type ActionState = 'waiting' | 'inFlight' | 'done' | 'failed';

@@ -3,18 +3,18 @@ import { assert } from '@holdfast/ports';
 import type { ConnectionGater, PeerId } from '@libp2p/interface';
 import { HandshakeLimits } from './handshake-limits.ts';
 import { type Libp2pNode, makeLibp2pNode } from './libp2p-node.ts';
-import { LINK_PROTOCOL, REQUEST_PROTOCOL } from './link-names.ts';
+import { LinkListeners } from './link-listeners.ts';
 import { LinkTable, linkState } from './link-table.ts';
 import { LogThrottle } from './log-throttle.ts';
 import { MemberGossip } from './member-gossip.ts';
-import { LinkListeners } from './own-listeners.ts';
 import { sourceAddress, toMultiaddr } from './peer-address.ts';
 import { PeerDirectory } from './peer-directory.ts';
 import type { DialAttempt, PeerLink } from './peer-link.ts';
+import { LINK_PROTOCOL, REQUEST_PROTOCOL } from './protocol-ids.ts';
 import { RequestClient, type TransportRequest } from './request-client.ts';
 import { serveRequest } from './request-streams.ts';
 import { abortConnection } from './stream-tuning.ts';
-import { probeTcp } from './takes-connection.ts';
+import { probeTcp } from './tcp-probe.ts';
 import {
   TRANSPORT_LIMITS,
   TRANSPORT_TIMING,

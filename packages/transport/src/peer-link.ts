@@ -2,7 +2,7 @@ import type { TransportPeer } from '@holdfast/ports';
 import type { Connection } from '@libp2p/interface';
 import { BackOff } from './back-off.ts';
 import { LinkConnection, type LinkConnectionEvents } from './link-connection.ts';
-import { LINK_PROTOCOL } from './link-names.ts';
+import { LINK_PROTOCOL } from './protocol-ids.ts';
 import { abortConnection } from './stream-tuning.ts';
 import type { TransportLimits, TransportTiming } from './transport-options.ts';
 

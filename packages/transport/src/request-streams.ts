@@ -1,7 +1,7 @@
 import { AssertionFailure, type TransportPeer } from '@holdfast/ports';
 import { checkFrameSize, encodeFrame, FrameDecoder, frameMalformed } from '@holdfast/protocol';
 import type { Connection, Stream } from '@libp2p/interface';
-import { REQUEST_PROTOCOL } from './link-names.ts';
+import { REQUEST_PROTOCOL } from './protocol-ids.ts';
 import type { TransportLimits, TransportTiming } from './transport-options.ts';
 
 const MAX_PROTOCOL_BYTES = 256;

@@ -6,7 +6,7 @@ import { encodeFrame, frameHeader } from '@holdfast/protocol';
 import type { Stream } from '@libp2p/interface';
 import { afterEach, describe, expect, test } from 'vitest';
 import { TRANSPORT_LIMITS } from '../src/index.ts';
-import { REQUEST_PROTOCOL } from '../src/link-names.ts';
+import { REQUEST_PROTOCOL } from '../src/protocol-ids.ts';
 import { type RawPeer, startRawPeer } from './raw-peer.ts';
 import {
   connectMembers,

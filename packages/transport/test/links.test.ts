@@ -1,6 +1,6 @@
 import { createServer, type Socket } from 'node:net';
 import { afterEach, describe, expect, test, vi } from 'vitest';
-import { probeTcp } from '../src/takes-connection.ts';
+import { probeTcp } from '../src/tcp-probe.ts';
 import { CuttableProxy } from './cuttable-proxy.ts';
 import {
   connectMembers,
@@ -12,7 +12,7 @@ import {
   until,
 } from './test-members.ts';
 
-vi.mock('../src/takes-connection.ts', { spy: true });
+vi.mock('../src/tcp-probe.ts', { spy: true });
 
 afterEach(stopMembers);
 

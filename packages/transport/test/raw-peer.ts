@@ -4,8 +4,8 @@ import { tcp } from '@libp2p/tcp';
 import { yamux } from '@libp2p/yamux';
 import { createLibp2p } from 'libp2p';
 import type { Identity } from '../src/index.ts';
-import { LINK_PROTOCOL } from '../src/link-names.ts';
 import { toMultiaddr } from '../src/peer-address.ts';
+import { LINK_PROTOCOL } from '../src/protocol-ids.ts';
 
 /** A peer with a valid identity that can violate the protocol above libp2p. */
 export interface RawPeer {

@@ -7,10 +7,10 @@
  *   node --conditions=source test/bench/balancing/measure-balancing.ts [--rounds 3] [--seconds 4] [--rate 40]
  */
 import { parseArgs } from 'node:util';
-import { measureEvents } from './events.ts';
-import { haproxyBalancer, nginxBalancer, poolBalancer } from './fronts.ts';
+import { haproxyBalancer, nginxBalancer, poolBalancer } from './load-balancers.ts';
 import { Machines } from './machines.ts';
-import { measureRates } from './rates.ts';
+import { measureEvents } from './measure-events.ts';
+import { measureRates } from './measure-rates.ts';
 
 const { values } = parseArgs({
   options: {

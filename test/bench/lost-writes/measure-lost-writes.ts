@@ -7,10 +7,10 @@
  *     [--database postgres|own-postgres|mariadb|own-mariadb] [--kills 20]
  */
 import { parseArgs } from 'node:util';
-import { DatabaseCluster } from '../../cluster/databases/database-room.ts';
+import { DatabaseCluster } from '../../cluster/databases/database-cluster.ts';
+import { holdfastMariadb } from '../../cluster/databases/holdfast-mariadb.ts';
+import { holdfastPostgres } from '../../cluster/databases/holdfast-postgres.ts';
 import { mariadb } from '../../cluster/databases/mariadb.ts';
-import { holdfastMariadb } from '../../cluster/databases/own-mariadb.ts';
-import { holdfastPostgres } from '../../cluster/databases/own-postgres.ts';
 import { postgres } from '../../cluster/databases/postgres.ts';
 import { WriteObserver } from '../../cluster/databases/write-observer.ts';
 

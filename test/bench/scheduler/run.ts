@@ -6,7 +6,7 @@
 import { existsSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
-import { CRM_SIMULATE } from '../../conformance/scheduler/fuzz/reference-simulator.ts';
+import { CRM_SIMULATE } from '../../conformance/scheduler/fuzz/pacemaker-simulator.ts';
 import { generate, missing, SIZES, type Size, STATES, type State } from './clusters.ts';
 import { type Measured, measureCommand, measureRepeated, measureWarm } from './measure.ts';
 

@@ -1,8 +1,8 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { NamespaceCluster } from '../namespaces/machine-room.ts';
+import type { NamespaceCluster } from '../namespaces/namespace-cluster.ts';
 import { pause, run } from '../namespaces/run-command.ts';
-import { rebuildReplica } from './replace-copy.ts';
+import { rebuildReplica } from './rebuild-replica.ts';
 import type { ReplicatedDatabase } from './replicated-database.ts';
 
 export const SOCKET = '/run/mysqld/mysqld.sock';

@@ -1,7 +1,7 @@
 import { appendFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { NamespaceCluster } from '../namespaces/machine-room.ts';
-import { cleanupResource } from './forget-failures.ts';
+import type { NamespaceCluster } from '../namespaces/namespace-cluster.ts';
+import { cleanupResource } from './cleanup-resource.ts';
 import { mariadb, SOCKET } from './mariadb.ts';
 import type { ReplicatedDatabase } from './replicated-database.ts';
 

@@ -1,9 +1,9 @@
 import { chmodSync, existsSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { VIRTUAL_IP } from '../namespaces/machine-room.ts';
+import { VIRTUAL_IP } from '../namespaces/namespace-cluster.ts';
 import { until } from '../namespaces/run-command.ts';
 import { PROGRAMS, postgres } from './postgres.ts';
-import { rebuildReplica } from './replace-copy.ts';
+import { rebuildReplica } from './rebuild-replica.ts';
 import type { ReplicatedDatabase } from './replicated-database.ts';
 
 /** Per-node settings. They are kept outside the data directory, which is copied between nodes. */

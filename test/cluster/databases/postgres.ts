@@ -1,7 +1,7 @@
 import { join } from 'node:path';
-import { VIRTUAL_IP } from '../namespaces/machine-room.ts';
+import { VIRTUAL_IP } from '../namespaces/namespace-cluster.ts';
 import { run } from '../namespaces/run-command.ts';
-import { rebuildReplica } from './replace-copy.ts';
+import { rebuildReplica } from './rebuild-replica.ts';
 import type { ReplicatedDatabase } from './replicated-database.ts';
 
 /** The program directory of the PostgreSQL version under test. */

@@ -1,5 +1,5 @@
 import { fileURLToPath } from 'node:url';
-import type { NamespaceCluster } from '../namespaces/machine-room.ts';
+import type { NamespaceCluster } from '../namespaces/namespace-cluster.ts';
 import type { ReplicatedDatabase } from './replicated-database.ts';
 
 const CLIENT = fileURLToPath(new URL('./queue_client.py', import.meta.url));

@@ -1,5 +1,5 @@
 import type { Machine } from '../namespaces/machine.ts';
-import type { NamespaceCluster } from '../namespaces/machine-room.ts';
+import type { NamespaceCluster } from '../namespaces/namespace-cluster.ts';
 
 /** A replicated database under test: how it is set up, written to, read and broken. */
 export interface ReplicatedDatabase {

@@ -1,5 +1,5 @@
 import type { Machine } from '../namespaces/machine.ts';
-import { ReconnectingClient } from './conversation.ts';
+import { ReconnectingClient } from './reconnecting-client.ts';
 import type { ReplicatedDatabase } from './replicated-database.ts';
 
 const POLL_INTERVAL_MS = 50;

@@ -3,9 +3,9 @@ import {
   changeImage,
   type Disks,
   whyNoContainers as noMachines,
-} from '../../../packages/lab/src/machines/installed-machine.ts';
+} from '../../../packages/lab/src/machines/systemd-container.ts';
 
-export { type Disks, SystemdContainer } from '../../../packages/lab/src/machines/installed-machine.ts';
+export { type Disks, SystemdContainer } from '../../../packages/lab/src/machines/systemd-container.ts';
 
 /** A shell command that lists all files with "holdfast" in their name, to find leftovers. */
 export const FIND_LEFTOVERS =

@@ -1,5 +1,5 @@
 import type { Machine } from './machine.ts';
-import type { NamespaceCluster } from './machine-room.ts';
+import type { NamespaceCluster } from './namespace-cluster.ts';
 import { pause, until } from './run-command.ts';
 
 /** The cluster and the roles of its nodes just before an event. */

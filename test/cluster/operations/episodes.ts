@@ -1,6 +1,6 @@
 import type { Machine } from '../namespaces/machine.ts';
 import { pause, until } from '../namespaces/run-command.ts';
-import { DETECTION_MS, type LockCheckedCluster } from './operated-room.ts';
+import { DETECTION_MS, type LockCheckedCluster } from './lock-checked-cluster.ts';
 
 const LINKS = ['link0', 'link1'] as const;
 

@@ -1,8 +1,8 @@
 import { Claim } from '@holdfast/agent-sdk';
 import { beforeAll, expect, test } from 'vitest';
-import { InMemoryWorld } from '../../../packages/node/test/small-world.ts';
-import { runProgram } from '../../../packages/pacemaker-tools/src/all-programs.ts';
-import { NodeAgentContext } from './agent-of-member.ts';
+import { InMemoryWorld } from '../../../packages/node/test/in-memory-world.ts';
+import { runProgram } from '../../../packages/pacemaker-tools/src/run-program.ts';
+import { NodeAgentContext } from './node-agent-context.ts';
 import { bootRecordedCluster } from './recorded-cluster.ts';
 import { viewOf } from './small-cluster-view.ts';
 

@@ -1,5 +1,5 @@
 import { EMPTY_REVISIONED_CONFIGURATION } from '../../../packages/model/src/index.ts';
-import type { InMemoryWorld } from '../../../packages/node/test/small-world.ts';
+import type { InMemoryWorld } from '../../../packages/node/test/in-memory-world.ts';
 import type { Cluster } from '../../../packages/pacemaker-tools/src/cluster.ts';
 import type { ApiRequest, ApiResponse, StatusReport } from '../../../packages/protocol/src/index.ts';
 

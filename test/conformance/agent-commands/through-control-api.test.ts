@@ -8,8 +8,8 @@ import {
   revisionedConfigurationToJson,
   StreamableConfiguration,
 } from '../../../packages/model/src/index.ts';
-import { InMemoryWorld } from '../../../packages/node/test/small-world.ts';
-import { runProgram } from '../../../packages/pacemaker-tools/src/all-programs.ts';
+import { InMemoryWorld } from '../../../packages/node/test/in-memory-world.ts';
+import { runProgram } from '../../../packages/pacemaker-tools/src/run-program.ts';
 import { bootRecordedCluster } from './recorded-cluster.ts';
 import { viewOf } from './small-cluster-view.ts';
 

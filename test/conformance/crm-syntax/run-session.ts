@@ -15,7 +15,7 @@ import {
 } from '@holdfast/formats';
 import { type Configuration, EMPTY_CONFIGURATION, HoldfastError } from '@holdfast/model';
 import { Errors } from '@oclif/core';
-import { createClient } from '../../../packages/cli/src/command/connect-here.ts';
+import { createClient } from '../../../packages/cli/src/command/create-client.ts';
 import { openSession } from '../../../packages/cli/src/shell/open-session.ts';
 import { runById } from '../../../packages/cli/test/run-by-id.ts';
 

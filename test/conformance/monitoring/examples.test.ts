@@ -3,7 +3,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { metricsText, resource, statusOf } from '../../../packages/observe/test/metrics/measured-cluster.ts';
+import { metricsText, resource, statusOf } from '../../../packages/observe/test/metrics/cluster-fixtures.ts';
 import { ROOT } from '../../structure/source-files.ts';
 
 const DIRECTORY = join(ROOT, 'examples/monitoring');

@@ -5,9 +5,9 @@ import { CASE_DIRECTORIES, listCases, readExpected, readInput, type SchedulerCas
 import { documentOf } from './fuzz/compare-clusters.ts';
 import { withoutDropped } from './fuzz/dropped-settings.ts';
 import { generateCluster } from './fuzz/generate-cluster.ts';
-import { missingPacemaker, PacemakerSimulator } from './fuzz/reference-simulator.ts';
+import { missingPacemaker, PacemakerSimulator } from './fuzz/pacemaker-simulator.ts';
+import { ownViolations } from './pacemaker-violations.ts';
 import { ALWAYS, UNLESS_PACEMAKER } from './properties.ts';
-import { ownViolations } from './reference-violations.ts';
 
 const SEEDS = Number(process.env['HOLDFAST_PROPERTY_COUNT'] ?? 300);
 

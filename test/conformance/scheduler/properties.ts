@@ -150,7 +150,7 @@ export const ALWAYS: readonly Property[] = [
   { name: 'stop before start', check: stopBeforeStart },
 ];
 
-/** The properties that hold unless Pacemaker also violates them; see `reference-violations.ts`. */
+/** The properties that hold unless Pacemaker also violates them; see `pacemaker-violations.ts`. */
 export const UNLESS_PACEMAKER: readonly Property[] = [
   { name: 'a resource is never active twice', check: neverMultiplyActive },
   { name: 'mandatory colocations hold in the revised status', check: mandatoryColocations },

@@ -1,6 +1,5 @@
 import { BASE_CIB, EMPTY_CIB, PCS_CIB } from './base-cib.ts';
-import { ProcessRunner } from './caller.ts';
-import { differenceOf, differentObjects } from './compare-answers.ts';
+import { differenceOf, differentObjects } from './compare-results.ts';
 import {
   FAMILIES,
   type Family,
@@ -9,9 +8,9 @@ import {
   type InvocationMode,
   type TypedLine,
 } from './generate-lines.ts';
-import { isIntentional } from './on-purpose.ts';
-import { InProcessTools } from './own-tools.ts';
-import { TOOL_CIB } from './tool-cib.ts';
+import { InProcessTools } from './in-process-tools.ts';
+import { isIntentional } from './intentional-differences.ts';
+import { ProcessRunner } from './process-runner.ts';
 import {
   CRMSH,
   CRMSH_PROMPT,
@@ -22,8 +21,9 @@ import {
   OUR_TOOLS,
   PACEMAKER_TOOLS,
   PACEMAKER_TOOLS_ON_NODE,
-} from './typed-shell.ts';
-import { type LineResult, type LineRunner, ShellRunner } from './typist.ts';
+} from './shell-process.ts';
+import { type LineResult, type LineRunner, ShellRunner } from './shell-runner.ts';
+import { TOOL_CIB } from './tool-cib.ts';
 
 /** An input line with the result of its comparison. */
 export interface ComparedLine extends TypedLine {

@@ -1,13 +1,13 @@
 import { RandomChoices } from '../scheduler/fuzz/random.ts';
-import { mutateSession } from './change-recorded.ts';
-import { generateShellLine } from './generate-at-prompt.ts';
 import { generateCommand, generateSingle } from './generate-command.ts';
 import { generateEdit, generateQuery } from './generate-edit.ts';
 import { formOfPcs, generatePcs, viewOfPcs } from './generate-pcs.ts';
 import { generateInSession } from './generate-session.ts';
+import { generateShellLine } from './generate-shell-line.ts';
 import { generateStatement, STATEMENT_KINDS } from './generate-statement.ts';
 import { formOfTool, generateTool } from './generate-tool.ts';
-import type { ShellLevel } from './typed-shell.ts';
+import { mutateSession } from './mutate-session.ts';
+import type { ShellLevel } from './shell-process.ts';
 
 /** A generated input line. */
 export interface TypedLine {

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import type { RandomChoices } from '../scheduler/fuzz/random.ts';
-import { some } from './attribute-words.ts';
 import { KNOWN } from './base-cib.ts';
+import { some } from './generate-clauses.ts';
 import type { TypedLine } from './generate-lines.ts';
 
 type Writer = (random: RandomChoices) => string;

@@ -1,4 +1,5 @@
 import type { RandomChoices } from '../scheduler/fuzz/random.ts';
+import { KNOWN } from './base-cib.ts';
 import {
   anyNode,
   anyResource,
@@ -9,8 +10,7 @@ import {
   operations,
   PARAMETERS,
   some,
-} from './attribute-words.ts';
-import { KNOWN } from './base-cib.ts';
+} from './generate-clauses.ts';
 
 type Writer = (random: RandomChoices, id: string) => string;
 

@@ -8,7 +8,6 @@
  */
 import { readFileSync } from 'node:fs';
 import { RandomChoices } from '../scheduler/fuzz/random.ts';
-import { mutatedStatements } from './change-statement.ts';
 import { Comparison } from './compare-lines.ts';
 import { differentShown } from './compare-shown.ts';
 import { differentStatements } from './compare-statements.ts';
@@ -20,6 +19,7 @@ import {
   type InvocationMode,
   type TypedLine,
 } from './generate-lines.ts';
+import { mutatedStatements } from './mutate-statements.ts';
 
 const args = process.argv.slice(2);
 

@@ -3,9 +3,9 @@ import type { ClusterInformation } from '@holdfast/model';
 import type { LossForecast, LostService } from '@holdfast/protocol';
 import { nodeLossForecast } from '@holdfast/simulate';
 import { Scenario, SeededRandom } from '@holdfast/simulator';
-import { forecastLoss } from '../../../packages/node/test/foresee.ts';
+import { forecastLoss } from '../../../packages/node/test/forecast-loss.ts';
 import { computePolicy } from '../compute-policy.ts';
-import { constrainDesign } from './narrowed-design.ts';
+import { constrainDesign } from './constrained-design.ts';
 
 /** How long a lost node stays down, enough for the others to start all possible recovery. Milliseconds. */
 const DOWNTIME_MS = 45_000;

@@ -39,15 +39,15 @@ export const REVERTED_FIXES: Readonly<Record<string, RevertedFix>> = {
   'maintenance-clone': {
     patches: [
       NO_SINGLE_INSTANCES,
-      expression('node/src/leader/ownership/remains.ts', 'keeps.add(history.id)', 'undefined'),
+      expression('node/src/leader/ownership/instances-left-running.ts', 'keeps.add(history.id)', 'undefined'),
     ],
     finding: /^S[12]-.* single /,
     seed: 15,
   },
   'maintenance-watchdog': {
     patches: [
-      expression('node/src/departure.ts', 'this.#member.releaseWatchdog()', 'undefined'),
-      expression('node/src/member/watchdog-keeper.ts', 'autonomy.maySelfFence', 'true'),
+      expression('node/src/shutdown-controller.ts', 'this.#member.releaseWatchdog()', 'undefined'),
+      expression('node/src/member/watchdog-controller.ts', 'autonomy.maySelfFence', 'true'),
     ],
     finding: /^L6-reset-cause: the watchdog .* code 0/,
     seed: 9,
@@ -77,7 +77,7 @@ export const REVERTED_FIXES: Readonly<Record<string, RevertedFix>> = {
   'shutdown-tie': {
     patches: [
       expression(AUTONOMY, 'this.#lifecycle.isShuttingDown', 'false'),
-      expression('node/src/authority/tie-turn.ts', 'leaves(peer) - leaves(options.name)', '0'),
+      expression('node/src/authority/tie-precedence.ts', 'leaves(peer) - leaves(options.name)', '0'),
     ],
     finding: /^L6-reset-cause: .* is shutting down/,
     seed: 22,
@@ -86,7 +86,7 @@ export const REVERTED_FIXES: Readonly<Record<string, RevertedFix>> = {
     patches: [
       NO_RETIRED_IN_SNAPSHOT,
       {
-        file: 'node/src/leader/ownership/ownership-desk.ts',
+        file: 'node/src/leader/ownership/ownership-tracker.ts',
         original: 'if (hasRecord(entry, instance)) return false;',
         replacement: `if (hasRecord(entry, instance)) return false;
           if (REVERTED && !this.#context.replica.state.retired.get(holdingSubject(instance).resource)) return false;`,
@@ -97,7 +97,11 @@ export const REVERTED_FIXES: Readonly<Record<string, RevertedFix>> = {
   },
   'stop-all': {
     patches: [
-      expression('node/src/departure.ts', '!isMajority(consensus.members.members.voters, remains)', 'true'),
+      expression(
+        'node/src/shutdown-controller.ts',
+        '!isMajority(consensus.members.members.voters, remains)',
+        'true',
+      ),
       expression('node/src/leader/members/admissions.ts', 'this.#hasExitedCleanly(record)', 'false'),
     ],
     finding: /^L6-reset-cause: .* fences .* code 0/,
@@ -153,7 +157,11 @@ export const REVERTED_FIXES: Readonly<Record<string, RevertedFix>> = {
         'withoutUnsupported(view, state.configuration.configuration)',
         'view',
       ),
-      expression('node/src/leader/fencing/planned-fencing.ts', '!replica.state.members.has(target)', 'false'),
+      expression(
+        'node/src/leader/fencing/transition-fencing.ts',
+        '!replica.state.members.has(target)',
+        'false',
+      ),
     ],
     finding: /^L6-reset-cause: .* not a member/,
     seed: 6,

@@ -15,8 +15,8 @@ import {
 } from '@holdfast/model';
 import type { TransitionPreview } from '@holdfast/simulate';
 import { agentFindings } from './agent-findings.ts';
-import { planChange, previewChange } from './change-plan.ts';
-import { affectsPlacement, redundancyWarnings } from './lost-safety.ts';
+import { planChange, previewChange } from './change-preview.ts';
+import { affectsPlacement, redundancyWarnings } from './redundancy-warnings.ts';
 
 /** Reads the configuration of the cluster with its revisions. @throws HoldfastError */
 export async function fetchConfiguration(client: ControlClient): Promise<RevisionedConfiguration> {

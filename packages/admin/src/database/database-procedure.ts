@@ -3,7 +3,7 @@ import type { ControlClient } from '@holdfast/client';
 import { HoldfastError } from '@holdfast/model';
 import { isTransient } from '../configuration/timed-edit.ts';
 import { DatabaseState, readCluster } from './database-state.ts';
-import { type LingeringConstraints, type Placement, TemporaryConstraints } from './placement-hold.ts';
+import { type LingeringConstraints, type Placement, TemporaryConstraints } from './temporary-constraints.ts';
 
 const POLL_MS = 300;
 /** Interval between progress messages during a long wait. Milliseconds. */

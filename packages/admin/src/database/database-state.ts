@@ -7,7 +7,7 @@ import {
   replicaProblem,
   resourceValues,
 } from '@holdfast/model';
-import { previewChange } from '../configuration/change-plan.ts';
+import { previewChange } from '../configuration/change-preview.ts';
 import { instancesOf, nodesOf, reportsOf } from '../status/resource-state.ts';
 import { readDatabases, valueIn } from './read-databases.ts';
 

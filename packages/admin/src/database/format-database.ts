@@ -6,7 +6,7 @@ import {
   replicaProblem,
 } from '@holdfast/model';
 import { formatAge } from '../status/format-status.ts';
-import type { Paint } from '../status/paint.ts';
+import type { Paint } from '../status/terminal-colours.ts';
 import type { DatabaseView } from './read-databases.ts';
 
 const UNITS = ['KB', 'MB', 'GB', 'TB'] as const;

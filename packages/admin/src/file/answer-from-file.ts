@@ -34,11 +34,11 @@ export async function answerFromFile(path: string, route: string, body: unknown)
     case 'POST preview':
       return preview(file, (body as { readonly change?: unknown }).change);
     case 'GET status': {
-      const { reportFile } = await import('./report-file.ts');
+      const { reportFile } = await import('./cib-file-status.ts');
       return reportFile(file);
     }
     case 'GET explain': {
-      const { explainFile } = await import('./report-file.ts');
+      const { explainFile } = await import('./cib-file-status.ts');
       return explainFile(file, new URLSearchParams(query).get('resource') ?? undefined);
     }
     case 'POST attribute':

@@ -1,7 +1,7 @@
 import type { ControlClient } from '@holdfast/client';
 import { ConfigurationDraft, isXml, parseCib, readConfiguration, readStatements } from '@holdfast/formats';
 import { type ClusterInformation, changeToJson, diffConfigurations, HoldfastError } from '@holdfast/model';
-import { previewChange } from '../configuration/change-plan.ts';
+import { previewChange } from '../configuration/change-preview.ts';
 import { fetchConfiguration } from '../configuration/edit-configuration.ts';
 import { readInput } from '../configuration/read-input.ts';
 import type { SimulationRequest } from './simulation-request.ts';

@@ -8,7 +8,7 @@ import {
   type StatusReport,
 } from '@holdfast/client';
 import { formatAge } from './format-status.ts';
-import type { Paint } from './paint.ts';
+import type { Paint } from './terminal-colours.ts';
 import { wrapText } from './wrap-text.ts';
 
 export interface BriefFormat {

@@ -1,7 +1,7 @@
 import type { StatusReport } from '@holdfast/client';
 import { formatNodes } from './format-status.ts';
-import type { Paint } from './paint.ts';
 import { instancesOf, isIsolated } from './resource-state.ts';
+import type { Paint } from './terminal-colours.ts';
 import { wrapText } from './wrap-text.ts';
 
 /** Lists each node with its running resources, followed by the resources that run nowhere. */

@@ -6,7 +6,7 @@ import {
   privateAttribute,
 } from '@holdfast/model';
 import { formatAge } from './format-status.ts';
-import type { Paint } from './paint.ts';
+import type { Paint } from './terminal-colours.ts';
 
 /** A server pool as reported by the load balancer on one node. */
 export interface PoolView extends PoolState {

@@ -1,6 +1,6 @@
 import type { CopyReport, ResourceReport } from '@holdfast/client';
-import type { Paint } from './paint.ts';
 import { instancesOf } from './resource-state.ts';
+import type { Paint } from './terminal-colours.ts';
 
 /** A group, clone or bundle with its children, in report order. */
 interface Branch {

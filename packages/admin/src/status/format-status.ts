@@ -1,8 +1,8 @@
 import type { FailureReport, FenceReport, NodeReport, StatusReport, TicketReport } from '@holdfast/client';
 import { escapeControlCharactersDeep, INFINITY_SCORE, ocfCodeText } from '@holdfast/model';
 import { formatResources } from './format-resources.ts';
-import type { Paint } from './paint.ts';
 import { isIsolated } from './resource-state.ts';
+import type { Paint } from './terminal-colours.ts';
 
 /** Options for formatting a status report. */
 export interface StatusFormat {

@@ -1,5 +1,5 @@
 import type { ControlClient } from '@holdfast/client';
-import { previewChange } from '../configuration/change-plan.ts';
+import { previewChange } from '../configuration/change-preview.ts';
 
 /** Formats the cluster's current placement and promotion scores, one per line. @throws HoldfastError */
 export async function liveScores(client: ControlClient): Promise<string> {

@@ -3,8 +3,8 @@ import { escapeControlCharactersDeep } from '@holdfast/model';
 import { formatBrief, formatHeadline } from './format-brief.ts';
 import { formatByNode } from './format-by-node.ts';
 import { formatStatus } from './format-status.ts';
-import { paint, wantsColour } from './paint.ts';
-import { oneLineStatus } from './simple-line.ts';
+import { oneLineStatus } from './one-line-status.ts';
+import { paint, wantsColour } from './terminal-colours.ts';
 
 /** The level of detail and the grouping of the status output. */
 export interface StatusView {

@@ -1,8 +1,8 @@
 import { countServices, isUnheard, levelOf, listed, problemsOf, type StatusReport } from '@holdfast/client';
 import { noSuchObject } from '@holdfast/formats';
 import { HoldfastError } from '@holdfast/model';
+import { stripSentenceEnd } from './one-line-status.ts';
 import { explainState, isPromoted, isRunning, isStopped, reportsOf } from './resource-state.ts';
-import { stripSentenceEnd } from './simple-line.ts';
 
 /** A condition on the cluster status that a script can wait for. */
 export interface WaitCondition {

@@ -10,7 +10,7 @@ import {
   replicationRecordToText,
 } from '@holdfast/model';
 import type { AgentContext } from '../agent-context.ts';
-import { CLUSTER_EXIT, clusterCommandError, runClusterCommand } from '../ask-cluster.ts';
+import { CLUSTER_EXIT, clusterCommandError, runClusterCommand } from '../cluster-command.ts';
 import { AgentError } from '../exit-code.ts';
 
 const { notFound: NOT_FOUND, exists: EXISTS, noSuchAttribute: NO_SUCH_ATTRIBUTE } = CLUSTER_EXIT;

@@ -3,8 +3,8 @@ import type { ConfigurationDraft } from '@holdfast/formats';
 import type { RevisionedConfiguration } from '@holdfast/model';
 import type { PreviewStep } from '@holdfast/simulate';
 import { Flags } from '@oclif/core';
-import { consentFor } from './consent.ts';
-import { PreviewableCommand, type PreviewFlags } from './planned-command.ts';
+import { consentFor } from './confirmation.ts';
+import { PreviewableCommand, type PreviewFlags } from './previewable-command.ts';
 
 /** Flags shared by all commands that change the configuration. */
 export interface ChangeFlags extends PreviewFlags {

@@ -2,10 +2,10 @@ import { escapeForTerminal } from '@holdfast/admin';
 import type { ControlClient } from '@holdfast/client';
 import { EXIT, escapeControlCharacters, HoldfastError } from '@holdfast/model';
 import { Command, Flags, ux } from '@oclif/core';
-import { cibFileOf } from './chosen-file.ts';
+import { cibFileOf } from './cib-selection.ts';
 import { closest } from './closest-word.ts';
 import { commandLine } from './command-line.ts';
-import { createClient } from './connect-here.ts';
+import { createClient } from './create-client.ts';
 import { reportError } from './explain-error.ts';
 
 /** Flags shared by all commands that connect to a daemon. */

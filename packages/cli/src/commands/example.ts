@@ -19,7 +19,7 @@ import {
 import { readConfiguration, readStatements } from '@holdfast/formats';
 import { HIDDEN_VALUE, HoldfastError } from '@holdfast/model';
 import { Args, Flags } from '@oclif/core';
-import { confirm, isTerminal } from '../command/consent.ts';
+import { confirm, isTerminal } from '../command/confirmation.ts';
 import { type ChangeFlags, EditCommand } from '../command/edit-command.ts';
 
 interface ExampleResult {

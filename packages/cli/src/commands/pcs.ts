@@ -24,7 +24,7 @@ import { type ConfigurationDraft, formatCib, readXml } from '@holdfast/formats';
 import { HoldfastError, parseDurationMs } from '@holdfast/model';
 import type { PreviewStep } from '@holdfast/simulate';
 import { type ChangeFlags, EditCommand } from '../command/edit-command.ts';
-import { runPacemakerCommand } from '../tool/answer-here.ts';
+import { runPacemakerCommand } from '../tool/run-pacemaker-command.ts';
 
 /** Timeout of `--wait` when no duration is given. */
 const DEFAULT_WAIT_MS = 3_600_000;

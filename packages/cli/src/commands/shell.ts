@@ -2,7 +2,7 @@ import { createInterface, type Interface } from 'node:readline/promises';
 import { describeLocalAgents, withFlags } from '@holdfast/crmsh-pcs';
 import { HoldfastError } from '@holdfast/model';
 import { Errors, Flags } from '@oclif/core';
-import { takeShadow } from '../command/chosen-file.ts';
+import { takeShadow } from '../command/cib-selection.ts';
 import { explainError } from '../command/explain-error.ts';
 import { HoldfastCommand } from '../command/holdfast-command.ts';
 import { openSession } from '../shell/open-session.ts';

@@ -5,7 +5,7 @@ import { timeText } from '@holdfast/pacemaker-tools';
 import { Args, Flags } from '@oclif/core';
 import { commandLine } from '../command/command-line.ts';
 import { type ConnectionFlags, HoldfastCommand } from '../command/holdfast-command.ts';
-import { runPacemakerCommand } from '../tool/answer-here.ts';
+import { runPacemakerCommand } from '../tool/run-pacemaker-command.ts';
 
 /** The `crm_ticket` options for each action. */
 const ACTIONS = {

@@ -1,7 +1,7 @@
 import { translateTool } from '@holdfast/crmsh-pcs';
 import { HoldfastError } from '@holdfast/model';
 import { Command } from '@oclif/core';
-import { takeDestination } from '../command/chosen-file.ts';
+import { takeDestination } from '../command/cib-selection.ts';
 import { quickTool } from '../tool/quick-tool.ts';
 
 /** `holdfast tool NAME ...`: implements the compatibility programs that the daemon does not serve itself. */

@@ -24,10 +24,10 @@ import {
   type RevisionedConfiguration,
   validateConfiguration,
 } from '@holdfast/model';
+import type { CibStatusLevel } from './cibstatus-level.ts';
 import { setDefaultTimeouts } from './default-timeouts.ts';
 import type { Preferences } from './preferences.ts';
 import type { ShellHost } from './shell-host.ts';
-import type { CibStatusLevel } from './tried-events.ts';
 
 /** The commands of the `configure` level, other than statements. */
 export const CONFIGURE_COMMANDS = [

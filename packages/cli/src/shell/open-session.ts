@@ -12,8 +12,8 @@ import {
 import type { ControlClient } from '@holdfast/client';
 import { shadowFile } from '@holdfast/crmsh-pcs';
 import { HoldfastError, withoutSecrets } from '@holdfast/model';
-import { createClient } from '../command/connect-here.ts';
-import { consentFor } from '../command/consent.ts';
+import { consentFor } from '../command/confirmation.ts';
+import { createClient } from '../command/create-client.ts';
 import { knownNames } from '../complete/known-names.ts';
 import type { ShellHost } from './shell-host.ts';
 import { ShellSession } from './shell-session.ts';

@@ -11,11 +11,11 @@ import {
 import { STATEMENT_KEYWORDS } from '@holdfast/formats';
 import { HoldfastError } from '@holdfast/model';
 import { completeWords } from '../complete/complete-words.ts';
+import { CibStatusLevel, EVENT_COMMANDS } from './cibstatus-level.ts';
 import { CONFIGURE_COMMANDS, ConfigureLevel } from './configure-level.ts';
 import { Preferences } from './preferences.ts';
+import { SHADOW_COMMANDS, ShadowCibLevel } from './shadow-cib-level.ts';
 import type { ShellHost } from './shell-host.ts';
-import { CibStatusLevel, EVENT_COMMANDS } from './tried-events.ts';
-import { SHADOW_COMMANDS, ShadowCibLevel } from './working-copy.ts';
 
 const LEVELS = [
   'configure',

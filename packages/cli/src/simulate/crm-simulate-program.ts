@@ -6,7 +6,7 @@ import { EXIT, HoldfastError } from '@holdfast/model';
 import { CommandFailure } from '@holdfast/pacemaker-tools';
 import type { SimulationOutcome } from '@holdfast/simulate';
 import { type CrmSimulateCall, parseCrmSimulate } from './crm-simulate-arguments.ts';
-import { formatProfile, profileDirectory } from './profile-folder.ts';
+import { formatProfile, profileDirectory } from './profile-directory.ts';
 import { runSimulation } from './run-simulation.ts';
 
 /**
@@ -56,7 +56,7 @@ async function simulate(
 
 /** Loads the client on demand, because simulating a file needs no connection. */
 async function connect(): Promise<ControlClient> {
-  const { createClient: connectHere } = await import('../command/connect-here.ts');
+  const { createClient: connectHere } = await import('../command/create-client.ts');
   return connectHere();
 }
 

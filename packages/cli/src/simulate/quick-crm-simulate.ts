@@ -1,5 +1,5 @@
 import { readFileSync } from 'node:fs';
-import { exitOnBrokenPipe } from '../command/end-quietly.ts';
+import { exitOnBrokenPipe } from '../command/broken-pipe.ts';
 import { runCrmSimulate } from './crm-simulate-program.ts';
 
 /** Entry point of `crm_simulate`. It is a separate bundle, which starts in half the time of the full CLI. */

@@ -1,8 +1,8 @@
 import { escapeForTerminal } from '@holdfast/admin';
 import { type OptionRule, readLeadingOptions } from '@holdfast/pacemaker-tools';
-import { cibFileOf } from '../command/chosen-file.ts';
-import { connectDaemon } from '../command/connect-here.ts';
-import { exitOnBrokenPipe } from '../command/end-quietly.ts';
+import { exitOnBrokenPipe } from '../command/broken-pipe.ts';
+import { cibFileOf } from '../command/cib-selection.ts';
+import { connectDaemon } from '../command/create-client.ts';
 import type { CommandOutput } from '../command/explain-error.ts';
 import { reportStatus } from './report-status.ts';
 

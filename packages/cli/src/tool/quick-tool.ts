@@ -1,8 +1,8 @@
 import { writeFileSync } from 'node:fs';
 import { PROGRAMS } from '@holdfast/pacemaker-tools';
-import type { Destination } from '../command/chosen-file.ts';
-import { exitOnBrokenPipe } from '../command/end-quietly.ts';
-import { runPacemakerCommand } from './answer-here.ts';
+import { exitOnBrokenPipe } from '../command/broken-pipe.ts';
+import type { Destination } from '../command/cib-selection.ts';
+import { runPacemakerCommand } from './run-pacemaker-command.ts';
 
 /**
  * Fast path of `holdfast tool NAME ...` for commands that the daemon also serves, used for CIB files and for input that

@@ -1,6 +1,6 @@
 import type { HistoryEvent, TypedEvent } from '@holdfast/protocol';
 import { isTypedEvent } from '@holdfast/protocol';
-import { durationText, eventText, isFoundRunning } from './event-words.ts';
+import { durationText, eventText, isFoundRunning } from './event-text.ts';
 import { resourceMoves } from './resource-moves.ts';
 
 /** An incident: a triggering event and all of its consequences until the cluster was idle again. */

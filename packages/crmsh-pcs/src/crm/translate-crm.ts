@@ -2,12 +2,12 @@ import { takeFlags } from '@holdfast/admin';
 import { STATEMENT_KEYWORDS } from '@holdfast/formats';
 import { HoldfastError } from '@holdfast/model';
 import { type GivenOptions, type OptionRule, readLeadingOptions } from '@holdfast/pacemaker-tools';
+import { expandAbbreviation, fuzzyMatch } from './abbreviations.ts';
 import { type TranslatedCommand, translateArguments, translateStatus } from './crm-arguments.ts';
 import { DRAFT_COMMANDS, LEVELS, LEVELS_IN_CONFIGURE, ROOT } from './crm-levels.ts';
 import { replacementOf } from './crm-replacements.ts';
 import { helpTopic } from './help-topic.ts';
 import { splitLine } from './split-line.ts';
-import { expandAbbreviation, fuzzyMatch } from './whole-word.ts';
 
 /** Global options of crmsh. Only the first four have an effect; the others ask for the default or do not apply. */
 const GLOBAL_OPTIONS: readonly OptionRule[] = [

@@ -1,6 +1,5 @@
 import type { ConfigurationDraft } from '@holdfast/formats';
 import { HoldfastError, type RawElement } from '@holdfast/model';
-import { setProperties } from './pcs-options.ts';
 import {
   freshId,
   type PcsArguments,
@@ -8,7 +7,8 @@ import {
   type PcsTranslation,
   SHOW_COMMANDS,
   usageError,
-} from './pcs-words.ts';
+} from './pcs-arguments.ts';
+import { setProperties } from './pcs-properties-and-defaults.ts';
 
 const TYPES = ['type:role', 'type:acl_target', 'type:acl_group'];
 const REMOVES = ['delete', 'remove'];

@@ -1,8 +1,5 @@
 import type { ConfigurationDraft } from '@holdfast/formats';
 import { HoldfastError, type RawElement } from '@holdfast/model';
-import { withAttributes, withPairs } from './pcs-elements.ts';
-import { byName, type Pair, pairsOf, refuseUnknownOptions } from './pcs-pairs.ts';
-import { freeId } from './pcs-sets.ts';
 import {
   freshId,
   type PcsArguments,
@@ -10,7 +7,10 @@ import {
   SHOW_COMMANDS,
   sections,
   usageError,
-} from './pcs-words.ts';
+} from './pcs-arguments.ts';
+import { withAttributes, withPairs } from './pcs-elements.ts';
+import { byName, type Pair, pairsOf, refuseUnknownOptions } from './pcs-nvpairs.ts';
+import { freeId } from './pcs-resource-sets.ts';
 
 /** Translates `pcs alert`. Returns undefined for an unknown subcommand. */
 export function pcsAlert({ words, options }: PcsArguments): PcsTranslation | undefined {

@@ -1,7 +1,7 @@
 import type { ConfigurationDraft, Statement } from '@holdfast/formats';
 import { type Bundle, HoldfastError } from '@holdfast/model';
-import { assignPairs, byName, newBlock, type Pair, pairsOf, refuseUnknownOptions } from './pcs-pairs.ts';
-import { freshId, type PcsArguments, type PcsEdit, sections, usageError } from './pcs-words.ts';
+import { freshId, type PcsArguments, type PcsEdit, sections, usageError } from './pcs-arguments.ts';
+import { assignPairs, byName, newBlock, type Pair, pairsOf, refuseUnknownOptions } from './pcs-nvpairs.ts';
 
 type Attributes = Readonly<Record<string, string>>;
 

@@ -2,9 +2,9 @@ import { type ConfigurationDraft, findInBlocks } from '@holdfast/formats';
 import { HoldfastError } from '@holdfast/model';
 import type { TranslatedCommand } from '../crm/crm-arguments.ts';
 import { asLine } from '../crm/translate-crm.ts';
-import { assignPairs, byName, type Pair, pairsOf, refuseNonIntegers } from './pcs-pairs.ts';
-import { pushDifference } from './pcs-push.ts';
-import { type PcsArguments, type PcsTranslation, SHOW_COMMANDS, usageError } from './pcs-words.ts';
+import { type PcsArguments, type PcsTranslation, SHOW_COMMANDS, usageError } from './pcs-arguments.ts';
+import { pushDifference } from './pcs-cib-push.ts';
+import { assignPairs, byName, type Pair, pairsOf, refuseNonIntegers } from './pcs-nvpairs.ts';
 
 /** The Holdfast command that shows the full status. */
 export const STATUS: TranslatedCommand = { id: 'status', argv: ['--all'] };

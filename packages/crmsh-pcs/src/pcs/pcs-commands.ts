@@ -1,4 +1,4 @@
-import type { PCS_LEVELS } from './pcs-words.ts';
+import type { PCS_LEVELS } from './pcs-arguments.ts';
 
 const MOVES = ['create', 'update', 'delete', 'remove'] as const;
 const SWITCHES = ['enable', 'disable', 'manage', 'unmanage'] as const;

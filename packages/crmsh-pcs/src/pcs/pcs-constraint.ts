@@ -1,16 +1,16 @@
 import type { ConfigurationDraft } from '@holdfast/formats';
 import { type Constraint, HoldfastError, type Rule } from '@holdfast/model';
-import { pcsLocation } from './pcs-location.ts';
-import { addRule } from './pcs-location-rule.ts';
-import { addColocation, addOrder, addTicket } from './pcs-pairing.ts';
-import { constraintsOf, namedIn, removeFromConstraint } from './pcs-references.ts';
 import {
   type PcsArguments,
   type PcsEdit,
   type PcsTranslation,
   SHOW_COMMANDS,
   usageError,
-} from './pcs-words.ts';
+} from './pcs-arguments.ts';
+import { constraintsOf, namedIn, removeFromConstraint } from './pcs-constraint-references.ts';
+import { pcsLocation } from './pcs-location.ts';
+import { addRule } from './pcs-location-rule.ts';
+import { addColocation, addOrder, addTicket } from './pcs-order-colocation-ticket.ts';
 
 const TYPES = ['type:location', 'type:colocation', 'type:order', 'type:rsc_ticket'];
 const KINDS = ['location', 'colocation', 'order', 'ticket'];

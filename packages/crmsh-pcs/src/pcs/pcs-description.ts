@@ -1,6 +1,6 @@
 import type { ConfigurationDraft, Statement } from '@holdfast/formats';
 import { HoldfastError } from '@holdfast/model';
-import { type PcsArguments, type PcsTranslation, usageError } from './pcs-words.ts';
+import { type PcsArguments, type PcsTranslation, usageError } from './pcs-arguments.ts';
 
 /** Translates `cib element description ID [TEXT]`. Omitting the text removes the description. */
 export function pcsCib({ words }: PcsArguments): PcsTranslation | undefined {

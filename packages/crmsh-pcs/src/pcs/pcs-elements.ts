@@ -1,5 +1,5 @@
 import type { RawElement } from '@holdfast/model';
-import type { Pair } from './pcs-pairs.ts';
+import type { Pair } from './pcs-nvpairs.ts';
 
 /** Returns a copy of the element with the given XML attributes set. A null value removes one. */
 export function withAttributes(element: RawElement, pairs: readonly Pair[]): RawElement {

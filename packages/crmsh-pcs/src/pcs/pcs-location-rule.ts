@@ -1,12 +1,12 @@
 import { type Constraint, HoldfastError, parseScore, type Rule } from '@holdfast/model';
-import { refuseInner } from './pcs-objects.ts';
+import { type PcsEdit, usageError } from './pcs-arguments.ts';
+import { constraintsOf } from './pcs-constraint-references.ts';
+import { idPart, type LocationSubject } from './pcs-location-subject.ts';
+import { refuseUnknownOptions, valuesOf } from './pcs-nvpairs.ts';
 import { roleOf } from './pcs-operations.ts';
-import { refuseUnknownOptions, valuesOf } from './pcs-pairs.ts';
-import { constraintsOf } from './pcs-references.ts';
+import { freeId } from './pcs-resource-sets.ts';
+import { refuseInner } from './pcs-resource-tree.ts';
 import { readConditions } from './pcs-rule.ts';
-import { freeId } from './pcs-sets.ts';
-import { idPart, type LocationSubject } from './pcs-subject.ts';
-import { type PcsEdit, usageError } from './pcs-words.ts';
 
 const RULE_OPTIONS = ['id', 'role', 'score', 'score-attribute'];
 

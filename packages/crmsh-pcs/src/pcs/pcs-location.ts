@@ -1,10 +1,10 @@
 import type { ConfigurationDraft } from '@holdfast/formats';
 import { type LocationConstraint, parseScore } from '@holdfast/model';
+import { type PcsEdit, refuseMalformed, usageError } from './pcs-arguments.ts';
 import { addLocationRule } from './pcs-location-rule.ts';
-import { refuseInner } from './pcs-objects.ts';
-import { refuseUnknownOptions, valuesOf } from './pcs-pairs.ts';
-import { idPart, type LocationSubject, subjectOf } from './pcs-subject.ts';
-import { type PcsEdit, refuseMalformed, usageError } from './pcs-words.ts';
+import { idPart, type LocationSubject, subjectOf } from './pcs-location-subject.ts';
+import { refuseUnknownOptions, valuesOf } from './pcs-nvpairs.ts';
+import { refuseInner } from './pcs-resource-tree.ts';
 
 /** Translates `RESOURCE prefers|avoids NODE[=SCORE]...`, `RESOURCE rule ...` and `add ID RESOURCE ...`. */
 export function pcsLocation(words: readonly string[], force: boolean): PcsEdit {

@@ -7,9 +7,9 @@ import {
   parseBoolean,
   parseDurationMs,
 } from '@holdfast/model';
-import { changePrimitive } from './pcs-objects.ts';
-import { type Pair, pairsOf } from './pcs-pairs.ts';
-import { usageError } from './pcs-words.ts';
+import { usageError } from './pcs-arguments.ts';
+import { type Pair, pairsOf } from './pcs-nvpairs.ts';
+import { changePrimitive } from './pcs-resource-tree.ts';
 
 /** The valid operation attributes, each with its validator. Undefined accepts any value. */
 const ATTRIBUTES: Readonly<Record<string, ((value: string) => boolean) | undefined>> = {

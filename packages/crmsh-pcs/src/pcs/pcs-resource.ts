@@ -1,10 +1,10 @@
 import { type ConfigurationDraft, findInBlocks } from '@holdfast/formats';
 import { HoldfastError, type Primitive, REMOTE_ALTERNATIVE } from '@holdfast/model';
-import { addToGroup, cloneResource } from './pcs-collective.ts';
-import { changeMeta, isFenceDevice, resourceOf } from './pcs-objects.ts';
+import { freshId, type PcsArguments, type PcsEdit, sections, usageError } from './pcs-arguments.ts';
+import { addToGroup, cloneResource } from './pcs-groups-and-clones.ts';
+import { assignPairs, byName, newBlock, type Pair, pairsOf, refuseEmpty } from './pcs-nvpairs.ts';
 import { newOperations, parseOperations, updateOperation } from './pcs-operations.ts';
-import { assignPairs, byName, newBlock, type Pair, pairsOf, refuseEmpty } from './pcs-pairs.ts';
-import { freshId, type PcsArguments, type PcsEdit, sections, usageError } from './pcs-words.ts';
+import { changeMeta, isFenceDevice, resourceOf } from './pcs-resource-tree.ts';
 
 const PARTS = ['op', 'meta', 'clone', 'promotable', 'group', 'bundle'];
 const PARENT_KEYWORDS = ['clone', 'promotable', 'group', 'bundle'];

@@ -1,5 +1,5 @@
 import type { DateExpression, Rule, RuleExpression } from '@holdfast/model';
-import { usageError } from './pcs-words.ts';
+import { usageError } from './pcs-arguments.ts';
 
 const COMPARISONS = ['eq', 'ne', 'lt', 'gt', 'lte', 'gte'];
 const TYPES = ['string', 'integer', 'number', 'version'];

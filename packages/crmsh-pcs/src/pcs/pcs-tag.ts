@@ -1,6 +1,5 @@
 import type { ConfigurationDraft, Statement } from '@holdfast/formats';
 import { HoldfastError } from '@holdfast/model';
-import { resourceOf } from './pcs-objects.ts';
 import {
   freshId,
   type PcsArguments,
@@ -8,7 +7,8 @@ import {
   SHOW_COMMANDS,
   sections,
   usageError,
-} from './pcs-words.ts';
+} from './pcs-arguments.ts';
+import { resourceOf } from './pcs-resource-tree.ts';
 
 /** Translates `pcs tag`. Returns undefined for an unknown subcommand. */
 export function pcsTag({ words, options }: PcsArguments): PcsTranslation | undefined {

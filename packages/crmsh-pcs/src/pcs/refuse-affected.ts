@@ -1,5 +1,5 @@
 import { type PreviewStep, previewLines, type TransitionPreview } from '@holdfast/simulate';
-import { type PcsEdit, usageError } from './pcs-words.ts';
+import { type PcsEdit, usageError } from './pcs-arguments.ts';
 
 /** Determines which steps of a transition count as side effects. */
 interface SideEffectPolicy {

@@ -1,29 +1,5 @@
 import { pcsAcl } from './pcs-acl.ts';
-import {
-  clearExpired,
-  translateCleanup,
-  translateDebug,
-  translateFailcount,
-  translateMove,
-  translateRestart,
-} from './pcs-actions.ts';
 import { pcsAlert } from './pcs-alert.ts';
-import { pcsBundle } from './pcs-bundle.ts';
-import { pcsCluster, pcsConfig, pcsNode, STATUS } from './pcs-cluster.ts';
-import { addToGroup, cloneResource, deleteResources, removeFromGroup, unclone } from './pcs-collective.ts';
-import { pcsConstraint } from './pcs-constraint.ts';
-import { pcsCib } from './pcs-description.ts';
-import { pcsLevel } from './pcs-levels.ts';
-import { changeMeta, changePrimitive } from './pcs-objects.ts';
-import { addOperation, removeOperation } from './pcs-operations.ts';
-import { pcsDefaults, pcsProperty } from './pcs-options.ts';
-import { assignPairs, byName, pairsOf, refuseNonIntegers } from './pcs-pairs.ts';
-import { pcsReplacement } from './pcs-replacements.ts';
-import { createResource, updateResource } from './pcs-resource.ts';
-import { disable, enable, keepingFencing, manage, unmanage } from './pcs-running.ts';
-import { translateResourceStatus } from './pcs-status.ts';
-import { pcsTag } from './pcs-tag.ts';
-import { clusterStatus, fullStatus } from './pcs-whole-status.ts';
 import {
   PCS_LEVELS,
   type PcsArguments,
@@ -31,8 +7,38 @@ import {
   type PcsTranslation,
   parsePcsArguments,
   usageError,
-} from './pcs-words.ts';
-import { viewOf } from './views/view-of.ts';
+} from './pcs-arguments.ts';
+import { pcsBundle } from './pcs-bundle.ts';
+import { pcsCluster, pcsConfig, pcsNode, STATUS } from './pcs-cluster.ts';
+import { clusterStatus, fullStatus } from './pcs-cluster-status.ts';
+import { pcsConstraint } from './pcs-constraint.ts';
+import { pcsCib } from './pcs-description.ts';
+import { disable, enable, keepingFencing, manage, unmanage } from './pcs-enable-manage.ts';
+import { pcsLevel } from './pcs-fencing-levels.ts';
+import {
+  addToGroup,
+  cloneResource,
+  deleteResources,
+  removeFromGroup,
+  unclone,
+} from './pcs-groups-and-clones.ts';
+import { assignPairs, byName, pairsOf, refuseNonIntegers } from './pcs-nvpairs.ts';
+import { addOperation, removeOperation } from './pcs-operations.ts';
+import { pcsDefaults, pcsProperty } from './pcs-properties-and-defaults.ts';
+import { pcsReplacement } from './pcs-replacements.ts';
+import { createResource, updateResource } from './pcs-resource.ts';
+import {
+  clearExpired,
+  translateCleanup,
+  translateDebug,
+  translateFailcount,
+  translateMove,
+  translateRestart,
+} from './pcs-resource-actions.ts';
+import { translateResourceStatus } from './pcs-resource-status.ts';
+import { changeMeta, changePrimitive } from './pcs-resource-tree.ts';
+import { pcsTag } from './pcs-tag.ts';
+import { viewOf } from './views/select-view.ts';
 
 type Level = (given: PcsArguments) => PcsTranslation | undefined;
 

@@ -12,7 +12,7 @@ import {
 import { Socket } from 'node:net';
 import { basename, dirname, join, resolve } from 'node:path';
 import type { CommandCall, ToolResult } from '@holdfast/pacemaker-tools';
-import { CALLS, CALLS_DESCRIPTOR, CLIENT, DELEGATE_TO_CLI, REPLY_DESCRIPTOR } from './command-folder.ts';
+import { CALLS, CALLS_DESCRIPTOR, CLIENT, DELEGATE_TO_CLI, REPLY_DESCRIPTOR } from './command-directory.ts';
 
 /** The number of bytes that can be written to an empty pipe without blocking (PIPE_BUF). */
 const PIPE_BUF_BYTES = 4096;

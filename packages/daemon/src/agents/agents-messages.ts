@@ -1,5 +1,5 @@
 import type { AgentDescription, AgentsReport, AgentsRequest } from '@holdfast/protocol';
-import { isStringArray, malformed, readPeerObject } from '../member/peer-object.ts';
+import { isStringArray, malformed, readPeerObject } from '../member/peer-json.ts';
 
 const MAX_AGENTS = 1000;
 

@@ -1,6 +1,6 @@
 import { chmodSync, chownSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { useSetting } from './usable-setting.ts';
+import { useSetting } from './setting-errors.ts';
 
 /**
  * The paths in a daemon's state directory:

@@ -15,7 +15,7 @@ import {
   type PageVisitor,
 } from '@holdfast/protocol';
 import { BodyReader } from './body-reader.ts';
-import { ConnectionLimits } from './client-places.ts';
+import { ConnectionLimits } from './connection-limits.ts';
 import { identifyPeer, type PeerIdentity, prepareToIdentify } from './peer-identity.ts';
 import type { WatchStreams } from './watch-streams.ts';
 

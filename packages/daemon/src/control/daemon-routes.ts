@@ -11,22 +11,22 @@ import {
 import type { AccessControl } from '../access/access-control.ts';
 import { withAgentCheck } from '../agents/check-change.ts';
 import type { LocalConfiguration } from '../configuration/local-configuration.ts';
-import { dashboardAuthRoutes } from '../dashboard/page-token-routes.ts';
+import { dashboardAuthRoutes } from '../dashboard/dashboard-auth-routes.ts';
 import type { DroppedPeers } from '../development/dropped-peers.ts';
 import { historyRoutes } from '../history/history-routes.ts';
-import { createJoinToken } from '../join/invite-machines.ts';
+import { createJoinToken } from '../join/create-join-token.ts';
 import type { DaemonMetrics } from '../lifecycle/daemon-metrics.ts';
 import type { MemberAdapters } from '../lifecycle/member-adapters.ts';
-import type { MemberLifecycle } from '../lifecycle/own-membership.ts';
+import type { MemberLifecycle } from '../lifecycle/member-lifecycle.ts';
 import { API_REQUESTS } from './api-requests.ts';
+import { chunkedString } from './chunked-string.ts';
 import type { ControlHandler } from './control-server.ts';
 import { drillRoutes } from './drill-routes.ts';
-import { chunkedString } from './long-text.ts';
 import type { PeerIdentity } from './peer-identity.ts';
 import { authorOf } from './request-author.ts';
 import { RequestFields } from './request-fields.ts';
 import type { SystemUsers } from './system-users.ts';
-import { checkXmlCharacters } from './unwritable-texts.ts';
+import { checkXmlCharacters } from './xml-characters.ts';
 
 /** The daemon components that the control routes use. */
 export interface DaemonParts {

@@ -5,6 +5,7 @@ import { statusWarning, warningFields, warningsOf } from '@holdfast/protocol';
 import { AccessControl } from '../access/access-control.ts';
 import { AccessThread } from '../access/access-thread.ts';
 import type { LocalConfiguration } from '../configuration/local-configuration.ts';
+import { unusable } from '../configuration/setting-errors.ts';
 import {
   prepareDirectories,
   removePidFile,
@@ -12,19 +13,18 @@ import {
   statePaths,
   writePidFile,
 } from '../configuration/state-directory.ts';
-import { unusable } from '../configuration/usable-setting.ts';
 import { ControlServer } from '../control/control-server.ts';
 import { daemonRoutes } from '../control/daemon-routes.ts';
 import { SystemUsers } from '../control/system-users.ts';
 import { WatchStreams } from '../control/watch-streams.ts';
-import { authenticateToken } from '../dashboard/page-token-routes.ts';
+import { authenticateToken } from '../dashboard/dashboard-auth-routes.ts';
 import { DroppedPeers, NO_FILTER } from '../development/dropped-peers.ts';
 import { memberFacts } from '../history/member-facts.ts';
 import type { DaemonLogger } from '../logging/pino-logger.ts';
 import { DaemonMetrics } from './daemon-metrics.ts';
 import { Listeners } from './listeners.ts';
 import type { MemberAdapters } from './member-adapters.ts';
-import { MemberLifecycle } from './own-membership.ts';
+import { MemberLifecycle } from './member-lifecycle.ts';
 import { DAEMON_VERSION } from './version.ts';
 
 /** The dependencies of a daemon and its exit callbacks. */

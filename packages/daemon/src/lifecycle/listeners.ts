@@ -2,7 +2,7 @@ import { BalancerListener, MetricsListener, viewOfServices } from '@holdfast/obs
 import type { Logger } from '@holdfast/ports';
 import type { LocalConfiguration } from '../configuration/local-configuration.ts';
 import type { StatePaths } from '../configuration/state-directory.ts';
-import { createDashboardListener } from '../dashboard/page-listener.ts';
+import { createDashboardListener } from '../dashboard/dashboard-listener.ts';
 import type { DaemonMetrics } from './daemon-metrics.ts';
 import type { Member } from './member.ts';
 

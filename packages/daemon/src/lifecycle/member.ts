@@ -26,10 +26,10 @@ import type {
   StoreTrialsReport,
 } from '@holdfast/protocol';
 import { errorResponse, type StatusWarning, statusWarning } from '@holdfast/protocol';
-import { AgentCommandServer } from '../agent-commands/call-port.ts';
+import { AgentCommandServer } from '../agent-commands/agent-command-server.ts';
 import type { LocalConfiguration } from '../configuration/local-configuration.ts';
 import type { StatePaths } from '../configuration/state-directory.ts';
-import { ReplacementWatch, refuseDuplicateIdentity } from '../join/standing.ts';
+import { ReplacementWatch, refuseDuplicateIdentity } from '../join/identity-check.ts';
 import { EnvelopePort, type FrameFilter } from '../member/envelope-port.ts';
 import { EpochGuard } from '../member/epoch-guard.ts';
 import { MemberDriver, type MemberExit, PENDING_REQUEST_LIMIT } from '../member/member-driver.ts';
@@ -38,12 +38,12 @@ import type { NodeCore } from '../member/node-core.ts';
 import { PolicyThread } from '../policy/policy-thread.ts';
 import { ObjectStore } from '../witness/object-store.ts';
 import { readBootId } from './boot-id.ts';
+import { createClusterView } from './cluster-view.ts';
 import type { DaemonMetrics, MeasuredMember } from './daemon-metrics.ts';
 import type { DaemonIdentity, MemberAdapters } from './member-adapters.ts';
-import { PeerRequests } from './member-questions.ts';
 import { memberReach } from './member-reach.ts';
 import { nodeOptions } from './node-options.ts';
-import { createClusterView } from './seen-cluster.ts';
+import { PeerRequests } from './peer-requests.ts';
 import { stopPart } from './stop-part.ts';
 
 export interface MemberOptions {

@@ -1,8 +1,8 @@
 import { basename } from 'node:path';
 import { HoldfastError } from '@holdfast/model';
 import type { FirstRecord } from '@holdfast/node';
+import { unusable } from '../configuration/setting-errors.ts';
 import type { StatePaths } from '../configuration/state-directory.ts';
-import { unusable } from '../configuration/usable-setting.ts';
 import type { DaemonIdentity, MemberAdapters } from './member-adapters.ts';
 
 /**

@@ -4,7 +4,7 @@ import { loadLocalConfiguration } from '../configuration/local-configuration.ts'
 import { keepGroupForSocket } from '../configuration/operators-group.ts';
 import { createDaemonLogger, type DaemonLogger } from '../logging/pino-logger.ts';
 import { Daemon } from './daemon.ts';
-import { asDiskError } from './disk-trouble.ts';
+import { asDiskError } from './disk-error.ts';
 import type { MemberAdapters } from './member-adapters.ts';
 import { ServiceManager } from './service-manager.ts';
 

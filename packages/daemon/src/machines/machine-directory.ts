@@ -1,7 +1,7 @@
 import type { MachineFacts, MachineReport, MachinesReport, MemberTiming } from '@holdfast/protocol';
 import { isHostAndPort } from '../configuration/local-configuration.ts';
 import { encodeJson } from '../join/join-requests.ts';
-import { isStringArray, malformed, readPeerObject } from '../member/peer-object.ts';
+import { isStringArray, malformed, readPeerObject } from '../member/peer-json.ts';
 
 export interface MachineDirectoryOptions {
   /** Returns information about this host, including which of the given agents it lacks. */

@@ -7,7 +7,7 @@ import {
   witnessExchange,
 } from '@holdfast/node';
 import { AwsClient } from 'aws4fetch';
-import { readStoreAddress } from './store-address.ts';
+import { readStoreAddress } from './object-store-address.ts';
 
 /** Timeout for one witness operation, including all of its HTTP requests. Milliseconds. */
 const TIMEOUT_MS = 5000;

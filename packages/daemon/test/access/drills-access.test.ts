@@ -2,7 +2,7 @@ import { readConfiguration } from '@holdfast/formats';
 import { diffConfigurations } from '@holdfast/model';
 import { expect, test } from 'vitest';
 import { permissionsOf } from '../../../access/src/access-rules.ts';
-import { evaluateAccess } from '../../../access/src/answer-question.ts';
+import { evaluateAccess } from '../../../access/src/evaluate-access.ts';
 import { withCalendar } from '../../../observe/src/drills/drill-records.ts';
 
 const configuration = readConfiguration(`

@@ -1,6 +1,6 @@
 import type { ClusterView, StoryView } from '../view/cluster-view.ts';
+import type { FreshnessInput } from './data-freshness.ts';
 import { readStream } from './event-reader.ts';
-import type { FreshnessInput } from './trust.ts';
 
 /** The dashboard's client-side state, including its freshness. */
 export interface LiveState extends FreshnessInput {

@@ -1,15 +1,15 @@
 // Entry point of the dashboard UI. All data is rendered as text, so user and agent input cannot inject markup.
 import { render } from 'preact';
 import { useEffect, useState } from 'preact/hooks';
-import type { Subject } from './deed-choices.ts';
-import { ActionDialog } from './deed-dialog.tsx';
+import { ActionDialog } from './action-dialog.tsx';
+import type { Subject } from './available-actions.ts';
+import { Freshness, HealthBanner } from './health-banner.tsx';
 import { LiveCluster, type LiveState } from './live-cluster.ts';
 import { Members } from './members.tsx';
 import { Problems } from './problems.tsx';
 import { Resources } from './resources.tsx';
 import { SidePanels } from './side-panels.tsx';
 import { SignIn } from './sign-in.tsx';
-import { Freshness, HealthBanner } from './stand.tsx';
 
 function Dashboard({ cluster, state }: { readonly cluster: LiveCluster; readonly state: LiveState }) {
   const [subject, setSubject] = useState<Subject>();

@@ -1,4 +1,4 @@
-import { actionLabel, type OperatorAction } from '../deeds/deed.ts';
+import { actionLabel, type OperatorAction } from '../actions/operator-action.ts';
 import type { ProblemView } from '../view/cluster-view.ts';
 import { Command } from './command.tsx';
 import { plainText, When } from './time.tsx';

@@ -1,7 +1,7 @@
 import { type ControlClient, type ErrorCode, HoldfastError } from '@holdfast/client';
 import type { ClusterView, StoryView } from '../view/cluster-view.ts';
 import { viewCluster } from '../view/view-cluster.ts';
-import { viewIncidents } from '../view/view-stories.ts';
+import { viewIncidents } from '../view/view-incidents.ts';
 
 /** An update for the dashboard clients. Each `kind` is the name of a server-sent event. */
 export type FeedItem =

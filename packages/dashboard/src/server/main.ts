@@ -6,12 +6,12 @@ import { userInfo } from 'node:os';
 import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
 import { ControlClient } from '@holdfast/client';
+import { OneTimeUrlAuthenticator } from './authenticator.ts';
 import { ClusterFeed } from './cluster-feed.ts';
 import { CommandRunner } from './command-runner.ts';
 import { limitConnections } from './connection-limits.ts';
-import { readStaticFiles } from './page-files.ts';
-import { DashboardServer } from './page-server.ts';
-import { OneTimeUrlAuthenticator } from './visitors.ts';
+import { DashboardServer } from './dashboard-server.ts';
+import { readStaticFiles } from './static-files.ts';
 
 const HOST = '127.0.0.1';
 

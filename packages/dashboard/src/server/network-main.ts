@@ -5,16 +5,16 @@ import { createServer, type Server } from 'node:https';
 import type { Socket } from 'node:net';
 import { fileURLToPath } from 'node:url';
 import { ControlClient } from '@holdfast/client';
+import type { DashboardUser } from './authenticator.ts';
 import { ClusterFeed } from './cluster-feed.ts';
 import { CommandRunner } from './command-runner.ts';
 import { limitConnections } from './connection-limits.ts';
-import { nodeCertificate } from './own-certificate.ts';
-import { hostHeaderMatcher } from './own-hosts.ts';
-import { readStaticFiles } from './page-files.ts';
-import { DashboardServer } from './page-server.ts';
+import { DashboardServer } from './dashboard-server.ts';
+import { hostHeaderMatcher } from './host-header.ts';
+import { nodeCertificate } from './node-certificate.ts';
 import { ServedCertificate, TLS } from './served-certificate.ts';
-import { TokenAuthenticator } from './token-visitors.ts';
-import type { DashboardUser } from './visitors.ts';
+import { readStaticFiles } from './static-files.ts';
+import { TokenAuthenticator } from './token-authenticator.ts';
 
 /** The first message from the daemon. */
 interface Settings {

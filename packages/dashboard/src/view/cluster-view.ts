@@ -1,5 +1,5 @@
 import type { ProblemLevel } from '@holdfast/client';
-import type { OperatorAction } from '../deeds/deed.ts';
+import type { OperatorAction } from '../actions/operator-action.ts';
 
 /** The cluster state that the dashboard displays, as one node sees it. */
 export interface ClusterView {

@@ -10,7 +10,7 @@ import {
   type ResourceReport,
   type StatusReport,
 } from '@holdfast/client';
-import { actionForCommand } from '../deeds/deed.ts';
+import { actionForCommand } from '../actions/operator-action.ts';
 import type {
   ClusterView,
   FencingView,

@@ -3,8 +3,8 @@ import { type AgentResult, type AgentRun, type AgentRunner, assert, type Logger 
 import type { SpawnReport } from '../spawner/spawn-protocol.ts';
 import type { SpawnerClient } from '../spawner/spawner-client.ts';
 import { type Invocation, type InvocationHost, invocationFor } from './invocation.ts';
-import type { MetadataCache } from './known-metadata.ts';
-import { ResourceExitTracker } from './process-watch.ts';
+import type { MetadataCache } from './metadata-cache.ts';
+import { ResourceExitTracker } from './resource-exit-tracker.ts';
 import { prepareRunDirectory } from './run-folder.ts';
 import { type QueuedRun, RunQueue } from './run-queue.ts';
 import { tooLongReason } from './too-long-reason.ts';

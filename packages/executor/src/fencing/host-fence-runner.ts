@@ -4,7 +4,7 @@ import { assert, type FenceResult, type FenceRun, type FenceRunner, type Logger 
 import { isExecutable } from '../agents/agent-locator.ts';
 import type { SpawnReport } from '../spawner/spawn-protocol.ts';
 import type { SpawnerClient } from '../spawner/spawner-client.ts';
-import { capabilitiesOf, type FenceAgentCapabilities, listsTarget } from './agent-facts.ts';
+import { capabilitiesOf, type FenceAgentCapabilities, listsTarget } from './fence-agent-capabilities.ts';
 import { fenceInput } from './fence-input.ts';
 
 export interface HostFenceRunnerOptions {

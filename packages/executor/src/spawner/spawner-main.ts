@@ -5,19 +5,19 @@
  */
 import { dirname } from 'node:path';
 import { BACKGROUND_EXIT } from '@holdfast/model';
+import { restorePriority } from './cpu-priority.ts';
 import { HostedAgents, type RunningOperation } from './hosted-agents.ts';
 import { closeInheritedDescriptors } from './inherited-descriptors.ts';
-import { createPidfdExitWatcher } from './kernel-ends.ts';
 import { LineSplitter } from './line-splitter.ts';
-import { dropOomProtection } from './memory-protection.ts';
-import { OperationJournal } from './operation-notes.ts';
+import { logWarning } from './log-warning.ts';
+import { dropOomProtection } from './oom-protection.ts';
+import { OperationJournal } from './operation-journal.ts';
 import { OperationProcess } from './operation-process.ts';
-import { PollingExitWatcher } from './polled-ends.ts';
+import { type ExitWatcher, PidFileWatcher } from './pid-file-watcher.ts';
+import { createPidfdExitWatcher } from './pidfd-exit-watcher.ts';
+import { PollingExitWatcher } from './polling-exit-watcher.ts';
 import { PrestartedAgents } from './prestarted-agents.ts';
 import { hostProcesses, killMarked } from './process-control.ts';
-import { type ExitWatcher, PidFileWatcher } from './process-watcher.ts';
-import { restorePriority } from './processor-priority.ts';
-import { logWarning } from './say-trouble.ts';
 import {
   type FromSpawner,
   prestartMark,

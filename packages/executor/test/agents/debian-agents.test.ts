@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseAgentMetadata } from '@holdfast/formats';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { TestExecutor } from './run-agents.ts';
+import { TestExecutor } from './test-executor.ts';
 
 const HEARTBEAT = '/usr/lib/ocf/resource.d/heartbeat';
 const missing = [

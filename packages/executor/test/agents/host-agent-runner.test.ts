@@ -11,7 +11,7 @@ import {
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
-import { TestExecutor } from './run-agents.ts';
+import { TestExecutor } from './test-executor.ts';
 
 let directory = '';
 let host: TestExecutor;

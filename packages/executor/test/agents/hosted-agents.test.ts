@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { AgentResult } from '@holdfast/ports';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
-import { TestExecutor } from './run-agents.ts';
+import { TestExecutor } from './test-executor.ts';
 
 /**
  * An agent that implements the SDK's hosting protocol, logs each monitor's pid, and behaves as its `do` parameter says.

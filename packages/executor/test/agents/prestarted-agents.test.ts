@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import type { AgentResult } from '@holdfast/ports';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { listProcesses } from '../../src/spawner/marked-processes.ts';
-import { TestExecutor } from './run-agents.ts';
+import { TestExecutor } from './test-executor.ts';
 
 const SDK = new URL('../../../agent-sdk/src/index.ts', import.meta.url).pathname;
 /** An agent built with the SDK that records how each of its processes was started. */

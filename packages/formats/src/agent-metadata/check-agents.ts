@@ -18,7 +18,7 @@ import {
 } from '@holdfast/model';
 import { findInBlocks } from '../edit/edit-attributes.ts';
 import type { AgentParameter } from './agent-metadata.ts';
-import { checkTimeouts } from './check-advice.ts';
+import { checkTimeouts } from './check-timeouts.ts';
 import { genericParameters, isGenericParameter, TARGET_ARGUMENTS } from './generic-parameters.ts';
 import { type KnownAgent, type KnownAgents, parameterProblem } from './known-agent.ts';
 import { type Named, suggestName } from './suggest-name.ts';

@@ -1,7 +1,7 @@
 import type { OperationRecord, ResourceHistory } from '@holdfast/model';
 import { invalid, type ReadContext } from './element-reader.ts';
+import { FieldMapCache } from './field-map.ts';
 import { OPERATION_FIELDS, readOperation } from './read-operation.ts';
-import { FieldMapCache } from './tag-plan.ts';
 import type { XmlEvents } from './xml-scanner.ts';
 import type { XmlTag } from './xml-tag.ts';
 

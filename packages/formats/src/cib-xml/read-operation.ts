@@ -1,5 +1,5 @@
 import type { OperationRecord } from '@holdfast/model';
-import type { FieldIndexes, FieldMap } from './tag-plan.ts';
+import type { FieldIndexes, FieldMap } from './field-map.ts';
 
 const TEXTS = {
   transitionKey: 'transition-key',

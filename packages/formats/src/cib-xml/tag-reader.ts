@@ -1,6 +1,6 @@
 import { HoldfastError } from '@holdfast/model';
-import type { PredictionContext, StringInterner } from './byte-strings.ts';
 import { CHARACTERS, isForbidden, nameEnd, spaceEnd } from './characters.ts';
+import type { PredictionContext, StringInterner } from './string-interner.ts';
 import type { XmlDocument } from './xml-document.ts';
 import { XmlShape, type XmlTag } from './xml-tag.ts';
 

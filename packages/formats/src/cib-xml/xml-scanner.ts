@@ -1,5 +1,5 @@
-import { StringInterner } from './byte-strings.ts';
 import { CHARACTERS, isForbidden, nameEnd, spaceEnd } from './characters.ts';
+import { StringInterner } from './string-interner.ts';
 import { INCOMPLETE, TagReader } from './tag-reader.ts';
 import type { XmlDocument } from './xml-document.ts';
 import type { XmlTag } from './xml-tag.ts';

@@ -1,11 +1,11 @@
 import { type Annotated, type Entity, HoldfastError } from '@holdfast/model';
 import { readEntities } from '../cib-xml/read-entity.ts';
 import { parseAclTarget, parseRole } from './parse-acl.ts';
-import { parseMonitor, parsePrimitive, parseTemplate } from './parse-agent.ts';
 import { parseAlert } from './parse-alert.ts';
 import { parseFencingTopology, parseNode, parseOptionSet, parseTag } from './parse-cluster.ts';
 import { parseBundle, parseClone, parseGroup } from './parse-collective.ts';
 import { parseColocation, parseLocation, parseOrder, parseTicket } from './parse-constraint.ts';
+import { parseMonitor, parsePrimitive, parseTemplate } from './parse-primitive.ts';
 import type { ParsedStatement, Statement } from './statement.ts';
 import { TokenCursor } from './token-cursor.ts';
 import { type TokenizedStatement, tokenize } from './tokenize.ts';

@@ -1,9 +1,9 @@
 import type { Configuration, Entity, Group, Primitive, Resource } from '@holdfast/model';
 import { entitiesOf, factsOf } from '@holdfast/model';
+import { canonicalStatement } from './canonical-statement.ts';
 import { parseStatement } from './parse-statements.ts';
 import { NotPrintable } from './print-attributes.ts';
 import { type PrintOptions, printStatement, printXmlStatement } from './print-statement.ts';
-import { canonicalStatement } from './same-statement.ts';
 import type { Statement } from './statement.ts';
 
 /** A configuration object and the statement that defines it. */

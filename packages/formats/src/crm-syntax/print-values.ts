@@ -1,4 +1,4 @@
-import { findConfusable } from '../text/odd-characters.ts';
+import { findConfusable } from '../text/confusable-characters.ts';
 
 /**
  * Quotes a value for crm syntax, unless it consists only of letters, digits, `.`, `_` and `-`. A backslash is doubled

@@ -1,5 +1,5 @@
 import { HoldfastError, LIMITS } from '@holdfast/model';
-import { findConfusable } from '../text/odd-characters.ts';
+import { findConfusable } from '../text/confusable-characters.ts';
 
 /** One token of a statement. Lines and columns start at 1. */
 export interface Token {

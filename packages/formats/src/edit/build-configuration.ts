@@ -8,7 +8,7 @@ import {
   HoldfastError,
 } from '@holdfast/model';
 import type { Statement } from '../crm-syntax/statement.ts';
-import { isContainer, isResource, membersOf, type ResourceStatement } from './draft-object.ts';
+import { isContainer, isResource, membersOf, type ResourceStatement } from './statement-objects.ts';
 
 /** Builds a configuration from the given entities, keeping their order. */
 export function configurationOf(entities: readonly Entity[]): Configuration {

@@ -4,6 +4,12 @@ import { type ParsedStatement, type Statement, statementId } from '../crm-syntax
 import { buildConfiguration } from './build-configuration.ts';
 import { idsIn } from './complete-ids.ts';
 import { deleteObject, rejectDanglingTemplates } from './delete-object.ts';
+import { DraftObjects } from './draft-objects.ts';
+import { isSet } from './moved-options.ts';
+import { noSuchObject } from './no-such-object.ts';
+import { type PutContext, type PutMode, putStatement, setIdOf } from './put-statement.ts';
+import { rejectDuplicates } from './reject-duplicates.ts';
+import { rejectInvalidId } from './reject-invalid-id.ts';
 import {
   type ContainerStatement,
   emptied,
@@ -12,13 +18,7 @@ import {
   putRank,
   withId,
   withReference,
-} from './draft-object.ts';
-import { isSet } from './moved-options.ts';
-import { DraftObjects } from './named-objects.ts';
-import { noSuchObject } from './no-such-object.ts';
-import { type PutContext, type PutMode, putStatement, setIdOf } from './put-statement.ts';
-import { rejectInvalidId } from './refuse-odd-id.ts';
-import { rejectDuplicates } from './refuse-twice.ts';
+} from './statement-objects.ts';
 
 /**
  * An editable configuration, modeled as in crmsh: a flat set of named objects in which groups, clones and bundles refer

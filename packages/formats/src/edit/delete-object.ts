@@ -1,6 +1,8 @@
 import { HoldfastError } from '@holdfast/model';
 import { type Statement, statementId } from '../crm-syntax/statement.ts';
 import { idsIn } from './complete-ids.ts';
+import { withoutResource } from './constraint-resources.ts';
+import type { DraftObjects } from './draft-objects.ts';
 import {
   type ContainerStatement,
   isAclUserOrGroup,
@@ -8,9 +10,7 @@ import {
   isResource,
   keyOf,
   membersOf,
-} from './draft-object.ts';
-import type { DraftObjects } from './named-objects.ts';
-import { withoutResource } from './without-resource.ts';
+} from './statement-objects.ts';
 
 /**
  * Deletes an object and updates the objects that refer to it.

@@ -1,5 +1,5 @@
 import type { FencingLevel } from '@holdfast/model';
-import { hasTarget } from './draft-object.ts';
+import { hasTarget } from './statement-objects.ts';
 
 /** Context for merging fencing levels. */
 export interface LevelContext {

@@ -9,7 +9,14 @@ import {
 import { showObjects } from '../crm-syntax/print-configuration.ts';
 import { type ParsedStatement, type Statement, statementId } from '../crm-syntax/statement.ts';
 import { configurationOf } from './build-configuration.ts';
+import { resourcesOf, withResourceReplaced } from './constraint-resources.ts';
 import { defaultSetId } from './default-set-id.ts';
+import type { DraftObjects } from './draft-objects.ts';
+import { mergeBlocks } from './edit-attributes.ts';
+import { extendNode } from './extend-node.ts';
+import { mergeLevels } from './merge-levels.ts';
+import { type SetStatement, withoutMovedOptions } from './moved-options.ts';
+import { rejectInvalidId } from './reject-invalid-id.ts';
 import {
   type ContainerStatement,
   isContainer,
@@ -17,14 +24,7 @@ import {
   keyOf,
   membersOf,
   promotableClone,
-} from './draft-object.ts';
-import { mergeBlocks } from './edit-attributes.ts';
-import { extendNode } from './extend-node.ts';
-import { mergeLevels } from './merge-levels.ts';
-import { type SetStatement, withoutMovedOptions } from './moved-options.ts';
-import type { DraftObjects } from './named-objects.ts';
-import { rejectInvalidId } from './refuse-odd-id.ts';
-import { resourcesOf, withResourceReplaced } from './without-resource.ts';
+} from './statement-objects.ts';
 
 /** How to handle a statement for an object that already exists. */
 export type PutMode =

@@ -1,8 +1,8 @@
 import { type AttributeBlock, HoldfastError } from '@holdfast/model';
 import { statementId } from '../crm-syntax/statement.ts';
 import type { ConfigurationDraft } from './configuration-draft.ts';
-import { isResource, type ResourceStatement } from './draft-object.ts';
 import { noSuchObject } from './no-such-object.ts';
+import { isResource, type ResourceStatement } from './statement-objects.ts';
 
 /** The kinds of attribute blocks that a resource has. */
 export type ResourceSection = 'meta' | 'params' | 'utilization';

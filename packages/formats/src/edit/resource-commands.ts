@@ -2,10 +2,10 @@ import type { LocationConstraint, Rule } from '@holdfast/model';
 import { HoldfastError } from '@holdfast/model';
 import { type Statement, statementId } from '../crm-syntax/statement.ts';
 import type { ConfigurationDraft } from './configuration-draft.ts';
-import { isContainer, isResource, membersOf } from './draft-object.ts';
 import { findInBlocks, type PairIds, setInBlocks } from './edit-attributes.ts';
 import { refersTo } from './resolve-references.ts';
 import { blocksOf, changeBlocks, type ResourceSection, resourceOf } from './resource-blocks.ts';
+import { isContainer, isResource, membersOf } from './statement-objects.ts';
 import { clearTimedStop } from './timed-stop.ts';
 
 /**

@@ -1,9 +1,9 @@
 import { HoldfastError, isTrue } from '@holdfast/model';
 import { type Statement, statementId } from '../crm-syntax/statement.ts';
-import { isContainer, isResource, membersOf } from './draft-object.ts';
+import { resourcesOf } from './constraint-resources.ts';
 import { findInBlocks } from './edit-attributes.ts';
 import { noSuchObject } from './no-such-object.ts';
-import { resourcesOf } from './without-resource.ts';
+import { isContainer, isResource, membersOf } from './statement-objects.ts';
 
 const TYPES: Readonly<Record<string, Statement['kind']>> = {
   node: 'node',

@@ -1,8 +1,8 @@
 import { HoldfastError, parseBoolean } from '@holdfast/model';
 import type { ConfigurationDraft } from './configuration-draft.ts';
-import { isContainer, membersOf } from './draft-object.ts';
 import { findInBlocks } from './edit-attributes.ts';
 import { commandTarget, resourceValue, setResourceValue, setTargetRole } from './resource-commands.ts';
+import { isContainer, membersOf } from './statement-objects.ts';
 
 /**
  * Sets a meta attribute so that it takes effect. For a cloned resource it is set on the clone, unless the resource has

@@ -1,6 +1,6 @@
 import type { AttributeBlock, OperationDefinition, Primitive } from '@holdfast/model';
 import { HoldfastError, parseDurationMs } from '@holdfast/model';
-import { OPERATION_ATTRIBUTES } from '../crm-syntax/parse-agent.ts';
+import { OPERATION_ATTRIBUTES } from '../crm-syntax/parse-primitive.ts';
 import type { ConfigurationDraft } from './configuration-draft.ts';
 import { findInBlocks, setInBlocks } from './edit-attributes.ts';
 import { resourceValue, setResourceValue } from './resource-commands.ts';

@@ -1,4 +1,4 @@
-import { isOn } from './option-fates.ts';
+import { isOn } from './option-outcomes.ts';
 import { type CorosyncSection, entriesOf, entryOf, sectionsOf } from './parse-corosync.ts';
 
 /** A node as listed in Pacemaker's configuration. */

@@ -1,7 +1,7 @@
 import { HoldfastError, isSecretName } from '@holdfast/model';
 import type { ForeignFile, ImportReport, MachineSettings, Outcome } from '../import-result.ts';
 import { type CorosyncMember, corosyncMembers, type NamedNode } from './corosync-members.ts';
-import { ignoredLines, outcomeOf } from './option-fates.ts';
+import { ignoredLines, outcomeOf } from './option-outcomes.ts';
 import { type CorosyncSection, entriesOf, entryOf, parseCorosync } from './parse-corosync.ts';
 
 /** Context for importing a `corosync.conf`. */

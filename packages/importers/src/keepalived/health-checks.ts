@@ -2,7 +2,7 @@ import { assignments } from '@holdfast/formats';
 import { quoteForShell } from '@holdfast/model';
 import type { KeepalivedStatement } from './parse-keepalived.ts';
 import type { ParsedHost } from './shared-instances.ts';
-import { keywordOf } from './statement-fates.ts';
+import { keywordOf } from './statement-outcomes.ts';
 import type { VrrpTrack } from './vrrp-instance.ts';
 
 /** A keepalived check, translated to a clone that runs on every node. */

@@ -15,7 +15,7 @@ import {
   MAIL,
   NO_MAIL,
   TOP_LEVEL_OUTCOMES,
-} from './statement-fates.ts';
+} from './statement-outcomes.ts';
 
 const MAIL_ALERT = 'keepalived-mail';
 const TAKE_OVER =

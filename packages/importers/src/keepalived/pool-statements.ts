@@ -1,11 +1,11 @@
 import { assignments } from '@holdfast/formats';
 import { POOL_COUNTS } from '@holdfast/model';
 import type { KeepalivedStatement } from './parse-keepalived.ts';
-import { poolOutcome } from './pool-fates.ts';
+import { poolOutcome } from './pool-outcomes.ts';
 import { checkOf, commonCheck, isCheck, type PoolCheck } from './server-check.ts';
 import type { ReportOutcome } from './service-statements.ts';
 import type { ParsedHost } from './shared-instances.ts';
-import { keywordOf } from './statement-fates.ts';
+import { keywordOf } from './statement-outcomes.ts';
 
 /** A `virtual_server` for one address and port. Several hosts may define the same one. */
 interface VirtualServer {

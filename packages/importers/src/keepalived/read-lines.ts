@@ -1,6 +1,6 @@
 import { HoldfastError } from '@holdfast/model';
 import type { ForeignFile } from '../import-result.ts';
-import { ParameterDefinitions } from './definitions.ts';
+import { ParameterDefinitions } from './parameter-definitions.ts';
 
 /** A preprocessed keepalived line, with comments removed and parameters substituted. */
 export interface KeepalivedLine {

@@ -1,5 +1,5 @@
 import type { KeepalivedStatement } from './parse-keepalived.ts';
-import { keywordOf } from './statement-fates.ts';
+import { keywordOf } from './statement-outcomes.ts';
 
 /** A virtual IP of a VRRP instance, with the statement that defines it. */
 export interface VrrpAddress {

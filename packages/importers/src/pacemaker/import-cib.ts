@@ -9,10 +9,10 @@ import {
 } from '@holdfast/model';
 import type { NamedNode } from '../corosync/corosync-members.ts';
 import type { ForeignFile, ImportReport, NodeAttribute, Outcome } from '../import-result.ts';
-import { type SourceObject, sourceObjects } from './cib-places.ts';
+import { type SourceObject, sourceObjects } from './cib-source-objects.ts';
 import { convertOptions, optionOutcome, shownPair, withOption } from './cluster-options.ts';
-import { convertResource } from './own-resources.ts';
-import { type DroppedObject, findUnsupportedResources, isSbdDevice } from './without-counterpart.ts';
+import { convertResource } from './convert-resource.ts';
+import { type DroppedObject, findUnsupportedResources, isSbdDevice } from './unsupported-resources.ts';
 
 /** Attributes that Pacemaker uses internally to track nodes and failures. */
 const PACEMAKER_INTERNAL = /^(#|fail-count-|last-failure-|(shutdown|terminate|probe_complete)$)/;

@@ -1,6 +1,6 @@
 import { statSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { addressOf } from './switch.ts';
+import { addressOf } from './virtual-switch.ts';
 
 export interface ImageOptions {
   /** The cluster's directory, which contains each daemon's configuration. */

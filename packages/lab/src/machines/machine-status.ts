@@ -2,7 +2,7 @@ import type { DevRecord } from '@holdfast/admin';
 import type { StatusReport } from '@holdfast/client';
 import { HoldfastError } from '@holdfast/model';
 import { clientOf } from '../dev-faults.ts';
-import type { DevScenario } from './read-trial.ts';
+import type { DevScenario } from './dev-scenario.ts';
 
 /** Returns the status from the first node that responds and has quorum. */
 export async function statusOf({ members }: DevRecord): Promise<StatusReport> {

@@ -2,8 +2,8 @@ import type { Configuration } from '../configuration/configuration.ts';
 import { HoldfastError } from '../errors/holdfast-error.ts';
 import { LIMITS } from '../limits.ts';
 import { type EntityDifference, updateIndexInSlices } from '../validate/configuration-index.ts';
+import { entityErrors } from '../validate/entity-errors.ts';
 import type { Finding } from '../validate/finding.ts';
-import { entityErrors } from '../validate/own-errors.ts';
 import type { ChangeOperation, ConfigurationChange, EntityPosition } from './configuration-change.ts';
 import {
   ENTITY_LISTS,

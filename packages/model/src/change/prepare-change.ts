@@ -1,6 +1,6 @@
 import { changeFromJson, operationCodec } from '../json/change-codec.ts';
 import { LIMITS } from '../limits.ts';
-import { entityErrors } from '../validate/own-errors.ts';
+import { entityErrors } from '../validate/entity-errors.ts';
 import type { ChangeOperation, ConfigurationChange } from './configuration-change.ts';
 import { OPERATIONS_PER_SLICE } from './slices.ts';
 

@@ -3,7 +3,7 @@ import { HoldfastError } from '../errors/holdfast-error.ts';
 import { decodeOrThrow } from '../json/change-codec.ts';
 import { type Codec, count, object } from '../json/codec.ts';
 import { CONFIGURATION_LISTS, configurationCodec } from '../json/configuration-codec.ts';
-import { serializeEntity } from '../json/entity-text.ts';
+import { serializeEntity } from '../json/serialize-entity.ts';
 import { type ConfigurationIndex, EMPTY_INDEX, updateIndex } from '../validate/configuration-index.ts';
 import {
   ENTITY_KINDS,

@@ -1,7 +1,7 @@
 import type { AttributeBlock } from './attributes.ts';
 import type { Configuration } from './configuration.ts';
-import { resourceBlocks, unconditionalBlocks } from './plain-blocks.ts';
 import type { Resource } from './resource.ts';
+import { resourceBlocks, unconditionalBlocks } from './unconditional-blocks.ts';
 
 /** Returns the value of a resource's attribute, or undefined if it is not set. */
 export type ResourceValue = (resource: string, name: string) => string | undefined;

@@ -1,4 +1,4 @@
-import { DRILL_CALENDAR_PREFIX, RUNNING_DRILL } from '../drills/drills-set.ts';
+import { DRILL_CALENDAR_PREFIX, RUNNING_DRILL } from '../drills/drill-property-set.ts';
 import { withRecordsRenamed } from '../replication/renamed-databases.ts';
 import { isReplicationRecord } from '../replication/replication-record.ts';
 import type { AttributeBlock } from './attributes.ts';

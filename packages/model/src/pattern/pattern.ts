@@ -1,6 +1,6 @@
 import { contains } from './character-set.ts';
+import { LazyDfa } from './lazy-dfa.ts';
 import { PatternError } from './pattern-error.ts';
-import { LazyDfa } from './possible-match.ts';
 import { compileProgram, GROUPS, type Step } from './program.ts';
 import { type Assertion, parsePattern } from './syntax.ts';
 

@@ -1,6 +1,6 @@
 import { privateAttribute } from '../values/node-attribute.ts';
+import { COMPACT_PREFIX, decodeCompactPoolState, encodeCompactPoolState } from './compact-pool-state.ts';
 import type { PoolState } from './pool-state-types.ts';
-import { COMPACT_PREFIX, decodeCompactPoolState, encodeCompactPoolState } from './short-pool-text.ts';
 
 /** Returns the name of the node attribute in which a load balancer publishes the state of its pool. */
 export function poolStateName(pool: string): string {

@@ -1,4 +1,4 @@
-import { decodeKeyValues, encodeKeyValues } from './words.ts';
+import { decodeKeyValues, encodeKeyValues } from './key-value-encoding.ts';
 
 /** One member in the configuration of a replica set, as the reporting server sees it. */
 export interface SetMember {

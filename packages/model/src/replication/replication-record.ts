@@ -1,7 +1,7 @@
 import { privateAttribute } from '../values/node-attribute.ts';
 import { type Acknowledgement, PRIMARY_ALONE } from './acknowledgement.ts';
 import { type DataPosition, dataPositionFromText, dataPositionToText } from './data-position.ts';
-import { decodeKeyValues, encodeKeyValues } from './words.ts';
+import { decodeKeyValues, encodeKeyValues } from './key-value-encoding.ts';
 
 /** One past promotion and the data loss that it caused. */
 export interface PromotionNote {

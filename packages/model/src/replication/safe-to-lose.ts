@@ -1,6 +1,6 @@
-import { type ChosenCopy, type CopyChoice, chooseCopy } from './choose-copy.ts';
-import type { CopyReport } from './copy-report.ts';
 import { compareData } from './data-position.ts';
+import { type ChosenCopy, type CopyChoice, chooseCopy } from './promotion-choice.ts';
+import type { CopyReport } from './replica-report.ts';
 import type { ReplicationRecord } from './replication-record.ts';
 
 /** A report older than this many milliseconds is stale: the replica may be in any state. */

@@ -2,7 +2,7 @@ import type { Entity } from '../change/entity.ts';
 import type { AttributeBlock } from '../configuration/attributes.ts';
 import { APPLIED_OPTIONS, currentOptionName } from '../configuration/cluster-options.ts';
 import type { RawElement } from '../configuration/configuration.ts';
-import { DRILLS_SET } from '../drills/drills-set.ts';
+import { DRILLS_SET } from '../drills/drill-property-set.ts';
 import { LIMITS } from '../limits.ts';
 import { checkBlock, checkBlocks } from './check-attributes.ts';
 import { checkConstraint } from './check-constraint.ts';

@@ -4,7 +4,7 @@ import type { RawElement } from '../configuration/configuration.ts';
 import type { Constraint, ResourceSet } from '../configuration/constraint.ts';
 import type { OperationDefinition, Primitive, Resource, Template } from '../configuration/resource.ts';
 import type { Rule } from '../configuration/rule.ts';
-import { serializeEntity } from '../json/entity-text.ts';
+import { serializeEntity } from '../json/serialize-entity.ts';
 
 /** The kind of object that an id identifies. Each reference accepts only some kinds. */
 export type IdRole =

@@ -1,10 +1,10 @@
 import { entityKey } from '../change/entity.ts';
 import type { AttributeBlock } from '../configuration/attributes.ts';
 import type { Configuration } from '../configuration/configuration.ts';
-import { resourceBlocks, unconditionalBlocks } from '../configuration/plain-blocks.ts';
 import { primitivesOf } from '../configuration/primitives-of.ts';
 import type { Primitive, Resource } from '../configuration/resource.ts';
 import type { Rule } from '../configuration/rule.ts';
+import { resourceBlocks, unconditionalBlocks } from '../configuration/unconditional-blocks.ts';
 import { shortestIpv6 } from '../values/ip-address.ts';
 import { INFINITY_SCORE, parseScore } from '../values/score.ts';
 import type { Finding } from './finding.ts';

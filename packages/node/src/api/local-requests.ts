@@ -1,14 +1,14 @@
 import type { ApiRequest, ApiResponse } from '@holdfast/protocol';
 import type { TieBreak } from '../authority/tie-break.ts';
-import type { ShutdownController } from '../departure.ts';
 import { declarer } from '../member/declared-failure.ts';
 import type { LocalMember } from '../member/local-member.ts';
 import type { NodeContext } from '../node-context.ts';
-import type { StatusPublisher } from '../status/status-board.ts';
+import type { ShutdownController } from '../shutdown-controller.ts';
+import type { StatusPublisher } from '../status/status-publisher.ts';
 import { claimProblem } from './claim-requests.ts';
-import { type FailRequest, failOrderProblem, notRunning } from './declared-failures.ts';
+import { type FailRequest, failOrderProblem, notRunning } from './fail-requests.ts';
 import { refusal } from './refusal.ts';
-import type { RequestForwarder } from './request-desk.ts';
+import type { RequestForwarder } from './request-forwarder.ts';
 
 /** The components of a node that serve requests from local clients. */
 export interface LocalRequestParts {

@@ -1,5 +1,5 @@
 import type { Lifecycle } from '../lifecycle/lifecycle-machine.ts';
-import type { MaintenanceScope } from '../replicated/hands-off.ts';
+import type { MaintenanceScope } from '../replicated/maintenance-scope.ts';
 import type { Replica } from '../replicated/replica.ts';
 
 /**

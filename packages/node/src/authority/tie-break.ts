@@ -9,7 +9,7 @@ import type { ReplicatedCommand } from '../replicated/command.ts';
 import { ownFenceBans } from '../status/own-resources.ts';
 import { TieClaim } from './tie-claim.ts';
 import { TieFencing } from './tie-fencing.ts';
-import { tieDelayMs } from './tie-turn.ts';
+import { tieDelayMs } from './tie-precedence.ts';
 
 /** The state when this node last had authority together with the other of two voters (rule 9 i). */
 interface JointAuthority {

@@ -1,7 +1,7 @@
 import type { SoleVoterNeeds } from '@holdfast/consensus';
 import { NEVER } from '@holdfast/ports';
 import type { NodeContext } from '../node-context.ts';
-import { type TiePeer, tieTurn } from './tie-turn.ts';
+import { type TiePeer, tieTurn } from './tie-precedence.ts';
 import { RETRY_MS } from './witness-objects.ts';
 
 /** Time that the preferred node gets to create the witness object before its peer tries, in milliseconds. */

@@ -8,11 +8,11 @@ import {
 import { type FenceResult, NEVER } from '@holdfast/ports';
 import { fenceCommand, fenceRun } from '../fence-setup.ts';
 import type { FenceBans } from '../leader/fencing/fence-hosts.ts';
-import { logFenceRun } from '../member/fence-agent-ending.ts';
+import { logFenceRun } from '../member/fence-run-log.ts';
 import type { RunIds } from '../member/run-ids.ts';
 import type { NodeContext } from '../node-context.ts';
-import type { TieProblem } from './tie-standing.ts';
-import { fencingDurationMs } from './tie-turn.ts';
+import { fencingDurationMs } from './tie-precedence.ts';
+import type { TieProblem } from './tie-state.ts';
 
 /** Interval between health checks of a fence device after a failed attempt, in milliseconds. */
 const CHECK_INTERVAL_MS = 1000;

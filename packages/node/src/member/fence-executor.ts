@@ -2,7 +2,7 @@ import type { FenceResult } from '@holdfast/ports';
 import type { FenceAnswer, FenceCommand } from '@holdfast/protocol';
 import { fenceRun } from '../fence-setup.ts';
 import type { NodeContext } from '../node-context.ts';
-import { logFenceRun } from './fence-agent-ending.ts';
+import { logFenceRun } from './fence-run-log.ts';
 import type { RunIds } from './run-ids.ts';
 
 interface Running {

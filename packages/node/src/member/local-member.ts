@@ -3,21 +3,21 @@ import { metaValues } from '@holdfast/model';
 import { type AgentResult, type FenceResult, NEVER } from '@holdfast/ports';
 import type { Barrier, Command, FenceCommand, LeaseGrant, RecordsOrder } from '@holdfast/protocol';
 import { AuthorityLease } from '../authority/authority-lease.ts';
-import { leaseBaseMs } from '../authority/lease-desk.ts';
-import { TakeoverConditions } from '../authority/takeover-terms.ts';
+import { leaseBaseMs } from '../authority/lease-granter.ts';
+import { TakeoverConditions } from '../authority/takeover-conditions.ts';
 import type { NodeContext } from '../node-context.ts';
 import { holdingSubject, SINGLE_INSTANCE_OWNERS_LEVEL } from '../replicated/configuration-facts.ts';
 import type { MemberRecord } from '../replicated/member-record.ts';
 import { OutageTracker } from '../tickets/outage-tracker.ts';
-import { stopOrDemoteTimeoutMs } from './ending-time.ts';
 import { FenceExecutor } from './fence-executor.ts';
 import type { MemberFacts } from './member-facts.ts';
-import type { PersistedNodeState } from './member-memory.ts';
-import { OperationExecutor } from './operation-desk.ts';
+import { OperationExecutor } from './operation-executor.ts';
+import type { PersistedNodeState } from './persisted-node-state.ts';
 import { mustNotRunTwice, QuorumLoss } from './quorum-loss.ts';
 import { Reporter } from './reporter.ts';
 import type { RunIds } from './run-ids.ts';
-import { WatchdogController } from './watchdog-keeper.ts';
+import { stopOrDemoteTimeoutMs } from './stop-timeout.ts';
+import { WatchdogController } from './watchdog-controller.ts';
 
 /** The dependencies of `LocalMember` beyond the node context. */
 export interface LocalMemberParts {

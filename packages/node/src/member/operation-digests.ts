@@ -1,6 +1,6 @@
 import type { GraphAction, OperationRecord } from '@holdfast/model';
 import { isParameter, parameterDigest } from '@holdfast/policy-engine';
-import type { AgentFacts } from './agent-knowledge.ts';
+import type { AgentFacts } from './agent-metadata-cache.ts';
 
 /** The fields of an operation record that identify the parameters that it ran with. */
 export type OperationDigests = Pick<

@@ -8,9 +8,9 @@ import {
   stateOfExitCode,
 } from '@holdfast/model';
 import type { AgentResult } from '@holdfast/ports';
-import type { AgentFacts } from './agent-knowledge.ts';
+import type { AgentFacts } from './agent-metadata-cache.ts';
 import { type OperationDigests, operationDigests } from './operation-digests.ts';
-import type { PersistedResource } from './remembered-resource.ts';
+import type { PersistedResource } from './persisted-resource.ts';
 
 /** A successful reload is recorded as a start with the new parameters, a failed one as a failed monitor. */
 const RELOADS: ReadonlySet<string> = new Set(['reload', 'reload-agent']);

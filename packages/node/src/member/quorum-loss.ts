@@ -2,8 +2,8 @@ import type { AuthorityLease } from '../authority/authority-lease.ts';
 import { majorityContactMs } from '../authority/majority-contact.ts';
 import type { NodeContext } from '../node-context.ts';
 import type { ConfigurationFacts } from '../replicated/configuration-facts.ts';
-import { stopOrDemoteTimeoutMs } from './ending-time.ts';
-import type { OperationExecutor } from './operation-desk.ts';
+import type { OperationExecutor } from './operation-executor.ts';
+import { stopOrDemoteTimeoutMs } from './stop-timeout.ts';
 
 type Policy = 'stop' | 'demote' | 'leave' | 'fence';
 

@@ -1,5 +1,5 @@
 import type { FencingNote, MemberReport } from '@holdfast/protocol';
-import type { OperationExecutor } from './operation-desk.ts';
+import type { OperationExecutor } from './operation-executor.ts';
 
 /** The fields of a report that do not come from `OperationExecutor`. */
 export interface ReportBasis {

@@ -9,16 +9,16 @@ import {
 import { parameterDigest } from '@holdfast/policy-engine';
 import type { AgentResult } from '@holdfast/ports';
 import type { FencingToken } from '@holdfast/protocol';
-import { isSameAgent } from './agent-knowledge.ts';
+import { isSameAgent } from './agent-metadata-cache.ts';
 import { OperationHistory } from './operation-history.ts';
-import type { PersistedResource } from './remembered-resource.ts';
+import type { PersistedResource } from './persisted-resource.ts';
 import {
   attributesFor,
   CONFIGURING,
   isNamedBy,
   type StartedInstance,
   startedInstanceOf,
-} from './started-copy.ts';
+} from './started-instance.ts';
 
 /** Operations that may activate or promote a resource. */
 export const STARTING: ReadonlySet<string> = new Set(['start', 'promote', 'migrate_to', 'migrate_from']);

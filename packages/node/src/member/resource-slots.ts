@@ -1,13 +1,13 @@
 import { type GraphAction, OCF } from '@holdfast/model';
 import type { AgentResult } from '@holdfast/ports';
 import { mayBeOneService } from '../replicated/service-identity.ts';
-import { type AgentMetadataCache, isSameAgent } from './agent-knowledge.ts';
+import { type AgentMetadataCache, isSameAgent } from './agent-metadata-cache.ts';
 import type { ChangeLog } from './change-log.ts';
-import type { PersistedNodeState } from './member-memory.ts';
 import { OperationHistory, provesNotPromoted } from './operation-history.ts';
-import type { PersistedResource } from './remembered-resource.ts';
+import type { PersistedNodeState } from './persisted-node-state.ts';
+import type { PersistedResource } from './persisted-resource.ts';
 import { type Job, ResourceSlot } from './resource-slot.ts';
-import { hasSameParameters, type StartedInstance } from './started-copy.ts';
+import { hasSameParameters, type StartedInstance } from './started-instance.ts';
 import type { TransientAttributes } from './transient-attributes.ts';
 
 /** The components that `ResourceSlots` uses. */

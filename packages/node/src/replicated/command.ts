@@ -1,6 +1,6 @@
 import type { TicketChange } from '@holdfast/model';
 import type { ApiError, Author, PageAuthority, PageToken } from '@holdfast/protocol';
-import type { AttributeChanges } from './told-attributes.ts';
+import type { AttributeChanges } from './replicated-attributes.ts';
 
 /** A node incarnation that may be running an exclusive instance. */
 export interface Holder {

@@ -11,20 +11,20 @@ import type { CommandOutcome, Holder, ReplicatedCommand } from './command.ts';
 import { DONE } from './command-outcome.ts';
 import { commandText, evictLargeText } from './command-text.ts';
 import { configure, configureChange, configureStaged, stage } from './configuration-entries.ts';
+import { DashboardCredentials } from './dashboard-credentials.ts';
 import { Holdings } from './holdings.ts';
-import { addMember, invite, moveMember, removeMember } from './member-list.ts';
-import { applyIncarnationEntry, applyProof, markOutdated, recover } from './member-lives.ts';
+import { applyIncarnationEntry, applyProof, markOutdated, recover } from './incarnation-entries.ts';
+import { addMember, invite, moveMember, removeMember } from './member-list-entries.ts';
 import { commonFeatureLevel, type Invitation, type MemberRecord, type ProofRecord } from './member-record.ts';
 import { nodeAttributeChange } from './node-attribute-change.ts';
-import { DashboardCredentials } from './page-tokens.ts';
 import { RemovedMembers } from './removed-members.ts';
 import { ReplacedIdentities } from './replaced-identities.ts';
+import { ReplicatedAttributes } from './replicated-attributes.ts';
 import { RetiredResources } from './retired-resources.ts';
 import { SiteTickets } from './site-tickets.ts';
 import type { ReadSnapshot, SnapshotData } from './snapshot-data.ts';
 import { StagedChanges } from './staged-changes.ts';
 import { EMPTY_HASH, rollHash } from './state-hash.ts';
-import { ReplicatedAttributes } from './told-attributes.ts';
 
 /** The state that every node builds from the log (DESIGN section 5). Equal index implies equal state (S5). */
 export class ReplicatedState {

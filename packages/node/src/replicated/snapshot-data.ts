@@ -9,8 +9,8 @@ import type { ClaimsSnapshot } from './claims.ts';
 import type { Holder } from './command.ts';
 import type { Invitation, MemberRecord, ProofRecord } from './member-record.ts';
 import type { ReplacedIdentity } from './replaced-identities.ts';
+import type { OwnAttributes } from './replicated-attributes.ts';
 import type { Retirement } from './retirement.ts';
-import type { OwnAttributes } from './told-attributes.ts';
 
 /** Content of a snapshot of the replicated state, as JSON. */
 export interface SnapshotData<C = unknown> extends ClaimsSnapshot {

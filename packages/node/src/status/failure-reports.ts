@@ -1,6 +1,6 @@
 import { OCF, type OperationRecord, type ResourceHistory } from '@holdfast/model';
 import type { FailureReport } from '@holdfast/protocol';
-import type { ReportedState } from '../leader/members/member-board.ts';
+import type { ReportedState } from '../leader/members/report-registry.ts';
 import { isFailedMigration } from '../member/operation-history.ts';
 import type { LeaderView } from './leader-view.ts';
 import type { StatusView } from './status-view.ts';

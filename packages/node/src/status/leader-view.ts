@@ -1,13 +1,13 @@
 import type { FenceCoordinator } from '../leader/fencing/fence-coordinator.ts';
 import type { FenceHosts } from '../leader/fencing/fence-hosts.ts';
 import type { Admissions } from '../leader/members/admissions.ts';
-import type { ReportRegistry } from '../leader/members/member-board.ts';
+import type { ReportRegistry } from '../leader/members/report-registry.ts';
+import type { ActiveTransitions } from '../leader/transitions/active-transitions.ts';
 import type { StartRetries } from '../leader/transitions/start-retries.ts';
 import type { TransitionPlanner } from '../leader/transitions/transition-planner.ts';
-import type { ActiveTransitions } from '../leader/transitions/transitions-under-way.ts';
+import type { DegradedTracker } from './degraded-tracker.ts';
 import type { LossForecaster } from './loss-forecaster.ts';
-import type { ResourceStateCache } from './resource-reading.ts';
-import type { DegradedTracker } from './trouble-clock.ts';
+import type { ResourceStateCache } from './resource-state-cache.ts';
 
 /** The part of the leader that status code may read. */
 export interface LeaderView {

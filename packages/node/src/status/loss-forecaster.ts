@@ -1,14 +1,13 @@
 import { levelSteps } from '@holdfast/fencing';
 import { NEVER } from '@holdfast/ports';
 import type { LossForecast, LostService } from '@holdfast/protocol';
-import { reachesObjectStore } from '../authority/store-watch.ts';
+import { reachesObjectStore } from '../authority/object-store-monitor.ts';
 import { WITNESS_OBJECT_LEVEL } from '../authority/witness-objects.ts';
 import type { NodeOutput } from '../io.ts';
 import type { FenceCoordinator } from '../leader/fencing/fence-coordinator.ts';
 import type { FenceHosts } from '../leader/fencing/fence-hosts.ts';
-import type { ReportRegistry } from '../leader/members/member-board.ts';
+import type { ReportRegistry } from '../leader/members/report-registry.ts';
 import type { TransitionPlanner } from '../leader/transitions/transition-planner.ts';
-import type { StatusView } from './status-view.ts';
 import {
   afterFencing,
   afterLeave,
@@ -16,7 +15,8 @@ import {
   keepsQuorumWithout,
   type QuorumScenario,
   survivesLossOf,
-} from './vote-outlook.ts';
+} from './quorum-scenario.ts';
+import type { StatusView } from './status-view.ts';
 
 /** How long the cluster state must be stable before a forecast starts, in milliseconds. */
 const QUIET_MS = 500;

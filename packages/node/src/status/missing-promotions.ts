@@ -2,7 +2,7 @@ import { parseScore } from '@holdfast/model';
 import type { InstanceState } from '@holdfast/policy-engine';
 import { type StatusWarning, statusWarning } from '@holdfast/protocol';
 import { plainValue } from '../replicated/configuration-facts.ts';
-import type { InstancesByResource } from './resource-reading.ts';
+import type { InstancesByResource } from './resource-state-cache.ts';
 import type { StatusView } from './status-view.ts';
 
 /** Returns the transient attributes of a node. */

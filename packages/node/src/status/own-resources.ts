@@ -4,12 +4,12 @@ import type { ResourceReport } from '@holdfast/protocol';
 import { fenceBans } from '../fence-bans.ts';
 import { clusterView } from '../leader/engine-input/cluster-view.ts';
 import type { FenceBans } from '../leader/fencing/fence-hosts.ts';
-import { ReportRegistry } from '../leader/members/member-board.ts';
+import { ReportRegistry } from '../leader/members/report-registry.ts';
 import { utcOffsetOf } from '../local-time.ts';
-import type { OperationExecutor } from '../member/operation-desk.ts';
+import type { OperationExecutor } from '../member/operation-executor.ts';
 import { holdingSubject } from '../replicated/configuration-facts.ts';
-import { byResource, partOf } from './resource-reading.ts';
 import { reportResources } from './resource-reports.ts';
+import { byResource, partOf } from './resource-state-cache.ts';
 import type { StatusView } from './status-view.ts';
 
 /** The operation histories and transient attributes of this node. */

@@ -6,13 +6,13 @@ import type { PolicyAnswer } from '../io.ts';
 import { heldBy } from '../leader/engine-input/cluster-view.ts';
 import { hasArrived, openMigrations } from '../leader/engine-input/interrupted-migrations.ts';
 import { whyUnusable } from '../leader/engine-input/never-ran.ts';
-import { blockedByFormerNames } from '../leader/engine-input/unattended.ts';
+import { blockedByFormerNames } from '../leader/engine-input/unattended-instances.ts';
 import { inertPrimitives } from '../leader/engine-input/without-unsupported.ts';
 import type { PlannedRetry } from '../leader/transitions/start-retries.ts';
 import { holdingSubject } from '../replicated/configuration-facts.ts';
 import type { ReplicatedState } from '../replicated/replicated-state.ts';
 import type { LeaderView } from './leader-view.ts';
-import type { InstancesByResource } from './resource-reading.ts';
+import type { InstancesByResource } from './resource-state-cache.ts';
 import type { StatusView } from './status-view.ts';
 
 /** The inputs for the resource reports, keyed by primitive id. */

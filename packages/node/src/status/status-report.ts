@@ -10,17 +10,17 @@ import {
 } from '@holdfast/protocol';
 import { neverJoined } from '../leader/engine-input/cluster-view.ts';
 import { FeatureLevels } from '../leader/members/feature-levels.ts';
-import { RUNNING_TWICE } from '../leader/ownership/found-copies.ts';
+import { RUNNING_TWICE } from '../leader/ownership/discovered-instances.ts';
 import { plainValue } from '../replicated/configuration-facts.ts';
 import { ticketReports, ticketWarnings, withAwaitedTicket } from '../tickets/ticket-reports.ts';
-import { databaseHealth, withDatabaseLosses, withMissingPrimary } from './database-outlook.ts';
+import { databaseHealth, withDatabaseLosses, withMissingPrimary } from './database-health.ts';
 import { failureReports } from './failure-reports.ts';
 import type { LeaderView } from './leader-view.ts';
 import { missingPromotions } from './missing-promotions.ts';
-import { witnessObjectWarnings } from './object-warnings.ts';
 import { resourceReports } from './resource-reports.ts';
 import type { StatusView } from './status-view.ts';
 import { fencingWarnings, isStoppingAll, isVotePresent, tieFencings, voteWarnings } from './vote-warnings.ts';
+import { witnessObjectWarnings } from './witness-object-warnings.ts';
 
 const WARNING_DETAILS_LEVEL = 7;
 

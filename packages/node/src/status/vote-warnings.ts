@@ -1,7 +1,7 @@
 import { majorityWeight, totalWeight, weightOf } from '@holdfast/consensus';
 import { type FenceReport, type StatusWarning, statusWarning } from '@holdfast/protocol';
-import { claimText } from './object-warnings.ts';
 import type { StatusView } from './status-view.ts';
+import { claimText } from './witness-object-warnings.ts';
 
 /** Time without a leader after which an election counts as stuck, in detection timeouts. */
 const LEADERLESS_DETECTIONS = 10;

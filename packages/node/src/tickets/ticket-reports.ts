@@ -9,7 +9,7 @@ import {
 import type { PolicyAnswer } from '../io.ts';
 import { holdingSubject } from '../replicated/configuration-facts.ts';
 import type { ReplicatedState } from '../replicated/replicated-state.ts';
-import type { InstancesByResource } from '../status/resource-reading.ts';
+import type { InstancesByResource } from '../status/resource-state-cache.ts';
 
 type State = Pick<ReplicatedState, 'siteTickets' | 'configuration' | 'holders'>;
 

@@ -1,10 +1,10 @@
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
 import { createServer as createTcpServer, type Server, type Socket } from 'node:net';
 import type { Logger } from '@holdfast/ports';
-import { RetryingListener } from '../listening/late-address.ts';
 import { paceRequests } from '../listening/pace-requests.ts';
-import { ALIVE, evaluateHealthCheck, type HealthCheckResult, type ServiceView } from './service-answer.ts';
-import { type HealthCheckQuery, parseHealthCheck } from './service-question.ts';
+import { RetryingListener } from '../listening/retrying-listener.ts';
+import { ALIVE, evaluateHealthCheck, type HealthCheckResult, type ServiceView } from './health-check.ts';
+import { type HealthCheckQuery, parseHealthCheck } from './health-check-query.ts';
 
 export interface BalancerListenerOptions {
   readonly host: string;

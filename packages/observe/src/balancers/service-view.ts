@@ -1,7 +1,7 @@
 import { privateAttribute, replicaReportFromText, replicationRecordName } from '@holdfast/model';
 import type { Cluster } from '@holdfast/pacemaker-tools';
 import type { StatusReport } from '@holdfast/protocol';
-import type { Replication, ServiceView } from './service-answer.ts';
+import type { Replication, ServiceView } from './health-check.ts';
 
 /** Builds the view from local state, so that no health check waits for a peer. Null if not a member. */
 export async function viewOfServices(cluster: Cluster | undefined): Promise<ServiceView | null> {

@@ -3,7 +3,7 @@ import { banNode, type ConfigurationDraft, clearMoves, movesOf, preferNode } fro
 import { type Configuration, HoldfastError, primitivesOf } from '@holdfast/model';
 import type { DrillHome, DrillRecord, DrillReport, StatusReport } from '@holdfast/protocol';
 import { isStoppedOnPurpose } from '@holdfast/protocol';
-import { type DrillActions, edited } from './drill-hands.ts';
+import { type DrillActions, edited } from './drill-actions.ts';
 import { DrillLifecycle } from './drill-machine.ts';
 import { drillRecords, withRunning } from './drill-records.ts';
 import { healthProblem, resourcesIn } from './prepare-drill.ts';

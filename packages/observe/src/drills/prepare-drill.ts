@@ -18,10 +18,10 @@ import type {
   StatusReport,
 } from '@holdfast/protocol';
 import { isStoppedOnPurpose } from '@holdfast/protocol';
-import type { SimulationResult } from './ask-plan.ts';
-import { simulateInWorker } from './ask-plan.ts';
-import { type DrillActions, edited } from './drill-hands.ts';
+import { type DrillActions, edited } from './drill-actions.ts';
 import { drillRecords } from './drill-records.ts';
+import type { SimulationResult } from './simulate-in-worker.ts';
+import { simulateInWorker } from './simulate-in-worker.ts';
 
 /** A drill record before the node that runs the drill is chosen. */
 export type PreparedDrill = Omit<DrillRecord, 'runner'>;

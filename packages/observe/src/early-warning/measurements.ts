@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { setImmediate, setTimeout } from 'node:timers/promises';
 import type { AgentRun } from '@holdfast/ports';
 import type { Envelope } from '@holdfast/protocol';
-import { type MeasuredKind, THRESHOLDS } from './measured.ts';
+import { type MeasuredKind, THRESHOLDS } from './thresholds.ts';
 import { median, type Outlook, Trend } from './trend.ts';
 
 /** A measured quantity that is approaching its limit. */

@@ -1,8 +1,8 @@
 import { setImmediate } from 'node:timers/promises';
 import { type Journal, type JournalLine, readLinesInChunks } from '@holdfast/store';
 import type { EventSource } from '../event-source.ts';
-import { MAX_CHARS, readEvents } from './event-reading.ts';
 import { type HistoryPeers, requestHistory } from './history-peers.ts';
+import { MAX_CHARS, readEvents } from './read-events.ts';
 
 /** Delay after a leader is found, because the node has more urgent work then. */
 const PAUSE_MS = 10_000;

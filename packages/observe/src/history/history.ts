@@ -7,8 +7,7 @@ import { Journal, type JournalLine, readLines, readLinesInChunks, SerialQueue } 
 import type { EventSource } from '../event-source.ts';
 import { JsonText } from '../json-text.ts';
 import { CatchUp } from './catch-up.ts';
-import { EventRecorder } from './event-keeper.ts';
-import { newest, readEvents } from './event-reading.ts';
+import { EventRecorder } from './event-recorder.ts';
 import { isAttributesLine, isDrillLine } from './history-line.ts';
 import { decodeHistoryMessage } from './history-messages.ts';
 import {
@@ -18,10 +17,11 @@ import {
   requestFromAll,
   requestHistory,
 } from './history-peers.ts';
+import { HistoryReplicator, replicaNodesOf } from './history-replicator.ts';
 import { InputArchive } from './input-archive.ts';
 import { unpackText } from './pack-input.ts';
-import { HistoryReplicator, replicaNodesOf } from './shared-lines.ts';
-import { type ArchivedVersion, VersionArchive } from './version-keeper.ts';
+import { newest, readEvents } from './read-events.ts';
+import { type ArchivedVersion, VersionArchive } from './version-archive.ts';
 
 const MEBIBYTE = 1024 * 1024;
 /** Disk limit of each part, after compression to about a tenth. With the open files, 64 MiB in total. */

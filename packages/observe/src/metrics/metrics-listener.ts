@@ -1,7 +1,7 @@
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
 import type { Logger } from '@holdfast/ports';
-import { RetryingListener } from '../listening/late-address.ts';
 import { paceRequests } from '../listening/pace-requests.ts';
+import { RetryingListener } from '../listening/retrying-listener.ts';
 import { METRICS_CONTENT_TYPE } from './metric-family.ts';
 
 export interface MetricsListenerOptions {

@@ -8,10 +8,10 @@ import { fileURLToPath } from 'node:url';
 import { readConfiguration } from '@holdfast/formats';
 import type { AlertRun, AlertRunner } from '@holdfast/ports';
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
-import { SelfSignedCertificate } from '../../../daemon/test/company-certificate.ts';
+import { SelfSignedCertificate } from '../../../daemon/test/self-signed-certificate.ts';
 import type { Cluster } from '../../../pacemaker-tools/src/cluster.ts';
-import { AlertSender } from '../../src/alerts/alert-courier.ts';
 import { nodeAlert } from '../../src/alerts/alert-event.ts';
+import { AlertSender } from '../../src/alerts/alert-sender.ts';
 import { alertTargets } from '../../src/alerts/alert-targets.ts';
 import { isSevere } from '../../src/alerts/program/message.ts';
 

@@ -1,6 +1,6 @@
 import type { DrillRecord } from '@holdfast/protocol';
 import { expect, test } from 'vitest';
-import { DrillActions } from '../../src/drills/drill-hands.ts';
+import { DrillActions } from '../../src/drills/drill-actions.ts';
 import { DrillRun } from '../../src/drills/drill-run.ts';
 import { FakeCluster } from './fake-cluster.ts';
 

@@ -3,7 +3,7 @@ import { createServer } from 'node:https';
 import type { AddressInfo } from 'node:net';
 import type { AlertRunner } from '@holdfast/ports';
 import { expect, it } from 'vitest';
-import { SelfSignedCertificate } from '../../../daemon/test/company-certificate.ts';
+import { SelfSignedCertificate } from '../../../daemon/test/self-signed-certificate.ts';
 import { probeOf } from '../../src/drills/probes.ts';
 
 const runners = { runner: {} as AlertRunner, monitor: async () => true };

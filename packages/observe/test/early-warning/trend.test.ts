@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { THRESHOLDS } from '../../src/early-warning/measured.ts';
+import { THRESHOLDS } from '../../src/early-warning/thresholds.ts';
 import { type Outlook, Trend } from '../../src/early-warning/trend.ts';
 
 const MINUTE_MS = 60_000;

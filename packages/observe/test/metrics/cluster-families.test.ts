@@ -1,7 +1,7 @@
 import { setImmediate } from 'node:timers/promises';
 import { expect, test } from 'vitest';
 import { DaemonMetrics } from '../../../daemon/src/lifecycle/daemon-metrics.ts';
-import { memberOf, metricsText, node, resource, SETTINGS, statusOf } from './measured-cluster.ts';
+import { memberOf, metricsText, node, resource, SETTINGS, statusOf } from './cluster-fixtures.ts';
 
 const linesOf = (text: string, name: string) =>
   text.split('\n').filter((line) => line.startsWith(`${name}{`) || line.startsWith(`${name} `));

@@ -5,7 +5,7 @@ import { AgentMeter } from '../../src/metrics/agent-meter.ts';
 import { DowntimeMeter } from '../../src/metrics/downtime-meter.ts';
 import { FailoverMeter } from '../../src/metrics/failover-meter.ts';
 import { type MetricFamily, writeMetrics } from '../../src/metrics/metric-family.ts';
-import { node, resource, statusOf } from './measured-cluster.ts';
+import { node, resource, statusOf } from './cluster-fixtures.ts';
 
 const lines = async (families: readonly MetricFamily[], pattern: RegExp) =>
   (await writeMetrics(families)).split('\n').filter((line) => pattern.test(line));

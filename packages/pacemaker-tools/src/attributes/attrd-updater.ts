@@ -1,7 +1,7 @@
 import { parseDurationMs, privateAttribute } from '@holdfast/model';
 import { type Cluster, nodeName, sendRequest } from '../cluster.ts';
 import { type CommandCall, CommandFailure, EXIT, succeed, type ToolResult } from '../command-call.ts';
-import { claim } from '../programs/claim.ts';
+import { claim } from '../programs/attrd-claim.ts';
 import { lastOf, type OptionRule, readOptions } from '../read-options.ts';
 import { resultXml } from '../result-xml.ts';
 

@@ -10,7 +10,7 @@ import {
   pairAt,
   pairsAt,
   writeAt,
-} from './attribute-place.ts';
+} from './attribute-location.ts';
 
 const RULES: readonly OptionRule[] = [
   { names: ['name', 'n', 'attr-name'], value: 'text' },

@@ -1,7 +1,7 @@
 import { type Cluster, nodeName } from '../cluster.ts';
 import { type CommandCall, CommandFailure, EXIT, type ToolResult } from '../command-call.ts';
 import { lastOf, type OptionRule, readOptions } from '../read-options.ts';
-import { pairAt } from './attribute-place.ts';
+import { pairAt } from './attribute-location.ts';
 import { crmAttribute } from './crm-attribute.ts';
 
 const RULES: readonly OptionRule[] = [

@@ -19,11 +19,11 @@ import {
   type StatusLine,
   statusLine,
 } from '@holdfast/simulate';
+import { type CibFileSummary, cibFileSummary } from '../cib-file-summary.ts';
 import type { Cluster, LastChange } from '../cluster.ts';
-import { currentInformation } from '../last-known.ts';
+import { currentInformation } from '../last-known-state.ts';
 import { statusContext } from '../node-view.ts';
 import { timeText } from '../time-text.ts';
-import { type CibFileSummary, cibFileSummary } from '../written-cluster.ts';
 import { banLines, failureLines, fenceLines, instanceCount, ticketLines } from './crm-mon-details.ts';
 import {
   type HtmlOptions,
@@ -32,7 +32,7 @@ import {
   type Span,
   spanLine,
   statusHtml,
-} from './crm-mon-page.ts';
+} from './crm-mon-html.ts';
 import type { ChosenSections } from './crm-mon-sections.ts';
 
 /** Options of `crm_mon`'s text output. */

@@ -5,11 +5,11 @@ import { ConfigurationFacts } from '@holdfast/node';
 import { type ClusterState, type NodeInstance, unpackCluster } from '@holdfast/policy-engine';
 import type { FenceReport, PreviewAnswer, StatusReport } from '@holdfast/protocol';
 import { statusXml } from '@holdfast/simulate';
+import { type CibFileSummary, cibFileSummary } from '../cib-file-summary.ts';
 import { type Cluster, nodeNumber } from '../cluster.ts';
-import { lastKnown } from '../last-known.ts';
+import { lastKnown } from '../last-known-state.ts';
 import { nodeFlags, shownAttributes, statusContext } from '../node-view.ts';
 import { timeText } from '../time-text.ts';
-import { type CibFileSummary, cibFileSummary } from '../written-cluster.ts';
 import { bansIn, instanceCount } from './crm-mon-details.ts';
 import type { ChosenSections } from './crm-mon-sections.ts';
 

@@ -12,7 +12,7 @@ import {
 } from '../command-call.ts';
 import { type GivenOptions, type OptionRule, readOptions } from '../read-options.ts';
 import { resultXml } from '../result-xml.ts';
-import { filterXml } from './crm-mon-choice.ts';
+import { filterXml } from './crm-mon-filter.ts';
 import { ChosenSections } from './crm-mon-sections.ts';
 import { shortText, statusText } from './crm-mon-text.ts';
 import { monitorXml } from './crm-mon-xml.ts';

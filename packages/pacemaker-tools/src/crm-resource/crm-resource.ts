@@ -1,6 +1,5 @@
 import { setTimeout } from 'node:timers/promises';
 import { type Configuration, parseDurationMs, type Resource } from '@holdfast/model';
-import { isXmlRequested } from '../answer-form.ts';
 import { editCib } from '../cib/cib-edit.ts';
 import { type Cluster, nodeName, sendRequest } from '../cluster.ts';
 import {
@@ -12,14 +11,15 @@ import {
   type ToolResult,
 } from '../command-call.ts';
 import { commitDraft } from '../commit.ts';
+import { isXmlRequested } from '../output-options.ts';
 import { type GivenOptions, lastOf, type OptionRule, parameterOf, readOptions } from '../read-options.ts';
 import { resultXml } from '../result-xml.ts';
+import { RUN_OPTIONS, type RunOption, runResource, validateAgent } from './resource-agent-actions.ts';
 import { digests } from './resource-digests.ts';
 import { activeInstances, clearConstraints, moveOrBan, moveTargetOf, withMembers } from './resource-moves.ts';
 import { type OperationFilter, operationLines, operationsXml } from './resource-operations.ts';
+import { changeValues, showValue } from './resource-parameters.ts';
 import { reasonLines, reasonsXml } from './resource-reasons.ts';
-import { RUN_OPTIONS, type RunOption, runResource, validateAgent } from './resource-runs.ts';
-import { changeValues, showValue } from './resource-values.ts';
 import { constraintLines, instanceNames, resourceList, resourceXmlText } from './resource-views.ts';
 import { queryXml, XML_QUERIES } from './resource-xml.ts';
 

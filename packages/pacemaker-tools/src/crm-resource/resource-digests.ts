@@ -8,7 +8,7 @@ import {
 } from '@holdfast/policy-engine';
 import type { Cluster } from '../cluster.ts';
 import { type CommandCall, CommandFailure, EXIT, succeed, type ToolResult } from '../command-call.ts';
-import { currentInformation } from '../last-known.ts';
+import { currentInformation } from '../last-known-state.ts';
 import type { GivenOptions } from '../read-options.ts';
 import { resultXml } from '../result-xml.ts';
 

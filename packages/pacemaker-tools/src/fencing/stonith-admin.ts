@@ -7,7 +7,7 @@ import { fenceXml } from '../crm-mon/crm-mon-xml.ts';
 import { type GivenOptions, lastOf, type OptionRule, parameterOf, readOptions } from '../read-options.ts';
 import { resultXml } from '../result-xml.ts';
 import { timeText } from '../time-text.ts';
-import { DEVICE_QUERIES, queryFenceDevices } from './fence-device-questions.ts';
+import { DEVICE_QUERIES, queryFenceDevices } from './fence-device-queries.ts';
 
 /** The options of this program. */
 export const RULES: readonly OptionRule[] = [

@@ -2,7 +2,7 @@ import type { XmlOutput } from '@holdfast/formats';
 import { type CommandCall, CommandFailure, EXIT, succeed, type ToolResult } from '../command-call.ts';
 import { lastOf, type OptionRule, readOptions } from '../read-options.ts';
 import { resultXml } from '../result-xml.ts';
-import { type ErrorKind, type ErrorText, errorTexts } from './error-texts.ts';
+import { type ErrorKind, type ErrorText, errorTexts } from './error-codes.ts';
 
 const RULES: readonly OptionRule[] = [
   { names: ['name', 'n'], value: 'none' },

@@ -4,7 +4,7 @@ import type { ResourceInstance } from '../state/resource-instance.ts';
 import { assignBundle } from './bundle.ts';
 import { assignClone } from './clone.ts';
 import { assignGroup } from './group.ts';
-import { assignLongChain } from './long-chain.ts';
+import { assignLongChain } from './long-colocation-chain.ts';
 import { assignPrimitive } from './primitive.ts';
 import { sortForPlacement } from './sort-resources.ts';
 import { resetCapacities } from './utilization.ts';

@@ -6,11 +6,11 @@ import type { ResourceInstance } from '../state/resource-instance.ts';
 import { Role } from '../state/role.ts';
 import { addColocation } from '../steps/add-colocation.ts';
 import { mergeSort } from '../steps/merge-sort.ts';
-import type { Assign } from './assign-state.ts';
-import { recordScores } from './assign-state.ts';
 import { instanceComparison } from './instance-order.ts';
 import { instancesOf } from './instance-placement.ts';
 import { assignInstances } from './instances.ts';
+import type { Assign } from './node-assignment.ts';
+import { recordScores } from './node-assignment.ts';
 import { assignPrimitive } from './primitive.ts';
 
 /**

@@ -1,12 +1,12 @@
 import type { ClusterState } from '../state/cluster-state.ts';
 import type { ResourceInstance } from '../state/resource-instance.ts';
 import { mergeSort } from '../steps/merge-sort.ts';
-import type { Assign } from './assign-state.ts';
-import { recordScores } from './assign-state.ts';
 import { colocationsOf, colocationsWith } from './colocation-lists.ts';
 import { addDependentScores } from './colocation-scores.ts';
 import { instanceComparison } from './instance-order.ts';
 import { assignInstances } from './instances.ts';
+import type { Assign } from './node-assignment.ts';
+import { recordScores } from './node-assignment.ts';
 import { addPromotionScores, chooseRoles } from './promotable.ts';
 
 /** Assigns a clone's colocation primaries, then its instances, then their roles if it is promotable. */

@@ -5,10 +5,10 @@ import type { NodeInstance } from '../state/node-instance.ts';
 import type { ResourceInstance } from '../state/resource-instance.ts';
 import { Role } from '../state/role.ts';
 import { anyAvailable } from '../steps/node-available.ts';
-import { assignTo } from './assign-state.ts';
 import { colocationKeyFor, hostOf, intersectNodes, sameColocationKey } from './colocation-nodes.ts';
 import { compatibleInstance, instanceOn } from './compatible-instance.ts';
 import { homeOf, isBlocked, locationOf } from './instance-placement.ts';
+import { assignTo } from './node-assignment.ts';
 import { placeWithPromoted, promoteWithPromoted } from './promoted-colocation.ts';
 
 /*

@@ -2,8 +2,8 @@ import type { ClusterState } from '../state/cluster-state.ts';
 import type { NodeInstance } from '../state/node-instance.ts';
 import type { ResourceInstance } from '../state/resource-instance.ts';
 import { setNextRole } from '../steps/set-next-role.ts';
-import type { Assign } from './assign-state.ts';
-import { recordScores } from './assign-state.ts';
+import type { Assign } from './node-assignment.ts';
+import { recordScores } from './node-assignment.ts';
 import { assignPrimitive } from './primitive.ts';
 
 /**

@@ -5,9 +5,9 @@ import type { NodeTable } from '../state/node-table.ts';
 import type { ResourceInstance } from '../state/resource-instance.ts';
 import { adjustScoreEverywhere } from '../steps/locations.ts';
 import { effectiveBaseScore, isAvailable } from '../steps/node-available.ts';
-import type { Assign } from './assign-state.ts';
-import { unassign } from './assign-state.ts';
 import { currentNode } from './current-node.ts';
+import type { Assign } from './node-assignment.ts';
+import { unassign } from './node-assignment.ts';
 
 interface Limits {
   readonly maxTotal: number;

@@ -7,12 +7,12 @@ import { Role } from '../state/role.ts';
 import { adjustScoreEverywhere } from '../steps/locations.ts';
 import { anyAvailable, effectiveBaseScore, isAvailable } from '../steps/node-available.ts';
 import { setNextRole } from '../steps/set-next-role.ts';
-import type { Assign } from './assign-state.ts';
-import { assignTo, recordScores, recordUtilization } from './assign-state.ts';
 import { applyColocation } from './colocation.ts';
 import { colocationsOf, colocationsWith } from './colocation-lists.ts';
 import { addDependentScores } from './colocation-scores.ts';
 import { currentNode } from './current-node.ts';
+import type { Assign } from './node-assignment.ts';
+import { assignTo, recordScores, recordUtilization } from './node-assignment.ts';
 import { compareNodes, sortedNodes } from './sort-nodes.ts';
 import { banInsufficientCapacity } from './utilization.ts';
 

@@ -3,7 +3,7 @@ import type { NodeInstance } from '../state/node-instance.ts';
 import type { ResourceInstance } from '../state/resource-instance.ts';
 import { mergeSort } from '../steps/merge-sort.ts';
 import { effectiveScore } from '../steps/node-available.ts';
-import { inHashTableOrder } from './table-order.ts';
+import { inHashTableOrder } from './hash-table-order.ts';
 import { compareCapacity } from './utilization.ts';
 
 /** Returns a resource's allowed nodes, best first. The `active` node wins ties. */

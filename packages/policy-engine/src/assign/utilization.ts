@@ -7,8 +7,8 @@ import { Role } from '../state/role.ts';
 import { CAPACITY_SOURCE } from '../state/score-journal.ts';
 import { isAvailable } from '../steps/node-available.ts';
 import { colocationsOf, colocationsWith } from './colocation-lists.ts';
+import { inHashTableOrder } from './hash-table-order.ts';
 import { instancesOf } from './instance-placement.ts';
-import { inHashTableOrder } from './table-order.ts';
 
 /*
  * Utilization: nodes provide capacities and resources consume them, under arbitrary names. The `default` placement

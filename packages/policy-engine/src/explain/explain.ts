@@ -1,5 +1,5 @@
 import { INFINITY_SCORE } from '@holdfast/model';
-import { describeFailback } from '../node-criteria/move-back.ts';
+import { describeFailback } from '../node-criteria/failback-delay.ts';
 import type { ActionExplanation, Decision, NodeExplanation, ResourceExplanation } from '../result.ts';
 import { type Action, ActionFlag } from '../state/action.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
@@ -9,7 +9,7 @@ import type { ResourceInstance } from '../state/resource-instance.ts';
 import { type ScoreChange, sum } from '../state/score-journal.ts';
 import { isAvailable } from '../steps/node-available.ts';
 import { describeFailure, FAILURE_SOURCES } from './failure-text.ts';
-import { describeBans } from './source-text.ts';
+import { describeBans } from './score-source-text.ts';
 
 /**
  * Explains each primitive: the decisions, its score on each node with the contributions that add up to it, why other

@@ -1,6 +1,6 @@
 import { formatScore } from '@holdfast/model';
 import type { ActionExplanation, ResourceExplanation } from '../result.ts';
-import { describeSource } from './source-text.ts';
+import { describeSource } from './score-source-text.ts';
 
 /**
  * Formats an explanation as text: the decisions, the nodes with their scores and contributions (best first, `*` marks

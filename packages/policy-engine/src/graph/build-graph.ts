@@ -15,13 +15,13 @@ import {
 } from '../state/index.ts';
 import { actionAttributes, type ParameterReader, showsNode } from './action-attributes.ts';
 import { breakLoadLoops } from './break-load-loops.ts';
-import { startsOrFindsInstance, storedStopOptions } from './copy-options.ts';
 import { downedNodes } from './downed-nodes.ts';
 import { belongsInGraph } from './include-action.ts';
 import { belongsAsInput } from './include-input.ts';
 import { replaceOrdersAroundGuests } from './orders-around-guests.ts';
 import { routerNode } from './router-node.ts';
 import { waitsForStarts } from './starts-in-progress.ts';
+import { startsOrFindsInstance, storedStopOptions } from './stored-stop-options.ts';
 
 type ResourceName = NonNullable<GraphAction['resource']>;
 

@@ -6,11 +6,11 @@ import type { ResourceInstance } from '../state/resource-instance.ts';
 import { Role } from '../state/role.ts';
 import { orderActions } from '../steps/add-ordering.ts';
 import { createAction, operationKey } from '../steps/create-action.ts';
-import { effectiveFlags } from './action-state.ts';
 import { blockDependents } from './block-dependents.ts';
+import { blockUnsafeStarts } from './block-unsafe-starts.ts';
+import { effectiveFlags } from './effective-flags.ts';
 import { orderProbes, orderRequiredStops } from './order-probes.ts';
-import { OrderingResolver } from './update-action.ts';
-import { blockUnsafeStarts } from './withhold-unsure.ts';
+import { OrderingResolver } from './ordering-resolver.ts';
 
 /** Turns orderings into relations between actions and resolves what they imply. */
 export function applyOrderings(state: ClusterState): void {

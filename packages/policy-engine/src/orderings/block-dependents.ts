@@ -3,8 +3,8 @@ import { type Action, ActionFlag } from '../state/action.ts';
 import type { Colocation } from '../state/constraints.ts';
 import type { ResourceInstance } from '../state/resource-instance.ts';
 import { Role } from '../state/role.ts';
-import { setReason } from './reasons.ts';
-import type { OrderingResolver } from './update-action.ts';
+import { setReason } from './action-reasons.ts';
+import type { OrderingResolver } from './ordering-resolver.ts';
 
 /** An unrunnable action, with an iterator over the dependent actions that remain to be blocked. */
 interface Blocked {

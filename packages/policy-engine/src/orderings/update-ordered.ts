@@ -2,7 +2,7 @@ import { currentRoleOf } from '../assign/instance-placement.ts';
 import { type Action, ActionFlag } from '../state/action.ts';
 import { OrderFlag } from '../state/ordering.ts';
 import { Role } from '../state/role.ts';
-import { clearBecause } from './reasons.ts';
+import { clearBecause } from './action-reasons.ts';
 
 export const Changed = { none: 0, first: 1, then: 2, disable: 4 } as const;
 

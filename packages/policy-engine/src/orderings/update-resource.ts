@@ -1,6 +1,6 @@
-import { assignTo } from '../assign/assign-state.ts';
 import { compatibleInstance } from '../assign/compatible-instance.ts';
 import { instancesOf } from '../assign/instance-placement.ts';
+import { assignTo } from '../assign/node-assignment.ts';
 import { type Action, ActionFlag } from '../state/action.ts';
 import type { NodeInstance } from '../state/node-instance.ts';
 import { OrderFlag } from '../state/ordering.ts';
@@ -8,9 +8,9 @@ import type { ResourceInstance } from '../state/resource-instance.ts';
 import { Role } from '../state/role.ts';
 import { orderActions } from '../steps/add-ordering.ts';
 import { findAction } from '../steps/create-action.ts';
-import { effectiveFlags, taskOfInstance } from './action-state.ts';
-import { childrenWithTask } from './parts-with-task.ts';
-import type { OrderingResolver } from './update-action.ts';
+import { childrenWithTask } from './children-with-task.ts';
+import { effectiveFlags, taskOfInstance } from './effective-flags.ts';
+import type { OrderingResolver } from './ordering-resolver.ts';
 import { Changed, mayHaveEffect, updateOrdered } from './update-ordered.ts';
 
 export interface OrderedPair {

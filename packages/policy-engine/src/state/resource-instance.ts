@@ -1,13 +1,13 @@
 import { booleanOr, type Resource } from '@holdfast/model';
 import type { Action } from './action.ts';
 import type { BundleState, ReplicaState } from './bundle-state.ts';
+import type { ChildCache } from './child-cache.ts';
 import type { CloneState } from './clone-state.ts';
 import type { Colocation, Location, TicketDependency } from './constraints.ts';
 import type { NodeInstance } from './node-instance.ts';
 import { NodeSet } from './node-set.ts';
 import { NodeTable } from './node-table.ts';
 import type { OperationConfig } from './operation-config.ts';
-import type { ChildCache } from './part-cache.ts';
 import { Role } from './role.ts';
 
 export type ResourceKind = 'primitive' | 'group' | 'clone' | 'bundle';

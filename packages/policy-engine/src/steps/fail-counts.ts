@@ -2,7 +2,7 @@ import { addScores, INFINITY_SCORE, integerOr, type OperationRecord, scoreOr } f
 import type { ClusterState } from '../state/cluster-state.ts';
 import type { NodeInstance } from '../state/node-instance.ts';
 import type { ResourceInstance } from '../state/resource-instance.ts';
-import { hasBlockingFailure } from './lasting-failure.ts';
+import { hasBlockingFailure } from './blocking-failure.ts';
 
 export interface FailCount {
   readonly count: number;

@@ -1,6 +1,6 @@
 import type { GraphAction, ResourceHistory } from '@holdfast/model';
 import type { ApiRequest, ApiResponse, ReadIndexRequest } from '../control.ts';
-import type { MemberContact } from '../membership-answers.ts';
+import type { MemberContact } from '../join-protocol.ts';
 
 /** A Raft message. The `consensus` package defines and validates the body. */
 export interface ConsensusPart {

@@ -1,6 +1,6 @@
 import type { NodeInstance, ResourceInstance } from '@holdfast/policy-engine';
-import { formatResource } from './collection-lines.ts';
 import { agentName, primitiveLine } from './primitive-line.ts';
+import { formatResource } from './resource-lines.ts';
 import { type StatusContext, type StatusLine, statusLine } from './status-line.ts';
 
 /** Returns false for the implicit connections of guest nodes, and for removed resources that have stopped. */

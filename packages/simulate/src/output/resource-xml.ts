@@ -1,7 +1,7 @@
 import { type XmlOutput, xml } from '@holdfast/formats';
 import type { ResourceInstance } from '@holdfast/policy-engine';
-import { isDisabled } from './collection-lines.ts';
 import { agentName, displayedState, isActive, printedId } from './primitive-line.ts';
+import { isDisabled } from './resource-lines.ts';
 import type { StatusContext } from './status-line.ts';
 
 /** Returns the XML element for a resource of any kind, in Pacemaker's schema. */

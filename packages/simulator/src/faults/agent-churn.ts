@@ -1,7 +1,7 @@
 import { SeededRandom } from '../world/random.ts';
 import type { World } from '../world/world.ts';
-import { repeatRandomly } from './now-and-then.ts';
-import type { WorldFaultTarget } from './world-target.ts';
+import { repeatRandomly } from './repeat-randomly.ts';
+import type { WorldFaultTarget } from './world-fault-target.ts';
 
 /** Mean time between two changes. Milliseconds. */
 const MEAN_PAUSE_MS = 25_000;

@@ -1,10 +1,10 @@
 import { type Primitive, primitivesOf, StreamableConfiguration } from '@holdfast/model';
 import type { ApiResponse, StatusReport } from '@holdfast/protocol';
 import { checkMonitored } from '../checkers/l1-settles.ts';
+import { DYNAMIC_PROVIDER, dynamicInstanceName } from '../world/dynamic-resources.ts';
 import { SeededRandom } from '../world/random.ts';
-import { DYNAMIC_PROVIDER, dynamicInstanceName } from '../world/things.ts';
 import type { World } from '../world/world.ts';
-import { repeatRandomly } from './now-and-then.ts';
+import { repeatRandomly } from './repeat-randomly.ts';
 
 /** Mean time between two changes. Milliseconds. */
 const MEAN_PAUSE_MS = 9000;

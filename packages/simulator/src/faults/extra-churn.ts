@@ -2,7 +2,7 @@ import { withWatchdog } from '../workload/extras.ts';
 import type { SeededRandom } from '../world/random.ts';
 import type { World } from '../world/world.ts';
 import type { AdminChurn } from './admin-churn.ts';
-import { repeatRandomly } from './now-and-then.ts';
+import { repeatRandomly } from './repeat-randomly.ts';
 
 /** Mean time between two changes. Milliseconds. */
 const MEAN_PAUSE_MS = 15_000;

@@ -1,7 +1,7 @@
 import type { ApiRequest, ApiResponse } from '@holdfast/protocol';
 import { SeededRandom } from '../world/random.ts';
 import type { World } from '../world/world.ts';
-import { repeatRandomly } from './now-and-then.ts';
+import { repeatRandomly } from './repeat-randomly.ts';
 
 /** Mean time between two bursts of hung clients, in milliseconds. */
 const MEAN_PAUSE_MS = 10_000;

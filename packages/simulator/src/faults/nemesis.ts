@@ -1,7 +1,7 @@
 import type { SeededRandom } from '../world/random.ts';
 import type { FaultKind, FaultSet } from './fault-set.ts';
+import type { FaultTarget } from './fault-target.ts';
 import { bridge, cutGroups, isolateOne, oneWayCut, ringOfNeighbours, singleLinkCut } from './partitions.ts';
-import type { FaultTarget } from './target.ts';
 
 /** Injects faults at random times until it is stopped. Each fault heals after a while. */
 export class Nemesis {

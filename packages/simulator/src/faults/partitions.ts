@@ -1,5 +1,5 @@
 import type { SeededRandom } from '../world/random.ts';
-import type { FaultTarget } from './target.ts';
+import type { FaultTarget } from './fault-target.ts';
 
 function cutBoth(world: FaultTarget, a: string, b: string, lastsMs: number): void {
   world.cut({ from: a, to: b, lastsMs });

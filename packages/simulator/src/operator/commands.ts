@@ -1,7 +1,7 @@
 import { ConfigurationDraft, parseStatements } from '@holdfast/formats';
 import { changeToJson, diffConfigurations, StreamableConfiguration } from '@holdfast/model';
 import type { ApiRequest, ApiResponse } from '@holdfast/protocol';
-import { JoinProcedure } from '../workload/joining.ts';
+import { JoinProcedure } from '../workload/join-procedure.ts';
 import { serviceOf } from '../world/service-name.ts';
 import { isUnmanaged, primitiveIds, servicesOfPrimitive } from './configured-services.ts';
 import { type Script, waitFor } from './script.ts';

@@ -1,4 +1,4 @@
-import { type EventOdds, FAULT_ODDS, PROCEDURE_ODDS } from './events.ts';
+import { type EventOdds, FAULT_ODDS, PROCEDURE_ODDS } from './event-odds.ts';
 import { FEATURES, type Feature, SIZES } from './site-design.ts';
 
 const PROCEDURES = Object.keys(PROCEDURE_ODDS);

@@ -2,7 +2,7 @@ import type { Configuration } from '@holdfast/model';
 import { serviceOf } from '../world/service-name.ts';
 import { allowStopOf, edit } from './commands.ts';
 import { primitiveIds } from './configured-services.ts';
-import { type EventOdds, type EventPair, FAULT_ODDS, PROCEDURE_ODDS } from './events.ts';
+import { type EventOdds, type EventPair, FAULT_ODDS, PROCEDURE_ODDS } from './event-odds.ts';
 import { FAULTS, type FaultName } from './faults.ts';
 import { PROCEDURES, type ProcedureName } from './procedures.ts';
 import { type Script, spawn, waitFor } from './script.ts';

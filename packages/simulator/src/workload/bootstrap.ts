@@ -1,7 +1,7 @@
 import { FIRST_RECORD_KEY, type FirstRecord } from '@holdfast/node';
 import { CLUSTER_UUID, type World } from '../world/world.ts';
 import { designChange } from './cluster-design.ts';
-import { JoinProcedure } from './joining.ts';
+import { JoinProcedure } from './join-procedure.ts';
 
 /**
  * Sets up a cluster as an operator would: bootstraps one node, joins the others with tokens, then writes the

@@ -1,5 +1,5 @@
 import type { World } from '../world/world.ts';
-import { countersIn } from './operator.ts';
+import { countersIn } from './counter-client.ts';
 
 /**
  * Reads the configuration from every node at the end of the quiet phase. Each must respond (L4) with every acknowledged

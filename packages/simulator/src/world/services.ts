@@ -1,9 +1,9 @@
 import type { AgentResult, AgentRun } from '@holdfast/ports';
 import { DATABASE, type Extras, PROMOTED_DATABASE } from '../workload/extras.ts';
+import { DYNAMIC_METADATA, DynamicResources, isDynamicResource } from './dynamic-resources.ts';
 import type { EventQueue } from './event-queue.ts';
 import type { SeededRandom } from './random.ts';
 import { serviceOf } from './service-name.ts';
-import { DYNAMIC_METADATA, DynamicResources, isDynamicResource } from './things.ts';
 
 /** Fault probabilities of the simulated agents, per run. */
 export interface AgentFaults {

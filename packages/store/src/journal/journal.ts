@@ -1,7 +1,7 @@
 import { appendFile, mkdir, rm } from 'node:fs/promises';
 import { formatLine, type JournalLine, readLinesInChunks } from './journal-line.ts';
-import { SerialQueue } from './lane.ts';
 import { SegmentFiles } from './segment-files.ts';
+import { SerialQueue } from './serial-queue.ts';
 
 /** The location and size limits of a journal. */
 export interface JournalOptions {

@@ -1,8 +1,8 @@
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Machine } from '../../namespaces/machine.ts';
-import { holdfastMariadb } from '../own-mariadb.ts';
-import { holdfastPostgres } from '../own-postgres.ts';
+import { holdfastMariadb } from '../holdfast-mariadb.ts';
+import { holdfastPostgres } from '../holdfast-postgres.ts';
 import { PROGRAMS } from '../postgres.ts';
 import type { ReplicatedDatabase } from '../replicated-database.ts';
 

@@ -1,9 +1,9 @@
 import type { Machine } from '../../namespaces/machine.ts';
 import { pause, until } from '../../namespaces/run-command.ts';
 import { ACTIONS, type PreparedCommand } from './actions.ts';
-import type { RandomChoices } from './choices.ts';
+import type { EpisodePlan } from './episode-plan.ts';
 import { FAULTS, type Fault, NOTICE_MS, type Repairs, type Step } from './faults.ts';
-import type { EpisodePlan } from './plan.ts';
+import type { RandomChoices } from './random-choices.ts';
 import type { RunReport } from './run-report.ts';
 import { DETECTION_MS, RECOVERY_MS, type TestedCluster } from './tested-cluster.ts';
 

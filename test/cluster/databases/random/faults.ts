@@ -2,7 +2,7 @@ import { basename } from 'node:path';
 import type { Machine } from '../../namespaces/machine.ts';
 import { pause, until } from '../../namespaces/run-command.ts';
 import type { Network } from '../../namespaces/switch.ts';
-import type { RandomChoices } from './choices.ts';
+import type { RandomChoices } from './random-choices.ts';
 import { RECOVERY_MS, type TestedCluster } from './tested-cluster.ts';
 
 /** The context of one step of an episode. The roles are those at the start of the episode. */

@@ -2,11 +2,11 @@ import { readdirSync, rmSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import type { Machine } from '../../namespaces/machine.ts';
 import { pause, run, until } from '../../namespaces/run-command.ts';
-import type { ReconnectingClient } from '../conversation.ts';
-import { type AcknowledgedWrite, DatabaseCluster } from '../database-room.ts';
+import { type AcknowledgedWrite, DatabaseCluster } from '../database-cluster.ts';
+import type { ReconnectingClient } from '../reconnecting-client.ts';
 import { WriteObserver } from '../write-observer.ts';
 import type { Engine, Query } from './engines.ts';
-import { SmallDiskCluster } from './small-disk-room.ts';
+import { SmallDiskCluster } from './small-disk-cluster.ts';
 
 /** The detection timeout, long enough that a busy host is not mistaken for a lost node. */
 export const DETECTION_MS = 4000;

@@ -3,9 +3,9 @@ import { currentOptionName } from '@holdfast/model';
 import { CASE_DIRECTORIES, listCases, readInput } from '../case-files.ts';
 import { documentOf } from '../fuzz/compare-clusters.ts';
 import { generateCluster } from '../fuzz/generate-cluster.ts';
-import { knownFeatures } from './known-things.ts';
-import { COVERAGE_EXCEPTIONS } from './reasons-for-none.ts';
-import { featuresIn } from './things-in.ts';
+import { featuresIn } from './cib-features.ts';
+import { COVERAGE_EXCEPTIONS } from './coverage-exceptions.ts';
+import { knownFeatures } from './known-features.ts';
 
 /** The number of generated clusters to examine, starting at seed 1. */
 const GENERATED = 2000;

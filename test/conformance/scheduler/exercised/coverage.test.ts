@@ -1,9 +1,9 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
+import { COVERAGE_EXCEPTIONS } from './coverage-exceptions.ts';
 import { formatCoverage, measureCoverage } from './coverage-table.ts';
-import { unlistedNames } from './known-things.ts';
-import { COVERAGE_EXCEPTIONS } from './reasons-for-none.ts';
+import { unlistedNames } from './known-features.ts';
 
 const FILE = join(import.meta.dirname, 'table.md');
 

@@ -5,8 +5,8 @@ import { effectiveTime, formatDecisions, simulateDocument } from '@holdfast/simu
 import type { CaseOutput } from '../case-files.ts';
 import { differenceOf, factsOf, type Level, type LevelDifference } from '../levels.ts';
 import { withoutDropped } from './dropped-settings.ts';
-import { withLegacyNames } from './older-words.ts';
-import type { PacemakerSimulator } from './reference-simulator.ts';
+import { withLegacyNames } from './legacy-names.ts';
+import type { PacemakerSimulator } from './pacemaker-simulator.ts';
 
 /**
  * Returns the CIB for Holdfast's simulator. Pacemaker gets the same CIB with legacy names. The feature set is fixed

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
+import { classifyDifferences } from './classify-differences.ts';
 import { compareBatch, compareCluster } from './compare-clusters.ts';
 import { generateCluster } from './generate-cluster.ts';
-import { classifyDifferences } from './judge.ts';
-import { hasCompiler, missingPacemaker, PacemakerSimulator } from './reference-simulator.ts';
+import { hasCompiler, missingPacemaker, PacemakerSimulator } from './pacemaker-simulator.ts';
 
 const missing = missingPacemaker() ?? (hasCompiler() ? undefined : 'needs a C compiler');
 const count = Number(process.env['HOLDFAST_FUZZ_COUNT'] ?? 100);

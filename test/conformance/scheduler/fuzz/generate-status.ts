@@ -4,7 +4,7 @@ import type { Features } from './features.ts';
 import { makeHistory, type Step } from './generate-history.ts';
 import { generatePrimitive } from './generate-primitive.ts';
 import { GENERATED_NOW } from './generated-now.ts';
-import { type Leaf, leaves } from './leaves.ts';
+import { type Leaf, leaves } from './leaf-primitives.ts';
 import type { RandomChoices } from './random.ts';
 
 type Condition = 'up' | 'down' | 'failed' | 'pending' | 'leaving';

@@ -4,11 +4,12 @@
  * bugs.
  *   node --conditions=source test/conformance/scheduler/fuzz/measure-reasons.ts [--seed FIRST] [--count N]
  */
+
+import { classifyDifferences } from './classify-differences.ts';
 import { compareCluster } from './compare-clusters.ts';
 import { generateCluster } from './generate-cluster.ts';
-import { classifyDifferences } from './judge.ts';
+import { PacemakerSimulator } from './pacemaker-simulator.ts';
 import { RandomChoices } from './random.ts';
-import { PacemakerSimulator } from './reference-simulator.ts';
 
 const args = process.argv.slice(2);
 

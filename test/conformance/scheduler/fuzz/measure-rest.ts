@@ -8,8 +8,8 @@ import { parseArgs } from 'node:util';
 import type { ClusterInformation } from '@holdfast/model';
 import type { ComputeOptions } from '@holdfast/policy-engine';
 import { computeStableTransition } from '@holdfast/simulate';
+import { endlessTransitions } from './endless-transitions.ts';
 import { generateCluster } from './generate-cluster.ts';
-import { endlessTransitions } from './plans-without-end.ts';
 
 const { values } = parseArgs({
   options: {

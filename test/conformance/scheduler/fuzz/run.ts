@@ -11,10 +11,10 @@
 import { readFileSync } from 'node:fs';
 import type { ClusterInformation } from '@holdfast/model';
 import { ALL_LEVELS, type Level } from '../levels.ts';
+import { type Classification, classifyDifferences } from './classify-differences.ts';
 import { compareBatch, compareCluster, documentOf } from './compare-clusters.ts';
 import { generateCluster, generateDenseCluster } from './generate-cluster.ts';
-import { type Classification, classifyDifferences } from './judge.ts';
-import { hasCompiler, missingPacemaker, PacemakerSimulator } from './reference-simulator.ts';
+import { hasCompiler, missingPacemaker, PacemakerSimulator } from './pacemaker-simulator.ts';
 import { shrink } from './shrink.ts';
 import { varyCase } from './vary-case.ts';
 

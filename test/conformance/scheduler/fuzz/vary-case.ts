@@ -3,7 +3,7 @@ import type { ClusterInformation } from '@holdfast/model';
 import { CASE_DIRECTORIES, listCases, readInput, type SchedulerCase } from '../case-files.ts';
 import { GENERATED_NOW } from './generated-now.ts';
 import { RandomChoices } from './random.ts';
-import type { Cluster } from './variations/changeable.ts';
+import type { Cluster } from './variations/mutable-cluster.ts';
 import { varyCluster } from './variations/vary-cluster.ts';
 import { varyStructure } from './variations/vary-structure.ts';
 

@@ -4,7 +4,7 @@ import { useLocalAgents } from '@holdfast/crmsh-pcs';
 import { type AgentMetadata, parseAgentMetadata } from '@holdfast/formats';
 import { HoldfastError } from '@holdfast/model';
 import { Args, Flags } from '@oclif/core';
-import { agentMarkdown } from '../../agents/agent-page.ts';
+import { agentMarkdown } from '../../agents/agent-markdown.ts';
 import { AgentProgram } from '../../agents/agent-program.ts';
 import { type ConnectionFlags, HoldfastCommand } from '../../command/holdfast-command.ts';
 

@@ -2,7 +2,7 @@ import { programOf } from '@holdfast/crmsh-pcs';
 import { EXIT, HoldfastError } from '@holdfast/model';
 import { Args, Flags } from '@oclif/core';
 import { AgentProgram } from '../../agents/agent-program.ts';
-import { OcfTester, type RuleResult } from '../../agents/ocf-rules.ts';
+import { OcfTester, type RuleResult } from '../../agents/ocf-tester.ts';
 import { HoldfastCommand } from '../../command/holdfast-command.ts';
 
 /** `holdfast agent test FILE [NAME=VALUE...]`. */

@@ -3,7 +3,7 @@ import { namedAgents } from '@holdfast/model';
 import { Flags } from '@oclif/core';
 import { checkCluster, type Finding } from '../../cluster/check-cluster.ts';
 import { type FencingTestResult, testFencing } from '../../cluster/try-fencing.ts';
-import { PreviewableCommand } from '../../command/planned-command.ts';
+import { PreviewableCommand } from '../../command/previewable-command.ts';
 
 const MARKS: Readonly<Record<Finding['level'], string>> = {
   good: 'ok',

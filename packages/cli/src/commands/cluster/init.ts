@@ -2,7 +2,7 @@ import { readCondition, waitForStatus, writeInitialDefaults } from '@holdfast/ad
 import { type ControlClient, type DaemonReport, TOKEN_LIMITS } from '@holdfast/client';
 import { HoldfastError } from '@holdfast/model';
 import { Flags } from '@oclif/core';
-import { localAddresses } from '../../cluster/own-address.ts';
+import { localAddresses } from '../../cluster/local-addresses.ts';
 import { prepareMachine } from '../../cluster/prepare-machine.ts';
 import { HoldfastCommand } from '../../command/holdfast-command.ts';
 

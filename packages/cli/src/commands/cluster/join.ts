@@ -1,9 +1,9 @@
 import { type DaemonReport, readTokenBody, splitJoinToken } from '@holdfast/client';
 import { HoldfastError } from '@holdfast/model';
 import { Args, Flags } from '@oclif/core';
-import { addressTowards } from '../../cluster/own-address.ts';
+import { addressTowards } from '../../cluster/local-addresses.ts';
 import { prepareMachine } from '../../cluster/prepare-machine.ts';
-import { waitUntilOnline } from '../../cluster/take-part.ts';
+import { waitUntilOnline } from '../../cluster/wait-until-online.ts';
 import { HoldfastCommand } from '../../command/holdfast-command.ts';
 import { readToken } from '../../command/read-token.ts';
 

@@ -2,7 +2,7 @@ import { userInfo } from 'node:os';
 import { type ControlClient, type DaemonReport, listed } from '@holdfast/client';
 import { HoldfastError } from '@holdfast/model';
 import { Flags } from '@oclif/core';
-import { acceptsConnections } from '../../cluster/listens-at.ts';
+import { acceptsConnections } from '../../cluster/port-probe.ts';
 import { HoldfastCommand } from '../../command/holdfast-command.ts';
 
 /** `holdfast cluster recover`: lets an operator override the loss of a majority (rule 10). */

@@ -1,7 +1,7 @@
 import { withEverythingStopped, withoutNode } from '@holdfast/admin';
 import { Flags } from '@oclif/core';
-import { waitForShutdown } from '../../cluster/wait-for-end.ts';
-import { PreviewableCommand } from '../../command/planned-command.ts';
+import { waitForShutdown } from '../../cluster/wait-for-shutdown.ts';
+import { PreviewableCommand } from '../../command/previewable-command.ts';
 
 /** Longer than any reasonable sum of stop timeouts. The daemons exit on their own. Milliseconds. */
 const SHUTDOWN_TIMEOUT_MS = 3_600_000;

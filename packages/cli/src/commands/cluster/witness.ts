@@ -4,7 +4,7 @@ import { listed, warningsOf } from '@holdfast/client';
 import { EXIT, HoldfastError } from '@holdfast/model';
 import { Args, Flags } from '@oclif/core';
 import { type ChangeFlags, EditCommand } from '../../command/edit-command.ts';
-import { readKey } from '../../witness/read-key.ts';
+import { readKey } from '../../witness/read-access-key.ts';
 import { configuredObjectStore, setObjectStore } from '../../witness/witness-options.ts';
 
 /** Time for the leader to check the object store and commit a voter list that names it. Milliseconds. */

@@ -7,7 +7,7 @@ import {
 } from '@holdfast/formats';
 import { HoldfastError } from '@holdfast/model';
 import { Args, Flags } from '@oclif/core';
-import { confirm, isTerminal } from '../../command/consent.ts';
+import { confirm, isTerminal } from '../../command/confirmation.ts';
 import { type ChangeFlags, EditCommand } from '../../command/edit-command.ts';
 
 /** The load methods. As in crmsh, `push` is like `replace` but keeps options that the file does not set. */

@@ -2,7 +2,7 @@ import { nodesOf, withoutNode } from '@holdfast/admin';
 import { DRILL_KINDS, type DrillAnswer, type DrillReport } from '@holdfast/client';
 import { EXIT, HoldfastError } from '@holdfast/model';
 import { Args, Flags } from '@oclif/core';
-import { PreviewableCommand } from '../../command/planned-command.ts';
+import { PreviewableCommand } from '../../command/previewable-command.ts';
 import { clockText, reportLines } from '../../drill/drill-reports.ts';
 import { followDrill } from '../../drill/follow-drill.ts';
 

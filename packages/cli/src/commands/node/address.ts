@@ -1,6 +1,6 @@
 import { Args } from '@oclif/core';
 import { linkAddress } from '../../cluster/link-address.ts';
-import { acceptsConnections } from '../../cluster/listens-at.ts';
+import { acceptsConnections } from '../../cluster/port-probe.ts';
 import { HoldfastCommand } from '../../command/holdfast-command.ts';
 
 /** `holdfast node address NODE ADDRESS...`. */

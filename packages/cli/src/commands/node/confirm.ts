@@ -2,7 +2,7 @@ import { userInfo } from 'node:os';
 import { withoutNode } from '@holdfast/admin';
 import { HoldfastError } from '@holdfast/model';
 import { Args, Flags } from '@oclif/core';
-import { PreviewableCommand } from '../../command/planned-command.ts';
+import { PreviewableCommand } from '../../command/previewable-command.ts';
 
 /** `holdfast node confirm NODE`: manually confirms that a node is fenced. */
 export class NodeConfirm extends PreviewableCommand {

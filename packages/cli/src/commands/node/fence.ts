@@ -1,7 +1,7 @@
 import { withoutNode } from '@holdfast/admin';
 import { Args, Flags } from '@oclif/core';
 import { followFencing } from '../../cluster/follow-fencing.ts';
-import { PreviewableCommand } from '../../command/planned-command.ts';
+import { PreviewableCommand } from '../../command/previewable-command.ts';
 
 /** `holdfast node fence NODE`. */
 export class NodeFence extends PreviewableCommand {

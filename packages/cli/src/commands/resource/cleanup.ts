@@ -1,6 +1,6 @@
 import { withoutFailures } from '@holdfast/admin';
 import { Args } from '@oclif/core';
-import { PreviewableCommand } from '../../command/planned-command.ts';
+import { PreviewableCommand } from '../../command/previewable-command.ts';
 
 /** `holdfast resource cleanup [ID] [NODE]`. */
 export class ResourceCleanup extends PreviewableCommand {

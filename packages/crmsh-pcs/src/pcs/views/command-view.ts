@@ -1,6 +1,6 @@
 import type { XmlElement } from '@holdfast/formats';
 import { operationPairs, RUNTIMES, selectedResources } from './resource-view.ts';
-import { childrenOf, pairsIn } from './view-parts.ts';
+import { childrenOf, pairsIn } from './view-formatting.ts';
 
 /** The container options of a bundle, in the order in which pcs prints them. */
 const CONTAINER_OPTIONS = [

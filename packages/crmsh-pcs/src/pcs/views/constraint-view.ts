@@ -8,7 +8,7 @@ import {
   sectionOf,
   titled,
   type ViewOptions,
-} from './view-parts.ts';
+} from './view-formatting.ts';
 
 /** The kinds of constraints as pcs names them, in display order. */
 export const CONSTRAINT_KINDS = ['location', 'order', 'colocation', 'ticket'] as const;

@@ -1,6 +1,6 @@
 import type { XmlElement } from '@holdfast/formats';
 import { locationText, ruledLines } from './constraint-view.ts';
-import { indented, sectionOf, titled, type ViewOptions } from './view-parts.ts';
+import { indented, sectionOf, titled, type ViewOptions } from './view-formatting.ts';
 
 /** Formats `constraint location config nodes [NODE...]`: constraints by node, then those with rules. */
 export function locationsByNode(

@@ -1,6 +1,6 @@
 import type { XmlElement } from '@holdfast/formats';
 import { isTrue } from '@holdfast/model';
-import { usageError } from '../pcs-words.ts';
+import { usageError } from '../pcs-arguments.ts';
 import { isExpired, ruleLines } from './rule-view.ts';
 import {
   childrenOf,
@@ -10,7 +10,7 @@ import {
   sectionOf,
   titled,
   type ViewOptions,
-} from './view-parts.ts';
+} from './view-formatting.ts';
 
 /** Formats `resource defaults` and `resource op defaults`. */
 export function defaultsView(

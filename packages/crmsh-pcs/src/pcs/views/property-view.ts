@@ -1,8 +1,8 @@
 import { optionOrDefault } from '@holdfast/admin';
 import type { XmlElement } from '@holdfast/formats';
 import { OPTION_DEFAULTS } from '@holdfast/model';
-import { usageError } from '../pcs-words.ts';
-import { pairsIn, sectionOf } from './view-parts.ts';
+import { usageError } from '../pcs-arguments.ts';
+import { pairsIn, sectionOf } from './view-formatting.ts';
 
 /** The names that pcs shows for cluster options whose canonical Holdfast name differs. */
 const NAMES_OF_PCS: Readonly<Record<string, string>> = {

@@ -1,6 +1,6 @@
 import type { XmlElement } from '@holdfast/formats';
 import { isTrue } from '@holdfast/model';
-import { usageError } from '../pcs-words.ts';
+import { usageError } from '../pcs-arguments.ts';
 import { levelLines } from './object-views.ts';
 import { ruleLines } from './rule-view.ts';
 import {
@@ -11,7 +11,7 @@ import {
   sectionOf,
   titled,
   type ViewOptions,
-} from './view-parts.ts';
+} from './view-formatting.ts';
 
 const KINDS = ['primitive', 'group', 'clone', 'master', 'bundle'];
 export const RUNTIMES = ['docker', 'podman', 'rkt'];

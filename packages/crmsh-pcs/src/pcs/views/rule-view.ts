@@ -1,7 +1,7 @@
 import type { XmlElement } from '@holdfast/formats';
 import type { DateExpression } from '@holdfast/model';
 import { datePosition } from '@holdfast/policy-engine';
-import { attributesText, childrenOf, idText, indented, type ViewOptions } from './view-parts.ts';
+import { attributesText, childrenOf, idText, indented, type ViewOptions } from './view-formatting.ts';
 
 /** Formats a rule and its expressions as pcs does. */
 export function ruleLines(rule: XmlElement, options: ViewOptions): string[] {

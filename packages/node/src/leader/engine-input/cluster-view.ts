@@ -15,13 +15,13 @@ import { type ConfigurationFacts, holdingSubject } from '../../replicated/config
 import type { MemberRecord } from '../../replicated/member-record.ts';
 import type { ReplicatedState } from '../../replicated/replicated-state.ts';
 import type { Definition } from '../../replicated/service-identity.ts';
-import type { ReportedState, ReportRegistry } from '../members/member-board.ts';
-import { mapPrimitives } from './each-primitive.ts';
+import type { ReportedState, ReportRegistry } from '../members/report-registry.ts';
+import { withAgentMissingFailures } from './agent-missing-probes.ts';
 import { sentByLostNodes } from './interrupted-migrations.ts';
+import { mapPrimitives } from './map-primitives.ts';
 import { asNeverRan, neverRan } from './never-ran.ts';
 import { activeRetired, withoutProbesOfRenamed, withRemoved } from './removed-resources.ts';
-import { blockedByFormerNames, unattendedHistories } from './unattended.ts';
-import { withAgentMissingFailures } from './unsure-probes.ts';
+import { blockedByFormerNames, unattendedHistories } from './unattended-instances.ts';
 import { withUnfencing } from './with-unfencing.ts';
 import { withoutUnsupported } from './without-unsupported.ts';
 

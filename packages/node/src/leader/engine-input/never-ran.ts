@@ -3,7 +3,7 @@ import { newestRecord } from '../../member/operation-history.ts';
 import { holdingSubject } from '../../replicated/configuration-facts.ts';
 import type { MemberRecord } from '../../replicated/member-record.ts';
 import type { ReplicatedState } from '../../replicated/replicated-state.ts';
-import type { ReportedState } from '../members/member-board.ts';
+import type { ReportedState } from '../members/report-registry.ts';
 
 /** Lowest feature level at which a node reports which instances it knows to exist. */
 const REPORTS_INSTANCES_LEVEL = 2;

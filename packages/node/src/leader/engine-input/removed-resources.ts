@@ -13,8 +13,8 @@ import type { MemberRecord } from '../../replicated/member-record.ts';
 import type { ReplicatedState } from '../../replicated/replicated-state.ts';
 import { idsOf, namesIn, type Retired, type Retirement, wasPeer } from '../../replicated/retirement.ts';
 import { definitionsOf, serviceKeys } from '../../replicated/service-identity.ts';
-import type { ReportRegistry } from '../members/member-board.ts';
-import { hasRecord } from '../ownership/holding-evidence.ts';
+import type { ReportRegistry } from '../members/report-registry.ts';
+import { hasRecord } from '../ownership/ownership-evidence.ts';
 
 /** A transition orders the stops of at most this many deleted resources. The others are stopped in any order. */
 const MAX_ORDERED = 500;

@@ -2,8 +2,8 @@ import type { ActionGraph, ClusterInformation, Constraint, GraphAction } from '@
 import { executingNode, isProbe } from '@holdfast/transition';
 import type { NodeContext } from '../../node-context.ts';
 import { holdingSubject } from '../../replicated/configuration-facts.ts';
-import type { ReportRegistry } from '../members/member-board.ts';
-import type { TrackedInstances } from './copies-in-care.ts';
+import type { ReportRegistry } from '../members/report-registry.ts';
+import type { TrackedInstances } from './tracked-instances.ts';
 
 /**
  * Returns the nodes that have rejoined without resources and are still being probed, provided that other nodes are

@@ -1,5 +1,5 @@
 import { type AttributeBlock, type Configuration, type Primitive, primitivesOf } from '@holdfast/model';
-import { mapPrimitives } from './each-primitive.ts';
+import { mapPrimitives } from './map-primitives.ts';
 
 /**
  * Adds `provides=unfencing` to the fence devices whose agent metadata declares `automatic`, unless `provides` is

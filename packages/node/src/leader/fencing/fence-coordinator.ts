@@ -11,12 +11,12 @@ import type { FenceReport, FencingNote } from '@holdfast/protocol';
 import type { NodeContext } from '../../node-context.ts';
 import type { ReplicatedCommand } from '../../replicated/command.ts';
 import { ConfigurationFacts, holdingSubject } from '../../replicated/configuration-facts.ts';
-import { mayCheckDevices } from './device-question.ts';
-import { PreRetryChecks } from './device-return.ts';
+import { mayCheckDevices } from './device-check-request.ts';
 import { behindFabric } from './fabric-scope.ts';
 import { FenceCommands } from './fence-commands.ts';
 import type { FenceHosts } from './fence-hosts.ts';
-import { ReportedFenceRuns } from './fencing-elsewhere.ts';
+import { PreRetryChecks } from './pre-retry-checks.ts';
+import { ReportedFenceRuns } from './reported-fence-runs.ts';
 import { ReturningMembers } from './returning-members.ts';
 
 /** Called when a fencing request finishes. `proven` is true if it succeeded and any confirmation is committed. */

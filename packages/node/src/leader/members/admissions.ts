@@ -1,16 +1,16 @@
 import { findVoter } from '@holdfast/consensus';
 import { NEVER } from '@holdfast/ports';
 import type { Hello } from '@holdfast/protocol';
-import type { LeaseGranter } from '../../authority/lease-desk.ts';
+import type { LeaseGranter } from '../../authority/lease-granter.ts';
 import type { NodeContext } from '../../node-context.ts';
 import type { MemberRecord } from '../../replicated/member-record.ts';
 import type { FenceCoordinator } from '../fencing/fence-coordinator.ts';
 import { RepeatedResets } from '../fencing/repeated-resets.ts';
-import { instancesLeftRunning, type LeftRunningParts } from '../ownership/remains.ts';
-import type { TransitionSchedule } from '../transitions/plan-schedule.ts';
-import { NodeLossPolicy } from './loss-judge.ts';
-import type { ReportRegistry } from './member-board.ts';
-import { isPresent, VoterReconciler, witnessHasVeto } from './voter-list.ts';
+import { instancesLeftRunning, type LeftRunningParts } from '../ownership/instances-left-running.ts';
+import type { TransitionSchedule } from '../transitions/transition-schedule.ts';
+import { NodeLossPolicy } from './node-loss-policy.ts';
+import type { ReportRegistry } from './report-registry.ts';
+import { isPresent, VoterReconciler, witnessHasVeto } from './voter-reconciler.ts';
 
 /** The leader components that `Admissions` uses. */
 export interface AdmissionParts extends LeftRunningParts {

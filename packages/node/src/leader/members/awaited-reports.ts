@@ -1,6 +1,6 @@
 import { NEVER } from '@holdfast/ports';
 import type { NodeContext } from '../../node-context.ts';
-import type { ReportRegistry } from './member-board.ts';
+import type { ReportRegistry } from './report-registry.ts';
 
 /** How long a transition waits for the report of a node that owns nothing, in detection timeouts. */
 const TIMEOUT_FACTOR = 3;

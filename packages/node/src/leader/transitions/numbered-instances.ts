@@ -1,7 +1,7 @@
 import type { ActionGraph } from '@holdfast/model';
 import { executingNode } from '@holdfast/transition';
 import { provesStopped } from '../../member/operation-history.ts';
-import type { ReportRegistry } from '../members/member-board.ts';
+import type { ReportRegistry } from '../members/report-registry.ts';
 
 /**
  * Rewrites the graph so that an instance started as `db:0` is also stopped as `db:0` (rule 20). Once its clone has

@@ -3,8 +3,8 @@ import { NEVER } from '@holdfast/ports';
 import type { PolicyAnswer } from '../../io.ts';
 import type { NodeContext } from '../../node-context.ts';
 import { holdingSubject } from '../../replicated/configuration-facts.ts';
-import { clearFailures } from './forget-failures.ts';
-import { afterCleanup, disruptedBy, nodesToClear, startsOn } from './retry-trial.ts';
+import { clearFailures } from './resource-cleanup.ts';
+import { afterCleanup, disruptedBy, nodesToClear, startsOn } from './retry-simulation.ts';
 
 interface Retry {
   pauseMs: number;

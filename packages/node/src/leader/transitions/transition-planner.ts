@@ -5,10 +5,10 @@ import type { NodeContext } from '../../node-context.ts';
 import { ConfigurationFacts } from '../../replicated/configuration-facts.ts';
 import type { ReplicatedState } from '../../replicated/replicated-state.ts';
 import { clusterView } from '../engine-input/cluster-view.ts';
-import { TrackedInstances } from '../engine-input/copies-in-care.ts';
+import { FailedProbes } from '../engine-input/failed-probes.ts';
 import { sentByLostNodes } from '../engine-input/interrupted-migrations.ts';
 import { activeRetired } from '../engine-input/removed-resources.ts';
-import { FailedProbes } from '../engine-input/unclear-probes.ts';
+import { TrackedInstances } from '../engine-input/tracked-instances.ts';
 import {
   isNonBlockingProbe,
   nodesBeingProbed,
@@ -17,8 +17,8 @@ import {
 } from '../engine-input/unprobed-members.ts';
 import type { FenceCoordinator } from '../fencing/fence-coordinator.ts';
 import { AwaitedReports } from '../members/awaited-reports.ts';
-import type { ReportRegistry } from '../members/member-board.ts';
-import { ProbeTracker } from '../ownership/probe-survey.ts';
+import type { ReportRegistry } from '../members/report-registry.ts';
+import { ProbeTracker } from '../ownership/probe-tracker.ts';
 import { independentPart, ResourceFamilies } from './independent-part.ts';
 import { plannedSteps } from './planned-steps.ts';
 import { StartRetries } from './start-retries.ts';

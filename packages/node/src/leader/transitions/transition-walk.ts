@@ -3,14 +3,14 @@ import type { CommandResult } from '@holdfast/protocol';
 import { executingNode, GraphWalker, isProbe } from '@holdfast/transition';
 import type { PolicyAnswer } from '../../io.ts';
 import type { NodeContext } from '../../node-context.ts';
-import type { TransitionFencing } from '../fencing/planned-fencing.ts';
-import { ActionDispatcher, type DispatchParts } from '../ownership/dispatch.ts';
-import { withOwnedProbedFirst } from './held-probes.ts';
+import type { TransitionFencing } from '../fencing/transition-fencing.ts';
+import { ActionDispatcher, type DispatchParts } from '../ownership/action-dispatcher.ts';
+import type { ActiveTransition } from './active-transitions.ts';
 import { withNumberedStops } from './numbered-instances.ts';
-import { withOriginalTimeouts } from './patience.ts';
-import type { TransitionOutcome } from './plan-schedule.ts';
-import { withRenamedProbedLast } from './probed-last.ts';
-import type { ActiveTransition } from './transitions-under-way.ts';
+import { withOriginalTimeouts } from './original-timeouts.ts';
+import { withOwnedProbedFirst } from './owned-probed-first.ts';
+import { withRenamedProbedLast } from './renamed-probed-last.ts';
+import type { TransitionOutcome } from './transition-schedule.ts';
 
 /** The leader components that execute a transition. */
 export interface WalkParts extends DispatchParts {

@@ -5,8 +5,8 @@ import type { ResourceInstance } from '../../state/resource-instance.ts';
 import { parseRole, Role } from '../../state/role.ts';
 import { addColocation } from '../../steps/add-colocation.ts';
 import { orderAntiColocated } from '../../steps/anti-colocation.ts';
+import type { ConstraintResources } from './constraint-resources.ts';
 import { countPairs } from './count-pairs.ts';
-import type { ConstraintResources } from './find-resource.ts';
 
 interface Side {
   readonly resources: readonly ResourceInstance[];

@@ -2,9 +2,9 @@ import type { Constraint } from '@holdfast/model';
 import { evaluateRule } from '../../rules/evaluate-rule.ts';
 import type { ClusterState } from '../../state/cluster-state.ts';
 import { unpackColocation, withoutAttributeIfTagged } from './colocations.ts';
-import { ConstraintResources } from './find-resource.ts';
+import { ConstraintResources } from './constraint-resources.ts';
 import { unpackLocation } from './locations.ts';
-import { unpackOrder } from './orders.ts';
+import { unpackOrder } from './orderings.ts';
 import { unpackTicketConstraint } from './ticket-constraints.ts';
 
 /** Turns the configured constraints into locations, colocations, orderings and ticket dependencies. */

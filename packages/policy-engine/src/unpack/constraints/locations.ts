@@ -8,8 +8,8 @@ import type { ResourceInstance } from '../../state/resource-instance.ts';
 import { parseRole, Role, roleName } from '../../state/role.ts';
 import { resourceParameters } from '../../steps/digests.ts';
 import { addLocation } from '../../steps/locations.ts';
+import { type ConstraintResources, warnTruncated } from './constraint-resources.ts';
 import { countPairs } from './count-pairs.ts';
-import { type ConstraintResources, warnTruncated } from './find-resource.ts';
 
 /** Unpacks a location constraint for a resource, tag, pattern or resource sets. */
 export function unpackLocation(

@@ -6,7 +6,7 @@ import { parseRole, Role } from '../../state/role.ts';
 import { fenceNode } from '../../steps/fence-node.ts';
 import { adjustScoreEverywhere } from '../../steps/locations.ts';
 import { findTicket, TICKET_SOURCES } from '../tickets.ts';
-import { type ConstraintResources, warnTruncated } from './find-resource.ts';
+import { type ConstraintResources, warnTruncated } from './constraint-resources.ts';
 
 /** Unpacks a ticket constraint for every resource that it names. */
 export function unpackTicketConstraint(

@@ -1,7 +1,7 @@
 import type { ClusterInformation } from '@holdfast/model';
 import type { RandomChoices } from '../random.ts';
-import type { Cluster } from './changeable.ts';
-import { recordUnfencing } from './remember-unfencing.ts';
+import type { Cluster } from './mutable-cluster.ts';
+import { recordUnfencing } from './record-unfencing.ts';
 import { addBlockByRule, addDefaultByAgent, addLocationByRule, varyConstraint } from './vary-constraints.ts';
 import {
   addLastFailure,
@@ -12,6 +12,7 @@ import {
   varyResult,
   varyTime,
 } from './vary-history.ts';
+import { varyMalformed } from './vary-malformed.ts';
 import { listNode, loseRemote, scoreNode, varyNodeAttribute, varyNodeState } from './vary-nodes.ts';
 import { varyRare } from './vary-rare.ts';
 import {
@@ -24,7 +25,6 @@ import {
   varyOption,
   varyUnfencing,
 } from './vary-resources.ts';
-import { varyMalformed } from './vary-unclear.ts';
 
 type Variation = (random: RandomChoices, cluster: Cluster) => void;
 

@@ -1,7 +1,7 @@
 import type { Constraint, Rule, RuleExpression } from '@holdfast/model';
 import { GENERATED_NOW } from '../generated-now.ts';
 import type { RandomChoices } from '../random.ts';
-import { type Cluster, type Mutable, setPair } from './changeable.ts';
+import { type Cluster, type Mutable, setPair } from './mutable-cluster.ts';
 
 const iso = (offsetSeconds: number): string =>
   new Date((GENERATED_NOW + offsetSeconds) * 1000).toISOString().replace('.000Z', 'Z');

@@ -1,9 +1,9 @@
 import type { OperationRecord, ResourceHistory } from '@holdfast/model';
 import { GENERATED_NOW } from '../generated-now.ts';
 import type { RandomChoices } from '../random.ts';
-import type { Cluster, Mutable } from './changeable.ts';
-import { setPair } from './changeable.ts';
 import { EXECUTION_STATES, EXIT_CODES } from './known-values.ts';
+import type { Cluster, Mutable } from './mutable-cluster.ts';
+import { setPair } from './mutable-cluster.ts';
 
 type History = Mutable<ResourceHistory>;
 type Record = Mutable<OperationRecord>;

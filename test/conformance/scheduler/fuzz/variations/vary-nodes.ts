@@ -1,6 +1,6 @@
 import type { RandomChoices } from '../random.ts';
-import { allPrimitives, type Cluster, setPair } from './changeable.ts';
 import { NODE_ATTRIBUTES } from './known-values.ts';
+import { allPrimitives, type Cluster, setPair } from './mutable-cluster.ts';
 
 export function varyNodeAttribute(random: RandomChoices, { configuration, status }: Cluster): void {
   const [name, values] = random.pick(Object.entries(NODE_ATTRIBUTES));

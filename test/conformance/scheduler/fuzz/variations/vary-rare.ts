@@ -1,6 +1,6 @@
 import type { Constraint, OperationRecord } from '@holdfast/model';
 import type { RandomChoices } from '../random.ts';
-import { allPrimitives, type Cluster, type Mutable, setPair } from './changeable.ts';
+import { allPrimitives, type Cluster, type Mutable, setPair } from './mutable-cluster.ts';
 
 type Variation = (random: RandomChoices, cluster: Cluster) => void;
 

@@ -1,6 +1,5 @@
 import type { OperationDefinition } from '@holdfast/model';
 import type { RandomChoices } from '../random.ts';
-import { allPrimitives, allResources, type Cluster, type Mutable, setPair } from './changeable.ts';
 import {
   AGENT_CLASSES,
   CLONE_META,
@@ -11,6 +10,7 @@ import {
   OPERATION_ATTRIBUTES,
   RESOURCE_META,
 } from './known-values.ts';
+import { allPrimitives, allResources, type Cluster, type Mutable, setPair } from './mutable-cluster.ts';
 
 function pickPair(random: RandomChoices, values: KnownValues): [string, string] {
   const [name, texts] = random.pick(Object.entries(values));

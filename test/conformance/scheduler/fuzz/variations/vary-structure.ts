@@ -1,7 +1,7 @@
 import type { Constraint, Group, Primitive, Resource } from '@holdfast/model';
 import { GENERATED_NOW } from '../generated-now.ts';
 import type { RandomChoices } from '../random.ts';
-import { allPrimitives, type Cluster, type Mutable, setPair } from './changeable.ts';
+import { allPrimitives, type Cluster, type Mutable, setPair } from './mutable-cluster.ts';
 
 type Variation = (random: RandomChoices, cluster: Cluster) => void;
 

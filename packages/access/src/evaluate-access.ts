@@ -1,0 +1,111 @@
+import {
+  type ChangeOperation,
+  type Configuration,
+  DRILLS_SET,
+  entitiesOf,
+  entityId,
+  entityKey,
+  HoldfastError,
+  revisionedConfiguration,
+  revisionedConfigurationText,
+} from '@holdfast/model';
+import type { AccessNode } from './access-node.ts';
+import type { AccessQuery, AccessVerdict, RestrictedUser } from './access-query.ts';
+import { cibTree, configurationIn } from './cib-tree.ts';
+import { EffectivePermissions } from './effective-permissions.ts';
+import { isFullyReadable } from './hidden-parts.ts';
+import { permittedOperations } from './permitted-change.ts';
+import { visibleStatus } from './visible-status.ts';
+
+type Query<K extends AccessQuery['kind']> = Extract<AccessQuery, { kind: K }>;
+
+/** Evaluates one authorization query. Takes about a second for thousands of resources. */
+export function evaluateAccess(
+  configuration: Configuration,
+  { permissions }: RestrictedUser,
+  query: AccessQuery,
+): AccessVerdict {
+  try {
+    switch (query.kind) {
+      case 'configuration':
+        return visibleConfiguration(new EffectivePermissions(cibTree(configuration), permissions), query);
+      case 'change':
+        if (query.operations.some(isAboutDrills)) {
+          const rights = new EffectivePermissions(cibTree(configuration), permissions);
+          if (checkGlobalRight(rights, { kind: 'all', right: 'write' }).kind !== 'answer')
+            return refused('write down drills');
+        }
+        return permittedOperations(configuration, query.operations, permissions);
+      case 'status': {
+        const rights = new EffectivePermissions(cibTree(configuration, query.status), permissions);
+        if (rights.visible() === undefined) return refused('see anything');
+        return { kind: 'answer', value: visibleStatus(query.status, rights) };
+      }
+      case 'all':
+        return checkGlobalRight(new EffectivePermissions(cibTree(configuration), permissions), query);
+      case 'memory':
+        return checkStatusWrite(
+          new EffectivePermissions(cibTree(configuration, query.status), permissions),
+          query,
+        );
+    }
+  } catch (error) {
+    if (error instanceof HoldfastError) return { kind: 'error', error: error.toJSON() };
+    // Fail closed, because a rule that cannot be evaluated might be a deny rule.
+    return refused(`do anything: ${error instanceof Error ? error.message : String(error)}`);
+  }
+}
+
+/** Drills stop services and run commands as root, so storing one requires the same rights as requesting one. */
+function isAboutDrills(operation: ChangeOperation): boolean {
+  return (operation.kind === 'delete' ? operation.id : entityId(operation.entity)) === DRILLS_SET;
+}
+
+function refused(problem: string): AccessVerdict {
+  return { kind: 'refused', problem };
+}
+
+function visibleConfiguration(rights: EffectivePermissions, query: Query<'configuration'>): AccessVerdict {
+  if (isFullyReadable(rights, rights.root)) return { kind: 'answer', value: null };
+  const visible = rights.visible();
+  if (visible === undefined) return refused('see the configuration');
+  const configuration = configurationIn(visible);
+  const known = new Map(query.revisions);
+  const revisions = entitiesOf(configuration).map((each) => {
+    const key = entityKey(each);
+    return [key, known.get(key) ?? query.counter] as const;
+  });
+  const state = revisionedConfiguration(configuration, query.counter, revisions);
+  return { kind: 'answer', value: revisionedConfigurationText(state) };
+}
+
+function checkGlobalRight(rights: EffectivePermissions, { right, section }: Query<'all'>): AccessVerdict {
+  const inside = elementsIn(rights.root);
+  const targets = section ? inside.filter((node) => node.parentElement?.nodeName === section) : inside;
+  const may = (node: AccessNode): boolean => {
+    if (right === 'write') return rights.mayWrite(node);
+    // Events never include parameter values, so following them needs no read access to `nvpair` elements.
+    return rights.mayRead(node) || (right === 'follow' && node.nodeName === 'nvpair');
+  };
+  return targets.every(may) ? { kind: 'answer', value: null } : refused('');
+}
+
+/** Authorizes clearing status records. If none matches, write access to the whole status section is required. */
+function checkStatusWrite(
+  rights: EffectivePermissions,
+  { about, resource, node }: Query<'memory'>,
+): AccessVerdict {
+  const status = rights.root.childNodes.find(({ nodeName }) => nodeName === 'status');
+  const states = (status?.childNodes ?? []).filter(({ id }) => node === undefined || id === node);
+  const matching = states
+    .flatMap(elementsIn)
+    .filter(({ nodeName, id }) => nodeName === about && (!resource || id?.replace(/:\d+$/, '') === resource));
+  const targets = matching.length > 0 || !status ? matching : [status];
+  return targets.length > 0 && targets.every((each) => rights.mayWrite(each))
+    ? { kind: 'answer', value: null }
+    : refused('');
+}
+
+function elementsIn(node: AccessNode): AccessNode[] {
+  return [node, ...node.childNodes.flatMap(elementsIn)];
+}

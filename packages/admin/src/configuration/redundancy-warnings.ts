@@ -1,0 +1,54 @@
+import { type ControlClient, lossOf } from '@holdfast/client';
+import type { Configuration, ConfigurationChange, Resource } from '@holdfast/model';
+import { standbyRisks } from '../database/standby-risks.ts';
+import type { Preview } from './change-preview.ts';
+
+/** Time budget of the check. The cluster's own forecast covers skipped nodes right after the change. */
+const BUDGET_MS = 3000;
+const DATABASE_AGENTS = /^ocf:holdfast:(postgres|mariadb|mongodb)$/;
+
+/**
+ * Returns a warning for each node whose loss would stop more resources after a change than it does now. Simulates no
+ * node loss if the cluster has no forecast or cannot survive the loss of any node anyway.
+ */
+export async function redundancyWarnings(
+  client: ControlClient,
+  preview: () => Promise<Preview | undefined>,
+): Promise<string[]> {
+  const startMs = performance.now();
+  const { forecast = [], resources } = await client.status();
+  const survivable = forecast.filter(({ quorum }) => quorum);
+  // A node in standby keeps its vote but not its replica, so that risk exists even where no node can be lost.
+  const hasDatabase = resources.some(({ agent }) => DATABASE_AGENTS.test(agent));
+  const { now, after } = (survivable.length > 0 || hasDatabase ? await preview() : undefined) ?? {};
+  if (now === undefined || after === undefined) return [];
+  const online = new Set(after.status.nodes.filter(({ crmd }) => crmd === 'online').map(({ name }) => name));
+  const { nodeLossForecast: lossesIn } = await import('@holdfast/simulate');
+  const losses = lossesIn(after);
+  const found = standbyRisks(now, after, Date.now());
+  for (const loss of survivable) {
+    if (!online.has(loss.member) || performance.now() - startMs > BUDGET_MS) continue;
+    const known = new Set(loss.stops.map(({ resource }) => resource));
+    const stops = losses(loss.member).filter(({ resource }) => !known.has(resource));
+    if (stops.length > 0) found.push(`after this: ${lossOf({ ...loss, proof: true, stops })}`);
+  }
+  return found;
+}
+
+/** Returns true if a change may affect placement. Changes to parameters and operations alone do not. */
+export function affectsPlacement({ operations }: ConfigurationChange, before: Configuration): boolean {
+  const known = new Map(before.resources.map((each) => [each.id, each]));
+  return operations.some((each) => {
+    if (each.kind === 'delete') return each.entityKind !== 'resource';
+    const { entity } = each;
+    if (entity.kind !== 'resource') return true;
+    const old = known.get(entity.value.id);
+    return old !== undefined && placementKey(old) !== placementKey(entity.value);
+  });
+}
+
+function placementKey(resource: Resource): string {
+  return JSON.stringify(resource, (key, value: unknown) =>
+    key === 'params' || key === 'operations' ? undefined : value,
+  );
+}

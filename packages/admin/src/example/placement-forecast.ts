@@ -1,0 +1,132 @@
+import { type ClusterInformation, type Configuration, type Primitive, primitivesOf } from '@holdfast/model';
+import { type Activity, type InjectedEvents, injectEvents, settle } from '@holdfast/simulate';
+import { INITIAL_RESOURCE_DEFAULTS } from '../configuration/initial-defaults.ts';
+
+/** The forecast resource placement after an event. */
+export interface PlacementForecast {
+  /** Label of the event, such as `all there` or `n1 lost`. */
+  readonly event: string;
+  /** The services on each node, in configuration order; undefined for a node that is offline. */
+  readonly places: ReadonlyMap<string, readonly string[] | undefined>;
+}
+
+/** Additional events to simulate, by label. Each is applied to the cluster with all nodes online. */
+export type SimulatedEvents = Readonly<Record<string, InjectedEvents>>;
+
+/** An arbitrary fixed time, so that a configuration always yields the same placement. */
+const NOW = 1_800_000_000;
+
+/**
+ * Forecasts the placement in a new cluster: with all nodes online, after each node is lost and fenced, and after the
+ * first node returns. All replicas of a service are assumed to have the same data.
+ */
+export function forecastPlacement(
+  configuration: Configuration,
+  machines: readonly string[],
+  events: SimulatedEvents = {},
+): PlacementForecast[] {
+  const all = newCluster(configuration, machines);
+  const found = [placementIn(all, 'all there', machines)];
+  for (const machine of machines) {
+    const without = after(all, { nodesDown: [machine] });
+    found.push(placementIn(without, `${machine} lost`, machines));
+    if (machine === machines[0])
+      found.push(placementIn(after(without, { nodesUp: [machine] }), `${machine} back`, machines));
+  }
+  for (const [event, injected] of Object.entries(events))
+    found.push(placementIn(after(all, injected), event, [...machines, ...(injected.nodesUp ?? [])]));
+  return found;
+}
+
+/** Formats a placement forecast as a table with one row per event. */
+export function formatPlacementForecast(forecasts: readonly PlacementForecast[]): string[] {
+  const machines = [...new Set(forecasts.flatMap(({ places }) => [...places.keys()]))];
+  const rows = forecasts.map(({ event, places }) => [
+    event,
+    ...machines.map((machine) => {
+      const running = places.get(machine);
+      return running === undefined ? '' : running.join(', ') || '-';
+    }),
+  ]);
+  const table = [['', ...machines], ...rows];
+  const widths = ['', ...machines].map((_, at) => Math.max(...table.map((row) => row[at]?.length ?? 0)));
+  return table.map((row) =>
+    row
+      .map((cell, at) => cell.padEnd(widths[at] ?? 0))
+      .join('  ')
+      .trimEnd(),
+  );
+}
+
+/** Returns true if the configuration contains a fence device. */
+export function hasFencing({ resources }: Configuration): boolean {
+  return resources.flatMap(primitivesOf).some(isFenceDevice);
+}
+
+function isFenceDevice(each: Primitive): boolean {
+  return each.class === 'stonith';
+}
+
+/** Returns the simulated state of a new cluster once all its resources have started. */
+export function newCluster(configuration: Configuration, machines: readonly string[]): ClusterInformation {
+  // Without a fence device, assume that the operator confirms that a lost node is off.
+  const unfenced = { id: 'imagined-options', name: 'fencing-enabled', value: 'false' };
+  const information: ClusterInformation = {
+    header: { 'have-quorum': '1', 'execution-date': String(NOW) },
+    configuration: {
+      ...configuration,
+      options: hasFencing(configuration)
+        ? configuration.options
+        : [...configuration.options, { id: unfenced.id, rules: [], pairs: [unfenced] }],
+      resourceDefaults: [...configuration.resourceDefaults, INITIAL_RESOURCE_DEFAULTS],
+    },
+    status: { nodes: [], tickets: [] },
+  };
+  return after(information, { nodesUp: machines });
+}
+
+/** Applies events and simulates transitions until the cluster is idle. */
+function after(now: ClusterInformation, events: InjectedEvents): ClusterInformation {
+  const started = settle(injectEvents(now, events, NOW).information, NOW);
+  // Agents set promotion scores only after their instances start, so a second round is needed.
+  return settle(withPromotionScores(started.information, started.active), NOW).information;
+}
+
+function withPromotionScores(
+  now: ClusterInformation,
+  active: ReadonlyMap<string, Activity>,
+): ClusterInformation {
+  const nodes = now.status.nodes.map((node) => {
+    const instances = [...active].filter(([, each]) => each.promotable && each.nodes.includes(node.name));
+    const names = instances.map(([name]) => `master-${name}`);
+    const scores = names.map((name) => ({ id: `${node.name}-${name}`, name, value: '10' }));
+    // Other transient attributes, such as fail counts, must be preserved.
+    const others = node.transientAttributes.flatMap(({ pairs }) =>
+      pairs.filter(({ name }) => name?.startsWith('master-') !== true),
+    );
+    const block = { id: `status-${node.name}`, rules: [], pairs: [...others, ...scores] };
+    return { ...node, transientAttributes: [block] };
+  });
+  return { ...now, status: { ...now.status, nodes } };
+}
+
+function placementIn(now: ClusterInformation, event: string, machines: readonly string[]): PlacementForecast {
+  const { active } = settle(now, NOW);
+  const services = now.configuration.resources
+    .flatMap(primitivesOf)
+    .filter((each) => !isFenceDevice(each))
+    .map(({ id }) => id);
+  const onlineNodes = new Set(
+    now.status.nodes.filter(({ crmd }) => crmd === 'online').map(({ name }) => name),
+  );
+  const running = (machine: string): string[] =>
+    services.flatMap((name) => {
+      const { nodes = [], promoted = [] } = active.get(name) ?? {};
+      if (!nodes.includes(machine)) return [];
+      return [promoted.includes(machine) ? `${name} (promoted)` : name];
+    });
+  return {
+    event,
+    places: new Map(machines.map((each) => [each, onlineNodes.has(each) ? running(each) : undefined])),
+  };
+}

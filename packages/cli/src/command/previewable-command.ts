@@ -1,0 +1,85 @@
+import { planBetween, previewChange, redundancyWarnings, withoutNode } from '@holdfast/admin';
+import { listed } from '@holdfast/client';
+import type { ClusterInformation } from '@holdfast/model';
+import { previewLines, type TransitionPreview } from '@holdfast/simulate';
+import { Flags } from '@oclif/core';
+import { consentFor } from './confirmation.ts';
+import { type ConnectionFlags, HoldfastCommand } from './holdfast-command.ts';
+
+/** Flags shared by all commands that can start, stop or move resources. */
+export interface PreviewFlags extends ConnectionFlags {
+  readonly 'dry-run': boolean;
+  readonly ask: boolean;
+  readonly yes: boolean;
+}
+
+/** A command that affects running resources. It supports `--dry-run` and confirms disruptive actions. */
+export abstract class PreviewableCommand extends HoldfastCommand {
+  static override baseFlags = {
+    ...HoldfastCommand.baseFlags,
+    'dry-run': Flags.boolean({
+      description: 'change nothing, but say what it would lead to',
+      default: false,
+      helpGroup: 'CHANGE',
+    }),
+    ask: Flags.boolean({
+      description: 'refuse what stops something for longer than a restart, or fences, unless --yes is given',
+      default: false,
+      helpGroup: 'CHANGE',
+    }),
+    yes: Flags.boolean({ description: 'agree to that', default: false, helpGroup: 'CHANGE' }),
+  };
+
+  /** Prints the predicted actions. */
+  protected printPreview(plan: TransitionPreview | undefined): void {
+    if (plan === undefined) this.printLines('the cluster cannot tell what it would lead to');
+    else if (plan.steps.length === 0) this.printLines('nothing would stop, start or move');
+    else this.printLines('it would lead to this:', ...previewLines(plan).map((line) => `  ${line}`));
+  }
+
+  /** Warns about the redundancy lost while a node is down. @param way whether it leaves cleanly or is fenced */
+  protected async warnAboutNodeLoss(
+    flags: PreviewFlags,
+    node: string,
+    way: 'left' | 'fenced',
+  ): Promise<void> {
+    const client = this.client(flags);
+    const { forecast = [] } = await client.status();
+    const bound = forecast.find(({ member }) => member === node)?.binds?.[way] ?? [];
+    const isAll = bound.length === forecast.length - 1;
+    const who = isAll ? 'no other member can be lost' : `${listed(bound)} cannot be lost`;
+    const warnings =
+      bound.length > 0
+        ? [`until ${node} is back ${who}: the rest would have no quorum`]
+        : await redundancyWarnings(client, async () => {
+            const preview = await previewChange(client);
+            return preview && { ...preview, after: await withoutNode(preview.now, node) };
+          });
+    for (const warning of warnings) this.logToStderr(`warning: ${warning}`);
+  }
+
+  /**
+   * Previews or confirms an operation that is not a configuration change. Returns false for a dry run, in which case
+   * the caller must not proceed. @param simulate returns the cluster state after the operation @param own the
+   * operation's own steps, such as the fencing itself
+   * @throws HoldfastError NOT_CONFIRMED
+   */
+  protected async previewOrConfirm(
+    flags: PreviewFlags,
+    simulate: (now: ClusterInformation) => Promise<ClusterInformation> | ClusterInformation,
+    own: TransitionPreview['steps'] = [],
+  ): Promise<boolean> {
+    const consent = this.fileOf(flags) ? undefined : consentFor(flags);
+    if (!flags['dry-run'] && consent === undefined) return true;
+    const preview = await previewChange(this.client(flags));
+    const caused = preview && (await planBetween({ now: preview.now, after: await simulate(preview.now) }));
+    const plan = caused && { steps: [...own, ...caused.steps] };
+    if (!flags['dry-run']) {
+      await consent?.(plan);
+      return true;
+    }
+    this.printLines('nothing was done');
+    this.printPreview(plan);
+    return false;
+  }
+}

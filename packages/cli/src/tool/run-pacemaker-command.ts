@@ -1,0 +1,93 @@
+import { spawnSync } from 'node:child_process';
+import { existsSync, readFileSync, rmSync } from 'node:fs';
+import { join } from 'node:path';
+import { shadowFile, writeShadow } from '@holdfast/crmsh-pcs';
+import { HoldfastError } from '@holdfast/model';
+import {
+  routeOf,
+  runProgram,
+  runWithOutputOptions,
+  type ShadowCibStore,
+  type ToolResult,
+} from '@holdfast/pacemaker-tools';
+import { cibFileOf, type Destination } from '../command/cib-selection.ts';
+import { createClient } from '../command/create-client.ts';
+import { handleAgentQuery, handleFenceAgentQuery } from './agent-queries.ts';
+import { ClientCluster } from './client-cluster.ts';
+import { ProgramInput } from './program-input.ts';
+
+const SHADOW_CIBS: ShadowCibStore = {
+  path: shadowFile,
+  read: (name) => readFileSync(shadowFile(name), 'utf8'),
+  write: (name, text, isReplaced) => void writeShadow(name, text, { isNew: !isReplaced }),
+  remove: (name) => rmSync(shadowFile(name), { force: true }),
+};
+
+/** Handlers for queries about installed agents, by program. */
+const AGENT_QUERY_HANDLERS: Readonly<Record<string, typeof handleAgentQuery>> = {
+  crm_resource: handleAgentQuery,
+  stonith_admin: handleFenceAgentQuery,
+};
+
+/** Runs a Pacemaker-compatible command in this process, on a daemon or a file. `origin` is for the audit log. */
+export async function runPacemakerCommand(
+  program: string,
+  args: readonly string[],
+  to: Destination = {},
+  origin?: string,
+): Promise<ToolResult> {
+  const input = new ProgramInput();
+  try {
+    const environment = { ...process.env };
+    const call = { program, args, environment, readInput: input.read, copies: SHADOW_CIBS };
+    const { answeredBy, needsCluster, given } = routeOf(call);
+    if (typeof answeredBy === 'object') return await runProgram(call, undefined);
+    const agentResult = await AGENT_QUERY_HANDLERS[program]?.(call, given);
+    if (agentResult) return await runWithOutputOptions(call, async () => agentResult);
+    const path = answeredBy === 'daemon' ? await daemonProgram(program, to) : undefined;
+    if (path) return await runWithOutputOptions(call, async (plain) => spawnProgram(path, plain.args));
+    // Shadow CIBs are created from and committed to the live cluster, whichever shadow is selected.
+    if (program === 'crm_shadow') delete process.env.CIB_shadow;
+    let cluster: ClientCluster | undefined;
+    try {
+      const client = needsCluster && createClient(to, origin === undefined ? {} : { origin });
+      if (client) cluster = await ClientCluster.connect(client, cibFileOf(to) !== undefined);
+    } catch (error) {
+      // Connects to the cluster. Without a leader, only the daemon itself has the configuration.
+      const isLeaderless = error instanceof HoldfastError && ['NO_LEADER', 'TIMEOUT'].includes(error.code);
+      const fallback = isLeaderless && process.getuid?.() === 0 && (await daemonProgram(program, to));
+      if (fallback) return spawnProgram(fallback, args);
+      throw error;
+    }
+    return await input.supply(() => runProgram(call, cluster));
+  } catch (error) {
+    if (!(error instanceof HoldfastError)) throw error;
+    return { code: error.exitCode, stdout: '', stderr: `${program}: ${error.message}\n` };
+  }
+}
+
+/** Output limit in bytes, enough for the configuration of a large cluster. */
+const MAX_BYTES = 64 * 1024 * 1024;
+/** Set on a command forwarded to the daemon, so that a CLI process it delegates to cannot forward it again. */
+const BY_DAEMON = 'HOLDFAST_BY_DAEMON';
+
+/** Returns the path of the script through which the local daemon answers a program, if this process may call it. */
+async function daemonProgram(program: string, to: Destination): Promise<string | undefined> {
+  if (cibFileOf(to) !== undefined || process.env[BY_DAEMON]) return undefined;
+  // Daemons before 0.6.0 do not report the directory, and a search of PATH could find Pacemaker's own program.
+  const { commands } = await createClient(to).daemon();
+  // Only the user of the daemon can look into that directory.
+  return commands !== undefined && existsSync(join(commands, program)) ? join(commands, program) : undefined;
+}
+
+function spawnProgram(path: string, args: readonly string[]): ToolResult {
+  const { error, status, stdout, stderr } = spawnSync(path, args, {
+    encoding: 'utf8',
+    stdio: ['inherit', 'pipe', 'pipe'],
+    maxBuffer: MAX_BYTES,
+    env: { ...process.env, [BY_DAEMON]: '1' },
+  });
+  if (!error) return { code: status ?? 1, stdout, stderr };
+  const problem = `the daemon of this machine answers this to root alone: ${error.message}`;
+  throw new HoldfastError('USAGE', { problem });
+}

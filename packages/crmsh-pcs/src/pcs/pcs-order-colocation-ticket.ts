@@ -1,0 +1,233 @@
+import type { ConfigurationDraft } from '@holdfast/formats';
+import { type Constraint, HoldfastError, parseBoolean, parseScore } from '@holdfast/model';
+import { type PcsEdit, usageError } from './pcs-arguments.ts';
+import { refuseUnknownOptions, valuesOf } from './pcs-nvpairs.ts';
+import { roleOf } from './pcs-operations.ts';
+import { buildSets, freeId, readSets } from './pcs-resource-sets.ts';
+import { refuseInner } from './pcs-resource-tree.ts';
+
+const ACTIONS = ['start', 'stop', 'promote', 'demote'];
+const ROLES = ['started', 'stopped', 'master', 'slave', 'promoted', 'unpromoted'];
+const KINDS = ['Optional', 'Mandatory', 'Serialize'];
+const POLICIES = ['demote', 'fence', 'freeze', 'stop'];
+
+/** Translates `order [ACTION] FIRST then [ACTION] THEN [NAME=VALUE]...` and `order set ...`. */
+export function addOrder(words: readonly string[], force: boolean): PcsEdit {
+  if (words[0] === 'set') return orderOfSets(words, force);
+  const at = words.indexOf('then');
+  const behind = words.slice(at + 1).filter((each) => !each.includes('='));
+  const [first, then] = [
+    parseQualifiedResource(words.slice(0, Math.max(0, at)), ACTIONS),
+    parseQualifiedResource(behind, ACTIONS),
+  ];
+  if (at < 0 || !first || !then)
+    throw usageError('constraint order [ACTION] FIRST then [ACTION] THEN [NAME=VALUE]...');
+  const given = valuesOf(words.slice(at + 1).filter((each) => each.includes('=')));
+  refuseUnknownOptions('an order', Object.keys(given), ['id', 'kind', 'require-all', 'score', 'symmetrical']);
+  const constraint = {
+    kind: 'order',
+    id: `order-${first.id}-${then.id}-${given.kind ?? given.score ?? 'mandatory'}`,
+    first: first.id,
+    firstAction: first.word ?? 'start',
+    then: then.id,
+    thenAction: then.word ?? 'start',
+    ...orderOptions(given),
+    sets: [],
+  } as const;
+  const isSame = (each: Constraint): boolean =>
+    each.kind === 'order' &&
+    each.first === constraint.first &&
+    each.then === constraint.then &&
+    (each.firstAction ?? 'start') === constraint.firstAction &&
+    (each.thenAction ?? 'start') === constraint.thenAction;
+  return {
+    edit: (draft) => {
+      refuseOneGroup(draft, [first.id, then.id]);
+      putConstraint(draft, constraint, given, [first.id, then.id], force ? undefined : isSame);
+    },
+  };
+}
+
+/** Rejects ordering members of one group, which defines their order itself. @throws HoldfastError USAGE */
+function refuseOneGroup(draft: ConfigurationDraft, ids: readonly string[]): void {
+  for (const id of ids) {
+    const parent = draft.parentOf(id);
+    if (parent?.kind !== 'group') continue;
+    const other = ids.find((each) => each !== id && parent.group.members.includes(each));
+    if (other) throw usageError(`${id} and ${other} are in one group, which has its own order`);
+  }
+}
+
+function orderOfSets(words: readonly string[], force: boolean): PcsEdit {
+  const written = readSets(words, ['id', 'kind', 'symmetrical']);
+  const options = orderOptions(written.options);
+  return {
+    edit: (draft) => {
+      refuseOneGroup(
+        draft,
+        written.sets.flatMap(({ members }) => members),
+      );
+      const constraint = { kind: 'order', ...buildSets(draft, 'order', written, force), ...options } as const;
+      draft.replace({ kind: 'constraint', constraint });
+    },
+  };
+}
+
+/** Validates the options of an ordering. A legacy score of 0 means Optional, any other Mandatory. */
+function orderOptions(given: Readonly<Record<string, string>>): {
+  orderKind?: string;
+  symmetrical?: string;
+  requireAll?: string;
+} {
+  const { score, symmetrical, 'require-all': requireAll } = given;
+  const kind = given.kind ?? (score !== undefined && parseScore(score) === 0 ? 'Optional' : undefined);
+  if (score !== undefined && given.kind !== undefined) throw usageError('one of kind and score is possible');
+  const orderKind = KINDS.find((each) => each.toLowerCase() === kind?.toLowerCase());
+  if (kind !== undefined && orderKind === undefined) throw usageError(`kind is one of ${KINDS.join(', ')}`);
+  if (score !== undefined) scoreOf(score);
+  for (const each of [symmetrical, requireAll])
+    if (each !== undefined && parseBoolean(each) === undefined)
+      throw usageError(`"${each}" is neither true nor false`);
+  return {
+    ...(orderKind === undefined ? {} : { orderKind }),
+    ...(symmetrical === undefined ? {} : { symmetrical }),
+    ...(requireAll === undefined ? {} : { requireAll }),
+  };
+}
+
+/** Translates `colocation add [ROLE] RESOURCE with [ROLE] RESOURCE [SCORE] [NAME=VALUE]...` and `set ...`. */
+export function addColocation(words: readonly string[], force: boolean): PcsEdit {
+  if (words[0] === 'set') return colocationOfSets(words, force);
+  const rest = words[0] === 'add' ? words.slice(1) : words;
+  const at = rest.indexOf('with');
+  const behind = rest.slice(at + 1).filter((each) => !each.includes('='));
+  const one = parseQualifiedResource(rest.slice(0, Math.max(0, at)), ROLES);
+  const length = ROLES.includes(behind[0]?.toLowerCase() ?? '') && behind.length > 1 ? 2 : 1;
+  const other = parseQualifiedResource(behind.slice(0, length), ROLES);
+  if (at < 0 || !one || !other || behind.length > length + 1)
+    throw usageError('constraint colocation add [ROLE] RESOURCE with [ROLE] RESOURCE [SCORE]');
+  const given = valuesOf(rest.slice(at + 1).filter((each) => each.includes('=')));
+  refuseUnknownOptions('a colocation', Object.keys(given), ['id', 'influence', 'node-attribute', 'score']);
+  const score = scoreOf(given.score ?? behind[length]);
+  const hasRole = one.word !== undefined || other.word !== undefined;
+  const constraint = {
+    kind: 'colocation',
+    id: `colocation-${one.id}-${other.id}-${behind[length] ?? 'INFINITY'}`,
+    score,
+    resource: one.id,
+    withResource: other.id,
+    ...(hasRole ? { role: roleOf(one.word ?? 'started'), withRole: roleOf(other.word ?? 'started') } : {}),
+    ...(given.influence === undefined ? {} : { influence: given.influence }),
+    ...(given['node-attribute'] === undefined ? {} : { nodeAttribute: given['node-attribute'] }),
+    sets: [],
+  } as const;
+  const isSame = (each: Constraint): boolean =>
+    each.kind === 'colocation' &&
+    each.resource === one.id &&
+    each.withResource === other.id &&
+    roleOf(each.role ?? 'started') === roleOf(one.word ?? 'started') &&
+    roleOf(each.withRole ?? 'started') === roleOf(other.word ?? 'started');
+  return {
+    edit: (draft) => putConstraint(draft, constraint, given, [one.id, other.id], force ? undefined : isSame),
+  };
+}
+
+function colocationOfSets(words: readonly string[], force: boolean): PcsEdit {
+  const written = readSets(words, ['id', 'score']);
+  const score = scoreOf(written.options.score);
+  return {
+    edit: (draft) => {
+      const placed = buildSets(draft, 'colocation', written, force);
+      const constraint = { kind: 'colocation', ...placed, score } as const;
+      draft.replace({ kind: 'constraint', constraint });
+    },
+  };
+}
+
+function scoreOf(written = 'INFINITY'): string {
+  if (parseScore(written) === undefined) throw usageError(`"${written}" is no score (a number or INFINITY)`);
+  return written;
+}
+
+/** Translates `ticket add TICKET [ROLE] RESOURCE [NAME=VALUE]...` and `ticket set ...`, else undefined. */
+export function addTicket([command, ...words]: readonly string[], force: boolean): PcsEdit | undefined {
+  if (command === 'set') return ticketOfSets([command, ...words], force);
+  if (command !== 'add') return undefined;
+  const [ticket = '', ...rest] = words;
+  const subject = parseQualifiedResource(
+    rest.filter((each) => !each.includes('=')),
+    ROLES,
+  );
+  if (!subject) throw usageError('constraint ticket add TICKET [ROLE] RESOURCE [NAME=VALUE]...');
+  const given = valuesOf(rest.filter((each) => each.includes('=')));
+  refuseUnknownOptions('a ticket', Object.keys(given), ['id', 'loss-policy']);
+  const role = subject.word === undefined ? undefined : roleOf(subject.word);
+  const constraint = {
+    kind: 'ticket',
+    id: ['ticket', ticket, subject.id, ...(role ? [role] : [])].join('-'),
+    ticket,
+    resource: subject.id,
+    ...(role === undefined ? {} : { role }),
+    ...lossPolicy(given),
+    sets: [],
+  } as const;
+  const isSame = (each: Constraint): boolean =>
+    each.kind === 'ticket' && each.ticket === ticket && each.resource === subject.id && each.role === role;
+  return {
+    edit: (draft) => putConstraint(draft, constraint, given, [subject.id], force ? undefined : isSame),
+  };
+}
+
+function ticketOfSets(words: readonly string[], force: boolean): PcsEdit {
+  const written = readSets(words, ['id', 'loss-policy', 'ticket']);
+  const { ticket } = written.options;
+  if (ticket === undefined) throw usageError('setoptions ticket=TICKET is missing');
+  const policy = lossPolicy(written.options);
+  return {
+    edit: (draft) => {
+      const constraint = {
+        kind: 'ticket',
+        ...buildSets(draft, 'ticket', written, force),
+        ticket,
+        ...policy,
+      } as const;
+      draft.replace({ kind: 'constraint', constraint });
+    },
+  };
+}
+
+function lossPolicy({ 'loss-policy': lossPolicy }: Readonly<Record<string, string>>): {
+  lossPolicy?: string;
+} {
+  if (lossPolicy === undefined) return {};
+  if (!POLICIES.includes(lossPolicy)) throw usageError(`loss-policy is one of ${POLICIES.join(', ')}`);
+  return { lossPolicy };
+}
+
+/** Parses `[KEYWORD] RESOURCE`, where the keyword is one of `known`. Returns undefined on a mismatch. */
+function parseQualifiedResource(
+  words: readonly string[],
+  known: readonly string[],
+): { readonly id: string; readonly word?: string } | undefined {
+  const [first, second] = words;
+  if (first === undefined || words.length > 2) return undefined;
+  if (second === undefined) return { id: first };
+  return known.includes(first.toLowerCase()) ? { id: second, word: first.toLowerCase() } : undefined;
+}
+
+/** Adds a constraint unless `isSame` finds a duplicate. Its id is the default if `given` has none. */
+function putConstraint(
+  draft: ConfigurationDraft,
+  constraint: Constraint,
+  given: { readonly id?: string },
+  resources: readonly string[],
+  isSame: ((each: Constraint) => boolean) | undefined,
+): void {
+  for (const each of resources) refuseInner(draft, each, isSame === undefined);
+  const found = draft.objects().find((each) => each.kind === 'constraint' && isSame?.(each.constraint));
+  if (found?.kind === 'constraint')
+    throw usageError(`${found.constraint.id} says this already; --force adds another one`);
+  const { id = freeId(draft, constraint.id) } = given;
+  if (draft.find(id)) throw new HoldfastError('CONFIG_EXISTS', { id });
+  draft.replace({ kind: 'constraint', constraint: { ...constraint, id } });
+}

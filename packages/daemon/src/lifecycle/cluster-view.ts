@@ -1,0 +1,53 @@
+import { EMPTY_REVISIONED_CONFIGURATION, HoldfastError } from '@holdfast/model';
+import type { FirstRecord } from '@holdfast/node';
+import type { OutOfBandRunner } from '@holdfast/observe';
+import type { FenceQueryRunner } from '@holdfast/pacemaker-tools';
+import { type Cluster, lastChangeIn } from '@holdfast/pacemaker-tools';
+import type { ApiRequest, ApiResponse, MemberReach } from '@holdfast/protocol';
+import { errorResponse } from '@holdfast/protocol';
+import { newestStatus } from '../agent-commands/newest-status.ts';
+import { checkXmlCharacters } from '../control/xml-characters.ts';
+import type { NodeCore } from '../member/node-core.ts';
+
+/** The node components from which the cluster view is built. */
+export interface ClusterViewParts {
+  readonly first: FirstRecord;
+  readonly core: NodeCore;
+  readonly agents: OutOfBandRunner;
+  readonly fences: FenceQueryRunner;
+  readonly request: (request: ApiRequest) => Promise<ApiResponse>;
+  readonly reach: () => readonly MemberReach[];
+}
+
+/** Returns a running node's view of the cluster, for agent commands, alerts, drills and metrics. */
+export function createClusterView({
+  first,
+  core,
+  agents,
+  fences,
+  request,
+  reach,
+}: ClusterViewParts): Cluster {
+  const checkedRequest = async (apiRequest: ApiRequest) => {
+    try {
+      checkXmlCharacters(apiRequest);
+    } catch (error) {
+      if (error instanceof HoldfastError) return errorResponse(error);
+      throw error;
+    }
+    return request(apiRequest);
+  };
+  return {
+    self: first.name,
+    name: first.clusterName,
+    nodes: () => core.nodes?.() ?? [],
+    configuration: () => core.configuration?.() ?? EMPTY_REVISIONED_CONFIGURATION,
+    attributesOf: (node) => core.attributesOf?.(node) ?? {},
+    status: () => newestStatus(checkedRequest, first.name),
+    lastChange: () => lastChangeIn(core.audits?.() ?? []),
+    reach: async () => reach(),
+    runAgent: (run) => agents.runOutOfBand(run),
+    queryFenceAgent: (question) => fences.query(question),
+    request: checkedRequest,
+  };
+}

@@ -1,0 +1,268 @@
+import { randomUUID } from 'node:crypto';
+import { HoldfastError } from '@holdfast/model';
+import { FIRST_RECORD_KEY, type FirstRecord, forcedRecovery } from '@holdfast/node';
+import type { LogRecord, Store, StoredState } from '@holdfast/ports';
+import type { Author } from '@holdfast/protocol';
+import type { LocalConfiguration } from '../configuration/local-configuration.ts';
+import type { StatePaths } from '../configuration/state-directory.ts';
+import type { RequestFields } from '../control/request-fields.ts';
+import { joinByToken } from '../join/join-by-token.ts';
+import { decodeJoinToken } from '../join/join-token.ts';
+import type { DaemonLogger } from '../logging/pino-logger.ts';
+import { awaitAddress, requireAddress } from './await-address.ts';
+import { Member, type MemberOptions } from './member.ts';
+import type { DaemonIdentity, MemberAdapters } from './member-adapters.ts';
+import { loadOwnIdentity } from './own-identity.ts';
+import { BARRED_KEY, refuseBarred, refuseNeedlessRecovery } from './recovery.ts';
+
+export interface MemberLifecycleOptions {
+  readonly configuration: LocalConfiguration;
+  readonly adapters: MemberAdapters;
+  readonly paths: StatePaths;
+  /** Daemon components that outlive an incarnation of the node. */
+  readonly shared: Pick<MemberOptions, 'filter' | 'history' | 'logger' | 'metrics' | 'events' | 'onActivity'>;
+  /** Logger for the joiner's transport, which exists before the node does. */
+  readonly logger: DaemonLogger;
+  /** @default the default of `joinByToken` */
+  readonly joinTimeoutMs?: number;
+  readonly tell?: (status: string) => void;
+  readonly log: (level: LogRecord['level'], event: string, message: string) => void;
+  /** Returns whether a shutdown has been requested. */
+  readonly isStopping: () => boolean;
+  /** Called when the node has stopped and will not restart in this process. */
+  readonly onEnd: (end: { readonly clean: boolean; readonly reason: string }) => void;
+  /** Called when the process must exit immediately. */
+  readonly onFatal: (error: unknown) => void;
+}
+
+type MembershipFacts = Pick<FirstRecord, 'origin' | 'clusterUuid' | 'clusterName' | 'members'>;
+
+/**
+ * Manages this host's cluster membership: loads it from the store, or creates, joins or force-recovers a cluster. It
+ * owns the store and starts each incarnation of the node on it.
+ */
+export class MemberLifecycle {
+  /** Settles once any node that is being started has been created. */
+  memberStarted: Promise<void> = Promise.resolve();
+  readonly #options: MemberLifecycleOptions;
+  #store: Store | undefined;
+  #member: Member | undefined;
+  #identity: DaemonIdentity | undefined;
+  /** Whether an init, join or forced recovery is in progress. */
+  #changing = false;
+  /** While the node is starting: its cluster's name and what it is waiting for. */
+  #starting: { readonly cluster: string; readonly problem: string } | undefined;
+
+  constructor(options: MemberLifecycleOptions) {
+    this.#options = options;
+  }
+
+  /** The running node, or the last one that ran. */
+  get member(): Member | undefined {
+    return this.#member;
+  }
+
+  /** The running node. @throws HoldfastError MEMBER_STARTING, NOT_A_MEMBER */
+  get running(): Member {
+    if (this.#member) return this.#member;
+    if (this.#starting) throw new HoldfastError('MEMBER_STARTING', this.#starting);
+    throw new HoldfastError('NOT_A_MEMBER', { stateDir: this.#options.paths.root });
+  }
+
+  get isStarting(): boolean {
+    return this.#starting !== undefined;
+  }
+
+  /** The cluster's name, also while the node is still starting. */
+  get clusterName(): string | undefined {
+    return this.#member?.cluster.name ?? this.#starting?.cluster;
+  }
+
+  get peerId(): string | undefined {
+    return this.#identity?.peerId;
+  }
+
+  /** Opens and reads the store, whose lock excludes other daemons from the state directory. */
+  async openStore(): Promise<StoredState> {
+    await this.#store?.close();
+    this.#store = await this.#options.adapters.openStore(this.#options.paths.store);
+    return this.#store.load();
+  }
+
+  async closeStore(): Promise<void> {
+    await this.#store?.close();
+  }
+
+  /**
+   * Loads this node's membership record and identity. Returns undefined if it is not in a cluster.
+   * @throws HoldfastError MEMBER_BARRED, STORE_CORRUPT, SETTING_UNUSABLE
+   */
+  async loadMembership(stored: StoredState): Promise<FirstRecord | undefined> {
+    const { adapters, paths } = this.#options;
+    refuseBarred(stored, paths.root);
+    const first = stored.records.get(FIRST_RECORD_KEY) as FirstRecord | undefined;
+    if (!first) return undefined;
+    this.#identity = await loadOwnIdentity(adapters, paths, first);
+    this.#starting = { cluster: first.clusterName, problem: 'its store was read' };
+    return first;
+  }
+
+  /** Starts the stored node once its address is available. Returns false if a shutdown came while waiting. */
+  async startStored(first: FirstRecord, stored: StoredState): Promise<boolean> {
+    // If the address is available, start even during a shutdown, as a crashed daemon's resources may need stopping.
+    const waited = await this.#awaitAddress(first.clusterName);
+    if (waited && this.#options.isStopping()) return false;
+    await this.#startMember(first, stored);
+    this.#starting = undefined;
+    return true;
+  }
+
+  /** Creates a new cluster. @throws HoldfastError ALREADY_A_MEMBER */
+  async init(fields: RequestFields): Promise<void> {
+    const clusterName = fields.text('clusterName');
+    await this.#becomeMember(async (self) => ({
+      clusterUuid: randomUUID(),
+      clusterName,
+      members: [self],
+      origin: 'founder',
+    }));
+  }
+
+  /** Joins a cluster with a join token. @throws HoldfastError ALREADY_A_MEMBER, TOKEN_INVALID, ... */
+  async join(fields: RequestFields, signal: AbortSignal): Promise<void> {
+    const token = decodeJoinToken(fields.text('token'));
+    const { adapters, logger, joinTimeoutMs } = this.#options;
+    const limit = joinTimeoutMs === undefined ? {} : { timeoutMs: joinTimeoutMs };
+    await this.#becomeMember(async (self) => ({
+      ...(await joinByToken({ token, self, adapters, logger, signal, ...limit })),
+      origin: 'joiner',
+    }));
+  }
+
+  /**
+   * Forces recovery on the surviving node (rule 10). The node stops, its store gets a new epoch in which it is the only
+   * voter, and it restarts. Its resources keep running and are found by the new incarnation's probes.
+   * @throws HoldfastError RECOVERY_REFUSED, MEMBER_STARTING, NOT_A_MEMBER
+   */
+  async recover(fields: RequestFields, authorOf: () => Promise<Author>): Promise<void> {
+    const member = this.running;
+    const { user } = await authorOf();
+    const named = fields.text('operator');
+    const operator = named === user ? named : `${named} (${user})`;
+    const decision = { operator, reason: fields.text('reason'), atMs: Date.now() };
+    const { name } = this.#options.configuration;
+    refuseNeedlessRecovery(name, fields.text('survivor'), await member.request({ kind: 'status' }));
+    if (this.#changing || this.#options.isStopping())
+      throw new HoldfastError('RECOVERY_REFUSED', { problem: 'it is busy' });
+    this.#changing = true;
+    try {
+      await member.stop();
+      const stored = await this.openStore();
+      const first = stored.records.get(FIRST_RECORD_KEY) as FirstRecord;
+      await this.#store!.write(forcedRecovery(stored, first, decision));
+      const after = await this.openStore();
+      const renamed = after.records.get(FIRST_RECORD_KEY) as FirstRecord;
+      await this.#startMember(renamed, after);
+      const text = `${decision.operator} recovered the cluster by force: ${decision.reason}`;
+      this.#options.log('warn', 'cluster-recovered', text);
+    } catch (error) {
+      // A partial recovery leaves an unknown state, so exit and let the next start go by the store.
+      this.#options.onFatal(error);
+      throw error;
+    } finally {
+      this.#changing = false;
+    }
+  }
+
+  /** Creates identity, first record and node in that order, so a crash midway leaves the host in no cluster. */
+  async #becomeMember(
+    obtain: (self: { name: string; peerId: string; addresses: string[] }) => Promise<MembershipFacts>,
+  ): Promise<void> {
+    if (this.#member || this.#changing || this.#starting) {
+      const cluster = this.clusterName ?? '(being joined)';
+      throw new HoldfastError('ALREADY_A_MEMBER', { cluster, stateDir: this.#options.paths.root });
+    }
+    this.#changing = true;
+    try {
+      const { adapters, configuration } = this.#options;
+      await requireAddress(configuration.links);
+      this.#identity = await adapters.createIdentity(this.#options.paths.identity);
+      const { peerId } = this.#identity;
+      const addresses = configuration.links.map((link) => link.advertise);
+      const facts = await obtain({ name: configuration.name, peerId, addresses });
+      const first: FirstRecord = { ...facts, name: configuration.name, peerId };
+      await this.#store!.write([{ op: 'put', key: FIRST_RECORD_KEY, value: first }]);
+      await this.#startMember(first, { records: new Map([[FIRST_RECORD_KEY, first]]), entries: [] });
+      this.#options.log('info', 'member-made', `${facts.origin} of ${facts.clusterName}`);
+    } finally {
+      this.#changing = false;
+    }
+  }
+
+  /** Waits for a listen address. Returns whether it had to wait. */
+  async #awaitAddress(cluster: string): Promise<boolean> {
+    const { configuration, tell, isStopping, log } = this.#options;
+    let waited = false;
+    await awaitAddress(configuration.links, {
+      isStopping,
+      onWait: (problem) => {
+        waited = true;
+        this.#starting = { cluster, problem };
+        log('warn', 'address-awaited', problem);
+        tell?.(problem);
+      },
+    });
+    if (waited && !isStopping()) tell?.(`member of ${cluster}`);
+    return waited;
+  }
+
+  #startMember(first: FirstRecord, stored: StoredState): Promise<void> {
+    this.memberStarted = this.#makeMember(first, stored);
+    return this.memberStarted;
+  }
+
+  async #makeMember(first: FirstRecord, stored: StoredState): Promise<void> {
+    const { configuration, adapters, paths, shared, isStopping, onEnd, onFatal } = this.#options;
+    this.#member = await Member.start({
+      configuration,
+      adapters,
+      paths,
+      identity: this.#identity!,
+      first,
+      store: this.#store!,
+      stored,
+      ...shared,
+      onExit: ({ clean, reason, again }) => {
+        if (again && !isStopping()) void this.#restart(reason);
+        else onEnd({ clean, reason });
+      },
+      onFatal,
+      onLeftBehind: (cluster) => void this.#exitBarred(cluster),
+    });
+    // A shutdown requested during the start could not reach this node, so deliver it now.
+    if (isStopping()) this.#member.shutdown(configuration.stopTimeoutMs);
+  }
+
+  /** Restarts the node, as a replacement node must once the log shows its predecessor's incarnation number. */
+  async #restart(reason: string): Promise<void> {
+    this.#options.log('info', 'member-again', `the next life begins: ${reason}`);
+    try {
+      await this.#member?.stop();
+      const stored = await this.openStore();
+      await this.#startMember(stored.records.get(FIRST_RECORD_KEY) as FirstRecord, stored);
+    } catch (error) {
+      this.#options.onFatal(error);
+    }
+  }
+
+  /** Records that a forced recovery excluded this node, so that it never votes again, and exits (rule 10). */
+  async #exitBarred(cluster: string): Promise<void> {
+    const { onFatal } = this.#options;
+    try {
+      await this.#store!.write([{ op: 'put', key: BARRED_KEY, value: cluster }]);
+      onFatal(new HoldfastError('MEMBER_BARRED', { cluster, stateDir: this.#options.paths.root }));
+    } catch (error) {
+      onFatal(error);
+    }
+  }
+}

@@ -1,0 +1,135 @@
+import { HoldfastError } from '@holdfast/model';
+import type { DrillCoordinator, History } from '@holdfast/observe';
+import type { Transport, TransportPeer } from '@holdfast/ports';
+import {
+  AGENTS_PROTOCOL,
+  type AgentsReport,
+  type AgentsRequest,
+  type ApiRequest,
+  type ApiResponse,
+  DRILL_PROTOCOL,
+  errorResponse,
+  HISTORY_PROTOCOL,
+  JOIN_PROTOCOL,
+  MACHINE_PROTOCOL,
+  type MachinesReport,
+  STANDING_PROTOCOL,
+  STORE_TRIAL_PROTOCOL,
+  type StoreTrialRequest,
+  type StoreTrialsReport,
+} from '@holdfast/protocol';
+import { AgentDirectory } from '../agents/agent-directory.ts';
+import { decodeAgentsReport, decodeAgentsRequest } from '../agents/agents-messages.ts';
+import type { LocalConfiguration } from '../configuration/local-configuration.ts';
+import { identityStatusOf } from '../join/identity-check.ts';
+import { encodeJson, handleJoinRequest } from '../join/join-requests.ts';
+import { MachineDirectory } from '../machines/machine-directory.ts';
+import { machineFacts } from '../machines/machine-facts.ts';
+import { ObjectStoreChecks } from '../witness/object-store-checks.ts';
+import type { MemberAdapters } from './member-adapters.ts';
+
+export interface PeerRequestsOptions {
+  /** This node's name. */
+  readonly self: string;
+  readonly clusterUuid: string;
+  readonly configuration: LocalConfiguration;
+  readonly adapters: Pick<MemberAdapters, 'missingAgents'>;
+  readonly runners: Pick<ReturnType<MemberAdapters['createRunners']>, 'describe' | 'installed'>;
+  readonly transport: Transport;
+  readonly history: History;
+  readonly drills: () => DrillCoordinator;
+  /** Returns all peers that may connect, including joiners. */
+  readonly peers: () => readonly TransportPeer[];
+  /** Returns the names of the other nodes. */
+  readonly others: () => readonly string[];
+  readonly voters: () => readonly string[];
+  /** Sends a request to this node. */
+  readonly request: (request: ApiRequest) => Promise<ApiResponse>;
+}
+
+/** Timeout for a peer's agents or host information. A user is waiting and can do without the result. */
+const AGENTS_TIMEOUT_MS = 3_000;
+/** Longer than a peer's own timeout for the object store. */
+const STORE_TIMEOUT_MS = 8_000;
+
+/** Direct requests between daemons that bypass the node core: agents, host information, drills, history. */
+export class PeerRequests {
+  readonly #options: PeerRequestsOptions;
+  readonly #agents: AgentDirectory;
+  readonly #machines: MachineDirectory;
+  readonly #stores: ObjectStoreChecks;
+
+  constructor(options: PeerRequestsOptions) {
+    this.#options = options;
+    const { self, clusterUuid, configuration, adapters, runners, transport, others, voters } = options;
+    this.#agents = new AgentDirectory({
+      node: self,
+      missing: (agents) => adapters.missingAgents(configuration, agents),
+      describe: (agents) => runners.describe(agents),
+      installed: () => runners.installed(),
+      others,
+      queryPeer: (member, request) => this.#queryAgents(member, request),
+    });
+    this.#machines = new MachineDirectory({
+      facts: (agents) => ({
+        ...machineFacts(configuration),
+        missing: adapters.missingAgents(configuration, agents),
+      }),
+      others,
+      queryPeer: (to, bytes) =>
+        transport.request({ to, protocol: MACHINE_PROTOCOL, bytes, timeoutMs: AGENTS_TIMEOUT_MS }),
+    });
+    this.#stores = new ObjectStoreChecks({
+      self,
+      clusterUuid,
+      voters,
+      queryPeer: (to, bytes) =>
+        transport.request({ to, protocol: STORE_TRIAL_PROTOCOL, bytes, timeoutMs: STORE_TIMEOUT_MS }),
+    });
+  }
+
+  /** Returns agent metadata, from other nodes if necessary. */
+  agents(request: AgentsRequest): Promise<AgentsReport> {
+    return this.#agents.ofCluster(request);
+  }
+
+  /** Returns information about every host, including which of the given agents it lacks. */
+  machines(agents: readonly string[]): Promise<MachinesReport> {
+    return this.#machines.ofCluster(agents);
+  }
+
+  /** Tests an object store for witness objects from every voter. */
+  checkObjectStore(request: StoreTrialRequest): Promise<StoreTrialsReport> {
+    return this.#stores.ofVoters(request);
+  }
+
+  /** Handles a request from a peer. The transport restricts the protocols that joiners may use. */
+  async handleRequest(from: string, protocol: string, bytes: Uint8Array): Promise<Uint8Array> {
+    const { peers, transport, drills, history, request } = this.#options;
+    if (protocol === AGENTS_PROTOCOL)
+      return encodeJson(await this.#agents.ofThisMachine(decodeAgentsRequest(bytes)));
+    if (protocol === MACHINE_PROTOCOL) return this.#machines.handleRequest(bytes);
+    if (protocol === STORE_TRIAL_PROTOCOL) return this.#stores.handleRequest(bytes);
+    if (protocol === STANDING_PROTOCOL) {
+      const peer = peers().find(({ name }) => name === from);
+      return encodeJson(identityStatusOf(peer, transport.links()));
+    }
+    if (protocol === DRILL_PROTOCOL) return drills().answer(bytes);
+    if (protocol === HISTORY_PROTOCOL) return history.answer(bytes);
+    const joiner = peers().find((peer) => peer.name === from && peer.role === 'joiner');
+    if (protocol !== JOIN_PROTOCOL || !joiner) {
+      return encodeJson(errorResponse(new HoldfastError('UNKNOWN_PEER', { peer: from })));
+    }
+    return handleJoinRequest(bytes, (joining) =>
+      request({ kind: 'join', ticketPeerId: joiner.peerId, ...joining }),
+    );
+  }
+
+  async #queryAgents(to: string, request: AgentsRequest): Promise<AgentsReport> {
+    const bytes = encodeJson(request);
+    const timeoutMs = AGENTS_TIMEOUT_MS;
+    return decodeAgentsReport(
+      await this.#options.transport.request({ to, protocol: AGENTS_PROTOCOL, bytes, timeoutMs }),
+    );
+  }
+}

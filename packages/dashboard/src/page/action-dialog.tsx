@@ -1,0 +1,217 @@
+import { useEffect, useRef, useState } from 'preact/hooks';
+import {
+  actionArguments,
+  actionLabel,
+  commandText,
+  isDisruptive,
+  type OperatorAction,
+} from '../actions/operator-action.ts';
+import type { ClusterView } from '../view/cluster-view.ts';
+import { availableActions, destinationsFor, type Subject } from './available-actions.ts';
+import { Command } from './command.tsx';
+import type { ActionResult, LiveCluster } from './live-cluster.ts';
+
+export interface ActionDialogProps {
+  readonly subject: Subject;
+  readonly view: ClusterView;
+  readonly cluster: LiveCluster;
+  readonly onClose: () => void;
+}
+
+type Step =
+  | { readonly kind: 'choosing' }
+  | { readonly kind: 'forecasting'; readonly deed: OperatorAction }
+  | { readonly kind: 'forecast'; readonly deed: OperatorAction; readonly result: ActionResult }
+  | { readonly kind: 'doing'; readonly deed: OperatorAction }
+  | { readonly kind: 'done'; readonly deed: OperatorAction; readonly result: ActionResult }
+  | { readonly kind: 'failed'; readonly deed: OperatorAction; readonly problem: string };
+
+/** The dialog for a resource or node. Each action is previewed first and runs only after confirmation. */
+export function ActionDialog({ subject, view, cluster, onClose }: ActionDialogProps) {
+  const dialog = useRef<HTMLDialogElement>(null);
+  const [step, setStep] = useState<Step>({ kind: 'choosing' });
+  const submit = async (kind: 'forecast' | 'deed', action: OperatorAction) => {
+    const isForecast = kind === 'forecast';
+    setStep({ kind: isForecast ? 'forecasting' : 'doing', deed: action });
+    try {
+      const result = await cluster.requestAction(kind, action);
+      setStep({ kind: isForecast ? 'forecast' : 'done', deed: action, result });
+    } catch (error) {
+      setStep({
+        kind: 'failed',
+        deed: action,
+        problem: error instanceof Error ? error.message : String(error),
+      });
+    }
+  };
+  useEffect(() => {
+    dialog.current?.showModal();
+    if (subject.first) void submit('forecast', subject.first);
+  }, []);
+  return (
+    <dialog ref={dialog} onClose={onClose} aria-labelledby="deed-title">
+      <form method="dialog" class="heading">
+        <h2 id="deed-title">{subject.name}</h2>
+        <button type="submit" class="small">
+          Close
+        </button>
+      </form>
+      <About subject={subject} view={view} />
+      <Choices
+        subject={subject}
+        view={view}
+        chosen={'deed' in step ? step.deed : undefined}
+        onChoose={(action) => void submit('forecast', action)}
+      />
+      <div aria-live="polite">
+        <Outcome step={step} onDo={(action) => void submit('deed', action)} />
+      </div>
+    </dialog>
+  );
+}
+
+function About({ subject: { about, name }, view }: Pick<ActionDialogProps, 'subject' | 'view'>) {
+  if (about === 'member') {
+    const member = view.members.find((each) => each.name === name);
+    if (!member) return <p>It is no member any more.</p>;
+    return (
+      <p>
+        {[member.state, ...member.marks].join(', ')}. {member.loss}
+      </p>
+    );
+  }
+  const resource = view.resources.find(({ id }) => id === name);
+  if (!resource) {
+    const parts = view.resources.filter(({ parents }) => parents.includes(name)).map(({ id }) => id);
+    return <p>{parts.length > 0 ? `Holds ${parts.join(', ')}.` : 'It is not configured any more.'}</p>;
+  }
+  const nodes = Object.keys(resource.copies);
+  return (
+    <p>
+      {resource.state}
+      {nodes.length > 0 && ` on ${nodes.join(', ')}`} <span class="quiet">{resource.agent}</span>
+      {resource.reason !== undefined && <span class="reason">{resource.reason}</span>}
+    </p>
+  );
+}
+
+interface ChoicesProps extends Pick<ActionDialogProps, 'subject' | 'view'> {
+  readonly chosen: OperatorAction | undefined;
+  readonly onChoose: (action: OperatorAction) => void;
+}
+
+function Choices({ subject, view, chosen, onChoose }: ChoicesProps) {
+  const [to, setTo] = useState('');
+  const choices = availableActions(subject, view);
+  const destinations = destinationsFor(subject, view);
+  const buttonFor = (action: OperatorAction) => (
+    <button
+      type="button"
+      key={action.kind}
+      aria-pressed={chosen?.kind === action.kind}
+      onClick={() => onChoose(action)}
+    >
+      {actionLabel(action)}
+    </button>
+  );
+  return (
+    <fieldset class="choices" aria-label="Actions">
+      {choices.map((action) =>
+        action.kind === 'move' ? (
+          <span key="move" class="joined">
+            {buttonFor({ ...action, ...(to === '' ? {} : { to }) })}
+            <select
+              aria-label="Move to"
+              value={to}
+              onChange={({ currentTarget }) => setTo(currentTarget.value)}
+            >
+              <option value="">away</option>
+              {destinations.map((name) => (
+                <option key={name} value={name}>
+                  to {name}
+                </option>
+              ))}
+            </select>
+          </span>
+        ) : (
+          buttonFor(action)
+        ),
+      )}
+    </fieldset>
+  );
+}
+
+function Outcome({ step, onDo }: { readonly step: Step; readonly onDo: (action: OperatorAction) => void }) {
+  if (step.kind === 'choosing')
+    return (
+      <p class="quiet">Each action first shows what it would lead to. Nothing is done before you agree.</p>
+    );
+  const { deed: action } = step;
+  const command = <Command text={commandText(actionArguments(action))} />;
+  if (step.kind === 'forecasting') return <p class="busy">Working out what this would lead to …</p>;
+  if (step.kind === 'doing')
+    return (
+      <>
+        <p class="busy">Asked for. Waiting until it is done …</p>
+        {command}
+      </>
+    );
+  if (step.kind === 'failed')
+    return (
+      <>
+        <p class="refused">{step.problem}</p>
+        {command}
+      </>
+    );
+  const { ok, lines, complaints } = step.result;
+  const isForecast = step.kind === 'forecast';
+  return (
+    <div class={ok ? 'outcome' : 'outcome refused'}>
+      <h3>
+        {ok
+          ? isForecast
+            ? 'This would happen'
+            : 'Done'
+          : isForecast
+            ? 'This cannot be done'
+            : 'It did not work'}
+      </h3>
+      <Lines lines={lines} />
+      {complaints.map((line) => (
+        <p key={line} class={ok ? 'caution' : ''}>
+          {line.replace(/^warning: /, '')}
+        </p>
+      ))}
+      {command}
+      {ok && isForecast && (
+        <button type="button" class={isDisruptive(action) ? 'go hard' : 'go'} onClick={() => onDo(action)}>
+          {actionLabel(action)} {action.name}
+          {action.about === 'resource' && action.to !== undefined && ` to ${action.to}`}
+        </button>
+      )}
+    </div>
+  );
+}
+
+/** Renders command output. Indented lines are the predicted steps and become a list. */
+function Lines({ lines }: { readonly lines: readonly string[] }) {
+  const steps = lines.filter((line) => line.startsWith('  '));
+  const isHeading = (line: string, at: number) => line.endsWith(':') && lines[at + 1]?.startsWith('  ');
+  const sentences = lines.filter((line, at) => !line.startsWith('  ') && !isHeading(line, at));
+  return (
+    <>
+      {steps.length > 0 && (
+        <ul class="steps">
+          {steps.map((line) => (
+            <li key={line}>{line.trim()}</li>
+          ))}
+        </ul>
+      )}
+      {sentences.map((line) => (
+        <p key={line} class={steps.length > 0 ? 'quiet' : ''}>
+          {line}
+        </p>
+      ))}
+    </>
+  );
+}

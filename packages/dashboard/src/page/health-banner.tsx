@@ -1,0 +1,72 @@
+import { freshnessOf } from './data-freshness.ts';
+import type { LiveCluster, LiveState } from './live-cluster.ts';
+import { clockText, spanText, useNow } from './time.tsx';
+
+export interface HealthBannerProps {
+  readonly state: LiveState;
+  readonly cluster: LiveCluster;
+}
+
+/** Shows the cluster's overall health, with a notice if the data is stale or comes from a minority. */
+export function HealthBanner({ state, cluster }: HealthBannerProps) {
+  const now = useNow(1_000);
+  const { view, heardMs, problem } = state;
+  if (!view) return <Waiting problem={problem} />;
+  const trust = freshnessOf(state, now);
+  const level = trust === 'lost' || trust === 'old' ? 'old' : view.level;
+  return (
+    <section class={`stand ${level}`} aria-live="polite">
+      {trust === 'lost' && (
+        <p class="notice" role="alert">
+          <b>Not live.</b> No member answers. This is how it was at {clockText(heardMs)}.{' '}
+          <OtherDashboards state={state} cluster={cluster} />
+        </p>
+      )}
+      {trust === 'minority' && (
+        <p class="notice" role="alert">
+          <b>A minority answers.</b> {view.answeredBy} is cut off from most of the cluster: the others may
+          know better. <OtherDashboards state={state} cluster={cluster} />
+        </p>
+      )}
+      {trust === 'old' && (
+        <p class="notice" role="alert">
+          <b>Old.</b> {view.answeredBy} has not heard the leader since{' '}
+          {clockText(heardMs - (view.ageMs ?? 0))}.
+        </p>
+      )}
+      <h1>{view.sentence}</h1>
+      {view.underWay !== undefined && <p class="quiet">Under way: {view.underWay}</p>}
+    </section>
+  );
+}
+
+/** Shows buttons that switch to the dashboards of the other nodes. */
+function OtherDashboards({ state: { others = [] }, cluster }: HealthBannerProps) {
+  return others.map((origin) => (
+    <button type="button" class="small" key={origin} onClick={() => cluster.switchTo(origin)}>
+      Go on at {origin.replace('https://', '')}
+    </button>
+  ));
+}
+
+function Waiting({ problem }: { readonly problem: string | undefined }) {
+  return (
+    <section class="stand old" aria-live="polite">
+      <h1>{problem === undefined ? 'Asking the cluster …' : 'No member answers.'}</h1>
+      {problem !== undefined && <p>{problem}. It is tried again every second.</p>}
+    </section>
+  );
+}
+
+/** Shows which node provides the data, or how long ago it last responded. */
+export function Freshness({ state }: { readonly state: LiveState }) {
+  const now = useNow(1_000);
+  const { view, heardMs } = state;
+  if (!view) return null;
+  const isLive = freshnessOf(state, now) !== 'lost';
+  return (
+    <span class={isLive ? 'live' : 'live lost'}>
+      {isLive ? `live from ${view.answeredBy}` : `last heard ${spanText(now - heardMs)} ago`}
+    </span>
+  );
+}

@@ -1,0 +1,259 @@
+import type { IncomingMessage, ServerResponse } from 'node:http';
+import { HoldfastError } from '@holdfast/client';
+import { actionArguments, commandText, parseAction } from '../actions/operator-action.ts';
+import type { Authenticator, DashboardUser } from './authenticator.ts';
+import type { ClusterFeed, FeedItem } from './cluster-feed.ts';
+import type { CommandRunner } from './command-runner.ts';
+import { SignInRateLimiter } from './sign-in-rate-limiter.ts';
+import type { StaticFile } from './static-files.ts';
+
+/** Request bodies contain only names and keys. */
+const LIMIT_BYTES = 8 * 1024;
+
+/** Reads a short JSON body. @throws HoldfastError REQUEST_TOO_LARGE, REQUEST_INVALID */
+async function readJsonBody(request: IncomingMessage): Promise<unknown> {
+  const chunks: Buffer[] = [];
+  let size = 0;
+  for await (const chunk of request as AsyncIterable<Buffer>) {
+    size += chunk.length;
+    if (size > LIMIT_BYTES) throw new HoldfastError('REQUEST_TOO_LARGE', { limit: LIMIT_BYTES });
+    chunks.push(chunk);
+  }
+  try {
+    return JSON.parse(Buffer.concat(chunks).toString('utf8')) ?? {};
+  } catch {
+    throw new HoldfastError('REQUEST_INVALID', { problem: 'the body is not JSON' });
+  }
+}
+
+export interface DashboardServerOptions {
+  readonly files: ReadonlyMap<string, StaticFile>;
+  readonly authenticator: Authenticator;
+  readonly runner: CommandRunner;
+  readonly feedOf: (dashboardUser: DashboardUser) => ClusterFeed;
+  /** Returns true for an allowed `Host` header. Any other value may be a DNS rebinding attack. */
+  readonly isOwnHost: (host: string) => boolean;
+  /** Returns the origins of the other nodes' dashboards, to which the browser fails over. */
+  readonly others: () => readonly string[];
+  /** The sign-in method: `open` for a single-use URL from a terminal, or `token`. */
+  readonly entrance: 'open' | 'token';
+}
+
+const MAX_STREAMS = 60;
+const MAX_KNOWN_KEYS = 500;
+const BACKLOG_LIMIT_BYTES = 4 * 1024 * 1024;
+/** Interval between keep-alive comments on an event stream. */
+const KEEP_ALIVE_MS = 5_000;
+
+/**
+ * Serves the dashboard's files and API. Requests authenticate with a bearer key, which another site cannot make a
+ * browser send, so there is no cookie to abuse for CSRF.
+ */
+export class DashboardServer {
+  readonly #options: DashboardServerOptions;
+  readonly #rateLimiter = new SignInRateLimiter(() => performance.now());
+  readonly #streams = new Set<ServerResponse>();
+  /** The keys that were valid when last used. */
+  readonly #knownKeys = new Set<string>();
+
+  constructor(options: DashboardServerOptions) {
+    this.#options = options;
+  }
+
+  async handleRequest(request: IncomingMessage, response: ServerResponse): Promise<void> {
+    const { isOwnHost } = this.#options;
+    const [path = '/'] = (request.url ?? '/').split('?', 1);
+    this.#setSecurityHeaders(response);
+    try {
+      if (!isOwnHost(request.headers.host ?? '')) return sendText(response, 421, 'This is not that host.');
+      const file = this.#options.files.get(path);
+      if (file) return this.#sendFile(request, response, file);
+      if (!this.#isSameOrigin(request)) return sendText(response, 403, 'Only the page itself may ask this.');
+      await this.#handleApi(`${request.method} ${path}`, request, response);
+    } catch (error) {
+      sendError(response, error);
+    }
+  }
+
+  #handleApi(route: string, request: IncomingMessage, response: ServerResponse): Promise<void> {
+    switch (route) {
+      case 'GET /api/entrance':
+        return sendJson(response, 200, { entrance: this.#options.entrance });
+      case 'POST /api/session':
+        return this.#signIn(request, response);
+      case 'GET /api/live':
+        return this.#withUser(request, response, (dashboardUser) => this.#stream(dashboardUser, response));
+      case 'POST /api/forecast':
+        return this.#withUser(request, response, (dashboardUser) =>
+          this.#run(dashboardUser, request, response, true),
+        );
+      case 'POST /api/deed':
+        return this.#withUser(request, response, (dashboardUser) =>
+          this.#run(dashboardUser, request, response, false),
+        );
+      default:
+        request.resume();
+        return sendJson(response, 404, { message: 'There is no such thing here.' });
+    }
+  }
+
+  async #signIn(request: IncomingMessage, response: ServerResponse): Promise<void> {
+    const { secret } = (await readJsonBody(request)) as { secret?: unknown };
+    const from = request.socket.remoteAddress ?? '';
+    if (!this.#mayTry(from)) return sendJson(response, 429, { message: TOO_MANY_GUESSES });
+    const key = typeof secret === 'string' ? await this.#options.authenticator.signIn(secret) : undefined;
+    if (key !== undefined) {
+      this.#rememberKey(key);
+      return sendJson(response, 200, { key });
+    }
+    this.#rateLimiter.recordFailure(from);
+    return sendError(response, new HoldfastError('SIGN_IN_REFUSED'));
+  }
+
+  async #withUser(
+    request: IncomingMessage,
+    response: ServerResponse,
+    serve: (dashboardUser: DashboardUser) => Promise<void>,
+  ): Promise<void> {
+    const from = request.socket.remoteAddress ?? '';
+    const [, key] = /^Bearer (\S{1,200})$/.exec(request.headers.authorization ?? '') ?? [];
+    // Known keys bypass the rate limit, so that an attacker cannot lock out signed-in users.
+    if (!this.#knownKeys.has(key ?? '') && !this.#mayTry(from))
+      return sendJson(response, 429, { message: TOO_MANY_GUESSES });
+    const dashboardUser = key === undefined ? undefined : await this.#options.authenticator.userOf(key);
+    if (dashboardUser && key !== undefined) {
+      this.#rememberKey(key);
+      return serve(dashboardUser);
+    }
+    this.#knownKeys.delete(key ?? '');
+    request.resume();
+    if (key !== undefined) this.#rateLimiter.recordFailure(from);
+    return sendError(response, new HoldfastError('SIGN_IN_REFUSED'));
+  }
+
+  /** Applies the rate limit, except on loopback, where all clients share an address and no daemon is queried. */
+  #mayTry(from: string): boolean {
+    return this.#options.entrance === 'open' || this.#rateLimiter.mayTry(from);
+  }
+
+  #rememberKey(key: string): void {
+    this.#knownKeys.add(key);
+    const [oldest] = this.#knownKeys;
+    if (this.#knownKeys.size > MAX_KNOWN_KEYS && oldest !== undefined) this.#knownKeys.delete(oldest);
+  }
+
+  async #run(
+    dashboardUser: DashboardUser,
+    request: IncomingMessage,
+    response: ServerResponse,
+    isForecast: boolean,
+  ): Promise<void> {
+    const args = actionArguments(parseAction(await readJsonBody(request)));
+    const feed = this.#options.feedOf(dashboardUser);
+    const environment = {
+      HOLDFAST_SOCKET: feed.socket,
+      ...(dashboardUser.token === undefined ? {} : { HOLDFAST_TOKEN: dashboardUser.token }),
+    };
+    const result = await this.#options.runner.run(isForecast ? [...args, '--dry-run'] : args, environment);
+    return sendJson(response, 200, { command: commandText(args), ...result });
+  }
+
+  async #stream(dashboardUser: DashboardUser, response: ServerResponse): Promise<void> {
+    if (this.#streams.size >= MAX_STREAMS) this.#slowest()?.destroy();
+    response.writeHead(200, { 'content-type': 'text/event-stream' });
+    this.#streams.add(response);
+    const keepAlive = setInterval(() => this.#write(response, ': here\n\n'), KEEP_ALIVE_MS);
+    const user = JSON.stringify({ user: dashboardUser.user, others: this.#options.others() });
+    this.#write(response, `event: visitor\ndata: ${user}\n\n`);
+    const unsubscribe = this.#options.feedOf(dashboardUser).subscribe(({ kind, value }: FeedItem) => {
+      this.#write(response, `event: ${kind}\ndata: ${JSON.stringify(value)}\n\n`);
+      if (kind === 'refused') response.end();
+    });
+    response.once('close', () => {
+      clearInterval(keepAlive);
+      unsubscribe();
+      this.#streams.delete(response);
+    });
+  }
+
+  /** Writes to a stream, or drops a client that reads too slowly. It reconnects and gets the latest state. */
+  #write(response: ServerResponse, text: string): void {
+    if (response.writableLength > BACKLOG_LIMIT_BYTES) response.destroy();
+    else response.write(text);
+  }
+
+  #slowest(): ServerResponse | undefined {
+    const streams = [...this.#streams];
+    const most = Math.max(...streams.map(({ writableLength }) => writableLength));
+    return streams.find(({ writableLength }) => writableLength === most);
+  }
+
+  #sendFile(request: IncomingMessage, response: ServerResponse, { type, body, tag }: StaticFile): void {
+    request.resume();
+    if (request.method !== 'GET' && request.method !== 'HEAD') {
+      sendText(response, 405, 'Only GET.');
+      return;
+    }
+    response.setHeader('cache-control', 'no-cache');
+    response.setHeader('etag', tag);
+    if (request.headers['if-none-match'] === tag) return void response.writeHead(304).end();
+    response.writeHead(200, { 'content-type': type, 'content-length': body.length });
+    response.end(request.method === 'HEAD' ? undefined : body);
+  }
+
+  /** Returns false for a cross-origin browser request. Other clients send no origin and are not open to CSRF. */
+  #isSameOrigin({ headers }: IncomingMessage): boolean {
+    const { origin } = headers;
+    if (origin === undefined) return ['same-origin', undefined].includes(headers['sec-fetch-site'] as never);
+    return origin.replace(/^https?:\/\//, '') === headers.host;
+  }
+
+  #setSecurityHeaders(response: ServerResponse): void {
+    response.setHeader('content-security-policy', contentPolicy(this.#options.others()));
+    for (const [name, value] of SECURITY_HEADERS) response.setHeader(name, value);
+  }
+}
+
+const TOO_MANY_GUESSES = 'Too many wrong keys came from this address. Wait a minute.';
+const SECURITY_HEADERS = [
+  ['cache-control', 'no-store'],
+  ['x-content-type-options', 'nosniff'],
+  ['x-frame-options', 'DENY'],
+  ['referrer-policy', 'no-referrer'],
+  ['cross-origin-opener-policy', 'same-origin'],
+] as const;
+
+/** Returns a CSP that allows only the dashboard's own files and connections to nodes, with no eval or framing. */
+function contentPolicy(others: readonly string[]): string {
+  return [
+    "default-src 'none'",
+    "script-src 'self'",
+    "style-src 'self'",
+    "img-src 'self'",
+    `connect-src ${["'self'", ...others].join(' ')}`,
+    "base-uri 'none'",
+    "form-action 'none'",
+    "frame-ancestors 'none'",
+    "require-trusted-types-for 'script'",
+  ].join('; ');
+}
+
+function sendText(response: ServerResponse, status: number, text: string): void {
+  response.writeHead(status, { 'content-type': 'text/plain; charset=utf-8' }).end(`${text}\n`);
+}
+
+async function sendJson(response: ServerResponse, status: number, value: unknown): Promise<void> {
+  response.writeHead(status, { 'content-type': 'application/json' }).end(JSON.stringify(value));
+}
+
+function sendError(response: ServerResponse, error: unknown): Promise<void> {
+  if (response.headersSent) {
+    response.destroy();
+    return Promise.resolve();
+  }
+  if (!(error instanceof HoldfastError))
+    return sendJson(response, 500, { message: error instanceof Error ? error.message : String(error) });
+  const { code, message, why, action } = error;
+  const status = { SIGN_IN_REFUSED: 401, TOO_MANY_REQUESTS: 503, REQUEST_TOO_LARGE: 413 }[code as string];
+  return sendJson(response, status ?? 400, { code, message, why, action });
+}

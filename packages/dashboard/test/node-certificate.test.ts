@@ -1,0 +1,147 @@
+import { X509Certificate } from 'node:crypto';
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { createServer } from 'node:https';
+import type { AddressInfo } from 'node:net';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { checkServerIdentity, connect, type PeerCertificate } from 'node:tls';
+import type { PageAuthority } from '@holdfast/client';
+import { HoldfastError } from '@holdfast/model';
+import { afterEach, beforeEach, expect, it } from 'vitest';
+import { makeCertificate, type ServerCertificate } from '../src/server/make-certificate.ts';
+import { nodeCertificate } from '../src/server/node-certificate.ts';
+
+let directory = '';
+beforeEach(() => {
+  directory = mkdtempSync(join(tmpdir(), 'holdfast-certificate-'));
+});
+afterEach(() => rmSync(directory, { recursive: true, force: true }));
+
+/** Returns the certificate path of a node. Each node has its own state directory. */
+function fileOf(member: string): string {
+  const own = join(directory, encodeURIComponent(member));
+  mkdirSync(own, { recursive: true });
+  return join(own, 'dashboard.pem');
+}
+
+/** Fakes a cluster that keeps the first proposed CA. `certificateOf` returns the certificate of a node's dashboard. */
+function cluster(problem?: HoldfastError) {
+  let known: PageAuthority | undefined;
+  const client = {
+    pageAuthority: async (proposed: PageAuthority) => {
+      if (problem) throw problem;
+      known ??= proposed;
+      return known;
+    },
+  };
+  const certificateOf = (
+    name: string,
+    others: readonly string[] = [],
+    { file = name, present }: { readonly file?: string; readonly present?: ServerCertificate } = {},
+  ) =>
+    nodeCertificate(client, fileOf(file), {
+      name,
+      present,
+      others: async () => others,
+    });
+  const end = () => {
+    known = undefined;
+  };
+  return { certificateOf, authority: () => known!, end };
+}
+
+/** Returns true if a TLS client that trusts only `ca` accepts the certificate `served` for `host`. */
+async function trusts(ca: string, served: ServerCertificate, host: string): Promise<boolean> {
+  const server = createServer(served).listen(0, '127.0.0.1');
+  await new Promise((resolve) => server.once('listening', resolve));
+  const { port } = server.address() as AddressInfo;
+  try {
+    return await new Promise((resolve) => {
+      const isHost = (_: string, certificate: PeerCertificate) => checkServerIdentity(host, certificate);
+      const socket = connect({ port, host: '127.0.0.1', ca, checkServerIdentity: isHost });
+      socket.once('secureConnect', () => resolve(true)).once('error', () => resolve(false));
+      socket.once('secureConnect', () => socket.destroy());
+    });
+  } finally {
+    server.close();
+  }
+}
+
+it('the certificate is signed by the single cluster CA, so a browser needs to trust nothing else', async () => {
+  const { certificateOf, authority } = cluster();
+  const names = ['n1.example.com', 'n2.example.com', 'fe80::1:2', '127.0.0.1'];
+  for (const name of names) {
+    const served = await certificateOf(name, names);
+    const certificate = new X509Certificate(served.cert);
+    expect(certificate.verify(new X509Certificate(authority().certificate).publicKey)).toBe(true);
+    expect([name, await trusts(authority().certificate, served, name)]).toEqual([name, true]);
+    expect(await certificateOf(name)).toEqual(served);
+  }
+  expect(statSync(fileOf('n1.example.com')).mode & 0o777).toBe(0o600);
+  expect(readFileSync(join(fileOf('n1.example.com'), '../dashboard-authority.pem'), 'utf8')).toBe(
+    authority().certificate,
+  );
+});
+
+it('the CA has name constraints, so it cannot be used to impersonate other sites', async () => {
+  const { certificateOf, authority } = cluster();
+  await certificateOf('10.0.0.1');
+  const { certificate, key } = authority();
+  const issuer = { cert: certificate, key };
+  const days = { notBeforeMs: Date.now() - 1000, notAfterMs: Date.now() + 86_400_000 };
+  const passes = (host: string) =>
+    trusts(certificate, makeCertificate({ names: [host], issuer, ...days }), host);
+  expect(await passes('10.0.0.77')).toBe(true);
+  for (const host of ['10.0.1.1', 'bank.example', '2001:db8::1']) expect(await passes(host)).toBe(false);
+  // A node outside the name constraints gets a self-signed certificate.
+  const other = new X509Certificate((await certificateOf('192.168.1.1')).cert);
+  expect(other.verify(other.publicKey)).toBe(true);
+});
+
+it('the certificate is self-signed, temporarily without a leader and until it expires with older nodes', async () => {
+  const leaderless = cluster(new HoldfastError('NO_LEADER'));
+  const first = await leaderless.certificateOf('10.0.0.1');
+  expect((await leaderless.certificateOf('10.0.0.1')).cert).not.toBe(first.cert);
+  const older = cluster(new HoldfastError('REQUEST_INVALID', { problem: 'there is no such thing' }));
+  const kept = await older.certificateOf('10.0.0.1');
+  // The self-signed certificate is kept, because a user may have made a browser trust it.
+  expect(await cluster().certificateOf('10.0.0.1')).toEqual(kept);
+});
+
+it('the certificate is reissued when the CA is replaced, also for hosts that the old CA did not cover', async () => {
+  const { certificateOf, authority, end } = cluster();
+  const near = await certificateOf('10.0.0.1');
+  const far = await certificateOf('192.168.1.1', []);
+  const before = authority().certificate;
+  expect([await trusts(before, near, '10.0.0.1'), await trusts(before, far, '192.168.1.1')]).toEqual([
+    true,
+    false,
+  ]);
+  end();
+  for (const name of ['10.0.0.1', '192.168.1.1']) {
+    const served = await certificateOf(name, ['10.0.0.1', '192.168.1.1']);
+    expect(await trusts(authority().certificate, served, name)).toBe(true);
+    expect(await trusts(before, served, name)).toBe(false);
+  }
+});
+
+it('the current certificate is kept while the cluster is unavailable', async () => {
+  const { certificateOf } = cluster();
+  const signed = await certificateOf('10.0.0.1');
+  const leaderless = cluster(new HoldfastError('NO_LEADER'));
+  expect(await leaderless.certificateOf('10.0.0.1')).toEqual(signed);
+  const present = await leaderless.certificateOf('10.0.0.2');
+  expect(await leaderless.certificateOf('10.0.0.2', [], { present })).toBe(present);
+  const next = await cluster().certificateOf('10.0.0.2', [], { present });
+  expect(next.cert).not.toBe(present.cert);
+});
+
+it('the certificate is regenerated for a different name or a damaged file', async () => {
+  const { certificateOf } = cluster();
+  const before = await certificateOf('n1.example.com', [], { file: 'page' });
+  const after = await certificateOf('n2.example.com', [], { file: 'page' });
+  expect(after.cert).not.toBe(before.cert);
+  writeFileSync(fileOf('page'), 'nonsense');
+  const { cert } = await certificateOf('n2.example.com', [], { file: 'page' });
+  expect(new X509Certificate(cert).checkHost('n2.example.com')).toBe('n2.example.com');
+});

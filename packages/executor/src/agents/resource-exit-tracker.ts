@@ -1,0 +1,98 @@
+import { ocfEnvironment, pidFileOf } from '@holdfast/formats';
+import { OCF, OP_STATUS } from '@holdfast/model';
+import type { AgentResult, AgentRun } from '@holdfast/ports';
+import type { SpawnerClient } from '../spawner/spawner-client.ts';
+import type { MetadataCache } from './metadata-cache.ts';
+
+export interface ResourceExitTrackerOptions {
+  readonly spawner: SpawnerClient;
+  readonly metadata: MetadataCache;
+  /** Called when a resource's main process has exited and no operation on the resource is in flight. */
+  readonly onEnded: (resource: string) => void;
+}
+
+/** Operations after which the service is no longer expected to run on this node. */
+const STOPPING_OPERATIONS: ReadonlySet<string> = new Set(['stop', 'migrate_to']);
+/** Milliseconds for which an observed exit can replace a monitor. Short, since a manual start may follow. */
+const FRESH_MS = 1000;
+
+/**
+ * Watches the main process of each resource whose agent declares a pid file. An exit only triggers an immediate monitor
+ * and is not itself a failure, because processes are also replaced on purpose.
+ */
+export class ResourceExitTracker {
+  readonly #options: ResourceExitTrackerOptions;
+  /** Resources with an operation in flight. The value is true if the process exited during the operation. */
+  readonly #busy = new Map<string, boolean>();
+  /** The latest run of each resource whose watch is still being set up. */
+  readonly #following = new Map<string, AgentRun>();
+  /** Processes that have exited and have not been replaced, by resource. */
+  readonly #exited = new Map<string, { readonly pid: number; readonly atMs: number }>();
+
+  constructor(options: ResourceExitTrackerOptions) {
+    this.#options = options;
+    options.spawner.onProcessEnded = ({ resource, pid }) => this.#processExited(resource, pid);
+  }
+
+  /**
+   * Records the start of an operation, and stops watching unless it is a monitor, because other operations may stop the
+   * process on purpose. Returns the pid of the main process if it has just exited and the pid file still names it.
+   */
+  operationStarted({ resource, operation }: AgentRun): number | undefined {
+    const gone = this.#exited.get(resource);
+    this.#exited.delete(resource);
+    this.#busy.set(resource, false);
+    this.#following.delete(resource);
+    if (operation !== 'monitor') this.#options.spawner.watch(resource, undefined);
+    return gone && performance.now() - gone.atMs < FRESH_MS ? gone.pid : undefined;
+  }
+
+  /** Records the result of an operation. The caller delivers that result in the same event loop turn. */
+  operationFinished(run: AgentRun, result: Pick<AgentResult, 'opStatus' | 'rcCode'>): void {
+    const { resource } = run;
+    const exitedMeanwhile = this.#busy.get(resource) === true;
+    this.#busy.delete(resource);
+    if (shouldStopWatching(run, result)) {
+      this.#options.spawner.watch(resource, undefined);
+      return;
+    }
+    // Trigger another monitor: this one may have checked before the exit, or may have been killed.
+    if (exitedMeanwhile) setImmediate(() => this.#processExited(resource));
+    void this.#follow(run);
+  }
+
+  #processExited(resource: string, pid?: number): void {
+    if (this.#busy.has(resource)) {
+      this.#busy.set(resource, true);
+      return;
+    }
+    if (pid !== undefined) this.#exited.set(resource, { pid, atMs: performance.now() });
+    this.#options.onEnded(resource);
+  }
+
+  async #follow(run: AgentRun): Promise<void> {
+    const { metadata, spawner } = this.#options;
+    this.#following.set(run.resource, run);
+    const described = await metadata.read(run);
+    // A newer operation has started in the meantime and may have stopped the service.
+    if (this.#following.get(run.resource) !== run) return;
+    this.#following.delete(run.resource);
+    if (described === undefined) return;
+    const pidFile = pidFileOf(described, { ...spawner.baseEnvironment, ...ocfEnvironment(run) });
+    if (pidFile !== undefined) spawner.watch(run.resource, pidFile);
+  }
+}
+
+/**
+ * Returns true if there is no process left to watch. An operation without a result, or a failed notify, does not show
+ * that the service has stopped.
+ */
+function shouldStopWatching(
+  { operation }: AgentRun,
+  { opStatus, rcCode }: Pick<AgentResult, 'opStatus' | 'rcCode'>,
+): boolean {
+  if (STOPPING_OPERATIONS.has(operation)) return true;
+  const isDone = opStatus === OP_STATUS.done;
+  if (operation === 'start') return !isDone || rcCode !== OCF.ok;
+  return operation === 'monitor' && isDone && rcCode === OCF.notRunning;
+}

@@ -1,0 +1,73 @@
+import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { logWarning } from './log-warning.ts';
+import { listProcesses } from './marked-processes.ts';
+import { prestartMark } from './spawn-protocol.ts';
+
+/**
+ * On-disk records of in-flight operations: one file per operation mark, containing the pid. If a spawner is killed
+ * together with its daemon, the next one uses them to find the orphans. Otherwise an orphaned start could complete
+ * after the new daemon's probe, when the service already runs on another node.
+ *
+ * Disk errors are logged but not fatal: no agent can run without the spawner, and a restart would hit the same disk.
+ * The daemon exits when its own store fails.
+ */
+export class OperationJournal {
+  readonly #directory: string;
+
+  /** Creates the directory if it is missing. */
+  constructor(directory: string) {
+    this.#directory = directory;
+    tryOrWarn('no operation can be noted', () => mkdirSync(directory, { recursive: true, mode: 0o750 }));
+  }
+
+  /** Records an operation before it is spawned, since the spawner may be killed before it can write the pid. */
+  recordPending(mark: string): void {
+    this.#write(mark, '');
+  }
+
+  recordStarted(mark: string, pid: number): void {
+    this.#write(mark, String(pid));
+  }
+
+  #write(mark: string, text: string): void {
+    tryOrWarn(`operation ${mark} is not noted`, () => writeFileSync(join(this.#directory, mark), text));
+  }
+
+  remove(mark: string): void {
+    tryOrWarn(`the note of operation ${mark} stays`, () =>
+      rmSync(join(this.#directory, mark), { force: true }),
+    );
+  }
+
+  /**
+   * Returns the marks of operations whose agent process is still running, and removes the other records: processes left
+   * by a finished operation are services. If no pid was recorded, any process with the mark counts as the operation.
+   */
+  findOrphans(): string[] {
+    const all = listProcesses() ?? [];
+    const processes = new Map(all.map((entry) => [entry.pid, entry]));
+    const marks =
+      tryOrWarn('operations left running are not known', () => readdirSync(this.#directory)) ?? [];
+    return marks.filter((mark) => {
+      const note = () => readFileSync(join(this.#directory, mark), 'utf8');
+      const pid = tryOrWarn(`the note of operation ${mark} is lost`, note) ?? '';
+      const entry = pid === '' ? all.find((each) => each.mark === mark) : processes.get(Number(pid));
+      const runs =
+        entry !== undefined &&
+        (entry.mark === mark || entry.mark === prestartMark(mark) || entry.uninterruptible);
+      if (!runs) this.remove(mark);
+      return runs;
+    });
+  }
+}
+
+/** Runs a file operation. On error, logs a warning and returns undefined. */
+function tryOrWarn<T>(consequence: string, act: () => T): T | undefined {
+  try {
+    return act();
+  } catch (error) {
+    logWarning(`${consequence}: ${(error as Error).message}`);
+    return undefined;
+  }
+}

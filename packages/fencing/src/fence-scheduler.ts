@@ -1,0 +1,274 @@
+import type { FencingLevel } from '@holdfast/model';
+import { NEVER } from '@holdfast/ports';
+import { BackOff, type TriedOrder } from './back-off.ts';
+import { type FenceDevice, targetCheck, targetName } from './fence-device.ts';
+import { FenceLifecycle } from './fence-machine.ts';
+import type { ProofMethod } from './fence-proof.ts';
+import { type FenceOrder, FenceRequest } from './fence-request.ts';
+import type { FenceStep } from './fence-steps.ts';
+import { type DeviceLevel, levelsFor } from './fence-topology.ts';
+import { readDelayByTarget } from './pcmk-parameters.ts';
+
+/** A fence agent run that the caller must execute. */
+export interface FenceAttempt {
+  readonly attemptId: number;
+  /** The node that runs the agent; empty for the caller's own node. */
+  readonly host: string;
+  readonly target: string;
+  readonly targetIncarnation: number;
+  readonly device: FenceDevice;
+  readonly agentAction: string;
+  /** The device's name for the target. */
+  readonly targetName: string;
+  /** The query to run first to verify that the device controls the target; absent if none is needed. */
+  readonly targetCheck?: 'list' | 'status';
+  readonly timeoutMs: number;
+  /** The fencing method that is confirmed if this run succeeds; absent if further steps are needed. */
+  readonly proves?: ProofMethod;
+}
+
+/** The result of a fence request. Only `ok` confirms that the target is fenced. */
+export interface FenceOutcome {
+  readonly order: FenceOrder;
+  readonly ok: boolean;
+  readonly method: ProofMethod;
+  readonly device: string;
+  readonly reason: string;
+  /** Time from the first agent run of the final level to the result; absent if unknown. Milliseconds. */
+  readonly tookMs?: number;
+}
+
+/** Options of a `FenceScheduler`. */
+export interface FenceSchedulerOptions {
+  /** Generator of random numbers in [0, 1), for `pcmk_delay_max`. */
+  readonly random: () => number;
+  /** Initial backoff after a failed request; doubles with each failure. Milliseconds, default 500. */
+  readonly backOffMs?: number;
+  /** Maximum backoff. Milliseconds, default 30,000. */
+  readonly backOffMaxMs?: number;
+  /** Grace period after an agent's timeout before its result counts as lost. Milliseconds, default 2,000. */
+  readonly answerGraceMs?: number;
+  /** False if the caller's own delay replaces `pcmk_delay_base` and `pcmk_delay_max`. Default: true. */
+  readonly deviceDelays?: boolean;
+  /** Returns the nodes that can run a step against a target, best first. Default: the caller's own node. */
+  readonly hostsOf?: (step: FenceStep, target: string) => readonly string[];
+}
+
+interface Running {
+  readonly request: FenceRequest;
+  readonly device: string;
+  readonly host: string;
+  readonly deadlineMs: number;
+  /** Time at which the agent's own timeout expires. */
+  readonly timeoutAtMs: number;
+}
+
+const CALLER: readonly string[] = [''];
+
+/** Schedules a leader's fence requests: delays, retries, action limits and backoff. No I/O or clock. */
+export class FenceScheduler {
+  readonly #options: Required<FenceSchedulerOptions>;
+  #devices: readonly FenceDevice[] = [];
+  #levels: readonly FencingLevel[] = [];
+  readonly #requests = new Map<string, FenceRequest>();
+  readonly #running = new Map<number, Running>();
+  /** Per-target backoff after failed requests. */
+  readonly backOff: BackOff;
+  #outcomes: FenceOutcome[] = [];
+  #nextAttempt = 1;
+
+  constructor(options: FenceSchedulerOptions) {
+    this.#options = {
+      backOffMs: 500,
+      backOffMaxMs: 30_000,
+      answerGraceMs: 2000,
+      deviceDelays: true,
+      hostsOf: () => CALLER,
+      ...options,
+    };
+    this.backOff = new BackOff(this.#options.backOffMs, this.#options.backOffMaxMs);
+  }
+
+  /** Applies a new configuration. Backoff is reset only for targets whose devices or levels changed. */
+  configure(devices: readonly FenceDevice[], levels: readonly FencingLevel[]): void {
+    if (this.#devices === devices && this.#levels === levels) return;
+    this.#devices = devices;
+    this.#levels = levels;
+    this.backOff.reconfigured((tried) => this.levelsOf(tried));
+  }
+
+  get configured(): boolean {
+    return this.#devices.length > 0;
+  }
+
+  /** Returns the orders of all unfinished requests. */
+  pending(): readonly FenceOrder[] {
+    return [...this.#requests.values()].map(({ order }) => order);
+  }
+
+  isPending(target: string): boolean {
+    return this.#requests.has(target);
+  }
+
+  /** Returns the action of the pending request for a target, or undefined if there is none. */
+  pendingAction(target: string): FenceOrder['action'] | undefined {
+    return this.#requests.get(target)?.order.action;
+  }
+
+  /** Returns the earliest time at which fencing of the target may be retried. */
+  retryAtMs(target: string): number {
+    return this.backOff.retryAtMs(target);
+  }
+
+  /** Starts a fence request. Returns false if the target already has one or is in backoff. */
+  request(
+    order: FenceOrder,
+    attributes: ReadonlyMap<string, string>,
+    nowMs: number,
+    lifecycle = new FenceLifecycle(),
+  ): boolean {
+    if (this.#requests.has(order.target) || this.retryAtMs(order.target) > nowMs) return false;
+    const { target, action } = order;
+    const tried = { target, action, attributes };
+    const levels = this.levelsOf(tried);
+    const request = new FenceRequest(order, lifecycle, {
+      levels,
+      hostsOf: (step) => this.#options.hostsOf(step, target),
+      notBeforeMs: nowMs + order.delayMs + this.#deviceDelayMs(order, levels),
+    });
+    this.backOff.recordAttempt(tried, levels);
+    this.#requests.set(target, request);
+    this.#finishIfDone(request, nowMs);
+    return true;
+  }
+
+  /** Cancels a request, because the target is confirmed down by other means or leadership was lost. */
+  cancel(target: string): void {
+    this.#requests.delete(target);
+    for (const [id, running] of this.#running) {
+      if (running.request.order.target === target) this.#running.delete(id);
+    }
+  }
+
+  /** Clears the failure history of a target, as an operator's cleanup does. */
+  clearFailures(target: string): void {
+    this.backOff.forget(target);
+  }
+
+  /** Returns the agent runs that are due, and marks them as running. */
+  takeAttempts(nowMs: number): FenceAttempt[] {
+    const attempts: FenceAttempt[] = [];
+    for (const request of [...this.#requests.values()]) {
+      for (let { step } = request; request.lifecycle.can('run') && step; step = request.step) {
+        if (request.notBeforeMs > nowMs || !this.#isBelowActionLimit(step.device)) break;
+        const host = request.nextHost();
+        if (host === undefined) request.unrunnable();
+        else attempts.push(this.#startAttempt(request, step, host, nowMs));
+      }
+      this.#finishIfDone(request, nowMs);
+    }
+    return attempts;
+  }
+
+  #startAttempt(
+    request: FenceRequest,
+    { device, action }: FenceStep,
+    host: string,
+    nowMs: number,
+  ): FenceAttempt {
+    const { target, targetIncarnation } = request.order;
+    const { agentAction, timeoutMs } = device.actions[action];
+    const attemptId = this.#nextAttempt++;
+    const timeoutAtMs = nowMs + timeoutMs;
+    const deadlineMs = timeoutAtMs + this.#options.answerGraceMs;
+    this.#running.set(attemptId, { request, device: device.id, host, deadlineMs, timeoutAtMs });
+    const proves = request.completes && action !== 'on';
+    request.markStarted(host, nowMs);
+    const check = targetCheck(device, target);
+    return {
+      attemptId,
+      host,
+      target,
+      targetIncarnation,
+      device,
+      agentAction,
+      targetName: targetName(device, target),
+      ...(check === undefined ? {} : { targetCheck: check }),
+      timeoutMs,
+      ...(proves ? { proves: request.method } : {}),
+    };
+  }
+
+  /** Handles the result of an attempt. Late results are ignored, as they say nothing about a newer request. */
+  handleResult(attemptId: number, ok: boolean, problem: string, nowMs: number): void {
+    const running = this.#running.get(attemptId);
+    if (!running) return;
+    this.#running.delete(attemptId);
+    const { request, host, timeoutAtMs } = running;
+    // A node that was to fence itself but still responds has not been fenced.
+    const alive = ok && host === request.order.target && request.order.action !== 'on';
+    request.recordResult(ok && !alive, alive ? `${host} still answers` : problem, nowMs >= timeoutAtMs);
+    this.#finishIfDone(request, nowMs);
+  }
+
+  /** Returns whether the target is fencing itself, so that it may restart before any result arrives. */
+  isSelfFencing(target: string): boolean {
+    for (const { request, host } of this.#running.values())
+      if (host === target && request.order.target === target) return true;
+    return false;
+  }
+
+  /** Returns the devices that an order would use, grouped by level. */
+  levelsOf(tried: TriedOrder): DeviceLevel[] {
+    return levelsFor({ ...tried, levels: this.#levels, devices: this.#devices });
+  }
+
+  /** Fails the attempts whose results are overdue. */
+  tick(nowMs: number): void {
+    for (const [id, { deadlineMs }] of [...this.#running]) {
+      if (deadlineMs <= nowMs) this.handleResult(id, false, 'the fence agent gave no answer in time', nowMs);
+    }
+  }
+
+  takeOutcomes(): readonly FenceOutcome[] {
+    const outcomes = this.#outcomes;
+    if (outcomes.length > 0) this.#outcomes = [];
+    return outcomes;
+  }
+
+  nextDeadlineMs(): number {
+    let soonestMs = NEVER;
+    for (const { deadlineMs } of this.#running.values()) soonestMs = Math.min(soonestMs, deadlineMs);
+    for (const request of this.#requests.values()) {
+      if (!request.lifecycle.can('run') || !request.step) continue;
+      if (this.#isBelowActionLimit(request.step.device)) soonestMs = Math.min(soonestMs, request.notBeforeMs);
+    }
+    return soonestMs;
+  }
+
+  #isBelowActionLimit(device: FenceDevice): boolean {
+    if (device.actionLimit < 0) return true;
+    let count = 0;
+    for (const running of this.#running.values()) if (running.device === device.id) count++;
+    return count < Math.max(1, device.actionLimit);
+  }
+
+  #deviceDelayMs(order: FenceOrder, levels: readonly (readonly FenceDevice[])[]): number {
+    const first = levels[0]?.[0];
+    if (!first || order.action === 'on' || !this.#options.deviceDelays) return 0;
+    const baseMs = readDelayByTarget(first.delayBase, order.target);
+    return baseMs + Math.max(0, first.delayMaxMs - baseMs) * this.#options.random();
+  }
+
+  #finishIfDone(request: FenceRequest, nowMs: number): void {
+    const { order } = request;
+    if (!request.isFinished || this.#requests.get(order.target) !== request) return;
+    const ok = request.lifecycle.state === 'proven';
+    this.#requests.delete(order.target);
+    if (ok) this.backOff.forget(order.target);
+    else this.backOff.failed(order.target, nowMs);
+    const reason = ok ? 'the device confirmed it' : request.problem;
+    const tookMs = Math.round(nowMs - request.startedAtMs);
+    this.#outcomes.push({ order, ok, method: request.method, device: request.devices, reason, tookMs });
+  }
+}

@@ -1,0 +1,40 @@
+import { entityId, HoldfastError } from '@holdfast/model';
+import type { ParsedStatement, Statement } from '../crm-syntax/statement.ts';
+import { keyOf } from './statement-objects.ts';
+
+/** Statement kinds that may be repeated, because each occurrence adds to the previous ones. */
+const CUMULATIVE_KINDS: ReadonlySet<Statement['kind']> = new Set([
+  'options',
+  'resource-defaults',
+  'operation-defaults',
+  'fencing-topology',
+  'monitor',
+]);
+
+/**
+ * Rejects conflicting definitions of one object in an input, since one would be lost. Identical ones are allowed.
+ * @throws HoldfastError CONFIG_SYNTAX at the second definition
+ */
+export function rejectDuplicates(statements: readonly ParsedStatement[]): void {
+  const seen = new Map<string, { readonly text: string; readonly line: number }>();
+  for (const { statement, position } of statements)
+    for (const { key, value } of objectsOf(statement)) {
+      const text = JSON.stringify(value);
+      const first = seen.get(key);
+      if (first && first.text !== text) {
+        const problem = `${key} stands in this text twice, first in line ${first.line}`;
+        throw new HoldfastError('CONFIG_SYNTAX', { problem }, position);
+      }
+      seen.set(key, { text, line: position.line });
+    }
+}
+
+/** Returns the top-level objects that a statement defines. Members nested in XML may also have their own statements. */
+function objectsOf(statement: Statement): readonly { readonly key: string; readonly value: unknown }[] {
+  if (statement.kind !== 'xml')
+    return CUMULATIVE_KINDS.has(statement.kind) ? [] : [{ key: keyOf(statement), value: statement }];
+  return statement.entities.map((entity) => {
+    const key = entity.kind === 'node' ? `node ${entity.value.name}` : entityId(entity);
+    return { key, value: entity };
+  });
+}

@@ -1,0 +1,123 @@
+import { type DataPosition, dataPositionFromText, dataPositionToText } from './data-position.ts';
+import { decodeKeyValues, encodeKeyValues } from './key-value-encoding.ts';
+import { type MemberView, memberViewFromText, memberViewToText } from './member-view.ts';
+
+/**
+ * Role of a database instance: `primary` accepts writes; `replica` replicates or is ready to; `building` is being
+ * cloned from another instance; `stopped` has data but no running server, so it acknowledges nothing; `empty` has no
+ * data.
+ */
+export type ReplicaRole = 'primary' | 'replica' | 'building' | 'stopped' | 'empty';
+const ROLES: readonly ReplicaRole[] = ['primary', 'replica', 'building', 'stopped', 'empty'];
+
+/** The state that one instance of a replicated database reports about itself. */
+export interface CopyReport {
+  /** Name of the cluster node that hosts the instance. */
+  readonly node: string;
+  readonly role: ReplicaRole;
+  /** Absent if the instance has no data or its position is unknown. */
+  readonly position?: DataPosition;
+  /** The position as the database's own tools print it. */
+  readonly shown?: string;
+  /** Unit of positions and of `lag`. @default `bytes` */
+  readonly unit?: 'bytes' | 'transactions';
+  /** Address at which other instances and tools reach the database server. */
+  readonly address?: string;
+  /** The node that this replica currently replicates from. */
+  readonly upstream?: string;
+  /** Amount of upstream changes not yet applied, as of the last known upstream position. */
+  readonly lag?: bigint;
+  /** Age in milliseconds of the newest applied change if newer changes exist, otherwise 0. */
+  readonly lagMs?: number;
+  /** `waits` for a synchronous replica (the primary waits for it on commit), `follows` for an asynchronous one. */
+  readonly sync?: 'waits' | 'follows';
+  /** Time of the report by the reporting node's clock, in epoch milliseconds. */
+  readonly atMs: number;
+  /**
+   * Set if replication was stopped before `position` was read. It stays stopped while the record has this revision.
+   * Only such reports count for a promotion.
+   */
+  readonly cutAt?: number;
+  /** The replica may have lost commits that it acknowledged, so its position proves nothing about the primary. */
+  readonly incomplete?: true;
+  /** The replica does not apply the changes that it has received, so it cannot be promoted. */
+  readonly stalled?: true;
+  /** Identifies the replication session for which the report is valid. The agent chooses the value. */
+  readonly session?: string;
+  /** Settings that take effect at the next server start, as `NAME=VALUE`, or `NAME` if the value is secret. */
+  readonly pendingRestart?: readonly string[];
+  /** A pending setting is lower than the running one, so the primary must apply it before its replicas can. */
+  readonly primaryFirst?: true;
+  /** Names of the replication slots that this server keeps for other nodes. */
+  readonly slots?: readonly string[];
+  /** Names of the primary's logical replication slots that the replicas are to synchronize. */
+  readonly failoverSlots?: readonly string[];
+  /** Present if the database elects its own primary: the cluster neither promotes nor demotes it. */
+  readonly replicaSet?: MemberView;
+  /** Human-readable reason why the replica is not replicating. */
+  readonly trouble?: string;
+}
+
+/** Encodes a report as a node attribute value. */
+export function replicaReportToText(report: CopyReport): string {
+  const { role, position, shown, unit, address, upstream, lag, lagMs, sync, atMs, cutAt, trouble } = report;
+  return encodeKeyValues({
+    role,
+    position: position && dataPositionToText(position),
+    shown,
+    unit: unit === 'bytes' ? undefined : unit,
+    address,
+    upstream,
+    lag: lag?.toString(),
+    lagMs: lagMs?.toString(),
+    sync,
+    atMs: String(atMs),
+    cutAt: cutAt?.toString(),
+    incomplete: report.incomplete && '1',
+    stalled: report.stalled && '1',
+    session: report.session,
+    pendingRestart: report.pendingRestart?.join('\n') || undefined,
+    primaryFirst: report.primaryFirst && '1',
+    slots: report.slots?.join(',') || undefined,
+    failoverSlots: report.failoverSlots?.join(',') || undefined,
+    replicaSet: report.replicaSet && memberViewToText(report.replicaSet),
+    trouble,
+  });
+}
+
+/** Decodes a report. Returns undefined if the string is not one. */
+export function replicaReportFromText(node: string, text: string): CopyReport | undefined {
+  const { position, shown, unit, address, upstream, lag, lagMs, sync, atMs, cutAt, trouble, ...fields } =
+    decodeKeyValues(text);
+  const role = ROLES.find((each) => each === fields.role);
+  if (!role || !isCount(atMs)) return undefined;
+  const read = position === undefined ? undefined : dataPositionFromText(position);
+  const replicaSet = memberViewFromText(fields.replicaSet ?? '');
+  return {
+    node,
+    role,
+    atMs: Number(atMs),
+    ...(read ? { position: read } : {}),
+    ...(shown === undefined ? {} : { shown }),
+    ...(unit === 'transactions' ? { unit } : {}),
+    ...(address === undefined ? {} : { address }),
+    ...(upstream === undefined ? {} : { upstream }),
+    ...(isCount(lag) ? { lag: BigInt(lag) } : {}),
+    ...(isCount(lagMs) ? { lagMs: Number(lagMs) } : {}),
+    ...(sync === 'waits' || sync === 'follows' ? { sync } : {}),
+    ...(isCount(cutAt) ? { cutAt: Number(cutAt) } : {}),
+    ...(fields.incomplete === '1' ? { incomplete: true } : {}),
+    ...(fields.stalled === '1' ? { stalled: true } : {}),
+    ...(fields.session === undefined ? {} : { session: fields.session }),
+    ...(fields.pendingRestart ? { pendingRestart: fields.pendingRestart.split('\n') } : {}),
+    ...(fields.primaryFirst === '1' ? { primaryFirst: true } : {}),
+    ...(fields.slots ? { slots: fields.slots.split(',') } : {}),
+    ...(fields.failoverSlots ? { failoverSlots: fields.failoverSlots.split(',') } : {}),
+    ...(replicaSet ? { replicaSet } : {}),
+    ...(trouble === undefined ? {} : { trouble }),
+  };
+}
+
+function isCount(text: string | undefined): text is string {
+  return text !== undefined && /^\d+$/.test(text);
+}

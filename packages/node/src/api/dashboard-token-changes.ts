@@ -1,0 +1,54 @@
+import type { ApiRequest, ApiResponse } from '@holdfast/protocol';
+import type { NodeContext } from '../node-context.ts';
+import type { ReplicatedCommand } from '../replicated/command.ts';
+import { MAX_TOKENS } from '../replicated/dashboard-credentials.ts';
+import { refusal } from './refusal.ts';
+import type { Authorship } from './request-author.ts';
+
+type DashboardChange = Extract<
+  ApiRequest,
+  { kind: 'addPageToken' | 'revokePageToken' | 'pageAuthority' | 'endPageAuthority' }
+>;
+
+/** Lowest feature level that supports each kind of request. */
+const LEVELS: Readonly<Record<DashboardChange['kind'], number>> = {
+  addPageToken: 3,
+  revokePageToken: 3,
+  pageAuthority: 4,
+  endPageAuthority: 5,
+};
+
+/** Returns the log command for a change to the dashboard tokens or CA, or a response if no entry is to be written. */
+export function dashboardTokenCommand(
+  { replica }: Pick<NodeContext, 'replica'>,
+  request: DashboardChange,
+  author: Authorship,
+): ReplicatedCommand | ApiResponse {
+  const { featureLevel, pageTokens } = replica.state;
+  if (featureLevel < LEVELS[request.kind]) {
+    const problem = 'some members have an older version, which cannot keep that: upgrade them first';
+    return refusal('REQUEST_INVALID', { problem });
+  }
+  if (request.kind === 'addPageToken') {
+    if (pageTokens.isFull(author.atMs)) {
+      const problem = `${MAX_TOKENS} tokens are in use, and no more are kept: revoke one that nobody needs`;
+      return refusal('REQUEST_INVALID', { problem });
+    }
+    const token = { ...request.token, madeBy: author.by?.user ?? request.origin };
+    return { kind: 'pageToken', token, ...author };
+  }
+  if (request.kind === 'pageAuthority') {
+    // Dashboards request the CA repeatedly, so a log entry is written only if there is no current one.
+    const value = pageTokens.authorityAt(author.atMs);
+    return value ? { ok: true, value } : { kind: 'pageAuthority', authority: request.authority, ...author };
+  }
+  if (request.kind === 'endPageAuthority')
+    return pageTokens.authority
+      ? { kind: 'pageAuthorityEnd', ...author }
+      : refusal('NO_SUCH_OBJECT', { kind: 'authority', id: 'of the pages' });
+  const { id } = request;
+  const known = pageTokens.list.find((each) => each.id === id);
+  return known
+    ? { kind: 'pageTokenEnd', id, name: known.name, ...author }
+    : refusal('NO_SUCH_OBJECT', { kind: 'token', id });
+}

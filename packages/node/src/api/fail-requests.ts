@@ -1,0 +1,42 @@
+import type { ApiRequest, ApiResponse } from '@holdfast/protocol';
+import type { ReportRegistry } from '../leader/members/report-registry.ts';
+import { declarer } from '../member/declared-failure.ts';
+import { provesStopped } from '../member/operation-history.ts';
+import type { NodeContext } from '../node-context.ts';
+import { holdingSubject } from '../replicated/configuration-facts.ts';
+import { refusal } from './refusal.ts';
+
+/** A request to mark an instance on a node as failed. */
+export type FailRequest = Extract<ApiRequest, { kind: 'fail' }>;
+
+/** Lowest feature level at which every node understands the `fail` order. */
+const FAIL_ORDER_LEVEL = 4;
+
+/** Returns an error if the feature level is too low to send a `fail` order to another node. */
+export function failOrderProblem({ replica }: NodeContext, { node }: FailRequest): ApiResponse | undefined {
+  if (replica.state.featureLevel >= FAIL_ORDER_LEVEL) return undefined;
+  const problem = `some members have an older version: say it on ${node} itself, or upgrade them first`;
+  return refusal('REQUEST_INVALID', { problem });
+}
+
+/** Returns the error response for a `fail` request about a resource that is not running on the node. */
+export function notRunning({ resource, node }: FailRequest): ApiResponse {
+  return refusal('NO_SUCH_OBJECT', { kind: 'running copy on', id: `${node} of ${resource}` });
+}
+
+/** Orders a node to mark its instance as failed, if the leader's records show that it may run there. */
+export function orderFailure(
+  { replica, outbox }: NodeContext,
+  reports: ReportRegistry,
+  request: FailRequest,
+): ApiResponse {
+  const { resource, node } = request;
+  const histories = reports.get(node)?.histories;
+  const history = histories?.get(resource) ?? histories?.get(holdingSubject(resource).resource);
+  if (!history || provesStopped(history)) return notRunning(request);
+  const { term } = replica.consensus;
+  const order = { kind: 'records', term, order: 'fail', resource, operation: null } as const;
+  // Nodes that run version 0.5.0 ignore `name`.
+  outbox.send(node, { ...order, name: declarer(request) || null, value: null });
+  return { ok: true, value: null };
+}

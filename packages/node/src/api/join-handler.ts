@@ -1,0 +1,149 @@
+import { findVoter } from '@holdfast/consensus';
+import type { ApiRequest, JoinGrant, TokenGrant } from '@holdfast/protocol';
+import type { Leadership } from '../leader/leadership.ts';
+import type { NodeContext } from '../node-context.ts';
+import type { ReplicatedCommand } from '../replicated/command.ts';
+import { mayBeReplaced } from '../replicated/member-record.ts';
+import { commitResponse, type Respond } from './commit-response.ts';
+import { refusal } from './refusal.ts';
+import { authorshipOf } from './request-author.ts';
+
+type JoinRequest = Extract<ApiRequest, { kind: 'join' }>;
+
+/** Handles invitations and the join requests that use them. */
+export class JoinHandler {
+  readonly #context: NodeContext;
+  /** Per invitation with a join in flight: the queued joins, which must see its remaining uses. */
+  readonly #joins = new Map<string, (() => void)[]>();
+
+  constructor(context: NodeContext) {
+    this.#context = context;
+  }
+
+  /** Commits an invitation and responds with the data for its join token. */
+  invite(request: Extract<ApiRequest, { kind: 'token' }>, respond: Respond): void {
+    const { voter, witness, ticketPeerId } = request;
+    const expiresAtMs = this.#context.wallMs + request.validMs;
+    const name = request.name ?? null;
+    const { by, atMs } = authorshipOf(this.#context, request);
+    const author = by ? { by, atMs } : {};
+    const { machines = 1 } = request;
+    const further = machines > 1 ? { more: machines - 1 } : {};
+    const command: ReplicatedCommand = {
+      kind: 'ticket',
+      peerId: ticketPeerId,
+      name,
+      voter,
+      witness,
+      expiresAtMs,
+      ...further,
+      ...author,
+    };
+    const answer = (): TokenGrant => ({ ...this.#grant(), expiresAtMs });
+    this.#context.replica.propose([command], (outcomes) => respond(commitResponse(outcomes, answer)));
+  }
+
+  /** Adds a node to the cluster, possibly replacing a node of the same name that is down. */
+  join(leadership: Leadership, request: JoinRequest, respond: Respond): void {
+    // Read barrier: a new leader may not yet have applied the joins that its predecessor committed.
+    this.#context.replica.read((index) => {
+      if (index === undefined) respond(refusal('NO_LEADER'));
+      else this.#admit(leadership, request, respond);
+    }, this.#context.nowMs);
+  }
+
+  #admit(leadership: Leadership, request: JoinRequest, respond: Respond): void {
+    const { replica, membership } = this.#context;
+    const { name: node, featureLevel: level } = request;
+    const { featureLevel: needed } = replica.state;
+    if (level !== undefined && level < needed) {
+      // If the node joined, its daemon would exit as soon as it had read the log.
+      respond(refusal('MEMBER_TOO_OLD', { node, level, needed }));
+      return;
+    }
+    const known = replica.state.members.get(request.name);
+    const { members } = replica.consensus.members;
+    const isListed =
+      findVoter(members, request.name) !== undefined || members.learners.includes(request.name);
+    if (known === undefined ? !isListed : known.peerId === request.peerId) {
+      this.#addMember(request, respond);
+      return;
+    }
+    if (known === undefined) {
+      // The node was removed a moment ago, but is still in the Raft member list as a voter or learner.
+      this.#replaceMember(leadership, request, respond);
+      return;
+    }
+    const state = membership.stateOf(request.name);
+    if (known.name === replica.consensus.self || state === 'alive' || !mayBeReplaced(known)) {
+      const status = state === 'alive' ? 'online' : known.status;
+      respond(refusal('NAME_TAKEN', { name: request.name, status }));
+      return;
+    }
+    // The node left in maintenance. Its resources count as running until it restarts or is fenced.
+    if (known.status === 'left' && replica.state.holdings.mayHold(request.name)) {
+      respond(refusal('NAME_TAKEN', { name: request.name, status: 'away with services that go on' }));
+      return;
+    }
+    this.#replaceMember(leadership, request, respond);
+  }
+
+  #replaceMember(leadership: Leadership, request: JoinRequest, respond: Respond): void {
+    leadership.admissions.voters.replace(request.name, (removed) => {
+      if (removed) this.#addMember(request, respond);
+      else
+        respond(
+          refusal('TIMEOUT', { operation: 'join', timeoutMs: 0, problem: 'its old vote is not removed' }),
+        );
+    });
+  }
+
+  #addMember(request: JoinRequest, respond: Respond): void {
+    const { ticketPeerId, peerId, name, addresses } = request;
+    const queued = this.#joins.get(ticketPeerId);
+    if (queued) {
+      queued.push(() => this.#addMember(request, respond));
+      return;
+    }
+    const waiting: (() => void)[] = [];
+    this.#joins.set(ticketPeerId, waiting);
+    const { replica, wallMs } = this.#context;
+    const known = replica.state.members.get(name);
+    const invitation = replica.state.invitations.get(ticketPeerId);
+    const command: ReplicatedCommand = {
+      kind: 'addMember',
+      name,
+      peerId,
+      addresses,
+      voter: invitation?.voter ?? known?.voter ?? true,
+      witness: invitation?.witness ?? known?.witness ?? false,
+      ticketPeerId,
+      atMs: wallMs,
+    };
+    // Applying `addMember` consumes the invitation, so one that has uses left is issued again.
+    const isUsed =
+      known?.peerId !== peerId &&
+      invitation !== undefined &&
+      invitation.expiresAtMs >= wallMs &&
+      (invitation.name ?? name) === name;
+    const reissue: ReplicatedCommand[] =
+      isUsed && invitation.more ? [{ kind: 'ticket', ...invitation, more: invitation.more - 1 }] : [];
+    replica.propose([command, ...reissue], (outcomes) => {
+      respond(commitResponse(outcomes, () => this.#grant()));
+      this.#joins.delete(ticketPeerId);
+      for (const next of waiting) next();
+    });
+  }
+
+  /** Returns the cluster identity and member list that a joining node needs. */
+  #grant(): JoinGrant {
+    const { options, replica } = this.#context;
+    const { clusterUuid, clusterName } = options;
+    const members = [...replica.state.members.values()].map(({ name, peerId, addresses }) => ({
+      name,
+      peerId,
+      addresses,
+    }));
+    return { clusterUuid, clusterName, members };
+  }
+}

@@ -1,0 +1,39 @@
+import { OCF, OP_STATUS, type OperationRecord, type ResourceHistory } from '@holdfast/model';
+import { isNotInstalled } from '../../member/operation-history.ts';
+import { holdingSubject } from '../../replicated/configuration-facts.ts';
+import type { ReplicatedState } from '../../replicated/replicated-state.ts';
+import type { ReportedState } from '../members/report-registry.ts';
+
+const REASON = 'not installed any more, and it may still run here';
+
+/**
+ * Turns "not installed" probe results into failures where the resource may still be running. An agent that is missing,
+ * or lacks a dependency, cannot determine whether the service runs. If it was never granted to the node, or the host
+ * has booted since, it does not, and the policy engine rightly treats it as stopped. But if the log shows a grant
+ * during this boot, the software may have been removed after the start. The probe then counts as failed, so the
+ * resource is stopped on the node, and the node is fenced if that fails too.
+ */
+export function withAgentMissingFailures(
+  state: Pick<ReplicatedState, 'holders'>,
+  node: string,
+  { histories: reported, bootSince }: ReportedState,
+): readonly ResourceHistory[] {
+  const histories = [...reported.values()];
+  if (!histories.some(isNotInstalled)) return histories;
+  const held = new Set<string>();
+  for (const [instance, holders] of state.holders)
+    if (holders.some((each) => each.node === node && each.incarnation >= bootSince))
+      held.add(holdingSubject(instance).resource);
+  return histories.map((history) => {
+    const mayBeRunning = isNotInstalled(history) && held.has(holdingSubject(history.id).resource);
+    return mayBeRunning ? { ...history, operations: history.operations.map(failed) } : history;
+  });
+}
+
+function failed(record: OperationRecord): OperationRecord {
+  if (record.operation !== 'monitor' || record.rcCode !== OCF.notInstalled) return record;
+  const rcCode = OCF.error;
+  const opStatus = OP_STATUS.error;
+  const transitionMagic = `${opStatus}:${rcCode};${record.transitionKey}`;
+  return { ...record, rcCode, opStatus, transitionMagic, exitReason: REASON };
+}

@@ -1,0 +1,130 @@
+import { type GraphAction, OCF, OP_STATUS, type ResourceHistory } from '@holdfast/model';
+import { executingNode, isProbe } from '@holdfast/transition';
+import { isFailedProbe, newestRecord } from '../../member/operation-history.ts';
+import type { NodeContext } from '../../node-context.ts';
+import type { MemberRecord } from '../../replicated/member-record.ts';
+import type { ReportedState, ReportRegistry } from '../members/report-registry.ts';
+import { neverRan, unusableAgentFailure } from './never-ran.ts';
+import type { TrackedInstances } from './tracked-instances.ts';
+
+interface ProbeRetry {
+  pauseMs: number;
+  /** When the probe is next retried; undefined while a retry is in flight. */
+  dueAtMs: number | undefined;
+}
+
+/** Initial delay before a failed probe is retried, in milliseconds. Doubles with each retry. */
+const INITIAL_BACKOFF_MS = 60_000;
+const MAX_BACKOFF_MS = 15 * 60_000;
+
+/**
+ * Handles probes that failed or timed out for a resource that another node owns. Pacemaker considers such a resource
+ * multiply active and stops both instances, so a hanging agent on a node that has just rejoined would stop a healthy
+ * service elsewhere. The log shows no second instance, so the resource counts as stopped on that node, and the probe is
+ * retried until it gives a definite result.
+ */
+export class FailedProbes {
+  readonly #context: NodeContext;
+  readonly #reports: ReportRegistry;
+  readonly #tracked: TrackedInstances;
+  /** Pending retries, keyed by node, incarnation and resource. */
+  readonly #retries = new Map<string, ProbeRetry>();
+
+  constructor(context: NodeContext, reports: ReportRegistry, tracked: TrackedInstances) {
+    this.#context = context;
+    this.#reports = reports;
+    this.#tracked = tracked;
+  }
+
+  /** Returns the history for the policy engine, with an inconclusive probe replaced by "not running". */
+  readonly read = (member: MemberRecord, entry: ReportedState, history: ResourceHistory): ResourceHistory =>
+    this.#isInconclusive(member, entry, history) ? asStopped(history) : history;
+
+  /** Returns true if the action is the retry of a failed probe. */
+  isRetry(action: GraphAction): boolean {
+    const { resource } = action;
+    const member = executingNode(action);
+    const incarnation = this.#context.replica.state.members.get(member)?.incarnation ?? 0;
+    return (
+      resource !== undefined && isProbe(action) && this.#retries.has(nameOf(member, incarnation, resource.id))
+    );
+  }
+
+  /** Schedules a retry for each currently inconclusive probe, and drops the resolved ones. */
+  scan(): void {
+    const { nowMs, replica } = this.#context;
+    const unclear = new Set<string>();
+    for (const member of replica.state.members.values()) {
+      const entry = this.#reports.current(member.name, member.incarnation);
+      if (member.status !== 'admitted' || !entry) continue;
+      for (const history of entry.histories.values())
+        if (this.#isInconclusive(member, entry, history))
+          unclear.add(nameOf(member.name, member.incarnation, history.id));
+    }
+    for (const [key, { dueAtMs }] of this.#retries)
+      if (!unclear.has(key) && (dueAtMs !== undefined || this.#hasResult(key))) this.#retries.delete(key);
+    for (const key of unclear) {
+      const known = this.#retries.get(key);
+      if (known?.dueAtMs !== undefined) continue;
+      const pauseMs = known ? Math.min(MAX_BACKOFF_MS, 2 * known.pauseMs) : INITIAL_BACKOFF_MS;
+      this.#retries.set(key, { pauseMs, dueAtMs: nowMs + pauseMs });
+    }
+  }
+
+  /** Orders the reprobes that are due. */
+  advance(): void {
+    const { nowMs, replica, outbox } = this.#context;
+    if (this.nextDeadlineMs() > nowMs) return;
+    const { term } = replica.consensus;
+    for (const [key, retry] of this.#retries) {
+      if (retry.dueAtMs === undefined || retry.dueAtMs > nowMs) continue;
+      retry.dueAtMs = undefined;
+      const [name = '', , resource = ''] = key.split(' ');
+      this.#reports.forget(name, resource);
+      const order = { kind: 'records', term, order: 'reprobe', resource, name: null, value: null } as const;
+      outbox.send(name, { ...order, operation: null });
+    }
+  }
+
+  nextDeadlineMs(): number {
+    let soonestMs = Number.POSITIVE_INFINITY;
+    for (const { dueAtMs } of this.#retries.values()) soonestMs = Math.min(soonestMs, dueAtMs ?? soonestMs);
+    return soonestMs;
+  }
+
+  #hasResult(key: string): boolean {
+    const [name = '', incarnation, resource = ''] = key.split(' ');
+    const entry = this.#reports.current(name, Number(incarnation));
+    return entry === undefined || entry.histories.has(resource);
+  }
+
+  #isInconclusive(member: MemberRecord, entry: ReportedState, history: ResourceHistory): boolean {
+    const { replica } = this.#context;
+    return (
+      history.triedWith !== undefined &&
+      isFailedProbe(history) &&
+      newestRecord(history)?.opStatus !== OP_STATUS.pending &&
+      unusableAgentFailure(history) === undefined &&
+      replica.facts.isExclusive(history.id) &&
+      this.#tracked.wasOwnedElsewhere(member.name, history.id) &&
+      neverRan(replica.state, member, entry, history)
+    );
+  }
+}
+
+function nameOf(member: string, incarnation: number, resource: string): string {
+  return `${member} ${incarnation} ${resource}`;
+}
+
+/** Returns the history as if the probe had found the resource not running. */
+function asStopped({ triedWith: _, ...history }: ResourceHistory): ResourceHistory {
+  const newest = newestRecord(history);
+  if (newest === undefined) return history;
+  const { exitReason: _reason, ...probe } = newest;
+  const [opStatus, rcCode] = [OP_STATUS.done, OCF.notRunning];
+  const transitionMagic = `${opStatus}:${rcCode};${probe.transitionKey}`;
+  return {
+    ...history,
+    operations: [{ ...probe, id: `${history.id}_last_0`, opStatus, rcCode, transitionMagic }],
+  };
+}

@@ -1,0 +1,151 @@
+import type { GraphAction } from '@holdfast/model';
+import type { PolicyAnswer } from '../../io.ts';
+import type { NodeContext } from '../../node-context.ts';
+import type { ReportRegistry } from '../members/report-registry.ts';
+import { isPresent } from '../members/voter-reconciler.ts';
+import type { TransitionSchedule } from '../transitions/transition-schedule.ts';
+import type { FenceCoordinator } from './fence-coordinator.ts';
+
+/**
+ * How often per incarnation a leader that is to be fenced transfers leadership before it orders its own fencing. The
+ * count spans terms, because a successor that is also to be fenced transfers it straight back.
+ */
+const MAX_TRANSFERS = 3;
+/** Node attribute with the time of the last unfencing. If it is set, the policy engine schedules no other. */
+const UNFENCED = '#node-unfenced';
+
+/**
+ * Executes the fencing actions of transitions without waiting for their other actions. When an aborted transition still
+ * has slow operations in flight, the next one cannot start until they finish, but a node that it would fence first is
+ * fenced at once. No operation in flight can invalidate that: a lost node stays lost, and a failed stop stays failed.
+ */
+export class TransitionFencing {
+  readonly #context: NodeContext;
+  readonly #fencing: FenceCoordinator;
+  readonly #reports: ReportRegistry;
+  readonly #schedule: TransitionSchedule;
+  /** Status and incarnation of each node when the current policy engine run was started. */
+  #seen: ReadonlyMap<string, string> = new Map();
+  #reasons: Readonly<Record<string, string>> = {};
+
+  constructor(
+    context: NodeContext,
+    parts: { fencing: FenceCoordinator; reports: ReportRegistry; schedule: TransitionSchedule },
+  ) {
+    this.#context = context;
+    this.#fencing = parts.fencing;
+    this.#reports = parts.reports;
+    this.#schedule = parts.schedule;
+  }
+
+  /** Executes a fencing action. `complete` is called once, unless this leader steps down first. */
+  execute(action: GraphAction, complete: (success: boolean) => void): void {
+    const target = action.onNode ?? '';
+    const { replica, oneWayPeers, outbox, nowMs } = this.#context;
+    // The log cannot record a proof for a name that is not a member, so every transition would fence it again.
+    if (!replica.state.members.has(target)) {
+      outbox.log('error', 'fencing-refused', `${target} is not a member and is not fenced`, { target });
+      complete(false);
+      return;
+    }
+    if (replica.state.members.get(target)?.status === 'fenced') {
+      complete(true);
+      return;
+    }
+    const wanted = fenceActionOf(action);
+    if (this.#reports.admitting.has(target)) {
+      complete(false);
+      this.#schedule.invalidate(`${target} is coming back`);
+      return;
+    }
+    if (wanted !== 'on' && target === replica.consensus.self && this.#transferLeadership()) {
+      complete(false);
+      this.#schedule.invalidate('the leader is to be fenced, and hands over first');
+      return;
+    }
+    const causes = [
+      this.#reasons[target] ?? 'the member is lost or failed to stop',
+      oneWayPeers.problem(target, nowMs) ?? [],
+    ].flat();
+    const reason = wanted === 'on' ? 'it has to be let in again' : causes.join('; ');
+    this.#fencing.order(target, wanted, replica.consensus.self, reason, (ok, why) => {
+      if (ok && wanted === 'on') this.#noteUnfenced(target, action);
+      complete(ok);
+      if (!ok) this.#schedule.invalidate(`fencing ${target}: ${why}`);
+    });
+  }
+
+  /** Stores the fence device bans and the fencing reasons from a policy result. */
+  updateFromResult({ fenceBans = {}, fenceReasons = {} }: PolicyAnswer): void {
+    this.#fencing.hosts.bans = fenceBans;
+    this.#reasons = fenceReasons;
+  }
+
+  /**
+   * Transfers leadership before this leader is fenced, and returns whether it did. Otherwise the result of the fencing
+   * would be lost with it, and its successor would fence it again.
+   */
+  #transferLeadership(): boolean {
+    const { replica, fenceRuns, nowMs } = this.#context;
+    const { consensus } = replica;
+    if (fenceRuns.leadershipTransfers >= MAX_TRANSFERS) return false;
+    // Skip witnesses, which would transfer back at once. A witness reports its fence agent runs to the next leader.
+    const successor = consensus.members.members.voters.find(
+      ({ name, witness }) => !witness && name !== consensus.self && isPresent(this.#context, name),
+    );
+    if (!successor) return false;
+    fenceRuns.leadershipTransfers++;
+    return consensus.transferLeadership(successor.name, nowMs).ok;
+  }
+
+  /** Sets the node attributes from which the policy engine sees that the node is already unfenced. */
+  #noteUnfenced(target: string, { attributes }: GraphAction): void {
+    const { outbox, replica, wallMs } = this.#context;
+    const values: Readonly<Record<string, string | undefined>> = {
+      '#digests-all': attributes.CRM_meta_digests_all,
+      '#digests-secure': attributes.CRM_meta_digests_secure,
+      [UNFENCED]: String(Math.floor(wallMs / 1000)),
+    };
+    const base = { kind: 'records', order: 'attribute', resource: null, operation: null } as const;
+    for (const [name, value] of Object.entries(values)) {
+      if (value !== undefined) outbox.send(target, { ...base, term: replica.consensus.term, name, value });
+    }
+  }
+
+  /** Snapshots the node states before a policy engine run that looks ahead of the transitions in progress. */
+  snapshotNodeStates(): void {
+    this.#seen = this.#nodeStates();
+  }
+
+  /** Fences the nodes that the next transition would fence first. Returns whether there were any. */
+  fenceEarly(answer: PolicyAnswer): boolean {
+    let any = false;
+    const states = this.#nodeStates();
+    for (const { action, inputs } of answer.graph.synapses) {
+      const target = action.onNode ?? '';
+      if (!fencesClusterNode(action) || inputs.length > 0 || this.#fencing.isOrdered(target)) continue;
+      // The node's state changed during the computation, so compute again before fencing it.
+      if (this.#seen.get(target) !== states.get(target)) this.#schedule.scheduleLookahead();
+      else {
+        any = true;
+        this.execute(action, (ok) => ok && this.#schedule.invalidate(`${target} is fenced`));
+      }
+    }
+    return any;
+  }
+
+  #nodeStates(): Map<string, string> {
+    const { members } = this.#context.replica.state;
+    return new Map([...members.values()].map((each) => [each.name, `${each.status}#${each.incarnation}`]));
+  }
+}
+
+function fenceActionOf({ attributes }: GraphAction): 'off' | 'on' | 'reboot' {
+  const text = attributes.CRM_meta_stonith_action ?? 'reboot';
+  return text === 'off' || text === 'poweroff' ? 'off' : text === 'on' ? 'on' : 'reboot';
+}
+
+/** Returns true if the action fences a cluster node, as opposed to unfencing it or fencing a guest with its host. */
+function fencesClusterNode(action: GraphAction): boolean {
+  return action.operation === 'stonith' && action.kind === 'cluster' && fenceActionOf(action) !== 'on';
+}

@@ -1,0 +1,70 @@
+import type { LeaseGranter } from '../authority/lease-granter.ts';
+import type { TieBreak } from '../authority/tie-break.ts';
+import type { LocalMember } from '../member/local-member.ts';
+import type { NodeContext } from '../node-context.ts';
+import type { NewestReport } from '../status/newest-report.ts';
+import { Leadership } from './leadership.ts';
+
+/** The node components that the leader role uses. */
+export interface LeaderRoleParts {
+  readonly member: LocalMember;
+  readonly leases: LeaseGranter;
+  readonly tieBreak: TieBreak;
+  readonly newest: NewestReport;
+}
+
+/** Creates a `Leadership` when this node is elected, and discards it when the node steps down or the term changes. */
+export class LeaderRole {
+  readonly #context: NodeContext;
+  readonly #member: LocalMember;
+  readonly #leases: LeaseGranter;
+  readonly #tieBreak: TieBreak;
+  readonly #newest: NewestReport;
+  #leadership: Leadership | undefined;
+
+  constructor(context: NodeContext, parts: LeaderRoleParts) {
+    this.#context = context;
+    this.#newest = parts.newest;
+    this.#member = parts.member;
+    this.#leases = parts.leases;
+    this.#tieBreak = parts.tieBreak;
+  }
+
+  /** The leader state; undefined unless this node is the leader. */
+  get leadership(): Leadership | undefined {
+    return this.#leadership;
+  }
+
+  /** Creates or discards the leader state to match this node's Raft role and term. */
+  syncWithConsensus(): void {
+    const { replica, dirtyFlags } = this.#context;
+    if (this.#leadership && (!replica.isLeader || this.#leadership.term !== replica.consensus.term)) {
+      this.#leadership.stepDown();
+      this.#leadership = undefined;
+      replica.abandonPending();
+      dirtyFlags.dirty = true;
+    }
+    if (!replica.isLeader || this.#leadership) return;
+    this.#leadership = new Leadership(this.#context, this.#leases, this.#newest.report);
+    const proof = this.#tieBreak.takeProof();
+    if (proof) this.#leadership.fencing.record(proof);
+    this.extendLease();
+    dirtyFlags.dirty = true;
+  }
+
+  /** Extends the leader's own lease, which is based on the send times that a majority has acknowledged. */
+  extendLease(): void {
+    if (!this.#leadership) return;
+    const { replica, dirtyFlags } = this.#context;
+    const contactMs = replica.consensus.quorumContactMs();
+    if (contactMs !== undefined && this.#member.lease.extend(contactMs)) dirtyFlags.leaseExtended();
+  }
+
+  advance(): void {
+    this.#leadership?.advance();
+  }
+
+  nextDeadlineMs(): number {
+    return this.#leadership?.nextDeadlineMs() ?? Number.POSITIVE_INFINITY;
+  }
+}

@@ -1,0 +1,217 @@
+import { NEVER } from '@holdfast/ports';
+import type { LeaseGranter } from '../../authority/lease-granter.ts';
+import { majoritySinceMs } from '../../authority/majority-contact.ts';
+import type { NodeContext } from '../../node-context.ts';
+import type { MemberRecord } from '../../replicated/member-record.ts';
+import type { FenceCoordinator } from '../fencing/fence-coordinator.ts';
+
+/** Grace period, in detection timeouts, for a node that the leader cannot reach but other nodes can. */
+const UNREACHABLE_FACTOR = 5;
+/**
+ * Grace period, in detection timeouts, for a node that responds to log replication. Such a node is back, but its links
+ * must be confirmed healthy, which takes up to 12 detection timeouts after repeated losses.
+ */
+const FOLLOWING_FACTOR = 20;
+/** How long after admission a node may be busy with boot, probes and first starts, in detection timeouts. */
+const SETTLING_FACTOR = 10;
+
+/** A period in which a node is unreachable, with the facts as of its start. */
+interface Silence {
+  readonly sinceMs: number;
+  /** Whether the node had been admitted only shortly before. */
+  readonly isEarly: boolean;
+  /** Whether the node gets a grace period, because it is probably just busy or because waiting costs nothing. */
+  readonly hasGrace: boolean;
+  /** End of the grace period after a network-wide outage; -Infinity if only this node's links failed. */
+  readonly returnsUntilMs: number;
+  /** Whether a `lost` entry for the node has been proposed. */
+  isDeclared: boolean;
+}
+
+/** Decides when an unreachable node may be declared lost, and whether its lease may be extended (rules 11, 17). */
+export class NodeLossPolicy {
+  readonly #context: NodeContext;
+  readonly #fencing: FenceCoordinator;
+  readonly #leases: LeaseGranter;
+  readonly #silences = new Map<string, Silence>();
+  readonly #evaluated = new Set<string>();
+  /** Nodes that have not had healthy links since before this leader was able to decide. */
+  readonly #inherited = new Set<string>();
+  readonly #sinceMs: number;
+  /** Since when this node has been listening for all of its peers. */
+  readonly #listensSinceMs: number;
+  /** Whether the whole cluster has just booted. A node not seen yet is then probably still booting, not lost. */
+  readonly #haveAllBooted: boolean;
+  /** Nodes whose previous incarnation was lost shortly after its admission. */
+  readonly #lostEarly = new Set<string>();
+
+  constructor(context: NodeContext, fencing: FenceCoordinator, leases: LeaseGranter) {
+    this.#context = context;
+    this.#fencing = fencing;
+    this.#leases = leases;
+    this.#sinceMs = context.nowMs;
+    this.#listensSinceMs = context.tie.listensSinceMs ?? context.nowMs;
+    this.#haveAllBooted = haveAllBooted(context);
+  }
+
+  /** Returns the time from which the node may be declared lost. */
+  lossDueMs(record: MemberRecord, state: string | undefined): number {
+    const { name } = record;
+    const { nowMs, timing } = this.#context;
+    if (!this.#evaluated.has(name)) {
+      this.#evaluated.add(name);
+      this.#inherited.add(name);
+    }
+    if (state === 'alive' || state === 'suspected') {
+      this.#inherited.delete(name);
+      this.#silences.delete(name);
+      return NEVER;
+    }
+    if (!this.#hasMajority()) {
+      // The leader itself is cut off. A `lost` entry appended now would be committed if it were elected again.
+      this.#inherited.add(name);
+      return nowMs + timing.heartbeatMs;
+    }
+    const isBooting = this.#haveAllBooted && this.#context.membership.peer(name)?.incarnation === undefined;
+    if (state === 'waiting' || state === undefined || isBooting)
+      return this.#listensSinceMs + timing.startGraceMs;
+    const silence = this.#silences.get(name) ?? this.#silenceOf(record);
+    this.#silences.set(name, silence);
+    if (this.#inherited.has(name) && this.#isBack(name, silence)) {
+      // Once the node has responded, any further silence counts as a new one.
+      const { consensus } = this.#context.replica;
+      if (!silence.isDeclared && consensus.isActiveFollower(name)) this.#silences.delete(name);
+      return nowMs + timing.heartbeatMs;
+    }
+    if (this.#hasNothingToRecover(record) && this.#isReceivingFrom(name)) {
+      // The node's messages arrive, but it receives none. Fencing would reset it repeatedly and gain nothing. Once it
+      // receives again, it gets the usual grace period for its links to become healthy.
+      this.#silences.set(name, { ...silence, sinceMs: nowMs, hasGrace: true });
+      return nowMs + timing.heartbeatMs;
+    }
+    const factor = this.#context.replica.consensus.isActiveFollower(name)
+      ? FOLLOWING_FACTOR
+      : UNREACHABLE_FACTOR;
+    const hasTime = state === 'unreachable' || silence.hasGrace;
+    const silentMs = hasTime ? factor * timing.detectionMs : 0;
+    const dueMs = Math.max(silence.sinceMs + silentMs, silence.returnsUntilMs);
+    return this.isUnsafe() ? Math.max(dueMs, this.#unsafeDueMs(name)) : dueMs;
+  }
+
+  /** Returns true if a majority has responded to this leader within the duration of its lease. */
+  #hasMajority(): boolean {
+    const { replica, nowMs, timing } = this.#context;
+    return nowMs - (replica.consensus.quorumContactMs() ?? Number.NEGATIVE_INFINITY) < timing.leaseMs;
+  }
+
+  /** Records that a `lost` entry for the node is being proposed. */
+  declared(name: string): void {
+    const silence = this.#silences.get(name);
+    if (silence) silence.isDeclared = true;
+    if (silence?.isEarly) this.#lostEarly.add(name);
+    else this.#lostEarly.delete(name);
+  }
+
+  /**
+   * Starts tracking a silence. A busy node that has just booted could be reset over and over, so it gets a grace period
+   * while its loss leaves nothing to recover: it may not start resources yet (rule 6) and owns none from earlier
+   * incarnations. A node with resources gets one if its previous incarnation was also lost this early.
+   */
+  #silenceOf(record: MemberRecord): Silence {
+    const { name, sinceMs } = record;
+    const { nowMs, wallMs, timing } = this.#context;
+    const isEarly =
+      sinceMs !== undefined && Math.abs(wallMs - sinceMs) < SETTLING_FACTOR * timing.detectionMs;
+    const hasGrace = this.#hasNothingToRecover(record) || (isEarly && this.#lostEarly.has(name));
+    const returnsUntilMs = this.#returnsUntilMs(name);
+    if (returnsUntilMs > nowMs) this.#inherited.add(name);
+    return { sinceMs: nowMs, isEarly, hasGrace, returnsUntilMs, isDeclared: false };
+  }
+
+  /**
+   * Returns the end of the grace period after a network-wide outage. Links that fail together do not return together,
+   * so a leader that has just regained a majority cannot know which of the silent nodes are dead. A leader that never
+   * lost its majority can, and does not wait.
+   */
+  #returnsUntilMs(name: string): number {
+    const { membership, nowMs, timing } = this.#context;
+    const sinceMs = Math.min(majoritySinceMs(this.#context), nowMs);
+    const isCut = membership.stateOf(name) !== 'left' && membership.contactMs(name) < sinceMs;
+    return isCut ? sinceMs + timing.linksReturnMs : Number.NEGATIVE_INFINITY;
+  }
+
+  /** Returns true if the node may not start resources yet and owns none from earlier incarnations. */
+  #hasNothingToRecover({ name, probed }: MemberRecord): boolean {
+    return !probed && !this.#context.replica.state.holdings.mayHold(name);
+  }
+
+  #isReceivingFrom(name: string): boolean {
+    const { membership, nowMs, timing } = this.#context;
+    const { lastHeardMs = Number.NEGATIVE_INFINITY } = membership.peer(name) ?? {};
+    return nowMs - lastHeardMs < timing.detectionMs;
+  }
+
+  /**
+   * Returns true if a node is back that was unreachable before this leader's election, which it may have caused. If it
+   * responds to replication it is not lost, even though its links are not confirmed healthy yet. If only its heartbeats
+   * arrive, it gets one detection timeout to respond.
+   */
+  #isBack(name: string, { returnsUntilMs = this.#sinceMs }: Partial<Silence> = {}): boolean {
+    const { replica, nowMs, timing } = this.#context;
+    if (replica.consensus.isActiveFollower(name)) return true;
+    return (
+      nowMs < Math.max(this.#sinceMs, returnsUntilMs) + timing.detectionMs && this.#isReceivingFrom(name)
+    );
+  }
+
+  /** Returns true if `unsafe-recovery` (rule 17) applies. It never does while fencing is enabled. */
+  isUnsafe(): boolean {
+    return !this.#fencing.enabled && this.#context.replica.facts.value('unsafe-recovery');
+  }
+
+  /**
+   * Returns true if declaring the node lost also releases its instances. A node stops them in time only if it knows the
+   * `unsafe-recovery` settings, and a node that has been probed since they changed has applied that entry.
+   */
+  releasesWithoutProof({ probed }: MemberRecord): boolean {
+    const { state, facts } = this.#context.replica;
+    return this.isUnsafe() && facts.unsafeRecoverySettings !== null && state.unsafeKnown && probed;
+  }
+
+  /**
+   * Returns when a node may be declared lost without fencing: after its lease has expired and its services have had
+   * time to stop. Leases from an earlier leader count too. This leader stops extending its own once the node is
+   * unreachable.
+   */
+  #unsafeDueMs(name: string): number {
+    const { timing, replica } = this.#context;
+    const delayMs = replica.facts.value('no-quorum-delay') ?? 0;
+    const allowanceMs = delayMs + replica.facts.value('unsafe-stop-allowance');
+    // No node votes for a new leader until one detection timeout after the contact that the old leases are based on.
+    // Subtracting the lease instead of the detection timeout leaves room for 10% clock drift.
+    const earlierMs = replica.consensus.electedEarly ? this.#sinceMs : this.#sinceMs - timing.leaseMs;
+    return Math.max(earlierMs, this.#leases.newestGrantMs(name)) + timing.leaseMs + allowanceMs;
+  }
+
+  /**
+   * Returns true if the node's lease may be extended. Where a timeout will count as fencing (rules 11 and 17), a node
+   * that is unreachable or lost must not get an extension, even if it becomes reachable again meanwhile. A node in a
+   * grace period does need its lease.
+   */
+  mayExtendLease(name: string): boolean {
+    const record = this.#context.replica.state.members.get(name);
+    if (!record || (record.watchdogMs === null && !this.isUnsafe())) return true;
+    const silence = this.#silences.get(name);
+    if (record.status !== 'admitted' || silence?.isDeclared) return false;
+    const isBack = this.#inherited.has(name) && this.#isBack(name, silence);
+    return this.#context.membership.stateOf(name) !== 'lost' || silence?.hasGrace === true || isBack;
+  }
+}
+
+/** Returns true if every reachable node has an incarnation that the log does not record yet, so all have restarted. */
+function haveAllBooted({ replica, membership, options, incarnation: own }: NodeContext): boolean {
+  return [...replica.state.members.values()].every(({ name, incarnation }) => {
+    if (name === options.name) return own !== incarnation;
+    return membership.stateOf(name) !== 'alive' || membership.peer(name)?.incarnation !== incarnation;
+  });
+}

@@ -1,0 +1,47 @@
+import type { NodeContext } from '../../node-context.ts';
+import type { TimedPart } from '../../timed-part.ts';
+import type { ActiveTransitions } from '../transitions/active-transitions.ts';
+import type { ReportRegistry } from './report-registry.ts';
+
+/** Each node is resynchronized once per round. A longer round hides a missed update for longer. Milliseconds. */
+const ROUND_MS = 5 * 60_000;
+
+/**
+ * Requests a full report from each idle node in turn (anti-entropy). Normal reports carry only changes, so a missed one
+ * would leave a service unmonitored while the status shows it as healthy.
+ */
+export class ReportResync implements TimedPart {
+  readonly #context: NodeContext;
+  readonly #reports: ReportRegistry;
+  readonly #current: ActiveTransitions;
+  #dueMs: number;
+  #turn = 0;
+
+  constructor(context: NodeContext, reports: ReportRegistry, current: ActiveTransitions) {
+    this.#context = context;
+    this.#reports = reports;
+    this.#current = current;
+    this.#dueMs = context.nowMs + this.#pauseMs;
+  }
+
+  advance(): void {
+    const { nowMs, replica, outbox } = this.#context;
+    if (nowMs < this.#dueMs) return;
+    this.#dueMs = nowMs + this.#pauseMs;
+    const members = [...replica.state.members.values()];
+    const member = members[this.#turn++ % members.length];
+    if (member?.status !== 'admitted' || this.#current.isBusy(member.name)) return;
+    const { name, incarnation } = member;
+    if (!this.#reports.current(name, incarnation)) return;
+    // Acknowledging sequence 0 signals that the leader has no state, so the node sends a full report.
+    outbox.send(name, { kind: 'reportReceived', term: replica.consensus.term, incarnation, sequence: 0 });
+  }
+
+  nextDeadlineMs(): number {
+    return this.#dueMs;
+  }
+
+  get #pauseMs(): number {
+    return ROUND_MS / Math.max(1, this.#context.replica.state.members.size);
+  }
+}

@@ -1,0 +1,31 @@
+import type { NodeContext } from '../../node-context.ts';
+import type { ReportRegistry } from './report-registry.ts';
+
+/**
+ * `unsafe-recovery` (rule 17) relies on a node stopping its own resources when it is cut off, so it is valid only for
+ * nodes that know the setting. After the option or its delay changes, this commits an entry once every admitted node
+ * has applied the change. A node that joins or rejoins later knows it by the time its probes are recorded.
+ */
+export class UnsafeRecoveryAcks {
+  readonly #context: NodeContext;
+  readonly #reports: ReportRegistry;
+  #proposedIndex = -1;
+
+  constructor(context: NodeContext, reports: ReportRegistry) {
+    this.#context = context;
+    this.#reports = reports;
+  }
+
+  advance(): void {
+    const { replica } = this.#context;
+    const { unsafeSince: index, unsafeKnown, members } = replica.state;
+    if (unsafeKnown || this.#proposedIndex === index) return;
+    for (const { name, status, incarnation } of members.values()) {
+      if (status !== 'admitted') continue;
+      const entry = this.#reports.current(name, incarnation);
+      if (!entry || entry.appliedIndex < index) return;
+    }
+    this.#proposedIndex = index;
+    replica.propose([{ kind: 'unsafeKnown', index }]);
+  }
+}

@@ -1,0 +1,216 @@
+import type { GraphAction } from '@holdfast/model';
+import { executingNode, type GraphWalker } from '@holdfast/transition';
+import type { NodeContext } from '../../node-context.ts';
+import type { Holding, ReplicatedCommand } from '../../replicated/command.ts';
+import type { ReportRegistry } from '../members/report-registry.ts';
+import type { ActiveTransitions } from '../transitions/active-transitions.ts';
+import type { TransitionSchedule } from '../transitions/transition-schedule.ts';
+import { CommandSender } from './command-sender.ts';
+import { instanceOf, type OwnershipTracker } from './ownership-tracker.ts';
+import { hasOpenProbe, type ProbeTracker } from './probe-tracker.ts';
+
+/** The leader components that the dispatcher uses. */
+export interface DispatchParts {
+  readonly reports: ReportRegistry;
+  readonly current: ActiveTransitions;
+  readonly schedule: TransitionSchedule;
+  readonly ownership: OwnershipTracker;
+  readonly survey: ProbeTracker;
+}
+
+interface Dispatched {
+  readonly action: GraphAction;
+  readonly node: string;
+  readonly incarnation: number;
+  readonly holding: Holding | undefined;
+}
+
+/** Operations that activate an instance. They require the node's probes (rule 6) and, if exclusive, a grant (S2). */
+const STARTING: ReadonlySet<string> = new Set(['start', 'promote', 'migrate_to', 'migrate_from']);
+
+/** Operations that delete a resource's history on a node. */
+const DELETES_HISTORY: ReadonlySet<string> = new Set(['delete', 'lrm_delete']);
+
+/** Sends a transition's actions to the nodes. A start waits for probes, the start gate and a committed grant. */
+export class ActionDispatcher {
+  readonly commands: CommandSender;
+  /** Number of the transition being executed. */
+  readonly #transition: number;
+  readonly #context: NodeContext;
+  readonly #reports: ReportRegistry;
+  readonly #ownership: OwnershipTracker;
+  readonly #survey: ProbeTracker;
+  readonly #current: ActiveTransitions;
+  readonly #schedule: TransitionSchedule;
+  /** `migrate_to` actions that wait for their target to acknowledge the grant. */
+  #unannounced: Dispatched[] = [];
+  /** Actions that found the same migration step already in progress. */
+  readonly #overtaken = new Set<number>();
+
+  constructor(context: NodeContext, transition: number, parts: DispatchParts) {
+    this.#transition = transition;
+    this.#context = context;
+    this.#reports = parts.reports;
+    this.#ownership = parts.ownership;
+    this.#survey = parts.survey;
+    this.#current = parts.current;
+    this.#schedule = parts.schedule;
+    this.commands = new CommandSender(context);
+  }
+
+  /** Dispatches actions that the walker has marked as in flight. Those that must wait are put back. */
+  dispatch(walker: GraphWalker, actions: readonly GraphAction[]): void {
+    const unannounced = this.#unannounced;
+    this.#unannounced = [];
+    for (const each of unannounced) this.#resume(walker, each);
+    const ready: Dispatched[] = [];
+    const deferred: number[] = [];
+    for (const action of actions) {
+      if (
+        DELETES_HISTORY.has(action.operation) &&
+        this.#ownership.needsHistory(action, executingNode(action))
+      ) {
+        // The history is still needed. Skip the deletion; the next transition will schedule it again.
+        walker.complete(action.id, true);
+        continue;
+      }
+      if (this.#isInProgress(action)) {
+        this.#overtaken.add(action.id);
+        deferred.push(action.id);
+        continue;
+      }
+      if (this.#overtaken.has(action.id)) {
+        this.#fail(walker, action, 'an earlier transition has executed it');
+        continue;
+      }
+      const prepared = this.#prepare(walker, action);
+      if (prepared === 'wait') deferred.push(action.id);
+      else if (prepared === 'impossible') this.#fail(walker, action, 'its member is not there');
+      else ready.push(prepared);
+    }
+    for (const id of deferred) walker.requeue(id);
+    this.#survey.review(walker);
+    this.#grantAndSend(walker, ready);
+  }
+
+  /** Returns true if an earlier leader's order of this migration step is still running. A second run would fail. */
+  #isInProgress(action: GraphAction): boolean {
+    const { operation, resource } = action;
+    if (!operation.startsWith('migrate_') || !resource) return false;
+    return (
+      this.#reports.get(executingNode(action))?.inFlight.includes(`${resource.id}_${operation}_0`) === true
+    );
+  }
+
+  #fail(walker: GraphWalker, action: GraphAction, reason: string): void {
+    walker.complete(action.id, false);
+    this.#schedule.invalidate(`${action.operationKey}: ${reason}`);
+  }
+
+  #prepare(walker: GraphWalker, action: GraphAction): Dispatched | 'wait' | 'impossible' {
+    const node = executingNode(action);
+    const record = this.#context.replica.state.members.get(node);
+    if (record?.status !== 'admitted' || !this.#reports.current(node, record.incarnation))
+      return 'impossible';
+    const { incarnation } = record;
+    if (!STARTING.has(action.operation)) return { action, node, incarnation, holding: undefined };
+    // Rule 6: nothing starts on a node until all probes of its current incarnation are recorded.
+    if (!record.probed && hasOpenProbe(walker, node)) return 'wait';
+    const holding = this.#ownership.holdingFor(action, node);
+    if (holding) {
+      // The instance has just stopped elsewhere and its release is in flight, so the start waits for the commit.
+      const rivals = this.#ownership.rivals(action, holding);
+      if (rivals.some((each) => this.#ownership.isReleasing(each))) return 'wait';
+    }
+    return { action, node, incarnation, holding };
+  }
+
+  #grantAndSend(walker: GraphWalker, all: readonly Dispatched[]): void {
+    const { state } = this.#context.replica;
+    const committing: Dispatched[] = [];
+    for (const each of all) {
+      const { holding } = each;
+      if (holding) this.#ownership.noteDispatch(holding, this.#transition);
+      const unprobed = STARTING.has(each.action.operation) && !state.members.get(each.node)?.probed;
+      if (unprobed || (holding && !this.#ownership.isGranted(holding))) committing.push(each);
+      else this.#sendAnnounced(walker, each);
+    }
+    if (committing.length === 0) return;
+    const commands: ReplicatedCommand[] = [];
+    const unprobed = new Map<string, number>();
+    for (const { node, incarnation } of committing) {
+      if (!state.members.get(node)?.probed) unprobed.set(node, incarnation);
+    }
+    for (const [node, incarnation] of unprobed) commands.push({ kind: 'probed', node, incarnation });
+    // An instance that another node may still own is not even granted, so the log never shows two owners needlessly.
+    const free = committing.filter((each) => this.#passesGate(walker, each));
+    const holdings = free.map(({ holding }) => holding).filter((holding) => holding !== undefined);
+    if (holdings.length > 0) commands.push({ kind: 'grant', holdings });
+    if (commands.length === 0) return;
+    this.#context.replica.propose(commands, (outcomes) => {
+      if (this.#current.find(this.#transition) === undefined) return;
+      for (const each of free) {
+        if (outcomes === null) this.#fail(walker, each.action, 'the grant was not committed');
+        else this.#resume(walker, each);
+      }
+    });
+  }
+
+  /** Sends an action that was waiting, unless it has timed out or its transition was aborted. */
+  #resume(walker: GraphWalker, each: Dispatched): void {
+    const { id } = each.action;
+    if (walker.stateOf(id) !== 'inFlight') return;
+    // S7: the transition was aborted, possibly for a dependency of this start. The next one reuses the grant.
+    if (walker.phase === 'draining') walker.requeue(id);
+    else this.#sendAnnounced(walker, each);
+  }
+
+  /** Sends an action at once, except that `migrate_to` waits until its target has applied the grant. */
+  #sendAnnounced(walker: GraphWalker, each: Dispatched): void {
+    const { action, holding } = each;
+    const waits = action.operation === 'migrate_to' && holding;
+    const announced = waits ? this.#ownership.arrivals.isAnnounced(holding) : true;
+    if (announced === undefined) this.#fail(walker, action, 'its target is not there any more');
+    else if (announced) this.#send(walker, each);
+    else this.#unannounced.push(each);
+  }
+
+  #send(walker: GraphWalker, each: Dispatched): void {
+    if (!this.#passesGate(walker, each)) return;
+    const { action, node, incarnation } = each;
+    const record = this.#context.replica.state.members.get(node);
+    if (record?.status !== 'admitted' || record.incarnation !== incarnation) {
+      this.#fail(walker, action, 'its member is not there any more');
+      return;
+    }
+    this.commands.send(node, incarnation, this.#transition, action);
+  }
+
+  /**
+   * The start gate: refuses a start while the log shows another owner, whatever the policy engine decided. The first
+   * refusal aborts the transition, because its commands to the possible owners are void from then on. If the conflict
+   * persists, every second transition continues without that start, so that unrelated actions are not blocked.
+   */
+  #passesGate(walker: GraphWalker, { action, holding }: Dispatched): boolean {
+    if (!holding || walker.stateOf(action.id) !== 'inFlight') return !holding;
+    const rivals = this.#ownership.rivals(action, holding);
+    if (rivals.length === 0) return true;
+    const names = rivals.map(({ node }) => node).join(', ');
+    const reason = `it may still be active on ${names}`;
+    const { instance: resource, node } = holding;
+    const subject = action.resource ? instanceOf(action.resource) : resource;
+    const isRepeatedRefusal =
+      this.#current.refused.get(subject) === reason && this.#current.barred.delete(subject);
+    this.#current.refused.set(subject, reason);
+    const text = `${action.operationKey} on ${node}: ${reason}`;
+    this.#context.outbox.log('error', 'start-refused', text, { resource, node, rivals });
+    if (isRepeatedRefusal) {
+      walker.complete(action.id, false);
+      return false;
+    }
+    this.#current.barred.add(subject);
+    for (const rival of rivals) this.#current.barrier(rival.node);
+    this.#fail(walker, action, reason);
+    return false;
+  }
+}

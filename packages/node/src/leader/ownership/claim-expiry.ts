@@ -1,0 +1,41 @@
+import type { NodeContext } from '../../node-context.ts';
+import type { Claim } from '../../replicated/claims.ts';
+import type { ReportRegistry } from '../members/report-registry.ts';
+import { assessOwnership } from './ownership-evidence.ts';
+
+/** Releases a claim once the node's reports prove that the instance that made it has stopped. */
+export class ClaimExpiry {
+  readonly #context: NodeContext;
+  readonly #reports: ReportRegistry;
+  /** Log indexes of the claims whose release is in flight. */
+  readonly #releasing = new Set<number>();
+
+  constructor(context: NodeContext, reports: ReportRegistry) {
+    this.#context = context;
+    this.#reports = reports;
+  }
+
+  advance(): void {
+    const { replica } = this.#context;
+    for (const claim of replica.state.claims.all()) {
+      const { name, index } = claim;
+      if (this.#releasing.has(index) || !this.#hasOwnerStopped(claim)) continue;
+      this.#releasing.add(index);
+      replica.propose([{ kind: 'claimEnd', name, index }], () => this.#releasing.delete(index));
+    }
+  }
+
+  nextDeadlineMs(): number {
+    return Number.POSITIVE_INFINITY;
+  }
+
+  #hasOwnerStopped({ node, incarnation, copy, index }: Claim): boolean {
+    const member = this.#context.replica.state.members.get(node);
+    const entry = member?.status === 'admitted' ? this.#reports.current(node, member.incarnation) : undefined;
+    if (!entry) return false;
+    if (incarnation < entry.bootSince) return true;
+    // An instance may claim during its start, when the node's earlier reports still show it as stopped.
+    if (entry.appliedIndex < index || entry.inFlight.some((key) => key.startsWith(`${copy}_`))) return false;
+    return assessOwnership(entry, copy, incarnation) === 'released';
+  }
+}

@@ -1,0 +1,139 @@
+import type { ResourceHistory } from '@holdfast/model';
+import { FEATURE_LEVEL } from '@holdfast/protocol';
+import { isFailedProbe, isFoundPromoted } from '../../member/operation-history.ts';
+import type { NodeContext } from '../../node-context.ts';
+import type { Holder, Holding } from '../../replicated/command.ts';
+import { holdingSubject } from '../../replicated/configuration-facts.ts';
+import { newlyExclusive } from '../../replicated/newly-exclusive.ts';
+import { neverRan } from '../engine-input/never-ran.ts';
+import type { ReportedState, ReportRegistry } from '../members/report-registry.ts';
+import { holdingName } from './migration-targets.ts';
+import { assessOwnership } from './ownership-evidence.ts';
+import type { OwnershipTracker } from './ownership-tracker.ts';
+
+/** Prefix of the audit record for a resource that was found active on two nodes. */
+export const RUNNING_TWICE = 'running-twice';
+
+/**
+ * Records ownership of instances that may be active on a node without a grant: a probe found one that was started by
+ * hand, or a configuration change made it exclusive. The log must name their owner like any other (S2), or they would
+ * be started elsewhere without fencing once the node is lost.
+ */
+export class DiscoveredInstances {
+  readonly #context: NodeContext;
+  readonly #reports: ReportRegistry;
+  /** Grants that are in flight. */
+  readonly #granting = new Set<string>();
+  /** Duplicate instances that have already been audited. */
+  readonly #audited = new Set<string>();
+  readonly #ownership: OwnershipTracker;
+  #configuration: NodeContext['replica']['state']['configuration'];
+
+  constructor(context: NodeContext, reports: ReportRegistry, ownership: OwnershipTracker) {
+    this.#context = context;
+    this.#reports = reports;
+    this.#ownership = ownership;
+    this.#configuration = context.replica.state.configuration;
+  }
+
+  /** Checks the histories that a node has reported for instances without a grant. */
+  reported(member: string, histories: readonly ResourceHistory[]): void {
+    if (histories.length === 0) return;
+    this.reconfigured();
+    const { facts } = this.#context.replica;
+    const holdings: string[] = [];
+    for (const { id } of histories) {
+      const role = facts.promotedRole(id);
+      if (role !== undefined) holdings.push(role);
+      if (facts.isExclusive(id)) holdings.push(id);
+    }
+    this.#grantIfActive(member, holdings);
+  }
+
+  /** Checks the resources that a configuration change made exclusive. Applying the entry covers the lost nodes. */
+  reconfigured(): void {
+    const before = this.#configuration;
+    this.#configuration = this.#context.replica.state.configuration;
+    const holdings = newlyExclusive(before.configuration, this.#configuration.configuration, FEATURE_LEVEL);
+    if (holdings.length === 0) return;
+    for (const member of this.#context.replica.state.members.keys())
+      this.#grantIfActive(member, holdings, true);
+  }
+
+  #grantIfActive(member: string, instances: readonly string[], changed = false): void {
+    const { state, facts } = this.#context.replica;
+    const record = state.members.get(member);
+    const entry = record?.status === 'admitted' && this.#reports.current(member, record.incarnation);
+    if (!entry) return;
+    const { incarnation } = record;
+    const found: Holding[] = [];
+    for (const instance of instances) {
+      const holders = state.holders.get(instance) ?? [];
+      if (holders.some((each) => each.node === member && each.incarnation === incarnation)) continue;
+      const isKnown = (history: ResourceHistory) => !neverRan(state, record, entry, history);
+      if (!isActiveOnNode(entry, instance, isKnown)) continue;
+      const holding = { instance, node: member, incarnation };
+      found.push(holding);
+      // Several instances are expected of a clone that was just deleted, or that a change has made exclusive.
+      const isDeleted = facts.definitionOf(holdingSubject(instance).resource) === undefined;
+      if (!changed && !isDeleted && !this.#granting.has(holdingName(holding)))
+        this.#auditDuplicate(instance, member, holders);
+    }
+    this.#grant(member, found);
+  }
+
+  /**
+   * Audits a violation of S1, caused by a manual start or by the init system at boot. The next transition stops the
+   * instances, so the incident must be recorded for later analysis.
+   */
+  #auditDuplicate(instance: string, member: string, holders: readonly Holder[]): void {
+    const { replica, outbox, wallMs } = this.#context;
+    const others = holders.filter(({ node, arriving }) => node !== member && !arriving);
+    const active = others.filter(({ node, incarnation }) => {
+      const entry = this.#reports.current(node, incarnation);
+      return entry !== undefined && isActiveOnNode(entry, instance, () => true);
+    });
+    const key = `${instance} ${member}`;
+    if (active.length === 0 || this.#audited.has(key)) return;
+    this.#audited.add(key);
+    const where = `found on ${member} while it ran on ${active.map(({ node }) => node).join(', ')}`;
+    outbox.log('error', 'running-twice', `${instance} was ${where}`, { resource: instance, node: member });
+    const who = replica.consensus.self;
+    replica.propose([
+      { kind: 'audit', action: `${RUNNING_TWICE} ${instance}`, who, reason: where, atMs: wallMs },
+    ]);
+  }
+
+  #grant(member: string, found: readonly Holding[]): void {
+    const holdings = found.filter((each) => !this.#granting.has(holdingName(each)));
+    if (holdings.length === 0) return;
+    for (const each of holdings) this.#granting.add(holdingName(each));
+    this.#context.replica.propose([{ kind: 'grant', holdings }], (outcomes) => {
+      for (const each of holdings) this.#granting.delete(holdingName(each));
+      // The instance may have been reported as stopped before the grant was committed.
+      if (outcomes !== null) this.#ownership.review(member);
+    });
+  }
+}
+
+/**
+ * Returns true if the instance was observed or started on the node. A failed probe is no evidence, as every node is
+ * probed, and neither is a failed stop with no known instance. A promoted role must have been observed, or an instance
+ * that merely failed would block the promotion of all others.
+ */
+function isActiveOnNode(
+  entry: ReportedState,
+  instance: string,
+  isKnown: (history: ResourceHistory) => boolean,
+): boolean {
+  const { resource, promotedRole } = holdingSubject(instance);
+  if (!promotedRole) {
+    const history = entry.histories.get(instance);
+    if (history === undefined || isFailedProbe(history) || !isKnown(history)) return false;
+    return assessOwnership(entry, instance) === 'held';
+  }
+  const instanceHistories = [...entry.histories.values()].filter(
+    ({ id }) => holdingSubject(id).resource === resource,
+  );
+  return instanceHistories.some(isFoundPromoted);
+}

@@ -1,0 +1,58 @@
+import type { ResourceHistory } from '@holdfast/model';
+import {
+  isFoundPromoted,
+  isNotInstalled,
+  newestRecord,
+  provesStopped,
+} from '../../member/operation-history.ts';
+import type { NodeContext } from '../../node-context.ts';
+import { holdingSubject, promotedHolding } from '../../replicated/configuration-facts.ts';
+import type { MemberRecord } from '../../replicated/member-record.ts';
+import { neverRan } from '../engine-input/never-ran.ts';
+import type { ReportRegistry } from '../members/report-registry.ts';
+import type { ActiveTransitions } from '../transitions/active-transitions.ts';
+import type { TransitionPlanner } from '../transitions/transition-planner.ts';
+
+/** Lowest feature level at which the log can record that a node left with its services still running. */
+const LEAVE_RUNNING_LEVEL = 2;
+
+/** The leader components that determine what is still active on a leaving node. */
+export interface LeftRunningParts {
+  readonly reports: ReportRegistry;
+  readonly current: ActiveTransitions;
+  readonly planner: Pick<TransitionPlanner, 'unmanagedOn'>;
+}
+
+/**
+ * Returns the instances and roles that keep running on a leaving node, or undefined while anything else is active or in
+ * progress there. In maintenance, services keep running without the daemon, and its next incarnation finds them.
+ */
+export function instancesLeftRunning(
+  member: MemberRecord,
+  { replica }: NodeContext,
+  { reports, current, planner }: LeftRunningParts,
+): readonly string[] | undefined {
+  const { name, incarnation } = member;
+  const { state } = replica;
+  const entry = reports.current(name, incarnation);
+  if (!entry || entry.inFlight.length > 0 || current.isBusy(name)) return undefined;
+  const unmanaged = new Set(state.featureLevel < LEAVE_RUNNING_LEVEL ? [] : planner.unmanagedOn(name));
+  const keepsRunning = (id: string) => unmanaged.has(holdingSubject(id).resource);
+  const keeps = new Set(state.holdings.heldAt(name));
+  if (![...keeps].every(keepsRunning)) return undefined;
+  for (const history of entry.histories.values()) {
+    // A resource whose agent is missing can be skipped, because the check above showed that it has no grant here.
+    if (provesStopped(history) || isNotInstalled(history) || neverRan(state, member, entry, history))
+      continue;
+    if (!keepsRunning(history.id)) return undefined;
+    if (history.class === 'stonith') continue;
+    // Anonymous instances start without a grant. With no daemon to report them, they need an ownership record.
+    keeps.add(history.id);
+    if (isPromoted(history)) keeps.add(promotedHolding(holdingSubject(history.id).resource));
+  }
+  return [...keeps];
+}
+
+function isPromoted(history: ResourceHistory): boolean {
+  return isFoundPromoted(history) || newestRecord(history)?.operation === 'promote';
+}

@@ -1,0 +1,194 @@
+import type { ResourceHistory } from '@holdfast/model';
+import { NEVER } from '@holdfast/ports';
+import { newestRecord, provesStopped } from '../../member/operation-history.ts';
+import type { NodeContext } from '../../node-context.ts';
+import type { Holding } from '../../replicated/command.ts';
+import { readTransitionKey } from '../../transition-key.ts';
+import { isInterrupted, withFailedMigration } from '../engine-input/interrupted-migrations.ts';
+import type { ReportedState, ReportRegistry } from '../members/report-registry.ts';
+import type { ActiveTransitions } from '../transitions/active-transitions.ts';
+import { assessOwnership } from './ownership-evidence.ts';
+
+/**
+ * Tracks what may have arrived on the targets of live migrations. `migrate_to` runs on the source, so a virtual machine
+ * can appear on the target after its last probe and without any operation there. The target's earlier history therefore
+ * proves nothing. The only valid evidence is an operation that this leader ordered after no migration could be in
+ * progress any more. If there is none, the target is reprobed.
+ */
+export class MigrationTargets {
+  readonly #context: NodeContext;
+  readonly #reports: ReportRegistry;
+  readonly #current: ActiveTransitions;
+  /** Per ownership record name, the last transition that dispatched an action for it. */
+  readonly #dispatched: ReadonlyMap<string, number>;
+  /** Per ownership record name, the transition since which no migration to that node is in progress. */
+  readonly #quietSince = new Map<string, number>();
+  readonly #reprobeAtMs = new Map<string, number>();
+
+  constructor(
+    context: NodeContext,
+    parts: { reports: ReportRegistry; current: ActiveTransitions; dispatched: ReadonlyMap<string, number> },
+  ) {
+    this.#context = context;
+    this.#reports = parts.reports;
+    this.#current = parts.current;
+    this.#dispatched = parts.dispatched;
+  }
+
+  /**
+   * Returns true if the target has reported applying the grant, and so knows that the instance may arrive. The
+   * migration waits for that: a target cut off earlier would not know what to stop, and would keep feeding the watchdog
+   * whose timeout counts as its fencing (rules 11 and 15). Returns undefined if that incarnation of the target is gone.
+   */
+  isAnnounced({ instance, node, incarnation }: Holding): boolean | undefined {
+    const { members, holders } = this.#context.replica.state;
+    const record = members.get(node);
+    const here = record?.status === 'admitted' && record.incarnation === incarnation;
+    const entry = here ? this.#reports.current(node, incarnation) : undefined;
+    const holder = holders
+      .get(instance)
+      ?.find((each) => each.node === node && each.incarnation === incarnation && each.arriving);
+    if (!entry || !holder) return undefined;
+    // Rule 6 applies to the target too: its probes must be recorded first.
+    return record?.probed === true && entry.appliedIndex >= (holder.since ?? 0);
+  }
+
+  /** Returns true if the target's newest operation was ordered after the instance could last have arrived. */
+  isFresh(holding: Holding, entry: ReportedState): boolean {
+    const quietSince = this.#quietSince.get(holdingName(holding));
+    if (quietSince === undefined) return false;
+    const { term } = this.#context.replica.consensus;
+    const newest = newestOrder(entry, holding.instance);
+    const from = Math.max(quietSince, this.#dispatched.get(holdingName(holding)) ?? 0);
+    if (newest?.term !== term || newest.transition <= from) return false;
+    return this.isQuiet(holding);
+  }
+
+  /** Returns true if a migration to this owner was interrupted, and no stop has succeeded there since. */
+  needsStop(holding: Holding, entry: ReportedState): boolean {
+    const history = entry.histories.get(holding.instance);
+    const { state } = this.#context.replica;
+    const source = state.members.get(holding.from?.node ?? '');
+    const atSource =
+      source && this.#reports.current(source.name, source.incarnation)?.histories.get(holding.instance);
+    if (!history || !isInterrupted(state, holding, history, atSource)) return false;
+    const isStopped = provesStopped(history) && newestRecord(history)?.operation === 'stop';
+    return !(isStopped && this.isFresh(holding, entry));
+  }
+
+  /** Returns a node's history for the policy engine, with a failure added if a migration to it was interrupted. */
+  read(member: string, entry: ReportedState, history: ResourceHistory): ResourceHistory {
+    const { holdings, holders } = this.#context.replica.state;
+    if (!holdings.arriving.has(history.id)) return history;
+    const holder = holders.get(history.id)?.find(({ node, from }) => node === member && from);
+    if (!holder?.from || !this.needsStop({ instance: history.id, ...holder }, entry)) return history;
+    return withFailedMigration(history, holder.from.node);
+  }
+
+  /** Returns true if nothing is in progress that could bring the instance to this owner. */
+  isQuiet(holding: Holding): boolean {
+    return this.#isQuiet(holding, this.#current.migrating());
+  }
+
+  /**
+   * Reprobes the targets that have only stale evidence that nothing arrived. Returns the nodes whose reports now
+   * confirm it.
+   */
+  advance(): readonly string[] {
+    const { state } = this.#context.replica;
+    if (state.holdings.arriving.size === 0 && this.#quietSince.size === 0) return [];
+    const settled: string[] = [];
+    const known = new Set<string>();
+    const migrating = this.#current.migrating();
+    for (const instance of state.holdings.arriving) {
+      for (const holder of state.holders.get(instance) ?? []) {
+        if (!holder.arriving) continue;
+        known.add(holdingName({ instance, ...holder }));
+        if (this.#isSettled({ instance, ...holder }, migrating)) settled.push(holder.node);
+      }
+    }
+    for (const name of [...this.#quietSince.keys()]) if (!known.has(name)) this.#forget(name);
+    return settled;
+  }
+
+  nextDeadlineMs(): number {
+    let soonestMs = NEVER;
+    for (const atMs of this.#reprobeAtMs.values()) soonestMs = Math.min(soonestMs, atMs);
+    return soonestMs;
+  }
+
+  /** Returns true if the target's newest report proves that nothing has arrived. */
+  #isSettled(holding: Holding, migrating: ReadonlySet<string>): boolean {
+    const { instance, node } = holding;
+    const name = holdingName(holding);
+    const record = this.#context.replica.state.members.get(node);
+    const entry = record?.status === 'admitted' && this.#reports.current(node, record.incarnation);
+    if (!entry || !this.#isQuiet(holding, migrating)) {
+      this.#forget(name);
+      return false;
+    }
+    if (!this.#quietSince.has(name)) this.#quietSince.set(name, this.#current.newest);
+    if (assessOwnership(entry, instance) !== 'released' || this.needsStop(holding, entry)) {
+      this.#reprobeAtMs.delete(name);
+      return false;
+    }
+    if (this.isFresh(holding, entry)) {
+      this.#reprobeAtMs.delete(name);
+      return true;
+    }
+    const { nowMs, timing } = this.#context;
+    if ((this.#reprobeAtMs.get(name) ?? nowMs) > nowMs) return false;
+    this.#reprobeAtMs.set(name, nowMs + timing.repeatMs);
+    this.#reprobe(node, instance);
+    return false;
+  }
+
+  #forget(name: string): void {
+    this.#quietSince.delete(name);
+    this.#reprobeAtMs.delete(name);
+  }
+
+  #reprobe(node: string, resource: string): void {
+    const { replica, outbox } = this.#context;
+    const { term } = replica.consensus;
+    outbox.send(node, {
+      kind: 'records',
+      term,
+      order: 'reprobe',
+      resource,
+      operation: null,
+      name: null,
+      value: null,
+    });
+  }
+
+  /** Returns true if every other owner is admitted, all nodes have reported, and no migration is pending. */
+  #isQuiet({ instance, node }: Holding, migrating: ReadonlySet<string>): boolean {
+    if (migrating.has(instance)) return false;
+    const { members, holders } = this.#context.replica.state;
+    for (const other of holders.get(instance) ?? []) {
+      if (other.node === node) continue;
+      const record = members.get(other.node);
+      if (record?.status !== 'admitted' || record.incarnation < other.incarnation) return false;
+      // Once a later incarnation has been probed, the operations of the owning incarnation have finished.
+      if (record.incarnation > other.incarnation && !record.probed) return false;
+    }
+    for (const { name, status, incarnation } of members.values()) {
+      if (status !== 'admitted') continue;
+      const entry = this.#reports.current(name, incarnation);
+      if (!entry || entry.inFlight.includes(`${instance}_migrate_to_0`)) return false;
+    }
+    return true;
+  }
+}
+
+/** Returns the term and transition that ordered the instance's newest operation. */
+function newestOrder(entry: ReportedState, instance: string): ReturnType<typeof readTransitionKey> {
+  const history = entry.histories.get(instance);
+  return readTransitionKey((history && newestRecord(history)?.transitionKey) ?? '');
+}
+
+/** Returns the unique name of an ownership record: instance, node and incarnation. */
+export function holdingName({ instance, node, incarnation }: Holding): string {
+  return `${instance}@${node}#${incarnation}`;
+}

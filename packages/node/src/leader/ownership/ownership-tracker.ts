@@ -1,0 +1,314 @@
+import type { GraphAction, ResourceHistory } from '@holdfast/model';
+import type { NodeContext } from '../../node-context.ts';
+import type { Holding, ReplicatedCommand } from '../../replicated/command.ts';
+import { holdingSubject } from '../../replicated/configuration-facts.ts';
+import type { MemberRecord } from '../../replicated/member-record.ts';
+import { mayBeRenamedTo } from '../../replicated/retirement.ts';
+import { rivalsOf } from '../../replicated/start-gate.ts';
+import { hasArrived } from '../engine-input/interrupted-migrations.ts';
+import type { ReportedState, ReportRegistry } from '../members/report-registry.ts';
+import type { ActiveTransitions } from '../transitions/active-transitions.ts';
+import { holdingName, MigrationTargets } from './migration-targets.ts';
+import { assessOwnership, hasRecord } from './ownership-evidence.ts';
+
+/** Operations that make a resource active somewhere and so need a grant in the log first (S2). */
+const NEEDS_GRANT: ReadonlySet<string> = new Set(['start', 'migrate_to', 'migrate_from', 'promote']);
+
+/** The two steps of a live migration. The target may receive the service without running any operation itself. */
+const MIGRATING: ReadonlySet<string> = new Set(['migrate_to', 'migrate_from']);
+const ARRIVING = { arriving: true } as const;
+/** Lowest feature level at which every leader records the completion of a migration whose source is in the log. */
+const MIGRATION_SOURCE_LEVEL = 7;
+
+/** The changes to ownership records that one node's reports call for. */
+interface Findings {
+  readonly stopped: readonly Holding[];
+  /** Records of an earlier incarnation whose instance the current one has found running. */
+  readonly moved: readonly Holding[];
+  /** Records that were needed only while the daemon was stopped. */
+  readonly reported: readonly Holding[];
+  /** Records whose live migration is complete. */
+  readonly arrived: readonly Holding[];
+}
+
+/** Maintains the log's records of which node may run each exclusive instance, and checks starts against them. */
+export class OwnershipTracker {
+  readonly arrivals: MigrationTargets;
+  readonly #context: NodeContext;
+  readonly #reports: ReportRegistry;
+  readonly #current: ActiveTransitions;
+  /** Per ownership record name, the last transition that dispatched a start for it. */
+  readonly #dispatched = new Map<string, number>();
+  readonly #releasing = new Set<string>();
+  /** Nodes with an ownership record that is kept only because a start from an earlier transition could still arrive. */
+  readonly #awaitingBarrier = new Set<string>();
+  /** Cache of histories known to show an active instance. Hundreds are unchanged from one report to the next. */
+  readonly #held = new WeakSet<ResourceHistory>();
+  #reviewed = '';
+
+  constructor(context: NodeContext, reports: ReportRegistry, current: ActiveTransitions) {
+    this.#context = context;
+    this.#reports = reports;
+    this.#current = current;
+    this.arrivals = new MigrationTargets(context, { reports, current, dispatched: this.#dispatched });
+  }
+
+  advance(): void {
+    const { state } = this.#context.replica;
+    // Whether an owned instance will ever be probed depends on the configuration and on the node records.
+    const basis = `${state.configIndex} ${state.memberVersion}`;
+    if (basis !== this.#reviewed) for (const member of state.members.keys()) this.review(member);
+    this.#reviewed = basis;
+    for (const member of this.arrivals.advance()) this.review(member);
+    if (!this.#isBarrierDue) return;
+    for (const member of this.#awaitingBarrier) this.#current.barrier(member);
+    this.#awaitingBarrier.clear();
+  }
+
+  nextDeadlineMs(): number {
+    return this.#isBarrierDue ? this.#context.nowMs : this.arrivals.nextDeadlineMs();
+  }
+
+  /**
+   * Whether to send barriers, which rule out a delayed start on a node that no later transition has an action for. A
+   * barrier also cancels the commands of transitions in progress, so it waits until they have finished.
+   */
+  get #isBarrierDue(): boolean {
+    return this.#awaitingBarrier.size > 0 && this.#current.walks.length === 0;
+  }
+
+  /** Returns the ownership record that must be committed before this action, or undefined if it needs none. */
+  holdingFor(action: GraphAction, node: string): Holding | undefined {
+    if (!NEEDS_GRANT.has(action.operation) || !action.resource) return undefined;
+    const { facts } = this.#context.replica;
+    const own = instanceOf(action.resource);
+    const role = action.operation === 'promote' ? facts.promotedRole(own) : undefined;
+    const instance = role ?? own;
+    if (role === undefined && !facts.isExclusive(own)) return undefined;
+    const holder =
+      action.operation === 'migrate_to' ? (action.attributes.CRM_meta_migrate_target ?? node) : node;
+    const { members, featureLevel } = this.#context.replica.state;
+    const on = (name: string) => ({ node: name, incarnation: members.get(name)?.incarnation ?? 0 });
+    const from =
+      action.operation === 'migrate_to' && featureLevel >= MIGRATION_SOURCE_LEVEL ? { from: on(node) } : {};
+    return { instance, ...on(holder), ...(MIGRATING.has(action.operation) ? ARRIVING : {}), ...from };
+  }
+
+  isGranted(holding: Holding): boolean {
+    // A release in flight would revoke this grant, as when one transition stops and starts an instance on a node.
+    if (this.#releasing.has(holdingName(holding))) return false;
+    const holders = this.#context.replica.state.holders.get(holding.instance) ?? [];
+    return holders.some(
+      ({ node, incarnation, arriving, from }) =>
+        node === holding.node &&
+        incarnation === holding.incarnation &&
+        (arriving || !holding.arriving) &&
+        (!holding.from ||
+          (from?.node === holding.from.node && from.incarnation === holding.from.incarnation)),
+    );
+  }
+
+  /**
+   * The start gate, independent of the policy engine. Returns the other owners that may still run the instance
+   * according to the log. Any such owner forbids the start.
+   */
+  rivals(action: GraphAction, holding: Holding): Holding[] {
+    const { state, facts } = this.#context.replica;
+    return [...rivalsOf(state, facts, holding, migrationSource(action)), ...this.#rivalsByReport(holding)];
+  }
+
+  /**
+   * Returns conflicting owners that only node reports reveal. A resource whose agent was changed while unmanaged still
+   * runs with the previous agent. Once it is deleted, a resource with that agent may be the same service.
+   */
+  #rivalsByReport(wanted: Holding): Holding[] {
+    const { state, facts } = this.#context.replica;
+    const successor = facts.definitionOf(holdingSubject(wanted.instance).resource);
+    if (successor?.kind !== 'primitive') return [];
+    const rivals: Holding[] = [];
+    for (const [former, held] of state.retired.held(state.holdings)) {
+      const { definition } = former;
+      if (definition.kind !== 'primitive' || definition.type === successor.type) continue;
+      const started = { ...successor, id: definition.id, params: definition.params };
+      if (!mayBeRenamedTo({ ...former, definition: started }, successor)) continue;
+      const typeOn = ({ node, instance }: Holding) => this.#reports.get(node)?.histories.get(instance)?.type;
+      rivals.push(...held.filter((each) => typeOn(each) === successor.type));
+    }
+    return rivals;
+  }
+
+  /** Returns true if the release of this ownership record is in flight. */
+  isReleasing(holding: Holding): boolean {
+    return this.#releasing.has(holdingName(holding));
+  }
+
+  /**
+   * Returns true if the node's history of this resource is the only evidence that can release its ownership record,
+   * e.g. after a refused start of a resource that was later deleted. Without it the same service could never start
+   * again.
+   */
+  needsHistory({ resource: about }: GraphAction, member: string): boolean {
+    if (!about) return false;
+    const own = instanceOf(about);
+    const { holdings, holders } = this.#context.replica.state;
+    return [...holdings.instancesOf(holdingSubject(own).resource)].some((instance) => {
+      if (!holdingSubject(instance).promotedRole && own !== instance) return false;
+      return holders
+        .get(instance)
+        ?.some((each) => each.node === member && !this.#releasing.has(holdingName({ instance, ...each })));
+    });
+  }
+
+  /** Records a dispatched start. The node's reports prove a stop only after it has obeyed a later transition. */
+  noteDispatch(holding: Holding, transition: number): void {
+    this.#dispatched.set(holdingName(holding), transition);
+  }
+
+  /** Proposes the releases and corrections of ownership records that this node's reports justify. */
+  review(member: string): void {
+    const { replica } = this.#context;
+    const record = replica.state.members.get(member);
+    if (record?.status !== 'admitted') return;
+    const entry = this.#reports.current(member, record.incarnation);
+    if (!entry) return;
+    this.#awaitingBarrier.delete(member);
+    const stopped: Holding[] = [];
+    const moved: Holding[] = [];
+    const reported: Holding[] = [];
+    const arrived: Holding[] = [];
+    for (const instance of replica.state.holdings.heldAt(member)) {
+      for (const holder of replica.state.holders.get(instance) ?? []) {
+        const { node, incarnation } = holder;
+        if (node !== member || incarnation > record.incarnation) continue;
+        const history = entry.histories.get(instance);
+        const isNeeded = record.leaving || this.#isTracked(instance);
+        if (
+          history &&
+          isNeeded &&
+          !holder.from &&
+          incarnation === record.incarnation &&
+          this.#held.has(history)
+        )
+          continue;
+        const { since: _, ...held } = holder;
+        const holding: Holding = { instance, ...held };
+        const isUnseen = this.#stoppedUnobserved(holding, record, entry);
+        const evidence = isUnseen ? 'released' : assessOwnership(entry, instance, incarnation);
+        if (evidence === 'held' && history) this.#held.add(history);
+        if (evidence === 'unknown' || this.#releasing.has(holdingName(holding))) continue;
+        if (evidence === 'released') {
+          const { arrivals } = this;
+          const fresh =
+            !holder.arriving ||
+            (isUnseen
+              ? arrivals.isQuiet(holding)
+              : arrivals.isFresh(holding, entry) && !arrivals.needsStop(holding, entry));
+          if (
+            fresh &&
+            this.#isSettled(holding, entry) &&
+            (isUnseen || !this.#hasUnprobedInstance(holding, entry))
+          )
+            stopped.push(holding);
+        } else if (!isNeeded) reported.push(holding);
+        else if (incarnation < record.incarnation) moved.push(holding);
+        else if (holder.from && history && hasArrived(history)) arrived.push(holding);
+      }
+    }
+    this.#propose({ stopped, moved, reported, arrived }, record);
+  }
+
+  /** Returns false for an anonymous instance or shared role, which has a record only while no daemon reports it. */
+  #isTracked(instance: string): boolean {
+    const { facts } = this.#context.replica;
+    const { resource, promotedRole } = holdingSubject(instance);
+    const placed = facts.primitives.get(resource);
+    if (placed === undefined) return true;
+    return promotedRole ? placed.singlePromoted : placed.exclusive || placed.single || placed.unique;
+  }
+
+  /**
+   * Returns true if the node has no history for an ownership record and will never get one. Unless released, the record
+   * would block the same service under another name, and the node could never leave.
+   */
+  #stoppedUnobserved(
+    { instance, incarnation }: Holding,
+    { probed }: MemberRecord,
+    entry: ReportedState,
+  ): boolean {
+    if (hasRecord(entry, instance)) return false;
+    const { state, facts } = this.#context.replica;
+    const { resource } = holdingSubject(instance);
+    const isConfigured = facts.definitionOf(resource) !== undefined;
+    // The host has booted since the grant. A configured resource is probed first, as the boot may have started it.
+    if (incarnation < entry.bootSince) return probed || !isConfigured;
+    // Snapshots from before version 0.10.0 lack deleted definitions. The node probes every instance that it remembers.
+    return probed && !isConfigured && state.retired.get(resource) === undefined;
+  }
+
+  /**
+   * Returns true if the promoted instance may be one that the node owns but has no history for, because an operator
+   * cleared it. The histories of the other instances prove nothing about that one.
+   */
+  #hasUnprobedInstance({ instance, node: member }: Holding, { histories }: ReportedState): boolean {
+    const { resource, promotedRole } = holdingSubject(instance);
+    if (!promotedRole) return false;
+    const { holdings, holders } = this.#context.replica.state;
+    return [...holdings.instancesOf(resource)].some(
+      (other) =>
+        other !== instance &&
+        !histories.has(other) &&
+        holders.get(other)?.some(({ node }) => node === member),
+    );
+  }
+
+  #propose({ stopped, moved, reported, arrived }: Findings, { name, incarnation }: MemberRecord): void {
+    const commands: ReplicatedCommand[] = [];
+    if (moved.length > 0) {
+      // The newer incarnation found the same instance running, so ownership passes to it.
+      commands.push({ kind: 'grant', holdings: moved.map((each) => ({ ...each, incarnation })) });
+      commands.push({ kind: 'release', holdings: moved, evidence: 'probed' });
+    }
+    if (arrived.length > 0) {
+      commands.push({ kind: 'release', holdings: arrived, evidence: 'probed' });
+      commands.push({ kind: 'grant', holdings: arrived.map(({ from: _, ...each }) => each) });
+    }
+    if (reported.length > 0) commands.push({ kind: 'release', holdings: reported, evidence: 'probed' });
+    if (stopped.length > 0) commands.push({ kind: 'release', holdings: stopped, evidence: 'stopped' });
+    if (commands.length === 0) return;
+    const keys = [...stopped, ...moved, ...reported, ...arrived].map(holdingName);
+    for (const key of keys) this.#releasing.add(key);
+    this.#context.replica.propose(commands, (outcomes) => {
+      for (const key of keys) this.#releasing.delete(key);
+      // A stop that was reported meanwhile applies to the ownership record that this entry has granted.
+      if (outcomes !== null && arrived.length + moved.length > 0) this.review(name);
+    });
+  }
+
+  /**
+   * Returns true if no earlier start can still take effect on the node. Requests a barrier if one may be in transit.
+   */
+  #isSettled(holding: Holding, entry: ReportedState): boolean {
+    const { resource, promotedRole } = holdingSubject(holding.instance);
+    const prefix = promotedRole ? resource : holding.instance;
+    if (entry.inFlight.some((key) => key.startsWith(`${prefix}_`) || key.startsWith(`${prefix}:`)))
+      return false;
+    const transition = this.#dispatched.get(holdingName(holding));
+    if (transition === undefined) return true;
+    const { obeyed } = entry;
+    const { term } = this.#context.replica.consensus;
+    if (obeyed.term === term && obeyed.transition > transition) return true;
+    this.#awaitingBarrier.add(holding.node);
+    return false;
+  }
+}
+
+/** Returns the name under which ownership is recorded, including the instance number if there is one. */
+export function instanceOf(resource: NonNullable<GraphAction['resource']>): string {
+  return resource.id;
+}
+
+/** Returns the source node of a live migration, which co-owns the instance with the target until completion. */
+function migrationSource({ operation, onNode, attributes }: GraphAction): string | undefined {
+  if (operation === 'migrate_to') return onNode ?? undefined;
+  return operation === 'migrate_from' ? attributes.CRM_meta_migrate_source : undefined;
+}

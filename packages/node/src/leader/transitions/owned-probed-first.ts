@@ -1,0 +1,42 @@
+import type { ActionGraph, Configuration } from '@holdfast/model';
+import { executingNode, isProbe } from '@holdfast/transition';
+import { holdingSubject } from '../../replicated/configuration-facts.ts';
+import type { Holdings } from '../../replicated/holdings.ts';
+import { ResourceFamilies } from './independent-part.ts';
+import { dependsOn } from './renamed-probed-last.ts';
+
+/**
+ * Makes the stops, demotions and migrations related to an owned instance wait for its probe. After a daemon restart the
+ * policy engine assumes that the instance is stopped, and would stop its dependents. A probe that finds it running
+ * aborts the transition.
+ */
+export function withOwnedProbedFirst(
+  graph: ActionGraph,
+  holdings: Holdings,
+  configuration: Configuration,
+): ActionGraph {
+  const probes = graph.synapses.filter(
+    ({ action }) =>
+      isProbe(action) &&
+      action.resource !== undefined &&
+      holdings.wasGranted(holdingSubject(action.resource.id).resource, executingNode(action), 0),
+  );
+  if (probes.length === 0) return graph;
+  const families = new ResourceFamilies(configuration);
+  const byFamily = Map.groupBy(probes, ({ action }) => families.of(action.resource?.id ?? ''));
+  byFamily.delete(undefined);
+  const byId = new Map(graph.synapses.map((synapse) => [synapse.action.id, synapse]));
+  const synapses = graph.synapses.map((synapse) => {
+    const { action } = synapse;
+    if (action.resource === undefined || !/^(stop|demote|migrate_to|notify)$/.test(action.operation))
+      return synapse;
+    const first = (byFamily.get(families.of(action.resource.id)) ?? [])
+      .filter((probe) => !dependsOn(byId, probe, action.id))
+      .map((probe) => probe.action.id);
+    if (first.length === 0) return synapse;
+    const later = { ...synapse, inputs: [...new Set([...synapse.inputs, ...first])] };
+    byId.set(action.id, later);
+    return later;
+  });
+  return { ...graph, synapses };
+}

@@ -1,0 +1,78 @@
+import { OP_STATUS, type ResourceHistory } from '@holdfast/model';
+import { provesStopped } from '../../member/operation-history.ts';
+import type { NodeContext } from '../../node-context.ts';
+import { holdingSubject } from '../../replicated/configuration-facts.ts';
+import type { ReportRegistry } from '../members/report-registry.ts';
+
+/** Selects the failures to clear. */
+export interface CleanupScope {
+  /** Null for all resources. */
+  readonly resource: string | null;
+  /** Default: all operations. */
+  readonly operation?: string | undefined;
+  /** Default: all nodes. */
+  readonly node?: string | undefined;
+}
+
+/**
+ * Returns the history ids of a resource, or of all primitives inside a group, clone or bundle. Each instance of a
+ * unique clone has its own id.
+ */
+export function historyIdsOf(
+  { replica }: NodeContext,
+  reports: ReportRegistry,
+  resource: string,
+): readonly string[] {
+  const inside = [...replica.facts.primitives]
+    .filter(([id, { parents }]) => id === resource || parents.includes(resource))
+    .map(([id]) => id);
+  const ids = new Set(inside.length > 0 ? inside : [resource]);
+  for (const name of replica.state.members.keys())
+    for (const id of reports.get(name)?.histories.keys() ?? [])
+      if (inside.includes(holdingSubject(id).resource)) ids.add(id);
+  return [...ids];
+}
+
+/** Orders nodes to clear failures, so that the failed resources may be tried there again. */
+export function clearFailures(context: NodeContext, { resource, operation, node }: CleanupScope): void {
+  const { replica, outbox } = context;
+  const { term } = replica.consensus;
+  for (const { name, status } of replica.state.members.values()) {
+    if (status !== 'admitted' || (node !== undefined && node !== name)) continue;
+    const order = { kind: 'records', term, order: 'cleanup', resource, name: null, value: null } as const;
+    outbox.send(name, { ...order, operation: operation ?? null });
+  }
+}
+
+/**
+ * Orders nodes to reprobe the resources that they consider stopped, which an operator or another manager may have
+ * started. Nothing starts until all have done so. An active instance is reprobed only if it has no recurring monitor
+ * and has an ownership record, which keeps its dependents running until the result is known.
+ */
+export function orderReprobe(context: NodeContext, reports: ReportRegistry, choice: CleanupScope): void {
+  const { replica, outbox } = context;
+  const { term } = replica.consensus;
+  for (const { name, status } of replica.state.members.values()) {
+    if (status !== 'admitted' || (choice.node !== undefined && choice.node !== name)) continue;
+    const histories = reports.get(name)?.histories ?? new Map<string, ResourceHistory>();
+    const selected = choice.resource === null ? [...histories.values()] : [histories.get(choice.resource)];
+    for (const history of selected) {
+      if (history === undefined) continue;
+      const { id: resource } = history;
+      if (provesStopped(history)) reports.forget(name, resource);
+      else if (!replica.facts.isExclusive(resource) || !isUnmonitored(history)) continue;
+      const order = { kind: 'records', term, order: 'reprobe', resource, name: null, value: null } as const;
+      outbox.send(name, { ...order, operation: null });
+    }
+  }
+}
+
+/** True for an active instance that has no recurring monitor and no operation in progress. */
+function isUnmonitored({ copy, operations }: ResourceHistory): boolean {
+  return (
+    copy !== undefined &&
+    operations.every(({ intervalMs, opStatus }) =>
+      intervalMs > 0 ? opStatus === OP_STATUS.cancelled : opStatus !== OP_STATUS.pending,
+    )
+  );
+}

@@ -1,0 +1,498 @@
+import { type GraphAction, hasFailed, OCF, OP_STATUS } from '@holdfast/model';
+import type { AgentResult, FenceResult } from '@holdfast/ports';
+import type { Command } from '@holdfast/protocol';
+import type { Outbox } from '../outbox.ts';
+import { holdingSubject } from '../replicated/configuration-facts.ts';
+import { AgentMetadataCache } from './agent-metadata-cache.ts';
+import { ChangeLog } from './change-log.ts';
+import { CommandIntake } from './command-intake.ts';
+import { localJob, makeJob } from './command-job.ts';
+import { declaredFailure } from './declared-failure.ts';
+import { agentResultOf, runDevice } from './device-operations.ts';
+import {
+  awaitsFirstResult,
+  failIfStartStuck,
+  hasResultChanged,
+  isProbe,
+  reportsStopped,
+} from './job-result.ts';
+import type { MemberFacts } from './member-facts.ts';
+import { MonitorScheduler } from './monitor-scheduler.ts';
+import { operationEvent, operationEventMessage, redactAgentOutput } from './operation-event.ts';
+import type { PersistedNodeState } from './persisted-node-state.ts';
+import { type Job, type ResourceSlot, STARTING } from './resource-slot.ts';
+import { ResourceSlots } from './resource-slots.ts';
+import type { RunIds } from './run-ids.ts';
+import { timeoutFor } from './started-instance.ts';
+import { TransientAttributes } from './transient-attributes.ts';
+
+/** Operations that change a resource's state and therefore cancel its recurring operations. */
+const CHANGING: ReadonlySet<string> = new Set([...STARTING, 'stop', 'demote']);
+
+/** Timeout of a probe that the node runs on its own initiative, in milliseconds. */
+const PROBE_TIMEOUT_MS = 20_000;
+
+/** Why this node cancels a run: it lost authority, a migration target is gone, or a newer command superseded it. */
+type CancelReason = 'authority' | 'target' | 'newer';
+
+/** The result of a live migration whose target is gone, as if the agent had detected that. */
+const TARGET_GONE = { opStatus: OP_STATUS.error, rcCode: OCF.unknown, exitReason: 'its target has ended' };
+
+/** Executes commands on this node, one job at a time per resource, and records the results in its history (rule 7). */
+export class OperationExecutor {
+  readonly changes: ChangeLog;
+  readonly intake: CommandIntake;
+  readonly attributes: TransientAttributes;
+  readonly slots: ResourceSlots;
+  readonly #recurring: MonitorScheduler;
+  readonly #agents: AgentMetadataCache;
+  readonly #facts: MemberFacts;
+  readonly #outbox: Outbox;
+  readonly #runs = new Map<number, ResourceSlot>();
+  readonly #runIds: RunIds;
+  /** Results of operations that need no process, such as stopping or probing a fence device. */
+  #instant: AgentResult[] = [];
+  /** Runs that this node has cancelled and whose result is still outstanding. */
+  readonly #cancelling = new Map<number, CancelReason>();
+  lastCallId: number;
+  #activations = 0;
+
+  constructor(facts: MemberFacts, parts: { outbox: Outbox; runIds: RunIds; memory: PersistedNodeState }) {
+    const { outbox, runIds, memory } = parts;
+    this.#facts = facts;
+    this.changes = new ChangeLog((resource) => memory.note(resource));
+    this.attributes = new TransientAttributes(memory.attributes);
+    this.lastCallId = memory.lastCallId;
+    this.#agents = new AgentMetadataCache(outbox, runIds);
+    const agents = this.#agents;
+    const { changes, attributes } = this;
+    this.slots = new ResourceSlots({ memory, agents, changes, attributes });
+    this.intake = new CommandIntake(facts, this.changes);
+    const { slots, intake } = this;
+    const endRun = (slot: ResourceSlot) => this.#cancel(slot, 'newer');
+    this.#recurring = new MonitorScheduler({ facts, slots, intake, changes, outbox, endRun });
+    this.#outbox = outbox;
+    this.#runIds = runIds;
+  }
+
+  /** Starts the commands that are ready and the recurring operations that are due. */
+  advance(nowMs: number, wallMs: number): void {
+    for (const command of this.intake.takeReady(nowMs)) this.#admit(command, nowMs, wallMs);
+    for (const { slot, job } of this.#recurring.takeDue(nowMs)) this.#start(slot, job, wallMs);
+    for (let ended = this.#instant.shift(); ended; ended = this.#instant.shift()) {
+      this.result(ended, nowMs, wallMs);
+    }
+  }
+
+  nextDeadlineMs(): number {
+    return Math.min(this.#recurring.nextDeadlineMs(), this.intake.nextDeadlineMs());
+  }
+
+  result(result: AgentResult, nowMs: number, wallMs: number): void {
+    if (this.#agents.result(result)) {
+      this.slots.completeHistories();
+      return;
+    }
+    const slot = this.#runs.get(result.runId);
+    const running = slot?.running;
+    this.#runs.delete(result.runId);
+    if (!slot || running?.runId !== result.runId) return;
+    slot.running = null;
+    this.#finish(
+      slot,
+      running,
+      this.#withoutSecrets(slot, running, result),
+      nowMs,
+      Math.floor(wallMs / 1000),
+    );
+    this.#startNext(slot, nowMs, wallMs);
+    this.#recurring.reschedule(slot, nowMs);
+  }
+
+  /** Redacts secrets from an exit reason, which ends up in the status, in alerts and in the logs of all nodes. */
+  #withoutSecrets(
+    { history }: ResourceSlot,
+    { attributes }: NonNullable<ResourceSlot['running']>,
+    result: AgentResult,
+  ): AgentResult {
+    if (result.exitReason === undefined) return result;
+    const privateNames = this.#agents.of(history.resource)?.privateNames ?? [];
+    return { ...result, exitReason: redactAgentOutput(result.exitReason, attributes, privateNames) };
+  }
+
+  /** Handles the exit of a resource's process by running its monitor early. */
+  processExited(resource: string, nowMs: number): void {
+    this.#recurring.processExited(resource, nowMs);
+  }
+
+  /**
+   * Marks a resource as failed on request, regardless of its monitors, so that it is recovered. Returns false if it is
+   * not running here.
+   */
+  declareFailed(resource: string, by: string, wallMs: number): boolean {
+    const slot = this.slots.get(resource) ?? this.slots.get(holdingSubject(resource).resource);
+    if (!slot || slot.activeSince === 0) return false;
+    const wallSeconds = Math.floor(wallMs / 1000);
+    const { name } = this.#facts;
+    const { job, executed, result } = declaredFailure(slot, name, ++this.lastCallId, wallSeconds, by);
+    slot.history.record(executed, result, wallSeconds);
+    this.changes.changed(slot.id);
+    this.changes.unsolicited = true;
+    this.#countFailure(slot, job, result, wallSeconds);
+    return true;
+  }
+
+  /** Refuses the starts that have not begun, because this node has lost its authority (rule 15). */
+  refuseStarts(reason: string): void {
+    this.intake.refuseStarts(reason);
+    for (const slot of this.slots.all()) {
+      for (const job of slot.queue.filter(({ operation }) => STARTING.has(operation))) {
+        slot.queue.splice(slot.queue.indexOf(job), 1);
+        this.intake.reportJobResult(job, 'refused', OCF.unknown, reason);
+      }
+    }
+  }
+
+  /**
+   * Cancels the starts in progress, and the monitors of the resources to be stopped, so that the stops need not wait
+   * for them (rule 15). Each run is cancelled only once.
+   */
+  cancelBeforeStops(toStop: readonly string[]): void {
+    for (const slot of this.slots.all()) {
+      const operation = slot.running?.job.operation ?? '';
+      if (STARTING.has(operation) || (operation === 'monitor' && toStop.includes(slot.id)))
+        this.#cancel(slot, 'authority');
+    }
+  }
+
+  /**
+   * Cancels each `migrate_to` whose target may no longer receive the service. A slow migration could still reach a
+   * target that was reset, once it has booted again, and the new incarnation would not know about the instance.
+   */
+  cancelMigrations(mayReceive: (resource: string, target: string) => boolean): void {
+    for (const slot of this.#runs.values()) {
+      if (slot.running?.job.operation !== 'migrate_to') continue;
+      const target = slot.running.job.action.attributes.CRM_meta_migrate_target ?? '';
+      if (!mayReceive(slot.id, target)) this.#cancel(slot, 'target');
+    }
+  }
+
+  /** Cancels the running operation of a resource, at most once. */
+  #cancel({ running, history }: ResourceSlot, because: CancelReason): void {
+    if (!running || this.#cancelling.has(running.runId)) return;
+    const { runId } = running;
+    this.#cancelling.set(runId, because);
+    // The start of a fence device is only a check with no side effects, so it may be left to finish.
+    if (history.resource.class !== 'stonith') this.#outbox.emit({ kind: 'cancelAgent', runId });
+    else if (because === 'newer') this.#outbox.emit({ kind: 'cancelFence', runId });
+  }
+
+  /** Stops or demotes a resource on this node's own initiative (rule 15). */
+  runLocally(resource: string, operation: 'stop' | 'demote', timeoutMs: number, wallMs: number): void {
+    const slot = this.slots.toStop(resource);
+    if (!slot) return;
+    const action: GraphAction = {
+      ...slot.lastAction,
+      id: 0,
+      operation,
+      operationKey: `${resource}_${operation}_0`,
+      attributes: { ...slot.lastAction.attributes, CRM_meta_timeout: String(timeoutMs) },
+    };
+    this.#enqueue(slot, localJob(action, timeoutMs, OCF.ok), wallMs);
+  }
+
+  /**
+   * Probes for instances that earlier records show as possibly active, and that no leader will probe because they are
+   * no longer configured. An instance that is found is reported, and then stopped like any removed resource.
+   */
+  probeOrphans(isConfigured: (resource: string) => boolean, wallMs: number): void {
+    for (const { id, copy, class: standard, provider, type } of [...this.slots.unprobed()]) {
+      if (copy === undefined || isConfigured(id)) continue;
+      const action: GraphAction = {
+        id: 0,
+        kind: 'resource',
+        operation: 'monitor',
+        operationKey: `${id}_monitor_0`,
+        resource: { id, class: standard, ...(provider === undefined ? {} : { provider }), type },
+        attributes: copy.parameters,
+        ...(copy.options === undefined ? {} : { copyOptions: copy.options }),
+        downed: [],
+      };
+      const slot = this.slots.open(action, action.resource!);
+      this.#enqueue(slot, localJob(action, PROBE_TIMEOUT_MS, OCF.notRunning), wallMs);
+    }
+  }
+
+  #admit(command: Command, nowMs: number, wallMs: number): void {
+    const { action } = command;
+    const { resource, operation } = action;
+    if (!resource) return;
+    switch (operation) {
+      case 'cancel':
+        this.#recurring.cancel(command, nowMs);
+        return;
+      case 'clear_failcount':
+        this.slots.cleanup(resource.id);
+        this.#recurring.schedule();
+        this.intake.answer(command, 'done', OCF.ok, null);
+        return;
+      case 'delete':
+      case 'lrm_delete':
+        this.slots.forget(resource.id);
+        this.intake.answer(command, 'done', OCF.ok, null);
+        return;
+      default: {
+        const job = makeJob(command);
+        if (job.intervalMs > 0 && job.targetRc !== OCF.notRunning && !this.slots.get(resource.id)) {
+          // The instance may have belonged to another resource name and stopped since, which is not a failure.
+          this.intake.refuse(command, 'it has no record here any more');
+          // Report the history as removed, or a leader that relies on a stale one would repeat this command forever.
+          this.changes.dropped(resource.id);
+        } else this.#enqueue(this.slots.open(action, resource), job, wallMs);
+      }
+    }
+  }
+
+  #enqueue(slot: ResourceSlot, job: Job, wallMs: number): void {
+    if (job.intervalMs > 0) this.#recurring.register(slot, job);
+    else if (CHANGING.has(job.operation)) this.#recurring.cancelAll(slot);
+    if (slot.running) slot.queue.push(job);
+    else this.#start(slot, job, wallMs);
+  }
+
+  #startNext(slot: ResourceSlot, nowMs: number, wallMs: number): void {
+    while (slot.running === null) {
+      const job = slot.queue.shift();
+      if (!job) return;
+      // The job may have been cancelled or superseded while it was queued.
+      if (job.intervalMs > 0 && !slot.recurringOf(job)) {
+        this.intake.reportJobResult(job, 'failed', OCF.unknown, 'cancelled');
+        continue;
+      }
+      const { token, action } = job;
+      const refusal = token ? this.intake.refusalAfterWait({ token, action }, nowMs) : null;
+      if (refusal === null) this.#start(slot, job, wallMs);
+      else {
+        this.intake.reportJobResult(job, 'refused', OCF.unknown, refusal);
+        slot.keepMonitoring(job, nowMs);
+      }
+    }
+  }
+
+  #start(slot: ResourceSlot, job: Job, wallMs: number): void {
+    const runId = this.#runIds.next();
+    const beganAt = Math.floor(wallMs / 1000);
+    const { resource } = slot.history;
+    const before = { copy: slot.instance, stopped: slot.activeSince === 0 };
+    const attributes = slot.attributesFor(job);
+    const isRepeat = slot.recurringOf(job)?.reported !== undefined;
+    const startedAfterExit = slot.hasUnexplainedExit;
+    slot.running = {
+      runId,
+      job,
+      callId: ++this.lastCallId,
+      beganAt,
+      attributes,
+      before,
+      isRepeat,
+      startedAfterExit,
+    };
+    this.#runs.set(runId, slot);
+    if (STARTING.has(job.operation)) slot.activeSince = slot.activeSince || ++this.#activations;
+    // A one-time operation is reported to the leader as pending, even a stop on this node's own initiative.
+    if (job.intervalMs === 0 && job.operation !== 'notify') {
+      slot.history.recordPending(this.#executed(slot, slot.running, OP_STATUS.pending));
+      this.changes.changed(slot.id);
+    }
+    if (resource.class === 'stonith') {
+      const instant = runDevice(slot, job, runId, this.#outbox);
+      if (instant) this.#instant.push(instant);
+      return;
+    }
+    if (job.operation === 'stop' && slot.untouched) {
+      this.#instant.push({ runId, rcCode: OCF.ok, opStatus: OP_STATUS.done, execTimeMs: 0, queueTimeMs: 0 });
+      return;
+    }
+    if (job.operation === 'start') this.#agents.request(resource);
+    this.#outbox.emit({
+      kind: 'runAgent',
+      run: {
+        runId,
+        class: resource.class,
+        ...(resource.provider ? { provider: resource.provider } : {}),
+        type: resource.type,
+        resource: resource.id,
+        operation: job.operation,
+        intervalMs: job.intervalMs,
+        timeoutMs: timeoutFor(job.operation, job.timeoutMs, slot.instance),
+        attributes,
+      },
+    });
+  }
+
+  /** Handles a fence agent's result. Returns false if the run does not belong to a fence device resource. */
+  deviceResult(result: FenceResult, nowMs: number, wallMs: number): boolean {
+    const slot = this.#runs.get(result.runId);
+    if (!slot) return false;
+    this.result(agentResultOf(slot, result), nowMs, wallMs);
+    return true;
+  }
+
+  #finish(
+    slot: ResourceSlot,
+    running: NonNullable<ResourceSlot['running']>,
+    reported: AgentResult,
+    nowMs: number,
+    wallSeconds: number,
+  ): void {
+    const { job } = running;
+    if (job.operation === 'notify') {
+      this.#notified(slot, job, reported);
+      return;
+    }
+    if (this.slots.isStopOfOtherName(slot, job, reported)) {
+      if (job.token)
+        this.intake.reportJobResult(job, 'failed', reported.rcCode, 'it ends under another name');
+      this.slots.forgetAndNotify(slot.id);
+      return;
+    }
+    const because =
+      reported.opStatus === OP_STATUS.cancelled ? this.#cancelling.get(running.runId) : undefined;
+    this.#cancelling.delete(running.runId);
+    const lostAuthority = because === 'authority';
+    const result =
+      because === 'target' ? { ...reported, ...TARGET_GONE } : failIfStartStuck(slot, job, reported);
+    if (reported.unknown && STARTING.has(job.operation)) slot.hasStuckStart = true;
+    // If the operation was ordered again meanwhile, the new job must still run and report its own result.
+    const recurring = slot.recurringOf(job);
+    if (job.intervalMs > 0 && recurring) recurring.nextAtMs = nowMs + job.intervalMs;
+    // A recurring operation that was cancelled or superseded says nothing about the state of the resource.
+    if (job.intervalMs > 0 && (!recurring || result.opStatus === OP_STATUS.cancelled)) {
+      if (!running.isRepeat) this.intake.reportJobResult(job, 'failed', result.rcCode, 'cancelled');
+      return;
+    }
+    if (recurring && job.intervalMs > 0 && this.#recurring.shouldRetry(slot, recurring, result)) {
+      recurring.nextAtMs = nowMs;
+      return;
+    }
+    slot.explainExit(running, result);
+    if (this.#isGone(slot, job, result) && !slot.isNamedBy(job.action)) {
+      // The instance started here is gone, but one with the current configuration may exist, so probe again.
+      this.slots.reset(slot, job.action.resource!);
+      this.#start(slot, job, wallSeconds * 1000);
+      return;
+    }
+    const ended = slot.instance;
+    slot.updateInstance(running, result);
+    if (job.operation === 'stop' && ended && slot.instance === undefined)
+      this.slots.forgetAliases(slot, ended, !this.#facts.isConfigured(slot.id));
+    this.#noteActivity(slot, job, result);
+    if (lostAuthority) {
+      // This node cancelled the operation, so it has not failed. The following stop settles whether it took effect.
+      slot.history.record(this.#executed(slot, running, result.opStatus), result, wallSeconds);
+      this.changes.changed(slot.id);
+      this.intake.reportJobResult(job, 'failed', result.rcCode, 'ended because authority was lost');
+      // A cancelled probe must leave no history, so that the resource is probed again.
+      if (job.operation === 'monitor') this.slots.forgetAndNotify(slot.id);
+      return;
+    }
+    if (
+      recurring &&
+      job.intervalMs > 0 &&
+      !hasResultChanged(recurring, result) &&
+      !awaitsFirstResult(job, recurring)
+    )
+      return;
+    const failed = hasFailed(result.opStatus, result.rcCode, job.targetRc);
+    slot.history.record(this.#executed(slot, running, result.opStatus), result, wallSeconds);
+    this.changes.changed(slot.id);
+    this.#logOperation(slot, running, result);
+    if (failed) this.#countFailure(slot, job, result, wallSeconds);
+    if (job.token && !recurring?.reported) {
+      this.intake.reportJobResult(job, failed ? 'failed' : 'done', result.rcCode, result.exitReason ?? null);
+    } else {
+      this.changes.unsolicited = true;
+    }
+    if (recurring && job.intervalMs > 0)
+      recurring.reported = { rcCode: result.rcCode, opStatus: result.opStatus };
+  }
+
+  #logOperation(
+    { id: resource, history }: ResourceSlot,
+    running: NonNullable<ResourceSlot['running']>,
+    result: AgentResult,
+  ): void {
+    const { job, attributes } = running;
+    const privateNames = this.#agents.of(history.resource)?.privateNames ?? [];
+    const ended = { resource, node: this.#facts.name, job, result, attributes, privateNames };
+    const reported = operationEvent(ended);
+    if (reported) this.#outbox.log('debug', 'operation-ended', operationEventMessage(reported), reported);
+  }
+
+  /** Reports a notification as done. Its failure says nothing about the resource, as not every agent supports it. */
+  #notified(slot: ResourceSlot, job: Job, { rcCode, opStatus, exitReason }: AgentResult): void {
+    if (hasFailed(opStatus, rcCode, OCF.ok) && rcCode !== OCF.unimplemented) {
+      const reason = exitReason ?? null;
+      const fields = { resource: slot.id, rcCode, opStatus, reason };
+      this.#outbox.log('info', 'notification-failed', `${slot.id} did not take a notification`, fields);
+    }
+    this.intake.reportJobResult(job, 'done', rcCode, null);
+  }
+
+  /** Returns true for a probe that found no instance, or found no agent on a node that has no grant. */
+  #isGone(slot: ResourceSlot, job: Job, result: AgentResult): boolean {
+    if (!isProbe(job)) return false;
+    return reportsStopped(job, result) || (result.rcCode === OCF.notInstalled && !this.#mayHold(slot));
+  }
+
+  /** Returns true if a resource was neither granted to this node nor found here, so it cannot be running. */
+  #neverRan(slot: ResourceSlot): boolean {
+    return slot.instance === undefined && !this.#mayHold(slot);
+  }
+
+  #mayHold(slot: ResourceSlot): boolean {
+    return this.#facts.mayHold(holdingSubject(slot.id).resource);
+  }
+
+  #noteActivity(slot: ResourceSlot, job: Job, result: AgentResult): void {
+    if (
+      reportsStopped(job, result) ||
+      slot.untouched ||
+      this.#isGone(slot, job, result) ||
+      this.#neverRan(slot)
+    )
+      slot.activeSince = 0;
+    else slot.activeSince = slot.activeSince || ++this.#activations;
+  }
+
+  #countFailure(slot: ResourceSlot, job: Job, result: AgentResult, wallSeconds: number): void {
+    if (isProbe(job) || (job.operation === 'stop' && this.#neverRan(slot))) return;
+    const fatal = job.operation === 'stop' || (job.operation === 'start' && this.#facts.startFailureIsFatal);
+    const { operation, intervalMs } = job;
+    this.attributes.countFailure({ resource: slot.id, operation, intervalMs, fatal, wallSeconds });
+    this.#outbox.log('warn', 'operation-failed', `${operation} of ${slot.id} failed`, {
+      resource: slot.id,
+      operation,
+      intervalMs,
+      rcCode: result.rcCode,
+      opStatus: result.opStatus,
+      reason: result.exitReason ?? null,
+    });
+  }
+
+  #executed(slot: ResourceSlot, running: NonNullable<ResourceSlot['running']>, status: number) {
+    const { job, callId, beganAt, attributes } = running;
+    return {
+      // A recurring operation is recorded with the requested attributes, any other with those that it ran with.
+      action: job.intervalMs > 0 ? job.action : { ...job.action, attributes },
+      operation: job.operation,
+      intervalMs: job.intervalMs,
+      callId: status === OP_STATUS.pending ? -1 : callId,
+      targetRc: job.targetRc,
+      transitionKey: job.transitionKey,
+      node: this.#facts.name,
+      beganAt,
+      resource: slot.id,
+    };
+  }
+}

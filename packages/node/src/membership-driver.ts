@@ -1,0 +1,74 @@
+import type { MembershipEvent } from '@holdfast/membership';
+import type { PledgeNews } from '@holdfast/protocol';
+import type { LeaderSuspicion } from './authority/leader-suspicion.ts';
+import type { LeaseGranter } from './authority/lease-granter.ts';
+import type { RollbackDetector } from './incarnations/rollback-detector.ts';
+import type { LeaderRole } from './leader/leader-role.ts';
+import type { NodeContext } from './node-context.ts';
+
+/** The components that consume membership events or piggyback on heartbeats. */
+export interface MembershipDriverParts {
+  readonly leases: LeaseGranter;
+  readonly suspicion: LeaderSuspicion;
+  readonly leaderRole: LeaderRole;
+  readonly rollback: RollbackDetector;
+}
+
+const CONTACT_LOST: ReadonlySet<MembershipEvent['type']> = new Set([
+  'peer-unreachable',
+  'peer-lost',
+  'link-down',
+]);
+
+/** Sends the membership layer's heartbeats with piggybacked lease messages, and dispatches its events. */
+export class MembershipDriver {
+  readonly #context: NodeContext;
+  readonly #parts: MembershipDriverParts;
+
+  constructor(context: NodeContext, parts: MembershipDriverParts) {
+    this.#context = context;
+    this.#parts = parts;
+  }
+
+  flush(): void {
+    const { membership, replica, outbox, nowMs, incarnation } = this.#context;
+    if (!membership.hasOutputs()) return;
+    const { messages, events } = membership.takeOutputs();
+    const { leader, term } = replica.consensus;
+    const { leadership } = this.#parts.leaderRole;
+    const contactMs = leadership ? replica.consensus.quorumContactMs() : undefined;
+    let pledge: PledgeNews | undefined | null = null;
+    for (const { to, link, message } of messages) {
+      const number = Number(link);
+      outbox.send(to, { kind: 'membership', body: message }, number);
+      if (message.type !== 'heartbeat') continue;
+      if (pledge === null) pledge = this.#parts.rollback.pledgeUpdate();
+      if (pledge) outbox.send(to, pledge, number);
+      if (to === leader) outbox.send(to, { kind: 'leaseAsk', incarnation, sentAtMs: nowMs }, number);
+      const grant = leadership?.admissions.losses.mayExtendLease(to)
+        ? this.#parts.leases.grant(to, term, contactMs)
+        : undefined;
+      if (grant) outbox.send(to, grant, number);
+    }
+    for (const event of events) this.#handleEvent(event);
+  }
+
+  #handleEvent(event: MembershipEvent): void {
+    const { outbox, replica, nowMs, dirtyFlags, oneWayPeers, membership, timing } = this.#context;
+    dirtyFlags.dirty = true;
+    const { type } = event;
+    if (type === 'own-health-changed') {
+      outbox.log('info', type, `this member is ${event.health}`, {
+        health: event.health,
+        lateMs: event.lateMs,
+      });
+      return;
+    }
+    if (type === 'peer-health-changed') return;
+    if (CONTACT_LOST.has(type)) oneWayPeers.check(membership, event.peer, nowMs, timing.detectionMs);
+    const level = type === 'peer-lost' || type === 'peer-unreachable' ? 'warn' : 'debug';
+    outbox.log(level, type, `${event.peer}: ${type}`, { ...event });
+    if (type === 'peer-suspected' || type === 'peer-lost') this.#parts.suspicion.suspect(event.peer);
+    if (type === 'peer-left' || type === 'peer-restarted') replica.consensus.leaderExited(event.peer, nowMs);
+  }
+}

@@ -1,0 +1,183 @@
+import type { Message } from '@holdfast/consensus';
+import type { Message as MembershipMessage } from '@holdfast/membership';
+import type { ApiResponse, Envelope, PeerMessage } from '@holdfast/protocol';
+import type { LeaderApi } from './api/leader-api.ts';
+import { refusal } from './api/refusal.ts';
+import type { RequestForwarder } from './api/request-forwarder.ts';
+import type { LeaseGranter } from './authority/lease-granter.ts';
+import type { RollbackDetector } from './incarnations/rollback-detector.ts';
+import type { LeaderRole } from './leader/leader-role.ts';
+import type { LocalMember } from './member/local-member.ts';
+import type { MemberList } from './member-list.ts';
+import type { NodeContext } from './node-context.ts';
+import type { ShutdownController } from './shutdown-controller.ts';
+import type { StatusPublisher } from './status/status-publisher.ts';
+
+/** Raft replies that count towards the recipient's majority. */
+const SUPPORT: ReadonlySet<Message['type']> = new Set([
+  'pre-vote-reply',
+  'vote-reply',
+  'append-reply',
+  'append-refusal',
+  'heartbeat-reply',
+  'snapshot-part-reply',
+]);
+
+function isSupport({ type }: Message): boolean {
+  return SUPPORT.has(type);
+}
+
+/** The components that receive messages. */
+export interface Recipients {
+  readonly member: LocalMember;
+  readonly leases: LeaseGranter;
+  readonly requests: RequestForwarder;
+  readonly api: LeaderApi;
+  readonly statusPublisher: StatusPublisher;
+  readonly rollback: RollbackDetector;
+  readonly members: MemberList;
+  readonly leaderRole: LeaderRole;
+  readonly shutdown: ShutdownController;
+}
+
+/** Routes the messages from peers, and from this node to itself, to the responsible component. */
+export class MessageRouter {
+  readonly #context: NodeContext;
+  readonly #to: Recipients;
+
+  constructor(context: NodeContext, recipients: Recipients) {
+    this.#context = context;
+    this.#to = recipients;
+  }
+
+  receive(from: string, link: number, envelope: Envelope): void {
+    const { rollback } = this.#to;
+    const usable = rollback.screenEnvelope(from, envelope);
+    if (usable === 'all') {
+      for (const part of envelope.parts) {
+        if (!rollback.receive(from, envelope.life, part)) this.receivePart(from, link, part);
+      }
+      return;
+    }
+    for (const part of envelope.parts) {
+      if (usable === 'none') {
+        if (part.kind === 'outdated') rollback.receive(from, envelope.life, part);
+      } else if (!rollback.receive(from, envelope.life, part)) {
+        if (part.kind === 'membership') this.receivePart(from, link, part);
+        else rollback.hold(from, () => this.receivePart(from, link, part));
+      }
+    }
+  }
+
+  /** Discards the incarnation state of a name that now belongs to a new node. */
+  forget(name: string): void {
+    this.#to.rollback.forget(name);
+  }
+
+  /** Routes one message, which was validated when its envelope was decoded. */
+  receivePart(from: string, link: number, part: PeerMessage): void {
+    const { membership, nowMs, dirtyFlags } = this.#context;
+    switch (part.kind) {
+      case 'membership':
+        membership.receive(from, String(link), part.body as MembershipMessage, nowMs);
+        return;
+      case 'consensus':
+        this.#receiveConsensus(from, part.body as Message);
+        return;
+      case 'pledge':
+        this.#to.rollback.notePledge(from, part.pledge);
+        return;
+      case 'leaseAsk':
+        this.#to.leases.recordRequest(from, part, nowMs);
+        return;
+      case 'lease':
+        if (this.#to.member.grant(part)) dirtyFlags.leaseExtended();
+        return;
+      default:
+        dirtyFlags.dirty = true;
+        if (!this.#receiveAsLeader(from, part)) this.#receiveAsMember(from, part);
+    }
+  }
+
+  #receiveConsensus(from: string, message: Message): void {
+    const { membership, replica, nowMs } = this.#context;
+    if (isSupport(message) && this.#to.members.isUnconfirmedIdentity(from)) return;
+    this.#to.rollback.noteConsensus(from, message);
+    replica.consensus.receive(from, message, nowMs);
+    this.#to.leaderRole.extendLease();
+    // Send this node's own heartbeat together with its reply to the leader.
+    if (message.type === 'heartbeat' && replica.consensus.leader === from)
+      membership.coalesceHeartbeat(nowMs);
+  }
+
+  #receiveAsLeader(from: string, part: PeerMessage): boolean {
+    const { leadership } = this.#to.leaderRole;
+    switch (part.kind) {
+      case 'hello':
+        leadership?.hello(from, part);
+        return true;
+      case 'report':
+        leadership?.report(from, part);
+        this.#to.statusPublisher.markChanged();
+        return true;
+      case 'received':
+        if (leadership?.term === part.term)
+          leadership.current.find(part.transition)?.received(from, part.actions);
+        return true;
+      case 'fenceAnswer':
+        leadership?.fenceAnswer(part);
+        return true;
+      case 'leave':
+        leadership?.leave(from, part);
+        return true;
+      case 'request': {
+        const { id, request } = part;
+        const { outbox, replica } = this.#context;
+        const respond = (response: ApiResponse) =>
+          outbox.send(from, { kind: 'response', id, response, appliedIndex: replica.appliedIndex });
+        if (leadership) this.#to.api.handle(leadership, request, respond);
+        else respond(refusal('NO_LEADER'));
+        return true;
+      }
+      default:
+        return false;
+    }
+  }
+
+  #receiveAsMember(from: string, part: PeerMessage): void {
+    switch (part.kind) {
+      case 'command':
+        this.#to.member.command(from, part);
+        return;
+      case 'barrier':
+        this.#to.member.barrier(part);
+        return;
+      case 'records':
+        this.#to.member.records(part);
+        return;
+      case 'reportReceived':
+        // Ignore a late acknowledgement for an earlier incarnation, whose reports had the same sequence numbers.
+        if (part.incarnation === this.#context.incarnation)
+          this.#to.member.acknowledged(part.term, part.sequence);
+        return;
+      case 'fence':
+        this.#to.member.fence(from, part);
+        return;
+      case 'response':
+        this.#to.statusPublisher.noteLeaderIndex(part.appliedIndex ?? 0);
+        this.#to.requests.responded(part.id, part.response);
+        return;
+      case 'rosterAsk':
+        this.#to.members.handleRosterRequest(from, part);
+        return;
+      case 'roster':
+        this.#to.members.handleRoster(part);
+        return;
+      case 'released':
+        if (part.incarnation === this.#context.incarnation) this.#to.shutdown.released();
+        return;
+      default:
+        return;
+    }
+  }
+}

@@ -1,0 +1,131 @@
+import { isMajority } from '@holdfast/consensus';
+import { NEVER } from '@holdfast/ports';
+import type { LocalMember } from './member/local-member.ts';
+import { stopOrDemoteTimeoutMs } from './member/stop-timeout.ts';
+import type { NodeContext } from './node-context.ts';
+
+/** Minimum time that a node is given to leave when the whole cluster stops, in milliseconds. */
+const STOP_ALL_MS = 60_000;
+
+/** Drives the daemon to its exit: on shutdown, on shutdown timeout, or when the log shows it as fenced. */
+export class ShutdownController {
+  readonly #context: NodeContext;
+  readonly #member: LocalMember;
+  /** Persists a higher incarnation and restarts. Needed if an earlier node of this name had reached a higher one. */
+  readonly #raiseIncarnation: (to: number) => void;
+  #raising = false;
+  #deadlineMs = NEVER;
+  /** The shutdown deadline extended by the stop timeouts of the local resources. */
+  #limitMs = NEVER;
+  #waitsForOthers = false;
+
+  constructor(context: NodeContext, parts: { member: LocalMember; raiseIncarnation: (to: number) => void }) {
+    this.#context = context;
+    this.#member = parts.member;
+    this.#raiseIncarnation = parts.raiseIncarnation;
+  }
+
+  /**
+   * Starts a shutdown. The node leaves once the leader has moved its resources away, or exits on its own after
+   * `timeoutMs` plus the sum of the stop timeouts of the resources that are still active.
+   */
+  begin(timeoutMs: number): void {
+    if (!this.#context.lifecycle.send('leave')) return;
+    // A node that may be running services waits to be admitted, because only a leader can stop them in order.
+    if (this.#member.admitted || this.#member.mayRunServices) this.#leaveWithin(timeoutMs);
+    else this.exit(true, 'it was no active member');
+  }
+
+  #leaveWithin(timeoutMs: number): void {
+    this.#deadlineMs = this.#context.nowMs + timeoutMs;
+    this.#limitMs = this.#deadlineMs + this.#member.totalStopTimeoutMs;
+  }
+
+  /** Acts on this node's record in the log: raises an incarnation that is too low, and exits if fenced or left. */
+  watchOwnRecord(): void {
+    const { record } = this.#member;
+    const { incarnation, options } = this.#context;
+    if (!record || record.peerId !== options.peerId) return;
+    if (record.status === 'new' && record.incarnation >= incarnation && !this.#raising) {
+      this.#raising = true;
+      this.#raiseIncarnation(record.incarnation);
+    } else if (record.incarnation === incarnation && record.status === 'fenced') {
+      this.#reactToFencing();
+    } else if (record.incarnation === incarnation && record.status === 'left') {
+      this.released();
+    }
+  }
+
+  /** Exits because the log records that this incarnation has left. No leader relies on its watchdog after that. */
+  released(): void {
+    if (!this.#context.outbox.last) this.#member.releaseWatchdog();
+    this.exit(true, 'left the cluster');
+  }
+
+  /** Applies `fence-reaction`: `stop` stops the services and then the daemon, `panic` resets the host. */
+  #reactToFencing(): void {
+    const { outbox, replica, lifecycle } = this.#context;
+    if (lifecycle.state !== 'fenced' && lifecycle.send('fenced'))
+      outbox.log('error', 'fenced-alive', 'the others have fenced this member, and it still runs', {});
+    const reset = replica.facts.option('fence-reaction') === 'panic';
+    if (this.#member.mayExitAfterFencing(reset))
+      this.exit(false, 'this life of the member was proven fenced');
+  }
+
+  advance(): void {
+    const { replica, nowMs, lifecycle } = this.#context;
+    const isStopAllPending = replica.state.stopAll && !lifecycle.isShuttingDown && this.#member.admitted;
+    if (isStopAllPending && lifecycle.send('stopAll')) this.#leaveWithin(STOP_ALL_MS);
+    if (lifecycle.state === 'fenced') this.#reactToFencing();
+    if (this.#hasClusterStopped()) this.exit(true, 'the cluster has stopped');
+    if (nowMs < this.#deadlineMs) return;
+    if (replica.state.stopAll && replica.consensus.leader !== undefined && !this.#waitsForOthers) {
+      // The stops on other nodes need this node's vote, and a node that exited first would be fenced.
+      this.#waitsForOthers = true;
+      this.#limitMs = Math.max(this.#limitMs, nowMs + this.#clusterStopTimeoutsMs());
+    }
+    if (nowMs < this.#limitMs && (this.#waitsForOthers || this.#member.totalStopTimeoutMs > 0)) {
+      this.#deadlineMs = Math.min(this.#limitMs, nowMs + 1000);
+      return;
+    }
+    if (lifecycle.isShuttingDown && this.#member.totalStopTimeoutMs === 0) this.#member.releaseIdleWatchdog();
+    this.exit(false, 'it could not leave cleanly in time');
+  }
+
+  /** Returns the sum of the stop timeouts of the resources that may be active on any node, in milliseconds. */
+  #clusterStopTimeoutsMs(): number {
+    const { facts, state } = this.#context.replica;
+    let sumMs = 0;
+    for (const [id, { exclusive }] of facts.primitives)
+      if (!exclusive || state.holders.has(id)) sumMs += stopOrDemoteTimeoutMs(this.#context, id, 'stop');
+    return sumMs;
+  }
+
+  nextDeadlineMs(): number {
+    return this.#deadlineMs;
+  }
+
+  /**
+   * Returns true if the whole cluster is stopping, nothing is active here, and the remaining voters are no majority.
+   * Having no leader is not enough, because the next leader would find this node missing and fence it.
+   */
+  #hasClusterStopped(): boolean {
+    const { replica, lifecycle, membership } = this.#context;
+    const { consensus, state } = replica;
+    if (!lifecycle.isShuttingDown || !state.stopAll || consensus.leader !== undefined) return false;
+    const remains = (name: string) => name === consensus.self || membership.stateOf(name) !== 'left';
+    return this.#member.totalStopTimeoutMs === 0 && !isMajority(consensus.members.members.voters, remains);
+  }
+
+  exit(clean: boolean, reason: string): void {
+    const { membership, nowMs, outbox, lifecycle } = this.#context;
+    if (outbox.last) return;
+    lifecycle.send('ended');
+    if (clean) {
+      membership.leave(nowMs);
+      this.#member.releaseIdleWatchdog();
+      this.#member.left();
+    }
+    outbox.last = { kind: 'exit', clean, reason };
+  }
+}

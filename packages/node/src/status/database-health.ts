@@ -1,0 +1,118 @@
+import {
+  acceptedLoss,
+  blocksCommits,
+  type CopyReport,
+  choiceWithoutPrimary,
+  privateAttribute,
+  replicaProblem,
+  replicaReportFromText,
+  replicaSetState,
+  replicationRecordFromText,
+  replicationRecordName,
+  resourceValues,
+} from '@holdfast/model';
+import {
+  type LossForecast,
+  type LostService,
+  type ResourceReport,
+  type StatusWarning,
+  statusWarning,
+} from '@holdfast/protocol';
+import type { ReportRegistry } from '../leader/members/report-registry.ts';
+import type { StatusView } from './status-view.ts';
+
+/** The state of replicated databases that the policy engine cannot see in their promotion scores. */
+export interface DatabaseHealth {
+  /** One warning for each broken, paused or unproven instance. */
+  readonly warnings: readonly StatusWarning[];
+  /** Per node, the databases that could not fail over if that node were lost. */
+  readonly losses: ReadonlyMap<string, readonly LostService[]>;
+  /** The databases that elect their own primary and have none. */
+  readonly withoutPrimary: ReadonlySet<string>;
+}
+
+const TOO_FEW = 'too few healthy replicas remain, and with synchronous=strict commits wait for them';
+
+/** Derives the state of the databases from their agents' replication records and reports (rule 23). */
+export function databaseHealth(
+  { replica, maintenanceScope, wallMs }: StatusView,
+  registry: Pick<ReportRegistry, 'current'>,
+  resources: readonly ResourceReport[],
+): DatabaseHealth {
+  const { facts, state } = replica;
+  const warnings: StatusWarning[] = [];
+  const warn = (id: string, problem: string, node?: string) => {
+    const text = `Database ${id}${node ? ` on ${node}` : ''}: ${problem}. See: holdfast db status`;
+    warnings.push(statusWarning('DATABASE_DEGRADED', text, { resources: [id], nodes: node ? [node] : [] }));
+  };
+  const losses = new Map<string, LostService[]>();
+  const withoutPrimary = new Set<string>();
+  const addLoss = (node: string, resource: string, reason: string) => {
+    const known = losses.get(node) ?? [];
+    if (known.every((each) => each.resource !== resource))
+      losses.set(node, [...known, { resource, unpromoted: true, reason }]);
+  };
+  for (const { id, maintenance } of resources) {
+    const name = replicationRecordName(id);
+    const attribute = privateAttribute(name);
+    const reports = [...state.members.values()].flatMap(
+      ({ name: node, status, incarnation }): CopyReport[] => {
+        const reportText =
+          status === 'admitted' && registry.current(node, incarnation)?.attributes[attribute];
+        const report = reportText ? replicaReportFromText(node, reportText) : undefined;
+        return report ? [report] : [];
+      },
+    );
+    // No monitor runs in maintenance, so reports age without any fault, and the last ones are still used.
+    const replicaSet = replicaSetState(reports, maintenance ? 0 : wallMs);
+    for (const node of replicaSet?.needed ?? []) addLoss(node, id, 'the replica set would have no majority');
+    const text = facts.option(name);
+    const record = text === undefined ? undefined : replicationRecordFromText(text);
+    if (maintenance || !(record || replicaSet)) continue;
+    for (const report of reports) {
+      const problem = replicaProblem(report, wallMs)?.replace(/\.$/, '');
+      if (problem) warn(id, problem, report.node);
+    }
+    if (replicaSet?.hasPrimary === false) withoutPrimary.add(id);
+    for (const problem of replicaSet?.problems ?? []) warn(id, problem);
+    if (!record) continue;
+    const parameterOf = resourceValues(state.configuration.configuration, 'params');
+    const parameter = (each: string) => parameterOf(id, each);
+    const loss = acceptedLoss(parameter('synchronous'), parameter('maximum_lag_on_failover'));
+    // A replica in maintenance is not monitored: its server may be down, and its agent would not report a position.
+    const monitored = reports.filter(
+      ({ node }) => node === record.primary || !maintenanceScope.coversNode(node),
+    );
+    // With asynchronous replication the operator has chosen to fail over at the cost of the newest commits.
+    if (loss !== true && choiceWithoutPrimary(record, monitored, wallMs, loss)?.kind === 'refused') {
+      const reason = loss
+        ? 'no replica within maximum_lag_on_failover can take over'
+        : 'no replica can take over with every acknowledged commit';
+      addLoss(record.primary, id, reason);
+    }
+    if (blocksCommits(parameter, reports, wallMs)) warn(id, TOO_FEW);
+    for (const { node } of reports)
+      if (blocksCommits(parameter, monitored, wallMs, [node])) addLoss(node, id, TOO_FEW);
+  }
+  return { warnings, losses, withoutPrimary };
+}
+
+/** Flags a resource report if it is a replica set without a primary, which the policy engine cannot see. */
+export function withMissingPrimary(
+  report: ResourceReport,
+  health: DatabaseHealth | undefined,
+): ResourceReport {
+  return health?.withoutPrimary.has(report.id) ? { ...report, lacksPromoted: true } : report;
+}
+
+/** Adds to the policy engine's forecast the failovers that the database agents would refuse. */
+export function withDatabaseLosses(
+  forecast: readonly LossForecast[],
+  { losses }: DatabaseHealth,
+): readonly LossForecast[] {
+  return forecast.map((loss) => {
+    const isNew = ({ resource }: LostService) => !loss.stops.some((each) => each.resource === resource);
+    const more = (losses.get(loss.member) ?? []).filter(isNew);
+    return more.length === 0 ? loss : { ...loss, stops: [...more, ...loss.stops] };
+  });
+}

@@ -1,0 +1,59 @@
+import { type StatusWarning, statusWarning } from '@holdfast/protocol';
+import { objectStoreErrorOf } from '../authority/object-store-monitor.ts';
+import { WITNESS_OBJECT_LEVEL } from '../authority/witness-objects.ts';
+import type { StatusView } from './status-view.ts';
+
+/** Describes a tie that a witness object decides. Returns undefined if there is none or no claim was made yet. */
+export function claimText({ tie: { claim }, options }: StatusView, other: string): string | undefined {
+  if (claim?.problem !== undefined)
+    return `The witness object cannot be created: ${asSentence(claim.problem)}`;
+  if (claim?.owner === undefined || claim.owner === options.name) return undefined;
+  return `${claim.owner} has created the witness object and goes on alone: ${options.name} waits for ${other}.`;
+}
+
+/** Returns warnings about a configured witness object that could not decide a tie. */
+export function witnessObjectWarnings(context: StatusView): StatusWarning[] {
+  const { replica, witnessObjects, wonObjects } = context;
+  if (wonObjects.vanishedAgainst !== undefined)
+    return [
+      statusWarning(
+        'WITNESS_OBJECT_VANISHED',
+        `The witness object vanished from its store while ${wonObjects.vanishedAgainst} is away, and was written again. ` +
+          'Exempt its folder from lifecycle rules, and do not restore the store from a backup.',
+      ),
+    ];
+  const { members } = replica.consensus.members;
+  const store = replica.facts.option('witness-object');
+  if (!store || members.voters.length !== 2 || replica.consensus.leader === undefined) return [];
+  if (replica.state.featureLevel < WITNESS_OBJECT_LEVEL)
+    return [
+      statusWarning('WITNESS_OBJECT_UNUSABLE', 'The witness object counts once all members are upgraded.'),
+    ];
+  if (members.object?.store !== store) {
+    const problem = witnessObjects.problemOf(store);
+    return problem === undefined
+      ? []
+      : [
+          statusWarning(
+            'WITNESS_OBJECT_UNUSABLE',
+            `The witness object does not count: ${asSentence(problem)}`,
+          ),
+        ];
+  }
+  return members.voters.flatMap(({ name }) => {
+    const problem = objectStoreErrorOf(replica.state, name);
+    return problem === undefined
+      ? []
+      : [
+          statusWarning(
+            'WITNESS_OBJECT_UNUSABLE',
+            `${name} does not reach the witness object: ${asSentence(problem)}`,
+            { nodes: [name] },
+          ),
+        ];
+  });
+}
+
+function asSentence(text: string): string {
+  return text.endsWith('.') ? text : `${text}.`;
+}

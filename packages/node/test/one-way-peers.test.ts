@@ -1,0 +1,96 @@
+import { expect, test } from 'vitest';
+import { bootCluster, fenceDevice, primitive } from './cluster-fixtures.ts';
+import { InMemoryWorld } from './in-memory-world.ts';
+
+const NAMES = ['n1', 'n2', 'n3'];
+const PROBLEM = (deaf: string, leader: string) =>
+  `${deaf} is heard by ${leader} and does not hear it, so the network between them loses packets: large ones`;
+
+test('a node that receives nothing from the leader is reported in the status, then in the fencing reason', () => {
+  const world = new InMemoryWorld();
+  bootCluster(world, NAMES);
+  world.configure('n1', { resources: [fenceDevice(), primitive('web')] });
+  world.run(5000, () => world.where('web').length === 1);
+  world.run(4000);
+  const leader = world.leader()!.name;
+  const deaf = NAMES.find((name) => name !== leader)!;
+  const status = () => world.host(leader).node!.status()!;
+  const isReported = () => status().warnings.some((text) => text.startsWith(PROBLEM(deaf, leader)));
+  expect(isReported()).toBe(false);
+  world.cuts.add(`${leader}>${deaf}`);
+  world.run(3000);
+  expect(isReported()).toBe(true);
+  expect(world.fenceRuns).toEqual([]);
+  world.run(10_000);
+  expect(status().fencing.history[0]).toMatchObject({ target: deaf });
+  expect(status().fencing.history[0]?.reason).toContain(PROBLEM(deaf, leader));
+  // The warning disappears a minute after the link is restored.
+  world.cuts.clear();
+  world.boot(deaf);
+  world.run(65_000);
+  expect(isReported()).toBe(false);
+});
+
+test('a daemon restart causes no warning about a one-way link', () => {
+  const world = new InMemoryWorld();
+  bootCluster(world, NAMES);
+  world.run(9000);
+  for (const name of NAMES) {
+    world.kill(name, false);
+    world.run(300);
+    world.boot(name);
+    for (let polls = 0; polls < 40; polls++) {
+      world.run(100);
+      for (const each of NAMES)
+        expect(world.host(each).node?.status()?.warnings.join() ?? '').not.toContain('MTU');
+    }
+  }
+});
+
+test('a dead node is reported as lost, not as having a one-way link', () => {
+  const world = new InMemoryWorld();
+  bootCluster(world, NAMES);
+  world.configure('n1', { resources: [fenceDevice(), primitive('web')] });
+  world.run(9000);
+  const leader = world.leader()!.name;
+  const dead = NAMES.find((name) => name !== leader)!;
+  world.kill(dead, true);
+  world.run(10_000);
+  expect(world.host(leader).node!.status()!.fencing.history[0]?.reason).not.toContain('MTU');
+  expect(world.host(leader).node!.status()!.warnings.join()).not.toContain('MTU');
+});
+
+// Regression test: the node was reset every twelve seconds for as long as the network fault lasted.
+test('a node whose only link drops large packets is reset once, then waits for the network to recover', () => {
+  const world = new InMemoryWorld();
+  world.rebootMs = 5000;
+  bootCluster(world, NAMES);
+  const resources = [fenceDevice(), ...['a', 'b', 'c'].map(primitive)];
+  world.configure('n1', { resources });
+  world.run(12_000);
+  const leader = world.leader()!.name;
+  const deaf = NAMES.find((name) => name !== leader)!;
+  // As with TCP, an oversized packet blocks all later data until the connection is re-established.
+  let stuckUntilMs = 0;
+  world.decode = (to, envelope) => {
+    if (to.name !== deaf) return envelope;
+    if (JSON.stringify(envelope).length > 1400) stuckUntilMs = Math.max(stuckUntilMs, world.nowMs + 3000);
+    return world.nowMs < stuckUntilMs ? undefined : envelope;
+  };
+  world.configure(leader, {
+    resources: [...resources, { ...primitive('d'), description: 'd'.repeat(3000) }],
+  });
+  world.run(120_000);
+  expect(world.fenceRuns.filter((line) => line.endsWith(`reboot ${deaf}`))).toHaveLength(1);
+  expect(world.fenceRuns).toHaveLength(1);
+  for (const name of ['a', 'b', 'c', 'd']) expect(world.where(name)).toHaveLength(1);
+  world.decode = (_to, envelope) => envelope;
+  world.run(20_000);
+  expect(
+    world
+      .host(leader)
+      .node!.status()!
+      .nodes.map(({ state }) => state),
+  ).toEqual(['online', 'online', 'online']);
+  expect(world.fenceRuns).toHaveLength(1);
+});

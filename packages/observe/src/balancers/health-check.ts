@@ -1,0 +1,170 @@
+import type { CopyReport as DatabaseReport } from '@holdfast/model';
+import type { CopyReport, NodeReport, ResourceReport, StatusReport } from '@holdfast/protocol';
+import type { HealthCheckQuery, RequiredRole } from './health-check-query.ts';
+import { isStreaming, type PatroniDocument, patroniDocument } from './patroni-document.ts';
+
+/** Replication state of the local database instance, as reported by its agent. */
+export interface Replication {
+  /** Null if the lag is unknown. */
+  readonly lagBytes: number | null;
+  /** Whether commits on the primary wait for this replica. */
+  readonly synchronous: boolean;
+  /** The agent's report, from which the other fields are derived. */
+  readonly report?: DatabaseReport;
+}
+
+/** A snapshot of the cluster state against which health checks are evaluated. */
+export interface ServiceView {
+  readonly status: StatusReport;
+  /** Returns undefined if the resource's agent reports no replication state. */
+  replicationOf(resource: string): Replication | undefined;
+}
+
+/**
+ * The result of a health check. `up`: send clients here. `drain`: keep existing clients only, because the resource is
+ * about to stop or move. `down`: send no clients. `unclear`: the query is invalid or ambiguous.
+ */
+export interface HealthCheckResult {
+  readonly state: 'up' | 'drain' | 'down' | 'unclear';
+  /** One-line explanation. */
+  readonly text: string;
+  /** The resource that the query resolved to. */
+  readonly resource?: string;
+  readonly role?: CopyReport['role'];
+  readonly lagBytes?: number | null;
+  /** If set, sent as the HTTP response body instead of this object. */
+  readonly document?: PatroniDocument;
+}
+
+/** The result for `/liveness`, which checks only that the daemon responds. */
+export const ALIVE: HealthCheckResult = { state: 'up', text: 'the daemon responds' };
+
+/** Roles in which an instance serves clients. An instance that is changing role does not. */
+const SERVING: ReadonlySet<string> = new Set(['Started', 'Promoted', 'Unpromoted']);
+
+/** Evaluates a load balancer's health check for the node that produced the status. */
+export function evaluateHealthCheck(view: ServiceView, question: HealthCheckQuery): HealthCheckResult {
+  const { status } = view;
+  const { probe, ...rest } = question;
+  // A resource named like a probe path takes precedence over the probe.
+  if (probe && question.resource === undefined && typeof resourcesNamed(status, probe) !== 'string')
+    return evaluateHealthCheck(view, { ...rest, resource: probe });
+  if (probe === 'liveness') return ALIVE;
+  const node = status.nodes.find(({ name }) => name === status.answeredBy);
+  if (!node) return { state: 'down', text: 'this member does not know itself yet' };
+  if (question.resource === undefined && question.role === undefined && !probe) return checkNode(node);
+  const requested =
+    question.resource === undefined ? solePromotable(status) : resourcesNamed(status, question.resource);
+  if (typeof requested === 'string') return { state: 'unclear', text: requested };
+  if (probe === 'patroni') return patroniResult(view, requested);
+  const copies = requested.map((resource) => ({ resource, copy: instanceOn(resource, status.answeredBy) }));
+  const results = copies.map(({ resource, copy }) => checkInstance({ view, node, question, resource, copy }));
+  // A group or bundle gets the worst state of its members, because clients need all of them.
+  return results.reduce((worst, each) =>
+    RANK.indexOf(each.state) > RANK.indexOf(worst.state) ? each : worst,
+  );
+}
+
+const RANK: readonly HealthCheckResult['state'][] = ['up', 'drain', 'down', 'unclear'];
+
+/** Evaluates `/patroni`, which returns 200 in any state of the database, as Patroni does. */
+function patroniResult(view: ServiceView, resources: readonly ResourceReport[]): HealthCheckResult {
+  const resource = resources.find(({ id }) => view.replicationOf(id)) ?? resources[0]!;
+  const node = view.status.answeredBy;
+  const report = view.replicationOf(resource.id)?.report;
+  const document = patroniDocument({ resource, node, copy: instanceOn(resource, node), report });
+  return { state: 'up', text: `${resource.id} is ${document.state}`, document };
+}
+
+function checkNode(node: NodeReport): HealthCheckResult {
+  const { state, maintenance } = node;
+  if (isStandby(node)) return { state: 'drain', text: 'standby' };
+  if (state === 'online' || maintenance) return { state: 'up', text: 'online' };
+  return { state: 'down', text: state };
+}
+
+/** Whether the node is in standby, set either by an operator or by `on-fail=standby`. */
+function isStandby({ standby, standbyOnFail }: NodeReport): boolean {
+  return standby || standbyOnFail === true;
+}
+
+interface InstanceCheck {
+  readonly view: ServiceView;
+  readonly node: NodeReport;
+  readonly question: HealthCheckQuery;
+  readonly resource: ResourceReport;
+  readonly copy: Pick<CopyReport, 'role' | 'failed' | 'removed'> | undefined;
+}
+
+function checkInstance({ view, node, question, resource, copy }: InstanceCheck): HealthCheckResult {
+  const { id: name } = resource;
+  if (!copy || !SERVING.has(copy.role)) {
+    const text = copy ? `${name} is ${copy.role.toLowerCase()}` : `${name} does not run here`;
+    return { state: 'down', text, resource: name, ...(copy && { role: copy.role }) };
+  }
+  const replication = view.replicationOf(name);
+  const known = {
+    resource: name,
+    role: copy.role,
+    ...(replication && { lagBytes: replication.lagBytes }),
+  };
+  if (copy.failed) return { ...known, state: 'down', text: `${name} has failed` };
+  const refusal = mismatchReason(copy.role, question, replication);
+  if (refusal) return { ...known, state: 'down', text: `${name} ${refusal}` };
+  // In maintenance the cluster moves nothing, regardless of `target-role` or standby.
+  const isUnwanted = resource.disabled || resource.removed === true || copy.removed === true;
+  const leaves = resource.managed && !resource.maintenance && (isUnwanted || isStandby(node));
+  if (leaves) return { ...known, state: 'drain', text: `${name} is about to stop here` };
+  return { ...known, state: 'up', text: `${name} is ${copy.role.toLowerCase()}` };
+}
+
+/** Returns why the instance does not match the query, as a phrase to follow the resource name. */
+function mismatchReason(
+  role: CopyReport['role'],
+  { role: requested, probe, mostLagBytes }: HealthCheckQuery,
+  replication: Replication | undefined,
+): string | undefined {
+  const promoted = role === 'Promoted';
+  const synchronous = !promoted && replication?.synchronous === true;
+  const fits: Readonly<Record<RequiredRole, boolean>> = {
+    running: true,
+    any: true,
+    primary: promoted,
+    replica: role === 'Unpromoted',
+    synchronous,
+    'primary-or-synchronous': promoted || synchronous,
+    asynchronous: role === 'Unpromoted' && replication?.synchronous === false,
+  };
+  if (requested !== undefined && !fits[requested]) return `is ${role.toLowerCase()}`;
+  const report = replication?.report;
+  if (probe === 'readiness' && !promoted && report && !isStreaming(report))
+    return 'does not stream from a primary';
+  if (mostLagBytes === undefined || promoted) return undefined;
+  if (replication === undefined || replication.lagBytes === null) return 'does not say how far it is behind';
+  return replication.lagBytes > mostLagBytes ? `is ${replication.lagBytes} bytes behind` : undefined;
+}
+
+/** Returns the only promotable resource, for a query that names none, or else an error message. */
+function solePromotable({ resources }: StatusReport): ResourceReport[] | string {
+  const found = resources.filter((each) =>
+    each.copies?.some(({ role }) => role === 'Promoted' || role === 'Unpromoted'),
+  );
+  if (found.length === 1) return found;
+  if (found.length === 0) return 'no resource has a promoted role';
+  return `name the resource: ${found.map(({ id }) => `/${id}/primary`).join(', ')}`;
+}
+
+/** Returns the named resource or the members of the named group, clone or bundle, or an error message. */
+function resourcesNamed({ resources }: StatusReport, name: string): ResourceReport[] | string {
+  const found = resources.filter(({ id, parents }) => id === name || parents.includes(name));
+  return found.length > 0 ? found : `there is no resource ${name}`;
+}
+
+/** Returns the instance on a node, preferring a promoted and then a serving one if there are several. */
+function instanceOn({ copies, nodes, role, failed }: ResourceReport, node: string): InstanceCheck['copy'] {
+  if (copies === undefined) return nodes.includes(node) ? { role, failed } : undefined;
+  const here = copies.filter((each) => each.node === node);
+  return (
+    here.find((each) => each.role === 'Promoted') ?? here.find(({ role }) => SERVING.has(role)) ?? here[0]
+  );
+}

@@ -1,0 +1,207 @@
+import { ConfigurationFacts } from '@holdfast/node';
+import type { Cluster } from '@holdfast/pacemaker-tools';
+import type { AgentRunner, Store } from '@holdfast/ports';
+import { type StatusWarning, statusWarning } from '@holdfast/protocol';
+import type { AlertFacts } from '../alerts/alert-event.ts';
+import { measuredStore } from '../metrics/measured-store.ts';
+import type { MetricFamily } from '../metrics/metric-family.ts';
+import { type Finding, type MeasurementOptions, Measurements } from './measurements.ts';
+import { diskErrorText, type Health, healthOf, warningText } from './warning-messages.ts';
+
+/** Gossip topic on which nodes publish their early warnings. */
+export const WARNINGS_TOPIC = 'warnings';
+
+export interface EarlyWarningOptions extends MeasurementOptions {
+  /** Returns the cluster. A function because the cluster is created after the measured adapters. */
+  readonly seen: () => Cluster;
+  readonly publish: (topic: string, payload: unknown) => void;
+  readonly raise: (facts: AlertFacts) => void;
+}
+
+const CHECK_INTERVAL_MS = 60_000;
+/** How long the warnings received from another node stay valid. */
+const PEER_EXPIRY_MS = 3.5 * CHECK_INTERVAL_MS;
+/** Number of checks after which a restarted daemon has rediscovered any existing problem. */
+const WARM_UP_CHECKS = 10;
+const MAX_TEXTS = 20;
+const MAX_CHARS = 300;
+/** Health attribute for `node-health-strategy`. Set only if `early-warning-health` is enabled. */
+const HEALTH = '#health-early-warning';
+const OPTION = 'early-warning-health';
+
+interface PeerWarnings {
+  readonly texts: readonly string[];
+  readonly atMs: number;
+}
+
+/** Checks the local measurements once a minute and gossips warnings about those approaching a limit. */
+export class EarlyWarningMonitor {
+  readonly #options: EarlyWarningOptions;
+  readonly #measurements: Measurements;
+  readonly #peers = new Map<string, PeerWarnings>();
+  #findings: readonly Finding[] = [];
+  #texts: readonly string[] = [];
+  #alerted = new Set<string>();
+  #checks = 0;
+  #timer: NodeJS.Timeout | undefined;
+
+  constructor(options: EarlyWarningOptions) {
+    this.#options = options;
+    this.#measurements = new Measurements(options);
+  }
+
+  start(): void {
+    this.#timer = setInterval(() => void this.#check(Date.now()), CHECK_INTERVAL_MS);
+  }
+
+  stop(): void {
+    clearInterval(this.#timer);
+  }
+
+  /** Wraps an agent runner to measure its recurring operations. */
+  wrapAgentRunner(runner: AgentRunner): AgentRunner {
+    const running = new Map<number, Parameters<AgentRunner['run']>[0]>();
+    return {
+      start: (onResult, onProcessEnded) =>
+        runner.start((result) => {
+          const run = running.get(result.runId);
+          running.delete(result.runId);
+          if (run && !result.notExecuted) this.#measurements.agent(run, result.execTimeMs);
+          onResult(result);
+        }, onProcessEnded),
+      run: (run) => {
+        if (run.intervalMs > 0) running.set(run.runId, run);
+        runner.run(run);
+      },
+      cancel: (runId) => runner.cancel(runId),
+      stop: () => runner.stop(),
+    };
+  }
+
+  /** Wraps a store to measure its writes. */
+  wrapStore(store: Store): Store {
+    return measuredStore(store, (tookMs) => this.#measurements.write(tookMs));
+  }
+
+  late(byMs: number): void {
+    this.#measurements.late(byMs);
+  }
+
+  onMessage(from: string, link: number, message: unknown, nowMs: number): void {
+    this.#measurements.onMessage(from, link, message, nowMs);
+  }
+
+  onGossip(from: string, topic: string, payload: unknown): void {
+    if (topic !== WARNINGS_TOPIC || !Array.isArray(payload)) return;
+    const texts = payload.filter((each) => typeof each === 'string').slice(0, MAX_TEXTS);
+    this.#peers.set(from, { texts: texts.map((each) => each.slice(0, MAX_CHARS)), atMs: Date.now() });
+  }
+
+  /** The early warnings of this node and of every node that has reported recently. */
+  warnings(): StatusWarning[] {
+    const members = new Set(
+      this.#options
+        .seen()
+        .nodes()
+        .map(({ name }) => name),
+    );
+    const others = [...this.#peers].filter(
+      ([name, { atMs }]) => members.has(name) && Date.now() - atMs < PEER_EXPIRY_MS,
+    );
+    return [[this.#options.seen().self, { texts: this.#texts }] as const, ...others].flatMap(
+      ([node, { texts }]) => texts.map((text) => statusWarning('EARLY_WARNING', text, { nodes: [node] })),
+    );
+  }
+
+  families(): MetricFamily[] {
+    const samples = (value: (finding: Finding) => number | undefined) =>
+      this.#findings.flatMap((finding) => {
+        const { kind, subject } = finding;
+        const found = value(finding);
+        return found === undefined ? [] : [{ labels: { kind, subject }, value: found }];
+      });
+    return [
+      {
+        name: 'holdfast_early_warning_ratio',
+        type: 'gauge',
+        help: 'What is on its way to a limit on this member, as a part of it',
+        samples: samples(({ outlook }) => outlook.ratio),
+      },
+      {
+        name: 'holdfast_early_warning_left_seconds',
+        type: 'gauge',
+        help: 'Time until that limit is reached, where a trend tells it',
+        samples: samples(({ outlook: { leftMs } }) => (leftMs === undefined ? undefined : leftMs / 1000)),
+      },
+    ];
+  }
+
+  async #check(atMs: number): Promise<void> {
+    const { publish, raise } = this.#options;
+    const seen = this.#options.seen();
+    this.#findings = await this.#measurements.aggregate(atMs);
+    this.#checks++;
+    const before = this.#texts.length;
+    const own = seen.attributesOf(seen.self);
+    // Health agents such as ocf:pacemaker:HealthSMART report through `#health` attributes.
+    const agentWarnings = Object.entries(own)
+      .filter(
+        ([name, value]) => name.startsWith('#health') && name !== HEALTH && /^(red|yellow)$/.test(value),
+      )
+      .map(([name, value]) => `${seen.self}: its health agent says ${name}=${value}.`);
+    const found = this.#findings.map((finding) => ({
+      key: `${finding.kind} ${finding.subject}`,
+      text: warningText(seen.self, finding),
+    }));
+    const { diskError } = this.#measurements;
+    if (diskError !== undefined) found.unshift({ key: 'refusal', text: diskErrorText(seen.self, diskError) });
+    this.#texts = [...found.map(({ text }) => text), ...agentWarnings].slice(0, MAX_TEXTS);
+    if (this.#texts.length > 0 || before > 0) publish(WARNINGS_TOPIC, this.#texts);
+    // Health attributes raise attribute alerts, so only the findings need an alert here.
+    for (const { key, text } of found)
+      if (!this.#alerted.has(key))
+        raise({ kind: 'node', atMs, node: seen.self, fields: { desc: text }, text });
+    this.#alerted = new Set(found.map(({ key }) => key));
+    await this.#updateHealth();
+  }
+
+  /** Updates the health attribute, if enabled, so that `node-health-strategy` can move resources away. */
+  async #updateHealth(): Promise<void> {
+    const seen = this.#options.seen();
+    const facts = new ConfigurationFacts(seen.configuration().configuration);
+    const isEnabled = facts.value(OPTION);
+    const value = isEnabled ? await this.#healthFor(facts.option('node-health-strategy')) : null;
+    // The attribute lasts until reboot, so an earlier incarnation may have set it and still be right.
+    if (value === (seen.attributesOf(seen.self)[HEALTH] ?? null)) return;
+    if (isEnabled && value === null && this.#checks < WARM_UP_CHECKS) return;
+    const about = { node: seen.self, name: HEALTH, value, lifetime: 'reboot' } as const;
+    await seen.request({ kind: 'attribute', ...about, origin: 'early warning' });
+  }
+
+  /** Returns this node's health, but never evicts the last usable node: disks often fill on all at once. */
+  async #healthFor(strategy: string | undefined): Promise<Health> {
+    const found = healthOf(this.#findings);
+    const [mildest, evicts]: [Health, RegExp] =
+      strategy === 'only-green' ? [null, /^(red|yellow)$/] : ['yellow', /^red$/];
+    if (found === null || !evicts.test(found)) return found;
+    const seen = this.#options.seen();
+    const evictingAttributes = (name: string): string[] =>
+      Object.entries(seen.attributesOf(name)).flatMap(([attribute, value]) =>
+        attribute.startsWith('#health') && evicts.test(value) ? [attribute] : [],
+      );
+    const isPublished = evictingAttributes(seen.self).includes(HEALTH);
+    const nodes = await seen.status().then(
+      (status) => status.nodes,
+      () => [],
+    );
+    const others = nodes.filter(
+      ({ name, state, witness, standby, standbyOnFail }) =>
+        name !== seen.self && state === 'online' && !witness && !standby && !standbyOnFail,
+    );
+    // If several nodes turn unhealthy at once, the one with the lowest name backs down.
+    const hasFallback = others.some(({ name }) =>
+      evictingAttributes(name).every((attribute) => isPublished && attribute === HEALTH && name < seen.self),
+    );
+    return hasFallback ? found : mildest;
+  }
+}

@@ -1,0 +1,173 @@
+import { attrdUpdater } from './attributes/attrd-updater.ts';
+import { crmAttribute } from './attributes/crm-attribute.ts';
+import { crmFailcount } from './attributes/crm-failcount.ts';
+import { crmMaster } from './attributes/crm-master.ts';
+import { crmStandby } from './attributes/crm-standby.ts';
+import { RULES as CIBADMIN_OPTIONS, cibadmin } from './cib/cibadmin.ts';
+import { crmDiff, RULES as DIFF_OPTIONS } from './cib/crm-diff.ts';
+import { crmShadow, RULES as SHADOW_OPTIONS } from './cib/crm-shadow.ts';
+import { crmVerify, RULES as VERIFY_OPTIONS } from './cib/crm-verify.ts';
+import type { Cluster } from './cluster.ts';
+import {
+  type CommandCall,
+  CommandFailure,
+  EXIT,
+  PACEMAKER_VERSION,
+  succeed,
+  type ToolResult,
+} from './command-call.ts';
+import { corosyncCfgtool } from './corosync/corosync-cfgtool.ts';
+import { corosyncQuorumtool } from './corosync/corosync-quorumtool.ts';
+import { crmMon } from './crm-mon/crm-mon.ts';
+import { crmResource, RULES as RESOURCE_OPTIONS, resourceCommand } from './crm-resource/crm-resource.ts';
+import { RUN_OPTIONS } from './crm-resource/resource-agent-actions.ts';
+import { RULES as STONITH_OPTIONS, stonithAdmin } from './fencing/stonith-admin.ts';
+import { isXmlRequested, runWithOutputOptions, takeOutputFile } from './output-options.ts';
+import { crmError } from './programs/crm-error.ts';
+import { crmNode, NODE_COMMANDS, RULES as NODE_OPTIONS } from './programs/crm-node.ts';
+import { crmRule, RULES as RULE_OPTIONS } from './programs/crm-rule.ts';
+import { crmTicket } from './programs/crm-ticket.ts';
+import { crmadmin } from './programs/crmadmin.ts';
+import { RULES as ISO8601_OPTIONS, iso8601 } from './programs/iso8601.ts';
+import { type GivenOptions, lastOf, type OptionRule, readOptions } from './read-options.ts';
+
+/**
+ * The process that must answer a call. `cli` is a process of the caller, which has the caller's files, standard input
+ * and time zone. `daemon` runs agents. An object names the `holdfast` command that replaces the call.
+ */
+export type Answerer = 'any' | 'cli' | 'daemon' | { readonly id: string; readonly argv: readonly string[] };
+
+/** Options that ask about installed agents instead of a cluster. */
+export const AGENT_QUESTIONS = {
+  crm_resource: [
+    'list-standards',
+    'list-ocf-providers',
+    'list-ocf-alternatives',
+    'list-agents',
+    'show-metadata',
+  ],
+  stonith_admin: ['list-installed', 'metadata'],
+} as const;
+
+type Choice = (given: GivenOptions, call: CommandCall) => Answerer;
+
+type Program = {
+  /** The options of the program, and the process that they select. @default any process */
+  readonly answeredBy?: readonly [options: readonly OptionRule[], choose: Choice];
+} & (
+  | { readonly run: (call: CommandCall, cluster: Cluster) => Promise<ToolResult> }
+  | { readonly standalone: (call: CommandCall, cluster?: Cluster) => Promise<ToolResult> }
+);
+
+const VERSION = `Pacemaker ${PACEMAKER_VERSION}\n`;
+
+/** Every program. A `standalone` one needs no cluster, except for `--live-check`. */
+const TABLE: ReadonlyMap<string, Program> = new Map<string, Program>([
+  ['attrd_updater', { run: attrdUpdater }],
+  ['crm_attribute', { run: crmAttribute }],
+  ['crm_master', { run: crmMaster }],
+  ['cibadmin', { run: cibadmin, answeredBy: [CIBADMIN_OPTIONS, cliWith('xml-file', 'xml-pipe')] }],
+  ['corosync-cfgtool', { run: corosyncCfgtool }],
+  ['corosync-quorumtool', { run: corosyncQuorumtool }],
+  ['crm_failcount', { run: crmFailcount }],
+  ['crm_mon', { run: crmMon }],
+  ['crm_node', { run: crmNode, answeredBy: [NODE_OPTIONS, nodeAnswerer] }],
+  ['crm_resource', { run: crmResource, answeredBy: [RESOURCE_OPTIONS, resourceAnswerer] }],
+  ['crm_rule', { run: crmRule, answeredBy: [RULE_OPTIONS, timeAnswerer] }],
+  ['crm_shadow', { run: crmShadow, answeredBy: [SHADOW_OPTIONS, () => 'cli'] }],
+  ['crm_standby', { run: crmStandby }],
+  ['crm_ticket', { run: crmTicket }],
+  ['crmadmin', { run: crmadmin }],
+  ['stonith_admin', { run: stonithAdmin, answeredBy: [STONITH_OPTIONS, stonithAnswerer] }],
+  [
+    'crm_diff',
+    { standalone: crmDiff, answeredBy: [DIFF_OPTIONS, cliWith('original', 'new', 'patch', 'stdin')] },
+  ],
+  ['crm_error', { standalone: crmError }],
+  [
+    'crm_verify',
+    { standalone: crmVerify, answeredBy: [VERIFY_OPTIONS, cliWith('xml-file', 'xml-pipe', 'save-xml')] },
+  ],
+  ['iso8601', { standalone: iso8601, answeredBy: [ISO8601_OPTIONS, timeAnswerer] }],
+  // Agents look for `pacemakerd` to find out whether a cluster knows their node's name.
+  ['pacemakerd', { standalone: async () => succeed(VERSION) }],
+]);
+
+function cliWith(...options: readonly string[]): Choice {
+  return (given) => (options.some((name) => given.has(name)) ? 'cli' : 'any');
+}
+
+function timeAnswerer(given: GivenOptions, { environment }: CommandCall): Answerer {
+  return environment.TZ !== process.env.TZ || given.get('xml-text') === '-' ? 'cli' : 'any';
+}
+
+function nodeAnswerer(given: GivenOptions): Answerer {
+  if (lastOf(given, NODE_COMMANDS) !== 'remove') return 'any';
+  return { id: 'cluster:remove', argv: [given.get('remove') ?? ''] };
+}
+
+function resourceAnswerer(given: GivenOptions, call: CommandCall): Answerer {
+  if (AGENT_QUESTIONS.crm_resource.some((name) => given.has(name))) return 'cli';
+  const command = resourceCommand(given);
+  const id = given.get('resource');
+  const isOwn = command === 'restart' || (command === 'why' && !isXmlRequested(call));
+  if (isOwn && id !== undefined && !id.startsWith('-')) return { id: `resource:${command}`, argv: [id] };
+  return RUN_OPTIONS.some((name) => name === command) ? 'daemon' : 'any';
+}
+
+function stonithAnswerer(given: GivenOptions): Answerer {
+  if (AGENT_QUESTIONS.stonith_admin.some((name) => given.has(name))) return 'cli';
+  return ['list', 'list-targets', 'query', 'validate'].some((name) => given.has(name)) ? 'daemon' : 'any';
+}
+
+/** Names of the tools that also work without a running daemon. */
+export const STANDALONE: readonly string[] = [...TABLE].flatMap(([name, row]) =>
+  'standalone' in row ? [name] : [],
+);
+/** Names of all emulated Pacemaker and Corosync tools. */
+export const PROGRAMS: readonly string[] = [...TABLE.keys()];
+
+/** Where a call is answered, and the options that decided it. */
+export interface Route {
+  readonly answeredBy: Answerer;
+  readonly needsCluster: boolean;
+  readonly given: GivenOptions;
+}
+
+/** Looks a call up in the table of programs. */
+export function routeOf(call: CommandCall): Route {
+  const [options, choose] = TABLE.get(call.program)?.answeredBy ?? [];
+  let given: GivenOptions = new Map();
+  let answeredBy: Answerer = 'any';
+  try {
+    if (options && choose) {
+      given = readOptions(takeOutputFile(call).args, options);
+      answeredBy = choose(given, call);
+    }
+  } catch {
+    // Any process can print the help or the usage error.
+  }
+  return { answeredBy, given, needsCluster: !STANDALONE.includes(call.program) || given.has('live-check') };
+}
+
+/**
+ * Runs one invocation of a tool. Errors are returned as a result, never thrown.
+ * @param cluster may be undefined only for a standalone invocation
+ */
+export async function runProgram(call: CommandCall, cluster: Cluster | undefined): Promise<ToolResult> {
+  if (call.args.some((arg) => arg === '-$' || arg === '--version')) return succeed(VERSION);
+  const { answeredBy } = routeOf(call);
+  // Only a process of the caller may write a file in the caller's name.
+  const needsCaller = answeredBy === 'cli' || takeOutputFile(call).file !== '-';
+  if (typeof answeredBy === 'object' || (needsCaller && !call.readInput))
+    return { ...succeed(''), apart: true };
+  return runWithOutputOptions(call, (plain) => dispatch(plain, cluster));
+}
+
+async function dispatch(call: CommandCall, cluster: Cluster | undefined): Promise<ToolResult> {
+  const program = TABLE.get(call.program);
+  if (!program) throw new CommandFailure(EXIT.error, 'there is no such command here');
+  if ('standalone' in program) return program.standalone(call, cluster);
+  if (!cluster) throw new CommandFailure(EXIT.disconnected, 'Could not connect to the cluster');
+  return program.run(call, cluster);
+}

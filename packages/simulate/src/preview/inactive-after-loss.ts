@@ -1,0 +1,48 @@
+import type { ClusterInformation } from '@holdfast/model';
+import { unpackCluster } from '@holdfast/policy-engine';
+import { executionDate } from '../effective-time.ts';
+import { whyInactive } from './compute-preview.ts';
+import { type Activity, activityOf, type Settled, settleStepwise } from './settle.ts';
+import type { InactiveResource } from './sort-causes-first.ts';
+import { sortCausesFirst } from './sort-causes-first.ts';
+import { whyUnpromoted } from './why-unpromoted.ts';
+
+/**
+ * Returns the currently inactive resources, without reasons. No transition is simulated, because an idle cluster may
+ * still run resources that its next transition, whatever triggers it, would stop.
+ */
+export function inactiveNow(input: ClusterInformation): InactiveResource[] {
+  const active = activityOf(unpackCluster(input, { nowSeconds: executionDate(input) ?? 0 }));
+  return [...active].flatMap(([resource, activity]) => asInactive(resource, activity, () => true));
+}
+
+/**
+ * Returns the resources that would be inactive once the cluster settles, root causes first. Instances that may still
+ * run on the lost node do not count as active. Yields between scheduler runs so that urgent work can run.
+ * @param lost the lost node, or null to return the result of `inactiveNow`
+ */
+export function* inactiveAfterLoss(
+  input: ClusterInformation,
+  lost: string | null,
+): Generator<undefined, InactiveResource[]> {
+  if (lost === null) return inactiveNow(input);
+  // A node with a fencing confirmation needs no further fencing. If the lost node still does, it cannot be fenced.
+  const settled = yield* settleStepwise(input, executionDate(input) ?? 0, lost);
+  const isSurvivor = (node: string): boolean => node !== lost;
+  const idle = [...settled.active].flatMap(([name, activity]) =>
+    asInactive(name, activity, isSurvivor, settled),
+  );
+  return sortCausesFirst(idle, settled.last);
+}
+
+function asInactive(
+  resource: string,
+  { nodes, promoted, promotable, fences }: Activity,
+  isSurvivor: (node: string) => boolean,
+  settled?: Settled,
+): InactiveResource[] {
+  if (fences) return [];
+  if (!nodes.some(isSurvivor)) return [{ resource, ...(settled ? whyInactive(resource, settled.last) : {}) }];
+  if (!promotable || promoted.some(isSurvivor)) return [];
+  return [{ resource, unpromoted: true, ...(settled ? whyUnpromoted(resource, settled.last) : {}) }];
+}

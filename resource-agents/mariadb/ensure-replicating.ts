@@ -1,0 +1,89 @@
+import { hasProof, recordProof } from './completeness.ts';
+import { includes, newestOf } from './gtid.ts';
+import type { Context } from './parameters.ts';
+import {
+  hasUnapplied,
+  type ReplicationState,
+  readReplicationState,
+  reconnect,
+  replicateFrom,
+} from './replication-state.ts';
+import { Sql } from './sql.ts';
+
+/** Milliseconds that one monitor waits for a replica to receive all of the primary's transactions. */
+const RECEIVE_MS = 2000;
+/** Milliseconds within which a restarted SQL thread hits a persistent error again. */
+const RETRY_MS = 300;
+
+/** A replica's state and the primary that it must replicate from. */
+export interface ReplicationTarget {
+  readonly state: ReplicationState;
+  /** Address of the primary. */
+  readonly source: string;
+  /** Whether the replication record lists this replica as semi-synchronous. */
+  readonly mayAcknowledge: boolean;
+}
+
+/**
+ * Keeps a replica replicating from the primary, and returns its new state. The relay log is deleted only for a new
+ * primary, which has every acknowledged commit, or after checking that the primary can resend all of it.
+ */
+export async function ensureReplicating(
+  context: Context,
+  sql: Sql,
+  target: ReplicationTarget,
+): Promise<ReplicationState> {
+  const { source, mayAcknowledge } = target;
+  let { state } = target;
+  // Refresh the completeness proof while one thread keeps it valid, so that it covers both threads.
+  if (hasProof(context, state)) recordProof(context, state);
+  const { upstream } = state;
+  if (upstream?.address !== source)
+    await replicateFrom(context, sql, { address: source, acknowledges: false });
+  else if (!upstream.isApplying) await resumeApplying(context, sql, target);
+  else if (!upstream.isReceiving) await reconnect(sql, false);
+  if (upstream?.address !== source || !upstream.isApplying || !upstream.isReceiving)
+    state = await readReplicationState(sql);
+  if (!state.upstream?.isApplying) return state;
+  if (!hasProof(context, state)) state = await proveComplete(context, sql, source);
+  if (!state.upstream?.isApplying) return state;
+  const acknowledges = mayAcknowledge && (state.acknowledges || hasProof(context, state));
+  if (state.acknowledges === acknowledges) return state;
+  await reconnect(sql, acknowledges);
+  return readReplicationState(sql);
+}
+
+/** Restarts an SQL thread that has stopped. A replica that still cannot apply stops acknowledging. */
+async function resumeApplying(
+  context: Context,
+  sql: Sql,
+  { state, source }: ReplicationTarget,
+): Promise<void> {
+  let now = state;
+  if (state.upstream?.isReceiving) {
+    await sql.query('start slave sql_thread');
+    await new Promise((resolve) => setTimeout(resolve, RETRY_MS));
+    now = await readReplicationState(sql);
+    if (now.upstream?.isApplying || !now.acknowledges) return;
+  }
+  if (hasUnapplied(now)) {
+    const primary = await readReplicationState(new Sql(context, source)).catch(() => undefined);
+    if (!primary?.isWritable || !includes(primary.gtid, now.upstream?.received ?? '')) return;
+  }
+  await replicateFrom(context, sql, { address: source, acknowledges: false });
+  await new Promise((resolve) => setTimeout(resolve, RETRY_MS));
+}
+
+/** Records a completeness proof once the replica reaches the primary's position, which covers all its acks. */
+async function proveComplete(context: Context, sql: Sql, source: string): Promise<ReplicationState> {
+  const primary = await readReplicationState(new Sql(context, source)).catch(() => undefined);
+  let state = await readReplicationState(sql);
+  if (!primary?.isWritable) return state;
+  const hasAll = () => includes(newestOf(state.gtid, state.upstream?.received ?? ''), primary.gtid);
+  await context.waitUntil(async () => {
+    if (!hasAll()) state = await readReplicationState(sql);
+    return hasAll();
+  }, RECEIVE_MS);
+  if (hasAll() && state.upstream?.isApplying) recordProof(context, state);
+  return state;
+}

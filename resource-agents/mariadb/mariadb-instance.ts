@@ -1,0 +1,453 @@
+import { existsSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { AgentError, type AgentState, ReplicationBoard, replication } from '@holdfast/agent-sdk';
+import { diskFullReason, hasAmpleSpace } from '../database/disk-space.ts';
+import { setAside } from '../database/set-aside.ts';
+import { Addresses } from './addresses.ts';
+import { startSenders, stopSenders } from './backup-sender.ts';
+import { choosePrimary, refusalText, SCORE } from './choose-primary.ts';
+import { consumeSavedProof, hasProof, proofOf, saveProofForRestart } from './completeness.ts';
+import { clearRestoreIfCaughtUp } from './create-replica.ts';
+import { isEmpty, makeEmptyDatabase } from './data-directory.ts';
+import { clearDeferredStart, deferStart, hasDeferralExpired, isStartDeferred } from './deferred-start.ts';
+import { ensureReplicating } from './ensure-replicating.ts';
+import { rememberWritable, wasWritable } from './last-role.ts';
+import { LOST_POSITION, retryOrGiveUp } from './lost-position.ts';
+import type { Context } from './parameters.ts';
+import { pendingOptions } from './pending-restart.ts';
+import {
+  drainRelayLog,
+  hasLostPosition,
+  hasUnapplied,
+  type ReplicationState,
+  readReplicationState,
+} from './replication-state.ts';
+import { mirrorEvents } from './scheduled-events.ts';
+import { cancelSeeding, continueSeeding, isSeededInTerm, isSeeding, seedingFailure } from './seed-replica.ts';
+import { reconcileSemiSync } from './semi-sync.ts';
+import {
+  hasSpaceToStart,
+  isRecovering,
+  isServing,
+  killIfHung,
+  markRecovered,
+  RECOVER_AS_REPLICA,
+  readConfigOptions,
+  refuseForeignServer,
+  serverProcess,
+  startServer,
+  stopServer,
+} from './server.ts';
+import { Sql, TooManyConnectionsError } from './sql.ts';
+
+/** Dampening of the score removal at a stop, so that a new transition does not delay a promotion. */
+const STOP_DELAY_MS = 5000;
+
+/** Milliseconds that each monitor waits for a replica to apply its relay log. */
+const MONITOR_APPLY_MS = 6000;
+/** Milliseconds of the stop timeout reserved for the shutdown, after the relay log is applied. */
+const SHUTDOWN_MS = 30_000;
+
+/** A failure that only a restart of the resource can fix, such as data that has diverged from the primary. */
+class NeedsRestartError extends AgentError {}
+
+/** The MariaDB instance on this node: its server process and its role in replication. */
+export class MariadbInstance {
+  readonly #context: Context;
+  readonly board: ReplicationBoard;
+  readonly addresses: Addresses;
+  readonly sql: Sql;
+
+  constructor(context: Context) {
+    this.#context = context;
+    this.board = new ReplicationBoard(context);
+    this.addresses = new Addresses(context);
+    this.sql = new Sql(context);
+  }
+
+  /** Returns the instance's state. A recurring monitor also reconciles replication with the other nodes. */
+  async monitor(): Promise<AgentState> {
+    const context = this.#context;
+    const isRecurring = context.operation === 'monitor' && !context.isProbe;
+    if (isStartDeferred(context)) {
+      if (isRecurring) await this.#resumeDeferredStart();
+      return 'running';
+    }
+    const isStopping = context.operation === 'demote' || context.operation === 'stop';
+    const mayHang = isStopping && !isRecovering(context) && serverProcess(context).find() !== undefined;
+    if (mayHang && (await killIfHung(context)) && context.operation === 'stop') await this.#withdraw();
+    if (serverProcess(context).find() === undefined) {
+      // Withdraw even in a probe: no other action may follow, and a stale primary report blocks all promotions.
+      await this.#bestEffort(() => this.#reportStopped());
+      // No stop is run for a dead server, and the next start deletes the directory that a restore writes to.
+      if (!context.isProbe) await Promise.all([cancelSeeding(context), stopSenders(context)]);
+      // A dead server accepts no writes, so the demotion has succeeded. A stop follows.
+      return context.operation === 'demote' ? 'running' : 'stopped';
+    }
+    if (isRecovering(context)) {
+      // Other nodes can be promoted during crash recovery. A server that cannot recover exits by itself.
+      if (!isRecurring || !(await isServing(context))) return 'running';
+      markRecovered(context);
+      await this.#join();
+    }
+    let state: ReplicationState;
+    try {
+      state = await readReplicationState(this.sql);
+    } catch (error) {
+      const isFull = error instanceof TooManyConnectionsError;
+      const warning = isFull
+        ? 'too many connections: the one reserved for administrators is in use too'
+        : 'its server does not answer';
+      // Report even when failing, or the stale report would count until the stop, which may take long.
+      if (isRecurring) await this.#bestEffort(() => this.#reportNoConnection(warning));
+      // A failover would only move the same clients to a server with the same limit.
+      if (!isFull) throw error;
+      return wasWritable(context) ? 'promoted' : 'running';
+    }
+    rememberWritable(context, state.isWritable);
+    if (isRecurring)
+      await this.#bestEffort(() =>
+        state.isWritable ? this.#reconcilePrimary(state) : this.#reconcileReplica(state),
+      );
+    return state.isWritable ? 'promoted' : 'running';
+  }
+
+  /** Republishes the last report with a warning. An unreachable replica is not complete and not promotable. */
+  async #reportNoConnection(warning: string): Promise<void> {
+    const last = (await this.board.reports()).find(({ node }) => node === this.#context.nodeName);
+    if (!wasWritable(this.#context)) await this.board.setPromotionScore(undefined);
+    if (!last) return;
+    const { cutAt: _, ...known } = last;
+    const unfit = last.role === 'replica' ? ({ incomplete: true, stalled: true } as const) : {};
+    await this.board.report({ ...known, ...unfit, trouble: warning });
+  }
+
+  /** Starts the server as a replica, replicating from the primary if there is one. */
+  async start(): Promise<void> {
+    if (await this.board.takeReinitRequest()) this.#discard();
+    if (!hasSpaceToStart(this.#context)) this.#context.log('warn', 'the start waits for disk space');
+    else if (await this.#canReplicaTakeOver())
+      this.#context.log('info', 'another copy has every commit and is promoted meanwhile');
+    else return this.#bringUp();
+    deferStart(this.#context);
+  }
+
+  /** Moves the data aside without reading it, since it may be too damaged for the server to start. */
+  #discard(): void {
+    const context = this.#context;
+    const { datadir } = context.parameters;
+    if (!existsSync(datadir) || readdirSync(datadir).length === 0) return;
+    refuseForeignServer(datadir);
+    context.log('warn', `the replica is built again; its old data are kept in ${setAside(datadir)}`);
+  }
+
+  async #bringUp(): Promise<void> {
+    const context = this.#context;
+    await makeEmptyDatabase(context);
+    const hasOtherPrimary = (await this.#primaryAddress()) !== undefined;
+    if (await startServer(context, hasOtherPrimary ? RECOVER_AS_REPLICA : [])) await this.#join();
+    else {
+      context.log('warn', 'the server recovers for long: another copy may be promoted');
+      await this.board.setPromotionScore(undefined);
+    }
+  }
+
+  /**
+   * Returns true if this node was the primary and a replica has all acknowledged commits. That replica can take over
+   * faster than this server can recover.
+   */
+  async #canReplicaTakeOver(): Promise<boolean> {
+    const record = await this.board.readRecord();
+    if (!record || record.primary !== this.#context.nodeName || record.acknowledgement.count === 0)
+      return false;
+    const reports = await this.board.reports();
+    const replicas = reports.flatMap((each) =>
+      each.node === record.primary ? [] : { ...each, cutAt: record.revision },
+    );
+    return choosePrimary(this.#context, record, replicas).kind === 'chosen';
+  }
+
+  /** Completes a deferred start, once a new primary exists or the wait for one has timed out. */
+  async #resumeDeferredStart(): Promise<void> {
+    if (!hasSpaceToStart(this.#context)) return this.#bestEffort(() => this.#reportNoSpace());
+    if ((await this.#primaryAddress()) === undefined && !hasDeferralExpired(this.#context)) return;
+    clearDeferredStart(this.#context);
+    await this.#bringUp();
+  }
+
+  /** Completes a deferred start of a former primary that the cluster has decided to promote again. */
+  async startIfDeferred(): Promise<void> {
+    if (!isStartDeferred(this.#context)) return;
+    clearDeferredStart(this.#context);
+    await this.#bringUp();
+  }
+
+  async stop(): Promise<void> {
+    clearDeferredStart(this.#context);
+    await cancelSeeding(this.#context);
+    await stopSenders(this.#context);
+    await this.#bestEffort(() => this.#applyRelayLog());
+    await stopServer(this.#context);
+    await this.#withdraw();
+  }
+
+  /** Applies the relay log, which the next start deletes. Waits only briefly if a primary has that data. */
+  async #applyRelayLog(): Promise<void> {
+    const context = this.#context;
+    if (isRecovering(context) || isEmpty(context) || !this.#hasDiskSpace()) return;
+    if (serverProcess(context).find() === undefined) return;
+    const hasPrimary = (await this.#primaryAddress().catch(() => undefined)) !== undefined;
+    const state = await drainRelayLog(
+      this.sql,
+      hasPrimary ? MONITOR_APPLY_MS : context.remainingMs - SHUTDOWN_MS,
+    );
+    if (hasProof(context, state) && !hasUnapplied(state)) saveProofForRestart(context, state);
+  }
+
+  async #withdraw(): Promise<void> {
+    await this.#bestEffort(async () => {
+      await this.board.withdraw();
+      await this.board.setPromotionScore(undefined, STOP_DELAY_MS);
+    });
+  }
+
+  /** Joins replication once the server accepts connections. */
+  async #join(): Promise<void> {
+    const context = this.#context;
+    consumeSavedProof(context, await readReplicationState(this.sql));
+    await this.addresses.publish();
+    const source = await this.#primaryAddress();
+    // The data is already empty, so an interrupted earlier action must have moved it aside.
+    if (isEmpty(context)) rmSync(rebuildMarker(context), { force: true });
+    else if (source !== undefined) {
+      if (await this.#needsRebuild(source)) await this.#resetData(source);
+      else await this.#recordLoss(0n);
+    }
+    await this.#reconcileReplica(await readReplicationState(this.sql));
+  }
+
+  /** Runs the primary's monitor: publishes its position and maintains semi-synchronous replication. */
+  async #reconcilePrimary(state: ReplicationState): Promise<void> {
+    const record = await this.board.readRecord();
+    // Replicas acknowledge only while the replication record lists them, and only a promotion creates it.
+    if (!record) throw new NeedsRestartError('it takes writes, but there is no replication record');
+    if (record.primary !== this.#context.nodeName) {
+      // The cluster now sees two promoted instances and demotes this one.
+      this.#context.log('warn', 'somebody has let this copy take writes, beside the cluster');
+      return;
+    }
+    await this.#report(state, 'primary');
+    // Lower the score before clients hang: on a full disk the server blocks until there is space.
+    await this.board.setPromotionScore(this.#hasDiskSpace() ? SCORE.promoted : SCORE.full);
+    await reconcileSemiSync(this.#context, this, state);
+    await startSenders(this.#context);
+  }
+
+  /** Makes a replica replicate from the primary, or seeds it. Without a primary, reports its position. */
+  async #reconcileReplica(state: ReplicationState): Promise<void> {
+    const context = this.#context;
+    const source = await this.#primaryAddress();
+    const term = isEmpty(context) ? (await this.board.readRecord())?.term : undefined;
+    const isOutdated = source !== undefined && term !== undefined && !isSeededInTerm(context, term);
+    if (isOutdated && isSeeding(context)) await cancelSeeding(context);
+    if (isSeeding(context)) {
+      await this.#reportBuilding();
+    } else if (source === undefined) {
+      await this.#awaitPromotion();
+    } else if (isEmpty(context)) {
+      await this.board.setPromotionScore(undefined);
+      await this.#reportBuilding();
+      if (await continueSeeding(context, { address: source, term }))
+        await this.#follow(await readReplicationState(this.sql), source);
+    } else await this.#follow(state, source);
+  }
+
+  async #follow(state: ReplicationState, source: string): Promise<void> {
+    const context = this.#context;
+    const { upstream } = state;
+    const record = await this.board.readRecord();
+    const isNamed = record?.acknowledgement.among.includes(context.nodeName ?? '') ?? false;
+    if (upstream?.address === source && hasLostPosition(upstream) && this.#hasDiskSpace()) {
+      const warning = `${LOST_POSITION}: ${upstream.problem}`;
+      await this.#report(state, 'replica', { trouble: warning });
+      await this.board.setPromotionScore(undefined);
+      const reports = await this.board.reports();
+      if (!(await retryOrGiveUp(context, this.sql, { state, source, term: record?.term, reports }))) return;
+      await this.#reportBuilding();
+      writeFileSync(rebuildMarker(context), upstream.problem);
+      throw new NeedsRestartError(`it cannot follow the promoted copy, and begins anew: ${upstream.problem}`);
+    }
+    const isAsync = context.parameters.synchronous === 'off';
+    const now = await ensureReplicating(context, this.sql, {
+      state,
+      source,
+      mayAcknowledge: isNamed && !isAsync,
+    });
+    // Clear the marker, so that a cancelled rebuild does not wipe a healthy replica at a later start.
+    if (hasProof(context, now)) rmSync(rebuildMarker(context), { force: true });
+    await this.#report(now, 'replica');
+    if (!now.upstream?.isApplying) await this.board.setPromotionScore(undefined);
+    // Leave the score unchanged while disconnected: the primary may be down, and failover needs the score.
+    else if (now.upstream.isConnected)
+      await this.board.setPromotionScore(
+        isAsync || (isNamed && hasProof(context, now)) ? this.#score() : undefined,
+      );
+    clearRestoreIfCaughtUp(context, now.gtid);
+    if (now.hasEvents && now.upstream?.isConnected) await mirrorEvents(context, this.sql, source);
+  }
+
+  /** Runs while there is no primary. Stops receiving, and sets a promotion score if this replica is chosen. */
+  async #awaitPromotion(): Promise<void> {
+    const context = this.#context;
+    const { board } = this;
+    const record = await board.readRecord();
+    const cutAt = record?.revision ?? 0;
+    const state = isEmpty(context) ? undefined : await drainRelayLog(this.sql, MONITOR_APPLY_MS);
+    if (state && hasUnapplied(state)) {
+      await this.#report(state, 'replica');
+      // A promotion would fail, and the restart that follows would delete the relay log.
+      await board.setPromotionScore(undefined);
+      return;
+    }
+    if (state) await this.#report(state, 'replica', { cutAt });
+    else await board.report({ role: 'empty', atMs: Date.now(), cutAt });
+    const reports = await board.reports();
+    const chosen = choosePrimary(context, record, reports);
+    // A stale score is harmless, because a promotion queries all other replicas again.
+    if (chosen.kind === 'chosen' && chosen.node === context.nodeName)
+      await board.setPromotionScore(this.#score());
+    const isFinal = reports.every((each) => each.role !== 'replica' || each.cutAt === cutAt || each.stalled);
+    if (chosen.kind === 'refused' && state && isFinal)
+      await this.#report(state, 'replica', {
+        cutAt,
+        trouble: `no replica is promoted: ${refusalText(chosen)}`,
+      });
+  }
+
+  async #report(
+    state: ReplicationState,
+    role: 'primary' | 'replica',
+    more: Pick<replication.CopyReport, 'cutAt' | 'trouble'> = {},
+  ): Promise<void> {
+    const context = this.#context;
+    const { upstream, position, gtid, acknowledges } = state;
+    const isCut = more.cutAt !== undefined;
+    const node = upstream && !isCut ? await this.addresses.nodeAt(upstream.address) : undefined;
+    const warning =
+      diskFullReason(context.parameters.datadir) ?? (upstream?.error ? upstream.problem : undefined);
+    const isStalled = upstream !== undefined && !upstream.isApplying && (!isCut || hasUnapplied(state));
+    const session = proofOf(context, state);
+    const pendingRestart = pendingOptions(context, await readConfigOptions(context));
+    await this.board.report({
+      role,
+      position,
+      shown: gtid,
+      unit: 'transactions',
+      atMs: Date.now(),
+      ...(node === undefined ? {} : { upstream: node }),
+      ...(upstream?.lagMs === undefined ? {} : { lagMs: upstream.lagMs }),
+      ...(role === 'replica' ? { sync: acknowledges ? 'waits' : 'follows' } : {}),
+      ...(role === 'replica' && session !== undefined ? { session } : {}),
+      ...(role === 'replica' && (session === undefined || isStalled) ? { incomplete: true } : {}),
+      ...(role === 'replica' && isStalled ? { stalled: true } : {}),
+      ...(pendingRestart.length === 0 ? {} : { pendingRestart }),
+      ...(warning === undefined ? {} : { trouble: warning }),
+      ...more,
+    });
+  }
+
+  async #reportNoSpace(): Promise<void> {
+    const warning = `its server is not started: ${diskFullReason(this.#context.parameters.datadir)}`;
+    await this.board.setPromotionScore(undefined);
+    await this.board.report({ role: 'stopped', atMs: Date.now(), trouble: warning });
+  }
+
+  async #reportBuilding(): Promise<void> {
+    const warning = seedingFailure(this.#context);
+    await this.board.report({
+      role: 'building',
+      atMs: Date.now(),
+      ...(warning === undefined ? {} : { trouble: warning }),
+    });
+  }
+
+  /** Returns this replica's score. A primary with a full disk hands over only to one with ample space. */
+  #score(): number | undefined {
+    if (!this.#hasDiskSpace()) return undefined;
+    return hasAmpleSpace(this.#context.parameters.datadir) ? SCORE.replica : SCORE.tight;
+  }
+
+  /** Checks for free disk space. On a full disk the server blocks, and so do its clients. */
+  #hasDiskSpace(): boolean {
+    return diskFullReason(this.#context.parameters.datadir) === undefined;
+  }
+
+  /** Withdraws the report of a dead server, and its score too if a replica with all commits can take over. */
+  async #reportStopped(): Promise<void> {
+    const canFailOver = this.#context.operation === 'monitor' && (await this.#canReplicaTakeOver());
+    if (canFailOver) await this.board.setPromotionScore(undefined);
+    await this.board.withdraw();
+  }
+
+  /** Runs work that uses the cluster, and only logs errors: an unavailable cluster is not a database failure. */
+  async #bestEffort(work: () => Promise<void>): Promise<void> {
+    try {
+      await work();
+    } catch (error) {
+      if (error instanceof NeedsRestartError || !(error instanceof AgentError)) throw error;
+      this.#context.log('warn', error.message);
+    }
+  }
+
+  /** Returns the primary's address, unless this node is the primary. */
+  async #primaryAddress(): Promise<string | undefined> {
+    const reports = await this.board.reports();
+    const primary = reports.find(({ node, role }) => role === 'primary' && node !== this.#context.nodeName);
+    return primary && this.addresses.of(primary.node);
+  }
+
+  /** Returns true if this server's data can no longer be used to replicate from the primary. */
+  async #needsRebuild(source: string): Promise<boolean> {
+    const own = await readReplicationState(this.sql);
+    // The primary may be unreachable for now. Replication will then reveal any divergence.
+    const other = await readReplicationState(new Sql(this.#context, source)).catch(() => undefined);
+    if (!other) return false;
+    const relation = replication.compareData(own.position, other.position);
+    // Data without any GTID does not come from this cluster.
+    const isForeign = own.gtid === '' || relation === 'ahead' || relation === 'diverged';
+    return isForeign || existsSync(rebuildMarker(this.#context));
+  }
+
+  /** Moves the data aside and restarts the server with an empty database. */
+  async #resetData(source: string): Promise<void> {
+    const context = this.#context;
+    const { position } = await readReplicationState(this.sql);
+    const other = await readReplicationState(new Sql(context, source));
+    const lost = replication.dataBeyond(position, other.position);
+    await stopServer(context);
+    const asidePath = setAside(context.parameters.datadir);
+    context.log('warn', `${lost} transactions that the promoted copy lacks are kept in ${asidePath}`);
+    await makeEmptyDatabase(context);
+    await startServer(context);
+    rmSync(rebuildMarker(context), { force: true });
+    await this.#recordLoss(lost, `${context.nodeName}:${asidePath}`);
+  }
+
+  /** Records how many transactions were lost in the failover that replaced this node as primary. */
+  async #recordLoss(lost: bigint, keptIn?: string): Promise<void> {
+    const record = await this.board.readRecord();
+    const [before, last] = record?.promotions.slice(-2) ?? [];
+    if (!record || !last || before?.node !== this.#context.nodeName || last.lost !== undefined) return;
+    const note = { ...last, lost, ...(keptIn === undefined ? {} : { keptIn }) };
+    const promotions = [...record.promotions.slice(0, -1), note];
+    // The loss is informational, so neither a concurrent write nor a leader change may fail the start.
+    await this.#bestEffort(async () => {
+      await this.board.writeRecord(record, { ...record, revision: record.revision + 1, promotions });
+    });
+  }
+}
+
+/** Returns the path of the marker file that requests a rebuild of this replica. */
+function rebuildMarker({ runFolder, instance }: Context): string {
+  return join(runFolder, `mariadb-${instance}.renew`);
+}

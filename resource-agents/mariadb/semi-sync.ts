@@ -1,0 +1,150 @@
+import { type ReplicationBoard, replication } from '@holdfast/agent-sdk';
+import type { Addresses } from './addresses.ts';
+import type { Context } from './parameters.ts';
+import { type ReplicationState, readReplicationState, waitForGtid } from './replication-state.ts';
+import { Sql } from './sql.ts';
+
+/** Maximum number of steps per monitor. The next monitor continues with the rest. */
+const MAX_STEPS = 6;
+/** Milliseconds that a disconnected replica has to reconnect before commits continue without it. */
+const RECONNECT_MS = 1500;
+/** Seconds allowed for a replica to catch up on the commits from before it became semi-synchronous. */
+const SETTLE_SECONDS = 3;
+/** One commit group waits for its acknowledgement, and a second can be behind it in the binary log. */
+const STUCK_GROUPS = 2;
+/** `ER_NO_SUCH_QUERY` */
+const NO_SUCH_QUERY = 1957;
+
+/** The parts of the agent that the primary needs to manage semi-synchronous replication. */
+export interface PrimaryParts {
+  readonly board: ReplicationBoard;
+  readonly addresses: Addresses;
+  readonly sql: Sql;
+}
+
+/**
+ * Reconciles semi-synchronous replication on the primary. The server accepts an acknowledgement from any replica, and a
+ * replica acknowledges only while the replication record lists it. The record therefore lists every running replica,
+ * and drops one only after it has stopped and another has all its commits.
+ */
+export async function reconcileSemiSync(
+  context: Context,
+  parts: PrimaryParts,
+  own: ReplicationState,
+): Promise<void> {
+  const { board, sql } = parts;
+  const self = context.nodeName;
+  const reports = await board.reports();
+  // A replica without a completeness proof would block every failover while the record lists it.
+  const running = reports.filter(
+    ({ node, role, incomplete, sync }) =>
+      role === 'replica' && node !== self && (!incomplete || sync === 'waits'),
+  );
+  const replicas = running.map(({ node }) => node).sort();
+  const mode = context.parameters.synchronous;
+  let state = own;
+  const hasReplica = !(await hasNoSemiSyncReplica(context, sql, state));
+  const isBlocked = hasReplica && (await isStuck(parts, context, state, running));
+  // In mode `on`, the steps below release the commit by disabling semi-synchronous replication.
+  if (isBlocked && mode === 'strict') await releaseCommits(parts, context, running);
+  // In strict mode commits wait anyway, and a returning replica acknowledges only once the record lists it.
+  const following = mode === 'strict' || (hasReplica && !isBlocked) ? replicas : [];
+  for (let step = 0; step < MAX_STEPS; step++) {
+    const record = await board.readRecord();
+    if (!record || record.primary !== self) return;
+    const { acknowledgement: recorded } = record;
+    const write = (acknowledgement: replication.Acknowledgement) =>
+      board.writeRecord(record, { ...record, revision: record.revision + 1, acknowledgement });
+    const isNamed = (node: string) => recorded.among.includes(node);
+    if (mode !== 'off' && recorded.count === 0 && !replicas.every(isNamed)) {
+      // List the replicas so that they start to acknowledge. Until one does, no commit depends on them.
+      if (!(await write({ count: 0, among: replicas }))) return;
+      continue;
+    }
+    const database = { count: state.waits ? 1 : 0, among: state.waits ? replicas.filter(isNamed) : [] };
+    const wanted = replication.wantedAcknowledgement({ mode, count: 1, following, present: database });
+    const situation = { record: recorded, database, wanted };
+    let next = replication.nextAcknowledgementStep({ ...situation, isSettled: false });
+    if (next.kind === 'wait' && (await isSettled(parts, context, wanted.among)))
+      next = replication.nextAcknowledgementStep({ ...situation, isSettled: true });
+    if (next.kind === 'done' || next.kind === 'wait') return;
+    if (next.kind === 'record') {
+      if (!(await write(next.to))) return;
+    } else await sql.query(`set global rpl_semi_sync_master_enabled=${next.to.count > 0 ? 'on' : 'off'}`);
+    state = await readReplicationState(sql);
+  }
+}
+
+/** Returns true if no semi-synchronous replica is connected, allowing time to reconnect if commits wait. */
+async function hasNoSemiSyncReplica(
+  context: Context,
+  sql: Sql,
+  { acknowledging, waits }: ReplicationState,
+): Promise<boolean> {
+  if (acknowledging > 0 || !waits) return acknowledging === 0;
+  return !(await context.waitUntil(
+    async () => (await readReplicationState(sql)).acknowledging > 0,
+    RECONNECT_MS,
+  ));
+}
+
+/**
+ * Returns true if a commit is still waiting although a replica has it. A replica never acknowledges what it received
+ * before reconnecting, and all later commits queue behind that one until its wait is interrupted.
+ */
+async function isStuck(
+  parts: PrimaryParts,
+  context: Context,
+  { waiting, gtid, position }: ReplicationState,
+  replicas: readonly replication.CopyReport[],
+): Promise<boolean> {
+  const hasMoved = async () => {
+    const now = await readReplicationState(parts.sql);
+    return now.waiting === 0 || now.gtid !== gtid;
+  };
+  if (waiting === 0 || (await context.waitUntil(hasMoved, RECONNECT_MS))) return false;
+  // A replica that has no free connection can still report its position.
+  const isReported = replicas.some(
+    (each) => replication.compareData(each.position ?? {}, position) === 'same',
+  );
+  const names = replicas.map(({ node }) => node);
+  return (isReported || (await isSettled(parts, context, names))) && !(await hasMoved());
+}
+
+/**
+ * Interrupts the wait of stuck commits while semi-synchronous replication stays on, so that later commits still need a
+ * replica. An interrupted wait commits its whole group, which is safe once a replica listed in the record has applied
+ * it. Killing by query id ensures that no later statement of the session is interrupted.
+ */
+async function releaseCommits(
+  parts: PrimaryParts,
+  context: Context,
+  replicas: readonly replication.CopyReport[],
+): Promise<void> {
+  const { board, sql } = parts;
+  const among = (await board.readRecord())?.acknowledgement.among ?? [];
+  const named = replicas.flatMap(({ node, incomplete }) =>
+    !incomplete && among.includes(node) ? [node] : [],
+  );
+  for (let group = 0; group < STUCK_GROUPS; group++) {
+    const { id = 'NULL' } = await sql.query(`select min(query_id) as id from information_schema.processlist
+      where state = 'Waiting for semi-sync ACK from slave'`);
+    if (id === 'NULL' || !(await isSettled(parts, context, named))) return;
+    const ignoreMissing = `declare continue handler for ${NO_SUCH_QUERY} begin end`;
+    await sql.query(`delimiter //\nbegin not atomic ${ignoreMissing}; kill query id ${BigInt(id)}; end//`);
+  }
+}
+
+/** Returns true if one of the replicas reaches the primary's current position in time. */
+async function isSettled(
+  { addresses, sql }: PrimaryParts,
+  context: Context,
+  replicas: readonly string[],
+): Promise<boolean> {
+  const { gtid } = await readReplicationState(sql);
+  const results = replicas.map(async (node) => {
+    const address = await addresses.of(node);
+    return address !== undefined && (await waitForGtid(new Sql(context, address), gtid, SETTLE_SECONDS));
+  });
+  return (await Promise.all(results)).includes(true);
+}

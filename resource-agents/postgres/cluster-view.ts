@@ -1,0 +1,132 @@
+import { ReplicationBoard, type replication } from '@holdfast/agent-sdk';
+import { versionOf } from '../database/server-programs.ts';
+import { pgdataFullReason } from './data-files.ts';
+import { type Context, hostOf, ownNode } from './parameters.ts';
+import { pendingRestartOf } from './pending-restart.ts';
+import { isRestorePending } from './restored-replica.ts';
+import { localEndpoint, positionOf, type ServerStatus } from './server-status.ts';
+import { memberSlotsOnDisk, slotName } from './slot-names.ts';
+import { formatPosition } from './wal-position.ts';
+
+/** Minimum milliseconds between reports that differ only in position or lag. */
+const REPORT_MS = 10_000;
+const SIGNIFICANT_FIELDS = [
+  'role',
+  'address',
+  'upstream',
+  'sync',
+  'trouble',
+  'cutAt',
+  'stalled',
+  'incomplete',
+  'pendingRestart',
+  'primaryFirst',
+  'slots',
+  'failoverSlots',
+] as const;
+
+/** TCP keepalives in seconds. A dead node does not close its connections, so a base backup would hang. */
+const KEEPALIVES = { keepalives_idle: '10', keepalives_interval: '5', keepalives_count: '4' } as const;
+
+/** The replication record and the reports of all instances of the database, as seen from one node. */
+export interface ClusterView {
+  readonly board: ReplicationBoard;
+  readonly node: string;
+  readonly record: replication.ReplicationRecord | undefined;
+  /** This node's last report. */
+  readonly own: replication.CopyReport | undefined;
+  /** The reports of the other nodes. */
+  readonly reports: readonly replication.CopyReport[];
+  /** The report of the primary, if it is on another node and is the one that the cluster promoted. */
+  readonly primary: replication.CopyReport | undefined;
+}
+
+/** Reads the replication record and all reports. @throws AgentError if the cluster is unavailable */
+export async function readClusterView(context: Context): Promise<ClusterView> {
+  const board = new ReplicationBoard(context);
+  const [node, record, all] = await Promise.all([ownNode(context), board.readRecord(), board.reports()]);
+  const reports = all.filter((each) => each.node !== node);
+  const primary = reports.find((each) => each.role === 'primary' && each.node === record?.primary);
+  return { board, node, record, own: all.find((each) => each.node === node), reports, primary };
+}
+
+/** Publishes a report if it has changed or is due. Rate-limited because every node writes it to disk. */
+export async function publishReport(
+  { board, own }: ClusterView,
+  report: Omit<replication.CopyReport, 'node'>,
+): Promise<void> {
+  const isSame =
+    own !== undefined && SIGNIFICANT_FIELDS.every((name) => String(own[name]) === String(report[name]));
+  if (!isSame || report.atMs - own.atMs >= REPORT_MS) await board.report(report);
+}
+
+/** Builds the report of a server that accepts connections. */
+export function reportOf(context: Context, facts: ServerStatus): Omit<replication.CopyReport, 'node'> {
+  const position = positionOf(context, facts);
+  const shown = formatPosition(position);
+  const warning = pgdataFullReason(context) ?? (facts.paused ? 'its replay is paused' : undefined);
+  const failoverSlots = facts.slots.all.filter(({ failover }) => failover).map(({ name }) => name);
+  return {
+    role: facts.recovery ? 'replica' : 'primary',
+    ...(position ? { position } : {}),
+    ...(shown === undefined ? {} : { shown }),
+    ...(context.nodeName === undefined ? {} : { address: addressOf(context, context.nodeName) }),
+    atMs: Date.now(),
+    ...(facts.paused ? { stalled: true } : {}),
+    ...(isRestorePending(context) ? { incomplete: true } : {}),
+    ...slotsOf(context),
+    ...(failoverSlots.length > 0 && !facts.recovery ? { failoverSlots: failoverSlots.sort() } : {}),
+    ...pendingRestartOf(facts.restartSettings ?? [], context.parameters.options),
+    ...(warning === undefined ? {} : { trouble: warning }),
+  };
+}
+
+/** Builds the part of a report that lists this server's replication slots for the other nodes. */
+export function slotsOf(context: Context): Pick<replication.CopyReport, 'slots'> {
+  const slots = memberSlotsOnDisk(context);
+  return slots.length > 0 ? { slots } : {};
+}
+
+/** Returns the settings for streaming from a node. A slot is named only if it exists, or streaming would fail. */
+export function streamSettings(
+  context: Context,
+  view: ClusterView,
+  node: string,
+): { readonly primary_conninfo: string; readonly primary_slot_name: string } {
+  const slot = slotName(view.node);
+  const hasSlot = view.reports.find((each) => each.node === node)?.slots?.includes(slot);
+  // Logical slot synchronization needs a database name.
+  const database = Number(versionOf(context.parameters.pgdata)) >= 17 ? 'dbname=postgres ' : '';
+  return {
+    primary_conninfo: `${database}${connectionTo(context, view, node)}`,
+    primary_slot_name: hasSlot ? slot : '',
+  };
+}
+
+/** Returns a standby's `application_name`, which must be unique among the primary's standbys. */
+export function standbyName({ instance }: Context, node: string): string {
+  return `${instance.replace(/:\d+$/, '')}@${node}`;
+}
+
+/** Returns the node for an `application_name`, or undefined for a standby that this resource does not manage. */
+export function nodeOfStandby(context: Context, name: string): string | undefined {
+  const own = standbyName(context, '');
+  return name.startsWith(own) ? name.slice(own.length) : undefined;
+}
+
+/** Builds the connection string for another node, from its reported address or else the local port. */
+export function connectionTo(context: Context, { node: own, reports }: ClusterView, node: string): string {
+  const { replication_user: user, conninfo } = context.parameters;
+  const reportedAddress = reports.find((each) => each.node === node)?.address;
+  const [, host = '', port = ''] = /^(.*):(\d+)$/.exec(reportedAddress ?? addressOf(context, node)) ?? [];
+  const keywords = { host, port, user, application_name: standbyName(context, own), ...KEEPALIVES };
+  const quoted = Object.entries(keywords).map(
+    ([name, value]) => `${name}='${value.replace(/['\\]/g, '\\$&')}'`,
+  );
+  return `${quoted.join(' ')} ${conninfo}`.trim();
+}
+
+/** Returns `HOST:PORT` of a node's server, assuming that it uses the same port as the local one. */
+export function addressOf(context: Context, node: string): string {
+  return `${hostOf(context, node)}:${localEndpoint(context).port}`;
+}

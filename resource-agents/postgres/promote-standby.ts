@@ -1,0 +1,162 @@
+import { AgentError, ReplicationBoard, replication } from '@holdfast/agent-sdk';
+import { serverProcesses } from '../database/server-processes.ts';
+import { changeSettings } from './auto-conf.ts';
+import { bringUpProcess, startBringUp, stopBringUp } from './bring-up.ts';
+import { addressOf, type ClusterView, connectionTo, readClusterView, slotsOf } from './cluster-view.ts';
+import { pgdataFullReason } from './data-files.ts';
+import { nextTimeline, prepareTimeline, withReserved } from './new-timeline.ts';
+import { type Context, ownNode } from './parameters.ts';
+import { initialStandbyNames } from './reconcile-primary.ts';
+import { chooseAmong, type Election, hasPendingReports, stopWalReceiver } from './reconcile-standby.ts';
+import { isStandby, positionOf, query, readServerStatus } from './server-status.ts';
+import { isWaitingForPromotion, resumePrimary } from './stopped-primary.ts';
+import { formatPosition, newestTimeline, newestTimelineStart } from './wal-position.ts';
+
+/** Time to wait for the reports of the other nodes. */
+const REPORT_WAIT_MS = 5000;
+/** Longer wait for nodes known to be alive. On a busy node, failing the promotion would cost more time. */
+const LATE_REPORT_WAIT_MS = 20_000;
+/** Timeout for streaming the missing WAL from a standby that is further ahead. */
+const FETCH_MS = 20_000;
+/** Time allowed for the processes of a failed server to exit. */
+const EXIT_MS = 5000;
+
+/**
+ * Promotes this standby if the reports show that it has every acknowledged commit, first fetching WAL from any standby
+ * that is further ahead. @throws AgentError if commits might be missing
+ */
+export async function promoteStandby(context: Context): Promise<void> {
+  // If the server is still being brought up, wait for it before promoting.
+  const isUp = () => bringUpProcess(context).find() === undefined;
+  await context.waitUntil(() => isUp() || isWaitingForPromotion(context));
+  if (!isUp() && isWaitingForPromotion(context)) {
+    await stopBringUp(context);
+    if (await resumePrimary(context, await readClusterView(context))) return;
+    await startBringUp(context, 'restart');
+    await context.waitUntil(isUp);
+  }
+  const board = new ReplicationBoard(context);
+  const node = await ownNode(context);
+  const diskError = pgdataFullReason(context);
+  if (diskError !== undefined) {
+    await board.setPromotionScore(undefined);
+    throw new AgentError(`this copy is not promoted: ${diskError}`);
+  }
+  const facts = await stopWalReceiver(context, { board, record: await board.readRecord() });
+  if (facts.paused) {
+    await board.setPromotionScore(undefined);
+    throw new AgentError(
+      'this standby is not promoted: it must first restart with the higher settings of the primary',
+    );
+  }
+  const election = await elect(context, board, node);
+  const { record, choice } = election;
+  if (choice.kind === 'refused') {
+    await board.setPromotionScore(undefined);
+    throw new AgentError(refusalText(choice));
+  }
+  if (choice.node !== node) await fetchFrom(context, await readClusterView(context), election);
+  const { pgdata } = context.parameters;
+  const known = [record?.since, ...election.reports.map(({ position }) => position)];
+  const timeline = nextTimeline(newestTimeline(pgdata), facts.system, known);
+  const since = withReserved(record?.since, timeline);
+  // Slots show that there was an earlier primary, and without a record its position is unknown.
+  const mayLose = choice.mayLose || (!record && election.reports.some(({ slots }) => slots !== undefined));
+  const promotion = { node, atMs: Date.now(), since, ...(mayLose ? {} : { lost: 0n }) };
+  const promoted = replication.promotedRecord(record, promotion);
+  // Writing the record invalidates all earlier reports, so no other node can be promoted based on them.
+  if (!(await board.writeRecord(record, promoted)))
+    throw new AgentError('another copy was promoted at the same time, or the record was changed');
+  const among = election.reports.map((each) => each.node).filter((each) => each !== node);
+  try {
+    changeSettings(context, {
+      primary_conninfo: '',
+      synchronous_standby_names: initialStandbyNames(context, among),
+    });
+    await prepareTimeline(context, timeline);
+    const seconds = Math.max(1, Math.floor(context.remainingMs / 1000));
+    if ((await query(context, `select pg_promote(true, ${seconds})`, context.remainingMs)) !== 't')
+      throw new AgentError('the server was not promoted in time');
+  } catch (error) {
+    if (record && (await diedAsStandby(context)))
+      // The timeline stays reserved, because its history file may exist.
+      await board.writeRecord(promoted, { ...record, revision: promoted.revision + 1, since });
+    throw error;
+  }
+  const timelineStart = newestTimelineStart(pgdata, facts.system);
+  const shown = formatPosition(timelineStart);
+  // Leave the score to the next monitor: changing it would abort the transition before the virtual IP moves.
+  await Promise.all([
+    board.report({
+      role: 'primary',
+      address: addressOf(context, node),
+      atMs: Date.now(),
+      ...slotsOf(context),
+      ...(timelineStart && shown ? { position: timelineStart, shown } : {}),
+    }),
+    timelineStart &&
+      board.writeRecord(promoted, { ...promoted, revision: promoted.revision + 1, since: timelineStart }),
+  ]);
+}
+
+/**
+ * Returns true if the server exited while still in recovery, so that the promotion never happened and can be rolled
+ * back. PostgreSQL removes `standby.signal` before it accepts the first write.
+ */
+async function diedAsStandby(context: Context): Promise<boolean> {
+  const isGone = () => serverProcesses(context.parameters.pgdata).length === 0;
+  return (await context.waitUntil(isGone, Math.min(EXIT_MS, context.remainingMs))) && isStandby(context);
+}
+
+/** Repeats the choice of a primary until enough nodes have reported or the wait times out. */
+async function elect(context: Context, board: ReplicationBoard, node: string): Promise<Election> {
+  const startMs = performance.now();
+  let election = await chooseAmong(context, board, [node]);
+  await context.waitUntil(async () => {
+    const { choice, record, reports } = election;
+    if (choice.kind === 'chosen') return true;
+    const isLate = choice.why === 'primary-lives' || hasPendingReports(election);
+    if (!isLate && performance.now() - startMs > REPORT_WAIT_MS) return true;
+    // The old primary may have changed the record just before it stopped, which invalidates this node's report.
+    const own = reports.find((each) => each.node === node);
+    if (own?.cutAt !== (record?.revision ?? 0)) await stopWalReceiver(context, { board, record });
+    election = await chooseAmong(context, board, [node]);
+    return election.choice.kind === 'chosen';
+  }, LATE_REPORT_WAIT_MS);
+  return election;
+}
+
+/** Streams from the standby that is furthest ahead until caught up. @throws AgentError on timeout */
+async function fetchFrom(context: Context, view: ClusterView, { choice, reports }: Election): Promise<void> {
+  if (choice.kind === 'refused') return;
+  const ahead = reports.find((each) => each.node === choice.node)?.position ?? {};
+  context.log('info', `${choice.node} has more: it is fetched from there`);
+  changeSettings(context, {
+    primary_conninfo: connectionTo(context, view, choice.node),
+    primary_slot_name: '',
+  });
+  const hasCaughtUp = await context.waitUntil(async () => {
+    const own = positionOf(context, await readServerStatus(context));
+    return own !== undefined && ['same', 'ahead'].includes(replication.compareData(own, ahead));
+  }, FETCH_MS);
+  if (!hasCaughtUp)
+    throw new AgentError(`${choice.node} has commits that this copy lacks and cannot get from there`);
+}
+
+function refusalText({ why, nodes }: Extract<replication.ChosenCopy, { kind: 'refused' }>): string {
+  const names = nodes.join(', ');
+  switch (why) {
+    case 'primary-lives':
+      return `no copy is promoted: ${names} still takes writes`;
+    case 'too-few':
+      return `no copy is promoted: ${names} may have commits that the others lack, and does not answer`;
+    case 'lagging':
+      return `no copy is promoted: no standby is known to be within maximum_lag_on_failover; waiting for ${names}`;
+    case 'diverged':
+      return `no copy is promoted: the histories of ${names} differ`;
+    case 'stalled':
+      return `no copy is promoted: replay is paused on ${names}`;
+    case 'no-data':
+      return `no copy is promoted: none has data, and ${names || 'nobody'} has not answered`;
+  }
+}

@@ -1,0 +1,207 @@
+import { replication } from '@holdfast/agent-sdk';
+import { changeSettings } from './auto-conf.ts';
+import {
+  type ClusterView,
+  nodeOfStandby,
+  publishReport,
+  readClusterView,
+  reportOf,
+  standbyName,
+} from './cluster-view.ts';
+import { pgdataFullReason } from './data-files.ts';
+import { withFileLock } from './file-lock.ts';
+import { recordLagLimit } from './lag-limit.ts';
+import { maintainSlots } from './maintain-slots.ts';
+import type { Context } from './parameters.ts';
+import { SCORE_DELAY_MS } from './reconcile-standby.ts';
+import { clearRestoreMark } from './restored-replica.ts';
+import {
+  asyncCommitHorizon,
+  positionOf,
+  query,
+  readServerStatus,
+  type ServerStatus,
+} from './server-status.ts';
+import { syncConfigLock } from './settings-locks.ts';
+
+/** Promotion scores of a primary. With a full disk it ranks only below safe standbys with enough space. */
+const SCORE = { sound: 1000, full: 10 } as const;
+const PRIMARY_ALONE: replication.Acknowledgement = { count: 0, among: [] };
+/** Time for all idle server processes to reload their configuration. */
+const RELOAD_MS = 500;
+/** Time that one monitor waits for standbys to catch up on the commits made before they were synchronous. */
+const SETTLE_MS = 2000;
+/** Time to wait for standbys to connect to a new primary. After that, later monitors take over. */
+const STANDBY_WAIT_MS = 10_000;
+const CHECKPOINT_WAIT_MS = 200;
+/** Enough steps for any change of the synchronous standbys, plus a preceding repair of the record. */
+const MAX_STEPS = 6;
+
+/** Reports the primary's position, and makes the streaming standbys synchronous. */
+export async function reconcilePrimary(context: Context, facts: ServerStatus): Promise<void> {
+  const view = await readClusterView(context);
+  const { board, node, record } = view;
+  const isOurs = record?.primary === node;
+  const warning = isOurs
+    ? syncCommitWarning(context, facts)
+    : `somebody promoted it by hand: the cluster’s primary is ${record?.primary ?? 'none'}`;
+  await publishReport(view, {
+    ...reportOf(context, facts),
+    ...(warning === undefined ? {} : { trouble: warning }),
+  });
+  if (!isOurs) await board.setPromotionScore(undefined);
+  // Lower the score before clients fail: the server shuts down when it cannot write WAL.
+  else if (pgdataFullReason(context) !== undefined) await board.setPromotionScore(SCORE.full);
+  else await board.setPromotionScore(SCORE.sound, SCORE_DELAY_MS);
+  if (!isOurs) return;
+  await reconcileSyncStandbys(context, view, facts);
+  await recordLagLimit(context, view, facts);
+  // Leave the rest to a monitor, because clients may be waiting for the post-promote notification.
+  if (context.operation !== 'monitor') return;
+  clearRestoreMark(context);
+  await maintainSlots(context, view, facts);
+  await checkpointForRewind(context, view, facts);
+}
+
+/** Forces the first checkpoint after a promotion for a node that needs it but may lack the privilege. */
+async function checkpointForRewind(
+  context: Context,
+  { reports }: ClusterView,
+  facts: ServerStatus,
+): Promise<void> {
+  if (!reports.some(({ role }) => role === 'building')) return;
+  const timeline = Number(positionOf(context, facts)?.[facts.system]?.branches.at(-1)?.name);
+  if (!(facts.checkpointTimeline < timeline)) return;
+  // The checkpoint continues after the statement is canceled, so the monitor need not wait for it.
+  await query(context, `set statement_timeout = ${CHECKPOINT_WAIT_MS}; checkpoint`).catch(() => undefined);
+}
+
+/** Returns a warning if the server's `synchronous_commit` disables synchronous replication. */
+function syncCommitWarning({ parameters }: Context, { commits }: ServerStatus): string | undefined {
+  if (parameters.synchronous === 'off' || !['off', 'local'].includes(commits)) return undefined;
+  return `synchronous_commit is ${commits}, so commits wait for no standby`;
+}
+
+/** Enables synchronous replication as soon as a standby connects. Until then commits exist on one node only. */
+export async function awaitSyncStandby(context: Context): Promise<void> {
+  if (context.parameters.synchronous === 'off') return;
+  await context.waitUntil(async () => {
+    await reconcilePrimary(context, await readServerStatus(context));
+    return ((await readClusterView(context)).record?.acknowledgement.count ?? 0) > 0;
+  }, STANDBY_WAIT_MS);
+}
+
+/** Returns `synchronous_standby_names` for a server that is about to become the primary. */
+export function initialStandbyNames(context: Context, others: readonly string[]): string {
+  const { synchronous, confirmations: count } = context.parameters;
+  return standbyNames(context, synchronous === 'strict' ? { count, among: others } : PRIMARY_ALONE);
+}
+
+/** Formats an acknowledgement requirement as `synchronous_standby_names`. */
+export function standbyNames(context: Context, { count, among }: replication.Acknowledgement): string {
+  if (count === 0) return '';
+  // Use a dummy name so that commits block. With an empty list PostgreSQL would not wait.
+  const names = among.length === 0 ? ['nobody'] : among.map((node) => standbyName(context, node));
+  return `ANY ${count} (${names.map((name) => `"${name}"`).join(', ')})`;
+}
+
+/** Adjusts the server's synchronous standbys to match those that are streaming. */
+async function reconcileSyncStandbys(
+  context: Context,
+  view: ClusterView,
+  facts: ServerStatus,
+): Promise<void> {
+  const { record } = view;
+  const between = requirementsOf(context, view, facts);
+  if (!record || nextStep(record, between, false).kind === 'done') return;
+  // Lock, because a notify and monitors run concurrently after a promotion: one could raise the record's requirement
+  // just as another, having lowered it, makes the server wait for fewer standbys.
+  await withFileLock(syncConfigLock(context), async () =>
+    applySyncSteps(context, await readClusterView(context), await readServerStatus(context)),
+  );
+}
+
+/** Changes the synchronous standbys step by step, so that the record never promises more than the server. */
+async function applySyncSteps(context: Context, view: ClusterView, facts: ServerStatus): Promise<void> {
+  let { record } = view;
+  let { database, wanted } = requirementsOf(context, view, facts);
+  for (let steps = 0; record?.primary === view.node && steps < MAX_STEPS; steps++) {
+    let step = nextStep(record, { database, wanted }, false);
+    if (step.kind === 'wait' && (await isSettled(context, database)))
+      step = nextStep(record, { database, wanted }, true);
+    if (step.kind === 'database') {
+      changeSettings(context, { synchronous_standby_names: standbyNames(context, step.to) });
+      await new Promise((resolve) => setTimeout(resolve, RELOAD_MS));
+      const now = await readServerStatus(context);
+      database = parseStandbyNames(context, now.names);
+      if (!replication.isSameAcknowledgement(database, step.to)) {
+        // The server ignores a reload if its configuration has an error anywhere.
+        const warning = 'its server takes over no settings: look for a mistake in postgresql.conf';
+        await view.board.report({ ...reportOf(context, now), trouble: warning });
+        return;
+      }
+    } else if (step.kind === 'record') {
+      const next: replication.ReplicationRecord = {
+        ...record,
+        revision: record.revision + 1,
+        acknowledgement: step.to,
+      };
+      record = (await view.board.writeRecord(record, next)) ? next : undefined;
+    } else return;
+  }
+}
+
+interface SyncRequirements {
+  /** The requirement currently in effect on the server. */
+  readonly database: replication.Acknowledgement;
+  readonly wanted: replication.Acknowledgement;
+}
+
+function nextStep(
+  { acknowledgement: record }: replication.ReplicationRecord,
+  requirements: SyncRequirements,
+  isSettled: boolean,
+): replication.AcknowledgementStep {
+  return replication.nextAcknowledgementStep({ record, ...requirements, isSettled });
+}
+
+function requirementsOf(context: Context, { reports }: ClusterView, facts: ServerStatus): SyncRequirements {
+  const { synchronous, confirmations: count } = context.parameters;
+  const mode = syncCommitWarning(context, facts) === undefined ? synchronous : 'off';
+  const database = parseStandbyNames(context, facts.names);
+  const following = streamingNodes(context, facts).filter((each) =>
+    reports.some(({ node }) => node === each),
+  );
+  return {
+    database,
+    wanted: replication.wantedAcknowledgement({ mode, count, following, present: database }),
+  };
+}
+
+/** Parses `synchronous_standby_names`. A value that the agent did not write guarantees nothing. */
+function parseStandbyNames(context: Context, names: string): replication.Acknowledgement {
+  const [, count, list = ''] = /^ANY (\d+) \((.*)\)$/.exec(names) ?? [];
+  const among = [...list.matchAll(/"([^"]*)"/g)].map(([, name = '']) => nodeOfStandby(context, name));
+  if (count === undefined) return PRIMARY_ALONE;
+  return { count: Number(count), among: among.filter((each) => each !== undefined) };
+}
+
+function streamingNodes(context: Context, { standbys }: ServerStatus): string[] {
+  const streaming = (standbys ?? []).filter(({ state }) => state === 'streaming');
+  return streaming.flatMap(({ name }) => nodeOfStandby(context, name) ?? []);
+}
+
+/** Returns true once enough standbys have flushed all WAL written before commits started waiting for them. */
+async function isSettled(context: Context, { count, among }: replication.Acknowledgement): Promise<boolean> {
+  let end: bigint | undefined;
+  return context.waitUntil(async () => {
+    end ??= await asyncCommitHorizon(context);
+    if (end === undefined) return false;
+    const { standbys } = await readServerStatus(context);
+    const caughtUp = (standbys ?? []).filter(({ name, flushed }) => {
+      const node = nodeOfStandby(context, name);
+      return node !== undefined && among.includes(node) && BigInt(flushed) >= end!;
+    });
+    return caughtUp.length >= count;
+  }, SETTLE_MS);
+}

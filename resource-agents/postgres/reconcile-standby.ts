@@ -1,0 +1,265 @@
+import { existsSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { AgentError, type ReplicationBoard, replication } from '@holdfast/agent-sdk';
+import { signalAll } from '../database/server-processes.ts';
+import { changeSettings, hasUpstreamInFile } from './auto-conf.ts';
+import {
+  type ClusterView,
+  connectionTo,
+  publishReport,
+  readClusterView,
+  reportOf,
+  streamSettings,
+} from './cluster-view.ts';
+import { hasSpaceToTakeOver, pgdataFullReason } from './data-files.ts';
+import { withFileLock } from './file-lock.ts';
+import { higherValuesNeeded } from './hot-standby-limits.ts';
+import { acceptedLoss } from './lag-limit.ts';
+import { maintainSlots } from './maintain-slots.ts';
+import type { Context } from './parameters.ts';
+import { hasRemovedWal, replicationError } from './remote-primary.ts';
+import { clearRestoreIfCaughtUp } from './restored-replica.ts';
+import { positionOf, query, readServerStatus, type ServerStatus } from './server-status.ts';
+import { changeSettingsLocked, streamLock } from './settings-locks.ts';
+import { absentMembers } from './slot-names.ts';
+import { isOnOtherTimeline } from './wal-position.ts';
+
+/**
+ * Promotion scores. A cleanly stopped primary ranks first. `whole` has or can fetch every commit, `behind` may lack
+ * some, and `tight` has a nearly full disk, so no primary hands over to it.
+ */
+export const SCORE = { stoppedPrimary: 101, whole: 100, behind: 20, tight: 5 } as const;
+/** Dampening for score updates that only confirm the current state, so that they abort no transition. */
+export const SCORE_DELAY_MS = 5000;
+/** A standby that receives no WAL from a running primary for this long is considered stuck. */
+const STALL_TIMEOUT_MS = 60_000;
+/** After the first start, nodes that have not reported within this time are assumed to have no data. */
+const FIRST_START_MS = 20_000;
+
+type ReportWarning = Pick<replication.CopyReport, 'trouble'>;
+
+/** The repair that a standby requires: pg_rewind, a rebuild (`renew`), or a restart. */
+export type Repair = 'rewind' | 'renew' | 'restart' | undefined;
+
+/**
+ * Makes a standby stream from the primary, reports its position, and sets its promotion score. `promoted` is the new
+ * primary when called from a notification.
+ */
+export async function reconcileStandby(
+  context: Context,
+  facts: ServerStatus,
+  promoted?: string,
+): Promise<Repair> {
+  const copies = await readClusterView(context);
+  clearRestoreIfCaughtUp(context, BigInt(facts.at));
+  const primary = promoted ?? copies.primary?.node;
+  if (facts.paused && (await needsHigherSettings(context, facts))) {
+    await copies.board.report({
+      ...reportOf(context, facts),
+      trouble: 'it restarts with the higher settings of the primary',
+    });
+    await copies.board.setPromotionScore(undefined);
+    return 'restart';
+  }
+  if (primary === undefined) {
+    resetStallTimer(context);
+    await waitForPromotion(context, copies);
+    return undefined;
+  }
+  const connection = connectionTo(context, copies, primary);
+  const settings = streamSettings(context, copies, primary);
+  const isConfigured = facts.conninfo === settings.primary_conninfo;
+  if (!isConfigured)
+    await withFileLock(streamLock(context), async () => {
+      // Retract the final position before streaming resumes, or a promotion could rely on it.
+      await copies.board.report(reportOf(context, facts));
+      changeSettings(context, settings);
+    });
+  else if (facts.slots.primarySlot !== settings.primary_slot_name)
+    await changeSettingsLocked(context, facts, { primary_slot_name: settings.primary_slot_name });
+  const follows = facts.receiving && isConfigured;
+  const own = positionOf(context, facts);
+  const others = copies.primary?.position;
+  const hasDiverged = own && others && isOnOtherTimeline(own, others);
+  // A standby that is still replaying local WAL requests none, however long that takes.
+  const mayBeSilent = follows || !isConfigured || !facts.complete || promoted !== undefined;
+  if (mayBeSilent) resetStallTimer(context);
+  const isStuck = !mayBeSilent && stalledMs(context) > STALL_TIMEOUT_MS;
+  // If the primary refuses connections, a rebuild would fail too and would lose the existing data.
+  const refusal = isStuck ? await replicationError(context, connection) : undefined;
+  const silence = isConfigured
+    ? `it receives nothing from ${primary}`
+    : `its server has not taken over the settings by which it follows ${primary}`;
+  const trouble = follows ? undefined : (refusal ?? silence);
+  // Do not update scores in a notification: that would abort the transition before the virtual IP moves.
+  await reportStandby(context, { copies, facts, primary, trouble, isScored: promoted === undefined });
+  if (hasDiverged) return 'rewind';
+  if (promoted === undefined) await maintainSlots(context, copies, facts);
+  return isStuck && refusal === undefined && (await hasRemovedWal(context, connection, facts))
+    ? 'renew'
+    : undefined;
+}
+
+/** Returns true if replay has paused because this server needs a restart with the primary's higher settings. */
+export async function needsHigherSettings(context: Context, { ordered }: ServerStatus): Promise<boolean> {
+  return Object.keys(await higherValuesNeeded(context, ordered)).length > 0;
+}
+
+/** Stops the WAL receiver and reports the final position. Streaming stays off until a node is promoted. */
+export async function stopWalReceiver(
+  context: Context,
+  copies: Pick<ClusterView, 'board' | 'record'>,
+  warning: ReportWarning = {},
+): Promise<ServerStatus> {
+  let facts: ServerStatus | undefined;
+  // Lock, because a notify and a monitor may conflict, and the report must match the actual state.
+  await withFileLock(streamLock(context), async () => {
+    facts = await stopWalReceiverLocked(context, copies, warning);
+  });
+  if (facts) return facts;
+  throw new AgentError('another action takes too long to change what this copy follows');
+}
+
+async function stopWalReceiverLocked(
+  context: Context,
+  { board, record }: Pick<ClusterView, 'board' | 'record'>,
+  warning: ReportWarning,
+): Promise<ServerStatus> {
+  // Change the setting first, so that one query usually confirms the stop while clients are waiting.
+  if (hasUpstreamInFile(context)) changeSettings(context, { primary_conninfo: '' });
+  let facts = await readServerStatus(context);
+  // A paused replay would block failover. Resume it, unless a setting is too low, which would stop the server.
+  if (facts.paused && !(await needsHigherSettings(context, facts))) {
+    await query(context, 'select pg_wal_replay_resume()');
+    facts = await readServerStatus(context);
+  }
+  if (facts.conninfo !== '') {
+    changeSettings(context, { primary_conninfo: '' });
+    facts = await readServerStatus(context);
+  }
+  // A promotion waits for the slot sync worker, which may itself be waiting for the failed primary.
+  if (facts.slots.worker > 0) signalAll([facts.slots.worker], 'SIGTERM');
+  // Also check the setting, because a server that has not reloaded it would start streaming again.
+  const isStopped = () => facts.receiver === 0 && facts.complete && facts.conninfo === '';
+  await context.waitUntil(async () => {
+    // A standby with a replay backlog would stop its WAL receiver only after replaying it.
+    if (facts.receiver > 0) signalAll([facts.receiver], 'SIGTERM');
+    if (isStopped()) return true;
+    facts = await readServerStatus(context);
+    return isStopped();
+  }, 5000);
+  if (isStopped())
+    await board.report({ ...warning, ...reportOf(context, facts), cutAt: record?.revision ?? 0 });
+  return facts;
+}
+
+/** The choice of a primary, with the replication record and reports that it is based on. */
+export interface Election {
+  readonly record: replication.ReplicationRecord | undefined;
+  readonly reports: readonly replication.CopyReport[];
+  readonly choice: replication.ChosenCopy;
+}
+
+/** Chooses the node to promote from the current replication record and reports. */
+export async function chooseAmong(
+  context: Context,
+  board: ReplicationBoard,
+  preferred: readonly string[] = [],
+): Promise<Election> {
+  const [record, reports] = await Promise.all([board.readRecord(), board.reports()]);
+  const isEarly = record === undefined && Date.now() - startedAtMs(context) < FIRST_START_MS;
+  const present = isEarly ? await board.members() : reports.map((each) => each.node);
+  const choice = replication.chooseCopy({
+    record,
+    reports,
+    // If the record was deleted, only the slots reveal another node's server, which may have been the primary.
+    expected: [...present, ...absentMembers(reports)],
+    acceptsLoss: acceptedLoss(context),
+    preferred,
+  });
+  return { record, reports, choice };
+}
+
+async function waitForPromotion(context: Context, copies: ClusterView): Promise<void> {
+  const { board, node, record, own, reports } = copies;
+  const absent = record || acceptedLoss(context) ? [] : absentMembers([own ?? { node }, ...reports]);
+  const trouble = `there is no replication record, and ${absent.join(', ')} may have newer commits`;
+  await stopWalReceiver(context, copies, absent.length > 0 ? { trouble } : {});
+  const election = await chooseAmong(context, board);
+  const { choice } = election;
+  if (choice.kind === 'chosen') {
+    const isStalled = election.reports.some((each) => each.node === node && each.stalled);
+    const isGood = !isStalled && (choice.node === node || choice.followers.includes(node));
+    // Prefer nodes with ample disk space, or a full primary would hand over to one that soon fills up too.
+    await board.setPromotionScore(scoreForDiskSpace(context, isGood ? SCORE.whole : undefined));
+    return;
+  }
+  if (!hasPendingReports(election)) await board.setPromotionScore(undefined);
+}
+
+/** Returns true if a standby has not yet reported its final position, which may change the choice. */
+export function hasPendingReports({ record, reports }: Election): boolean {
+  return reports.some(({ role, cutAt }) => role === 'replica' && cutAt !== (record?.revision ?? 0));
+}
+
+async function reportStandby(
+  context: Context,
+  standby: {
+    readonly copies: ClusterView;
+    readonly facts: ServerStatus;
+    readonly primary: string;
+    /** Why the standby is not streaming from the primary; undefined if it is. */
+    readonly trouble: string | undefined;
+    readonly isScored: boolean;
+  },
+): Promise<void> {
+  const { copies, facts, primary, trouble, isScored } = standby;
+  const follows = trouble === undefined;
+  const { count = 0, among = [] } = copies.record?.acknowledgement ?? {};
+  const waits = count > 0 && among.includes(copies.node);
+  const lag = BigInt(facts.lag);
+  await publishReport(copies, {
+    ...reportOf(context, facts),
+    ...(follows ? { upstream: primary, lag, lagMs: lag === 0n ? 0 : facts.ageMs } : {}),
+    sync: waits ? 'waits' : 'follows',
+    ...(follows ? {} : { trouble }),
+  });
+  if (!isScored) return;
+  const loss = acceptedLoss(context);
+  const isNearEnough =
+    loss === 'within-lag-limit' ? copies.record?.withinLagLimit?.includes(copies.node) : loss;
+  const isAsync = isNearEnough && follows;
+  const byData = waits ? SCORE.whole : isAsync ? SCORE.behind : undefined;
+  const score = facts.paused ? undefined : scoreForDiskSpace(context, byData);
+  // Delay clearing the score: after a promotion it returns shortly, and the virtual IP is still moving.
+  await copies.board.setPromotionScore(score, score === undefined ? SCORE_DELAY_MS : 0);
+}
+
+/** Lowers or clears a promotion score according to the free disk space. */
+export function scoreForDiskSpace(context: Context, score: number | undefined): number | undefined {
+  // A server without space for WAL cannot be promoted.
+  if (score === undefined || pgdataFullReason(context) !== undefined) return undefined;
+  return hasSpaceToTakeOver(context) ? score : SCORE.tight;
+}
+
+/** Returns how long the standby has received no WAL although a primary is available. */
+function stalledMs(context: Context): number {
+  const mark = stallMarker(context);
+  if (!existsSync(mark)) writeFileSync(mark, '');
+  return Date.now() - statSync(mark).mtimeMs;
+}
+
+/** Resets the stall timer, for example when there is no primary or the server has just started. */
+export function resetStallTimer(context: Context): void {
+  rmSync(stallMarker(context), { force: true });
+}
+
+function stallMarker({ runFolder, instance }: Context): string {
+  return join(runFolder, `postgres-${instance}.alone`);
+}
+
+function startedAtMs({ parameters }: Context): number {
+  return (
+    statSync(join(parameters.pgdata, 'postmaster.pid'), { throwIfNoEntry: false })?.ctimeMs ?? Date.now()
+  );
+}

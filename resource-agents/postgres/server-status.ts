@@ -1,0 +1,145 @@
+import { existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { AgentError, type replication } from '@holdfast/agent-sdk';
+import { lastLine, runAsServerUser } from '../database/server-programs.ts';
+import { HOT_STANDBY_LIMITS } from './hot-standby-limits.ts';
+import type { Context } from './parameters.ts';
+import { RESTART_SETTINGS, type RestartSetting } from './pending-restart.ts';
+import { SLOT_STATUS_QUERY, type SlotStatus } from './slot-status.ts';
+import { walPosition } from './wal-position.ts';
+
+/** A standby as listed in the primary's `pg_stat_replication`. */
+export interface ConnectedStandby {
+  readonly name: string;
+  /** `streaming`, `catchup`, `backup` ... */
+  readonly state: string;
+  /** The standby's flush LSN, in bytes. */
+  readonly flushed: string;
+  /** The replication slot that the standby uses. */
+  readonly slot: string | null;
+}
+
+/** The status of a server that accepts connections. */
+export interface ServerStatus {
+  readonly recovery: boolean;
+  /** End of the server's WAL on disk, in bytes. */
+  readonly at: string;
+  readonly segment: string;
+  /** The database system identifier. */
+  readonly system: string;
+  /** False while a standby is still replaying its local WAL. */
+  readonly complete: boolean;
+  readonly receiving: boolean;
+  /** Whether replay is paused, by a DBA or because the primary has higher `ordered` settings. */
+  readonly paused: boolean;
+  /** Current values of the settings that must not be lower than the primary's. */
+  readonly ordered: Readonly<Record<string, number>>;
+  /** Pid of the WAL receiver; 0 if there is none. */
+  readonly receiver: number;
+  /** Replay lag in bytes, relative to the last known end of the primary's WAL. */
+  readonly lag: string;
+  /** Age of the last replayed transaction, in milliseconds. */
+  readonly ageMs: number;
+  readonly conninfo: string;
+  readonly names: string;
+  /** `synchronous_commit`. With `off` and `local`, commits wait for no standby regardless of `names`. */
+  readonly commits: string;
+  readonly standbys: readonly ConnectedStandby[] | null;
+  readonly restartSettings: readonly RestartSetting[] | null;
+  readonly slots: SlotStatus;
+  /** Timeline of the last completed checkpoint. */
+  readonly checkpointTimeline: number;
+}
+
+const STATUS_QUERY = `with files as materialized (select lower(name) as name, setting, error, seqno, sourcefile
+  from pg_file_settings)
+select json_build_object(
+  'recovery', r,
+  'at', case when r then greatest(pg_last_wal_receive_lsn(), pg_last_wal_replay_lsn())
+    else pg_current_wal_flush_lsn() end - '0/0'::pg_lsn || '',
+  'system', (select system_identifier from pg_control_system()) || '',
+  'segment', pg_size_bytes(current_setting('wal_segment_size')) || '',
+  'complete', not r or pg_last_wal_receive_lsn() is not null or exists (select from pg_stat_activity
+    where backend_type = 'startup' and wait_event in ('RecoveryWalStream', 'RecoveryRetrieveRetryInterval')),
+  'receiving', exists (select from pg_stat_wal_receiver where status = 'streaming'),
+  'paused', case when r then pg_is_wal_replay_paused() else false end,
+  'ordered', json_build_object(${Object.keys(HOT_STANDBY_LIMITS).map((name) => `'${name}', current_setting('${name}')::integer`)}),
+  'receiver', coalesce((select pid from pg_stat_wal_receiver), 0),
+  'lag', coalesce((select greatest(latest_end_lsn - pg_last_wal_replay_lsn(), 0) from pg_stat_wal_receiver), 0) || '',
+  'ageMs', coalesce(round(extract(epoch from clock_timestamp() - pg_last_xact_replay_timestamp()) * 1000), 0),
+  'conninfo', current_setting('primary_conninfo'),
+  'names', current_setting('synchronous_standby_names'),
+  'commits', current_setting('synchronous_commit'),
+  'restartSettings', (${RESTART_SETTINGS}),
+  'slots', (${SLOT_STATUS_QUERY}),
+  'checkpointTimeline', (select timeline_id from pg_control_checkpoint()),
+  'standbys', (select json_agg(json_build_object('name', application_name, 'state', state,
+    'slot', (select min(slot_name::text) from pg_replication_slots where active_pid = pid),
+    'flushed', coalesce(flush_lsn, '0/0') - '0/0'::pg_lsn || '')) from pg_stat_replication)
+) from pg_is_in_recovery() r`;
+
+/** Queries the status of the local server. @throws AgentError if it does not respond */
+export async function readServerStatus(context: Context): Promise<ServerStatus> {
+  return JSON.parse(await query(context, STATUS_QUERY)) as ServerStatus;
+}
+
+/** Runs a statement on the local server. @throws AgentError */
+export async function query(context: Context, statement: string, timeoutMs = 10_000): Promise<string> {
+  const { port, socket } = localEndpoint(context);
+  const where = ['-h', socket, '-p', port, '-U', context.parameters.user, '-d', 'postgres'];
+  // Override server-wide timeouts, which would make the agent's queries fail.
+  const env = { PGOPTIONS: '-c statement_timeout=0 -c lock_timeout=0', PGCONNECT_TIMEOUT: '5' };
+  const result = await runAsServerUser(context, 'psql', [...where, '-XAtqc', statement], timeoutMs, { env });
+  if (result.code === 0) return result.stdout.trim();
+  throw new AgentError(`the server does not answer: ${lastLine(result)}`);
+}
+
+/**
+ * Returns an upper bound for the WAL that may have been committed before commits started waiting for standbys. The
+ * checkpointer propagates that setting and reloads it only between writes, so the result is undefined while it is busy.
+ */
+export async function asyncCommitHorizon(context: Context): Promise<bigint | undefined> {
+  const hasReloaded = `exists (select from pg_stat_activity where backend_type = 'checkpointer'
+    and wait_event in ('CheckpointerMain', 'CheckpointWriteDelay'))`;
+  const end = await query(context, `select pg_current_wal_flush_lsn() - '0/0'::pg_lsn where ${hasReloaded}`);
+  return end === '' ? undefined : BigInt(end);
+}
+
+/** Returns the LSN at which a promotion would fork, or undefined while the standby is still replaying. */
+export async function readReplayEnd(context: Context): Promise<bigint | undefined> {
+  const waits = `exists (select from pg_stat_activity where backend_type = 'startup'
+    and wait_event in ('RecoveryWalStream', 'RecoveryRetrieveRetryInterval'))`;
+  const end = await query(context, `select pg_last_wal_replay_lsn() - '0/0'::pg_lsn where ${waits}`);
+  return end === '' ? undefined : BigInt(end);
+}
+
+/** Reads the local server's port and socket directory from postmaster.pid. */
+export function localEndpoint({ parameters }: Context): { readonly port: string; readonly socket: string } {
+  const lines = readLines(join(parameters.pgdata, 'postmaster.pid'));
+  return { port: lines[3]?.trim() || '5432', socket: lines[4]?.trim() || 'localhost' };
+}
+
+/** Returns true if the data directory has standby.signal, whether or not the server is running. */
+export function isStandby({ parameters }: Context): boolean {
+  return existsSync(join(parameters.pgdata, 'standby.signal'));
+}
+
+/** Creates standby.signal in a data directory, so that it next starts as a standby. */
+export function becomeStandby(directory: string): void {
+  const signal = join(directory, 'standby.signal');
+  // `wx` does not follow symlinks, which matters because root is writing to the server's directory.
+  if (!existsSync(signal)) writeFileSync(signal, '', { flag: 'wx' });
+}
+
+/** Returns the WAL position and timeline history of the server with this status. */
+export function positionOf(context: Context, facts: ServerStatus): replication.DataPosition | undefined {
+  return walPosition(context.parameters.pgdata, facts, BigInt(facts.at));
+}
+
+function readLines(path: string): readonly string[] {
+  try {
+    return readFileSync(path, 'utf8').split('\n');
+  } catch {
+    return [];
+  }
+}

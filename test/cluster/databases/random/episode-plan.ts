@@ -1,0 +1,43 @@
+import { ACTIONS } from './actions.ts';
+import { FAULTS } from './faults.ts';
+import type { RandomChoices } from './random-choices.ts';
+
+/** When to power off a node that the status reports as safe to lose. */
+export type LossCheck = 'never' | 'before the repair' | 'after the repair';
+
+export interface EpisodePlan {
+  readonly number: number;
+  /** Names of faults and of at most one action, each with its delay from the start of the episode. */
+  readonly steps: readonly { readonly kind: string; readonly delayMs: number }[];
+  /** How long the faults last after the last step. */
+  readonly holdMs: number;
+  readonly lossCheck: LossCheck;
+}
+
+const KINDS = [...Object.keys(FAULTS), ...Object.keys(ACTIONS)];
+const LOSS_CHECKS: readonly LossCheck[] = [
+  'never',
+  'never',
+  'never',
+  'before the repair',
+  'after the repair',
+];
+
+/** Plans an episode from the seed and its number alone. Each kind comes first in one episode per round. */
+export function planEpisode(seed: RandomChoices, number: number): EpisodePlan {
+  const round = Math.floor((number - 1) / KINDS.length);
+  const first = seed.fork(`round ${round}`).shuffle(KINDS)[(number - 1) % KINDS.length] ?? '';
+  const choices = seed.fork(`plan ${number}`);
+  const second = choices.pick(
+    (first in FAULTS ? KINDS : Object.keys(FAULTS)).filter((kind) => kind !== first),
+  );
+  const overlapping = choices.pick([[], [{ kind: second, delayMs: choices.between(0, 8000) }]]);
+  const steps = [{ kind: first, delayMs: 0 }, ...overlapping];
+  const holdMs = steps.some(({ kind }) => kind in FAULTS) ? choices.between(1000, 20_000) : 0;
+  return { number, steps, holdMs, lossCheck: choices.pick(LOSS_CHECKS) };
+}
+
+export function describePlan({ number, steps, lossCheck }: EpisodePlan): string {
+  const kinds = steps.map(({ kind, delayMs }) => (delayMs > 0 ? `${kind} after ${delayMs} ms` : kind));
+  return `episode ${number}: ${kinds.join(', ')}${lossCheck === 'never' ? '' : `; a node is lost ${lossCheck}`}`;
+}

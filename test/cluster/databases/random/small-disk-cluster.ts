@@ -1,0 +1,102 @@
+import { randomUUID } from 'node:crypto';
+import { mkdirSync, statfsSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import type { Machine } from '../../namespaces/machine.ts';
+import { NamespaceCluster } from '../../namespaces/namespace-cluster.ts';
+import { run, until } from '../../namespaces/run-command.ts';
+
+const DISK_BYTES = 3 * 1024 ** 3;
+
+/** A cluster in which each node has its own small file system, which survives power loss and can be filled. */
+export class SmallDiskCluster extends NamespaceCluster {
+  /** If true, the logs and the data are kept after the test. */
+  keepsFiles = Boolean(process.env.HOLDFAST_KEEP);
+  readonly #mounts: string[] = [];
+  readonly #powerChanges = new Map<Machine, Promise<unknown>>();
+
+  /**
+   * Gives each boot a new boot ID. Otherwise a daemon would mistake a power loss for a restart of its process and
+   * restore its attributes.
+   */
+  override equip = async (machine: Machine): Promise<void> => {
+    const bootId = join(machine.options.directory, 'boot-id');
+    writeFileSync(bootId, `${randomUUID()}\n`);
+    await machine.exec('mount', '--bind', bootId, '/proc/sys/kernel/random/boot_id');
+  };
+
+  override async open(count: number, settings?: Readonly<Record<string, unknown>>): Promise<void> {
+    for (let index = 1; index <= count; index++) {
+      const disk = join(this.directory, `m${index}`, 'disk');
+      mkdirSync(disk, { recursive: true });
+      await run('mount', ['-t', 'tmpfs', '-o', `size=${DISK_BYTES},mode=755`, 'tmpfs', disk]);
+      this.#mounts.push(disk);
+    }
+    await super.open(count, settings);
+    // The observer's samples are not used here, and would accumulate for the whole run.
+    this.observer?.stop();
+  }
+
+  override async close(): Promise<void> {
+    for (const machine of this.machines) this.power.keepsOff.add(machine.name);
+    await Promise.all(this.machines.map((machine) => this.powerOff(machine)));
+    if (this.keepsFiles) await this.#saveDisks();
+    for (const disk of this.#mounts.splice(0)) await run('umount', ['--lazy', disk]);
+    if (!this.keepsFiles) return super.close();
+    this.power.stop();
+    this.network.stop();
+  }
+
+  override powerOff(machine: Machine): Promise<void> {
+    return this.#serialize(machine, () => super.powerOff(machine));
+  }
+
+  override boot(machine: Machine): Promise<void> {
+    return this.#serialize(machine, async () => {
+      if (!this.power.keepsOff.has(machine.name)) await super.boot(machine);
+    });
+  }
+
+  /** Cuts the power until `restorePower`, even if the fence device switches the node on. */
+  losePower(machine: Machine): Promise<void> {
+    this.power.keepsOff.add(machine.name);
+    return this.powerOff(machine);
+  }
+
+  restorePower(machine: Machine): Promise<void> {
+    this.power.keepsOff.delete(machine.name);
+    return this.boot(machine);
+  }
+
+  /** Shrinks the file system until only `freeBytes` are left. */
+  async fillDisk({ disk }: Machine, freeBytes: number): Promise<void> {
+    // Retry, because the kernel rejects the size if the server has written more in the meantime.
+    await until('a full disk', 10_000, async () => {
+      const { blocks, bfree, bsize } = statfsSync(disk);
+      await resize(disk, (blocks - bfree) * bsize + freeBytes);
+      return true;
+    });
+  }
+
+  freeDisk({ disk }: Machine): Promise<void> {
+    return resize(disk, DISK_BYTES);
+  }
+
+  /** Copies the data and the server logs to `saved-disk` before the file systems are unmounted. */
+  async #saveDisks(): Promise<void> {
+    for (const disk of this.#mounts) await run('cp', ['-aT', disk, join(disk, '../saved-disk')], 120_000);
+  }
+
+  /** Serializes power changes, because the test and the fence device may switch a node concurrently. */
+  #serialize(machine: Machine, change: () => Promise<void>): Promise<void> {
+    const done = (this.#powerChanges.get(machine) ?? Promise.resolve()).then(change);
+    this.#powerChanges.set(
+      machine,
+      done.catch(() => undefined),
+    );
+    return done;
+  }
+}
+
+async function resize(disk: string, bytes: number): Promise<void> {
+  await run('mount', ['-o', `remount,size=${bytes}`, disk]);
+}

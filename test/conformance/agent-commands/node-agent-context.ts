@@ -1,0 +1,21 @@
+import { AgentContext, type CommandResult } from '@holdfast/agent-sdk';
+import type { InMemoryWorld } from '../../../packages/node/test/in-memory-world.ts';
+import { runProgram } from '../../../packages/pacemaker-tools/src/run-program.ts';
+import { viewOf } from './small-cluster-view.ts';
+
+/** An agent context whose cluster commands are served by one simulated node. */
+export class NodeAgentContext extends AgentContext {
+  readonly #world: InMemoryWorld;
+  readonly #node: string;
+
+  constructor(world: InMemoryWorld, node: string) {
+    const environment = { OCF_RESOURCE_INSTANCE: 'db:1' };
+    super({ parameters: {}, operation: 'monitor', environment, log: () => undefined });
+    this.#world = world;
+    this.#node = node;
+  }
+
+  override run(program: string, args: readonly string[]): Promise<CommandResult> {
+    return runProgram({ program, args, environment: this.environment }, viewOf(this.#world, this.#node));
+  }
+}
