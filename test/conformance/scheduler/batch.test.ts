@@ -19,7 +19,7 @@ for (const directory of CASE_DIRECTORIES) {
       expect(readdirSync(out)).toHaveLength(4 * (cases ?? []).length);
       const read = (name: string, kind: string): string => readFileSync(join(out, `${name}.${kind}`), 'utf8');
       for (const test of (cases ?? []).filter((_unused, index) => index % STEP === 0)) {
-        const { summary, graph, scores } = runCase(test, false);
+        const { summary, graph, scores } = runCase(test);
         expect(
           [read(test.name, 'summary'), read(test.name, 'exp'), read(test.name, 'scores')],
           test.name,

@@ -59,7 +59,7 @@ export class Simulate extends HoldfastCommand {
       description: 'put the file into the running cluster in any case, also a CIB',
       default: false,
     }),
-    batch: Flags.string({ description: 'simulate every NAME.xml of this folder' }),
+    batch: Flags.string({ description: 'run crm_simulate on every NAME.xml of this directory' }),
     out: Flags.string({ description: 'where a batch writes NAME.summary, .exp, .scores and .dot' }),
   };
 

@@ -20,7 +20,10 @@ export interface BatchResult {
   readonly failed: readonly { readonly name: string; readonly problem: string }[];
 }
 
-/** Simulates every XML file in a directory. @throws HoldfastError FILE_UNREADABLE if the directory is missing */
+/**
+ * Runs `crm_simulate` on every XML file in a directory. The results are the files of Pacemaker's regression tests, so the
+ * decisions are Pacemaker's too. @throws HoldfastError FILE_UNREADABLE if the directory is missing
+ */
 export function runBatch({ folder, out, nowSeconds }: BatchOptions): BatchResult {
   const names = listCases(folder);
   mkdirSync(out, { recursive: true });
@@ -32,6 +35,7 @@ export function runBatch({ folder, out, nowSeconds }: BatchOptions): BatchResult
       const document = readTextFile(join(folder, `${name}.xml`));
       const texts = simulateDocument(document, {
         fallbackSeconds: nowSeconds,
+        pacemakerCompatible: true,
         ...(now === undefined ? {} : { now }),
       });
       writeFileSync(join(out, `${name}.summary`), texts.summary);
