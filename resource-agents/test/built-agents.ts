@@ -33,8 +33,8 @@ export class BuiltAgents {
   constructor(environment: Readonly<Record<string, string>> = {}) {
     const executor = createHostExecutor({
       logger: { log: () => {} },
-      ocfFolders: [join(this.directory, 'wrapped'), join(this.directory, 'dist', 'ocf')],
-      fenceFolders: [join(this.directory, 'dist', 'fence')],
+      ocfDirectories: [join(this.directory, 'wrapped'), join(this.directory, 'dist', 'ocf')],
+      fenceDirectories: [join(this.directory, 'dist', 'fence')],
       runFolder: join(this.directory, 'run'),
       environment,
     });

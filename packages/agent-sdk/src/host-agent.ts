@@ -1,10 +1,9 @@
 import { writeSync } from 'node:fs';
 import type { HostedRequest, HostedResponse } from '@holdfast/model';
 import type { Agent } from './define-agent.ts';
-import { executeAction } from './execute-action.ts';
+import { type ActionResult, executeAction } from './execute-action.ts';
 import { EXIT_CODE } from './exit-code.ts';
 import type { Parameters } from './parameter.ts';
-import { reasonLine } from './run-agent.ts';
 
 const RESPONSE_FD = 3;
 
@@ -37,3 +36,13 @@ async function answer<P extends Parameters>(agent: Agent<P>, request: HostedRequ
 function sendResponse(answer: HostedResponse): void {
   writeSync(RESPONSE_FD, `${JSON.stringify(answer)}\n`);
 }
+
+/** Returns the `ocf-exit-reason` line for stderr, or an empty string if the action succeeded. */
+export function reasonLine(
+  { code, reason }: ActionResult,
+  environment: Readonly<Record<string, string | undefined>>,
+): string {
+  if (reason === undefined || code === EXIT_CODE.ok) return '';
+  return `${environment.OCF_EXIT_REASON_PREFIX ?? 'ocf-exit-reason:'}${reason.replaceAll('\n', ' ')}\n`;
+}
+

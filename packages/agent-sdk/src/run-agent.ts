@@ -4,7 +4,7 @@ import { HOST_ACTION, PRESTART_ACTION, type PrestartedAction } from '@holdfast/m
 import type { Agent } from './define-agent.ts';
 import { type ActionResult, executeAction } from './execute-action.ts';
 import { EXIT_CODE } from './exit-code.ts';
-import { hostAgent } from './host-agent.ts';
+import { hostAgent, reasonLine } from './host-agent.ts';
 import type { Parameters } from './parameter.ts';
 
 /**
@@ -38,15 +38,6 @@ async function receiveAction(): Promise<void> {
   const { action, environment } = JSON.parse(text) as PrestartedAction;
   process.argv[2] = action;
   Object.assign(process.env, environment);
-}
-
-/** Returns the `ocf-exit-reason` line for stderr, or an empty string if the action succeeded. */
-export function reasonLine(
-  { code, reason }: ActionResult,
-  environment: Readonly<Record<string, string | undefined>>,
-): string {
-  if (reason === undefined || code === EXIT_CODE.ok) return '';
-  return `${environment.OCF_EXIT_REASON_PREFIX ?? 'ocf-exit-reason:'}${reason.replaceAll('\n', ' ')}\n`;
 }
 
 /** Writes to stdout synchronously, because `process.exit` would discard buffered output. */

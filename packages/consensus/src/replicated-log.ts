@@ -78,7 +78,7 @@ export class ReplicatedLog {
     return this.#lists.at(-1) ?? noMembers;
   }
 
-  /** Returns the member list active at `index`, which must not precede the snapshot or latest committed list. */
+  /** Returns the member list active at `index`. Lists older than the latest committed one are not kept. */
   membersAt(index: number): MembersAt {
     for (let at = this.#lists.length - 1; at >= 0; at--) {
       const list = this.#lists[at];

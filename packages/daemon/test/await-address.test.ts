@@ -13,7 +13,7 @@ test('one available address out of several is enough', async () => {
 test('startup waits for an address until the timeout, then fails and names the setting', async () => {
   const problems: string[] = [];
   const wait = {
-    patienceMs: 300,
+    timeoutMs: 300,
     isStopping: () => false,
     onWait: (problem: string) => problems.push(problem),
   };

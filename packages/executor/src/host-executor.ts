@@ -16,15 +16,15 @@ export interface HostExecutorOptions {
   /** @default /usr/lib/ocf */
   readonly ocfRoot?: string;
   /** PROVIDER/TYPE directories searched before OCF_ROOT/resource.d, for the agents that Holdfast ships. */
-  readonly ocfFolders?: readonly string[];
+  readonly ocfDirectories?: readonly string[];
   /** Directories searched for fence agents, in order. @default /usr/sbin, /usr/local/sbin */
-  readonly fenceFolders?: readonly string[];
+  readonly fenceDirectories?: readonly string[];
   /** Directory in which agents keep state until the next boot (HA_RSCTMP). @default /run/resource-agents */
   readonly runFolder?: string;
   /** Directory that records in-flight operations, so that none outlives a killed daemon. @default none */
-  readonly notesFolder?: string;
+  readonly journalDirectory?: string;
   /** Directory in which agents find cluster commands such as crm_attribute. */
-  readonly commandFolder?: string;
+  readonly commandDirectory?: string;
   /** Extra environment variables for every agent, such as the marker of a development node. */
   readonly environment?: Readonly<Record<string, string>>;
   /** Maximum number of concurrent agent runs. @default 32 */
@@ -36,7 +36,7 @@ export interface HostExecutorOptions {
   /** Path of systemctl; null disables systemd resources. @default detected if systemd is running */
   readonly systemctl?: string | null;
   /** systemd's runtime unit directory, which is cleared at boot. @default /run/systemd/system */
-  readonly unitFolder?: string;
+  readonly unitDirectory?: string;
 }
 
 /** The agent, fence and alert runners of a host, and access to its installed agents. */
@@ -60,7 +60,7 @@ export function createHostExecutor(options: HostExecutorOptions): HostExecutor {
   const runFolder = options.runFolder ?? '/run/resource-agents';
   const locator = new AgentLocator({
     ocfRoot,
-    ...(options.ocfFolders === undefined ? {} : { ocfFolders: options.ocfFolders }),
+    ...(options.ocfDirectories === undefined ? {} : { ocfDirectories: options.ocfDirectories }),
   });
   const spawner = new SpawnerClient({
     logger,
@@ -69,20 +69,20 @@ export function createHostExecutor(options: HostExecutorOptions): HostExecutor {
         ocfRoot,
         runFolder,
         nodeBinary: process.execPath,
-        ...(options.commandFolder === undefined ? {} : { commandFolder: options.commandFolder }),
+        ...(options.commandDirectory === undefined ? {} : { commandDirectory: options.commandDirectory }),
         ...(options.environment === undefined ? {} : { more: options.environment }),
       },
       process.env,
     ),
     ...(options.spawnerPath === undefined ? {} : { spawnerPath: options.spawnerPath }),
-    ...(options.notesFolder === undefined ? {} : { notesFolder: options.notesFolder }),
+    ...(options.journalDirectory === undefined ? {} : { journalDirectory: options.journalDirectory }),
   });
   const systemctl = options.systemctl === undefined ? runningSystemctl() : (options.systemctl ?? undefined);
   const descriptions = new AgentDescriptions({
     spawner,
     locator,
     ocfRoot,
-    fenceFolders: options.fenceFolders ?? FENCE_DIRECTORIES,
+    fenceDirectories: options.fenceDirectories ?? FENCE_DIRECTORIES,
   });
   return {
     agentRunner: new HostAgentRunner({
@@ -91,7 +91,7 @@ export function createHostExecutor(options: HostExecutorOptions): HostExecutor {
       host: {
         locator,
         systemctl,
-        ...(options.unitFolder === undefined ? {} : { unitFolder: options.unitFolder }),
+        ...(options.unitDirectory === undefined ? {} : { unitDirectory: options.unitDirectory }),
       },
       runFolder,
       metadata: new MetadataCache(descriptions),
@@ -101,7 +101,7 @@ export function createHostExecutor(options: HostExecutorOptions): HostExecutor {
     fenceRunner: new HostFenceRunner({
       spawner,
       logger,
-      ...(options.fenceFolders === undefined ? {} : { folders: options.fenceFolders }),
+      ...(options.fenceDirectories === undefined ? {} : { folders: options.fenceDirectories }),
     }),
     alertRunner: new HostAlertRunner({ spawner }),
     locator,

@@ -30,6 +30,15 @@ describe('the facts derived from a configuration', () => {
     options: option('false'),
   };
 
+  it('prefer the current name of an option to an old one, as the policy engine does', () => {
+    const pairs = [
+      { id: 'old', name: 'stonith-enabled', value: 'false' },
+      { id: 'current', name: 'fencing-enabled', value: 'true' },
+    ];
+    const facts = new ConfigurationFacts({ ...before, options: [{ id: 'o', rules: [], pairs }] });
+    expect(facts.value('fencing-enabled')).toBe(true);
+  });
+
   it('are reused for the sections that a change did not touch', () => {
     const facts = new ConfigurationFacts(before);
     const { primitives } = facts;

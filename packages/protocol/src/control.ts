@@ -128,7 +128,7 @@ type ApiRequestBody =
       readonly node: string;
       readonly name: string;
       readonly value: string | null;
-      /** The attribute's lifetime. With `reboot`, `value++` and `value+=N` increment the current value. */
+      /** The attribute's lifetime. Only `reboot` attributes support the increments `value++` and `value+=N`. */
       readonly lifetime: 'forever' | 'reboot';
       /**
        * For `reboot` only: a change affects placement only after the attribute has been stable on all nodes for this

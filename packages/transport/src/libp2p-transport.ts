@@ -65,7 +65,7 @@ export class Libp2pTransport implements Transport {
         probeTcp({
           address: peer.addresses[link]!,
           localAddress: sourceAddress(this.#options.listen[link]),
-          withinMs: this.#timing.wayMs,
+          withinMs: this.#timing.probeTimeoutMs,
         }),
       onFrame: (link, payload) => {
         if (link.peer.role === 'member') this.#handlers?.onMessage(link.peer.name, link.link, payload);

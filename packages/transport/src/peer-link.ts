@@ -27,7 +27,7 @@ export interface PeerLinkOwner {
   /** Returns whether this side dials. The other side only knocks: it connects to request a dial. */
   readonly dials: (peer: TransportPeer) => boolean;
   readonly dial: (peer: TransportPeer, link: number, attempt: DialAttempt) => Promise<Connection>;
-  /** Resolves to true once the peer's host accepts a TCP connection on this link, or false after `wayMs`. */
+  /** Resolves to true once the peer's host accepts a TCP connection on this link, or false after `probeTimeoutMs`. */
   readonly isReached: (peer: TransportPeer, link: number) => Promise<boolean>;
   readonly onFrame: (link: PeerLink, payload: Uint8Array) => void;
   readonly onChange: (link: PeerLink, reason: Error | undefined) => void;
@@ -161,12 +161,12 @@ export class PeerLink {
     this.#timer = undefined;
     const abort = new AbortController();
     this.#dialling = abort;
-    const { dialTimeoutMs, helloTimeoutMs, wayMs } = this.#owner.timing;
+    const { dialTimeoutMs, helloTimeoutMs, probeTimeoutMs } = this.#owner.timing;
     let timer = setTimeout(() => abort.abort(), dialTimeoutMs);
     this.#isDialAccepted = false;
     const unanswered = setTimeout(
       () => void this.#probePath(() => this.#dialling === abort && !this.#isDialAccepted),
-      wayMs,
+      probeTimeoutMs,
     );
     const onAnswer = () => {
       this.#isDialAccepted = true;

@@ -50,7 +50,7 @@ export interface TransportTiming {
    */
   readonly silentMs: number;
   /** Timeout of each TCP probe of a silent path; more than one round trip. */
-  readonly wayMs: number;
+  readonly probeTimeoutMs: number;
   /** A link is avoided if its send queue is stuck for this long, or it is silent this much longer than another. */
   readonly stuckMs: number;
   /**
@@ -85,7 +85,7 @@ export const TRANSPORT_TIMING: TransportTiming = {
   knockMaxMs: 2000,
   stallMs: 2500,
   silentMs: 400,
-  wayMs: 300,
+  probeTimeoutMs: 300,
   stuckMs: 300,
   helloTimeoutMs: 2000,
   handlerTimeoutMs: 60_000,

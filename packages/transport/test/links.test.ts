@@ -132,7 +132,7 @@ describe('links', () => {
   test('that were cut reconnect as soon as the path is open, long before TCP would retransmit', async () => {
     const [first, second] = await dialOrder();
     // Stall detection is disabled, so only the detection of the reopened path can restore the link.
-    const timing = { stallMs: 600_000, silentMs: 150, wayMs: 100 };
+    const timing = { stallMs: 600_000, silentMs: 150, probeTimeoutMs: 100 };
     const a = await startMember('a', { identity: first, timing });
     const b = await startMember('b', { identity: second, timing, listen: ['127.0.0.1:0'] });
     const proxy = await CuttableProxy.start(b.peer.addresses[0]!);

@@ -92,7 +92,7 @@ async function measure(executor: HostExecutor, hosted: boolean): Promise<number>
 
 const executor = createHostExecutor({
   logger: { log: () => {} },
-  ocfFolders: [join(ROOT, 'resource-agents/dist/ocf')],
+  ocfDirectories: [join(ROOT, 'resource-agents/dist/ocf')],
   runFolder: join(directory, 'run'),
   spawnerPath: join(ROOT, 'packages/daemon/dist/bundle/spawner.mjs'),
 });

@@ -27,7 +27,7 @@ esac
 `;
 
 const directory = mkdtempSync(join(tmpdir(), 'holdfast-devices-'));
-const host = new TestExecutor({ fenceFolders: [directory], systemctl: null });
+const host = new TestExecutor({ fenceDirectories: [directory], systemctl: null });
 const fences = new FenceQueryRunner(host.executor.fenceRunner);
 const seenByNode: unknown[] = [];
 let cluster: Cluster;

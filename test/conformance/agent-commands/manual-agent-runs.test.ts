@@ -46,7 +46,7 @@ esac`,
 
 const directory = mkdtempSync(join(tmpdir(), 'holdfast-runs-'));
 const host = new TestExecutor({
-  ocfFolders: [directory],
+  ocfDirectories: [directory],
   runFolder: join(directory, 'run'),
   systemctl: null,
 });

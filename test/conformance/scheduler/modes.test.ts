@@ -6,7 +6,7 @@ import { expect, it } from 'vitest';
 import { CASE_DIRECTORIES, listCases, readInput, type SchedulerCase } from './case-files.ts';
 import { timeOf } from './results.ts';
 
-/** By folder and case, the deliberate difference from Pacemaker that changes the decisions. */
+/** The deliberate difference from Pacemaker that changes the decisions of each case, by directory. */
 const DIFFERENCES: Record<string, Record<string, string>> = JSON.parse(
   readFileSync(join(import.meta.dirname, 'mode-differences.json'), 'utf8'),
 );

@@ -40,7 +40,7 @@ for (const directory of CASE_DIRECTORIES) {
   const cases = listCases(directory);
   describe.skipIf(cases === undefined)(`properties of the transitions of ${directory}`, () => {
     it.for([false, true])(
-      'hold for every input, or the reference violates them with the same actions (pacemakerCompatible: %s)',
+      'hold for every input, or Pacemaker violates them with the same actions (pacemakerCompatible: %s)',
       { timeout: 300_000 },
       (pacemakerCompatible) => {
         const violated = (cases ?? []).flatMap((test) =>
@@ -56,7 +56,7 @@ for (const directory of CASE_DIRECTORIES) {
 
 describe('properties of the transitions of generated clusters', () => {
   it.for([false, true])(
-    'hold for every seed, or the reference violates them with the same actions (pacemakerCompatible: %s)',
+    'hold for every seed, or Pacemaker violates them with the same actions (pacemakerCompatible: %s)',
     { timeout: 300_000 },
     (pacemakerCompatible) => {
       // Without Pacemaker, violations that it might share cannot be attributed and are not reported.

@@ -148,6 +148,6 @@ function databaseOfPgsql(
   if (copies.length === 0) return undefined;
   const primary = copies.find(({ role }) => role === 'primary');
   const others = copies.filter((each) => each !== primary).map(({ node }) => node);
-  const hasHeir = copies.some(({ sync }) => sync === 'waits');
-  return { id, copies, safeToLose: !primary ? [] : hasHeir ? [primary.node, ...others] : others };
+  const hasSyncStandby = copies.some(({ sync }) => sync === 'waits');
+  return { id, copies, safeToLose: !primary ? [] : hasSyncStandby ? [primary.node, ...others] : others };
 }

@@ -126,7 +126,7 @@ export class AgentProgram {
       ocfRoot: process.env.OCF_ROOT ?? '/usr/lib/ocf',
       runFolder: this.#directory,
       nodeBinary: process.execPath,
-      commandFolder: join(this.#directory, 'commands'),
+      commandDirectory: join(this.#directory, 'commands'),
     };
     const run = { type: basename(this.file), provider: 'test', resource: 'test', operation };
     return {

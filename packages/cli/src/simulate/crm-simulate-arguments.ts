@@ -20,7 +20,7 @@ export type CrmSimulateCall =
       readonly verbose: boolean;
     };
 
-/** Reads arguments as the reference's `crm_simulate` takes them. @throws CommandFailure */
+/** Parses the arguments of Pacemaker's `crm_simulate`. @throws CommandFailure */
 export function parseCrmSimulate(argv: readonly string[]): CrmSimulateCall {
   const values = collect(argv);
   const last = (name: string): string | undefined => values.get(name)?.at(-1);

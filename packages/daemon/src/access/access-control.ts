@@ -14,7 +14,6 @@ import {
   entitiesOf,
   entityKey,
   HoldfastError,
-  parseBoolean,
   type RevisionedConfiguration,
   StreamableConfiguration,
 } from '@holdfast/model';
@@ -245,7 +244,7 @@ function operationsOf(request: ApiRequest): unknown {
 }
 
 function isAclEnabled(configuration: Configuration): boolean {
-  return parseBoolean(new ConfigurationFacts(configuration).option('enable-acl') ?? 'false') === true;
+  return new ConfigurationFacts(configuration).value('enable-acl');
 }
 
 function errorOf(error: unknown): HoldfastError {

@@ -16,7 +16,7 @@ export interface AddressWait {
   readonly onWait: (problem: string) => void;
   readonly isStopping: () => boolean;
   /** The timeout in milliseconds. @default 120,000 */
-  readonly patienceMs?: number;
+  readonly timeoutMs?: number;
 }
 
 /**
@@ -24,13 +24,13 @@ export interface AddressWait {
  * @throws HoldfastError SETTING_UNUSABLE on timeout
  */
 export async function awaitAddress(links: readonly LinkSettings[], wait: AddressWait): Promise<void> {
-  const { patienceMs = ADDRESS_TIMEOUT_MS } = wait;
-  const untilMs = performance.now() + patienceMs;
+  const { timeoutMs = ADDRESS_TIMEOUT_MS } = wait;
+  const untilMs = performance.now() + timeoutMs;
   for (let isFirst = true; isFirst || !wait.isStopping(); isFirst = false) {
     const problem = await problemWith(links);
     if (problem === undefined) return;
     if (performance.now() >= untilMs) throw unusableLinks(links, problem);
-    if (isFirst) wait.onWait(`waits up to ${patienceMs / 1000} s for its address: ${problem}`);
+    if (isFirst) wait.onWait(`waits up to ${timeoutMs / 1000} s for its address: ${problem}`);
     await setTimeout(POLL_INTERVAL_MS);
   }
 }

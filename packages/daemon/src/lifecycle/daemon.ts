@@ -37,7 +37,7 @@ export interface DaemonOptions {
   /** The group that may open the control socket. @default the process's group */
   readonly socketGroup?: number | null;
   /** Reports to the service manager what startup is waiting for. */
-  readonly tell?: (status: string) => void;
+  readonly notifyStatus?: (status: string) => void;
   /** Called after a clean shutdown, with the code with which the process should exit. */
   readonly onStopped: (exitCode: number) => void;
   /** Called when the process must exit immediately. */
@@ -127,7 +127,7 @@ export class Daemon {
   }
 
   #makeMembership(): MemberLifecycle {
-    const { configuration, adapters, logger, joinTimeoutMs, tell, onFatal } = this.#options;
+    const { configuration, adapters, logger, joinTimeoutMs, notifyStatus, onFatal } = this.#options;
     return new MemberLifecycle({
       configuration,
       adapters,
@@ -142,7 +142,7 @@ export class Daemon {
       },
       logger,
       ...(joinTimeoutMs === undefined ? {} : { joinTimeoutMs }),
-      ...(tell ? { tell } : {}),
+      ...(notifyStatus ? { notifyStatus } : {}),
       log: (level, event, message) => this.#log(level, event, message),
       isStopping: () => this.#stopping,
       onEnd: ({ clean, reason }) => {

@@ -44,11 +44,11 @@ export function hostAdapters(programs: ProgramFiles): HostAdapters {
       const executor = createHostExecutor({
         logger,
         ocfRoot: configuration.ocfRoot,
-        ocfFolders: configuration.agentDirs,
-        fenceFolders: configuration.fenceAgentDirs,
+        ocfDirectories: configuration.agentDirs,
+        fenceDirectories: configuration.fenceAgentDirs,
         runFolder: paths.agents,
-        notesFolder: paths.operations,
-        commandFolder: paths.commands,
+        journalDirectory: paths.operations,
+        commandDirectory: paths.commands,
         environment: agentEnvironment(configuration, paths),
         ...(programs.spawner === undefined ? {} : { spawnerPath: programs.spawner }),
       });
@@ -61,7 +61,7 @@ export function hostAdapters(programs: ProgramFiles): HostAdapters {
       };
     },
     missingAgents: ({ ocfRoot, agentDirs, fenceAgentDirs }, agents) =>
-      missingAgents(agents, { ocfRoot, ocfFolders: agentDirs, fenceFolders: fenceAgentDirs }),
+      missingAgents(agents, { ocfRoot, ocfDirectories: agentDirs, fenceDirectories: fenceAgentDirs }),
     createWatchdog: (configuration, logger) =>
       configuration.watchdog === null
         ? new NoWatchdog()

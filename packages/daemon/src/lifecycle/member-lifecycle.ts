@@ -25,7 +25,7 @@ export interface MemberLifecycleOptions {
   readonly logger: DaemonLogger;
   /** @default the default of `joinByToken` */
   readonly joinTimeoutMs?: number;
-  readonly tell?: (status: string) => void;
+  readonly notifyStatus?: (status: string) => void;
   readonly log: (level: LogRecord['level'], event: string, message: string) => void;
   /** Returns whether a shutdown has been requested. */
   readonly isStopping: () => boolean;
@@ -201,7 +201,7 @@ export class MemberLifecycle {
 
   /** Waits for a listen address. Returns whether it had to wait. */
   async #awaitAddress(cluster: string): Promise<boolean> {
-    const { configuration, tell, isStopping, log } = this.#options;
+    const { configuration, notifyStatus, isStopping, log } = this.#options;
     let waited = false;
     await awaitAddress(configuration.links, {
       isStopping,
@@ -209,10 +209,10 @@ export class MemberLifecycle {
         waited = true;
         this.#starting = { cluster, problem };
         log('warn', 'address-awaited', problem);
-        tell?.(problem);
+        notifyStatus?.(problem);
       },
     });
-    if (waited && !isStopping()) tell?.(`member of ${cluster}`);
+    if (waited && !isStopping()) notifyStatus?.(`member of ${cluster}`);
     return waited;
   }
 

@@ -52,7 +52,7 @@ export async function runDaemon(configurationPath: string, adapters: MemberAdapt
       adapters,
       logger,
       socketGroup,
-      tell: (status) => manager.notify(status),
+      notifyStatus: (status) => manager.notify(status),
       onStopped: (exitCode) => {
         flushed.flush();
         process.exit(exitCode);

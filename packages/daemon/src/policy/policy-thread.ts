@@ -107,7 +107,7 @@ export class PolicyThread {
     this.#post({ kind: 'compute', token, ...this.#pack(input) });
   }
 
-  /** Encodes an input as a delta. The result must be posted, because the next delta builds on it. */
+  /** Encodes an input as a delta. The caller must send it to the worker, because the next delta builds on it. */
   #pack({ configuration, status, ...input }: ClusterInformation): SentInput {
     const sender = this.#sender;
     return { input, lists: sender.configuration.lists(configuration), status: sender.status.pack(status) };

@@ -21,7 +21,7 @@ export interface AgentDescriptionsOptions {
   /** OCF_ROOT. The agents' shell libraries are under `lib/`. */
   readonly ocfRoot: string;
   /** Directories searched for fence agents, in order. */
-  readonly fenceFolders: readonly string[];
+  readonly fenceDirectories: readonly string[];
 }
 
 interface CacheEntry {
@@ -61,8 +61,8 @@ export class AgentDescriptions {
 
   /** Returns the names of all OCF agents and fence agents installed on this host. */
   names(): string[] {
-    const { locator, fenceFolders } = this.#options;
-    const fenceAgents = fenceFolders.flatMap((directory) =>
+    const { locator, fenceDirectories } = this.#options;
+    const fenceAgents = fenceDirectories.flatMap((directory) =>
       visibleEntries(directory).filter((name) => name.startsWith('fence_')),
     );
     return [
@@ -76,7 +76,7 @@ export class AgentDescriptions {
     const [first = '', second = ''] = names;
     if (agentClass === 'ocf' && names.length === 2) return this.#options.locator.ocf(first, second);
     if (agentClass !== 'stonith' || names.length !== 1 || !/^[\w.-]+$/.test(first)) return undefined;
-    return this.#options.fenceFolders.map((directory) => join(directory, first)).find(isExecutable);
+    return this.#options.fenceDirectories.map((directory) => join(directory, first)).find(isExecutable);
   }
 
   #describeCached(agent: string, file: string, { mtimeMs, size }: Stats): Promise<InstalledAgent> {

@@ -6,9 +6,9 @@ export interface AgentDirectories {
   /** OCF_ROOT. Agents are under `resource.d/PROVIDER/`. */
   readonly ocfRoot: string;
   /** Additional PROVIDER/TYPE directories, searched first. They hold the agents that Holdfast ships. */
-  readonly ocfFolders?: readonly string[];
+  readonly ocfDirectories?: readonly string[];
   /** @default /etc/init.d */
-  readonly lsbFolder?: string;
+  readonly lsbDirectory?: string;
 }
 
 /** Finds agent files by class, provider and type. */
@@ -17,8 +17,8 @@ export class AgentLocator {
   readonly #lsbDirectory: string;
 
   constructor(directories: AgentDirectories) {
-    this.#ocfDirectories = [...(directories.ocfFolders ?? []), join(directories.ocfRoot, 'resource.d')];
-    this.#lsbDirectory = directories.lsbFolder ?? '/etc/init.d';
+    this.#ocfDirectories = [...(directories.ocfDirectories ?? []), join(directories.ocfRoot, 'resource.d')];
+    this.#lsbDirectory = directories.lsbDirectory ?? '/etc/init.d';
   }
 
   /** Returns the path of an executable OCF agent, or undefined. */

@@ -26,7 +26,7 @@ export interface InvocationHost {
   /** Path of systemctl; undefined where systemd is not running. */
   readonly systemctl: string | undefined;
   /** systemd's runtime unit directory, which is cleared at boot. @default /run/systemd/system */
-  readonly unitFolder?: string;
+  readonly unitDirectory?: string;
 }
 
 /** Builds the command line for an agent run without executing it. */

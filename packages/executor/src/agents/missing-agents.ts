@@ -5,9 +5,9 @@ import { type AgentDirectories, AgentLocator, isExecutable } from './agent-locat
 /** Directories searched for agents of every class. */
 export interface InstalledAgentDirectories extends AgentDirectories {
   /** Directories of fence agents. @default /usr/sbin, /usr/local/sbin */
-  readonly fenceFolders?: readonly string[];
+  readonly fenceDirectories?: readonly string[];
   /** Directories of systemd units. @default those listed in systemd.unit(5) */
-  readonly unitFolders?: readonly string[];
+  readonly unitDirectories?: readonly string[];
 }
 
 /** Default directories of fence agents; the daemon's configuration can override them. */
@@ -39,7 +39,7 @@ export function missingAgents(agents: readonly string[], directories: InstalledA
       case 'service':
         return locator.lsb(name) === undefined && !hasUnit(name, directories);
       case 'stonith':
-        return !(directories.fenceFolders ?? FENCE_DIRECTORIES).some((directory) =>
+        return !(directories.fenceDirectories ?? FENCE_DIRECTORIES).some((directory) =>
           isExecutable(join(directory, name)),
         );
       default:
@@ -49,9 +49,9 @@ export function missingAgents(agents: readonly string[], directories: InstalledA
 }
 
 /** Checks for a unit file. An instance unit `a@b` is also matched by its template `a@`. */
-function hasUnit(name: string, { unitFolders = UNIT_DIRECTORIES }: InstalledAgentDirectories): boolean {
+function hasUnit(name: string, { unitDirectories = UNIT_DIRECTORIES }: InstalledAgentDirectories): boolean {
   if (name.includes('/')) return false;
   const whole = /\.[a-z]+$/.test(name) ? name : `${name}.service`;
   const files = [whole, whole.replace(/@.*(\.[a-z]+)$/, '@$1')];
-  return unitFolders.some((directory) => files.some((file) => existsSync(join(directory, file))));
+  return unitDirectories.some((directory) => files.some((file) => existsSync(join(directory, file))));
 }

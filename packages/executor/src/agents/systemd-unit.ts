@@ -32,7 +32,7 @@ exit $code`;
 
 /** Builds the command line for an action on a systemd unit. */
 export function systemdInvocation(run: AgentRun, host: InvocationHost): Invocation | NoInvocation {
-  const { systemctl, unitFolder = UNIT_DIRECTORY } = host;
+  const { systemctl, unitDirectory = UNIT_DIRECTORY } = host;
   if (systemctl === undefined)
     return { rcCode: OCF.notInstalled, reason: 'systemd is not running on this host' };
   const unit = /\.(service|socket|mount|timer|path|target|slice|automount)$/.test(run.type)
@@ -42,7 +42,7 @@ export function systemdInvocation(run: AgentRun, host: InvocationHost): Invocati
   const env = { SYSTEMD_COLORS: '0', SYSTEMD_PAGER: '' };
   if (run.operation === 'start' || run.operation === 'stop') {
     const isStart = run.operation === 'start';
-    const args = ['-c', isStart ? START : STOP, 'sh', systemctl, unit, unitFolder, DROP_IN, dropIn(unit)];
+    const args = ['-c', isStart ? START : STOP, 'sh', systemctl, unit, unitDirectory, DROP_IN, dropIn(unit)];
     return { file: '/bin/sh', args, env, exitCode: isStart ? exitCode : stopCode };
   }
   const action = ACTIONS[run.operation];

@@ -3,7 +3,7 @@ import { PRESTART_ACTION, type PrestartedAction } from '@holdfast/model';
 import { fileVersion } from './hosted-agents.ts';
 import { OPERATION_MARK, prestartMark, type SpawnRequest } from './spawn-protocol.ts';
 
-/** Enough for a monitor and a demote after a crash, even if a recurring monitor has just taken a process. */
+/** Idle agent processes to keep: one for a routine monitor, and two for recovering a crashed resource. */
 const POOL_SIZE = 3;
 /** Milliseconds before the pool is refilled, so that process startup does not compete with a failover. */
 const REFILL_MS = 700;

@@ -34,7 +34,7 @@ export type ToSpawner =
       readonly type: 'base';
       readonly env: Readonly<Record<string, string>>;
       /** Directory that records in-flight operations. If absent, they are not recorded. */
-      readonly notesFolder?: string;
+      readonly journalDirectory?: string;
     }
   | SpawnRequest
   | { readonly type: 'cancel'; readonly id: number }

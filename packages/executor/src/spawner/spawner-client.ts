@@ -22,7 +22,7 @@ export interface SpawnerClientOptions {
   /** Path of the spawner script, set by a bundled daemon. @default the one next to this module */
   readonly spawnerPath?: string;
   /** Directory in which the spawner records in-flight operations for its successor. @default none */
-  readonly notesFolder?: string;
+  readonly journalDirectory?: string;
   /** Extra time, beyond a run's own time limits, before the spawner is considered hung. @default 10000 */
   readonly overdueMarginMs?: number;
   /** Node flags of the spawner. @default a heap of at most 32 MiB */
@@ -188,8 +188,8 @@ export class SpawnerClient {
     });
     child.on('close', (code, signal) => this.#onSpawnerLost(child, `exit code ${code}, signal ${signal}`));
     this.#outgoing = '';
-    const { baseEnvironment: env, notesFolder } = this.#options;
-    this.#send({ type: 'base', env, ...(notesFolder === undefined ? {} : { notesFolder }) });
+    const { baseEnvironment: env, journalDirectory } = this.#options;
+    this.#send({ type: 'base', env, ...(journalDirectory === undefined ? {} : { journalDirectory }) });
     if (this.#orphans.length > 0) {
       const marks = [...new Set(this.#orphans.flatMap(({ request }) => marksOf(request)))];
       this.#send({ type: 'reap', marks });

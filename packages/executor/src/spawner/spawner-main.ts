@@ -61,7 +61,7 @@ function handle(frame: ToSpawner): void {
       baseEnvironment = frame.env;
       hosted = new HostedAgents({ baseEnvironment, fork });
       prestarted = new PrestartedAgents(baseEnvironment);
-      if (frame.notesFolder !== undefined) journal = new OperationJournal(frame.notesFolder);
+      if (frame.journalDirectory !== undefined) journal = new OperationJournal(frame.journalDirectory);
       killOrphans(REAP_ROUNDS);
       return;
     case 'cancel':

@@ -15,9 +15,9 @@ export interface WatchdogDriver {
 /** The sysfs directories that describe watchdogs and kernel modules. */
 export interface WatchdogDirectories {
   /** @default /sys/class/watchdog */
-  readonly sysFolder?: string;
+  readonly sysDirectory?: string;
   /** @default /sys/module */
-  readonly moduleFolder?: string;
+  readonly moduleDirectory?: string;
 }
 
 /** Bits of `options`, from linux/watchdog.h. */
@@ -30,13 +30,13 @@ const SOFTDOG = 'Software Watchdog';
  * A driver without magic close stops its timer instead, and some drivers only raise an alarm.
  */
 export function watchdogDriver(device: string, directories: WatchdogDirectories = {}): WatchdogDriver {
-  const { sysFolder = '/sys/class/watchdog', moduleFolder = '/sys/module' } = directories;
+  const { sysDirectory = '/sys/class/watchdog', moduleDirectory = '/sys/module' } = directories;
   // /dev/watchdog is either an alias of watchdog0 or a legacy driver that predates the watchdog class.
   const isLegacyName = basename(device) === 'watchdog';
-  const directory = join(sysFolder, isLegacyName ? 'watchdog0' : basename(device));
-  const ipmi = join(moduleFolder, 'ipmi_watchdog', 'parameters');
+  const directory = join(sysDirectory, isLegacyName ? 'watchdog0' : basename(device));
+  const ipmi = join(moduleDirectory, 'ipmi_watchdog', 'parameters');
   const isIpmi = isLegacyName && existsSync(ipmi) && read(directory, 'state') !== 'active';
-  return isIpmi ? ipmiDriver(ipmi) : classDriver(directory, moduleFolder);
+  return isIpmi ? ipmiDriver(ipmi) : classDriver(directory, moduleDirectory);
 }
 
 function classDriver(directory: string, moduleDirectory: string): WatchdogDriver {

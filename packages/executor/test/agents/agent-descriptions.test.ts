@@ -17,8 +17,8 @@ beforeEach(async () => {
   executor = createHostExecutor({
     logger: { log: () => undefined },
     ocfRoot: join(directory, 'root'),
-    ocfFolders: [join(directory, 'ocf')],
-    fenceFolders: [join(directory, 'fence')],
+    ocfDirectories: [join(directory, 'ocf')],
+    fenceDirectories: [join(directory, 'fence')],
     runFolder: join(directory, 'run'),
     systemctl: null,
   });
@@ -82,6 +82,6 @@ test('gets the metadata of a fence agent that reads its action only from standar
 test('treats an agent whose file disappears during an upgrade as not installed', async () => {
   const locator = { ocf: () => join(directory, 'gone') } as unknown as AgentLocator;
   const spawner = {} as SpawnerClient;
-  const descriptions = new AgentDescriptions({ spawner, locator, ocfRoot: directory, fenceFolders: [] });
+  const descriptions = new AgentDescriptions({ spawner, locator, ocfRoot: directory, fenceDirectories: [] });
   expect(await descriptions.describe(['ocf:acme:web'])).toEqual([]);
 });

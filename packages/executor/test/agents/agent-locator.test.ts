@@ -20,8 +20,8 @@ test('agents are searched in directory order, ignoring hidden files, non-executa
   mkdirSync(join(root, 'ocf/resource.d/heartbeat/folder'));
   const locator = new AgentLocator({
     ocfRoot: join(root, 'ocf'),
-    ocfFolders: [join(root, 'own'), join(root, 'missing')],
-    lsbFolder: join(root, 'init.d'),
+    ocfDirectories: [join(root, 'own'), join(root, 'missing')],
+    lsbDirectory: join(root, 'init.d'),
   });
   expect(locator.listOcf()).toEqual(['heartbeat:Dummy', 'heartbeat:Other', 'holdfast:vip']);
   expect(locator.ocf('heartbeat', 'Dummy')).toBe(join(root, 'own/heartbeat/Dummy'));

@@ -46,7 +46,7 @@ describe.skipIf(missing.length > 0)("Debian's agents", () => {
       writeFileSync(join(folder, 'bin', 'modprobe'), '#!/bin/sh\n', { mode: 0o755 });
     const environment = { PATH: `${process.env.PATH}:/usr/sbin:/sbin:${join(folder, 'bin')}` };
     host = new TestExecutor({
-      ocfFolders: [join(folder, 'ocf')],
+      ocfDirectories: [join(folder, 'ocf')],
       runFolder: join(folder, 'run'),
       environment,
     });

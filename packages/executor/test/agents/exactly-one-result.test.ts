@@ -37,7 +37,7 @@ test('every operation gets exactly one result and leaves no process, despite age
   const mark = `TEST_RUN=${process.pid}-${directory}`;
   const { agentRunner } = createHostExecutor({
     logger: { log: () => {} },
-    ocfFolders: [join(directory, 'ocf')],
+    ocfDirectories: [join(directory, 'ocf')],
     runFolder: join(directory, 'run'),
     environment: { TEST_RUN: `${process.pid}-${directory}` },
     graceMs: 50,

@@ -20,7 +20,7 @@ beforeEach(async () => {
   directory = mkdtempSync(join(tmpdir(), 'agents-'));
   mkdirSync(join(directory, 'ocf', 'test'), { recursive: true });
   host = new TestExecutor({
-    ocfFolders: [join(directory, 'ocf')],
+    ocfDirectories: [join(directory, 'ocf')],
     runFolder: join(directory, 'run'),
     environment: { HOLDFAST_DEV_NODE: 'n1' },
     graceMs: 200,
@@ -217,15 +217,15 @@ esac
 `,
       { mode: 0o755 },
     );
-    const unitFolder = join(directory, 'units');
-    mkdirSync(unitFolder);
-    const systemd = new TestExecutor({ systemctl, unitFolder });
+    const unitDirectory = join(directory, 'units');
+    mkdirSync(unitDirectory);
+    const systemd = new TestExecutor({ systemctl, unitDirectory });
     await systemd.start();
     expect((await systemd.run('systemd:web', 'monitor')).rcCode).toBe(7);
     expect((await systemd.run('systemd:web', 'start')).rcCode).toBe(0);
     expect((await systemd.run('systemd:web', 'monitor')).rcCode).toBe(0);
     // The drop-in keeps systemd from restarting the unit, or stopping it before the cluster has moved it.
-    const dropIn = readFileSync(join(unitFolder, 'web.service.d/50-holdfast.conf'), 'utf8');
+    const dropIn = readFileSync(join(unitDirectory, 'web.service.d/50-holdfast.conf'), 'utf8');
     expect(dropIn).toMatch(/^\[Unit\]\n.*\nBefore=holdfastd\.service\n\n\[Service\]\nRestart=no\n$/);
     writeFileSync(join(directory, 'state'), 'failed');
     expect((await systemd.run('systemd:web.service', 'monitor')).rcCode).toBe(7);
@@ -241,7 +241,7 @@ esac
     expect((await systemd.run('systemd:web', 'promote')).rcCode).toBe(3);
     expect((await systemd.run('systemd:other', 'stop')).rcCode).toBe(0);
     expect((await systemd.run('systemd:web', 'stop')).rcCode).toBe(0);
-    expect(readdirSync(unitFolder)).toEqual([]);
+    expect(readdirSync(unitDirectory)).toEqual([]);
     expect(readFileSync(join(directory, 'reloads'), 'utf8')).toBe('reload\n'.repeat(4));
     await systemd.stop();
   });

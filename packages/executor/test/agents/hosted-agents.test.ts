@@ -50,7 +50,7 @@ beforeEach(async () => {
   writeFileSync(path, `#!/bin/sh\n${quick}\nexec ${process.execPath} ${directory}/agent.mjs "$@"\n`);
   chmodSync(path, 0o755);
   host = new TestExecutor({
-    ocfFolders: [join(directory, 'ocf')],
+    ocfDirectories: [join(directory, 'ocf')],
     runFolder: join(directory, 'run'),
     graceMs: 200,
   });

@@ -21,9 +21,9 @@ test('agents of every class are looked up in the directories for that class', ()
   file('units/data.mount', 0o644);
   const directories = {
     ocfRoot: join(root, 'ocf'),
-    lsbFolder: join(root, 'init.d'),
-    fenceFolders: [join(root, 'fence')],
-    unitFolders: [join(root, 'units')],
+    lsbDirectory: join(root, 'init.d'),
+    fenceDirectories: [join(root, 'fence')],
+    unitDirectories: [join(root, 'units')],
   };
   const installed = [
     'ocf:acme:web',

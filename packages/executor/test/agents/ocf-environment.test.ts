@@ -17,14 +17,14 @@ const RUN = {
 
 test('docs/agents.md documents every environment variable that agents receive', () => {
   const guide = readFileSync(new URL('../../../../docs/agents.md', import.meta.url), 'utf8');
-  const base = baseEnvironment({ ocfRoot: '/o', runFolder: '/r', nodeBinary: '/n', commandFolder: '/c' }, {});
+  const base = baseEnvironment({ ocfRoot: '/o', runFolder: '/r', nodeBinary: '/n', commandDirectory: '/c' }, {});
   const names = [...Object.keys(base), ...Object.keys(ocfEnvironment(RUN)), OPERATION_MARK];
   const general = names.filter((name) => !/^OCF_RESKEY_(CRM_meta_|trace_)/.test(name));
   expect(general.filter((name) => !guide.includes(`\`${name}\``))).toEqual([]);
 });
 
 test('PATH starts with the cluster commands, always includes the system directories and has no duplicates', () => {
-  const host = { ocfRoot: '/o', runFolder: '/r', nodeBinary: '/n', commandFolder: '/c' };
+  const host = { ocfRoot: '/o', runFolder: '/r', nodeBinary: '/n', commandDirectory: '/c' };
   expect(baseEnvironment(host, { PATH: '/own:/usr/bin' }).PATH).toBe(
     '/c:/own:/usr/bin:/usr/local/sbin:/usr/local/bin:/usr/sbin:/sbin:/bin',
   );

@@ -44,7 +44,7 @@ const command = () => `${process.execPath} --conditions=source ${directory}/agen
 const waiting = () => host.processes(`${command()} prestart`);
 const isAlive = (pid: number) => listProcesses()?.some((each) => each.pid === pid);
 const options = () => ({
-  ocfFolders: [join(directory, 'ocf')],
+  ocfDirectories: [join(directory, 'ocf')],
   runFolder: join(directory, 'run'),
   graceMs: 200,
 });
@@ -55,7 +55,7 @@ beforeEach(async () => {
   writeFileSync(join(directory, 'agent.mjs'), PROGRAM);
   const defers = '[ "$OCF_RESKEY_defer" != yes ] || exit "$HOLDFAST_BACKGROUND_EXIT"';
   writeFileSync(launcher(), `#!/bin/sh\n${defers}\nexec ${command()} "$@"\n`, { mode: 0o755 });
-  host = new TestExecutor({ ...options(), notesFolder: join(directory, 'notes') });
+  host = new TestExecutor({ ...options(), journalDirectory: join(directory, 'notes') });
   await host.start({ asks: true });
   const startedAs = async () => (await run('monitor', 'first')) && runsOf('first').at(-1)?.startedAs;
   await expect.poll(startedAs, { interval: 1500, timeout: 40_000 }).toBe('prestart');
@@ -144,11 +144,11 @@ describe('prestarted processes of an agent', { timeout: 60_000 }, () => {
     const env = { HOLDFAST_OPERATION: 'old-prestarted' };
     const left = spawn(launcher(), ['prestart'], { detached: true, env });
     await once(left.stdout, 'data');
-    const notesFolder = join(directory, 'old-notes');
-    mkdirSync(notesFolder);
-    writeFileSync(join(notesFolder, 'old-7'), String(left.pid));
+    const journalDirectory = join(directory, 'old-notes');
+    mkdirSync(journalDirectory);
+    writeFileSync(join(journalDirectory, 'old-7'), String(left.pid));
     const exited = once(left, 'exit');
-    const next = new TestExecutor({ ...options(), notesFolder });
+    const next = new TestExecutor({ ...options(), journalDirectory });
     await next.start();
     await next.run('ocf:test:p', 'monitor');
     expect(isAlive(left.pid!)).toBe(false);

@@ -43,7 +43,7 @@ function holdMonitors(): () => void {
 beforeEach(async () => {
   mkdirSync(join(directory, 'ocf', 'test'), { recursive: true });
   host = new TestExecutor({
-    ocfFolders: [join(directory, 'ocf')],
+    ocfDirectories: [join(directory, 'ocf')],
     runFolder: join(directory, 'run'),
     systemctl: null,
   });

@@ -14,7 +14,7 @@ const waiting = new Map<number, (result: FenceResult) => void>();
 
 beforeEach(async () => {
   directory = mkdtempSync(join(tmpdir(), 'fence-'));
-  executor = createHostExecutor({ logger: { log: () => {} }, fenceFolders: [directory, '/usr/sbin'] });
+  executor = createHostExecutor({ logger: { log: () => {} }, fenceDirectories: [directory, '/usr/sbin'] });
   await executor.fenceRunner.start((result) => waiting.get(result.runId)?.(result));
 });
 

@@ -270,7 +270,7 @@ describe('the spawner', () => {
     const next = new SpawnerClient({
       baseEnvironment: {},
       logger: { log: (record) => void log.push(record) },
-      notesFolder: join(directory, 'notes'),
+      journalDirectory: join(directory, 'notes'),
     });
     next.start();
     await new Promise<SpawnReport>((resolve) => {
@@ -284,19 +284,19 @@ describe('the spawner', () => {
   });
 
   test('kills an operation whose pid the previous spawner had not yet recorded', async () => {
-    const notesFolder = join(directory, 'notes');
-    mkdirSync(notesFolder);
-    writeFileSync(join(notesFolder, 'm1'), '');
+    const journalDirectory = join(directory, 'notes');
+    mkdirSync(journalDirectory);
+    writeFileSync(join(journalDirectory, 'm1'), '');
     const env = { PATH: '/bin:/usr/bin', HOLDFAST_OPERATION: 'm1' };
     const agent = spawn('sleep', ['30'], { detached: true, stdio: 'ignore', env });
     const ended = new Promise((resolve) => agent.once('exit', resolve));
-    const next = new SpawnerClient({ baseEnvironment: {}, logger: { log: () => undefined }, notesFolder });
+    const next = new SpawnerClient({ baseEnvironment: {}, logger: { log: () => undefined }, journalDirectory });
     next.start();
     await new Promise<SpawnReport>((resolve) => next.run({ ...BASE, args: ['-c', 'exit 0'] }, resolve));
     await ended;
     expect(agent.signalCode).toBe('SIGKILL');
     await next.stop();
-    expect(readdirSync(notesFolder)).toEqual([]);
+    expect(readdirSync(journalDirectory)).toEqual([]);
   });
 
   test('enforces timeouts while the daemon is suspended', async () => {

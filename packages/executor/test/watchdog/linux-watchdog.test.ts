@@ -21,11 +21,11 @@ beforeEach(() => {
 
 afterEach(() => rmSync(directory, { recursive: true, force: true }));
 
-const watchdog = (more: { device?: string; sysFolder?: string; moduleDirectory?: string } = {}) =>
+const watchdog = (more: { device?: string; sysDirectory?: string; moduleDirectory?: string } = {}) =>
   new LinuxWatchdog({
     logger: { log: (record) => void log.push(record) },
     device: join(directory, 'watchdog'),
-    sysFolder: join(directory, 'sys'),
+    sysDirectory: join(directory, 'sys'),
     wdctl: join(directory, 'wdctl'),
     ...more,
   });
@@ -42,7 +42,7 @@ test('arm returns the effective timeout, pet writes to the device, and disarm se
 
 test('arming fails if the device is missing or its timeout is unknown', async () => {
   expect(await watchdog({ device: join(directory, 'none', 'watchdog') }).arm(5000)).toBeUndefined();
-  expect(await watchdog({ sysFolder: join(directory, 'nothing') }).arm(5000)).toBeUndefined();
+  expect(await watchdog({ sysDirectory: join(directory, 'nothing') }).arm(5000)).toBeUndefined();
   expect(readFileSync(join(directory, 'watchdog'), 'latin1')).toBe('V');
   expect(log.filter((record) => record.event === 'watchdog-unavailable')).toHaveLength(2);
 });
@@ -97,7 +97,7 @@ test('reads the timeout of ipmi_watchdog from its module parameters, with or wit
   mkdirSync(parameters, { recursive: true });
   writeFileSync(join(parameters, 'timeout'), '8\n');
   writeFileSync(join(parameters, 'action'), 'reset\n');
-  expect(await watchdog({ sysFolder: join(directory, 'nothing'), moduleDirectory }).arm(5000)).toBe(8000);
+  expect(await watchdog({ sysDirectory: join(directory, 'nothing'), moduleDirectory }).arm(5000)).toBe(8000);
   writeSysfs({ state: 'inactive' });
   expect(await watchdog({ moduleDirectory }).arm(5000)).toBe(8000);
   writeSysfs({ state: 'active' });

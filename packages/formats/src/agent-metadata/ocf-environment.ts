@@ -24,7 +24,7 @@ export interface HostEnvironment {
   /** Path of the Node.js binary for agents that need it. */
   readonly nodeBinary: string;
   /** Directory of the cluster commands (HA_SBIN_DIR, first in PATH). If absent, agents use their own default. */
-  readonly commandFolder?: string;
+  readonly commandDirectory?: string;
   /** Additional variables, such as the marker of a development node. They override the built-in ones. */
   readonly more?: Readonly<Record<string, string>>;
 }
@@ -36,7 +36,7 @@ export function baseEnvironment(
   host: HostEnvironment,
   inherited: Readonly<Record<string, string | undefined>>,
 ): Record<string, string> {
-  const path = [host.commandFolder, ...(inherited.PATH ?? '').split(':'), ...SYSTEM_PATH].filter(Boolean);
+  const path = [host.commandDirectory, ...(inherited.PATH ?? '').split(':'), ...SYSTEM_PATH].filter(Boolean);
   return {
     PATH: [...new Set(path)].join(':'),
     HOME: inherited.HOME ?? '/',
@@ -56,7 +56,7 @@ export function baseEnvironment(
     PCMK_service: 'holdfast-executor',
     PCMK_logfacility: 'none',
     PCMK_debug: '0',
-    ...(host.commandFolder === undefined ? {} : { HA_SBIN_DIR: host.commandFolder }),
+    ...(host.commandDirectory === undefined ? {} : { HA_SBIN_DIR: host.commandDirectory }),
     HOLDFAST_NODE_BINARY: host.nodeBinary,
     ...host.more,
   };

@@ -167,8 +167,8 @@ export class ResourceSlot {
   }
 
   /**
-   * After a cleanup, reruns failed recurring operations at once and forces a report. They report only changes, so a
-   * resource that still fails would otherwise appear healthy.
+   * After a cleanup, reruns failed monitors at once and makes them report their result. A monitor normally reports only
+   * changes, so a resource that still fails would appear healthy.
    */
   rerunFailedMonitors(): void {
     for (const recurring of this.recurring.values()) {

@@ -4,7 +4,7 @@ import {
   type Bundle,
   type Clone,
   type Configuration,
-  currentOptionName,
+  RENAMED_OPTIONS,
   type OptionName,
   type OptionValue,
   optionValue,
@@ -14,7 +14,16 @@ import {
   resourceBlocks,
   unconditionalBlocks,
 } from '@holdfast/model';
-import { bundleOfPart, type Definition } from './service-identity.ts';
+
+/** A resource that a node can own: a primitive, or a bundle with its containers and virtual IPs. */
+export type Definition = Primitive | Bundle;
+
+const BUNDLE_PART = /^(.+)-(?:(?:docker|podman|rkt)-\d+|ip-[\d.]+)$/;
+
+/** Returns the bundle to which a container or virtual IP with this id would belong. */
+export function bundleOfPart(resource: string): string | undefined {
+  return BUNDLE_PART.exec(resource)?.[1];
+}
 
 /** A primitive with its enclosing groups, clones and bundles, outermost first. */
 export interface PlacedPrimitive {
@@ -151,9 +160,13 @@ function optionsByName(blocks: Configuration['options']): ReadonlyMap<string, st
   for (const { pairs } of unconditionalBlocks(blocks, { firstId: 'cib-bootstrap-options' })) {
     for (const { name, value } of pairs) {
       if (name === undefined || value === undefined) continue;
-      const current = currentOptionName(name);
-      if (!options.has(current)) options.set(current, value);
+      if (!options.has(name)) options.set(name, value);
     }
+  }
+  // As in the policy engine, an old name counts only if the current name is not set.
+  for (const [old, current] of RENAMED_OPTIONS) {
+    const value = options.get(old);
+    if (value !== undefined && !options.has(current)) options.set(current, value);
   }
   return options;
 }

@@ -5,20 +5,11 @@ import {
   primitivesOf,
   type Resource,
 } from '@holdfast/model';
-
-/** A resource that a node can own: a primitive, or a bundle with its containers and virtual IPs. */
-export type Definition = Primitive | Bundle;
+import type { Definition } from './configuration-facts.ts';
 
 /** Returns the primitives and bundles of a resource, including the resource itself. */
 export function definitionsOf(resource: Resource): readonly Definition[] {
   return resource.kind === 'bundle' ? [resource, ...primitivesOf(resource)] : primitivesOf(resource);
-}
-
-const BUNDLE_PART = /^(.+)-(?:(?:docker|podman|rkt)-\d+|ip-[\d.]+)$/;
-
-/** Returns the bundle to which a container or virtual IP with this id would belong. */
-export function bundleOfPart(resource: string): string | undefined {
-  return BUNDLE_PART.exec(resource)?.[1];
 }
 
 const keysByDefinition = new WeakMap<Definition, readonly string[]>();

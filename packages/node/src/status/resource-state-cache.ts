@@ -37,7 +37,7 @@ interface ChangesSinceTransition {
   readonly planned: ObservedState;
   readonly updated: Map<string, readonly InstanceState[]>;
   /** Version of the report registry up to which changes have been read. */
-  boardVersion: number;
+  reportsVersion: number;
 }
 
 type Planner = Pick<TransitionPlanner, 'problem' | 'kept' | 'view'>;
@@ -96,8 +96,8 @@ export class ResourceStateCache {
   #since(transition: KeptTransition): ObservedState {
     const { state } = this.#context.replica;
     const changes = this.#changesSince(transition);
-    const changed = this.#reports.changedSince(changes.boardVersion);
-    changes.boardVersion = this.#reports.version;
+    const changed = this.#reports.changedSince(changes.reportsVersion);
+    changes.reportsVersion = this.#reports.version;
     if (changed.length > 0) {
       const ids = new Set(changed.map((id) => holdingSubject(id).resource));
       const reports = this.#reports.filtered((id) => ids.has(holdingSubject(id).resource));
@@ -113,7 +113,7 @@ export class ResourceStateCache {
       : { ...planned, instances: new Map([...planned.instances, ...updated]) };
   }
 
-  #changesSince({ id, answer, boardVersion }: KeptTransition): ChangesSinceTransition {
+  #changesSince({ id, answer, reportsVersion }: KeptTransition): ChangesSinceTransition {
     const { nowMs, replica } = this.#context;
     const { configIndex, members } = replica.state;
     const nodeStates = [...members.values()].map(({ name, status, incarnation }) => [
@@ -126,7 +126,7 @@ export class ResourceStateCache {
     const isFresh = known !== undefined && nowMs - known.atMs < FRESH_LARGE_MS;
     if (isFresh && known.transitionId === id && known.basis === basis) return known;
     const planned = known?.transitionId === id ? known.planned : foundBy(answer);
-    this.#changes = { transitionId: id, basis, atMs: nowMs, planned, updated: new Map(), boardVersion };
+    this.#changes = { transitionId: id, basis, atMs: nowMs, planned, updated: new Map(), reportsVersion };
     return this.#changes;
   }
 }

@@ -193,7 +193,7 @@ export class AlertDispatcher {
     const queue = new DeliveryQueue({
       deliver: (events) => sender.deliver(entry.target, events),
       batchSize: sender.batchSize(target),
-      gatherMs: sender.minIntervalMs(target),
+      minIntervalMs: sender.minIntervalMs(target),
       wallMs: Date.now,
       onDelivered: () => count(alert, 'told', 1),
       onSettled: (event) => this.#settle(event),

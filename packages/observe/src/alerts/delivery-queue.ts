@@ -28,7 +28,7 @@ export interface DeliveryQueueOptions {
   /** Maximum number of events per delivery. */
   readonly batchSize: number;
   /** Minimum time between deliveries. Events that arrive meanwhile are batched. @default 0 */
-  readonly gatherMs?: number;
+  readonly minIntervalMs?: number;
   readonly onDelivered: (event: AlertEvent) => void;
   /** Called when an event leaves the queue, whether delivered or dropped. */
   readonly onSettled: (event: AlertEvent) => void;
@@ -113,7 +113,7 @@ export class DeliveryQueue {
     this.#problem = problem;
     this.#failures = problem === undefined ? 0 : this.#failures + 1;
     if (problem === undefined) {
-      this.#notBeforeMs = performance.now() + (this.#options.gatherMs ?? 0);
+      this.#notBeforeMs = performance.now() + (this.#options.minIntervalMs ?? 0);
       for (const { event } of due) this.#options.onDelivered(event);
       this.#settle(due);
     } else {

@@ -19,7 +19,7 @@ export interface HealthCheckQuery {
   readonly role?: RequiredRole;
   readonly probe?: (typeof PROBES)[number];
   /** Replication lag above which a replica fails the check. */
-  readonly mostLagBytes?: number;
+  readonly maxLagBytes?: number;
 }
 
 /** Role names in request paths. They include Patroni's, which existing HAProxy configurations use. */
@@ -62,9 +62,9 @@ export function parseHealthCheck(text: string): HealthCheckQuery | undefined {
     .map(decoded);
   if (segments.length > 2 || segments.includes(undefined)) return undefined;
   const [first, second] = segments as string[];
-  const mostLagBytes = parseSize(new URLSearchParams(query).get('lag'));
-  if (mostLagBytes === null) return undefined;
-  const limit = mostLagBytes === undefined ? {} : { mostLagBytes };
+  const maxLagBytes = parseSize(new URLSearchParams(query).get('lag'));
+  if (maxLagBytes === null) return undefined;
+  const limit = maxLagBytes === undefined ? {} : { maxLagBytes };
   if (first === undefined) return { role: 'primary', ...limit };
   const probe = PROBES.find((each) => each === (second ?? first));
   if (probe) return { probe, ...(second === undefined ? {} : { resource: first }), ...limit };

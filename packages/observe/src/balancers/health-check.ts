@@ -121,7 +121,7 @@ function checkInstance({ view, node, question, resource, copy }: InstanceCheck):
 /** Returns why the instance does not match the query, as a phrase to follow the resource name. */
 function mismatchReason(
   role: CopyReport['role'],
-  { role: requested, probe, mostLagBytes }: HealthCheckQuery,
+  { role: requested, probe, maxLagBytes }: HealthCheckQuery,
   replication: Replication | undefined,
 ): string | undefined {
   const promoted = role === 'Promoted';
@@ -139,9 +139,9 @@ function mismatchReason(
   const report = replication?.report;
   if (probe === 'readiness' && !promoted && report && !isStreaming(report))
     return 'does not stream from a primary';
-  if (mostLagBytes === undefined || promoted) return undefined;
+  if (maxLagBytes === undefined || promoted) return undefined;
   if (replication === undefined || replication.lagBytes === null) return 'does not say how far it is behind';
-  return replication.lagBytes > mostLagBytes ? `is ${replication.lagBytes} bytes behind` : undefined;
+  return replication.lagBytes > maxLagBytes ? `is ${replication.lagBytes} bytes behind` : undefined;
 }
 
 /** Returns the only promotable resource, for a query that names none, or else an error message. */

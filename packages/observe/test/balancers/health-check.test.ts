@@ -154,7 +154,7 @@ test('a failed instance is down, and an unknown or ambiguous query gets an expla
 
 test('sizes are parsed as in Patroni, and malformed queries are rejected', () => {
   const lags = ['10', '16kB', '64MB', '1GB', '1 gb'].map(
-    (size) => parseHealthCheck(`/replica?lag=${size}`)?.mostLagBytes,
+    (size) => parseHealthCheck(`/replica?lag=${size}`)?.maxLagBytes,
   );
   expect(lags).toEqual([10, 16_384, 2 ** 26, 2 ** 30, 2 ** 30]);
   for (const text of ['/replica?lag=far', '/a/b/c', '/db/nonsense', '/%', '/db/constructor'])

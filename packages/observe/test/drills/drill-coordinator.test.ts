@@ -12,13 +12,13 @@ const wish = { resource: 'web', kind: 'move', probe: '10.0.0.1:80' } as const;
 
 function coordinatorFor(seen: FakeCluster, featureLevel = 3) {
   const told: DrillMessage[] = [];
-  const patienceMs: number[] = [];
-  const desk = new DrillCoordinator({
+  const timeoutsMs: number[] = [];
+  const coordinator = new DrillCoordinator({
     seen,
     isLeader: () => true,
     featureLevel: () => featureLevel,
     request: async ({ bytes, timeoutMs }) => {
-      patienceMs.push(timeoutMs);
+      timeoutsMs.push(timeoutMs);
       told.push(JSON.parse(Buffer.from(bytes).toString()));
       return Buffer.from('{"ok":true,"value":null}');
     },
@@ -28,18 +28,18 @@ function coordinatorFor(seen: FakeCluster, featureLevel = 3) {
     socket: '/nowhere',
     logger: { log: () => undefined },
   });
-  return { desk, told, patienceMs };
+  return { coordinator, told, timeoutsMs };
 }
 
 test('no drill starts while a node without drill support could become leader', async () => {
-  const { desk } = coordinatorFor(new FakeCluster('primitive web ocf:heartbeat:Dummy'), 2);
-  await expect(desk.submit(wish, by)).rejects.toThrow('a member has a version before 0.4.0');
+  const { coordinator } = coordinatorFor(new FakeCluster('primitive web ocf:heartbeat:Dummy'), 2);
+  await expect(coordinator.submit(wish, by)).rejects.toThrow('a member has a version before 0.4.0');
 });
 
 test('a drill can be scheduled only for a resource, not for the id of one of its operations', async () => {
   const cluster = new FakeCluster('primitive web ocf:heartbeat:Dummy op monitor interval=10s');
-  const { desk } = coordinatorFor(cluster);
-  await expect(desk.submit({ ...wish, when: 'daily 03:00' }, by)).resolves.toHaveProperty(
+  const { coordinator } = coordinatorFor(cluster);
+  await expect(coordinator.submit({ ...wish, when: 'daily 03:00' }, by)).resolves.toHaveProperty(
     'planned.name',
     'web-move',
   );
@@ -49,27 +49,27 @@ test('a drill can be scheduled only for a resource, not for the id of one of its
       each.kind === 'primitive' ? each.operations.map(({ id }) => id) : [],
     );
   expect(part).toHaveLength(1);
-  const order = desk.submit({ ...wish, resource: part[0] ?? '', when: 'daily 03:00' }, by);
+  const order = coordinator.submit({ ...wish, resource: part[0] ?? '', when: 'daily 03:00' }, by);
   await expect(order).rejects.toThrow('there is no resource');
 });
 
 test('a drill query reports promptly that the node running the drill is unresponsive', async () => {
   const cluster = new FakeCluster('primitive web ocf:heartbeat:Dummy');
-  const { desk, patienceMs } = coordinatorFor(cluster);
+  const { coordinator, timeoutsMs } = coordinatorFor(cluster);
   const record = { ...wish, id: 'web-move-1', by, runner: 'n2', homes: [] } as unknown as DrillRecord;
   await new DrillActions(cluster, by).edit((now) => withRunning(now, record));
-  expect((await desk.report()).running?.phase).toBe('n2 does not answer: another member will put all back');
+  expect((await coordinator.report()).running?.phase).toBe('n2 does not answer: another member will put all back');
   // The timeout must be well below the ten seconds that clients wait.
-  expect(patienceMs[0]).toBeLessThan(5_000);
+  expect(timeoutsMs[0]).toBeLessThan(5_000);
 });
 
 test('a drill can be stopped from a node that has not yet seen it start', async () => {
   const cluster = new FakeCluster('primitive web ocf:heartbeat:Dummy');
-  const { desk, told } = coordinatorFor(cluster);
+  const { coordinator, told } = coordinatorFor(cluster);
   const before = cluster.configuration();
   const record = { ...wish, id: 'web-move-1', by, runner: 'n2', homes: [] } as unknown as DrillRecord;
   await new DrillActions(cluster, by).edit((now) => withRunning(now, record));
   cluster.setStaleConfiguration(before);
-  await desk.cancel('web-move-1', by);
+  await coordinator.cancel('web-move-1', by);
   expect(told).toEqual([{ kind: 'stop', id: 'web-move-1' }]);
 });

@@ -14,11 +14,11 @@ import { bansIn, instanceCount } from './crm-mon-details.ts';
 import type { ChosenSections } from './crm-mon-sections.ts';
 
 /** A leader that does not answer by then is on its way out. Milliseconds. */
-const PATIENCE_MS = 1000;
+const LEADER_TIMEOUT_MS = 1000;
 
 /**
- * Parts of the monitor's document, in the order of its schema. Agents ask for it in monitors: while nobody leads it has
- * all that this member knows, and no histories, failures, tickets and bans.
+ * Returns the sections of `crm_mon`'s XML in schema order. Agents call this in their monitors, so without a leader it
+ * returns the local state, which has no histories, failures, tickets or bans.
  */
 export async function monitorXml(
   cluster: Cluster,
@@ -61,13 +61,13 @@ export async function monitorXml(
 
 async function leaderInformation(cluster: Cluster): Promise<ClusterInformation | undefined> {
   const stop = new AbortController();
-  const late = setTimeout(PATIENCE_MS, undefined, { signal: stop.signal }).catch(() => undefined);
+  const late = setTimeout(LEADER_TIMEOUT_MS, undefined, { signal: stop.signal }).catch(() => undefined);
   const answer = await Promise.race([cluster.request({ kind: 'preview' }), late]);
   stop.abort();
   return answer?.ok ? (answer.value as PreviewAnswer).now : undefined;
 }
 
-/** A fencing as the reference's elements tell it. */
+/** Formats a fencing event as Pacemaker's XML element. */
 export function fenceXml({ action, target, state, requestedBy, atMs }: FenceReport): XmlOutput {
   const word = state === 'done' ? 'success' : state;
   const completed = state === 'pending' ? {} : { completed: new Date(atMs).toISOString() };

@@ -255,8 +255,8 @@ function graphResource(resource: ResourceInstance): ResourceName {
 }
 
 /**
- * Returns a resource's ids in the graph: the configured id, with the instance id as `longId`. An orphaned instance must
- * use the id known to its node, or the operation could hit an instance that should keep running.
+ * Returns a resource's ids in the graph: the configured id, with the instance id as `longId`. For an orphaned instance
+ * `id` is the name in its node's history, or the operation could hit an instance that should keep running.
  */
 function resourceNames(resource: ResourceInstance): { id: string; longId?: string } {
   const { id, configured, historyId } = resource;

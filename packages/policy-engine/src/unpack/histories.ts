@@ -157,7 +157,7 @@ function unpackHistory(context: UnpackContext, node: NodeInstance, history: Reso
     setNextRole(resource, wanted, 'target-role');
   }
   if (savedRole > resource.role) resource.role = savedRole;
-  // Clone and bundle instances are always compared, because they may share or swap histories.
+  // True skips the later check for changed parameters. Instances can swap histories, so they never skip it.
   return (
     isAbsent && !resource.removed && !resource.top(true).isCollective && !agentChanged(resource, history)
   );

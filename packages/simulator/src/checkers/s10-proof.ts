@@ -36,7 +36,7 @@ export class ProofChecker {
     this.proofs++;
     const living = this.#livingIncarnation(proof.target);
     if (living !== proof.targetIncarnation) return;
-    // A replacement machine with the same name can have the same incarnation number before it is admitted.
+    // The proof is about the old host if a replacement with the same name has reached the same incarnation number.
     const identity = this.#acknowledged.get(`${proof.target}#${living}`);
     if (identity !== undefined && identity !== this.#identityOf(proof.target)) return;
     // A node with no lease and no exclusive resource may keep petting its watchdog (rule 11). Nothing is recovered from

@@ -14,7 +14,7 @@ import {
 import { type ConfigurationFacts, holdingSubject } from '../../replicated/configuration-facts.ts';
 import type { MemberRecord } from '../../replicated/member-record.ts';
 import type { ReplicatedState } from '../../replicated/replicated-state.ts';
-import type { Definition } from '../../replicated/service-identity.ts';
+import type { Definition } from '../../replicated/configuration-facts.ts';
 import type { ReportedState, ReportRegistry } from '../members/report-registry.ts';
 import { withAgentMissingFailures } from './agent-missing-probes.ts';
 import { sentByLostNodes } from './interrupted-migrations.ts';

@@ -8,7 +8,8 @@ import {
 import type { MemberRecord } from '../../replicated/member-record.ts';
 import type { ReplicatedState } from '../../replicated/replicated-state.ts';
 import { type Retirement, wasPeer } from '../../replicated/retirement.ts';
-import { bundleOfPart, serviceKeys } from '../../replicated/service-identity.ts';
+import { serviceKeys } from '../../replicated/service-identity.ts';
+import { bundleOfPart } from '../../replicated/configuration-facts.ts';
 import { withFailedMigration } from './interrupted-migrations.ts';
 
 type OwnedState = Pick<ReplicatedState, 'holders' | 'holdings' | 'members' | 'retired'>;

@@ -30,14 +30,14 @@ export interface KeptTransition {
   readonly input: ClusterInformation;
   readonly answer: PolicyAnswer;
   /** Version of the report registry from which the transition was computed. */
-  readonly boardVersion: number;
+  readonly reportsVersion: number;
   readonly atMs: number;
 }
 
 interface Computing {
   readonly token: number;
   readonly input: ClusterInformation;
-  readonly boardVersion: number;
+  readonly reportsVersion: number;
   /** Whether this is a lookahead during running transitions, used only for fencing and independent actions. */
   readonly isLookahead: boolean;
 }
@@ -266,10 +266,10 @@ export class TransitionPlanner {
     this.#parts.current.walks = walks;
   }
 
-  #keep(transition: number, { input, boardVersion }: Computing, answer: PolicyAnswer): void {
+  #keep(transition: number, { input, reportsVersion }: Computing, answer: PolicyAnswer): void {
     const { replica, wallMs } = this.#context;
     const id = `${replica.consensus.term}.${transition}`;
-    this.kept.unshift({ id, input, answer, boardVersion, atMs: wallMs });
+    this.kept.unshift({ id, input, answer, reportsVersion, atMs: wallMs });
     this.kept.length = Math.min(this.kept.length, KEPT);
   }
 
@@ -288,7 +288,7 @@ export class TransitionPlanner {
     const input = withNodesBanned(this.view(), this.#beingProbed);
     this.#heldMigrations = sentByLostNodes(replica.state).length;
     this.#isRemoving = activeRetired(replica.state, reports).size > 0;
-    this.#computing = { token: this.#emit(input), input, boardVersion: reports.version, isLookahead };
+    this.#computing = { token: this.#emit(input), input, reportsVersion: reports.version, isLookahead };
   }
 
   #emit(input: ClusterInformation): number {
