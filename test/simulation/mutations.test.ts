@@ -2,6 +2,7 @@ import { type ClusterInformation, StreamableConfiguration } from '@holdfast/mode
 import { ClusterNode, type PolicyAnswer } from '@holdfast/node';
 import { type FaultKind, type FixedDesign, runSeed, SimulatedDisk, WriteQueue } from '@holdfast/simulator';
 import { afterEach, describe, expect, it } from 'vitest';
+import { ConfigurationFacts } from '../../packages/model/src/configuration/configuration-facts.ts';
 import { TieBreak } from '../../packages/node/src/authority/tie-break.ts';
 import { RollbackDetector } from '../../packages/node/src/incarnations/rollback-detector.ts';
 import { MigrationTargets } from '../../packages/node/src/leader/ownership/migration-targets.ts';
@@ -13,7 +14,6 @@ import { FenceExecutor } from '../../packages/node/src/member/fence-executor.ts'
 import { LocalMember } from '../../packages/node/src/member/local-member.ts';
 import { MonitorScheduler } from '../../packages/node/src/member/monitor-scheduler.ts';
 import { QuorumLoss } from '../../packages/node/src/member/quorum-loss.ts';
-import { ConfigurationFacts } from '../../packages/node/src/replicated/configuration-facts.ts';
 import { ReplicatedState } from '../../packages/node/src/replicated/replicated-state.ts';
 import { StatusPublisher } from '../../packages/node/src/status/status-publisher.ts';
 import { FenceDevice } from '../../packages/simulator/src/world/fence-device.ts';

@@ -35,7 +35,6 @@ export const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
     'fencing',
     'formats',
     'model',
-    'node',
     'policy-engine',
     'ports',
     'protocol',

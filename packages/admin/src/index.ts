@@ -32,7 +32,7 @@ export { takeFlags } from './configuration/take-flags.ts';
 export { TemporaryStop } from './configuration/temporary-stop.ts';
 export { DatabaseProcedure } from './database/database-procedure.ts';
 export { readCluster } from './database/database-state.ts';
-export { formatDatabase } from './database/format-database.ts';
+export { formatDatabase } from './database/format-database-status.ts';
 export { databaseAsJson, readDatabases, withForecast, withMaintenance } from './database/read-databases.ts';
 export { reinitReplica } from './database/restart-instance.ts';
 export {

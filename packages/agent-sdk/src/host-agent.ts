@@ -45,4 +45,3 @@ export function reasonLine(
   if (reason === undefined || code === EXIT_CODE.ok) return '';
   return `${environment.OCF_EXIT_REASON_PREFIX ?? 'ocf-exit-reason:'}${reason.replaceAll('\n', ' ')}\n`;
 }
-

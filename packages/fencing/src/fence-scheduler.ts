@@ -1,11 +1,11 @@
 import type { FencingLevel } from '@holdfast/model';
 import { NEVER } from '@holdfast/ports';
 import { BackOff, type TriedOrder } from './back-off.ts';
+import type { FenceStep } from './device-actions.ts';
 import { type FenceDevice, targetCheck, targetName } from './fence-device.ts';
 import { FenceLifecycle } from './fence-machine.ts';
 import type { ProofMethod } from './fence-proof.ts';
 import { type FenceOrder, FenceRequest } from './fence-request.ts';
-import type { FenceStep } from './fence-steps.ts';
 import { type DeviceLevel, levelsFor } from './fence-topology.ts';
 import { readDelayByTarget } from './pcmk-parameters.ts';
 

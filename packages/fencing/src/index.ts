@@ -1,5 +1,6 @@
 /** @holdfast/fencing: fence devices, topology, retries and fencing confirmation. See README.md. */
 export * from './back-off.ts';
+export * from './device-actions.ts';
 export * from './fence-agent-traits.ts';
 export * from './fence-device.ts';
 export * from './fence-host.ts';
@@ -7,6 +8,5 @@ export { FenceLifecycle } from './fence-machine.ts';
 export * from './fence-proof.ts';
 export * from './fence-request.ts';
 export * from './fence-scheduler.ts';
-export * from './fence-steps.ts';
 export * from './fence-topology.ts';
 export * from './pcmk-parameters.ts';

@@ -27,6 +27,15 @@ export {
   RENAMED_OPTIONS,
 } from './configuration/cluster-options.ts';
 export * from './configuration/configuration.ts';
+export {
+  bundleOfPart,
+  ConfigurationFacts,
+  type Definition,
+  holdingSubject,
+  plainValue,
+  promotedHolding,
+  SINGLE_INSTANCE_OWNERS_LEVEL,
+} from './configuration/configuration-facts.ts';
 export * from './configuration/constraint.ts';
 export { primitivesOf } from './configuration/primitives-of.ts';
 export { removalMarkerId, removedPrimitives } from './configuration/removal-marker.ts';

@@ -10,7 +10,6 @@ export * from './io.ts';
 export { decodePeerEnvelope } from './peer-envelope.ts';
 export { emptyPolicyAnswer, failedPolicyAnswer, policyAnswer } from './policy-answer.ts';
 export type { Holder, Holding, ReleaseEvidence, ReplicatedCommand } from './replicated/command.ts';
-export { ConfigurationFacts } from './replicated/configuration-facts.ts';
 export { forcedRecovery, type RecoveryDecision } from './replicated/forced-recovery.ts';
 export { nodeAttributeChange } from './replicated/node-attribute-change.ts';
 export { STATUS_TOPIC } from './status/status-publisher.ts';

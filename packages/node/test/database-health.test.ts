@@ -7,9 +7,9 @@ import {
 } from '@holdfast/model';
 import type { ResourceReport } from '@holdfast/protocol';
 import { describe, expect, test } from 'vitest';
+import { ConfigurationFacts } from '../../model/src/configuration/configuration-facts.ts';
 import type { ReportRegistry } from '../src/leader/members/report-registry.ts';
 import type { NodeContext } from '../src/node-context.ts';
-import { ConfigurationFacts } from '../src/replicated/configuration-facts.ts';
 import { databaseHealth } from '../src/status/database-health.ts';
 
 const position = { 0: { at: 7n, branches: [{ name: '1', from: 0n }] } };

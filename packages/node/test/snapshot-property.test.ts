@@ -1,7 +1,7 @@
 import { Session } from 'node:inspector';
 import { runToCompletion } from '@holdfast/model';
 import { expect, test } from 'vitest';
-import { ConfigurationFacts } from '../src/replicated/configuration-facts.ts';
+import { ConfigurationFacts } from '../../model/src/configuration/configuration-facts.ts';
 import { ReplicatedState } from '../src/replicated/replicated-state.ts';
 import { readSnapshot } from '../src/replicated/snapshot-data.ts';
 import { rivalsOf } from '../src/replicated/start-gate.ts';

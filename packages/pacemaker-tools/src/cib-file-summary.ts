@@ -1,5 +1,4 @@
-import { parseBoolean } from '@holdfast/model';
-import { ConfigurationFacts } from '@holdfast/node';
+import { ConfigurationFacts, parseBoolean } from '@holdfast/model';
 import type { Cluster } from './cluster.ts';
 
 /** The cluster stack, DC and quorum state recorded in a CIB file. */

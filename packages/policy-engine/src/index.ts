@@ -9,8 +9,8 @@ export { type InstanceState, isPromotable, shownRole, type TicketNeed } from './
 export type { NodeModes } from './explain/node-modes.ts';
 export { summarizeResource } from './explain/resource-summary.ts';
 export { describeSource } from './explain/score-source-text.ts';
+export { manualActionAttributes } from './forced-action-parameters.ts';
 export { FencingWaits } from './graph/fencing-waits.ts';
-export { manualActionAttributes } from './manual-action-attributes.ts';
 export { type ClusterReading, readCluster } from './read-cluster.ts';
 export * from './result.ts';
 export * from './rules/index.ts';

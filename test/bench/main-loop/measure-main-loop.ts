@@ -6,9 +6,9 @@ import {
   HoldfastError,
   prepareChange,
 } from '@holdfast/model';
+import { ConfigurationFacts } from '../../../packages/model/src/configuration/configuration-facts.ts';
 import type { ReplicatedCommand } from '../../../packages/node/src/replicated/command.ts';
 import { writeInSlices } from '../../../packages/node/src/replicated/command-text.ts';
-import { ConfigurationFacts } from '../../../packages/node/src/replicated/configuration-facts.ts';
 import { ReplicatedState } from '../../../packages/node/src/replicated/replicated-state.ts';
 import { readSnapshot } from '../../../packages/node/src/replicated/snapshot-data.ts';
 import { largeChange } from './large-change.ts';

@@ -13,7 +13,7 @@ const RUNS_TWICE = /^(S1-exclusive|S2-fence-before-recover|S5-log|S6-one-leader|
 const WITNESS = 'node/src/authority/witness-protocol.ts';
 const AUTONOMY = 'node/src/authority/autonomy.ts';
 const NO_SINGLE_INSTANCES = expression(
-  'node/src/replicated/configuration-facts.ts',
+  'model/src/configuration/configuration-facts.ts',
   'Number(value) === 1',
   'false',
 );

@@ -9,7 +9,7 @@ import {
   type LocalNodeSettings,
   shortHostname,
   writeLocalConfiguration,
-} from './local-configuration.ts';
+} from './daemon-settings-file.ts';
 
 const UNIT = 'holdfastd.service';
 /** Timeout for the daemon to start. It reads its store first, which takes seconds on a slow disk. */

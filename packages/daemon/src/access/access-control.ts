@@ -9,6 +9,7 @@ import {
 import {
   type ChangeOperation,
   type Configuration,
+  ConfigurationFacts,
   changeFromJson,
   changeToJson,
   entitiesOf,
@@ -17,7 +18,7 @@ import {
   type RevisionedConfiguration,
   StreamableConfiguration,
 } from '@holdfast/model';
-import { ConfigurationFacts, nodeAttributeChange } from '@holdfast/node';
+import { nodeAttributeChange } from '@holdfast/node';
 import { type ApiRequest, type ApiResponse, PAGE_ROLES, type StatusReport } from '@holdfast/protocol';
 import type { PeerIdentity } from '../control/peer-identity.ts';
 import type { SystemUsers } from '../control/system-users.ts';

@@ -1,4 +1,5 @@
-import { ConfigurationFacts, STATUS_TOPIC } from '@holdfast/node';
+import { ConfigurationFacts } from '@holdfast/model';
+import { STATUS_TOPIC } from '@holdfast/node';
 import type { ClusterView } from '@holdfast/observe';
 import {
   AgentMeter,

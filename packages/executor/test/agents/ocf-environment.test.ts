@@ -17,7 +17,10 @@ const RUN = {
 
 test('docs/agents.md documents every environment variable that agents receive', () => {
   const guide = readFileSync(new URL('../../../../docs/agents.md', import.meta.url), 'utf8');
-  const base = baseEnvironment({ ocfRoot: '/o', runFolder: '/r', nodeBinary: '/n', commandDirectory: '/c' }, {});
+  const base = baseEnvironment(
+    { ocfRoot: '/o', runFolder: '/r', nodeBinary: '/n', commandDirectory: '/c' },
+    {},
+  );
   const names = [...Object.keys(base), ...Object.keys(ocfEnvironment(RUN)), OPERATION_MARK];
   const general = names.filter((name) => !/^OCF_RESKEY_(CRM_meta_|trace_)/.test(name));
   expect(general.filter((name) => !guide.includes(`\`${name}\``))).toEqual([]);

@@ -290,7 +290,11 @@ describe('the spawner', () => {
     const env = { PATH: '/bin:/usr/bin', HOLDFAST_OPERATION: 'm1' };
     const agent = spawn('sleep', ['30'], { detached: true, stdio: 'ignore', env });
     const ended = new Promise((resolve) => agent.once('exit', resolve));
-    const next = new SpawnerClient({ baseEnvironment: {}, logger: { log: () => undefined }, journalDirectory });
+    const next = new SpawnerClient({
+      baseEnvironment: {},
+      logger: { log: () => undefined },
+      journalDirectory,
+    });
     next.start();
     await new Promise<SpawnReport>((resolve) => next.run({ ...BASE, args: ['-c', 'exit 0'] }, resolve));
     await ended;

@@ -35,7 +35,7 @@ interface ConfiguredParameter {
 /**
  * Validates resources against their agents' metadata. Unknown parameters and operations, missing required parameters
  * and values of the wrong type are errors; timeouts below the recommendation are warnings. Metadata is often
- * incomplete, so an unlisted parameter is only a warning if the agent's script mentions it. Agents that are not in
+ * incomplete, so an unlisted parameter is only a warning if the agent's code reads it. Agents that are not in
  * `known` are skipped.
  */
 export function checkAgents(configuration: Configuration, known: KnownAgents): Finding[] {

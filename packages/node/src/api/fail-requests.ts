@@ -1,9 +1,9 @@
+import { holdingSubject } from '@holdfast/model';
 import type { ApiRequest, ApiResponse } from '@holdfast/protocol';
 import type { ReportRegistry } from '../leader/members/report-registry.ts';
 import { declarer } from '../member/declared-failure.ts';
 import { provesStopped } from '../member/operation-history.ts';
 import type { NodeContext } from '../node-context.ts';
-import { holdingSubject } from '../replicated/configuration-facts.ts';
 import { refusal } from './refusal.ts';
 
 /** A request to mark an instance on a node as failed. */

@@ -1,6 +1,5 @@
-import { EMPTY_CONFIGURATION, type Entity, HoldfastError } from '@holdfast/model';
+import { ConfigurationFacts, EMPTY_CONFIGURATION, type Entity, HoldfastError } from '@holdfast/model';
 import type { NodeContext } from '../node-context.ts';
-import { ConfigurationFacts } from '../replicated/configuration-facts.ts';
 
 /**
  * Returns an error if the operations (as JSON) enable `unsafe-recovery` in a cluster of two voters. Neither voter has

@@ -1,7 +1,6 @@
 import { canFence, type FenceDevice, readDelayByTarget } from '@holdfast/fencing';
-import { type Configuration, parseScore, type Resource } from '@holdfast/model';
+import { type Configuration, holdingSubject, parseScore, plainValue, type Resource } from '@holdfast/model';
 import type { NodeContext } from '../node-context.ts';
-import { holdingSubject, plainValue } from '../replicated/configuration-facts.ts';
 
 /** Assumed duration of fencing that has never been measured, capped by the device timeout. Milliseconds. */
 const ASSUMED_FENCING_MS = 20_000;

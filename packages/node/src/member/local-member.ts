@@ -1,12 +1,11 @@
 import type { GraphAction } from '@holdfast/model';
-import { metaValues } from '@holdfast/model';
+import { holdingSubject, metaValues, SINGLE_INSTANCE_OWNERS_LEVEL } from '@holdfast/model';
 import { type AgentResult, type FenceResult, NEVER } from '@holdfast/ports';
 import type { Barrier, Command, FenceCommand, LeaseGrant, RecordsOrder } from '@holdfast/protocol';
 import { AuthorityLease } from '../authority/authority-lease.ts';
 import { leaseBaseMs } from '../authority/lease-granter.ts';
 import { TakeoverConditions } from '../authority/takeover-conditions.ts';
 import type { NodeContext } from '../node-context.ts';
-import { holdingSubject, SINGLE_INSTANCE_OWNERS_LEVEL } from '../replicated/configuration-facts.ts';
 import type { MemberRecord } from '../replicated/member-record.ts';
 import { OutageTracker } from '../tickets/outage-tracker.ts';
 import { FenceExecutor } from './fence-executor.ts';

@@ -1,8 +1,7 @@
-import { type GraphAction, hasFailed, OCF, OP_STATUS } from '@holdfast/model';
+import { type GraphAction, hasFailed, holdingSubject, OCF, OP_STATUS } from '@holdfast/model';
 import type { AgentResult, FenceResult } from '@holdfast/ports';
 import type { Command } from '@holdfast/protocol';
 import type { Outbox } from '../outbox.ts';
-import { holdingSubject } from '../replicated/configuration-facts.ts';
 import { AgentMetadataCache } from './agent-metadata-cache.ts';
 import { ChangeLog } from './change-log.ts';
 import { CommandIntake } from './command-intake.ts';

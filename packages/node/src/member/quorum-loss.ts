@@ -1,7 +1,7 @@
+import type { ConfigurationFacts } from '@holdfast/model';
 import type { AuthorityLease } from '../authority/authority-lease.ts';
 import { majorityContactMs } from '../authority/majority-contact.ts';
 import type { NodeContext } from '../node-context.ts';
-import type { ConfigurationFacts } from '../replicated/configuration-facts.ts';
 import type { OperationExecutor } from './operation-executor.ts';
 import { stopOrDemoteTimeoutMs } from './stop-timeout.ts';
 

@@ -1,7 +1,7 @@
+import { holdingSubject } from '@holdfast/model';
 import { endingTimeoutMs } from '@holdfast/policy-engine';
 import { utcOffsetOf } from '../local-time.ts';
 import type { NodeContext } from '../node-context.ts';
-import { holdingSubject } from '../replicated/configuration-facts.ts';
 
 /** Returns the timeout that a transition would give a stop or demote of the instance, in milliseconds. */
 export function stopOrDemoteTimeoutMs(

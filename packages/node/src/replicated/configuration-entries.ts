@@ -1,9 +1,14 @@
-import { applyChange, type Configuration, changeFromJson, HoldfastError } from '@holdfast/model';
+import {
+  applyChange,
+  type Configuration,
+  ConfigurationFacts,
+  changeFromJson,
+  HoldfastError,
+} from '@holdfast/model';
 import { assert } from '@holdfast/ports';
 import type { AppliedChange, PreparedChange } from './apply-queue.ts';
 import type { CommandOutcome, ReplicatedCommand } from './command.ts';
 import { failed } from './command-outcome.ts';
-import { ConfigurationFacts } from './configuration-facts.ts';
 import { formerlyAnonymous, newlyExclusive } from './newly-exclusive.ts';
 import type { ReplicatedState } from './replicated-state.ts';
 

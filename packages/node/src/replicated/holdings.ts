@@ -1,6 +1,5 @@
+import { bundleOfPart, type Definition, holdingSubject } from '@holdfast/model';
 import type { Holder, Holding } from './command.ts';
-import { holdingSubject } from './configuration-facts.ts';
-import { bundleOfPart, type Definition } from './configuration-facts.ts';
 
 /** The ownership records: the node incarnations that may be running each exclusive instance (S2). */
 export class Holdings {

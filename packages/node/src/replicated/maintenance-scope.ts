@@ -1,7 +1,7 @@
 import type { ClusterInformation, NodeState, Resource } from '@holdfast/model';
+import { holdingSubject } from '@holdfast/model';
 import { unpackCluster } from '@holdfast/policy-engine';
 import { NEVER } from '@holdfast/ports';
-import { holdingSubject } from './configuration-facts.ts';
 import type { ReplicatedState } from './replicated-state.ts';
 
 type State = Pick<ReplicatedState, 'configuration' | 'members' | 'attributes'>;

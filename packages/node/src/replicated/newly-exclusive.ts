@@ -1,5 +1,5 @@
 import type { Configuration, Resource } from '@holdfast/model';
-import { ConfigurationFacts, SINGLE_INSTANCE_OWNERS_LEVEL } from './configuration-facts.ts';
+import { ConfigurationFacts, SINGLE_INSTANCE_OWNERS_LEVEL } from '@holdfast/model';
 
 /**
  * Returns the instances and promoted roles that are exclusive in `after` but had no ownership records under `before`:

@@ -13,6 +13,7 @@ import {
   voter,
 } from '@holdfast/consensus';
 import {
+  ConfigurationFacts,
   HoldfastError,
   isPrivateAttribute,
   type RevisionedConfiguration,
@@ -25,7 +26,6 @@ import type { Outbox } from '../outbox.ts';
 import { ApplyQueue, type PreparedChange } from './apply-queue.ts';
 import type { CommandOutcome, ReplicatedCommand } from './command.ts';
 import { commandText } from './command-text.ts';
-import { ConfigurationFacts } from './configuration-facts.ts';
 import { type Decided, isDeferrable, ProposalQueue } from './proposal-queue.ts';
 import { ReplicatedState } from './replicated-state.ts';
 import { type ReadSnapshot, readSnapshot } from './snapshot-data.ts';

@@ -1,10 +1,10 @@
 import type { Configuration } from '@holdfast/model';
+import { bundleOfPart, type Definition } from '@holdfast/model';
 import type { Holding } from './command.ts';
 import type { Holdings } from './holdings.ts';
 import type { MemberRecord } from './member-record.ts';
 import { entriesOf, narrowed, type Retired, type Retirement, retire } from './retirement.ts';
 import { definitionsOf, serviceKeys } from './service-identity.ts';
-import { bundleOfPart, type Definition } from './configuration-facts.ts';
 
 /**
  * Limits on the retained definitions that have no owner. They are kept because anonymous clone instances have no

@@ -1,7 +1,6 @@
-import type { Configuration, OrderConstraint, Resource } from '@holdfast/model';
+import type { Configuration, Definition, OrderConstraint, Resource } from '@holdfast/model';
 import type { Holding } from './command.ts';
 import { definitionsOf, enabledDefinitions, serviceKeys } from './service-identity.ts';
-import { type Definition } from './configuration-facts.ts';
 
 /**
  * The definitions that one configuration change removed, with the parts of the previous configuration that are needed

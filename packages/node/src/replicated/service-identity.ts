@@ -1,3 +1,4 @@
+import type { Definition } from '@holdfast/model';
 import {
   type Bundle,
   type Configuration,
@@ -5,7 +6,6 @@ import {
   primitivesOf,
   type Resource,
 } from '@holdfast/model';
-import type { Definition } from './configuration-facts.ts';
 
 /** Returns the primitives and bundles of a resource, including the resource itself. */
 export function definitionsOf(resource: Resource): readonly Definition[] {

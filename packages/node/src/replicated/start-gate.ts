@@ -1,5 +1,5 @@
+import { type ConfigurationFacts, holdingSubject } from '@holdfast/model';
 import type { Holding } from './command.ts';
-import { type ConfigurationFacts, holdingSubject } from './configuration-facts.ts';
 import type { ReplicatedState } from './replicated-state.ts';
 import { mayBeRenamedTo } from './retirement.ts';
 

@@ -1,7 +1,6 @@
-import { parseScore } from '@holdfast/model';
+import { parseScore, plainValue } from '@holdfast/model';
 import type { InstanceState } from '@holdfast/policy-engine';
 import { type StatusWarning, statusWarning } from '@holdfast/protocol';
-import { plainValue } from '../replicated/configuration-facts.ts';
 import type { InstancesByResource } from './resource-state-cache.ts';
 import type { StatusView } from './status-view.ts';
 

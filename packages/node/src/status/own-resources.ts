@@ -1,4 +1,5 @@
 import type { ClusterInformation } from '@holdfast/model';
+import { holdingSubject } from '@holdfast/model';
 import { computeTransition, readCluster } from '@holdfast/policy-engine';
 import type { ResourceReport } from '@holdfast/protocol';
 import { fenceBans } from '../fence-bans.ts';
@@ -7,7 +8,6 @@ import type { FenceBans } from '../leader/fencing/fence-hosts.ts';
 import { ReportRegistry } from '../leader/members/report-registry.ts';
 import { utcOffsetOf } from '../local-time.ts';
 import type { OperationExecutor } from '../member/operation-executor.ts';
-import { holdingSubject } from '../replicated/configuration-facts.ts';
 import { reportResources } from './resource-reports.ts';
 import { byResource, partOf } from './resource-state-cache.ts';
 import type { StatusView } from './status-view.ts';

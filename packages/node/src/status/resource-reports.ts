@@ -1,4 +1,5 @@
 import type { GraphAction } from '@holdfast/model';
+import { holdingSubject } from '@holdfast/model';
 import { type InstanceState, summarizeResource } from '@holdfast/policy-engine';
 import type { LostService, ResourceReport } from '@holdfast/protocol';
 import { executingNode } from '@holdfast/transition';
@@ -9,7 +10,6 @@ import { whyUnusable } from '../leader/engine-input/never-ran.ts';
 import { blockedByFormerNames } from '../leader/engine-input/unattended-instances.ts';
 import { inertPrimitives } from '../leader/engine-input/without-unsupported.ts';
 import type { PlannedRetry } from '../leader/transitions/start-retries.ts';
-import { holdingSubject } from '../replicated/configuration-facts.ts';
 import type { ReplicatedState } from '../replicated/replicated-state.ts';
 import type { LeaderView } from './leader-view.ts';
 import type { InstancesByResource } from './resource-state-cache.ts';

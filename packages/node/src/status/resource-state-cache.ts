@@ -1,5 +1,5 @@
 import type { ClusterInformation } from '@holdfast/model';
-import { primitivesOf } from '@holdfast/model';
+import { holdingSubject, primitivesOf } from '@holdfast/model';
 import {
   type ClusterReading,
   type InstanceState,
@@ -8,7 +8,6 @@ import {
 } from '@holdfast/policy-engine';
 import type { ReportRegistry } from '../leader/members/report-registry.ts';
 import type { KeptTransition, TransitionPlanner } from '../leader/transitions/transition-planner.ts';
-import { holdingSubject } from '../replicated/configuration-facts.ts';
 import type { StatusView } from './status-view.ts';
 
 /** Up to this many primitives, all are read for each report. Above it, only changes since the last transition are. */

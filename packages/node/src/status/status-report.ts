@@ -1,5 +1,5 @@
 import { isMajority, majorityWeight, totalWeight, weightOf } from '@holdfast/consensus';
-import { findSharedAddresses, findUnsupported, isTrue } from '@holdfast/model';
+import { findSharedAddresses, findUnsupported, isTrue, plainValue } from '@holdfast/model';
 import type { NodeModes } from '@holdfast/policy-engine';
 import {
   type NodeReport,
@@ -11,7 +11,6 @@ import {
 import { neverJoined } from '../leader/engine-input/cluster-view.ts';
 import { FeatureLevels } from '../leader/members/feature-levels.ts';
 import { RUNNING_TWICE } from '../leader/ownership/discovered-instances.ts';
-import { plainValue } from '../replicated/configuration-facts.ts';
 import { ticketReports, ticketWarnings, withAwaitedTicket } from '../tickets/ticket-reports.ts';
 import { databaseHealth, withDatabaseLosses, withMissingPrimary } from './database-health.ts';
 import { failureReports } from './failure-reports.ts';

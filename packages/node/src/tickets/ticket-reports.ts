@@ -1,4 +1,4 @@
-import { isTrue, type TicketLapse, ticketExpiryMs, ticketLapse } from '@holdfast/model';
+import { holdingSubject, isTrue, type TicketLapse, ticketExpiryMs, ticketLapse } from '@holdfast/model';
 import type { InstanceState } from '@holdfast/policy-engine';
 import {
   type ResourceReport,
@@ -7,7 +7,6 @@ import {
   type TicketReport,
 } from '@holdfast/protocol';
 import type { PolicyAnswer } from '../io.ts';
-import { holdingSubject } from '../replicated/configuration-facts.ts';
 import type { ReplicatedState } from '../replicated/replicated-state.ts';
 import type { InstancesByResource } from '../status/resource-state-cache.ts';
 

@@ -1,4 +1,4 @@
-import { ConfigurationFacts } from '@holdfast/node';
+import { ConfigurationFacts } from '@holdfast/model';
 import type { Cluster } from '@holdfast/pacemaker-tools';
 import type { AgentRunner, Store } from '@holdfast/ports';
 import { type StatusWarning, statusWarning } from '@holdfast/protocol';

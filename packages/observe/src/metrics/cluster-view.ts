@@ -1,4 +1,4 @@
-import type { ConfigurationFacts } from '@holdfast/node';
+import type { ConfigurationFacts } from '@holdfast/model';
 import type { Cluster } from '@holdfast/pacemaker-tools';
 import type { LinkState } from '@holdfast/ports';
 import type { StatusReport } from '@holdfast/protocol';

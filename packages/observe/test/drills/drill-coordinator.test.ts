@@ -58,7 +58,9 @@ test('a drill query reports promptly that the node running the drill is unrespon
   const { coordinator, timeoutsMs } = coordinatorFor(cluster);
   const record = { ...wish, id: 'web-move-1', by, runner: 'n2', homes: [] } as unknown as DrillRecord;
   await new DrillActions(cluster, by).edit((now) => withRunning(now, record));
-  expect((await coordinator.report()).running?.phase).toBe('n2 does not answer: another member will put all back');
+  expect((await coordinator.report()).running?.phase).toBe(
+    'n2 does not answer: another member will put all back',
+  );
   // The timeout must be well below the ten seconds that clients wait.
   expect(timeoutsMs[0]).toBeLessThan(5_000);
 });

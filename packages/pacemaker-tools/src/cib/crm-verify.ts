@@ -1,12 +1,12 @@
 import { formatCib, formatXml, isXml, readConfiguration, readXml } from '@holdfast/formats';
 import {
   type Configuration,
+  ConfigurationFacts,
   HoldfastError,
   LIMITS,
   primitivesOf,
   validateConfiguration,
 } from '@holdfast/model';
-import { ConfigurationFacts } from '@holdfast/node';
 import type { Cluster } from '../cluster.ts';
 import { type CommandCall, CommandFailure, EXIT, inputOf, type ToolResult } from '../command-call.ts';
 import { type GivenOptions, lastOf, type OptionRule, readOptions } from '../read-options.ts';

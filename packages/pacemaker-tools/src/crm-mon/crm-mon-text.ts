@@ -1,5 +1,4 @@
-import { primitivesOf, type Resource } from '@holdfast/model';
-import { ConfigurationFacts } from '@holdfast/node';
+import { ConfigurationFacts, primitivesOf, type Resource } from '@holdfast/model';
 import { type ResourceInstance, unpackCluster } from '@holdfast/policy-engine';
 import type { StatusReport } from '@holdfast/protocol';
 import {

@@ -1,7 +1,6 @@
 import { setTimeout } from 'node:timers/promises';
 import { type XmlOutput, xml } from '@holdfast/formats';
-import { type ClusterInformation, isTrue } from '@holdfast/model';
-import { ConfigurationFacts } from '@holdfast/node';
+import { type ClusterInformation, ConfigurationFacts, isTrue } from '@holdfast/model';
 import { type ClusterState, type NodeInstance, unpackCluster } from '@holdfast/policy-engine';
 import type { FenceReport, PreviewAnswer, StatusReport } from '@holdfast/protocol';
 import { statusXml } from '@holdfast/simulate';

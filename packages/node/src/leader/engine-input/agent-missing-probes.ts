@@ -1,6 +1,5 @@
-import { OCF, OP_STATUS, type OperationRecord, type ResourceHistory } from '@holdfast/model';
+import { holdingSubject, OCF, OP_STATUS, type OperationRecord, type ResourceHistory } from '@holdfast/model';
 import { isNotInstalled } from '../../member/operation-history.ts';
-import { holdingSubject } from '../../replicated/configuration-facts.ts';
 import type { ReplicatedState } from '../../replicated/replicated-state.ts';
 import type { ReportedState } from '../members/report-registry.ts';
 

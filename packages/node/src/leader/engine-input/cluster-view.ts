@@ -1,8 +1,11 @@
+import type { Definition } from '@holdfast/model';
 import {
   type AttributeBlock,
   type ClusterInformation,
   type Configuration,
+  type ConfigurationFacts,
   type ConfiguredNode,
+  holdingSubject,
   isPoolState,
   isPrivateAttribute,
   isReinitRequest,
@@ -11,10 +14,8 @@ import {
   type Primitive,
   type ResourceHistory,
 } from '@holdfast/model';
-import { type ConfigurationFacts, holdingSubject } from '../../replicated/configuration-facts.ts';
 import type { MemberRecord } from '../../replicated/member-record.ts';
 import type { ReplicatedState } from '../../replicated/replicated-state.ts';
-import type { Definition } from '../../replicated/configuration-facts.ts';
 import type { ReportedState, ReportRegistry } from '../members/report-registry.ts';
 import { withAgentMissingFailures } from './agent-missing-probes.ts';
 import { sentByLostNodes } from './interrupted-migrations.ts';

@@ -1,6 +1,12 @@
-import { hasFailed, OCF, OP_STATUS, type OperationRecord, type ResourceHistory } from '@holdfast/model';
+import {
+  hasFailed,
+  holdingSubject,
+  OCF,
+  OP_STATUS,
+  type OperationRecord,
+  type ResourceHistory,
+} from '@holdfast/model';
 import { newestRecord } from '../../member/operation-history.ts';
-import { holdingSubject } from '../../replicated/configuration-facts.ts';
 import type { MemberRecord } from '../../replicated/member-record.ts';
 import type { ReplicatedState } from '../../replicated/replicated-state.ts';
 import type { ReportedState } from '../members/report-registry.ts';

@@ -2,13 +2,13 @@ import {
   type AttributeBlock,
   type Configuration,
   type Constraint,
+  holdingSubject,
   type OrderConstraint,
   type Primitive,
   type Resource,
   removalMarkerId,
 } from '@holdfast/model';
 import { provesStopped } from '../../member/operation-history.ts';
-import { holdingSubject } from '../../replicated/configuration-facts.ts';
 import type { MemberRecord } from '../../replicated/member-record.ts';
 import type { ReplicatedState } from '../../replicated/replicated-state.ts';
 import { idsOf, namesIn, type Retired, type Retirement, wasPeer } from '../../replicated/retirement.ts';

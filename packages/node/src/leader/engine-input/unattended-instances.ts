@@ -1,15 +1,19 @@
-import { OCF, OP_STATUS, type OperationRecord, type Primitive, type ResourceHistory } from '@holdfast/model';
-import type { Holding } from '../../replicated/command.ts';
 import {
+  bundleOfPart,
   type ConfigurationFacts,
   holdingSubject,
+  OCF,
+  OP_STATUS,
+  type OperationRecord,
+  type Primitive,
   promotedHolding,
-} from '../../replicated/configuration-facts.ts';
+  type ResourceHistory,
+} from '@holdfast/model';
+import type { Holding } from '../../replicated/command.ts';
 import type { MemberRecord } from '../../replicated/member-record.ts';
 import type { ReplicatedState } from '../../replicated/replicated-state.ts';
 import { type Retirement, wasPeer } from '../../replicated/retirement.ts';
 import { serviceKeys } from '../../replicated/service-identity.ts';
-import { bundleOfPart } from '../../replicated/configuration-facts.ts';
 import { withFailedMigration } from './interrupted-migrations.ts';
 
 type OwnedState = Pick<ReplicatedState, 'holders' | 'holdings' | 'members' | 'retired'>;

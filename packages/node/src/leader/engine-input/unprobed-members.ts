@@ -1,7 +1,7 @@
 import type { ActionGraph, ClusterInformation, Constraint, GraphAction } from '@holdfast/model';
+import { holdingSubject } from '@holdfast/model';
 import { executingNode, isProbe } from '@holdfast/transition';
 import type { NodeContext } from '../../node-context.ts';
-import { holdingSubject } from '../../replicated/configuration-facts.ts';
 import type { ReportRegistry } from '../members/report-registry.ts';
 import type { TrackedInstances } from './tracked-instances.ts';
 

@@ -6,11 +6,10 @@ import {
   FenceScheduler,
   fenceDevices,
 } from '@holdfast/fencing';
-import { type Configuration, optionValue } from '@holdfast/model';
+import { type Configuration, ConfigurationFacts, holdingSubject, optionValue } from '@holdfast/model';
 import type { FenceReport, FencingNote } from '@holdfast/protocol';
 import type { NodeContext } from '../../node-context.ts';
 import type { ReplicatedCommand } from '../../replicated/command.ts';
-import { ConfigurationFacts, holdingSubject } from '../../replicated/configuration-facts.ts';
 import { mayCheckDevices } from './device-check-request.ts';
 import { behindFabric } from './fabric-scope.ts';
 import { FenceCommands } from './fence-commands.ts';

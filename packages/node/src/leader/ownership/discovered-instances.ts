@@ -1,9 +1,9 @@
 import type { ResourceHistory } from '@holdfast/model';
+import { holdingSubject } from '@holdfast/model';
 import { FEATURE_LEVEL } from '@holdfast/protocol';
 import { isFailedProbe, isFoundPromoted } from '../../member/operation-history.ts';
 import type { NodeContext } from '../../node-context.ts';
 import type { Holder, Holding } from '../../replicated/command.ts';
-import { holdingSubject } from '../../replicated/configuration-facts.ts';
 import { newlyExclusive } from '../../replicated/newly-exclusive.ts';
 import { neverRan } from '../engine-input/never-ran.ts';
 import type { ReportedState, ReportRegistry } from '../members/report-registry.ts';

@@ -1,4 +1,5 @@
 import type { ResourceHistory } from '@holdfast/model';
+import { holdingSubject, promotedHolding } from '@holdfast/model';
 import {
   isFoundPromoted,
   isNotInstalled,
@@ -6,7 +7,6 @@ import {
   provesStopped,
 } from '../../member/operation-history.ts';
 import type { NodeContext } from '../../node-context.ts';
-import { holdingSubject, promotedHolding } from '../../replicated/configuration-facts.ts';
 import type { MemberRecord } from '../../replicated/member-record.ts';
 import { neverRan } from '../engine-input/never-ran.ts';
 import type { ReportRegistry } from '../members/report-registry.ts';

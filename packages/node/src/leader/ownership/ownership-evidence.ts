@@ -1,6 +1,6 @@
 import type { ResourceHistory } from '@holdfast/model';
+import { holdingSubject } from '@holdfast/model';
 import { isNotInstalled, provesNotPromoted, provesStopped } from '../../member/operation-history.ts';
-import { holdingSubject } from '../../replicated/configuration-facts.ts';
 import type { ReportedState } from '../members/report-registry.ts';
 
 /**

@@ -1,7 +1,7 @@
 import type { GraphAction, ResourceHistory } from '@holdfast/model';
+import { holdingSubject } from '@holdfast/model';
 import type { NodeContext } from '../../node-context.ts';
 import type { Holding, ReplicatedCommand } from '../../replicated/command.ts';
-import { holdingSubject } from '../../replicated/configuration-facts.ts';
 import type { MemberRecord } from '../../replicated/member-record.ts';
 import { mayBeRenamedTo } from '../../replicated/retirement.ts';
 import { rivalsOf } from '../../replicated/start-gate.ts';

@@ -2,11 +2,11 @@ import {
   type ActionGraph,
   type Configuration,
   type GraphAction,
+  holdingSubject,
   primitivesOf,
   type Resource,
 } from '@holdfast/model';
 import { executingNode } from '@holdfast/transition';
-import { holdingSubject } from '../../replicated/configuration-facts.ts';
 
 /** Operations that activate an instance. None may run on a node until all its probes are recorded (rule 6). */
 const STARTING: ReadonlySet<string> = new Set(['start', 'promote', 'migrate_to', 'migrate_from']);

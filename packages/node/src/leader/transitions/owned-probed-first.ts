@@ -1,6 +1,6 @@
 import type { ActionGraph, Configuration } from '@holdfast/model';
+import { holdingSubject } from '@holdfast/model';
 import { executingNode, isProbe } from '@holdfast/transition';
-import { holdingSubject } from '../../replicated/configuration-facts.ts';
 import type { Holdings } from '../../replicated/holdings.ts';
 import { ResourceFamilies } from './independent-part.ts';
 import { dependsOn } from './renamed-probed-last.ts';

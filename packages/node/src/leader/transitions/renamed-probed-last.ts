@@ -1,6 +1,6 @@
 import type { ActionGraph, Synapse } from '@holdfast/model';
+import { type ConfigurationFacts, holdingSubject } from '@holdfast/model';
 import { executingNode, isProbe } from '@holdfast/transition';
-import { type ConfigurationFacts, holdingSubject } from '../../replicated/configuration-facts.ts';
 import type { RetiredResources } from '../../replicated/retired-resources.ts';
 import { mayBeRenamedTo } from '../../replicated/retirement.ts';
 

@@ -1,7 +1,6 @@
-import { OP_STATUS, type ResourceHistory } from '@holdfast/model';
+import { holdingSubject, OP_STATUS, type ResourceHistory } from '@holdfast/model';
 import { provesStopped } from '../../member/operation-history.ts';
 import type { NodeContext } from '../../node-context.ts';
-import { holdingSubject } from '../../replicated/configuration-facts.ts';
 import type { ReportRegistry } from '../members/report-registry.ts';
 
 /** Selects the failures to clear. */

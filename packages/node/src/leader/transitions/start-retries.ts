@@ -1,8 +1,7 @@
-import { type ClusterInformation, metaValues, parseDurationMs } from '@holdfast/model';
+import { type ClusterInformation, holdingSubject, metaValues, parseDurationMs } from '@holdfast/model';
 import { NEVER } from '@holdfast/ports';
 import type { PolicyAnswer } from '../../io.ts';
 import type { NodeContext } from '../../node-context.ts';
-import { holdingSubject } from '../../replicated/configuration-facts.ts';
 import { clearFailures } from './resource-cleanup.ts';
 import { afterCleanup, disruptedBy, nodesToClear, startsOn } from './retry-simulation.ts';
 

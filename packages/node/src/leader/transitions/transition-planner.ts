@@ -1,8 +1,8 @@
 import type { ActionGraph, ClusterInformation, GraphAction, RevisionedConfiguration } from '@holdfast/model';
+import { ConfigurationFacts } from '@holdfast/model';
 import type { PolicyAnswer } from '../../io.ts';
 import { utcOffsetOf } from '../../local-time.ts';
 import type { NodeContext } from '../../node-context.ts';
-import { ConfigurationFacts } from '../../replicated/configuration-facts.ts';
 import type { ReplicatedState } from '../../replicated/replicated-state.ts';
 import { clusterView } from '../engine-input/cluster-view.ts';
 import { FailedProbes } from '../engine-input/failed-probes.ts';

@@ -1,19 +1,9 @@
-import {
-  type AttributeBlock,
-  type BlockById,
-  type Bundle,
-  type Clone,
-  type Configuration,
-  RENAMED_OPTIONS,
-  type OptionName,
-  type OptionValue,
-  optionValue,
-  type Primitive,
-  parseBoolean,
-  type Resource,
-  resourceBlocks,
-  unconditionalBlocks,
-} from '@holdfast/model';
+import { parseBoolean } from '../values/boolean.ts';
+import type { AttributeBlock } from './attributes.ts';
+import { type OptionName, type OptionValue, optionValue, RENAMED_OPTIONS } from './cluster-options.ts';
+import type { Configuration } from './configuration.ts';
+import type { Bundle, Clone, Primitive, Resource } from './resource.ts';
+import { type BlockById, resourceBlocks, unconditionalBlocks } from './unconditional-blocks.ts';
 
 /** A resource that a node can own: a primitive, or a bundle with its containers and virtual IPs. */
 export type Definition = Primitive | Bundle;
