@@ -23,11 +23,11 @@ const skipped = isMissing(
 );
 describe.skipIf(skipped)('HAProxy accepts the generated configuration', () => {
   test.each<[string, Partial<DesiredService>]>([
-    ['connections in turn', {}],
-    ['fewest connections on several ports', { method: 'least-connections', ports: [80, 443] }],
-    ['by source', { method: 'source-hash', resting: [] }],
-    ['clients remembered', { stickyMs: 60_000 }],
-    ['requests with a cookie', { mode: 'http', cookie: 'SERVER', pool: 'web:pool "1"' }],
+    ['round robin', {}],
+    ['least connections on several ports', { method: 'least-connections', ports: [80, 443] }],
+    ['source hash', { method: 'source-hash', resting: [] }],
+    ['sticky clients', { stickyMs: 60_000 }],
+    ['HTTP mode with a cookie', { mode: 'http', cookie: 'SERVER', pool: 'web:pool "1"' }],
     ['IPv6', { ...six, stickyMs: 1000, resting: [] }],
     ['no server', { shares: [], resting: [] }],
   ])('%s', (_, more) => {

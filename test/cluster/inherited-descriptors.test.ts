@@ -109,8 +109,8 @@ async function startAsUnit(settings: Settings): Promise<StartedNode> {
 }
 
 describe.each([
-  { as: 'by hand', start: startByHand, runs: true, sleeps: 0 },
-  { as: 'as the unit does', start: startAsUnit, runs: CAN_RUN_AS_UNIT, sleeps: 2 },
+  { as: 'manually', start: startByHand, runs: true, sleeps: 0 },
+  { as: 'like the systemd unit', start: startAsUnit, runs: CAN_RUN_AS_UNIT, sleeps: 2 },
 ])(
   'the children of a daemon started $as inherit only stdin, stdout and stderr',
   ({ start, runs, sleeps }) => {

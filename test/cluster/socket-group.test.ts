@@ -12,8 +12,8 @@ describe.runIf(CAN_RUN_AS_UNIT)("the operators' Unix group", () => {
   });
 
   test.each([
-    ['the unit', undefined],
-    ['a unit of before, with Group=haclient,', 'haclient'],
+    ['the current unit', undefined],
+    ['an older unit that sets Group=haclient', 'haclient'],
   ])(
     'with %s owns the control socket and is not inherited by services',
     async (_, group) => {

@@ -23,7 +23,7 @@ function primariesOf({ world }: Scenario): string[] {
 describe('a database in a cluster without quorum', () => {
   it.each([
     ['no daemon runs', 0],
-    ['its own daemon alone runs', 1],
+    ['only its own daemon runs', 1],
   ])('keeps running while %s, and is not disturbed afterwards', { timeout: 120_000 }, (_, left) => {
     for (const seed of SEEDS) {
       const run = cluster(seed);

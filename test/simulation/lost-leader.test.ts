@@ -5,11 +5,11 @@ const SEEDS = Array.from({ length: 15 }, (_, at) => at + 1);
 
 /** Detection takes 1000 ms; see docs/operations.md for the formula. */
 const CASES: readonly (readonly [string, ElectionConditions, number])[] = [
-  ['in peace', {}, 1100],
+  ['without other faults', {}, 1100],
   ['with a quarter of the messages lost', { loss: 0.25 }, 2000],
   ['with disks that take 200 ms', { diskMs: 200 }, 3500],
   [
-    'with members that get half of the processor, on lossy links',
+    'with nodes that get half of the CPU time, on lossy links',
     { loss: 0.1, starveMs: 50, diskMs: 30 },
     2000,
   ],

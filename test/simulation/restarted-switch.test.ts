@@ -8,22 +8,22 @@ const pair = { shape: 'pair' } as const;
 
 /** The first two nodes that reconnect must not fence the node whose port comes back last. */
 const RESTARTS: readonly (readonly [string, SwitchRestart])[] = [
-  ['three members', { design: three, darkMs: 10_000, backMs: [0, 400, 3000] }],
-  ['three, after a short time', { design: three, darkMs: 1500, backMs: [3000, 0, 200] }],
+  ['three nodes', { design: three, darkMs: 10_000, backMs: [0, 400, 3000] }],
+  ['three nodes, short outage', { design: three, darkMs: 1500, backMs: [3000, 0, 200] }],
   // A leader that is about to step down must not log the others as lost, since it may be reelected.
-  ['three members, again and again', { design: three, darkMs: 5000, backMs: [1500, 0, 400], times: 4 }],
-  ['two and a witness', { design: witness, darkMs: 10_000, backMs: [3000, 0, 200] }],
+  ['three nodes, repeated restarts', { design: three, darkMs: 5000, backMs: [1500, 0, 400], times: 4 }],
+  ['two nodes and a witness', { design: witness, darkMs: 10_000, backMs: [3000, 0, 200] }],
   [
-    'two and a witness, with power control',
+    'two nodes and a witness, with a fence device',
     { design: witness, darkMs: 8000, backMs: [0, 3000, 900], powerMs: 0 },
   ],
-  ['five members', { design: five, darkMs: 10_000, backMs: [2900, 0, 300, 900, 2000] }],
+  ['five nodes', { design: five, darkMs: 10_000, backMs: [2900, 0, 300, 900, 2000] }],
   // The nodes need leases before their links have proved stable, or they would stop feeding their watchdogs.
   [
-    'three members with watchdogs alone',
+    'three nodes with only watchdogs',
     { design: three, darkMs: 3000, backMs: [700, 0, 1400], watchdogMs: 10_000 },
   ],
-  ['two members, with power control', { design: pair, darkMs: 10_000, backMs: [100, 3000], powerMs: 0 }],
+  ['two nodes with a fence device', { design: pair, darkMs: 10_000, backMs: [100, 3000], powerMs: 0 }],
 ];
 
 describe('a switch restarts, and its ports come back one at a time', () => {

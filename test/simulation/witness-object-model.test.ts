@@ -17,7 +17,7 @@ describe('every interleaving of two claims on a witness object', () => {
   it.each([
     ['without markers if objects are deleted', { markers: false, deletes: true }],
     ['without markers if a create is not atomic', { markers: false, atomic: false }],
-    ['if the store goes back to a backup, which docs/safety.md assumes it does not', { restores: true }],
+    ['if the object store is restored from a backup, which docs/safety.md rules out', { restores: true }],
   ])('has two winners %s', (_, changes) => {
     expect(searchWitnessModel({ ...SOUND, ...changes }).splitBrain).toBeDefined();
   });

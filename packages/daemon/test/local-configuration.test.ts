@@ -69,7 +69,7 @@ describe('local configuration', () => {
       /at least 3 times/,
     ],
     [
-      'a socket path the system cannot take',
+      'a socket path that is too long',
       `{"name":"a","links":["1.1.1.1"],"socket":"/${'x'.repeat(110)}"}`,
       /longer than 107 bytes/,
     ],

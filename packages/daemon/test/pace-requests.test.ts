@@ -67,7 +67,7 @@ async function listenOnSocket(options: Partial<ControlServerOptions> = {}): Prom
 
 test.each([
   ['the metrics port', () => listenOnTcp(MetricsListener)],
-  ['the port for balancers', () => listenOnTcp(BalancerListener)],
+  ['the load balancer port', () => listenOnTcp(BalancerListener)],
   ['the control socket', () => listenOnSocket()],
 ])('%s serves all pipelined requests, a few in each turn of the event loop', async (_name, listen) => {
   const address = await listen();

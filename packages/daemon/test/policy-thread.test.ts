@@ -67,7 +67,7 @@ test('the thread of a large cluster gets a larger young generation', async () =>
 
 test.each([
   ['throws', 'crash', /out of order/],
-  ['ends', 'leave', /ended with code 3/],
+  ['exits', 'leave', /ended with code 3/],
   ['takes too long', 'hang', /no result within 5000 ms/],
   ['needs too much memory', 'grow', /memory limit/],
 ])(

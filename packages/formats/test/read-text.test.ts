@@ -32,13 +32,13 @@ describe('file encodings and line endings', () => {
   test.each([
     ['UTF-8', bytes(text)],
     ['with a byte-order mark', bytes(`\uFEFF${text}`)],
-    ['line ends of Windows', bytes(text.replaceAll('\n', '\r\n'))],
-    ['line ends of old Macs', bytes(text.replaceAll('\n', '\r'))],
-    ['UTF-16, little end first', bytes(`\uFEFF${text}`, 'utf16le')],
-    ['UTF-16, big end first', Buffer.from(bytes(`\uFEFF${text}`, 'utf16le')).swap16()],
-    ['UTF-16 without a mark', bytes(text, 'utf16le')],
-    ['colours of a terminal', bytes(text.replace('params', '\u001b[32mparams\u001b[0m'))],
-    ['non-breaking blanks', bytes(text.replace('params ', 'params\u00A0'))],
+    ['Windows line endings', bytes(text.replaceAll('\n', '\r\n'))],
+    ['classic Mac line endings', bytes(text.replaceAll('\n', '\r'))],
+    ['UTF-16, little-endian', bytes(`\uFEFF${text}`, 'utf16le')],
+    ['UTF-16, big-endian', Buffer.from(bytes(`\uFEFF${text}`, 'utf16le')).swap16()],
+    ['UTF-16 without a byte-order mark', bytes(text, 'utf16le')],
+    ['terminal colour codes', bytes(text.replace('params', '\u001b[32mparams\u001b[0m'))],
+    ['non-breaking spaces', bytes(text.replace('params ', 'params\u00A0'))],
   ])('%s', (_, saved) => {
     expect(shown(readConfiguration(decodeText(saved)))).toEqual(same);
   });

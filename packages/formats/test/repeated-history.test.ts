@@ -12,12 +12,12 @@ const OTHER = PROBE.replaceAll('web', 'db');
 
 /** Variants of one resource's operation history on a node, keyed by test name. */
 const VARIANTS: Readonly<Record<string, string>> = {
-  'the same': PROBE,
+  'an identical history': PROBE,
   'another node and call': PROBE.replace('"n1"', '"node-two"').replace('"5"', '"123"'),
   'an entity': PROBE.replace('"n1"', '"a &amp; b"'),
-  'letters beyond ASCII': PROBE.replace('"n1"', '"größe"'),
+  'non-ASCII letters': PROBE.replace('"n1"', '"größe"'),
   'an empty value': PROBE.replace('"n1"', '""'),
-  'a number that is none': PROBE.replace('"12"', '"soon"').replace('"5"', '"later"'),
+  'an invalid number': PROBE.replace('"12"', '"soon"').replace('"5"', '"later"'),
   'another attribute without a field': PROBE.replace('"probe"', '"update"').replace('"n1"', '"n2"'),
   'another operation': PROBE.replace('"monitor"', '"start"').replace('"7"', '"0"'),
   'another interval': PROBE.replace('interval="0"', 'interval="10000"'),

@@ -44,7 +44,7 @@ describe('the replication record of a database', () => {
   test.each([
     ['another data directory', [database('new', '/srv/other')]],
     ['another agent', [{ ...database('new'), type: 'mariadb' }]],
-    ['the old one beside it', [database('old'), database('new')]],
+    ['the old resource still alongside it', [database('old'), database('new')]],
   ])('is not renamed if the new resource has %s', (_, resources) => {
     expect(withRecordsRenamed(before, configuration(resources, options)).options).toBe(options);
   });

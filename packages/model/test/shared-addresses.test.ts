@@ -15,8 +15,8 @@ const A = address('a', '10.0.0.5');
 const BOTH = 'a and b have the same address, 10.0.0.5: only one of them can use it';
 
 test.each([
-  ['the same text', [A, address('b', '10.0.0.5')]],
-  ['with the length of the network', [A, address('b', '10.0.0.5/24')]],
+  ['identical strings', [A, address('b', '10.0.0.5')]],
+  ['with a prefix length', [A, address('b', '10.0.0.5/24')]],
   ['another agent', [A, address('b', '10.0.0.5', 'ocf:holdfast:vip')]],
   ['the older agent', [A, address('b', '10.0.0.5', 'ocf:heartbeat:IPaddr')]],
   ['from a template', ['rsc_template t ocf:heartbeat:IPaddr2 params ip=10.0.0.5', 'primitive b @t', A]],
@@ -25,7 +25,7 @@ test.each([
     'inside one group',
     [A, address('b', '10.0.0.5'), 'group g a b', 'primitive c Dummy', 'colocation x -inf: g c'],
   ],
-  ['together', [A, address('b', '10.0.0.5'), 'colocation x inf: a b']],
+  ['colocated', [A, address('b', '10.0.0.5'), 'colocation x inf: a b']],
 ])('warns about two resources with the same address: %s', (_how, lines) => {
   expect(addressWarnings(...lines)).toHaveLength(1);
   expect([BOTH, BOTH.replace('a and b', 'b and a')]).toContain(addressWarnings(...lines)[0]);
@@ -46,11 +46,11 @@ test.each([
     'the real servers of direct routing',
     [A, `${address('b', '10.0.0.5')} nic=lo cidr_netmask=32`, 'clone c b'],
   ],
-  ['our agent for them', [A, address('b', '10.0.0.5', 'ocf:holdfast:direct-server'), 'clone c b']],
+  ['the direct-server agent', [A, address('b', '10.0.0.5', 'ocf:holdfast:direct-server'), 'clone c b']],
   ['a pool behind its address', [A, 'primitive b ocf:holdfast:pool params ip=10.0.0.5 port=80']],
-  ['apart', [A, address('b', '10.0.0.5'), 'colocation x -inf: a b']],
-  ['apart by what contains them', [A, address('b', '10.0.0.5'), 'clone c b', 'colocation x -inf: a c']],
-  ['an address by a rule', [A, 'primitive b ocf:heartbeat:IPaddr2 params rule #uname eq n1 ip=10.0.0.5']],
+  ['anti-colocated', [A, address('b', '10.0.0.5'), 'colocation x -inf: a b']],
+  ['anti-colocated through a parent', [A, address('b', '10.0.0.5'), 'clone c b', 'colocation x -inf: a c']],
+  ['an address set by a rule', [A, 'primitive b ocf:heartbeat:IPaddr2 params rule #uname eq n1 ip=10.0.0.5']],
 ])('does not warn for the case: %s', (_what, lines) => {
   expect(addressWarnings(...lines)).toEqual([]);
 });

@@ -17,8 +17,8 @@ function migrating(durationMs: number): { cluster: CrmCluster; calls: string[] }
 
 describe('when the source of a live migration dies', () => {
   test.each([
-    ['a half guest that a probe finds', true],
-    ['nothing that a probe finds', false],
+    ['a partially migrated guest that a probe finds', true],
+    ['no guest that a probe finds', false],
   ])('the target, with %s, is stopped after the fencing and before the start', (_what, isFound) => {
     const { cluster, calls } = migrating(60_000);
     if (isFound) cluster.host('n2').active.add('vm');

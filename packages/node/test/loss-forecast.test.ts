@@ -89,8 +89,8 @@ describe('the loss forecast', () => {
 
 describe('the loss forecast for one of three nodes being down', () => {
   test.each([
-    ['by power control', [fenceDevice()], { fenced: ['n1', 'n2'], left: [] }],
-    ['by votes alone', [], { fenced: ['n1', 'n2'], left: ['n1', 'n2'] }],
+    ['with a fence device', [fenceDevice()], { fenced: ['n1', 'n2'], left: [] }],
+    ['without a fence device', [], { fenced: ['n1', 'n2'], left: ['n1', 'n2'] }],
   ])(
     '%s predicts which other nodes are then needed for quorum, and the prediction holds',
     (_, devices, binds) => {

@@ -23,9 +23,9 @@ const append = {
 };
 
 test.each([
-  ['a consensus message of no known type', { kind: 'consensus', body: { type: 'x', term: 1 } }],
+  ['a consensus message of unknown type', { kind: 'consensus', body: { type: 'x', term: 1 } }],
   ['a vote without a term', { kind: 'consensus', body: { type: 'vote-reply', granted: true } }],
-  ['a log entry of no known kind', { kind: 'consensus', body: append }],
+  ['a log entry of unknown kind', { kind: 'consensus', body: append }],
   ['a heartbeat without a clock', { kind: 'membership', body: { type: 'heartbeat', incarnation: 1 } }],
 ])('S13: %s is refused', (_name, part) => {
   expect(code([part])).toBe('FRAME_MALFORMED');

@@ -7,7 +7,7 @@ const exits = (world: InMemoryWorld) => [...world.hosts.values()].map(({ exit })
 describe('in a two-node cluster, the node that is shutting down loses the tie', () => {
   test.each([
     ['after the log has recorded the shutdown', 1000],
-    ['before the other node has heard of the shutdown', 0],
+    ['before the other node has learned of the shutdown', 0],
   ])('if the link fails %s', (_, afterMs) => {
     const world = clusterWith(2, POWER, service('db', 'n2'));
     world.slow.set('n2 stop db', 8000);

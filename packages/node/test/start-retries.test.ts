@@ -133,8 +133,8 @@ colocation c -inf: db web`,
 
 describe('a monitor that times out', () => {
   test.each([
-    ['is asked once more with monitor-retries=1', { 'monitor-retries': '1' }, 0],
-    ['has failed without', {}, 1],
+    ['is retried once with monitor-retries=1', { 'monitor-retries': '1' }, 0],
+    ['counts as failed without monitor-retries', {}, 1],
   ])('%s', (_what, values, restarts) => {
     const world = cluster(values as Record<string, string>);
     const [node = ''] = world.where('web');

@@ -25,11 +25,11 @@ function other(world: InMemoryWorld): string {
 
 describe('rule 15: in a tie, running services keep running', () => {
   test.each([
-    ['with a device that does not answer', {}, [fenceDevice()]],
-    ['without a device', {}, []],
-    ['with fencing switched off', { 'fencing-enabled': 'false' }, []],
-    ['where ignore was taken over from a cluster of two', { 'no-quorum-policy': 'ignore' }, [fenceDevice()]],
-    ['with an armed watchdog, whose time proves nothing', { 'fencing-watchdog-timeout': '2s' }, []],
+    ['with an unresponsive fence device', {}, [fenceDevice()]],
+    ['without a fence device', {}, []],
+    ['with fencing disabled', { 'fencing-enabled': 'false' }, []],
+    ['with ignore imported from a two-node cluster', { 'no-quorum-policy': 'ignore' }, [fenceDevice()]],
+    ['with an armed watchdog whose timeout confirms nothing', { 'fencing-watchdog-timeout': '2s' }, []],
   ])('when the idle node dies, %s', (_name, values, devices) => {
     const world = running(values, devices);
     const before = world.trail.length;

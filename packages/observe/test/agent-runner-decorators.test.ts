@@ -13,7 +13,7 @@ const runner: AgentRunner = {
 };
 
 test.each([
-  ['the numbers', () => new AgentMeter().wrapAgentRunner(runner)],
+  ['metrics', () => new AgentMeter().wrapAgentRunner(runner)],
   ['early warnings', () => new EarlyWarningMonitor({} as EarlyWarningOptions).wrapAgentRunner(runner)],
   ['drills', () => new OutOfBandRunner(runner)],
 ])('the agent runner decorator for %s forwards process exits', async (_, layered) => {

@@ -10,7 +10,7 @@ const decided = (init: Parameters<typeof cluster>[0]): string[] =>
     .map(({ verb, subject }) => `${verb} ${subject}`);
 
 test.each([
-  ['shuts down is worth no more than one on a node that is down', { shutdown: '1500' }, 's:0'],
+  ['shuts down ranks no higher than one on an offline node', { shutdown: '1500' }, 's:0'],
   ['is in standby comes first, as it can still be moved', { standby: 'on' }, 's:1'],
 ])('when instances must move, one on a node that %s', (_text, why, moved) => {
   const nodes: SmallNode[] = [

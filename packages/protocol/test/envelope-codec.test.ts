@@ -74,13 +74,13 @@ describe('peer envelopes', () => {
 
   test.each([
     ['no JSON', new Uint8Array([123, 34, 255])],
-    ['cut off', bytes({ cluster: CLUSTER }).slice(0, 10)],
+    ['truncated', bytes({ cluster: CLUSTER }).slice(0, 10)],
     ['a list', bytes([])],
     ['null', bytes(null)],
     ['deep nesting', new TextEncoder().encode('['.repeat(100_000))],
     ['no parts', bytes({ cluster: CLUSTER, incarnation: 1, life: 'a' })],
     ['no incarnation', bytes({ cluster: CLUSTER, life: 'a', parts: [] })],
-    ['no life', bytes({ cluster: CLUSTER, incarnation: 1, parts: [] })],
+    ['no incarnation id', bytes({ cluster: CLUSTER, incarnation: 1, parts: [] })],
     ['a negative incarnation', bytes({ cluster: CLUSTER, incarnation: -1, life: 'a', parts: [] })],
     ['an unknown kind', frame([{ kind: 'rm -rf' }])],
     ['an inherited name as kind', frame([{ kind: 'constructor' }])],
@@ -89,7 +89,7 @@ describe('peer envelopes', () => {
     ['a wrong type', frame([{ kind: 'leaseAsk', incarnation: 3, sentAtMs: '1' }])],
     ['not a number', frame([{ kind: 'lease', term: null, incarnation: 3, sentAtMs: 1, quorumOffsetMs: 1 }])],
     ['too many parts', frame(new Array(10_001).fill({ kind: 'leaseAsk', incarnation: 3, sentAtMs: 1 }))],
-    ['a half action', frame([{ kind: 'command', token: {}, afterIndex: 0, action: { id: 1 } }])],
+    ['an incomplete action', frame([{ kind: 'command', token: {}, afterIndex: 0, action: { id: 1 } }])],
   ])('a malformed frame is rejected: %s', (_name, input) => {
     expect(code(() => decodeEnvelope(input, CLUSTER))).toBe('FRAME_MALFORMED');
   });

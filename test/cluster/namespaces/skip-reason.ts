@@ -9,7 +9,7 @@ export function namespacesSkipReason(): string | undefined {
   }
   if (!existsSync('/usr/lib/ocf/resource.d/heartbeat/IPaddr2')) return 'resource-agents is not installed';
   if (spawnSync('unshare', ['-n', '-m', '-p', '-u', '-i', '--fork', 'true']).status !== 0) {
-    return 'this root may not make namespaces';
+    return 'root is not permitted to create namespaces here';
   }
   return undefined;
 }

@@ -22,9 +22,9 @@ function operations(since: number): string[] {
 }
 
 test.each([
-  ['of a person, on any member', 'n2', '--fail --resource d1 --node n1', {}],
+  ['by an operator on any node', 'n2', '--fail --resource d1 --node n1', {}],
   [
-    'of an agent, as linbit:drbd-attr makes it',
+    'by an agent such as linbit:drbd-attr',
     'n1',
     '--fail --resource d1',
     { OCF_RESOURCE_INSTANCE: 'd1' },

@@ -16,7 +16,7 @@ const reason =
   versions === undefined
     ? `${LIST.format(PACKAGES)} are not all installed`
     : spawnSync('unshare', ['--net', 'true']).status !== 0
-      ? 'root is needed to ask agents in a network of their own'
+      ? 'root is needed to query agents in a network namespace'
       : rewrite || readFileSync(DOCUMENT, 'utf8').includes(versions)
         ? undefined
         : `the document is about other versions than ${versions}`;

@@ -18,9 +18,9 @@ function hostWith(answer: string): AgentHost {
 
 describe('an agent host process', () => {
   test.each([
-    ['no answer', 'echo debug >&3'],
-    ['an answer without a code', `echo '{"id":1}' >&3`],
-    ['an answer without an end', 'head -c 5000000 /dev/zero >&3'],
+    ['output that is not a response', 'echo debug >&3'],
+    ['a response without an exit code', `echo '{"id":1}' >&3`],
+    ['an unterminated response', 'head -c 5000000 /dev/zero >&3'],
   ])('is terminated if it sends %s, and the caller is notified', async (_, answer) => {
     const host = hostWith(answer);
     await expect.poll(() => host.state).toBe('open');

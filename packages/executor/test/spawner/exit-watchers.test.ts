@@ -22,8 +22,8 @@ const hasPidfds = process.platform === 'linux' && (major > 5 || (major === 5 && 
 const kernel = createPidfdExitWatcher();
 
 describe.each([
-  { how: 'told by the kernel', ends: kernel, isSupported: hasPidfds },
-  { how: 'looked for', ends: new PollingExitWatcher(), isSupported: true },
+  { how: 'reported by the kernel', ends: kernel, isSupported: hasPidfds },
+  { how: 'detected by polling', ends: new PollingExitWatcher(), isSupported: true },
 ])('process exits that are $how', ({ ends: created, isSupported }) => {
   beforeEach(({ skip }) => skip(!isSupported, 'pidfd_open(2) needs Linux 5.3'));
 

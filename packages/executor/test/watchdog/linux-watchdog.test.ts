@@ -60,7 +60,7 @@ function writeSysfs(files: Record<string, string>): void {
 test.each([
   ['raises an alarm', { options: SETTIMEOUT | MAGICCLOSE | ALARMONLY }, /only raises an alarm/],
   ['stops when its device is closed', { options: SETTIMEOUT }, /no magic close/],
-  ['was told not to reset', { identity: 'Software Watchdog', options: MAGICCLOSE }, /only raises an alarm/],
+  ['is set not to reset', { identity: 'Software Watchdog', options: MAGICCLOSE }, /only raises an alarm/],
 ])('a driver that %s is unfit for fencing and is released', async (_what, shown, reason) => {
   const moduleDirectory = join(directory, 'module');
   mkdirSync(join(moduleDirectory, 'softdog/parameters'), { recursive: true });

@@ -35,7 +35,7 @@ const CHECK_API =
 
 export const BALANCERS: readonly Sample[] = [
   {
-    title: 'direct routing before two web servers, as in most how-tos',
+    title: 'direct routing in front of two web servers, as in most tutorials',
     hosts: pair(
       '192.168.1.100',
       `virtual_server 192.168.1.100 80 {
@@ -55,7 +55,7 @@ ${real('192.168.1.11', 80)}${real('192.168.1.12', 80, tcp, 3)}}
     tells: ['changed lb_algo wlc', 'changed lb_kind DR', 'kept weight 3', 'kept TCP_CHECK'],
   },
   {
-    title: 'pages with a digest, a sorry server and a quorum',
+    title: 'HTTP checks with a digest, a sorry server and a quorum',
     hosts: secure(
       pair(
         '10.0.0.100/24 dev eth0',
@@ -105,7 +105,7 @@ ${['10.0.0.11', '10.0.0.12']
     ],
   },
   {
-    title: 'the API of Kubernetes, with a script for the address and a page for the servers',
+    title: 'the Kubernetes API, with a tracked script for the address and an HTTPS check for the servers',
     hosts: secure(
       pair(
         '10.1.0.5',
@@ -128,7 +128,7 @@ ${real('10.1.0.11', 6443, 'SSL_GET {\n url {\n path /readyz\n status_code 200 40
     tells: ['kept chk_api', 'kept virtualhost kubernetes.default'],
   },
   {
-    title: 'a script for each database, which is told its server',
+    title: 'a check script for each database that receives its server as an argument',
     hosts: secure(
       pair(
         '10.0.0.60/24',
@@ -174,7 +174,7 @@ ${real('10.0.0.54', 53, 'DNS_CHECK {\n type A\n name example.com\n }')}}
     tells: ['changed type A'],
   },
   {
-    title: 'a group of addresses with a range, and a mark of the firewall',
+    title: 'a virtual server group with an address range and a firewall mark',
     hosts: pair(
       '10.0.0.70\n        10.0.0.71\n        10.0.0.72',
       `virtual_server_group WEB {
@@ -198,7 +198,7 @@ ${real('10.0.0.75', 80)}}
     tells: ['kept 10.0.0.70-72 80', 'dropped fwmark 7', 'kept virtual_server group WEB'],
   },
   {
-    title: 'a service by a mark alone',
+    title: 'a virtual server defined only by a firewall mark',
     hosts: pair(
       '10.0.0.80',
       `virtual_server fwmark 1 {
@@ -212,7 +212,7 @@ ${real('10.0.0.81', 0, 'PING_CHECK {\n }')}}
     tells: ['dropped virtual_server fwmark 1'],
   },
   {
-    title: 'IPv6, with tabs and the end of lines of Windows',
+    title: 'IPv6, with tabs and Windows line endings',
     hosts: Object.fromEntries(
       Object.entries(
         pair(
@@ -238,7 +238,7 @@ ${real('10.0.0.81', 0, 'PING_CHECK {\n }')}}
     says: ['servers="[fd00::11]:8080"', 'check_interval=15s check_timeout=5s', 'primitive pool-fd00.100-80 '],
   },
   {
-    title: 'mail relays, of which one is watched in another way',
+    title: 'mail relays, one of which has a different health check',
     hosts: pair(
       '10.0.0.25',
       `virtual_server 10.0.0.25 25 {
@@ -254,7 +254,7 @@ ${real('10.0.0.26', 25, 'SMTP_CHECK {\n connect_timeout 4\n helo_name lb.example
     tells: ['changed SMTP_CHECK', 'changed real_server 10.0.0.27 25'],
   },
   {
-    title: 'real servers by a list, one that is out of service, and scripts that are told',
+    title: 'real servers from a list, one of them with weight 0 and a notify script',
     hosts: secure(
       pair(
         '10.0.0.90',
@@ -282,7 +282,7 @@ virtual_server 10.0.0.90 9000 {
     tells: ['kept alpha', 'dropped notify_up /usr/bin/true', 'dropped uthreshold 100', 'changed TCP_CHECK'],
   },
   {
-    title: 'a director with an address of its own, and no VRRP at all',
+    title: 'a director with its own address and no VRRP',
     hosts: {
       lb1: `global_defs {
     router_id LVS_MAIN
@@ -300,7 +300,7 @@ ${real('172.16.0.11', 8443, 'TCP_CHECK {\n retry 2\n }')}}
     tells: ['dropped lvs_flush', 'changed lb_kind TUN'],
   },
   {
-    title: 'one that waits before it takes the address back, with a link and a process that it needs',
+    title: 'a director with a preemption delay, a tracked interface and a tracked process',
     hosts: {
       lb1: `vrrp_track_process haproxy {
     process haproxy

@@ -51,7 +51,7 @@ export const SAMPLES: readonly Sample[] = [
     tells: ['kept priority 101', 'changed authentication', 'dropped state MASTER'],
   },
   {
-    title: 'before HAProxy, with a check that has a weight',
+    title: 'an address for HAProxy, with a weighted check',
     hosts: {
       n1: `global_defs {\n  router_id LVS_1\n}\n${HAPROXY_CHECK}${instance('MASTER', 101, TRACKED)}`,
       n2: `${HAPROXY_CHECK}${instance('BACKUP', 100, TRACKED)}`,
@@ -63,7 +63,7 @@ export const SAMPLES: readonly Sample[] = [
     tells: ['kept vrrp_script chk_haproxy', 'dropped router_id LVS_1'],
   },
   {
-    title: 'a script that takes the address away after three failures',
+    title: 'a tracked script that releases the address after three failures',
     hosts: {
       n1: `vrrp_script check {\n script /usr/local/bin/check.sh\n interval 5\n timeout 3\n fall 3\n rise 2\n user nobody\n}
 ${instance('BACKUP', 150, '\n track_script { check }\n nopreempt')}`,
@@ -78,7 +78,7 @@ ${instance('BACKUP', 150, '\n track_script { check }\n nopreempt')}`,
     tells: ['kept nopreempt', 'changed rise 2'],
   },
   {
-    title: 'a script that nobody tracks, and mail that nobody asked for',
+    title: 'an untracked script and unused mail settings',
     hosts: {
       n1: `! Configuration File for keepalived
 global_defs {
@@ -100,7 +100,7 @@ ${HAPROXY_CHECK}${instance('MASTER', 100)}`,
     ],
   },
   {
-    title: 'inside and outside address together, with scripts and mail',
+    title: 'internal and external addresses in a sync group, with notify scripts and mail',
     hosts: {
       fw1: `global_defs {
   notification_email { ops@example.com }
@@ -142,7 +142,7 @@ vrrp_instance outside {
     tells: ['dropped blackhole 10.9.0.0/16', 'kept vrrp_sync_group VG1'],
   },
   {
-    title: 'one file for all hosts, by their names',
+    title: 'one file for all hosts, with conditions on the host name',
     hosts: Object.fromEntries(
       ['a', 'b', 'c'].map((name) => [
         name,
@@ -169,7 +169,7 @@ vrrp_instance shared {
     tells: ['dropped unicast_peer'],
   },
   {
-    title: 'two machines that back each other up',
+    title: 'two hosts that back each other up',
     hosts: {
       n1: `${instance('MASTER', 150)}${instance('BACKUP', 100, '', '192.168.1.101').replace('VI_1', 'VI_2').replace('51', '52')}`,
       n2: `${instance('BACKUP', 100)}${instance('MASTER', 150, '', '192.168.1.101').replace('VI_1', 'VI_2').replace('51', '52')}`,
@@ -177,7 +177,7 @@ vrrp_instance shared {
     says: ['VI_1 150: n1', 'VI_1 100: n2', 'VI_2 100: n1', 'VI_2 150: n2', 'cidr_netmask=32'],
   },
   {
-    title: 'many addresses by a sequence, IPv6 beside IPv4, interfaces of different names',
+    title: 'an address sequence, IPv6 alongside IPv4, and differing interface names',
     hosts: {
       n1: `vrrp_instance many {
   interface eth0
@@ -236,14 +236,14 @@ virtual_server 192.168.1.100 80{
     ],
   },
   {
-    title: 'a process that has to run, tabs, and lines that end as on Windows',
+    title: 'a tracked process, tabs and Windows line endings',
     hosts: {
       n1: `vrrp_track_process nginx {\r\n\tprocess /usr/sbin/nginx\r\n\tweight 0\r\n}\r\n${instance('BACKUP', 90, '\n\ttrack_process {\n\t\tnginx\n\t}')}`,
     },
     says: ['pgrep -c -x nginx', 'colocation VI_1-with-check-process-nginx inf:'],
   },
   {
-    title: 'checks of one name, reversed ones, and names that a shell would read otherwise',
+    title: 'checks with the same name, reversed checks, and names with shell metacharacters',
     hosts: {
       n1: `vrrp_script web {
     script "/bin/true"
@@ -270,7 +270,7 @@ ${instance('BACKUP', 90, '\n track_script {\n web\n }\n track_process {\n web\n 
     tells: ['kept quorum_max 0', 'dropped param_match initial'],
   },
   {
-    title: 'a script for every change, a user for scripts, an odd name and a virtual hardware address',
+    title: 'a generic notify script, a script user, an unusual name and a virtual MAC address',
     hosts: {
       n1: `global_defs {
     script_user keepalived_script
@@ -300,7 +300,7 @@ vrrp_instance "51 web/db" {
     ],
   },
   {
-    title: 'a template of several lines, used twice',
+    title: 'a multi-line template that is used twice',
     hosts: {
       n1: `$INSTANCE= \\
 vrrp_instance VI_\${NUM} { \\
