@@ -2,8 +2,7 @@ import { execFile } from 'node:child_process';
 import { readFileSync, writeSync } from 'node:fs';
 import { HOST_ACTION, PRESTART_ACTION, type PrestartedAction } from '@holdfast/model';
 import type { Agent } from './define-agent.ts';
-import { type ActionResult, executeAction } from './execute-action.ts';
-import { EXIT_CODE } from './exit-code.ts';
+import { executeAction } from './execute-action.ts';
 import { hostAgent, reasonLine } from './host-agent.ts';
 import type { Parameters } from './parameter.ts';
 

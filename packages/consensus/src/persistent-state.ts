@@ -1,5 +1,4 @@
-import type { StoredEntry } from '@holdfast/ports';
-import { assert } from '@holdfast/ports';
+import { assert, type StoredEntry } from '@holdfast/ports';
 import {
   type Entry,
   type MembersChangeNote,

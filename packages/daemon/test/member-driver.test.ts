@@ -1,6 +1,5 @@
 import type { NodeInput, NodeInspection, NodeOutput } from '@holdfast/node';
-import type { StoredState, StoreOperation } from '@holdfast/ports';
-import { AssertionFailure } from '@holdfast/ports';
+import { AssertionFailure, type StoredState, type StoreOperation } from '@holdfast/ports';
 import { beforeEach, describe, expect, test } from 'vitest';
 import { MemberDriver } from '../src/member/member-driver.ts';
 import type { NodeCore } from '../src/member/node-core.ts';

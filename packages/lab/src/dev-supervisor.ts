@@ -1,7 +1,6 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { closeSync, openSync, readFileSync } from 'node:fs';
-import type { DevMember } from '@holdfast/admin';
-import { listMarkedProcesses, signalProcess } from '@holdfast/admin';
+import { type DevMember, listMarkedProcesses, signalProcess } from '@holdfast/admin';
 
 /** Interval between checks for whether a powered-off node has been powered on again. */
 const POWER_POLL_MS = 500;

@@ -1,5 +1,4 @@
-import type { DevRecord } from '@holdfast/admin';
-import { spawnDashboard } from '@holdfast/admin';
+import { type DevRecord, spawnDashboard } from '@holdfast/admin';
 
 /** Serves the dashboard, which switches to another node if one is killed. Logs each further single-use URL. */
 export function openDashboard(

@@ -1,7 +1,7 @@
-import type { FenceLifecycle } from '@holdfast/fencing';
 import {
   type FenceAttempt,
   type FenceDevice,
+  type FenceLifecycle,
   type FenceOrder,
   type FenceScheduler,
   fenceDevices,

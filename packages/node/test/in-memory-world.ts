@@ -1,14 +1,20 @@
-import type { ClusterInformation, Configuration } from '@holdfast/model';
-import { changeToJson, EMPTY_CONFIGURATION, entitiesOf, HoldfastError } from '@holdfast/model';
+import {
+  type ClusterInformation,
+  type Configuration,
+  changeToJson,
+  EMPTY_CONFIGURATION,
+  entitiesOf,
+  HoldfastError,
+} from '@holdfast/model';
 import { computeTransition } from '@holdfast/policy-engine';
 import type { AgentRun, FenceRun } from '@holdfast/ports';
-import type { LostService } from '@holdfast/protocol';
 import {
   type ApiRequest,
   type ApiResponse,
   type Envelope,
   encodeEnvelope,
   FEATURE_LEVEL,
+  type LostService,
 } from '@holdfast/protocol';
 import {
   ClusterNode,

@@ -1,13 +1,13 @@
-import type {
-  AttributeBlock,
-  ClusterInformation,
-  Constraint,
-  NodeState,
-  OperationRecord,
-  Primitive,
-  Resource,
+import {
+  type AttributeBlock,
+  type ClusterInformation,
+  type Constraint,
+  EMPTY_CONFIGURATION,
+  type NodeState,
+  type OperationRecord,
+  type Primitive,
+  type Resource,
 } from '@holdfast/model';
-import { EMPTY_CONFIGURATION } from '@holdfast/model';
 
 /** Builds an attribute set without a rule. */
 export function attributes(values: Record<string, string>): AttributeBlock[] {

@@ -1,5 +1,11 @@
-import type { LinkState, LogLevel, Transport, TransportHandlers, TransportPeer } from '@holdfast/ports';
-import { assert } from '@holdfast/ports';
+import {
+  assert,
+  type LinkState,
+  type LogLevel,
+  type Transport,
+  type TransportHandlers,
+  type TransportPeer,
+} from '@holdfast/ports';
 import type { ConnectionGater, PeerId } from '@libp2p/interface';
 import { HandshakeLimits } from './handshake-limits.ts';
 import { type Libp2pNode, makeLibp2pNode } from './libp2p-node.ts';

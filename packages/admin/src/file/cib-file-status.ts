@@ -1,7 +1,12 @@
 import { hostname } from 'node:os';
 import { basename } from 'node:path';
-import type { FailureReport, NodeReport, ResourceReport, StatusReport } from '@holdfast/client';
-import { reasonsByNode } from '@holdfast/client';
+import {
+  type FailureReport,
+  type NodeReport,
+  type ResourceReport,
+  reasonsByNode,
+  type StatusReport,
+} from '@holdfast/client';
 import { findInBlocks } from '@holdfast/formats';
 import { type Configuration, primitivesOf, type Resource } from '@holdfast/model';
 import {

@@ -1,6 +1,6 @@
-import type { Example as Design } from '@holdfast/admin';
 import {
   collectValues,
+  type Example as Design,
   type ExampleValues,
   editConfiguration,
   exampleNames,

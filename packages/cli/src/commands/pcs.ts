@@ -6,12 +6,12 @@ import {
   waitForStatus,
 } from '@holdfast/admin';
 import type { ControlClient } from '@holdfast/client';
-import type { PcsView } from '@holdfast/crmsh-pcs';
 import {
   expandTags,
   fencingLevelsSection,
   forceFlags,
   type PcsCall,
+  type PcsView,
   parsePcsArguments,
   primitivesIn,
   refuseAffected,

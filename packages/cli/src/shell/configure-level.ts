@@ -1,5 +1,4 @@
-import type { EditedText } from '@holdfast/admin';
-import { optionOrDefault, SHOWN_SCHEMA, showConfiguration, showXml } from '@holdfast/admin';
+import { type EditedText, optionOrDefault, SHOWN_SCHEMA, showConfiguration, showXml } from '@holdfast/admin';
 import { expandAbbreviation, replacementOf } from '@holdfast/crmsh-pcs';
 import {
   addWeakBond,

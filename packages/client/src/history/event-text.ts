@@ -1,6 +1,11 @@
 import { OCF, OP_STATUS, unexpectedCodeText } from '@holdfast/model';
-import type { ClusterEvent, EventFields, HistoryEvent, TypedEvent } from '@holdfast/protocol';
-import { isTypedEvent } from '@holdfast/protocol';
+import {
+  type ClusterEvent,
+  type EventFields,
+  type HistoryEvent,
+  isTypedEvent,
+  type TypedEvent,
+} from '@holdfast/protocol';
 
 /** Formats a duration in human-readable units. */
 export function durationText(ms: number): string {

@@ -1,5 +1,4 @@
-import type { HistoryEvent, TypedEvent } from '@holdfast/protocol';
-import { isTypedEvent } from '@holdfast/protocol';
+import { type HistoryEvent, isTypedEvent, type TypedEvent } from '@holdfast/protocol';
 import { durationText, eventText, isFoundRunning } from './event-text.ts';
 import { resourceMoves } from './resource-moves.ts';
 

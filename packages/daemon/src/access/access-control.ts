@@ -1,7 +1,8 @@
-import type { AccessQuery, RestrictedUser } from '@holdfast/access';
 import {
   ACL_EXEMPT_USERS,
+  type AccessQuery,
   permissionsOf,
+  type RestrictedUser,
   restrictDashboardUser,
   SerializedConfiguration,
   validateAclXpaths,

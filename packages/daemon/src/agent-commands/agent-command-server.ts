@@ -1,8 +1,7 @@
 import { constants, openSync, readSync } from 'node:fs';
 import { Socket } from 'node:net';
 import { join } from 'node:path';
-import type { Cluster } from '@holdfast/pacemaker-tools';
-import { EXIT, runProgram, type ToolResult } from '@holdfast/pacemaker-tools';
+import { type Cluster, EXIT, runProgram, type ToolResult } from '@holdfast/pacemaker-tools';
 import { type Caller, findCaller, replyToCaller } from './caller.ts';
 import { CALLS, closedForCalls, openForCalls, prepareCommandDirectory } from './command-directory.ts';
 

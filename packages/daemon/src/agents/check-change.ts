@@ -1,7 +1,13 @@
 import { checkAgents, knownAgents } from '@holdfast/formats';
 import { type Configuration, type Finding, HoldfastError, namedAgents } from '@holdfast/model';
-import type { AgentsReport, AgentsRequest, ApiRequest, ApiResponse, PreviewAnswer } from '@holdfast/protocol';
-import { errorResponse } from '@holdfast/protocol';
+import {
+  type AgentsReport,
+  type AgentsRequest,
+  type ApiRequest,
+  type ApiResponse,
+  errorResponse,
+  type PreviewAnswer,
+} from '@holdfast/protocol';
 
 /** The node operations that the agent check needs. */
 export interface ChangeCheckHost {

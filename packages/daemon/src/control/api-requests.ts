@@ -1,6 +1,5 @@
 import { HoldfastError, LIMITS, type TicketChange } from '@holdfast/model';
-import type { ApiRequest } from '@holdfast/protocol';
-import { CONTROL_PATHS } from '@holdfast/protocol';
+import { type ApiRequest, CONTROL_PATHS } from '@holdfast/protocol';
 import type { RequestFields } from './request-fields.ts';
 
 type Reader = (fields: RequestFields) => ApiRequest;

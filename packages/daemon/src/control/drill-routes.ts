@@ -1,5 +1,4 @@
-import type { DrillCoordinator } from '@holdfast/observe';
-import { parseDrillSpec } from '@holdfast/observe';
+import { type DrillCoordinator, parseDrillSpec } from '@holdfast/observe';
 import { type Author, CONTROL_PATHS } from '@holdfast/protocol';
 import type { AccessControl } from '../access/access-control.ts';
 import type { ControlHandler } from './control-server.ts';

@@ -1,5 +1,4 @@
-import type { History, JsonText } from '@holdfast/observe';
-import { readHistoryQuery } from '@holdfast/observe';
+import { type History, type JsonText, readHistoryQuery } from '@holdfast/observe';
 import { CONTROL_PATHS } from '@holdfast/protocol';
 import type { AccessControl } from '../access/access-control.ts';
 import type { ControlHandler } from '../control/control-server.ts';

@@ -1,10 +1,8 @@
 import { EMPTY_REVISIONED_CONFIGURATION, HoldfastError } from '@holdfast/model';
 import type { FirstRecord } from '@holdfast/node';
 import type { OutOfBandRunner } from '@holdfast/observe';
-import type { FenceQueryRunner } from '@holdfast/pacemaker-tools';
-import { type Cluster, lastChangeIn } from '@holdfast/pacemaker-tools';
-import type { ApiRequest, ApiResponse, MemberReach } from '@holdfast/protocol';
-import { errorResponse } from '@holdfast/protocol';
+import { type Cluster, type FenceQueryRunner, lastChangeIn } from '@holdfast/pacemaker-tools';
+import { type ApiRequest, type ApiResponse, errorResponse, type MemberReach } from '@holdfast/protocol';
 import { newestStatus } from '../agent-commands/newest-status.ts';
 import { checkXmlCharacters } from '../control/xml-characters.ts';
 import type { NodeCore } from '../member/node-core.ts';

@@ -1,8 +1,8 @@
 import { ConfigurationFacts } from '@holdfast/model';
 import { STATUS_TOPIC } from '@holdfast/node';
-import type { ClusterView } from '@holdfast/observe';
 import {
   AgentMeter,
+  type ClusterView,
   Counter,
   DowntimeMeter,
   FailoverMeter,

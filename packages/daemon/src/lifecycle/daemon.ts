@@ -1,7 +1,14 @@
 import { EventSource, History } from '@holdfast/observe';
 import type { LogRecord } from '@holdfast/ports';
-import type { ApiRequest, ApiResponse, DaemonReport, StatusReport } from '@holdfast/protocol';
-import { statusWarning, warningFields, warningsOf } from '@holdfast/protocol';
+import {
+  type ApiRequest,
+  type ApiResponse,
+  type DaemonReport,
+  type StatusReport,
+  statusWarning,
+  warningFields,
+  warningsOf,
+} from '@holdfast/protocol';
 import { AccessControl } from '../access/access-control.ts';
 import { AccessThread } from '../access/access-thread.ts';
 import type { LocalConfiguration } from '../configuration/local-configuration.ts';

@@ -1,31 +1,33 @@
 import { HoldfastError, type RevisionedConfiguration } from '@holdfast/model';
 import { type FirstRecord, hasBootedSince } from '@holdfast/node';
-import type { EventSource, History } from '@holdfast/observe';
 import {
   AlertDispatcher,
   AlertSender,
   DrillCoordinator,
   EarlyWarningMonitor,
+  type EventSource,
+  type History,
   LeaderlessWatch,
   OutOfBandRunner,
 } from '@holdfast/observe';
-import type { Cluster } from '@holdfast/pacemaker-tools';
-import { FenceQueryRunner } from '@holdfast/pacemaker-tools';
+import { type Cluster, FenceQueryRunner } from '@holdfast/pacemaker-tools';
 import type { LinkState, Logger, Store, StoredState, Transport, TransportPeer } from '@holdfast/ports';
-import type {
-  AgentsReport,
-  AgentsRequest,
-  ApiRequest,
-  ApiResponse,
-  AuditRecord,
-  MachinesReport,
-  MemberReach,
-  PageAuthority,
-  PageToken,
-  StoreTrialRequest,
-  StoreTrialsReport,
+import {
+  type AgentsReport,
+  type AgentsRequest,
+  type ApiRequest,
+  type ApiResponse,
+  type AuditRecord,
+  errorResponse,
+  type MachinesReport,
+  type MemberReach,
+  type PageAuthority,
+  type PageToken,
+  type StatusWarning,
+  type StoreTrialRequest,
+  type StoreTrialsReport,
+  statusWarning,
 } from '@holdfast/protocol';
-import { errorResponse, type StatusWarning, statusWarning } from '@holdfast/protocol';
 import { AgentCommandServer } from '../agent-commands/agent-command-server.ts';
 import type { LocalConfiguration } from '../configuration/local-configuration.ts';
 import type { StatePaths } from '../configuration/state-directory.ts';

@@ -1,15 +1,15 @@
 import type { ClusterInformation } from '@holdfast/model';
 import type { CommittedChange, NodeInput, NodeOutput, WitnessRequest, WitnessResponse } from '@holdfast/node';
-import type {
-  AgentRunner,
-  FenceRunner,
-  Logger,
-  Store,
-  StoredState,
-  TransportPeer,
-  Watchdog,
+import {
+  type AgentRunner,
+  assert,
+  type FenceRunner,
+  type Logger,
+  type Store,
+  type StoredState,
+  type TransportPeer,
+  type Watchdog,
 } from '@holdfast/ports';
-import { assert } from '@holdfast/ports';
 import type { ApiRequest, ApiResponse } from '@holdfast/protocol';
 import type { DaemonClock } from './monotonic-clock.ts';
 import type { NodeCore } from './node-core.ts';

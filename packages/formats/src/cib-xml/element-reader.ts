@@ -1,5 +1,4 @@
-import type { TextPosition } from '@holdfast/model';
-import { HoldfastError } from '@holdfast/model';
+import { HoldfastError, type TextPosition } from '@holdfast/model';
 import { positionOf, type XmlElement } from './xml-element.ts';
 
 /** A warning about content that the CIB parser ignored or changed. */

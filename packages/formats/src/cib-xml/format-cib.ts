@@ -1,13 +1,13 @@
-import type {
-  ClusterInformation,
-  Configuration,
-  ConfiguredNode,
-  Entity,
-  FencingLevel,
-  RawElement,
-  Tag,
+import {
+  type ClusterInformation,
+  type Configuration,
+  type ConfiguredNode,
+  type Entity,
+  type FencingLevel,
+  inWrittenOrder,
+  type RawElement,
+  type Tag,
 } from '@holdfast/model';
-import { inWrittenOrder } from '@holdfast/model';
 import { formatConstraint } from './format-constraints.ts';
 import { formatResource, formatTemplate } from './format-resources.ts';
 import { formatBlocks } from './format-rules.ts';

@@ -1,5 +1,11 @@
-import type { Bundle, OperationDefinition, Primitive, Resource, Template } from '@holdfast/model';
-import { inWrittenOrder } from '@holdfast/model';
+import {
+  type Bundle,
+  inWrittenOrder,
+  type OperationDefinition,
+  type Primitive,
+  type Resource,
+  type Template,
+} from '@holdfast/model';
 import { formatBlocks } from './format-rules.ts';
 import { type XmlOutput, xml } from './format-xml.ts';
 

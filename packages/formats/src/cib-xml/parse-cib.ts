@@ -1,5 +1,4 @@
-import type { ClusterInformation } from '@holdfast/model';
-import { EMPTY_CONFIGURATION, HoldfastError } from '@holdfast/model';
+import { type ClusterInformation, EMPTY_CONFIGURATION, HoldfastError } from '@holdfast/model';
 import { checkStructure } from './check-structure.ts';
 import { type CibWarning, childOf, invalid, type ReadContext, without } from './element-reader.ts';
 import { readConfiguration } from './read-configuration.ts';

@@ -1,13 +1,14 @@
-import type {
-  Bundle,
-  Clone,
-  Group,
-  OperationDefinition,
-  Primitive,
-  Resource,
-  Template,
+import {
+  type Bundle,
+  type Clone,
+  type Group,
+  HoldfastError,
+  LIMITS,
+  type OperationDefinition,
+  type Primitive,
+  type Resource,
+  type Template,
 } from '@holdfast/model';
-import { HoldfastError, LIMITS } from '@holdfast/model';
 import {
   childOf,
   childrenOf,

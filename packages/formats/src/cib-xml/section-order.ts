@@ -1,5 +1,4 @@
-import type { Annotated, Section } from '@holdfast/model';
-import { writtenOrder } from '@holdfast/model';
+import { type Annotated, type Section, writtenOrder } from '@holdfast/model';
 import type { XmlElement } from './xml-element.ts';
 
 const SECTIONS: ReadonlyMap<string, Section> = new Map<string, Section>([

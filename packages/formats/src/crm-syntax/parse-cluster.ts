@@ -1,5 +1,10 @@
-import type { AttributeBlock, FencingLevel, Section, Tag } from '@holdfast/model';
-import { writtenOrder } from '@holdfast/model';
+import {
+  type AttributeBlock,
+  type FencingLevel,
+  type Section,
+  type Tag,
+  writtenOrder,
+} from '@holdfast/model';
 import { parseBlock, parsePairs } from './parse-attributes.ts';
 import { parseRules } from './parse-rule.ts';
 import type { WrittenNode } from './statement.ts';

@@ -1,5 +1,4 @@
-import type { AttributeBlock, Bundle, Section } from '@holdfast/model';
-import { writtenOrder } from '@holdfast/model';
+import { type AttributeBlock, type Bundle, type Section, writtenOrder } from '@holdfast/model';
 import { parseBlock, parseNamedValues } from './parse-attributes.ts';
 import type { WrittenBundle, WrittenClone, WrittenGroup } from './statement.ts';
 import { isKeyword, type TokenCursor } from './token-cursor.ts';

@@ -1,10 +1,10 @@
-import type {
-  ColocationConstraint,
-  LocationConstraint,
-  OrderConstraint,
-  TicketConstraint,
+import {
+  type ColocationConstraint,
+  type LocationConstraint,
+  type OrderConstraint,
+  parseBoolean,
+  type TicketConstraint,
 } from '@holdfast/model';
-import { parseBoolean } from '@holdfast/model';
 import { parseResourceSets, type WrittenSets } from './parse-resource-sets.ts';
 import { parseRules } from './parse-rule.ts';
 import { readScore, requireScore } from './parse-score.ts';

@@ -1,12 +1,12 @@
-import type {
-  AttributeBlock,
-  NameValue,
-  OperationDefinition,
-  Primitive,
-  Section,
-  Template,
+import {
+  type AttributeBlock,
+  type NameValue,
+  type OperationDefinition,
+  type Primitive,
+  type Section,
+  type Template,
+  writtenOrder,
 } from '@holdfast/model';
-import { writtenOrder } from '@holdfast/model';
 import { parseBlock, parsePairs } from './parse-attributes.ts';
 import { ROLES } from './parse-resource-sets.ts';
 import type { TokenCursor } from './token-cursor.ts';

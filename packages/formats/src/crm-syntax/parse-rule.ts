@@ -1,7 +1,6 @@
 import type { DateExpression, Rule, RuleExpression } from '@holdfast/model';
 import { readScore } from './parse-score.ts';
-import type { TokenCursor } from './token-cursor.ts';
-import { isKeyword } from './token-cursor.ts';
+import { isKeyword, type TokenCursor } from './token-cursor.ts';
 import type { Token } from './tokenize.ts';
 
 /** The field names allowed in a `date spec` or in the duration of a `date in`. */

@@ -1,5 +1,10 @@
-import type { AttributeBlock, FencingLevel, RawElement, Tag } from '@holdfast/model';
-import { inWrittenOrder } from '@holdfast/model';
+import {
+  type AttributeBlock,
+  type FencingLevel,
+  inWrittenOrder,
+  type RawElement,
+  type Tag,
+} from '@holdfast/model';
 import { xpathToShortcut } from './acl-shortcuts.ts';
 import { NotPrintable, type PrintContext, printBlock, printPair, printRule } from './print-attributes.ts';
 import { assignment, joined, quote, quoteId } from './print-values.ts';

@@ -1,5 +1,12 @@
-import type { Configuration, Entity, Group, Primitive, Resource } from '@holdfast/model';
-import { entitiesOf, factsOf } from '@holdfast/model';
+import {
+  type Configuration,
+  type Entity,
+  entitiesOf,
+  factsOf,
+  type Group,
+  type Primitive,
+  type Resource,
+} from '@holdfast/model';
 import { canonicalStatement } from './canonical-statement.ts';
 import { parseStatement } from './parse-statements.ts';
 import { NotPrintable } from './print-attributes.ts';

@@ -1,5 +1,4 @@
-import type { OperationDefinition, Primitive, Template } from '@holdfast/model';
-import { inWrittenOrder } from '@holdfast/model';
+import { inWrittenOrder, type OperationDefinition, type Primitive, type Template } from '@holdfast/model';
 import { NotPrintable, type PrintContext, printBlock } from './print-attributes.ts';
 import { assignment, assignments, joined, quoteId } from './print-values.ts';
 import type { PrintedStatement } from './printed-statement.ts';

@@ -1,5 +1,4 @@
-import type { OperationDefinition, Primitive } from '@holdfast/model';
-import { parseDurationMs } from '@holdfast/model';
+import { type OperationDefinition, type Primitive, parseDurationMs } from '@holdfast/model';
 
 /** The settings that an agent's metadata recommends for one action. Durations are as the agent writes them. */
 export interface AdvisedAction {

@@ -1,11 +1,13 @@
-import type { Group, Primitive, Resource } from '@holdfast/model';
 import {
   type Configuration,
   type ConfiguredNode,
   EMPTY_CONFIGURATION,
   ENTITY_LISTS,
   type Entity,
+  type Group,
   HoldfastError,
+  type Primitive,
+  type Resource,
 } from '@holdfast/model';
 import type { Statement } from '../crm-syntax/statement.ts';
 import { isContainer, isResource, membersOf, type ResourceStatement } from './statement-objects.ts';

@@ -1,5 +1,4 @@
-import type { LocationConstraint, Rule } from '@holdfast/model';
-import { HoldfastError } from '@holdfast/model';
+import { HoldfastError, type LocationConstraint, type Rule } from '@holdfast/model';
 import { type Statement, statementId } from '../crm-syntax/statement.ts';
 import type { ConfigurationDraft } from './configuration-draft.ts';
 import { findInBlocks, type PairIds, setInBlocks } from './edit-attributes.ts';

@@ -1,5 +1,10 @@
-import type { AttributeBlock, OperationDefinition, Primitive } from '@holdfast/model';
-import { HoldfastError, parseDurationMs } from '@holdfast/model';
+import {
+  type AttributeBlock,
+  HoldfastError,
+  type OperationDefinition,
+  type Primitive,
+  parseDurationMs,
+} from '@holdfast/model';
 import type { ConfigurationDraft } from './configuration-draft.ts';
 import { findInBlocks, setInBlocks } from './edit-attributes.ts';
 import { refersTo } from './resolve-references.ts';

@@ -1,5 +1,11 @@
-import type { ActionGraph, GraphAction, GraphActionKind, Synapse } from '@holdfast/model';
-import { HoldfastError, LIMITS } from '@holdfast/model';
+import {
+  type ActionGraph,
+  type GraphAction,
+  type GraphActionKind,
+  HoldfastError,
+  LIMITS,
+  type Synapse,
+} from '@holdfast/model';
 import { formatXml, type XmlOutput, xml } from '../cib-xml/format-xml.ts';
 
 const ELEMENTS: Readonly<Record<GraphActionKind, string>> = {

@@ -1,5 +1,10 @@
-import type { ActionGraph, GraphAction, GraphActionKind, Synapse } from '@holdfast/model';
-import { HoldfastError } from '@holdfast/model';
+import {
+  type ActionGraph,
+  type GraphAction,
+  type GraphActionKind,
+  HoldfastError,
+  type Synapse,
+} from '@holdfast/model';
 import { childOf, childrenOf, pick, without } from '../cib-xml/element-reader.ts';
 import { positionOf, readXml, type XmlElement, type XmlLimits } from '../cib-xml/xml-element.ts';
 

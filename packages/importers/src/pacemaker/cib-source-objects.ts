@@ -1,5 +1,4 @@
-import type { XmlEvents } from '@holdfast/formats';
-import { childOf, readXml, type XmlElement } from '@holdfast/formats';
+import { childOf, readXml, type XmlElement, type XmlEvents } from '@holdfast/formats';
 
 /** A CIB object as written, before any schema upgrade, with its source position. */
 export interface SourceObject {

@@ -1,5 +1,4 @@
-import type { Example } from '@holdfast/admin';
-import { collectValues, fillExample, findMember, readMachines } from '@holdfast/admin';
+import { collectValues, type Example, fillExample, findMember, readMachines } from '@holdfast/admin';
 import { clientOf } from '../dev-faults.ts';
 import { loadConfiguration, removeConfiguration } from '../load-configuration.ts';
 import { waitUntil } from '../wait-until.ts';

@@ -3,8 +3,7 @@ import type { Rule, RuleExpression } from '../configuration/rule.ts';
 import { LIMITS } from '../limits.ts';
 import { isReplicationRecord } from '../replication/replication-record.ts';
 import type { Report } from './finding.ts';
-import type { NameTable } from './known-names.ts';
-import { ROLE_VALUES } from './known-names.ts';
+import { type NameTable, ROLE_VALUES } from './known-names.ts';
 import { valueProblem } from './value-syntax.ts';
 
 /** The known attribute names of a block. Not used for free-form blocks (parameters, node attributes). */

@@ -1,5 +1,4 @@
-import type { GraphAction } from '@holdfast/model';
-import { holdingSubject, metaValues, SINGLE_INSTANCE_OWNERS_LEVEL } from '@holdfast/model';
+import { type GraphAction, holdingSubject, metaValues, SINGLE_INSTANCE_OWNERS_LEVEL } from '@holdfast/model';
 import { type AgentResult, type FenceResult, NEVER } from '@holdfast/ports';
 import type { Barrier, Command, FenceCommand, LeaseGrant, RecordsOrder } from '@holdfast/protocol';
 import { AuthorityLease } from '../authority/authority-lease.ts';

@@ -1,5 +1,4 @@
-import type { ClusterInformation, NodeState, Resource } from '@holdfast/model';
-import { holdingSubject } from '@holdfast/model';
+import { type ClusterInformation, holdingSubject, type NodeState, type Resource } from '@holdfast/model';
 import { unpackCluster } from '@holdfast/policy-engine';
 import { NEVER } from '@holdfast/ports';
 import type { ReplicatedState } from './replicated-state.ts';

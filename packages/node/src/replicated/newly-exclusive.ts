@@ -1,5 +1,9 @@
-import type { Configuration, Resource } from '@holdfast/model';
-import { ConfigurationFacts, SINGLE_INSTANCE_OWNERS_LEVEL } from '@holdfast/model';
+import {
+  type Configuration,
+  ConfigurationFacts,
+  type Resource,
+  SINGLE_INSTANCE_OWNERS_LEVEL,
+} from '@holdfast/model';
 
 /**
  * Returns the instances and promoted roles that are exclusive in `after` but had no ownership records under `before`:

@@ -1,5 +1,4 @@
-import type { Configuration } from '@holdfast/model';
-import { bundleOfPart, type Definition } from '@holdfast/model';
+import { bundleOfPart, type Configuration, type Definition } from '@holdfast/model';
 import type { Holding } from './command.ts';
 import type { Holdings } from './holdings.ts';
 import type { MemberRecord } from './member-record.ts';

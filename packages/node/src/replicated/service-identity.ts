@@ -1,7 +1,6 @@
-import type { Definition } from '@holdfast/model';
 import {
-  type Bundle,
   type Configuration,
+  type Definition,
   type Primitive,
   primitivesOf,
   type Resource,

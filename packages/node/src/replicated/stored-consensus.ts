@@ -1,6 +1,5 @@
 import type { PersistentState, Snapshot } from '@holdfast/consensus';
-import type { StoredState, StoreOperation } from '@holdfast/ports';
-import { assert } from '@holdfast/ports';
+import { assert, type StoredState, type StoreOperation } from '@holdfast/ports';
 
 /** Key of the record that holds the term, vote and commit index. */
 export const VOTE_KEY = 'consensus/vote';

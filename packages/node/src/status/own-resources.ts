@@ -1,5 +1,4 @@
-import type { ClusterInformation } from '@holdfast/model';
-import { holdingSubject } from '@holdfast/model';
+import { type ClusterInformation, holdingSubject } from '@holdfast/model';
 import { computeTransition, readCluster } from '@holdfast/policy-engine';
 import type { ResourceReport } from '@holdfast/protocol';
 import { fenceBans } from '../fence-bans.ts';

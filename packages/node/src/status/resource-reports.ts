@@ -1,5 +1,4 @@
-import type { GraphAction } from '@holdfast/model';
-import { holdingSubject } from '@holdfast/model';
+import { type GraphAction, holdingSubject } from '@holdfast/model';
 import { type InstanceState, summarizeResource } from '@holdfast/policy-engine';
 import type { LostService, ResourceReport } from '@holdfast/protocol';
 import { executingNode } from '@holdfast/transition';

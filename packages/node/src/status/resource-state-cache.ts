@@ -1,5 +1,4 @@
-import type { ClusterInformation } from '@holdfast/model';
-import { holdingSubject, primitivesOf } from '@holdfast/model';
+import { type ClusterInformation, holdingSubject, primitivesOf } from '@holdfast/model';
 import {
   type ClusterReading,
   type InstanceState,

@@ -1,8 +1,13 @@
 import { setTimeout } from 'node:timers/promises';
 import { banNode, type ConfigurationDraft, clearMoves, movesOf, preferNode } from '@holdfast/formats';
 import { type Configuration, HoldfastError, primitivesOf } from '@holdfast/model';
-import type { DrillHome, DrillRecord, DrillReport, StatusReport } from '@holdfast/protocol';
-import { isStoppedOnPurpose } from '@holdfast/protocol';
+import {
+  type DrillHome,
+  type DrillRecord,
+  type DrillReport,
+  isStoppedOnPurpose,
+  type StatusReport,
+} from '@holdfast/protocol';
 import { type DrillActions, edited } from './drill-actions.ts';
 import { DrillLifecycle } from './drill-machine.ts';
 import { drillRecords, withRunning } from './drill-records.ts';

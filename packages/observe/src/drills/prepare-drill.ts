@@ -8,20 +8,19 @@ import {
   parseDurationMs,
   primitivesOf,
 } from '@holdfast/model';
-import type {
-  DrillAuthor,
-  DrillHome,
-  DrillRecord,
-  DrillWish,
-  PreviewAnswer,
-  ResourceReport,
-  StatusReport,
+import {
+  type DrillAuthor,
+  type DrillHome,
+  type DrillRecord,
+  type DrillWish,
+  isStoppedOnPurpose,
+  type PreviewAnswer,
+  type ResourceReport,
+  type StatusReport,
 } from '@holdfast/protocol';
-import { isStoppedOnPurpose } from '@holdfast/protocol';
 import { type DrillActions, edited } from './drill-actions.ts';
 import { drillRecords } from './drill-records.ts';
-import type { SimulationResult } from './simulate-in-worker.ts';
-import { simulateInWorker } from './simulate-in-worker.ts';
+import { type SimulationResult, simulateInWorker } from './simulate-in-worker.ts';
 
 /** A drill record before the node that runs the drill is chosen. */
 export type PreparedDrill = Omit<DrillRecord, 'runner'>;

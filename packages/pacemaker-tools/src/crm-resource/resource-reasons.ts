@@ -1,6 +1,5 @@
 import type { XmlOutput } from '@holdfast/formats';
-import type { Resource } from '@holdfast/model';
-import { resourceValues } from '@holdfast/model';
+import { type Resource, resourceValues } from '@holdfast/model';
 import type { Cluster } from '../cluster.ts';
 import { activeInstances } from './resource-moves.ts';
 

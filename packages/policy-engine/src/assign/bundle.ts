@@ -9,8 +9,7 @@ import { mergeSort } from '../steps/merge-sort.ts';
 import { instanceComparison } from './instance-order.ts';
 import { instancesOf } from './instance-placement.ts';
 import { assignInstances } from './instances.ts';
-import type { Assign } from './node-assignment.ts';
-import { recordScores } from './node-assignment.ts';
+import { type Assign, recordScores } from './node-assignment.ts';
 import { assignPrimitive } from './primitive.ts';
 
 /**

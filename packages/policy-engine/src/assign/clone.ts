@@ -5,8 +5,7 @@ import { colocationsOf, colocationsWith } from './colocation-lists.ts';
 import { addDependentScores } from './colocation-scores.ts';
 import { instanceComparison } from './instance-order.ts';
 import { assignInstances } from './instances.ts';
-import type { Assign } from './node-assignment.ts';
-import { recordScores } from './node-assignment.ts';
+import { type Assign, recordScores } from './node-assignment.ts';
 import { addPromotionScores, chooseRoles } from './promotable.ts';
 
 /** Assigns a clone's colocation primaries, then its instances, then their roles if it is promotable. */

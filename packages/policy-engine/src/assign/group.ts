@@ -2,8 +2,7 @@ import type { ClusterState } from '../state/cluster-state.ts';
 import type { NodeInstance } from '../state/node-instance.ts';
 import type { ResourceInstance } from '../state/resource-instance.ts';
 import { setNextRole } from '../steps/set-next-role.ts';
-import type { Assign } from './node-assignment.ts';
-import { recordScores } from './node-assignment.ts';
+import { type Assign, recordScores } from './node-assignment.ts';
 import { assignPrimitive } from './primitive.ts';
 
 /**

@@ -6,8 +6,7 @@ import type { ResourceInstance } from '../state/resource-instance.ts';
 import { adjustScoreEverywhere } from '../steps/locations.ts';
 import { effectiveBaseScore, isAvailable } from '../steps/node-available.ts';
 import { currentNode } from './current-node.ts';
-import type { Assign } from './node-assignment.ts';
-import { unassign } from './node-assignment.ts';
+import { type Assign, unassign } from './node-assignment.ts';
 
 interface Limits {
   readonly maxTotal: number;

@@ -11,8 +11,7 @@ import { applyColocation } from './colocation.ts';
 import { colocationsOf, colocationsWith } from './colocation-lists.ts';
 import { addDependentScores } from './colocation-scores.ts';
 import { currentNode } from './current-node.ts';
-import type { Assign } from './node-assignment.ts';
-import { assignTo, recordScores, recordUtilization } from './node-assignment.ts';
+import { type Assign, assignTo, recordScores, recordUtilization } from './node-assignment.ts';
 import { compareNodes, sortedNodes } from './sort-nodes.ts';
 import { banInsufficientCapacity } from './utilization.ts';
 

@@ -1,6 +1,5 @@
 import { formatScore } from '@holdfast/model';
-import type { Action, NodeInstance, ResourceInstance } from '../state/index.ts';
-import { ActionFlag } from '../state/index.ts';
+import { type Action, ActionFlag, type NodeInstance, type ResourceInstance } from '../state/index.ts';
 import { EXTERNAL_ADDRESS } from '../steps/parameter-digest.ts';
 import { ancestry } from './include-input.ts';
 

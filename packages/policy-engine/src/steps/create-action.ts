@@ -6,8 +6,7 @@ import type { ResourceInstance } from '../state/resource-instance.ts';
 import { Role } from '../state/role.ts';
 import { canFence } from './fence-action.ts';
 import { fenceNode } from './fence-node.ts';
-import type { ActionSpec } from './new-action.ts';
-import { newAction } from './new-action.ts';
+import { type ActionSpec, newAction } from './new-action.ts';
 
 /** Returns the key that identifies an operation: `RSC_TASK_INTERVALMS`. */
 export function operationKey(id: string, task: string, intervalMs: number): string {

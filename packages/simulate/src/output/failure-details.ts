@@ -1,6 +1,10 @@
 import { OCF, type OperationRecord, ocfCodeText, operationStatusText } from '@holdfast/model';
-import type { ClusterState, NodeInstance, ResourceInstance } from '@holdfast/policy-engine';
-import { failCount } from '@holdfast/policy-engine';
+import {
+  type ClusterState,
+  failCount,
+  type NodeInstance,
+  type ResourceInstance,
+} from '@holdfast/policy-engine';
 
 /** The history of one resource on one node. */
 export interface ShownHistory {

@@ -1,5 +1,4 @@
-import type { ClusterState, NodeInstance } from '@holdfast/policy-engine';
-import { compareNames } from '@holdfast/policy-engine';
+import { type ClusterState, compareNames, type NodeInstance } from '@holdfast/policy-engine';
 
 /** One attribute of a node as the status display shows it. */
 export interface ShownAttribute {

@@ -3,8 +3,7 @@ import { unpackCluster } from '@holdfast/policy-engine';
 import { executionDate } from '../effective-time.ts';
 import { whyInactive } from './compute-preview.ts';
 import { type Activity, activityOf, type Settled, settleStepwise } from './settle.ts';
-import type { InactiveResource } from './sort-causes-first.ts';
-import { sortCausesFirst } from './sort-causes-first.ts';
+import { type InactiveResource, sortCausesFirst } from './sort-causes-first.ts';
 import { whyUnpromoted } from './why-unpromoted.ts';
 
 /**

@@ -1,7 +1,6 @@
 import { survives } from '../workload/cluster-shape.ts';
 import { JoinProcedure } from '../workload/join-procedure.ts';
-import type { FenceFaults } from '../world/fence-device.ts';
-import { HEALTHY_FENCING } from '../world/fence-device.ts';
+import { type FenceFaults, HEALTHY_FENCING } from '../world/fence-device.ts';
 import type { LinkQuality } from '../world/network.ts';
 import type { SeededRandom } from '../world/random.ts';
 import { type AgentFaults, HEALTHY_AGENTS } from '../world/services.ts';

@@ -7,8 +7,7 @@ import { TEMPLATE_ID } from './generate-primitive.ts';
 import { generateResources, impliedNodes } from './generate-resources.ts';
 import { generateNodeStates } from './generate-status.ts';
 import { GENERATED_NOW } from './generated-now.ts';
-import type { RandomChoices as Random } from './random.ts';
-import { RandomChoices } from './random.ts';
+import { type RandomChoices as Random, RandomChoices } from './random.ts';
 import { varyCluster } from './variations/vary-cluster.ts';
 
 /** Generates a valid cluster with an operation history from a seed. */

@@ -1,6 +1,12 @@
 import { fetchConfiguration, waitForStatus } from '@holdfast/admin';
-import type { ControlClient, StatusReport, StoreTrialRequest, StoreTrialsReport } from '@holdfast/client';
-import { listed, warningsOf } from '@holdfast/client';
+import {
+  type ControlClient,
+  listed,
+  type StatusReport,
+  type StoreTrialRequest,
+  type StoreTrialsReport,
+  warningsOf,
+} from '@holdfast/client';
 import { EXIT, HoldfastError } from '@holdfast/model';
 import { Args, Flags } from '@oclif/core';
 import { type ChangeFlags, EditCommand } from '../../command/edit-command.ts';

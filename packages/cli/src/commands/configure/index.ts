@@ -1,5 +1,4 @@
-import type { EditResult } from '@holdfast/admin';
-import { readInput, statementText, takeFlags } from '@holdfast/admin';
+import { type EditResult, readInput, statementText, takeFlags } from '@holdfast/admin';
 import { DRAFT_COMMANDS } from '@holdfast/crmsh-pcs';
 import { readStatements } from '@holdfast/formats';
 import { HoldfastError } from '@holdfast/model';

@@ -1,5 +1,4 @@
-import type { EditResult } from '@holdfast/admin';
-import { previewChange } from '@holdfast/admin';
+import { type EditResult, previewChange } from '@holdfast/admin';
 import { type ConfigurationDraft, findInBlocks, setNodeSwitch } from '@holdfast/formats';
 import type { ChangeFlags } from '../../command/edit-command.ts';
 import { NODE_ARGS, NODES_FLAGS, NodeEditCommand } from '../../command/node-edit-command.ts';

@@ -1,5 +1,12 @@
-import type { EditResult } from '@holdfast/admin';
-import { expiryOf, LIFETIME_FLAGS, mayStillRun, nodesOf, reportsOf, requireKnownNode } from '@holdfast/admin';
+import {
+  type EditResult,
+  expiryOf,
+  LIFETIME_FLAGS,
+  mayStillRun,
+  nodesOf,
+  reportsOf,
+  requireKnownNode,
+} from '@holdfast/admin';
 import { banNode } from '@holdfast/formats';
 import { HoldfastError } from '@holdfast/model';
 import { Args } from '@oclif/core';

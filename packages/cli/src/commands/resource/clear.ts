@@ -1,5 +1,4 @@
-import type { EditResult } from '@holdfast/admin';
-import { requireKnownNode } from '@holdfast/admin';
+import { type EditResult, requireKnownNode } from '@holdfast/admin';
 import { type ConfigurationDraft, clearMoves } from '@holdfast/formats';
 import { Args } from '@oclif/core';
 import { EditCommand } from '../../command/edit-command.ts';

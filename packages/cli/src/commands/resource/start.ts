@@ -1,5 +1,4 @@
-import type { EditResult } from '@holdfast/admin';
-import { isRunning, reportsOf } from '@holdfast/admin';
+import { type EditResult, isRunning, reportsOf } from '@holdfast/admin';
 import { resourcesNamed, setTargetRole } from '@holdfast/formats';
 import { HoldfastError } from '@holdfast/model';
 import { Flags } from '@oclif/core';

@@ -1,10 +1,10 @@
-import type { Definition } from '@holdfast/model';
 import {
   type AttributeBlock,
   type ClusterInformation,
   type Configuration,
   type ConfigurationFacts,
   type ConfiguredNode,
+  type Definition,
   holdingSubject,
   isPoolState,
   isPrivateAttribute,

@@ -1,5 +1,10 @@
-import type { ActionGraph, ClusterInformation, Constraint, GraphAction } from '@holdfast/model';
-import { holdingSubject } from '@holdfast/model';
+import {
+  type ActionGraph,
+  type ClusterInformation,
+  type Constraint,
+  type GraphAction,
+  holdingSubject,
+} from '@holdfast/model';
 import { executingNode, isProbe } from '@holdfast/transition';
 import type { NodeContext } from '../../node-context.ts';
 import type { ReportRegistry } from '../members/report-registry.ts';

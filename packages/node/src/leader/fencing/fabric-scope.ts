@@ -1,5 +1,4 @@
-import type { Configuration } from '@holdfast/model';
-import { metaValues } from '@holdfast/model';
+import { type Configuration, metaValues } from '@holdfast/model';
 import { configuresUnfencing } from '@holdfast/policy-engine';
 
 /**

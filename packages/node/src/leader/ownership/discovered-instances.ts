@@ -1,5 +1,4 @@
-import type { ResourceHistory } from '@holdfast/model';
-import { holdingSubject } from '@holdfast/model';
+import { holdingSubject, type ResourceHistory } from '@holdfast/model';
 import { FEATURE_LEVEL } from '@holdfast/protocol';
 import { isFailedProbe, isFoundPromoted } from '../../member/operation-history.ts';
 import type { NodeContext } from '../../node-context.ts';

@@ -1,5 +1,4 @@
-import type { ResourceHistory } from '@holdfast/model';
-import { holdingSubject, promotedHolding } from '@holdfast/model';
+import { holdingSubject, promotedHolding, type ResourceHistory } from '@holdfast/model';
 import {
   isFoundPromoted,
   isNotInstalled,

@@ -1,5 +1,4 @@
-import type { ResourceHistory } from '@holdfast/model';
-import { holdingSubject } from '@holdfast/model';
+import { holdingSubject, type ResourceHistory } from '@holdfast/model';
 import { isNotInstalled, provesNotPromoted, provesStopped } from '../../member/operation-history.ts';
 import type { ReportedState } from '../members/report-registry.ts';
 

@@ -1,5 +1,4 @@
-import type { GraphAction, ResourceHistory } from '@holdfast/model';
-import { holdingSubject } from '@holdfast/model';
+import { type GraphAction, holdingSubject, type ResourceHistory } from '@holdfast/model';
 import type { NodeContext } from '../../node-context.ts';
 import type { Holding, ReplicatedCommand } from '../../replicated/command.ts';
 import type { MemberRecord } from '../../replicated/member-record.ts';

@@ -1,5 +1,4 @@
-import type { ActionGraph, Configuration } from '@holdfast/model';
-import { holdingSubject } from '@holdfast/model';
+import { type ActionGraph, type Configuration, holdingSubject } from '@holdfast/model';
 import { executingNode, isProbe } from '@holdfast/transition';
 import type { Holdings } from '../../replicated/holdings.ts';
 import { ResourceFamilies } from './independent-part.ts';

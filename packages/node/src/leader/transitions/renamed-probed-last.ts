@@ -1,5 +1,4 @@
-import type { ActionGraph, Synapse } from '@holdfast/model';
-import { type ConfigurationFacts, holdingSubject } from '@holdfast/model';
+import { type ActionGraph, type ConfigurationFacts, holdingSubject, type Synapse } from '@holdfast/model';
 import { executingNode, isProbe } from '@holdfast/transition';
 import type { RetiredResources } from '../../replicated/retired-resources.ts';
 import { mayBeRenamedTo } from '../../replicated/retirement.ts';

@@ -1,5 +1,10 @@
-import type { ActionGraph, ClusterInformation, GraphAction, RevisionedConfiguration } from '@holdfast/model';
-import { ConfigurationFacts } from '@holdfast/model';
+import {
+  type ActionGraph,
+  type ClusterInformation,
+  ConfigurationFacts,
+  type GraphAction,
+  type RevisionedConfiguration,
+} from '@holdfast/model';
 import type { PolicyAnswer } from '../../io.ts';
 import { utcOffsetOf } from '../../local-time.ts';
 import type { NodeContext } from '../../node-context.ts';

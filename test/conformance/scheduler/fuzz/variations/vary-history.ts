@@ -2,8 +2,7 @@ import type { OperationRecord, ResourceHistory } from '@holdfast/model';
 import { GENERATED_NOW } from '../generated-now.ts';
 import type { RandomChoices } from '../random.ts';
 import { EXECUTION_STATES, EXIT_CODES } from './known-values.ts';
-import type { Cluster, Mutable } from './mutable-cluster.ts';
-import { setPair } from './mutable-cluster.ts';
+import { type Cluster, type Mutable, setPair } from './mutable-cluster.ts';
 
 type History = Mutable<ResourceHistory>;
 type Record = Mutable<OperationRecord>;
