@@ -1,14 +1,4 @@
-import {
-  appendFileSync,
-  chmodSync,
-  existsSync,
-  mkdirSync,
-  mkdtempSync,
-  readFileSync,
-  rmSync,
-  writeFileSync,
-  writeSync,
-} from 'node:fs';
+import { chmodSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { AgentResult } from '@holdfast/ports';
@@ -19,6 +9,7 @@ import { TestExecutor } from './test-executor.ts';
  * An agent that implements the SDK's hosting protocol, logs each monitor's pid, and behaves as its `do` parameter says.
  */
 const PROGRAM = `
+import { appendFileSync, writeSync } from 'node:fs';
 import { spawn } from 'node:child_process';
 import { createInterface } from 'node:readline';
 const [, , action] = process.argv;

@@ -1,6 +1,6 @@
-import { spawn, spawn } from 'node:child_process';
+import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { appendFileSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync, appendFileSync } from 'node:fs';
+import { appendFileSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { AgentResult } from '@holdfast/ports';
@@ -11,6 +11,8 @@ import { TestExecutor } from './test-executor.ts';
 const SDK = new URL('../../../agent-sdk/src/index.ts', import.meta.url).pathname;
 /** An agent built with the SDK that records how each of its processes was started. */
 const PROGRAM = `
+import { spawn } from 'node:child_process';
+import { appendFileSync } from 'node:fs';
 import { AgentError, defineAgent, runAgent } from '${SDK}';
 const startedAs = process.argv[2];
 async function monitor(context) {
