@@ -5,6 +5,7 @@ import {
   describeBlockedStart,
   describeFailure,
   FAILURE_SOURCES,
+  FENCING_OPERATIONS,
   type PolicyResult,
 } from '@holdfast/policy-engine';
 import { reasonsByNode } from '@holdfast/protocol';
@@ -79,9 +80,10 @@ function postponed({ graph: { synapses }, decisions }: PolicyResult): Record<str
 function fenceReasons({ decisions, state }: PolicyResult): Record<string, string> {
   const reasons: Record<string, string> = {};
   for (const { verb, subject, reason } of decisions) {
-    if (!verb.startsWith('Fence') || reason === undefined) continue;
+    const operation = FENCING_OPERATIONS.get(verb);
+    if (operation === undefined || reason === undefined) continue;
     const node = state.nodesByName.get(subject);
-    const cause = /^(\S+) failed there$/.exec(reason)?.[1];
+    const cause = operation === 'on' ? undefined : node?.fenceCause;
     const resource = state.allResources.find(({ id }) => id === cause);
     const failure = node && resource && describeFailure(state, resource, node);
     reasons[subject] = failure ? `${cause}: ${failure}` : reason;

@@ -41,6 +41,11 @@ export type DecisionVerb =
   | 'Fence (on)'
   | 'Fence (poweroff)';
 
+/** The fencing operation of each verb that denotes fencing. */
+export const FENCING_OPERATIONS: ReadonlyMap<string, string> = new Map(
+  ['reboot', 'off', 'on', 'poweroff'].map((operation) => [`Fence (${operation})`, operation]),
+);
+
 /** One line of the transition summary: the decision for one resource or node. */
 export interface Decision {
   readonly verb: DecisionVerb | string;

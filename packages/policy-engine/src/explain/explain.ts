@@ -94,7 +94,8 @@ function describeGroupFailback(
   return first && describeFailback(state, { resource: first, node, lead: scoreMarginOver(first, node) });
 }
 
-function nodeProblem(node: NodeInstance): string | undefined {
+/** Describes why a node can run no resources at all, or returns undefined if it can. */
+export function nodeProblem(node: NodeInstance): string | undefined {
   if (!node.online) return 'the node is offline';
   if (node.unclean) return 'the node is unclean';
   if (node.shutdown) return 'the node is shutting down';

@@ -76,7 +76,8 @@ export class NodeInstance {
   assignedCount = 0;
   /** The node's fencing action, once fencing has been scheduled. */
   fenceAction: Action | undefined = undefined;
-  fenceReason: string | undefined = undefined;
+  /** Id of the resource whose failure is the recorded reason for fencing the node. */
+  fenceCause: string | undefined = undefined;
 
   constructor(init: {
     index: number;

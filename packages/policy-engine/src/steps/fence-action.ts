@@ -35,6 +35,7 @@ export function createFencing(
   state: ClusterState,
   node: NodeInstance,
   init: { operation?: string; optional: boolean; reason?: string | undefined; priorityDelay: boolean },
+  failedResource?: string,
 ): Action {
   const operation = init.operation ?? state.options.fencingAction;
   const key = `stonith-${node.name}-${operation}`;
@@ -56,10 +57,9 @@ export function createFencing(
   if (!init.optional && canFence(state, node)) {
     action.flags &= ~ActionFlag.optional;
     state.quietFencing.delete(action);
-    if (init.reason !== undefined && action.reason === undefined) action.reason = init.reason;
-  } else if (init.reason !== undefined && action.reason === undefined) {
-    action.reason = init.reason;
   }
+  if (action.reason === undefined) node.fenceCause ??= failedResource;
+  action.reason ??= init.reason;
   return action;
 }
 

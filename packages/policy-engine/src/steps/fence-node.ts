@@ -12,6 +12,7 @@ export function fenceNode(
   node: NodeInstance,
   reason: string,
   priorityDelay: boolean,
+  failedResource?: string,
 ): void {
   const { state } = context;
   if (node.isGuest) {
@@ -31,12 +32,12 @@ export function fenceNode(
     node.unclean = true;
     if (node.connection && !node.connection.managed) return;
     node.remoteRequiresReset = true;
-    createFencing(state, node, { reason, optional: true, priorityDelay: false });
+    createFencing(state, node, { reason, optional: true, priorityDelay: false }, failedResource);
     return;
   }
   if (node.unclean) return;
   node.unclean = true;
-  createFencing(state, node, { reason, optional: true, priorityDelay });
+  createFencing(state, node, { reason, optional: true, priorityDelay }, failedResource);
 }
 
 /** Returns whether a node is a guest node whose container has been removed from the configuration. */

@@ -105,7 +105,7 @@ function applyOnFail(
       demoteAction(state, resource, node, false);
       return;
     case 'fence':
-      fenceNode(context, node, `${resource.id} failed there`, false);
+      fenceNode(context, node, `${resource.id} failed there`, false, resource.id);
       return;
     case 'standby':
       node.standby = true;

@@ -1,4 +1,4 @@
-import type { Decision } from '@holdfast/policy-engine';
+import { type Decision, FENCING_OPERATIONS } from '@holdfast/policy-engine';
 import { formatHeading, formatItems } from './status-line.ts';
 
 /** Formats the transition summary, with one line per decision and aligned columns. */
@@ -26,7 +26,7 @@ function widthFor(names: readonly string[]): number {
 }
 
 function isFencing(decision: Decision): boolean {
-  return decision.verb.startsWith('Fence');
+  return FENCING_OPERATIONS.has(decision.verb);
 }
 
 /** Formats the node and role before and after a decision. Unchanged values appear only once. */

@@ -7,8 +7,10 @@ import {
 import {
   type Decision,
   describeBlockedStart,
+  FENCING_OPERATIONS,
   FencingWaits,
   type NodeExplanation,
+  nodeProblem,
   type PolicyResult,
 } from '@holdfast/policy-engine';
 import { executionDate } from '../effective-time.ts';
@@ -52,7 +54,7 @@ export function computePreview(now: ClusterInformation, after: ClusterInformatio
 }
 
 function fencings(baseline: Settled, then: Settled): PreviewStep[] {
-  const isFencing = ({ verb }: Decision): boolean => /^Fence \((?!on\))/.test(verb);
+  const isFencing = ({ verb }: Decision): boolean => (FENCING_OPERATIONS.get(verb) ?? 'on') !== 'on';
   const inBaseline = new Set(baseline.decisions.filter(isFencing).map(({ subject }) => subject));
   const own = new Map(
     then.decisions
@@ -62,7 +64,7 @@ function fencings(baseline: Settled, then: Settled): PreviewStep[] {
   return [...own.values()].map(({ subject, verb, reason }) => ({
     kind: 'fence',
     subject,
-    to: verb.slice('Fence ('.length, -1),
+    to: FENCING_OPERATIONS.get(verb) ?? verb,
     ...(reason === undefined ? {} : { reason }),
     hurts: true,
   }));
@@ -168,18 +170,24 @@ export function whyInactive(
   if (found === undefined) return { reason: REMOVED };
   const held = describeBlockedStart(found);
   if (held !== undefined) return { reason: held };
-  return reasonOf(found.nodes.filter(({ node }) => !active.includes(node)));
+  const nodes = found.nodes.filter(({ node }) => !active.includes(node));
+  return reasonOf(nodes, last);
 }
 
 /** Groups nodes by reason. If `target-role` stops the resource, only that reason is given. */
-function reasonOf(nodes: readonly NodeExplanation[]): { readonly reason?: string } {
+function reasonOf(nodes: readonly NodeExplanation[], { state }: PolicyResult): { readonly reason?: string } {
   const byReason = new Map<string, string[]>();
   for (const { node, whyNot } of nodes)
     if (whyNot !== undefined) byReason.set(whyNot, [...(byReason.get(whyNot) ?? []), node]);
   const reasons = [...byReason.keys()];
   const [first] = reasons;
   if (first === undefined) return {};
-  const targetRoleReason = reasons.find((each) => each.includes('(target-role)'));
+  const targetRoleReason = nodes.find(
+    ({ node, chosen, contributions }) =>
+      !chosen &&
+      contributions.some(({ source, score }) => source === 'target-role' && score <= -INFINITY_SCORE) &&
+      state.nodes.some((each) => each.name === node && nodeProblem(each) === undefined),
+  )?.whyNot;
   if (targetRoleReason !== undefined || reasons.length === 1) return { reason: targetRoleReason ?? first };
   return { reason: [...byReason].map(([why, names]) => `${names.join(', ')}: ${why}`).join('; ') };
 }

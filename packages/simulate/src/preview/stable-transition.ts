@@ -3,6 +3,7 @@ import {
   type ComputeOptions,
   computeTransition,
   type Decision,
+  FENCING_OPERATIONS,
   type PolicyResult,
 } from '@holdfast/policy-engine';
 import { executionDate } from '../effective-time.ts';
@@ -51,7 +52,7 @@ export function computeStableTransition(
 function mayOscillate(decisions: readonly Decision[]): boolean {
   return (
     decisions.some(({ verb, blocked }) => DISRUPTIVE_VERBS.has(verb) && !blocked) &&
-    !decisions.some(({ verb }) => verb === 'Recover' || verb.startsWith('Fence'))
+    !decisions.some(({ verb }) => verb === 'Recover' || FENCING_OPERATIONS.has(verb))
   );
 }
 

@@ -1,6 +1,12 @@
 import { formatXml, type XmlOutput, xml } from '@holdfast/formats';
 import { formatScore } from '@holdfast/model';
-import type { ClusterState, Decision, NodeInstance, PolicyResult } from '@holdfast/policy-engine';
+import {
+  type ClusterState,
+  type Decision,
+  FENCING_OPERATIONS,
+  type NodeInstance,
+  type PolicyResult,
+} from '@holdfast/policy-engine';
 import type { Modification } from '../events/modification.ts';
 import { statusXml } from '../output/index.ts';
 import type { ExecutedAction } from '../playback/execute-action.ts';
@@ -91,7 +97,7 @@ function amountsXml(amounts: ReadonlyMap<string, number>): XmlOutput[] {
 
 function decisionXml(decision: Decision): XmlOutput {
   const { verb, subject, fromRole, toRole, fromNode, toNode, reason } = decision;
-  if (verb.startsWith('Fence')) return xml('node_action', { task: verb, node: subject, reason });
+  if (FENCING_OPERATIONS.has(verb)) return xml('node_action', { task: verb, node: subject, reason });
   const moved = fromNode !== undefined && toNode !== undefined && fromNode !== toNode;
   const roles = fromRole === toRole ? { role: fromRole } : { role: fromRole, 'next-role': toRole };
   const single = verb === 'Start' || verb === 'Stop' || toNode === undefined;
