@@ -8,6 +8,8 @@ export interface AlertRun {
   /** Data for standard input. @default empty */
   readonly input?: string;
   readonly timeoutMs: number;
+  /** Whether the program prints its own error message, to which exit code 1 adds nothing. @default false */
+  readonly printsErrors?: boolean;
   /**
    * The date(1) format of CRM_alert_timestamp. The time comes from CRM_alert_timestamp_epoch and _usec.
    * @default the variable is not set

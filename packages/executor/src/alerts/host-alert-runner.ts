@@ -42,7 +42,7 @@ export class HostAlertRunner implements AlertRunner {
       };
       const id = this.#spawner.run(program, (report) => {
         this.#running.delete(id);
-        resolve(problemOf(report, timeoutMs));
+        resolve(problemOf(report, run));
       });
       this.#running.add(id);
     });
@@ -62,7 +62,7 @@ function commandOf({ file, args = [], timestampFormat }: AlertRun): {
   return { file: '/bin/sh', args: ['-c', WITH_TIMESTAMP, file, timestampFormat, ...args] };
 }
 
-function problemOf(report: SpawnReport, timeoutMs: number): string | undefined {
+function problemOf(report: SpawnReport, { timeoutMs, printsErrors }: AlertRun): string | undefined {
   const { code, signal, error, timedOut, cancelled, stderr, stdout } = report;
   if (code === 0 && !timedOut && !cancelled) return undefined;
   if (timedOut) return `it did not finish within ${timeoutMs / 1000} s`;
@@ -70,5 +70,6 @@ function problemOf(report: SpawnReport, timeoutMs: number): string | undefined {
   if (error !== undefined) return `it could not be run: ${report.exitReason ?? error}`;
   const outputTail = (stderr.trim() || stdout.trim()).replace(/\s+/g, ' ').slice(-MAX_REASON_CHARS);
   const how = code === undefined ? `ended by ${signal}` : `exit code ${code}`;
-  return outputTail === '' ? how : `${outputTail} (${how})`;
+  if (outputTail === '') return how;
+  return printsErrors && code === 1 ? outputTail : `${outputTail} (${how})`;
 }

@@ -38,6 +38,15 @@ describe('an alert agent', () => {
     expect(await run('true', '%s')).toBeUndefined();
   });
 
+  test('omits exit code 1 after the message of a program that prints its own errors', async () => {
+    const runScript = (script: string, printsErrors: boolean) =>
+      runner.run({ file: '/bin/sh', args: ['-c', script], environment, timeoutMs: 20_000, printsErrors });
+    expect(await runScript('echo down; exit 1', true)).toBe('down');
+    expect(await runScript('echo down; exit 1', false)).toBe('down (exit code 1)');
+    expect(await runScript('echo down; exit 2', true)).toBe('down (exit code 2)');
+    expect(await runScript('exit 1', true)).toBe('exit code 1');
+  });
+
   test('is killed if it hangs, and reported if it is missing', async () => {
     expect(await run('sleep 1000', '%s', 500)).toBe('it did not finish within 0.5 s');
     const gone = { file: join(directory, 'gone'), environment, timeoutMs: 20_000 };

@@ -56,19 +56,18 @@ export class AlertSender {
     return runner.run({ file, environment, timeoutMs, timestampFormat });
   }
 
-  async #runBuiltIn(target: AlertTarget, events: readonly AlertEvent[]): Promise<string | undefined> {
+  #runBuiltIn(target: AlertTarget, events: readonly AlertEvent[]): Promise<string | undefined> {
     const { seen, clusterName, runner, builtInProgram } = this.#options;
     const { path: by, recipient = '', attributes, timeoutMs } = target;
     const message = { by, recipient, attributes, cluster: clusterName, member: seen.self, events };
-    const problem = await runner.run({
+    return runner.run({
       file: process.execPath,
       args: [builtInProgram],
       environment: proxyEnvironment(attributes.proxy),
       input: JSON.stringify(message),
       timeoutMs,
+      printsErrors: true,
     });
-    // The built-in program prints its own error message, so the exit code adds nothing.
-    return problem?.replace(/ \(exit code 1\)$/, '');
   }
 }
 

@@ -10,7 +10,7 @@ test("a failed webhook is reported with the server's message, without the exit c
   const runs: AlertRun[] = [];
   const run = async (each: AlertRun) => {
     runs.push(each);
-    return '503 down for maintenance (exit code 1)';
+    return `503 down for maintenance${each.printsErrors ? '' : ' (exit code 1)'}`;
   };
   const courier = new AlertSender({
     seen: { self: 'n1' } as Cluster,
