@@ -5,7 +5,7 @@ import { CommandFailure } from '@holdfast/pacemaker-tools';
 import { describe, expect, test } from 'vitest';
 import { readSimulationInput } from '../../admin/src/simulation/read-input.ts';
 import type { SimulationRequest } from '../../admin/src/simulation/simulation-request.ts';
-import { parseCrmSimulate } from '../src/simulate/crm-simulate-arguments.ts';
+import { OutputFormatFailure, parseCrmSimulate } from '../src/simulate/crm-simulate-arguments.ts';
 import { runBatch } from '../src/simulate/run-batch.ts';
 import { runSimulation } from '../src/simulate/run-simulation.ts';
 
@@ -53,7 +53,7 @@ describe('arguments of crm_simulate', () => {
     expect(() => parseCrmSimulate(['--nonsense=1'])).toThrow('Unknown option --nonsense');
     expect(() => parseCrmSimulate(['-N', 'x'])).toThrow('Cannot parse integer value “x” for -N');
     const format = 'Error creating output format json: Unknown output format';
-    expect(() => parseCrmSimulate(['--output-as=json'])).toThrow(new CommandFailure(105, format));
+    expect(() => parseCrmSimulate(['--output-as=json'])).toThrow(new OutputFormatFailure(105, format));
   });
 
   test('options that need a transition imply -R, and help is available by section', () => {

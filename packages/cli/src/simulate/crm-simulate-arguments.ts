@@ -3,6 +3,9 @@ import { CommandFailure, EXIT, HelpRequested, type OptionRule, readOptions } fro
 import { parseOperationSpec } from '@holdfast/simulate';
 import { CRM_SIMULATE_OPTIONS, crmSimulateHelp, HELP_OPTIONS } from './crm-simulate-options.ts';
 
+/** An unknown output format, which Pacemaker reports without the program name. */
+export class OutputFormatFailure extends CommandFailure {}
+
 /** A parsed `crm_simulate` invocation: help, version, profiling of a directory, or a simulation. */
 export type CrmSimulateCall =
   | { readonly kind: 'help'; readonly text: string }
@@ -29,7 +32,7 @@ export function parseCrmSimulate(argv: readonly string[]): CrmSimulateCall {
   if (values.has('version')) return { kind: 'version' };
   const form = last('output-as') ?? 'text';
   if (form !== 'text' && form !== 'xml' && form !== 'none')
-    throw new CommandFailure(
+    throw new OutputFormatFailure(
       EXIT.noSuchObject,
       `Error creating output format ${form}: Unknown output format`,
     );

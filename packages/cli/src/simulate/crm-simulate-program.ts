@@ -5,7 +5,7 @@ import { formatCib } from '@holdfast/formats';
 import { EXIT, HoldfastError } from '@holdfast/model';
 import { CommandFailure } from '@holdfast/pacemaker-tools';
 import type { SimulationOutcome } from '@holdfast/simulate';
-import { type CrmSimulateCall, parseCrmSimulate } from './crm-simulate-arguments.ts';
+import { type CrmSimulateCall, OutputFormatFailure, parseCrmSimulate } from './crm-simulate-arguments.ts';
 import { formatProfile, profileDirectory } from './profile-directory.ts';
 import { runSimulation } from './run-simulation.ts';
 
@@ -76,7 +76,7 @@ function printError(text: string): void {
 function reportError(error: unknown): void {
   if (error instanceof CommandFailure) {
     process.exitCode = error.code;
-    const prefix = error.message.startsWith('Error') ? '' : 'crm_simulate: ';
+    const prefix = error instanceof OutputFormatFailure ? '' : 'crm_simulate: ';
     printError(`${prefix}${error.message}\n`);
     return;
   }
