@@ -125,9 +125,9 @@ export async function readBarrier(cluster: Cluster): Promise<void> {
 /** Converts an API error to a command failure with the matching Pacemaker exit code. */
 export function failure({ code, message, why }: ApiError): CommandFailure {
   const exits: Partial<Record<ApiError['code'], number>> = {
-    NO_LEADER: EXIT.disconnected,
+    NO_LEADER: EXIT.notConnected,
     TIMEOUT: EXIT.timeout,
-    CONFIG_INVALID: EXIT.config,
+    CONFIG_INVALID: EXIT.configuration,
   };
   return new CommandFailure(exits[code] ?? EXIT.error, `${message}: ${why}`);
 }

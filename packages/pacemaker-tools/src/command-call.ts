@@ -1,3 +1,5 @@
+import { EXIT as COMMON_EXIT } from '@holdfast/model';
+
 /** The Pacemaker version that the tools and alerts emulate. Agents choose their syntax by it. */
 export const PACEMAKER_VERSION = '2.1.5';
 
@@ -48,27 +50,17 @@ export interface OutputFile {
 
 /** Exit codes of Pacemaker's tools (`CRM_EX_*`), on which agents depend. */
 export const EXIT = {
-  ok: 0,
-  error: 1,
+  ...COMMON_EXIT,
   invalidParameter: 2,
   unimplemented: 3,
   notAllowed: 4,
-  usage: 64,
-  data: 65,
-  noInput: 66,
   software: 70,
   cannotCreate: 73,
   noSuchHost: 68,
   protocol: 76,
-  config: 78,
-  disconnected: 102,
   outdated: 103,
-  noSuchObject: 105,
-  unsafe: 107,
-  exists: 108,
   expired: 110,
   notYetInEffect: 111,
-  timeout: 124,
 } as const;
 
 /** Aborts a tool with an exit code and a message for standard error. */

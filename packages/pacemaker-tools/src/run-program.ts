@@ -168,6 +168,6 @@ async function dispatch(call: CommandCall, cluster: Cluster | undefined): Promis
   const program = TABLE.get(call.program);
   if (!program) throw new CommandFailure(EXIT.error, 'there is no such command here');
   if ('standalone' in program) return program.standalone(call, cluster);
-  if (!cluster) throw new CommandFailure(EXIT.disconnected, 'Could not connect to the cluster');
+  if (!cluster) throw new CommandFailure(EXIT.notConnected, 'Could not connect to the cluster');
   return program.run(call, cluster);
 }

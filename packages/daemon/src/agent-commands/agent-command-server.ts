@@ -12,7 +12,7 @@ const MAX_CALLS = 64;
 const PIPE_BYTES = 65_536;
 
 const DAEMON_STOPPED: ToolResult = {
-  code: EXIT.disconnected,
+  code: EXIT.notConnected,
   stdout: '',
   stderr: 'Could not connect to the cluster: its daemon has ended\n',
 };

@@ -79,7 +79,10 @@ function query(
   const names = cluster.nodes().map((each) => each.name);
   const holders = names.filter((each) => cluster.attributesOf(each)[key] !== undefined);
   if (holders.length === 0) {
-    throw new CommandFailure(EXIT.config, `Could not query value of ${name}: attribute does not exist`);
+    throw new CommandFailure(
+      EXIT.configuration,
+      `Could not query value of ${name}: attribute does not exist`,
+    );
   }
   const shown = wanted === undefined ? holders : [nodeName(cluster, wanted) ?? wanted];
   const found = shown.map((host) => ({ name, host, value: cluster.attributesOf(host)[key] ?? '' }));

@@ -84,7 +84,7 @@ export function parseXmlInput(text: string): XmlElement {
   try {
     return readXml(text);
   } catch (error) {
-    throw new CommandFailure(EXIT.config, (error as Error).message);
+    throw new CommandFailure(EXIT.configuration, (error as Error).message);
   }
 }
 
@@ -102,7 +102,7 @@ function parseEdited(root: XmlElement, unchanged: () => XmlElement): Configurati
     throw new Error(newProblem);
   } catch (error) {
     const detail = `Update does not conform to the configured schema: ${(error as Error).message}`;
-    throw new CommandFailure(EXIT.config, detail);
+    throw new CommandFailure(EXIT.configuration, detail);
   }
 }
 

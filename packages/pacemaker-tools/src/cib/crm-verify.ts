@@ -41,7 +41,11 @@ export async function crmVerify(call: CommandCall, cluster?: Cluster): Promise<T
     ...(errors.length > 0 ? ['crm_verify: Errors found during check: config not valid\n'] : []),
     ...(errors.length > 0 && !isVerbose ? ['-V may provide more details\n'] : []),
   ];
-  const answer = { code: errors.length > 0 ? EXIT.config : EXIT.ok, stdout: '', stderr: messages.join('') };
+  const answer = {
+    code: errors.length > 0 ? EXIT.configuration : EXIT.ok,
+    stdout: '',
+    stderr: messages.join(''),
+  };
   if (file === undefined) return answer;
   return { ...answer, stdout: documentOf(text), report: { file, everySeconds: 0, pidFile: '' } };
 }
@@ -54,7 +58,7 @@ async function sourceOf(
   switch (lastOf(given, ['live-check', 'xml-file', 'xml-pipe', 'xml-text'])) {
     case 'live-check':
       if (cluster) return formatXml(await cibDocument(cluster));
-      throw new CommandFailure(EXIT.disconnected, 'Could not connect to the cluster');
+      throw new CommandFailure(EXIT.notConnected, 'Could not connect to the cluster');
     case 'xml-text':
       return given.get('xml-text') ?? '';
     case 'xml-pipe':

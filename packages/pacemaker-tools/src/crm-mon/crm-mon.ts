@@ -90,7 +90,7 @@ async function shown(
   const status = await cluster.status();
   // An unknown state must not look like a cluster with no running resources.
   if (status.ageMs === null)
-    throw new CommandFailure(EXIT.disconnected, 'nothing was heard from a leader yet');
+    throw new CommandFailure(EXIT.notConnected, 'nothing was heard from a leader yet');
   if (given.has('simple-status')) return succeed(await shortText(cluster, status));
   if (form !== 'xml') {
     const page = {

@@ -354,7 +354,7 @@ async function declareFailed(
   const node = nodeName(cluster, named);
   if (node === undefined) throw new CommandFailure(EXIT.noSuchObject, `Node '${named}' not found`);
   if (!cluster.nodes().some(({ name, online }) => name === node && online))
-    throw new CommandFailure(EXIT.disconnected, `Node ${node} is not online`);
+    throw new CommandFailure(EXIT.notConnected, `Node ${node} is not online`);
   await sendRequest(cluster, { kind: 'fail', resource: id, node, origin: 'agent' });
   return succeed('');
 }

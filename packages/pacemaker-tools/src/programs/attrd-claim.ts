@@ -25,7 +25,7 @@ export async function claim(
   const request = { kind: 'claim', name, copy, ...update, origin: 'agent' } as const;
   const owner = (await sendRequest(cluster, request)) as ClaimReport | null;
   if (command === 'delete') return succeed('');
-  if (!owner) throw new CommandFailure(EXIT.config, `Nobody has claimed ${name}`);
+  if (!owner) throw new CommandFailure(EXIT.configuration, `Nobody has claimed ${name}`);
   const line = `name="${name}" host="${owner.node}" value="${owner.value}"\n`;
   if (command === 'query') return succeed(line);
   if (owner.node === cluster.self && owner.copy === copy) return succeed('');

@@ -50,7 +50,7 @@ export async function crmadmin(call: CommandCall, cluster: Cluster): Promise<Too
     return output(text, 'pacemakerd', { state: 'running', last_updated: timeText(seconds) });
   }
   if (command === 'dc_lookup') {
-    if (leader === null) throw new CommandFailure(EXIT.disconnected, 'error: no controller is elected');
+    if (leader === null) throw new CommandFailure(EXIT.notConnected, 'error: no controller is elected');
     return output(isQuiet ? `${leader}\n` : `Designated Controller is: ${leader}\n`, 'dc', {
       node_name: leader,
     });
