@@ -8,11 +8,7 @@ const CASES: readonly (readonly [string, ElectionConditions, number])[] = [
   ['without other faults', {}, 1100],
   ['with a quarter of the messages lost', { loss: 0.25 }, 2000],
   ['with disks that take 200 ms', { diskMs: 200 }, 3500],
-  [
-    'with nodes that get half of the CPU time, on lossy links',
-    { loss: 0.1, starveMs: 50, diskMs: 30 },
-    2000,
-  ],
+  ['with nodes that get half of the CPU time, on lossy links', { loss: 0.1, starveMs: 50, diskMs: 30 }, 2000],
 ];
 
 describe('a majority that loses its leader', () => {

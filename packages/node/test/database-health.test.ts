@@ -38,7 +38,7 @@ function health(changes: Record<string, Partial<CopyReport>>, params = '', inMai
     facts: new ConfigurationFacts(configuration),
     state: { members, configuration: { configuration } },
   };
-  const handsOff = { coversNode: (node: string) => node === inMaintenance };
+  const maintenanceScope = { coversNode: (node: string) => node === inMaintenance };
   const current = (node: string) => {
     const report: CopyReport = {
       node,
@@ -50,7 +50,7 @@ function health(changes: Record<string, Partial<CopyReport>>, params = '', inMai
     return { attributes: { [privateAttribute('replication-of-db')]: replicaReportToText(report) } };
   };
   const { warnings, losses } = databaseHealth(
-    { replica, handsOff, wallMs: 2000 } as unknown as NodeContext,
+    { replica, maintenanceScope, wallMs: 2000 } as unknown as NodeContext,
     { current } as unknown as ReportRegistry,
     [{ id: 'db' } as ResourceReport],
   );

@@ -92,11 +92,6 @@ export class GraphWalker {
     return this.#lifecycle.ended;
   }
 
-  /** The number of actions that have been dispatched and have no result yet. */
-  get inFlightCount(): number {
-    return this.#inFlight.size;
-  }
-
   get doneCount(): number {
     return this.#finished;
   }

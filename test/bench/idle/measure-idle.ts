@@ -1,6 +1,7 @@
 // Measures the CPU time and memory of three idle daemons. Needs neither root nor Pacemaker. Usage:
 //   node --conditions=source test/bench/idle/measure-idle.ts [--settle SECONDS] [--seconds N] [--dummies N]
-//        [ROOT ...] Several roots (other built checkouts) run concurrently, because only then are the figures comparable on a busy host.
+//        [ROOT ...]
+// Several roots (other built checkouts) run concurrently, because only then are the figures comparable on a busy host.
 import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';

@@ -23,12 +23,7 @@ function operations(since: number): string[] {
 
 test.each([
   ['by an operator on any node', 'n2', '--fail --resource d1 --node n1', {}],
-  [
-    'by an agent such as linbit:drbd-attr',
-    'n1',
-    '--fail --resource d1',
-    { OCF_RESOURCE_INSTANCE: 'd1' },
-  ],
+  ['by an agent such as linbit:drbd-attr', 'n1', '--fail --resource d1', { OCF_RESOURCE_INSTANCE: 'd1' }],
 ])('a call %s recovers the resource, and crm_mon shows the failure', async (_, node, args, environment) => {
   const since = world.trail.length;
   expect(await call(node, `crm_resource ${args}`, environment)).toEqual({ code: 0, stdout: '', stderr: '' });

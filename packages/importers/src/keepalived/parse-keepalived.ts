@@ -94,7 +94,7 @@ const ESCAPES: Readonly<Record<string, string>> = {
 /**
  * Splits a line into tokens at whitespace. Single or double quotes, even within a token, allow spaces and C escapes.
  */
-export function tokenizeLine(text: string): string[] {
+function tokenizeLine(text: string): string[] {
   const words = text.match(/(?:"(?:\\.|[^"\\])*(?:"|$)|'(?:\\.|[^'\\])*(?:'|$)|\\.|[^\s"'])+/gs) ?? [];
   return words.map((word) =>
     word.replace(

@@ -29,7 +29,6 @@ export function scheduleFencingAndShutdowns(state: ClusterState): void {
         priorityDelay: false,
       });
       orderAroundFencing(state, fencing);
-      node.fenceAction = fencing;
       if (node.isDc) leaderDown = fencing;
       else {
         const last = fencings.at(-1);

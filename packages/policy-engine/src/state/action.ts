@@ -22,10 +22,6 @@ export const ActionFlag = {
   onLeader: 1 << 7,
   /** The recurring operation must be scheduled again although it is already active. */
   reschedule: 1 << 8,
-  /** The action's inputs have been deduplicated. */
-  inputsUnique: 1 << 9,
-  /** The action has been added to the graph. */
-  inGraph: 1 << 10,
 } as const;
 
 /** Condition that the cluster must meet before an action may run. */

@@ -75,7 +75,6 @@ export class ClusterState {
   haveFenceDevice = false;
   haveUnfencing = false;
   haveRemoteNodes = false;
-  haveBundleNodes = false;
   /** Problems found in the input, in order of discovery. */
   readonly warnings: string[] = [];
   /** Whether the contributions to each score are recorded. */
@@ -97,10 +96,6 @@ export class ClusterState {
   readonly expiredRecurring = new Set<OperationRecord>();
   /** Earliest epoch second at which a rule, timeout or lock changes the outcome, or 0 if none does. */
   recheckBySeconds = 0;
-  blockedResources = 0;
-  disabledResources = 0;
-  /** Whether fencing is currently impossible or pointless. */
-  fencingPending = false;
   /** Recursion depth of the current merge of colocation scores, and the number of merges it has made. */
   mergeDepth = 0;
   merges = 0;

@@ -74,8 +74,6 @@ export class NodeInstance {
   assigned: ResourceInstance[] = [];
   /** Number of primitives assigned here. On a tie, the node with fewer wins. */
   assignedCount = 0;
-  /** The node's fencing action, once fencing has been scheduled. */
-  fenceAction: Action | undefined = undefined;
   /** Id of the resource whose failure is the recorded reason for fencing the node. */
   fenceCause: string | undefined = undefined;
 

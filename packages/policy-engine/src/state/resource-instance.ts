@@ -124,8 +124,6 @@ export class ResourceInstance {
   lockTimeSeconds = 0;
   /** Whether the resource is multiply active with `multiple-active=stop_unexpected`. */
   stopUnexpected = false;
-  /** Whether the resource is active on more than one node and must be stopped on all of them. */
-  multiplyActive = false;
 
   // ---- constraints
   readonly allowed: NodeTable;
@@ -147,8 +145,6 @@ export class ResourceInstance {
   assignedScore = 0;
   /** Set while `scheduleRestart` creates the resource's actions. */
   restarting = false;
-  promotionScore = -1;
-  restartByDefinition = false;
   reload = false;
   sortIndex = 0;
   /** Change clock time at which the flags of an action of this resource or a descendant last changed. */

@@ -39,7 +39,6 @@ export function unpackNodes(context: UnpackContext): void {
     node.bundleNode = spec.bundle;
     // For colocations, Pacemaker treats all remote nodes that it has never seen as one node.
     if (!state.pacemakerCompatible) node.colocationKey = node.name;
-    if (spec.bundle) state.haveBundleNodes = true;
     if (spec.bundle) node.baseScore = -1_000_000;
     else node.baseScore = scoreOr(spec.configured?.score, 0);
     state.nodes.push(node);
