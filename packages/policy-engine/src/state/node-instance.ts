@@ -1,5 +1,4 @@
 import type { ConfiguredNode, NodeState, ResourceHistory } from '@holdfast/model';
-import type { Action } from './action.ts';
 import type { ResourceInstance } from './resource-instance.ts';
 
 /** `cluster` for a full cluster node, `remote` for a remote or guest node behind a connection resource. */
