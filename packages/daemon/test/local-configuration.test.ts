@@ -65,8 +65,8 @@ describe('local configuration', () => {
     ['a wrong log level', '{"name":"a","links":["1.1.1.1"],"logLevel":"loud"}', /one of debug, info/],
     [
       'a detection timeout of two heartbeats',
-      '{"name":"a","links":["1.1.1.1"],"heartbeatIntervalMs":500,"detectionTimeoutMs":1000}',
-      /at least 3 times/,
+      '{"name":"a","links":["1.1.1.1"],"heartbeatIntervalMs":300,"detectionTimeoutMs":1000}',
+      /at least 4 times/,
     ],
     [
       'a socket path that is too long',

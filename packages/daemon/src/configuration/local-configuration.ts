@@ -144,8 +144,8 @@ export function parseLocalConfiguration(text: string, path: string): LocalConfig
   }
   const heartbeatIntervalMs = fields.count('heartbeatIntervalMs', DEFAULTS.heartbeatIntervalMs, 20, 10_000);
   const detectionTimeoutMs = fields.count('detectionTimeoutMs', DEFAULTS.detectionTimeoutMs, 100, 60_000);
-  if (detectionTimeoutMs < 3 * heartbeatIntervalMs) {
-    fields.refuse('"detectionTimeoutMs" must be at least 3 times "heartbeatIntervalMs"');
+  if (detectionTimeoutMs < 4 * heartbeatIntervalMs) {
+    fields.refuse('"detectionTimeoutMs" must be at least 4 times "heartbeatIntervalMs"');
   }
   const logLevel = fields.text('logLevel', DEFAULTS.logLevel);
   if (!LEVELS.includes(logLevel)) fields.refuse(`"logLevel" must be one of ${LEVELS.join(', ')}`);
