@@ -14,10 +14,10 @@ test.each([
   async (hasGone, expected) => {
     const cancelled: string[] = [];
     const coordinator = {
-      order: async () => ({ id: 'web-move-1', runner: 'n2', forecast: [] }),
-      end: async (name: string) => void cancelled.push(name),
+      submit: async () => ({ id: 'web-move-1', runner: 'n2', forecast: [] }),
+      cancel: async (name: string) => void cancelled.push(name),
     } as unknown as DrillCoordinator;
-    const access = { demandEverything: async () => undefined } as unknown as AccessControl;
+    const access = { requireFullWrite: async () => undefined } as unknown as AccessControl;
     const authorOf = async (): Promise<DrillAuthor> => ({ user: 'alice', host: 'n1', command: 'drill web' });
     const routes = drillRoutes(() => coordinator, access, authorOf);
     const signal = hasGone ? AbortSignal.abort() : new AbortController().signal;

@@ -46,7 +46,7 @@ export function hasBadLink(window: FlapDamping): boolean {
 
 /** Resets flap damping for a restarted peer, keeping one loss if its link was bad. */
 export function noteRestart(window: FlapDamping): void {
-  if (hasBadLink(window)) Object.assign(window, { heard: 0, losses: 1 });
+  if (hasBadLink(window)) Object.assign(window, { goodRounds: 0, losses: 1 } satisfies Partial<FlapDamping>);
   else Object.assign(window, newFlapDamping());
 }
 

@@ -16,8 +16,8 @@ function ask(
   const routes = dashboardAuthRoutes({
     member: () => ({ pageTokens: [], pageAuthority: known, configuration: undefined }),
     access: {
-      demandEverything: async () => undefined,
-      demandRecords: async () => undefined,
+      requireFullWrite: async () => undefined,
+      requireFullRead: async () => undefined,
     } as unknown as AccessControl,
     send: async (request) => {
       asked.push(request);

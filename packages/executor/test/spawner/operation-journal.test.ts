@@ -35,7 +35,7 @@ describe('the operation journal does not keep agents from running when', () => {
     const script = `
       const { OperationJournal } = await import(${JSON.stringify(module)});
       const notes = new OperationJournal(${JSON.stringify(folder)});
-      for (const mark of ['a', 'b']) notes.announced(mark);
+      for (const mark of ['a', 'b']) notes.recordPending(mark);
       setTimeout(() => console.log('it goes on'), 50);`;
     const full = openSync('/dev/full', 'w');
     const flags = ['--no-warnings', '--input-type=module', '--eval', script];

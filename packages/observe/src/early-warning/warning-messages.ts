@@ -6,7 +6,7 @@ const HOUR_MS = 3_600_000;
 /** Findings that concern the host itself, so that moving resources to another node helps. */
 const HOST_KINDS: ReadonlySet<MeasuredKind> = new Set(['write', 'late', 'memory', 'disk']);
 /** A node turns red at this fraction of the limit, or with this little time left. */
-const URGENT = { part: 0.97, leftMs: HOUR_MS };
+const URGENT = { ratio: 0.97, leftMs: HOUR_MS };
 
 /** Formats a finding: `n2: the disk of the daemon's state is 91 % full, and full in about 5 hours.` */
 export function warningText(node: string, { kind, subject, outlook }: Finding): string {
@@ -44,7 +44,7 @@ export function healthOf(findings: readonly Finding[]): Health {
 }
 
 function isUrgent({ ratio, leftMs = Number.POSITIVE_INFINITY }: Outlook): boolean {
-  return ratio >= URGENT.part || leftMs <= URGENT.leftMs;
+  return ratio >= URGENT.ratio || leftMs <= URGENT.leftMs;
 }
 
 function roughly(ms: number): string {

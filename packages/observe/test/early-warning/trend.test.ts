@@ -31,7 +31,7 @@ describe('a trend', () => {
 
   it('is not required for a warning near the limit, which clears when usage drops', () => {
     const trend = new Trend(THRESHOLDS.agent);
-    expect(feed(trend, Array(10).fill(0.6))).toEqual({ part: 0.6 });
+    expect(feed(trend, Array(10).fill(0.6))).toEqual({ ratio: 0.6 });
     expect(feed(trend, Array(60).fill(0.1), 10)).toBeUndefined();
   });
 
