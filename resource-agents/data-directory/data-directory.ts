@@ -104,7 +104,7 @@ function holder(context: Context): string {
   return `${context.instance} on ${HOLDFAST_NODE ?? HOLDFAST_DEV_NODE ?? hostname()}`;
 }
 
-/** Returns the path of the local copy of the claim. It is cleared at boot, so the claim is lost like a mount. */
+/** Returns the path of this node's copy of the claim. The copy is gone after a reboot, just as a mount would be. */
 function ownClaim(context: Context): string {
   return join(context.runFolder, `data-directory-${context.instance}.claim`);
 }

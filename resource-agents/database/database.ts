@@ -117,7 +117,7 @@ export const database = defineAgent({
 
   async start(context) {
     const { pgdata, listen, options, logfile } = context.parameters;
-    // `validate` lets this happen only if `initdb` is set and the directory holds no user data.
+    // `validate` has ensured that a database is missing here only if `initdb` is set and there is no user data.
     if (directoryState(pgdata) !== 'database') await makeDatabase(context);
     await makeSocketDirectory(context);
     const config = configurationFile(context);

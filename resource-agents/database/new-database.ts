@@ -7,7 +7,7 @@ import { identityOf, lastLine, runAsServerUser, type ServerContext } from './ser
 const STAGING = 'holdfast-initdb';
 /** Name of the staging directory once it is complete and its contents only need to be moved up. */
 const FINISHED = 'holdfast-initdb-done';
-/** Present at the root of a mounted file system. initdb would reject a directory that contains it. */
+/** Ignored when checking for emptiness, because the root of a mounted file system has it. */
 const LOST_AND_FOUND = 'lost+found';
 /** First OID of user-created databases (PostgreSQL's FirstNormalObjectId). */
 const FIRST_USER_OID = 16_384;
@@ -55,7 +55,6 @@ export async function makeDatabase(context: ServerContext, make: DatabaseMaker =
   rmdirSync(finished);
 }
 
-/** Empties the data directory and creates the staging directory in it, owned by the server's user. */
 async function createStaging(context: ServerContext): Promise<string> {
   const { pgdata } = context.parameters;
   const staging = join(pgdata, STAGING);

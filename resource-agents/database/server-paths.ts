@@ -16,10 +16,7 @@ type DirectoryContext = ConfiguredContext &
     readonly socket_directory: Parameter<string | undefined>;
   }>;
 
-/**
- * Returns the configured postgresql.conf, or else the Debian one that names this data directory. Returns undefined if
- * the server can find the file by itself.
- */
+/** Returns the postgresql.conf to use, or undefined if the server can find the file by itself. */
 export function configurationFile(
   { parameters }: ConfiguredContext,
   debian = DEBIAN_DIRECTORY,

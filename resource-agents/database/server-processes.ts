@@ -5,7 +5,7 @@ import { findProcess } from '@holdfast/agent-sdk';
 /** Returns the pid from the first line of postmaster.pid, if that server is alive. */
 export function postmasterPid(pgdata: string): number | undefined {
   const pid = lockHolder(join(pgdata, 'postmaster.pid'));
-  // The file survives a crash, so the pid may have been reused.
+  // The file survives a crash and the pid may have been reused, so check that the process is this server.
   return pid !== undefined && findProcess(pid) !== undefined && isOfServer(pid, pgdata) ? pid : undefined;
 }
 
@@ -76,7 +76,6 @@ function cwdOf(pid: number): string {
   return `/proc/${pid}/cwd/.`;
 }
 
-/** Returns a file's device and inode, or undefined if it is inaccessible. */
 function fileId(path: string): string | undefined {
   try {
     const { dev, ino } = statSync(path);
@@ -86,7 +85,7 @@ function fileId(path: string): string | undefined {
   }
 }
 
-/** Returns the `-D` argument of a process. Only the postmaster shows it. */
+/** Returns the `-D` argument of a process. Among the server's processes, only the postmaster has one. */
 function dataDirectoryOf(pid: number): string | undefined {
   try {
     const args = readFileSync(`/proc/${pid}/cmdline`, 'utf8').split('\0');
@@ -101,7 +100,7 @@ function dataDirectoryOf(pid: number): string | undefined {
 function runsServer(pid: number): boolean {
   if (!hasProc()) return true;
   try {
-    // A package upgrade may have replaced the executable.
+    // The path ends with "(deleted)" if a package upgrade has replaced the executable.
     return /\/postgres( \(deleted\))?$/.test(readlinkSync(`/proc/${pid}/exe`));
   } catch {
     return false;

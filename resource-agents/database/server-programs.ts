@@ -44,7 +44,8 @@ export async function runAsServerUser(
 export async function identityOf(context: ServerContext): Promise<Identity> {
   if (process.getuid?.() !== 0) return {};
   const { user } = context.parameters;
-  // Use the owner of the data directory. Before it exists, use `id`, which knows every source of users.
+  // Use the owner of the data directory. If there is none yet, look the user up with `id`, which knows every user
+  // database.
   try {
     const { uid, gid } = statSync(join(context.parameters.pgdata, 'PG_VERSION'));
     if (uid !== 0) return { uid, gid };
@@ -81,7 +82,7 @@ export function programDirectory(context: ServerContext, root = '/'): string {
   throw new NotInstalledError(`there is no pg_ctl in ${bindir ?? 'the usual folders: set bindir'}`);
 }
 
-/** Returns the binary directories for the data directory's version; if it has none, all, newest first. */
+/** Returns the binary directories for the data directory's version or, if that is unknown, all, newest first. */
 function versionDirectories(pgdata: string, root: string): string[] {
   const wanted = versionOf(pgdata);
   const installed = BINARY_LOCATIONS.flatMap(({ parent, name, part }) =>

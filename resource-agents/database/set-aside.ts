@@ -5,10 +5,7 @@ import { AgentError } from '@holdfast/agent-sdk';
 /** Maximum number of old data directories kept. To keep more, the operator must move them elsewhere. */
 const MAX_ASIDE = 3;
 
-/**
- * Returns a sibling path of a data directory. Symlinks are resolved, so that it is on the same disk and data moved
- * there needs no extra space.
- */
+/** Returns a sibling path of a data directory. Symlinks are resolved, so that both are on the same disk. */
 export function siblingPath(directory: string, suffix: string): string {
   const path = directory.replace(/(?<=.)\/+$/, '');
   return `${existsSync(path) ? realpathSync(path) : path}.${suffix}`;
@@ -20,11 +17,7 @@ export function siblingNames(directory: string, suffix: string): string[] {
   return readdirSync(dirname(prefix)).filter((name) => name.startsWith(basename(prefix)));
 }
 
-/**
- * Renames a data directory, leaves an empty one in its place, and returns the new path. The old data is kept until an
- * operator removes it.
- * @throws AgentError
- */
+/** Renames a data directory, leaves an empty one in its place, and returns the new path. @throws AgentError */
 export function setAside(directory: string): string {
   const destination = siblingPath(directory, `aside-${new Date().toISOString().replace(/[-:]|\..*/g, '')}`);
   const known = siblingNames(directory, 'aside-');

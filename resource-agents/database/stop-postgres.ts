@@ -44,10 +44,7 @@ export async function stopPostgres(context: ServerContext, timeoutMs = context.r
   if (!allExited) throw new AgentError(`processes of the server cannot be killed: ${[...left].join(' ')}`);
 }
 
-/**
- * Signals a shutdown and returns true if the server exits in time. `pg_ctl stop` is not used because it polls only
- * every 100 ms, which would delay a switchover.
- */
+/** Returns whether the server exits in time. `pg_ctl stop` polls only every 100 ms, which delays a switchover. */
 async function shutDown(
   { parameters: { pgdata } }: ServerContext,
   mode: keyof typeof SHUTDOWN_SIGNALS,

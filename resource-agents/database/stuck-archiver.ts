@@ -4,7 +4,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { postmasterPid, serverProcesses, signalAll } from './server-processes.ts';
 import { runAsServerUser, type ServerContext } from './server-programs.ts';
 
-/** An archiver that completes no WAL segment in this time no longer delays a shutdown. */
+/** A shutdown stops waiting for an archiver that completes no WAL segment within this time. */
 const STALL_MS = 10_000;
 const POLL_MS = 500;
 

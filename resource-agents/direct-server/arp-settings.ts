@@ -4,15 +4,16 @@ import { join } from 'node:path';
 
 const DIRECTORY = '/proc/sys/net/ipv4/conf/all';
 /**
- * `arp_ignore=1` replies only for addresses of the receiving interface. `arp_announce=2` never uses another address as
- * the source of a request. The higher of `all` and the interface's value applies (see the kernel's ip-sysctl).
+ * With `arp_ignore=1` the host replies only for addresses of the receiving interface. With `arp_announce=2` it uses
+ * only the sending interface's addresses as the source of a request. The higher of the values for `all` and for the
+ * interface applies (see the kernel's ip-sysctl).
  */
 const WANTED = { arp_ignore: 1, arp_announce: 2 } as const;
 type Setting = keyof typeof WANTED;
 const SETTINGS = Object.keys(WANTED) as Setting[];
 
 const PREFIX = 'direct-server-';
-/** File with the original values, written by the first resource that changes them. */
+/** File with the original ARP settings, written by the first resource that changes them. */
 const ORIGINAL_VALUES_FILE = 'direct-server.before';
 
 /** Stops this host from answering ARP requests for addresses on `lo`. Not needed for IPv6. */

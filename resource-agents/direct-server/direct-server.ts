@@ -63,7 +63,7 @@ export const directServer = defineAgent({
   async stop(context) {
     if (await hasAddress(context)) {
       const removed = await context.run('ip', ['address', 'del', hostCidr(context), 'dev', 'lo']);
-      // A concurrent stop under the resource's previous name may already have removed the address.
+      // Ignore a failure if the address is gone: a concurrent stop under the resource's old name may have removed it.
       if (removed.code !== 0 && (await hasAddress(context)))
         throw new AgentError(`the address is still on lo: ${removed.stderr.trim()}`);
     }

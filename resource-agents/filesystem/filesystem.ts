@@ -59,10 +59,7 @@ type Context = AgentContext<typeof PARAMETERS>;
 const BY_TAG = /^-([UL])\s+(\S+)$/;
 /** Time that processes using the file system get after SIGTERM before they are killed. */
 const TERM_MS = 5000;
-/**
- * Mount options that show a file system is no longer writable. Since Linux 6.15, ext4 keeps `rw` after an error and
- * adds `emergency_ro` or `shutdown`.
- */
+/** Mount options of a file system that is no longer writable. Since Linux 6.15, ext4 keeps `rw` after an error. */
 const BROKEN = ['ro', 'emergency_ro', 'shutdown'] as const;
 const STATUS_DIRECTORY = '.holdfast-status';
 
@@ -117,7 +114,7 @@ export const filesystem = defineAgent({
     if (result.code === 127) throw new NotInstalledError('the command mount is missing');
     if (result.code === 0) return;
     const firstLine = result.stderr.trim().split('\n')[0];
-    // In mount(8), exit code 1 is a usage or permission error, and 32 is a failed mount.
+    // mount(8) has no exit code of its own for a missing device, so match the message.
     if (/special device .* does not exist|can't find/.test(firstLine ?? ''))
       throw new ArgumentError(`${firstLine}`);
     throw new AgentError(`mount failed: ${firstLine}`);

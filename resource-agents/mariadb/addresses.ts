@@ -35,7 +35,7 @@ export class Addresses {
 
   async #all(): Promise<ReadonlyMap<string, string>> {
     if (this.#known) return this.#known;
-    // If this variable is set, Pacemaker returns only the local node's value, even with `--all`.
+    // Unset this variable, or `attrd_updater` returns only the local node's value, even with `--all`.
     const env = { OCF_RESKEY_CRM_meta_on_node: undefined };
     const query = ['--name', this.#name, '--query', '--all'];
     const { stdout } = await this.#context.run('attrd_updater', query, { env });

@@ -7,9 +7,9 @@ import { AgentError } from '@holdfast/agent-sdk';
 import type { Context } from './parameters.ts';
 
 /*
- * The connection over which the primary sends a backup. The new replica listens, and only until the primary has
- * connected. A frame is one byte for its type, four for its length, and its content. A backup is complete only with
- * the `end` frame, which the primary sends after mariadb-backup has succeeded.
+ * Frame types on the connection over which the primary sends a backup. The new replica listens until the primary has
+ * connected. A frame consists of a type byte, four length bytes and the content. A backup is complete only with the
+ * `end` frame, which the primary sends after mariadb-backup has succeeded.
  */
 
 export const FRAME = { data: 0, end: 1, error: 2 } as const;
@@ -31,10 +31,7 @@ function keyOf({ parameters }: Context, { token }: BackupRequest): Buffer {
   return createHmac('sha256', parameters.replication_password).update(`holdfast backup ${token}`).digest();
 }
 
-/**
- * Listens until a peer with the key connects. `whileListening` runs meanwhile and can abort by throwing.
- * @throws Error
- */
+/** Listens until a peer with the key connects. `whileListening` can abort the wait by throwing. @throws Error */
 export async function acceptPrimary(
   context: Context,
   request: BackupRequest,
@@ -57,7 +54,7 @@ export async function acceptPrimary(
   }
 }
 
-/** @throws Error */
+/** Connects to the replica that requested a backup. @throws Error */
 export async function connectToReplica(context: Context, request: BackupRequest): Promise<TLSSocket> {
   const { connect } = await import('node:tls');
   const socket = connect({

@@ -48,7 +48,7 @@ export async function receiveBackup(context: Context, primary: Sql, directory: s
     `--target-dir=${directory}`,
   ];
   await exitOf('mariadb-backup', spawn(tool, prepare, { ...options, stdio: ['ignore', 'ignore', 'pipe'] }));
-  // Query the GTID: mariadb-backup's gtid_current_pos omits other domains written under an earlier server ID.
+  // Ask the primary for the GTID: the one from mariadb-backup omits domains written under an earlier server ID.
   const { file, offset } = readBackupInfo(directory);
   const lookup = `select coalesce(binlog_gtid_pos(${quoted(file)}, ${offset}), '') as position`;
   return (await primary.query(lookup, SCAN_MS)).position ?? '';
@@ -63,7 +63,8 @@ async function requestBackup(context: Context, primary: Sql): Promise<Socket> {
       await publishRequest(context, request);
       for (const endMs = performance.now() + CONNECT_WAIT_MS; performance.now() < endMs; ) {
         await sleep(CHECK_MS, undefined, { signal });
-        // The primary runs no monitor during a demotion, and the demotion may be waiting for this replica.
+        // Give up on a demotion. The primary's monitor cannot serve the request, and the demotion may be waiting for
+        // this replica.
         if (!(await readReplicationState(primary)).isWritable)
           throw new AgentError('the primary is being demoted');
       }

@@ -22,7 +22,7 @@ export async function withdrawRequest(context: Context): Promise<void> {
 
 /** Returns the backup requests of all nodes. */
 export async function readRequests(context: Context): Promise<BackupRequest[]> {
-  // If this variable is set, Pacemaker returns only the local node's value, even with `--all`.
+  // Unset this variable, or `attrd_updater` returns only the local node's value, even with `--all`.
   const options = { env: { OCF_RESKEY_CRM_meta_on_node: undefined }, timeoutMs: QUERY_MS };
   const { stdout } = await context.run('attrd_updater', [...name(context), '--query', '--all'], options);
   const values = [...stdout.matchAll(/value="([0-9a-f]{64})@([^"]+)"/g)];

@@ -88,7 +88,7 @@ async function stream(context: Context, socket: Socket): Promise<void> {
     throw new AgentError('commits are waiting for a replica, and mariadb-backup would wait for them');
   const { tmpdir = '' } = await sql.query('select @@global.tmpdir as tmpdir');
   const { args, env } = sql.connection;
-  // mariadb-backup blocks commits until it has copied the end of the redo log, by default for up to 1 s.
+  // mariadb-backup blocks commits until its next copy of the redo log, so shorten the default interval of 1 s.
   const options = ['--backup', '--stream=xbstream', `--tmpdir=${tmpdir}`, '--log-copy-interval=100'];
   const backup = spawn(tool, [...args, ...options], {
     env: { ...context.environment, ...env },
@@ -121,7 +121,7 @@ async function watchLocks(sql: Sql, signal: AbortSignal): Promise<never> {
   throw new AgentError(`the backup took more than ${TRANSFER_MS / 3_600_000} hours`);
 }
 
-/** Sends empty frames, because mariadb-backup writes nothing while it waits for another backup. */
+/** Sends empty frames against the idle timeout, since mariadb-backup is silent while it waits for another backup. */
 async function keepAlive(socket: Socket, signal: AbortSignal): Promise<never> {
   for (;;) {
     await sleep(CHECK_MS, undefined, { signal });

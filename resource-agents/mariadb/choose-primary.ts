@@ -1,7 +1,7 @@
 import { replication } from '@holdfast/agent-sdk';
 import type { Context } from './parameters.ts';
 
-/** Promotion scores. The primary keeps its role unless its disk is `full` and a replica's is not `tight`. */
+/** Promotion scores. A primary with a full disk (`full`) yields to a replica, unless that is low on space (`tight`). */
 export const SCORE = { promoted: 1000, replica: 100, full: 10, tight: 5 } as const;
 
 /** Chooses the replica to promote. If no node has any data yet, chooses the first node by name. */

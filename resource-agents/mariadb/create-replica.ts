@@ -25,7 +25,7 @@ export async function runCreateCommand(context: Context, primary: string, direct
   if (result.code !== 0) throw new AgentError(`it exited with status ${result.code}: ${lastLine(result)}`);
 }
 
-/** Disables the command until the replica reaches this position, since a bad backup would fail again. */
+/** Disables `create_replica_command` until the replica reaches this position, so a bad backup is not reused. */
 export function markRestored(context: Context, primaryPosition: string): void {
   clearRestoreMark(context);
   writeFileSync(restoredMark(context), primaryPosition, { flag: 'wx' });
@@ -42,7 +42,7 @@ export function clearRestoreMark(context: Context): void {
   rmSync(restoredMark(context), { force: true });
 }
 
-/** Returns the marker's path. It is outside the data directory so that it survives a rebuild. */
+/** Returns the restore marker's path. It is outside the data directory so that it survives a rebuild. */
 function restoredMark({ parameters }: Context): string {
   return siblingPath(parameters.datadir, 'restored');
 }

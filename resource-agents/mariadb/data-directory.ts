@@ -78,7 +78,7 @@ export async function makeEmptyDatabase(context: Context): Promise<void> {
   // Avoid /tmp, which may be shared with servers that have the same pid in other containers.
   const temporary = dirname(socket);
   makeDirectory(temporary, identity);
-  // The markers are written first, so that the remains of an interrupted installation are disposable.
+  // The markers below are written before the installation, so that an interrupted one can be discarded.
   const options = [
     `--datadir=${datadir}`,
     `--tmpdir=${temporary}`,

@@ -11,7 +11,7 @@ export function deferStart(context: Context): void {
   writeFileSync(mark(context), '');
 }
 
-/** Returns true if the start is deferred, until the server is started or the resource is stopped. */
+/** Returns true from `deferStart` until the server is started or the resource is stopped. */
 export function isStartDeferred(context: Context): boolean {
   return existsSync(mark(context));
 }

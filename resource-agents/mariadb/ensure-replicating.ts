@@ -35,7 +35,7 @@ export async function ensureReplicating(
 ): Promise<ReplicationState> {
   const { source, mayAcknowledge } = target;
   let { state } = target;
-  // Refresh the completeness proof while one thread keeps it valid, so that it covers both threads.
+  // If one replication thread still keeps the completeness proof valid, record it again to cover both threads.
   if (hasProof(context, state)) recordProof(context, state);
   const { upstream } = state;
   if (upstream?.address !== source)
@@ -74,7 +74,7 @@ async function resumeApplying(
   await new Promise((resolve) => setTimeout(resolve, RETRY_MS));
 }
 
-/** Records a completeness proof once the replica reaches the primary's position, which covers all its acks. */
+/** Records a completeness proof once the replica has received everything up to the primary's current position. */
 async function proveComplete(context: Context, sql: Sql, source: string): Promise<ReplicationState> {
   const primary = await readReplicationState(new Sql(context, source)).catch(() => undefined);
   let state = await readReplicationState(sql);

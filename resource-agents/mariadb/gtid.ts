@@ -7,7 +7,7 @@ type HistoryBranch = DataPosition[string]['branches'][number];
 export const FIRST_SERVER_ID = 1_000_001;
 /** Upper bound of the server IDs of primaries. It leaves a gap below the IDs of replicas. */
 const END_SERVER_ID = 2 ** 30;
-/** If the replication record was lost, the next server ID skips between one and two times this many. */
+/** If the replication record was lost, the next primary skips between one and two times this many server IDs. */
 const SKIPPED_IDS = 500_000;
 
 /** A global transaction ID, `DOMAIN-SERVER-SEQUENCE`. */
@@ -26,7 +26,7 @@ interface Gtid {
  */
 export function positionOf(state: string, newest: string): DataPosition {
   const last = readGtids(newest);
-  // The data was written before GTIDs were in use.
+  // Without any GTID, the data was written before GTIDs were in use, and has no history.
   if (last.length === 0) return { 0: { at: 0n, branches: [] } };
   const written = readGtids(state);
   return Object.fromEntries(

@@ -51,13 +51,13 @@ export async function retryOrGiveUp(context: Context, sql: Sql, replica: LostRep
     return false;
   }
   if (!isNext(context, reports)) return false;
-  // Rotate the binary log: the server scans a file from its start, so the rebuilt replica needs a new one.
+  // Rotate the binary log, so that the rebuilt replica starts in a short file: the server scans a file from its start.
   await primary.query('flush binary logs');
   rmSync(path);
   return true;
 }
 
-/** Returns true on this replica's turn. Replicas are rebuilt one at a time by name, so one keeps its data. */
+/** Whether this replica may be rebuilt now. Replicas go one at a time, in name order, so that one keeps its data. */
 function isNext(context: Context, reports: readonly replication.CopyReport[]): boolean {
   const self = context.nodeName ?? '';
   const path = attemptFile(context);
@@ -71,7 +71,7 @@ function isNext(context: Context, reports: readonly replication.CopyReport[]): b
   return !isAnyMissing || Date.now() - statSync(path).mtimeMs > RESTART_MS;
 }
 
-/** Returns the file with the term and position of the last retry. Its mtime is the last time it had to wait. */
+/** Returns the file with the last retry's term and position. Its mtime is when this replica last waited its turn. */
 function attemptFile({ runFolder, instance }: Context): string {
   return join(runFolder, `mariadb-${instance}.retried`);
 }

@@ -40,7 +40,7 @@ import {
 } from './server.ts';
 import { Sql, TooManyConnectionsError } from './sql.ts';
 
-/** Dampening of the score removal at a stop, so that a new transition does not delay a promotion. */
+/** Delay of the promotion score's removal at a stop, so that the transition it triggers does not delay a promotion. */
 const STOP_DELAY_MS = 5000;
 
 /** Milliseconds that each monitor waits for a replica to apply its relay log. */
@@ -77,15 +77,15 @@ export class MariadbInstance {
     const mayHang = isStopping && !isRecovering(context) && serverProcess(context).find() !== undefined;
     if (mayHang && (await killIfHung(context)) && context.operation === 'stop') await this.#withdraw();
     if (serverProcess(context).find() === undefined) {
-      // Withdraw even in a probe: no other action may follow, and a stale primary report blocks all promotions.
+      // Withdraw the report even in a probe: no other action may follow, and a stale primary report blocks promotions.
       await this.#bestEffort(() => this.#reportStopped());
-      // No stop is run for a dead server, and the next start deletes the directory that a restore writes to.
+      // Cancel transfers here: no stop is run for a dead server, and the next start deletes a restore's directory.
       if (!context.isProbe) await Promise.all([cancelSeeding(context), stopSenders(context)]);
       // A dead server accepts no writes, so the demotion has succeeded. A stop follows.
       return context.operation === 'demote' ? 'running' : 'stopped';
     }
     if (isRecovering(context)) {
-      // Other nodes can be promoted during crash recovery. A server that cannot recover exits by itself.
+      // Report `running` during crash recovery, so that others can be promoted. If recovery fails, the server exits.
       if (!isRecurring || !(await isServing(context))) return 'running';
       markRecovered(context);
       await this.#join();
@@ -98,9 +98,9 @@ export class MariadbInstance {
       const warning = isFull
         ? 'too many connections: the one reserved for administrators is in use too'
         : 'its server does not answer';
-      // Report even when failing, or the stale report would count until the stop, which may take long.
+      // Report even if the monitor fails, or the stale report would count until the stop, which may take long.
       if (isRecurring) await this.#bestEffort(() => this.#reportNoConnection(warning));
-      // A failover would only move the same clients to a server with the same limit.
+      // The connection limit is not a failure: a failover would move the same clients to a server with the same limit.
       if (!isFull) throw error;
       return wasWritable(context) ? 'promoted' : 'running';
     }
@@ -152,10 +152,7 @@ export class MariadbInstance {
     }
   }
 
-  /**
-   * Returns true if this node was the primary and a replica has all acknowledged commits. That replica can take over
-   * faster than this server can recover.
-   */
+  /** Whether this node was the primary and a replica with all commits can take over, which is faster than recovery. */
   async #canReplicaTakeOver(): Promise<boolean> {
     const record = await this.board.readRecord();
     if (!record || record.primary !== this.#context.nodeName || record.acknowledgement.count === 0)
@@ -217,7 +214,7 @@ export class MariadbInstance {
     consumeSavedProof(context, await readReplicationState(this.sql));
     await this.addresses.publish();
     const source = await this.#primaryAddress();
-    // The data is already empty, so an interrupted earlier action must have moved it aside.
+    // If the data directory is empty, a requested rebuild has already moved the data aside, so clear the request.
     if (isEmpty(context)) rmSync(rebuildMarker(context), { force: true });
     else if (source !== undefined) {
       if (await this.#needsRebuild(source)) await this.#resetData(source);
@@ -229,10 +226,10 @@ export class MariadbInstance {
   /** Runs the primary's monitor: publishes its position and maintains semi-synchronous replication. */
   async #reconcilePrimary(state: ReplicationState): Promise<void> {
     const record = await this.board.readRecord();
-    // Replicas acknowledge only while the replication record lists them, and only a promotion creates it.
+    // Only a promotion creates the record, and replicas acknowledge only while it lists them, so force a restart.
     if (!record) throw new NeedsRestartError('it takes writes, but there is no replication record');
     if (record.primary !== this.#context.nodeName) {
-      // The cluster now sees two promoted instances and demotes this one.
+      // The monitor reports `promoted`, so the cluster sees two promoted instances and demotes this one.
       this.#context.log('warn', 'somebody has let this copy take writes, beside the cluster');
       return;
     }
@@ -305,7 +302,7 @@ export class MariadbInstance {
     const state = isEmpty(context) ? undefined : await drainRelayLog(this.sql, MONITOR_APPLY_MS);
     if (state && hasUnapplied(state)) {
       await this.#report(state, 'replica');
-      // A promotion would fail, and the restart that follows would delete the relay log.
+      // Withdraw the score: a promotion would fail, and the restart that follows would delete the relay log.
       await board.setPromotionScore(undefined);
       return;
     }
@@ -377,7 +374,6 @@ export class MariadbInstance {
     return hasAmpleSpace(this.#context.parameters.datadir) ? SCORE.replica : SCORE.tight;
   }
 
-  /** Checks for free disk space. On a full disk the server blocks, and so do its clients. */
   #hasDiskSpace(): boolean {
     return diskFullReason(this.#context.parameters.datadir) === undefined;
   }
@@ -409,7 +405,7 @@ export class MariadbInstance {
   /** Returns true if this server's data can no longer be used to replicate from the primary. */
   async #needsRebuild(source: string): Promise<boolean> {
     const own = await readReplicationState(this.sql);
-    // The primary may be unreachable for now. Replication will then reveal any divergence.
+    // If the primary is unreachable, do not rebuild. Replication will reveal any divergence later.
     const other = await readReplicationState(new Sql(this.#context, source)).catch(() => undefined);
     if (!other) return false;
     const relation = replication.compareData(own.position, other.position);
@@ -447,7 +443,6 @@ export class MariadbInstance {
   }
 }
 
-/** Returns the path of the marker file that requests a rebuild of this replica. */
 function rebuildMarker({ runFolder, instance }: Context): string {
   return join(runFolder, `mariadb-${instance}.renew`);
 }

@@ -30,7 +30,7 @@ const CATCH_UP_SECONDS = 10;
 const RESERVE_MS = 15_000;
 /** Milliseconds to wait for a replica's next monitor to publish a report. */
 const REPORT_MS = 15_000;
-/** Milliseconds after a promotion during which the replicas may still be being seeded. */
+/** Milliseconds after a promotion during which a demotion waits for replicas that are still being seeded. */
 const SEEDING_WINDOW_MS = 60_000;
 /** Privileges needed to replicate, take backups and dumps, and let a new primary reconfigure a replica. */
 const PRIVILEGES = [
@@ -75,7 +75,8 @@ export async function promote(context: Context, instance: MariadbInstance): Prom
   const loss = isKnown ? { lost: 0n } : {};
   const record = replication.promotedRecord(before, { node: self, atMs: Date.now(), since, ...loss });
   const acknowledgement = { count: 0, among: synchronous === 'off' ? [] : followers };
-  // Clear the empty marker first. Otherwise a crash would leave a record that waits forever for this data.
+  // Clear the empty marker before writing the record. Otherwise, after a crash, the record would wait forever for this
+  // node's data.
   const wasEmpty = isEmpty(context);
   markPopulated(context);
   if (!(await board.writeRecord(before, { ...record, acknowledgement }))) {
@@ -84,7 +85,7 @@ export async function promote(context: Context, instance: MariadbInstance): Prom
   }
   const detach = `stop slave; reset slave all; set global server_id=${serverId}; set session server_id=${serverId}`;
   await sql.query(`${detach}; ${userStatements(context)}`);
-  // Existing connections would keep writing under the server ID that they started with.
+  // Close existing connections, which would keep writing under the server ID that they started with.
   await closeClients(context, sql);
   const waits = synchronous === 'strict' || (synchronous === 'on' && followers.length > 0);
   rememberWritable(context, true);
@@ -117,7 +118,7 @@ export async function demote(context: Context, instance: MariadbInstance): Promi
     await stopWrites(context, sql);
   } catch (error) {
     if (!(error instanceof DiskExhaustedError)) throw error;
-    // Crash recovery rolls the unfinished transactions back, and leaves a position that replicas can reach.
+    // Kill the server. Crash recovery rolls back unfinished transactions, leaving a position that replicas can reach.
     context.log('warn', `${error.message}, and is killed`);
     await context.waitUntil(() => hasSentAll(sql).catch(() => true), CATCH_UP_SECONDS * 1000);
     await killServer(context);
@@ -128,14 +129,14 @@ export async function demote(context: Context, instance: MariadbInstance): Promi
   rememberWritable(context, false);
   const state = await readReplicationState(sql);
   const { gtid, position } = state;
-  // Only the recorded primary hands over. Writes made outside cluster control are not replicated.
+  // Only the primary named in the record waits for replicas. Writes on any other server are not replicated.
   const before = await board.readRecord();
   const isOwn = before !== undefined && before.primary === context.nodeName;
   const record = isOwn ? await recordCaughtUpReplicas(context, instance, before, state) : before;
   const serverId = replicaServerId(context.nodeName ?? '');
   await sql.query(`set global rpl_semi_sync_master_enabled=off; set global server_id=${serverId}`);
   const cutAt = record?.revision ?? 0;
-  // A former primary has every commit.
+  // A former primary has every commit, so it gets a completeness proof.
   const session = isOwn ? { session: recordProof(context, state) } : {};
   await board.report({
     role: 'replica',
@@ -152,7 +153,7 @@ export async function demote(context: Context, instance: MariadbInstance): Promi
 /** Makes the server read-only and closes its clients. @throws DiskExhaustedError */
 async function stopWrites(context: Context, sql: Sql): Promise<void> {
   await stopScheduler(sql);
-  // The next step needs two connections, and the server reserves only one for administrators.
+  // Free some connections: the next step needs two, and the server reserves only one for administrators.
   if (await isAtConnectionLimit(sql)) await closeClients(context, sql);
   let isOver = false;
   const closing = sql.query('set global read_only=on', context.remainingMs).finally(() => {
@@ -180,8 +181,9 @@ async function hasSentAll(sql: Sql): Promise<boolean> {
 }
 
 /**
- * Waits until a replica has all of this server's transactions, and returns those that do. Shortly after a promotion,
- * replicas that are still being seeded get the rest of the timeout, because otherwise none could be promoted.
+ * Waits until a replica has all of this server's transactions, and returns the replicas that do. Shortly after a
+ * promotion, replicas that are still being seeded get the rest of the timeout, because otherwise none could be
+ * promoted.
  */
 async function waitForReplicas(
   context: Context,
@@ -249,7 +251,7 @@ async function collectFinalPositions(
     const address = await addresses.of(node);
     if (!isOwn && role !== 'replica') return report;
     try {
-      // The replica's last report cannot be used, because it may have received more since.
+      // Do not fall back to the replica's last report, because the replica may have received more since.
       if (!isOwn && address === undefined) throw new AgentError('it has not told its address');
       const state = await drainRelayLog(
         isOwn ? sql : new Sql(context, address),
@@ -309,7 +311,7 @@ async function catchUp(
   node: string,
   states: ReadonlyMap<string, ReplicationState>,
 ): Promise<void> {
-  // An empty server would wrongly appear to have caught up with data that has no GTIDs.
+  // Refuse if this server is empty: it would wrongly appear to have caught up with data that has no GTIDs.
   if (isEmpty(context)) throw new AgentError(`the data are on ${node}, and this copy has none yet`);
   const address = await addresses.of(node);
   const state = states.get(node);

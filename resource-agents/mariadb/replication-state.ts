@@ -132,7 +132,7 @@ export function hasUnapplied({ gtid, upstream }: ReplicationState): boolean {
 export async function drainRelayLog(sql: Sql, applyMs: number): Promise<ReplicationState> {
   const endMs = performance.now() + applyMs;
   let state = await readReplicationState(sql);
-  // With GTIDs the server deletes its relay log when a thread is started while both are stopped.
+  // Start the SQL thread while the IO thread runs. Starting it with both stopped would delete the relay log.
   if (state.upstream?.isReceiving && !state.upstream.isApplying) await sql.query('start slave sql_thread');
   if (state.upstream?.isReceiving) state = parseState(await sql.query(`${STOP_RECEIVING};${STATE_QUERY}`));
   while (state.upstream?.isApplying && hasUnapplied(state) && performance.now() < endMs) {
@@ -163,7 +163,7 @@ export async function waitForGtid(sql: Sql, gtid: string, seconds: number): Prom
 
 /**
  * Makes a server replicate from `address`, starting at its own last GTID. That position is read after replication has
- * stopped, because its own monitor and the new primary may both call this.
+ * stopped, because both the server's monitor and the new primary may call this.
  *
  * This deletes the relay log, so the source must have every transaction in it that may have been confirmed to a client.
  */
@@ -178,7 +178,7 @@ export async function replicateFrom(
     `master_port=${port}`,
     `master_user=${quoted(replication_user)}`,
     `master_password=${quoted(replication_password)}`,
-    // MariaDB 11.4 and later verify by default and could not replicate from older servers during an upgrade.
+    // Set explicitly: MariaDB 11.4 and later verify by default, which fails against older servers during an upgrade.
     `master_ssl_verify_server_cert=${tls_ca ? 1 : 0}`,
     `master_ssl_ca=${quoted(tls_ca)}`,
     ...(tls_ca ? ['master_ssl=1'] : []),
@@ -223,7 +223,7 @@ export async function closeClients(context: Context, sql: Sql): Promise<void> {
     if (kills === '') return true;
     if (is_blocked === '1' || freeBytes(context.parameters.datadir) < EXHAUSTED_BYTES)
       throw new DiskExhaustedError('the server has no disk space left for its binary log');
-    // A connection may have closed by itself in the meantime.
+    // Ignore a missing thread, because a connection may have closed by itself in the meantime.
     const ignoreMissing = `declare continue handler for ${NO_SUCH_THREAD} begin end`;
     await sql
       .query(`delimiter //\nbegin not atomic ${ignoreMissing}; ${kills}; end//`)

@@ -4,9 +4,9 @@ import { wantsEvents } from './server.ts';
 import { quoted, Sql } from './sql.ts';
 
 /*
- * Replication marks every event as SLAVESIDE_DISABLED on a replica, also one that the DBA has disabled. Enabling them
- * all at a promotion would run those too. So each replica copies the status of the events from the primary, and keeps
- * its scheduler off until it is promoted.
+ * Replication marks every event as SLAVESIDE_DISABLED on a replica, even one that the DBA has disabled. Enabling all
+ * events at a promotion would therefore run the disabled ones too. Instead, each replica copies the events' status from
+ * the primary, and keeps its scheduler off until it is promoted.
  */
 
 interface ScheduledEvent {

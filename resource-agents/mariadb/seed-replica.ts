@@ -54,10 +54,7 @@ export function isSeeding(context: Context): boolean {
   return seedProcess(context).find() !== undefined;
 }
 
-/**
- * Returns true if the seeding was started in this promotion term. One from an earlier term may hang forever, because a
- * dead node does not close its connections.
- */
+/** Whether seeding started in this promotion term. An earlier one may hang forever on a dead primary. */
 export function isSeededInTerm(context: Context, term: number): boolean {
   try {
     return readFileSync(termFile(context), 'utf8') === String(term);
@@ -72,7 +69,6 @@ interface SeedSource {
   readonly term: number | undefined;
 }
 
-/** Starts the process that seeds an empty replica. */
 async function startSeeding(context: Context, { address, term }: SeedSource): Promise<void> {
   // A seeding process that was killed may have left child processes running.
   await cancelSeeding(context);
@@ -149,7 +145,7 @@ async function restoreBackup(context: Context, method: StagedBackup['method']): 
   const installed = existsSync(installedFile(context)) ? readFileSync(installedFile(context), 'utf8') : '';
   if (installed.includes(method))
     throw new AgentError(`the server did not start on its last backup; see ${logFile(context)}`);
-  // Check for the tool first, so that a node without it reports no other error.
+  // Check for the tool first, so that a node without it reports that, and not some other error.
   if (method === 'mariadb-backup') findProgram(context, method);
   removeStagingDirectory(context);
   const directory = await makeStagingDirectory(context);
@@ -161,7 +157,7 @@ async function restoreBackup(context: Context, method: StagedBackup['method']): 
       position = readBackupInfo(directory).gtid;
     }
   } finally {
-    // Processes left behind by the command could still write to the directory.
+    // Kill any processes left behind by the command, because they could still write to the directory.
     signalAll(seedProcess(context).strays(), 'SIGKILL');
   }
   await stageBackup(context, { method, position, ...(await locateInHistory(primary, position)) });
@@ -199,7 +195,7 @@ function complete(context: Context, how: string): void {
   for (const path of [failureFile(context), installedFile(context)]) rmSync(path, { force: true });
   const message = `the copy is complete at ${how}`;
   context.log('info', message);
-  // The seeding process's output goes to the server log, but a monitor's does not.
+  // Only the seeding process's output goes to the server log, so a monitor appends the message itself.
   if (context.environment[SOURCE] === undefined) appendFileSync(logFile(context), `holdfast: ${message}\n`);
 }
 

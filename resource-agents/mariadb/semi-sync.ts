@@ -10,7 +10,7 @@ const MAX_STEPS = 6;
 const RECONNECT_MS = 1500;
 /** Seconds allowed for a replica to catch up on the commits from before it became semi-synchronous. */
 const SETTLE_SECONDS = 3;
-/** One commit group waits for its acknowledgement, and a second can be behind it in the binary log. */
+/** Up to two commit groups can be stuck: one waiting for its acknowledgement, and one behind it in the binary log. */
 const STUCK_GROUPS = 2;
 /** `ER_NO_SUCH_QUERY` */
 const NO_SUCH_QUERY = 1957;
@@ -24,8 +24,8 @@ export interface PrimaryParts {
 
 /**
  * Reconciles semi-synchronous replication on the primary. The server accepts an acknowledgement from any replica, and a
- * replica acknowledges only while the replication record lists it. The record therefore lists every running replica,
- * and drops one only after it has stopped and another has all its commits.
+ * replica acknowledges only while the replication record lists it. The record therefore lists every running replica. A
+ * replica is dropped only after it has stopped and another replica has all its commits.
  */
 export async function reconcileSemiSync(
   context: Context,
@@ -35,7 +35,7 @@ export async function reconcileSemiSync(
   const { board, sql } = parts;
   const self = context.nodeName;
   const reports = await board.reports();
-  // A replica without a completeness proof would block every failover while the record lists it.
+  // Skip replicas without a completeness proof, which would block every failover while the record lists them.
   const running = reports.filter(
     ({ node, role, incomplete, sync }) =>
       role === 'replica' && node !== self && (!incomplete || sync === 'waits'),
@@ -45,9 +45,9 @@ export async function reconcileSemiSync(
   let state = own;
   const hasReplica = !(await hasNoSemiSyncReplica(context, sql, state));
   const isBlocked = hasReplica && (await isStuck(parts, context, state, running));
-  // In mode `on`, the steps below release the commit by disabling semi-synchronous replication.
+  // Only strict mode needs this. In mode `on`, the steps below release commits by disabling semi-sync.
   if (isBlocked && mode === 'strict') await releaseCommits(parts, context, running);
-  // In strict mode commits wait anyway, and a returning replica acknowledges only once the record lists it.
+  // Strict mode keeps all replicas listed: commits wait anyway, and a returning replica acknowledges only if listed.
   const following = mode === 'strict' || (hasReplica && !isBlocked) ? replicas : [];
   for (let step = 0; step < MAX_STEPS; step++) {
     const record = await board.readRecord();
@@ -103,7 +103,7 @@ async function isStuck(
     return now.waiting === 0 || now.gtid !== gtid;
   };
   if (waiting === 0 || (await context.waitUntil(hasMoved, RECONNECT_MS))) return false;
-  // A replica that has no free connection can still report its position.
+  // Check the reports too, because a replica without a free connection cannot be queried but still reports.
   const isReported = replicas.some(
     (each) => replication.compareData(each.position ?? {}, position) === 'same',
   );

@@ -121,8 +121,8 @@ export async function stopServer(context: Context): Promise<void> {
 }
 
 /**
- * Kills the server if connections to it time out. It would not respond to a demotion or shutdown either, and no replica
- * is promoted while it exists. Crash recovery restores every commit. Returns whether it was killed.
+ * Kills the server if connections to it time out, and returns whether it did. A hung server would not respond to a
+ * demotion or shutdown either, and no replica is promoted while it exists. Crash recovery restores every commit.
  */
 export async function killIfHung(context: Context): Promise<boolean> {
   for (let attempt = 0; attempt < HUNG.attempts; attempt++) {
@@ -140,7 +140,7 @@ export async function killServer(context: Context): Promise<void> {
   await serverProcess(context).stop({ signal: 'SIGKILL', graceMs: 0 });
 }
 
-/** Returns false if a start would fail for lack of disk space, which would ban the node until a cleanup. */
+/** Whether there is enough disk space to start. A failed start would ban the node until a cleanup. */
 export function hasSpaceToStart({ parameters: { datadir } }: Context): boolean {
   return !existsSync(datadir) || freeBytes(datadir) >= START_BYTES;
 }

@@ -3,14 +3,14 @@ import { findProgram } from './data-directory.ts';
 import type { Context } from './parameters.ts';
 
 const CONNECT_SECONDS = 2;
-/** Clients of 11.4 and later reject servers without a verifiable certificate, as most older ones are. */
+/** Needed because clients of 11.4 and later reject an unverifiable certificate, which most older servers have. */
 const WITHOUT_CERTIFICATE = '--skip-ssl-verify-server-cert';
-/** SQL modes such as `NO_BACKSLASH_ESCAPES` would change the meaning of statements and passwords. */
+/** Clears SQL modes such as `NO_BACKSLASH_ESCAPES`, which would change the meaning of statements and passwords. */
 const PLAIN_MODE = "set session sql_mode=''";
 
 /** Milliseconds that a statement waits for a free connection. */
 const FREE_CONNECTION_MS = 1500;
-/** The client prints the server's error in another form if it arrives in place of the greeting. */
+/** Matches error 1040 in both forms. The client uses the second if the error arrives in place of the greeting. */
 const TOO_MANY_CONNECTIONS = /^ERROR (1040 |\d+ \(\w+\): Received error packet .* 1040 - )/;
 const ACCESS_DENIED = /^ERROR (1045|1698) /;
 

@@ -79,7 +79,7 @@ export function unstageBackup(context: Context): void {
   rmSync(pathOf(context, DESCRIPTION), { force: true });
 }
 
-/** Deletes the staging directory. This can be slow, so a monitor must not call it on a full one. */
+/** Deletes the staging directory. This can be slow, so a monitor must not call it while a backup is in there. */
 export function removeStagingDirectory(context: Context): void {
   rmSync(pathOf(context, DIRECTORY), { recursive: true, force: true, maxRetries: 3 });
 }

@@ -16,10 +16,7 @@ export class NoResponseError extends Error {
   }
 }
 
-/**
- * Runs commands on the `admin` database of this node's server, and closes the connection.
- * @throws NoResponseError, or the driver's error
- */
+/** Runs commands on the local server's `admin` database. @throws NoResponseError, or the driver's error */
 export async function withServer<T>(
   context: Context,
   timeoutMs: number,
@@ -28,7 +25,7 @@ export async function withServer<T>(
   const client = new MongoClient(`mongodb://127.0.0.1:${context.parameters.port}`, clientOptions(context));
   const { promise: failure, reject } = Promise.withResolvers<never>();
   const timer = setTimeout(() => reject(new NoResponseError(timeoutMs)), timeoutMs);
-  // The driver would retry until its own timeout, and so make a refused connection look like a hung server.
+  // Fail at once. The driver would keep retrying, and make a refused connection look like a hung server.
   client.on('serverHeartbeatFailed', ({ failure: error }) =>
     reject(/ECONNREFUSED/.test(error.message) ? new NoResponseError() : error),
   );
@@ -36,7 +33,7 @@ export async function withServer<T>(
     return await Promise.race([failure, client.connect().then(() => use(client.db('admin')))]);
   } finally {
     clearTimeout(timer);
-    // Closing talks to the server, which may be hung.
+    // Do not await the close, because it talks to the server, which may be hung.
     void client.close().catch(() => undefined);
   }
 }
@@ -52,7 +49,7 @@ function clientOptions({ parameters }: Context): MongoClientOptions {
     serverSelectionTimeoutMS: 0,
   };
   if (keyfile !== NO_KEYFILE) {
-    // Only the internal user exists before the set is initiated and on a member whose data was wiped.
+    // Use the internal user, the only one that exists before initiation or after a member's data was wiped.
     options.auth = { username: '__system', password: firstKey(readFileSync(keyfile, 'utf8')) };
     options.authSource = 'local';
     options.authMechanism = 'SCRAM-SHA-256';

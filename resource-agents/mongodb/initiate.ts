@@ -6,13 +6,13 @@ import type { Context } from './parameters.ts';
 
 /** MongoDB's limit on the voting members of a replica set. */
 const MAX_VOTERS = 7;
-/** `replSetInitiate` waits up to 10 s for each round of heartbeats. Milliseconds. */
+/** Timeout in milliseconds of `replSetInitiate`, which waits up to 10 s for each round of heartbeats. */
 const INITIATE_MS = 15_000;
 
 /**
  * Initiates the replica set if that is safe, and returns why this node's server is not a member yet. It is safe when
  * all clone instances run, none has data, and this node holds the initiation record. Reports may be one monitor
- * interval old, but `replSetInitiate` itself fails unless all members respond and have no configuration.
+ * interval old. That is harmless, because `replSetInitiate` fails unless all members respond and have no configuration.
  * @param reports the reports of all online nodes, including this node's current one
  */
 export async function initiateIfSafe(context: Context, reports: readonly CopyReport[]): Promise<string> {

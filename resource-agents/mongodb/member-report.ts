@@ -117,7 +117,7 @@ export async function readMember(
   };
 }
 
-/** Reports the role `empty` only if the server certainly has no collections, since joining drops them. */
+/** Reports the role `empty` only if the server certainly has no collections, since joining a set drops them. */
 async function readUninitiated(context: Context, admin: Db): Promise<MemberReport> {
   // Unlike listDatabases, this command works before the set is initiated.
   const { catalogStats } = await admin.command({ serverStatus: 1 });
@@ -139,7 +139,7 @@ function knownNode(reports: readonly CopyReport[], host: string | undefined): st
 function lagOf(own: MemberStatus, { members }: SetStatus): number | undefined {
   const newest = members.find(({ state }) => state === PRIMARY)?.optimeDate;
   if (own.state !== SECONDARY || !newest || !own.optimeDate) return undefined;
-  // The primary's position is that of its last heartbeat, and may be older than the secondary's own.
+  // Clamp to 0: the primary's position is from its last heartbeat, and may be older than the secondary's own.
   return Math.max(0, newest.getTime() - own.optimeDate.getTime());
 }
 

@@ -55,7 +55,7 @@ export async function withCluster<T>(context: Context, use: () => Promise<T>): P
   }
 }
 
-/** Returns when the server counts as hung: at half the monitor's timeout, which leaves time to report it. */
+/** Returns the time after which the server counts as hung: half the monitor's timeout, leaving time to report. */
 function responseTimeoutMs(context: Context): number {
   return Math.min(context.timeoutMs / 2, context.remainingMs);
 }

@@ -31,8 +31,8 @@ export function validateParameters({ parameters }: Context): void {
 }
 
 /**
- * Rejects a resource that is not an ordered clone. A `NotConfiguredError` would also stop running members.
- * @throws ArgumentError
+ * Rejects a resource that is not an ordered clone. The error is not a `NotConfiguredError`, because that would also
+ * stop the running members. @throws ArgumentError
  */
 export async function validateClone(context: Context): Promise<void> {
   const isPlain =
@@ -57,7 +57,7 @@ async function isUnordered(context: Context): Promise<boolean> {
 export async function validateConfigFile(context: Context): Promise<void> {
   const { config, keyfile, tls_certificate } = context.parameters;
   if (config === undefined) return;
-  // The server parses the file, and prints its settings in one canonical form.
+  // Let mongod parse the file and print its settings in a canonical form, which the patterns below can match.
   const { code, stdout, stderr } = await context.run(mongodPath(context), [
     '--config',
     config,

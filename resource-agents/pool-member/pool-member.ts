@@ -50,7 +50,7 @@ const PARAMETERS = {
 
 type Context = AgentContext<typeof PARAMETERS>;
 
-/** Maximum wait for the load balancer to drop this server. A busy one is slow; a silent one is failing. */
+/** Maximum wait for the load balancer to drop this server. Allows for a busy balancer, but not a failing one. */
 const DEREGISTER_TIMEOUT_MS = 8000;
 /** Time for a connection that was already balanced to arrive, since a busy kernel queues packets. */
 const IN_FLIGHT_MS = 200;
@@ -136,7 +136,7 @@ function networkOf(text: string): { readonly local: string; readonly prefixlen: 
   return isIP(local) && /^\d*$/.test(length ?? '') && prefixlen <= longest ? { local, prefixlen } : undefined;
 }
 
-/** Returns this node's static address in the network. Virtual IPs are listed after it. */
+/** Returns this node's static address in the network: the first one, since virtual IPs are listed after it. */
 async function ownAddress(context: Context): Promise<string> {
   const { network } = context.parameters;
   const all = JSON.parse(

@@ -9,10 +9,7 @@ const CONNTRACK_FILE = '/proc/net/nf_conntrack';
 const LINE = /^ipv\d\s+\d+ (\w+)\s+\d+ \d+ (?:([A-Z_]+) )?src=\S+ dst=(\S+) sport=\d+ dport=(\d+) (.*)$/;
 const REPLY_TUPLE = /\bsrc=(\S+) dst=\S+ sport=(\d+)/;
 
-/**
- * Counts a service's established connections per server (by `serverKey`) from the conntrack table. Returns undefined if
- * the kernel does not provide it.
- */
+/** Counts established connections per server (by `serverKey`). Undefined if there is no conntrack table. */
 export async function countTrackedConnections(
   service: { readonly address: string; readonly protocol: string; readonly ports: readonly number[] },
   servers: readonly PoolServer[],

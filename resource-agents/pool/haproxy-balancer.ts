@@ -181,7 +181,7 @@ export class HaproxyBalancer implements Balancer {
   }
 }
 
-/** Returns the commands that add a server. It gets its dynamic cookie only when its address is changed. */
+/** Returns the commands that add a server. Only an address change sets its dynamic cookie, hence the placeholder. */
 function addServerCommands({ name, place, weight }: HaproxyServer): string[] {
   const [, address = '', port] = /^(.*?)(?::(\d+))?$/.exec(place) ?? [];
   const isIpv6 = address.startsWith('[');
@@ -193,7 +193,6 @@ function addServerCommands({ name, place, weight }: HaproxyServer): string[] {
   ];
 }
 
-/** Returns the first alert in HAProxy's log, without its prefix. */
 function firstAlert(log: string): string {
   const line = log.split('\n').find((each) => each.includes('[ALERT]'));
   return line?.replace(/^\[ALERT\]\s*(\(\d+\))?\s*:\s*/, '') ?? 'it does not start in time';

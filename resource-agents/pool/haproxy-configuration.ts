@@ -4,7 +4,6 @@ import type { DesiredService } from './balancer.ts';
 
 /** Highest weight that HAProxy accepts. */
 const MAX_WEIGHT = 256;
-/** Maximum number of clients in the stick table. */
 const MAX_STICKY = '256k';
 
 /** A server entry in HAProxy's backend. */
@@ -46,7 +45,7 @@ export function haproxyName(server: PoolServer): string {
 
 /**
  * Builds haproxy.cfg. Its `description`, which a running HAProxy reports, is a hash of everything except the servers.
- * Those are changed at runtime and are in the file only for the next start.
+ * Servers are changed at runtime, and are in the file only for the next start.
  */
 export function haproxyConfiguration(
   wanted: DesiredService,
@@ -122,7 +121,6 @@ function backendLines({ pool, address, method, stickyMs, cookie }: DesiredServic
   ];
 }
 
-/** Sanitizes a string for use as a single token in the configuration file. */
 function toToken(text: string): string {
   return text.replace(/[^\w.-]/g, '_');
 }

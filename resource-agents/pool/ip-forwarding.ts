@@ -14,13 +14,13 @@ const SYSCTLS = {
 const PENDING = 'pending';
 
 /**
- * Records that IP forwarding was disabled on this node. It is then enabled for pool traffic only, so that the node does
- * not unexpectedly become a router between its networks.
+ * Records whether IP forwarding is disabled on this node. If so, it is later enabled for pool traffic only, so that the
+ * node does not unexpectedly become a router between its networks.
  */
 export function recordForwardingState(context: Context): void {
   const mark = markOf(context);
   if (forwardingProblem(context) !== undefined) writeFileSync(mark, PENDING);
-  // An earlier start failed, and an administrator has enabled forwarding since.
+  // Remove the marker of a failed earlier start, because an administrator has enabled forwarding since.
   else if (existsSync(mark) && readFileSync(mark, 'utf8') === PENDING) rmSync(mark);
 }
 
@@ -56,7 +56,7 @@ export async function stopForwarding(context: Context): Promise<void> {
   const tables = await context.runChecked('nft', ['list', 'tables', family]);
   if (tables.includes(` ${family} holdfast_pool_`)) return;
   writeFileSync(sysctlOf(context), '0');
-  // An administrator may enable forwarding before the next pool starts.
+  // Remove the marker, because an administrator may enable forwarding before the next pool starts.
   rmSync(markOf(context));
 }
 

@@ -33,7 +33,7 @@ export function wantedTable(wanted: DesiredService): IpvsTable {
   const scheduler = ipvs.scheduler ?? SCHEDULERS[method];
   const persistence = stickyMs > 0 ? ` -p ${Math.ceil(stickyMs / 1000)}` : '';
   const flags = method === 'flow-hash' && scheduler === 'sh' ? ' -b sh-port' : '';
-  // Keep the order in which ipvsadm prints the options, because the strings are compared.
+  // Keep the order in which ipvsadm prints the options, because this string is compared with its output.
   const options = `-s ${scheduler}${persistence}${flags}`;
   const all = [
     ...shares.map(({ server, parts }) => ({ server, weight: parts })),

@@ -18,7 +18,7 @@ const writeStatus = (problem: string | undefined) => {
 
 const settings = read();
 const place = { pool: settings.pool, address: settings.address, files: settingsFile.replace(/json$/, '') };
-/** Number of reloads in progress. Meanwhile the ready file is not written, so the agent sees no stale status. */
+/** Number of reloads in progress. While any is, the ready file is not written, so the agent sees no stale status. */
 let reloads = 0;
 const controller = new PoolController(settings, {
   registry: new PoolRegistry(settings.pool),

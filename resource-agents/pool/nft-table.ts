@@ -42,10 +42,7 @@ export function familyOf(address: string): 'ip' | 'ip6' {
   return isIP(address) === 6 ? 'ip6' : 'ip';
 }
 
-/**
- * Builds an `nft -f` script that atomically brings the table to the desired state. Existing connections are kept, and
- * so are the pinned clients of the remaining servers.
- */
+/** Builds an atomic `nft -f` script that keeps existing connections and the remaining servers' pinned clients. */
 export function tableScript(wanted: WantedTable, present: PresentParts | undefined): string {
   const family = familyOf(wanted.address);
   const table = `${family} ${tableName(wanted.pool)}`;
@@ -142,14 +139,14 @@ function choiceLines(wanted: WantedTable): string[] {
 
 /**
  * Builds the rule that drops a server's connection refusal. Conntrack forgets the refused connection, so the client's
- * SYN retransmission a second later goes to another server. Applies only to health-checked ports, so that a port that
- * is closed on every server is refused at once.
+ * SYN retransmission a second later goes to another server. The rule covers only health-checked ports; otherwise a
+ * client would hang on a port that is closed on every server.
  */
 function refusalRules({ address, protocol, ports, check, shares }: WantedTable): string[] {
   if (protocol === 'udp' || shares.length < 2 || !['tcp', 'http', 'https'].includes(check.kind)) return [];
   const family = familyOf(address);
   const places = shares.map(({ server }) => `${server.address} . ${healthCheckPort(server, ports)}`);
-  // A reset in reply to a SYN, which has no ACK, has sequence number 0 (RFC 9293, 3.5.2).
+  // A connection refusal is a reset with sequence number 0, because the SYN has no ACK (RFC 9293, 3.5.2).
   const refusal = 'tcp flags & (rst | ack) == (rst | ack) tcp sequence 0';
   return [
     `${refusal} ct status dnat ct original ${family} daddr ${address} ${family} saddr . tcp sport { ${places.join(', ')} } drop`,
@@ -157,8 +154,8 @@ function refusalRules({ address, protocol, ports, check, shares }: WantedTable):
 }
 
 /**
- * Builds the match for packets that open a connection. Other untracked packets belong to a connection of another node
- * or backend, which a server can continue only if it sees the client's address.
+ * Builds the match for packets to be balanced, normally only those that open a connection. Other untracked packets
+ * belong to a connection of another node or backend, which a server can continue only if it sees the client's address.
  */
 function serviceMatch({ address, protocol, ports, method, masquerade }: WantedTable): string {
   const goesOn = protocol === 'udp' || (method === 'flow-hash' && !masquerade);
@@ -170,7 +167,7 @@ function chainOf(server: PoolServer): string {
   return `to_${identifier(serverKey(server))}`;
 }
 
-/** Returns the name of a server's persistence set. It includes the timeout, which cannot be changed later. */
+/** Names a server's persistence set. The name includes the timeout, because a set's timeout cannot be changed. */
 function setOf({ stickyMs }: Pick<WantedTable, 'stickyMs'>, server: PoolServer): string {
   return `at_${Math.ceil(stickyMs / 1000)}_${identifier(serverKey(server))}`;
 }

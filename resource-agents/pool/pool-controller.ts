@@ -45,7 +45,7 @@ export class PoolController {
   #connections: ReadonlyMap<string, number> | undefined;
   #sorrySinceMs: number | undefined;
   #published: string | undefined;
-  /** Cluster errors that have been logged and are not logged again until the request succeeds. */
+  /** Cluster errors already logged. Each is logged again only after its request has succeeded. */
   readonly #loggedErrors = new Set<string>();
   #slowStartTimer: NodeJS.Timeout | undefined;
   #stopped = false;
@@ -57,7 +57,6 @@ export class PoolController {
     this.#balancer = deps.balancerOf(settings.backend);
   }
 
-  /** The current load balancing error, if any. */
   get problem(): string | undefined {
     return this.#problem;
   }
@@ -144,10 +143,7 @@ export class PoolController {
     await this.#queueUpdate();
   }
 
-  /**
-   * Refreshes the list of servers and returns the new ones. If the cluster is unavailable, the previous members are
-   * kept, and health checks detect those that are gone.
-   */
+  /** Refreshes the servers and returns the new ones. Without the cluster, the previous members are kept. */
   async #syncMembers(): Promise<Watched[]> {
     this.#joined =
       (await this.#tryCluster('members of the pool cannot be asked for', () =>
@@ -186,7 +182,6 @@ export class PoolController {
     }
   }
 
-  /** Checks a server periodically for as long as it is in the pool. */
   #scheduleCheck(watched: Watched, delayMs: number): void {
     watched.timer = setTimeout(async () => {
       await this.#check(watched);
@@ -211,7 +206,6 @@ export class PoolController {
     if (before !== up) this.#deps.log(`${watched.server.name} is ${up ? 'up' : `down: ${problem}`}`);
   }
 
-  /** Queues an update of the load balancer behind the work in progress. */
   #queueUpdate(): Promise<void> {
     return this.#enqueue(async () => {
       await this.#apply();
@@ -234,7 +228,7 @@ export class PoolController {
   async #apply(): Promise<void> {
     if (this.#stopped) return;
     const wanted = this.#wantedService();
-    // Publish this snapshot: a server that leaves meanwhile still gets clients and must not be reported as gone.
+    // Take a snapshot to publish: a server that leaves during `apply` still gets clients and must stay listed.
     const watched = [...this.#watched.values()].map((each) => ({ ...each }));
     await this.#balancer.apply(wanted);
     await this.#tryCluster('the cluster does not hear how it is', () =>
@@ -251,7 +245,7 @@ export class PoolController {
 
   #wantedService(): DesiredService {
     const shares = computeShares(this.#shareOptions());
-    // The fallback (sorry) server may also be a regular server with weight 0.
+    // Exclude servers that have a share, because the fallback server may also be a regular server with weight 0.
     const serving = new Set(shares.map(({ server }) => serverKey(server)));
     const healthy = [...this.#watched.values()].filter(({ health }) => health?.up);
     const resting = healthy.flatMap(({ server }) =>

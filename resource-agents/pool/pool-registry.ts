@@ -9,8 +9,8 @@ const NOT_FOUND_CODES = [78, 105];
 const TIMEOUT_MS = 5000;
 
 /**
- * The shared state of a pool: its members and the status of its balancer. Stored in private transient node attributes,
- * which rules cannot see, any node can read, and which disappear with their node.
+ * A pool's members and balancer status, stored in private transient node attributes. Any node can read these
+ * attributes, rules cannot see them, and they disappear with their node.
  */
 export class PoolRegistry {
   readonly #members: string;
@@ -34,7 +34,7 @@ export class PoolRegistry {
 
   /** Returns a node's server, if it is registered in the pool. */
   async serverOf(node: string): Promise<PoolServer | undefined> {
-    // Query all nodes: for a single node, Pacemaker prints an empty value if it has none, and echoes the name.
+    // Query all nodes, because a query for one node prints a line even if that node has no value.
     const found = (await this.#all(this.#members)).find((each) => each.node === node);
     const server = found && readServer(found.value);
     return typeof server === 'object' ? server : undefined;

@@ -158,7 +158,6 @@ function reportedProblem(context: Context): string | undefined {
   return /^\d+ (.*)$/s.exec(readText(fileOf(context, 'ready')))?.[1];
 }
 
-/** Returns true if the agent manages IP forwarding for this pool, which it does for nftables. */
 function managesForwarding({ parameters }: Context): boolean {
   return parameters.backend === 'nftables';
 }
@@ -184,7 +183,6 @@ function writeSettings(context: Context): void {
   writeFileSync(fileOf(context, 'json'), JSON.stringify(settingsOf(context)), { mode: 0o600 });
 }
 
-/** Returns the resource name without the instance number of a globally unique clone. */
 function nameOf(context: Context): string {
   return context.instance.replace(/:\d+$/, '');
 }
@@ -205,7 +203,6 @@ function readText(path: string): string {
   }
 }
 
-/** Returns the last line of the controller's log, without its timestamp. */
 function lastLine(logFile: string): string {
   const line = readText(logFile).trim().split('\n').at(-1) ?? '';
   return line.replace(/^\S+Z /, '') || `the pool does not stand; see ${logFile}`;

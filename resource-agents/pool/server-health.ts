@@ -17,10 +17,7 @@ export interface HealthLimits {
   readonly fall: number;
 }
 
-/**
- * Returns the health after one more check. The first check decides immediately, without applying `rise` or `fall`.
- * `problem` is undefined if the check succeeded.
- */
+/** Returns the health after one more check. The first check decides at once, regardless of `rise` and `fall`. */
 export function afterCheck(
   health: ServerHealth | undefined,
   problem: string | undefined,

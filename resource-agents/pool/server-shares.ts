@@ -19,7 +19,6 @@ export interface ShareOptions {
   readonly nowMs: number;
 }
 
-/** Number of steps in a slow start. */
 const STEPS = 10;
 
 /** Distributes new connections among the healthy servers by weight, or else to the fallback server. */

@@ -40,8 +40,8 @@ const RETRY_MS = 5000;
 const STOP_TIMEOUT_MS = 120_000;
 
 /**
- * Returns the background process that turns the data directory into a running standby, whether it is empty, a crashed
- * primary or diverged from the primary. It outlives the action that started it, since this can take hours.
+ * Returns the background process that turns an empty, crashed or diverged data directory into a running standby. The
+ * process outlives the action that started it, since the work can take hours.
  */
 export function bringUpProcess({ runFolder, instance }: Context): SupervisedProcess {
   return new SupervisedProcess({ pidFile: join(runFolder, `postgres-${instance}-bring-up.pid`) });
@@ -143,7 +143,7 @@ async function nextStep(
   if (state === 'other') throw new AgentError(`${pgdata} has something that is no database`);
   if (state !== 'database') {
     if (connection === undefined) return 'it has no data, and there is no primary to get it from';
-    // The agent did not start this initdb, so keep its files.
+    // These are the remains of an initdb that the agent did not start, so move them aside instead of deleting them.
     if (state === 'unfinished' && !isBeingCreated(pgdata)) setAside(pgdata);
     await view.board.report({ role: 'building', atMs: Date.now(), upstream: primary?.node ?? '' });
     await createReplica(context, connection);
@@ -176,7 +176,7 @@ async function rejoinPrimary(
   connection: string,
   need: Repair,
 ): Promise<void> {
-  // On a full disk the rewind would fail, and the data would be discarded needlessly.
+  // Fail early on a full disk, where the rewind would fail and the data would be discarded needlessly.
   const diskError = pgdataFullReason(context);
   if (diskError !== undefined) throw new AgentError(diskError);
   await prepareForRewind(context, connection);
@@ -193,7 +193,7 @@ async function rejoinPrimary(
       return;
     }
   } catch (error) {
-    // Nothing has been modified yet, so the rewind can be retried.
+    // If the rewind has modified nothing yet, rethrow so that it is retried. Otherwise rebuild.
     if (!isHalfRewound(context)) throw error;
     context.log('warn', `${(error as Error).message}: the copy is made anew`);
   }
@@ -202,10 +202,7 @@ async function rejoinPrimary(
   markAsStandby(context);
 }
 
-/**
- * Starts the standby and waits until it responds. Returns false if it exits. @throws AgentError if the cause is not its
- * data
- */
+/** Starts the standby. Returns false if it exits because of its data. @throws AgentError for any other cause */
 async function startStandby(context: Context, view: ClusterView): Promise<boolean> {
   const { pgdata } = context.parameters;
   const log = logOf(context);
@@ -216,7 +213,7 @@ async function startStandby(context: Context, view: ClusterView): Promise<boolea
   if (postmasterPid(pgdata) === undefined) await startServer(context);
   for (let missing = 0; missing < 10; await pause(PAUSE_MS)) {
     if (await acceptsQueries(context)) return true;
-    // There is no timeout: recovery may take long, and may need WAL that the primary has written since.
+    // Wait as long as the server lives: recovery may take long, and may need WAL that the primary has written since.
     missing = postmasterPid(pgdata) === undefined ? missing + 1 : 0;
     const now = await readClusterView(context).catch(() => view);
     followed = followWhileDown(context, now, followed);

@@ -17,10 +17,7 @@ import { clearRestoreMark, isRestorePending, markRestored } from './restored-rep
 import { becomeStandby } from './server-status.ts';
 import { claimTablespaces, clearClaimedTablespaces, keepTablespaces } from './tablespaces.ts';
 
-/**
- * Fills a data directory that has no database: with `create_replica_command` if there is one, and otherwise or after
- * its failure with `pg_basebackup`. @throws AgentError
- */
+/** Fills an empty data directory with `create_replica_command`, or else `pg_basebackup`. @throws AgentError */
 export async function createReplica(context: Context, connection: string): Promise<void> {
   clearClaimedTablespaces(context);
   await makeDatabase(context, async (_context, directory) => {
@@ -74,7 +71,7 @@ async function restore(
   const { system } = await readControl(context, directory);
   if (system !== primary.system)
     throw new AgentError(`it restored the database ${system}, but the primary has ${primary.system}`);
-  // A backup may contain these; with recovery.signal, a later start as the primary would be an archive recovery.
+  // Remove these files from the backup. With recovery.signal, a later start as primary would be an archive recovery.
   for (const name of ['recovery.signal', 'postmaster.pid']) rmSync(join(directory, name), { force: true });
   markRestored(context, primary.at);
 }
@@ -82,7 +79,7 @@ async function restore(
 async function takeBaseBackup(context: Context, connection: string, directory: string): Promise<void> {
   const args = ['-D', directory, '-d', connection, '-X', 'stream', '-c', 'fast'];
   let result = await runAsServerUser(context, 'pg_basebackup', args, COPY_MS);
-  // Match the setting's name, which is the same in every message locale.
+  // Retry without a slot if none is free. Match the setting's name, which is the same in every locale.
   if (result.code !== 0 && result.stderr.includes('max_replication_slots')) {
     clearClaimedTablespaces(context);
     result = await runAsServerUser(context, 'pg_basebackup', [...args, '--no-slot'], COPY_MS);

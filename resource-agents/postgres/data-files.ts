@@ -43,10 +43,7 @@ export async function readControl(
   };
 }
 
-/**
- * Scans a stopped server's WAL from an LSN, and returns its end and the number of commits.
- * @throws AgentError on timeout
- */
+/** Scans a stopped server's WAL from an LSN for its end and its number of commits. @throws AgentError on timeout */
 export async function scanWal(
   context: Context,
   { from, timeline, segment }: { readonly from: string; readonly timeline: number; readonly segment: string },

@@ -1,12 +1,8 @@
 import { spawn } from 'node:child_process';
 
-/** Default timeout for acquiring the lock, in milliseconds. */
 const LOCK_TIMEOUT_MS = 8000;
 
-/**
- * Runs a task under an exclusive flock on a file. The lock is released even if this process is killed. Returns false,
- * without running the task, if the lock is not acquired in time.
- */
+/** Runs a task under a flock, which even a kill releases. Returns false, without running it, on timeout. */
 export async function withFileLock(
   file: string,
   task: () => Promise<void>,

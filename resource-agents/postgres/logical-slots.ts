@@ -15,9 +15,9 @@ export async function maintainLogicalSlots(
 ): Promise<void> {
   await holdBackConsumers(context, facts);
   const wanted = view.primary?.failoverSlots ?? [];
-  // Some 17.x releases shut down a standby that synchronizes slots with a lower wal_level.
+  // Require wal_level=logical: some 17.x releases shut down a standby that synchronizes slots with a lower one.
   if (!facts.recovery || wanted.length === 0 || facts.slots.walLevel !== 'logical') return;
-  // A former primary still has the original slots, and PostgreSQL cannot synchronize while a name is in use.
+  // Drop a former primary's original slots, because PostgreSQL cannot synchronize a slot whose name is in use.
   const originals = facts.slots.all.filter(
     ({ name, failover, synced, active }) => failover && !synced && !active && wanted.includes(name),
   );

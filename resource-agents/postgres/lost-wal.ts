@@ -14,7 +14,7 @@ const READ_MS = 10 * 60_000;
 const MAX_KEPT = 10;
 
 /**
- * Records, with the last promotion, the commits that this server has and the new primary lacks. With synchronous
+ * Adds to the last promotion's record the commits that this server has and the new primary lacks. With synchronous
  * replication they were never confirmed to a client and are dropped. Otherwise their WAL is saved for inspection with
  * `pg_waldump`.
  */
@@ -31,9 +31,9 @@ export async function recordLostWal(context: Context, { board, node, primary }: 
     const record = await board.readRecord();
     const at = record?.promotions.findIndex(({ term }) => term === record.term) ?? -1;
     const note = record?.promotions[at];
-    // An interrupted rewind is restarted, and the loss must be counted only once.
+    // Skip a loss that is already recorded, as happens when an interrupted rewind is restarted.
     if (!record || !note || note.keptIn?.split(' ').includes(`${node}:${kept}`)) return;
-    // A server that was promoted by hand confirmed commits without waiting for any standby.
+    // Commits also count as confirmed if this server was promoted by hand, since it then waited for no standby.
     const wasConfirmed =
       note.lost === undefined || theirs?.branches.every(({ name }) => name !== String(timeline));
     const lost = wasConfirmed && commits > 0 ? end - fork : 0n;

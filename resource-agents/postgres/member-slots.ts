@@ -57,7 +57,7 @@ export async function maintainMemberSlots(
 /** Returns the reason to drop an inactive slot, if there is one. */
 function defectOf(slot: Slot, facts: ServerStatus, limitBytes: bigint | undefined): string | undefined {
   if (slot.restart === null) return 'it was invalidated';
-  // This xmin is left from when the server was primary. With hot_standby_feedback it would block vacuum.
+  // On a standby, a slot's xmin is left from its time as primary, and blocks vacuum through hot_standby_feedback.
   if (facts.recovery && slot.holdsRows) return 'it holds back vacuum';
   const restart = BigInt(slot.restart);
   const isExcessive = limitBytes !== undefined && BigInt(facts.at) - restart > limitBytes;

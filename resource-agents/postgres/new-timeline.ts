@@ -28,7 +28,7 @@ export function nextTimeline(
   return Math.max(newest, ...numbers.filter((each) => each <= newest + MAX_SKIPPED)) + 1;
 }
 
-/** Returns the start of the latest known timeline, with `timeline` reserved so that no other node uses it. */
+/** Returns `since` with an entry that reserves `timeline`, so that no other node uses that ID. */
 export function withReserved(
   since: replication.DataPosition | undefined,
   timeline: number,
@@ -42,8 +42,8 @@ export async function prepareTimeline(context: Context, timeline: number): Promi
   const { pgdata } = context.parameters;
   const newest = newestTimeline(pgdata);
   if (timeline <= newest + 1) return;
-  // The server skips IDs that have a history file, and may switch to the newest of them. The placeholder timelines must
-  // therefore start where its own WAL ends.
+  // The server skips timeline IDs that have a history file, so write placeholder files. It may switch to the newest
+  // placeholder, so each must start where the server's own WAL ends.
   let end: bigint | undefined;
   await context.waitUntil(async () => {
     end = await readReplayEnd(context);

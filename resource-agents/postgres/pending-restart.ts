@@ -49,12 +49,12 @@ export function pendingRestartOf(
 
 function isPending(setting: RestartSetting, options: string): boolean {
   const { name, running, configured, source, differs } = setting;
-  // The agent itself sets a value on the command line to raise it to the primary's.
+  // A command-line value is pending only if the agent set it, to raise a limit to the primary's value.
   if (source === 'command line')
     return (
       isHotStandbyLimit(setting) && !isInOptions(name, options) && Number(configured) !== Number(running)
     );
-  // The server resolves "automatic" (0 or -1) and relative paths at startup, so they always differ.
+  // Ignore automatic values (0 or -1) and relative paths: the server resolves them at startup, so they always differ.
   if (source === 'override' && !/^[/1-9]/.test(configured)) return false;
   return differs;
 }

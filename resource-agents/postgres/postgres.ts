@@ -76,7 +76,7 @@ export const postgres = defineAgent({
       const left = serverProcesses(pgdata);
       if (left.length > 0)
         throw new AgentError(`the server is gone, but processes of it live: ${left.join(' ')}`);
-      // Withdraw now: no other action may follow, and a stale primary report would block every promotion.
+      // Withdraw the report now: no other action may follow, and a stale primary report would block every promotion.
       if (context.isProbe || context.operation === 'stop')
         await bestEffort(context, () => new ReplicationBoard(context).withdraw());
       return 'stopped';
@@ -129,7 +129,6 @@ export const postgres = defineAgent({
   },
 });
 
-/** Returns the node that this transition promotes, if any. */
 function nodeToPromote(context: Context): string | undefined {
   return context.meta('notify_promote_uname')?.trim().split(/\s+/)[0] || undefined;
 }
@@ -162,7 +161,7 @@ async function statusOrFailure(context: Context): Promise<ServerStatus | undefin
     });
   let facts = await tryQuery();
   if (facts || /too many clients|connection slots/.test(String(problem))) return facts;
-  // After a backend crash, the postmaster recovers by itself.
+  // With `on_crash=restart`, wait, because the postmaster recovers from a backend crash by itself.
   if (context.parameters.on_crash === 'restart')
     await context.waitUntil(async () => {
       facts ??= await tryQuery();

@@ -14,7 +14,7 @@ import { formatPosition, newestTimeline, newestTimelineStart } from './wal-posit
 
 /** Time to wait for the reports of the other nodes. */
 const REPORT_WAIT_MS = 5000;
-/** Longer wait for nodes known to be alive. On a busy node, failing the promotion would cost more time. */
+/** Longer wait for the reports of nodes known to be alive, since failing the promotion would cost more time. */
 const LATE_REPORT_WAIT_MS = 20_000;
 /** Timeout for streaming the missing WAL from a standby that is further ahead. */
 const FETCH_MS = 20_000;
@@ -60,7 +60,7 @@ export async function promoteStandby(context: Context): Promise<void> {
   const known = [record?.since, ...election.reports.map(({ position }) => position)];
   const timeline = nextTimeline(newestTimeline(pgdata), facts.system, known);
   const since = withReserved(record?.since, timeline);
-  // Slots show that there was an earlier primary, and without a record its position is unknown.
+  // Without a record, slots reveal an earlier primary whose position is unknown, so commits may be lost.
   const mayLose = choice.mayLose || (!record && election.reports.some(({ slots }) => slots !== undefined));
   const promotion = { node, atMs: Date.now(), since, ...(mayLose ? {} : { lost: 0n }) };
   const promoted = replication.promotedRecord(record, promotion);
@@ -79,7 +79,7 @@ export async function promoteStandby(context: Context): Promise<void> {
       throw new AgentError('the server was not promoted in time');
   } catch (error) {
     if (record && (await diedAsStandby(context)))
-      // The timeline stays reserved, because its history file may exist.
+      // Restore the previous record, but keep the timeline reserved, because its history file may exist.
       await board.writeRecord(promoted, { ...record, revision: promoted.revision + 1, since });
     throw error;
   }
@@ -117,7 +117,7 @@ async function elect(context: Context, board: ReplicationBoard, node: string): P
     if (choice.kind === 'chosen') return true;
     const isLate = choice.why === 'primary-lives' || hasPendingReports(election);
     if (!isLate && performance.now() - startMs > REPORT_WAIT_MS) return true;
-    // The old primary may have changed the record just before it stopped, which invalidates this node's report.
+    // Report again if the record has changed, as the old primary may have done just before it stopped.
     const own = reports.find((each) => each.node === node);
     if (own?.cutAt !== (record?.revision ?? 0)) await stopWalReceiver(context, { board, record });
     election = await chooseAmong(context, board, [node]);

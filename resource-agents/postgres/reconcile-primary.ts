@@ -24,7 +24,7 @@ import {
 } from './server-status.ts';
 import { syncConfigLock } from './settings-locks.ts';
 
-/** Promotion scores of a primary. With a full disk it ranks only below safe standbys with enough space. */
+/** Promotion scores of a primary. With a full disk it ranks below safe standbys, but only those with enough space. */
 const SCORE = { sound: 1000, full: 10 } as const;
 const PRIMARY_ALONE: replication.Acknowledgement = { count: 0, among: [] };
 /** Time for all idle server processes to reload their configuration. */
@@ -63,7 +63,7 @@ export async function reconcilePrimary(context: Context, facts: ServerStatus): P
   await checkpointForRewind(context, view, facts);
 }
 
-/** Forces the first checkpoint after a promotion for a node that needs it but may lack the privilege. */
+/** Forces the first checkpoint after a promotion. A node that rewinds needs it, but may lack the privilege. */
 async function checkpointForRewind(
   context: Context,
   { reports }: ClusterView,
@@ -114,14 +114,14 @@ async function reconcileSyncStandbys(
   const { record } = view;
   const between = requirementsOf(context, view, facts);
   if (!record || nextStep(record, between, false).kind === 'done') return;
-  // Lock, because a notify and monitors run concurrently after a promotion: one could raise the record's requirement
-  // just as another, having lowered it, makes the server wait for fewer standbys.
+  // Lock, because a notify and monitors run concurrently after a promotion. Otherwise one could raise the requirement
+  // in the record just as another makes the server wait for fewer standbys.
   await withFileLock(syncConfigLock(context), async () =>
     applySyncSteps(context, await readClusterView(context), await readServerStatus(context)),
   );
 }
 
-/** Changes the synchronous standbys step by step, so that the record never promises more than the server. */
+/** Changes the synchronous standbys step by step, so that the record never promises more than the server enforces. */
 async function applySyncSteps(context: Context, view: ClusterView, facts: ServerStatus): Promise<void> {
   let { record } = view;
   let { database, wanted } = requirementsOf(context, view, facts);

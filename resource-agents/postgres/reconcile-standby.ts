@@ -25,8 +25,8 @@ import { absentMembers } from './slot-names.ts';
 import { isOnOtherTimeline } from './wal-position.ts';
 
 /**
- * Promotion scores. A cleanly stopped primary ranks first. `whole` has or can fetch every commit, `behind` may lack
- * some, and `tight` has a nearly full disk, so no primary hands over to it.
+ * Promotion scores. A cleanly stopped primary ranks first. A `whole` standby has or can fetch every commit, and one
+ * that is `behind` may lack some. A `tight` one has a nearly full disk, so no primary hands over to it.
  */
 export const SCORE = { stoppedPrimary: 101, whole: 100, behind: 20, tight: 5 } as const;
 /** Dampening for score updates that only confirm the current state, so that they abort no transition. */
@@ -81,7 +81,7 @@ export async function reconcileStandby(
   const own = positionOf(context, facts);
   const others = copies.primary?.position;
   const hasDiverged = own && others && isOnOtherTimeline(own, others);
-  // A standby that is still replaying local WAL requests none, however long that takes.
+  // Silence is no stall while the standby is still replaying local WAL, since it requests none until then.
   const mayBeSilent = follows || !isConfigured || !facts.complete || promoted !== undefined;
   if (mayBeSilent) resetStallTimer(context);
   const isStuck = !mayBeSilent && stalledMs(context) > STALL_TIMEOUT_MS;
@@ -128,7 +128,7 @@ async function stopWalReceiverLocked(
   // Change the setting first, so that one query usually confirms the stop while clients are waiting.
   if (hasUpstreamInFile(context)) changeSettings(context, { primary_conninfo: '' });
   let facts = await readServerStatus(context);
-  // A paused replay would block failover. Resume it, unless a setting is too low, which would stop the server.
+  // Resume a paused replay, which would block failover. If a setting is too low, resuming would stop the server.
   if (facts.paused && !(await needsHigherSettings(context, facts))) {
     await query(context, 'select pg_wal_replay_resume()');
     facts = await readServerStatus(context);
@@ -137,12 +137,12 @@ async function stopWalReceiverLocked(
     changeSettings(context, { primary_conninfo: '' });
     facts = await readServerStatus(context);
   }
-  // A promotion waits for the slot sync worker, which may itself be waiting for the failed primary.
+  // Stop the slot sync worker. A promotion waits for it, and it may be waiting for the failed primary.
   if (facts.slots.worker > 0) signalAll([facts.slots.worker], 'SIGTERM');
   // Also check the setting, because a server that has not reloaded it would start streaming again.
   const isStopped = () => facts.receiver === 0 && facts.complete && facts.conninfo === '';
   await context.waitUntil(async () => {
-    // A standby with a replay backlog would stop its WAL receiver only after replaying it.
+    // Terminate the WAL receiver, because the standby would stop it only after replaying its backlog.
     if (facts.receiver > 0) signalAll([facts.receiver], 'SIGTERM');
     if (isStopped()) return true;
     facts = await readServerStatus(context);
@@ -172,7 +172,7 @@ export async function chooseAmong(
   const choice = replication.chooseCopy({
     record,
     reports,
-    // If the record was deleted, only the slots reveal another node's server, which may have been the primary.
+    // Also expect nodes known only from their slots. If the record was deleted, one may have been the primary.
     expected: [...present, ...absentMembers(reports)],
     acceptsLoss: acceptedLoss(context),
     preferred,
@@ -231,7 +231,7 @@ async function reportStandby(
   const isAsync = isNearEnough && follows;
   const byData = waits ? SCORE.whole : isAsync ? SCORE.behind : undefined;
   const score = facts.paused ? undefined : scoreForDiskSpace(context, byData);
-  // Delay clearing the score: after a promotion it returns shortly, and the virtual IP is still moving.
+  // Delay clearing the score, which would abort the move of the virtual IP. After a promotion it returns shortly.
   await copies.board.setPromotionScore(score, score === undefined ? SCORE_DELAY_MS : 0);
 }
 
@@ -242,7 +242,6 @@ export function scoreForDiskSpace(context: Context, score: number | undefined): 
   return hasSpaceToTakeOver(context) ? score : SCORE.tight;
 }
 
-/** Returns how long the standby has received no WAL although a primary is available. */
 function stalledMs(context: Context): number {
   const mark = stallMarker(context);
   if (!existsSync(mark)) writeFileSync(mark, '');

@@ -5,10 +5,7 @@ import { stopBringUp } from './bring-up.ts';
 import type { Context } from './parameters.ts';
 import { setDataAside } from './rewind.ts';
 
-/**
- * Moves the data aside if `holdfast db reinit` requested it, without reading it, since it may be damaged.
- * @throws AgentError if it cannot be moved
- */
+/** Moves the data aside, unread, if `holdfast db reinit` requested it. @throws AgentError if it cannot be moved */
 export async function honorReinitRequest(context: Context): Promise<void> {
   const isRequested = await new ReplicationBoard(context).takeReinitRequest().catch((error: Error) => {
     context.log('warn', `cannot check for a reinit request, so the data stay: ${error.message}`);

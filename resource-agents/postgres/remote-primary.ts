@@ -52,8 +52,9 @@ export async function hasRemovedWal(
 }
 
 /**
- * Waits until `pg_rewind` can use the primary. Before version 16, it reads the timeline from the last checkpoint and
- * would find nothing to rewind. @throws AgentError, so that a missing privilege does not cause a rebuild
+ * Waits until the primary has completed a checkpoint on its new timeline. Before version 16, `pg_rewind` reads the
+ * timeline from the last checkpoint and would find nothing to rewind. @throws AgentError, also for a missing privilege,
+ * which would otherwise cause a rebuild
  */
 export async function prepareForRewind(context: Context, connection: string): Promise<void> {
   const { timeline } = await identifyPrimary(context, connection);

@@ -3,8 +3,8 @@ import { siblingPath } from '../database/set-aside.ts';
 import type { Context } from './parameters.ts';
 
 /*
- * Marks a replica as restored from a backup, so that it may lack commits that this node acknowledged earlier. It does
- * not count as complete in a failover until it reaches the primary's LSN at the time of the restore.
+ * Marks a replica as restored from a backup, which may lack commits that this node acknowledged earlier. The replica
+ * does not count as complete in a failover until it reaches the primary's LSN at the time of the restore.
  */
 
 export function markRestored(context: Context, primaryAt: bigint): void {

@@ -64,8 +64,8 @@ export async function wasShutDownCleanly(context: Context): Promise<boolean> {
 }
 
 /**
- * Runs crash recovery of a former primary in single-user mode. `pg_rewind` would do this itself, but the final
- * checkpoint would then remove the WAL from before the fork, which it needs. Safe to repeat.
+ * Runs crash recovery of a former primary in single-user mode. `pg_rewind` would do this itself, but its final
+ * checkpoint would remove the WAL from before the fork, which the rewind needs. Safe to repeat.
  * @throws AgentError
  */
 async function recover(context: Context): Promise<void> {
@@ -106,7 +106,7 @@ export async function rewindTo(context: Context, connection: string): Promise<bo
   if (DISCONNECTED.test(result.stderr) && !STARTS_WRITING.test(result.stderr)) rmSync(rewindMark(context));
   if (result.code !== 0) throw new AgentError(`pg_rewind failed: ${reasonOf(result)}`);
   const output = `${result.stdout}${result.stderr}`;
-  // Each promotion starts a timeline, so a former primary has diverged even if the IDs are equal.
+  // Each promotion starts a timeline, so a former primary has diverged even if both timelines have the same ID.
   if (wasPrimary && /on the same timeline/.test(output))
     throw new AgentError('this copy and the primary have each begun a timeline of the same number');
   // Create standby.signal before removing the marker, or the data could be started as a primary.

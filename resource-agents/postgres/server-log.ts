@@ -38,7 +38,7 @@ export function environmentErrorIn(log: string): string | undefined {
   return reasons.find((reason = '') => ENVIRONMENT_ERRORS.test(reason) && !RECEIVER_ERRORS.test(reason));
 }
 
-/** Returns the first message about an invalid configuration. It names the error, unlike the last one. */
+/** Returns the first message about an invalid configuration, because the last one does not name the error. */
 export function configErrorIn(output: string): string {
   return /: {2}(.+)/.exec(output)?.[1] ?? output.trim();
 }

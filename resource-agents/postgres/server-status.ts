@@ -95,8 +95,9 @@ export async function query(context: Context, statement: string, timeoutMs = 10_
 }
 
 /**
- * Returns an upper bound for the WAL that may have been committed before commits started waiting for standbys. The
- * checkpointer propagates that setting and reloads it only between writes, so the result is undefined while it is busy.
+ * Returns an upper bound for the WAL that may have been committed before commits started waiting for standbys. Returns
+ * undefined while the checkpointer is busy, because it propagates `synchronous_standby_names` and reloads that setting
+ * only between writes.
  */
 export async function asyncCommitHorizon(context: Context): Promise<bigint | undefined> {
   const hasReloaded = `exists (select from pg_stat_activity where backend_type = 'checkpointer'

@@ -36,7 +36,7 @@ export interface SlotStatus {
   readonly worker: number;
 }
 
-/** Duplicates the agent's `max_slot_wal_keep_size`, to distinguish it from a value set with ALTER SYSTEM. */
+/** A custom setting that mirrors the agent's `max_slot_wal_keep_size`, to tell it from one set with ALTER SYSTEM. */
 export const OWN_LIMIT_SETTING = 'holdfast.max_slot_wal_keep_size';
 
 /** Selects the `SlotStatus` as JSON, given `files` (`pg_file_settings`). `to_jsonb` reads columns that are new in 17. */

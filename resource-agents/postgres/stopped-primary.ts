@@ -75,7 +75,7 @@ export function isWaitingForPromotion(context: Context): boolean {
   return existsSync(waitingFile(context));
 }
 
-/** Makes a stopped primary start, as the node being promoted may need its WAL. quick.sh writes this file too. */
+/** Makes a stopped primary start, as the node being promoted may need its WAL. quick.sh writes the same file. */
 export function wakeStoppedPrimary(context: Context): void {
   writeFileSync(wakeFile(context), '');
 }

@@ -32,16 +32,13 @@ export function endOfWal(errorOutput: string, segmentBytes: bigint): bigint | un
   return high === undefined ? undefined : (BigInt(`0x${high}`) << 32n) + BigInt(`0x${low}`) * segmentBytes;
 }
 
-/**
- * Returns the position and timeline history of a server whose WAL ends at `at`, from the files in pg_wal. Positions
- * with different `system` identifiers have nothing in common.
- */
+/** Returns the position and timeline history of a server whose WAL ends at `at`, from the files in pg_wal. */
 export function walPosition(
   pgdata: string,
   { system, segment }: WalInfo,
   at: bigint,
 ): replication.DataPosition | undefined {
-  // A rewind leaves segments of the abandoned timeline behind, but not its history file.
+  // Use the newest timeline with a history file: a rewind leaves abandoned segments behind, but not their history.
   const histories = timelinesAt(pgdata, at, BigInt(segment)).map((each) => timelineHistory(pgdata, each));
   const branches = histories.find((each) => each !== undefined);
   return branches && { [system]: { at, branches } };

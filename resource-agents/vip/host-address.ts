@@ -32,7 +32,7 @@ export function forgetAdded(context: AgentContext): void {
 }
 
 /**
- * Returns the evidence that an address is the host's own, which no resource may remove. Returns undefined if this
+ * Returns the evidence that an address is the host's own, and therefore must not be removed. Returns undefined if this
  * resource added it, if there is no clear evidence, or if it is only a secondary address.
  */
 export function hostAddressSource(
@@ -44,7 +44,7 @@ export function hostAddressSource(
   if (dynamic) return 'it has it by DHCP or from a router';
   const location = findInConfiguration(local);
   if (location === undefined || !secondary) return location;
-  // A service address was often configured as a secondary address before the cluster existed.
+  // Only warn about a secondary address: it is often a service address configured before the cluster existed.
   context.log('warn', `take ${local} out of ${location}: the machine would have it again after a boot`);
   return undefined;
 }

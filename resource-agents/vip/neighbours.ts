@@ -22,10 +22,7 @@ export function announcer(context: AgentContext): SupervisedProcess {
   return new SupervisedProcess({ pidFile: join(context.runFolder, `vip-${context.instance}-announcer.pid`) });
 }
 
-/**
- * Sends gratuitous ARP or neighbour advertisements `times` times in the background, the first immediately. Does nothing
- * while an earlier announcement is still running.
- */
+/** Announces the address `times` times in the background, unless an earlier announcement is still running. */
 export async function announce(
   context: AgentContext,
   { address, nic }: AddressOnInterface,
@@ -53,7 +50,7 @@ export async function announce(
       context.log('debug', (error as Error).message);
     }
   }
-  // For IPv6, the kernel announced the address when it was added, and neighbours re-resolve it by themselves.
+  // No warning for IPv6: the kernel announced the address when it was added, and neighbours re-resolve it.
   if (isIP(address) === 4)
     context.log(
       // Warn only at start, or monitors would log this every few seconds.
@@ -62,7 +59,7 @@ export async function announce(
     );
 }
 
-/** The facts about the local host that address conflict detection needs. */
+/** The facts about the local host that are needed to detect an address conflict. */
 export interface LocalHost {
   readonly interfaces: readonly NetworkInterface[];
   /** How long a small command currently takes to run on this host, in milliseconds. */
@@ -89,7 +86,7 @@ export async function findOtherHolder(
     async () => {
       holder = await arpProbe(context, target, timeoutMs);
       if (holder === undefined || isOwn(holder)) return true;
-      // Only a proxy ARP router would also reply for one of this host's own addresses.
+      // A host that also replies for one of this host's own addresses is a proxy ARP router, and no conflict.
       mayStay ??=
         (ownAddress !== undefined &&
           (await arpProbe(context, { ...target, address: ownAddress }, timeoutMs)) === holder) ||

@@ -29,7 +29,6 @@ export function canonicalAddress(text: string): string | undefined {
   return version === 6 ? new URL(`http://[${text}]/`).hostname.slice(1, -1) : undefined;
 }
 
-/** Converts an address to a number, for comparing networks. */
 function addressBits(address: string): bigint {
   if (isIP(address) === 4) return address.split('.').reduce((bits, part) => (bits << 8n) | BigInt(part), 0n);
   const [head = '', tail = ''] = embedded(address).split('::');

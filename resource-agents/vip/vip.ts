@@ -67,7 +67,7 @@ const PARAMETERS = {
 
 type Context = AgentContext<typeof PARAMETERS>;
 
-/** Duplicate address detection takes the kernel about a second by default. */
+/** Timeout of duplicate address detection, which takes the kernel about a second by default. */
 const DAD_TIMEOUT_MS = 8000;
 const LINK_TIMEOUT_MS = 5000;
 
@@ -123,7 +123,7 @@ export const vip = defineAgent({
   },
 
   async stop(context) {
-    // An announcement sent after the address has moved would direct neighbours back to this node.
+    // Kill the announcer first, or it could direct neighbours back to this node after the address has moved.
     await announcer(context).stop({ signal: 'SIGKILL', graceMs: 0 });
     const found = findAddress(context, await interfaces(context));
     if (found === undefined) return;
@@ -131,7 +131,7 @@ export const vip = defineAgent({
     try {
       await ip(context, ['address', 'del', `${local}/${prefixlen}`, 'dev', found.on.ifname]);
     } catch (error) {
-      // A concurrent stop under the resource's previous name may already have removed the address.
+      // Ignore a failure if the address is gone: a concurrent stop under the resource's old name may have removed it.
       if (findAddress(context, await interfaces(context)) !== undefined) throw error;
     }
   },
@@ -152,7 +152,7 @@ async function rejectAddressInUse(
   if (holder !== undefined) throw new AgentError(`another host has ${target.address}: ${holder}`);
 }
 
-/** Returns true for the host's own address, which a stop keeps because it may be the only way to reach it. */
+/** Whether the address is the host's own. A stop keeps such an address, which may be the only way to the host. */
 function isHostAddress(context: Context, address: InterfaceAddress): boolean {
   const owner = hostAddressSource(context, address);
   if (owner === undefined) return false;
@@ -163,7 +163,6 @@ function isHostAddress(context: Context, address: InterfaceAddress): boolean {
   return true;
 }
 
-/** Returns an error message if the interface is down or has no carrier. */
 function linkProblem({ ifname, flags }: NetworkInterface): string | undefined {
   if (!flags.includes('UP')) return `interface ${ifname} is down`;
   return flags.includes('NO-CARRIER')

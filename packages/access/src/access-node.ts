@@ -17,10 +17,7 @@ interface AccessAttribute {
   readonly namespaceURI: null;
 }
 
-/**
- * A CIB element in the tree that ACLs are evaluated on. It links to its parent and implements the subset of the DOM
- * that the XPath evaluator needs.
- */
+/** A CIB element in the tree that ACLs are evaluated on. Implements the part of the DOM that XPath needs. */
 export class AccessNode {
   readonly nodeType = ELEMENT;
   readonly namespaceURI = null;
@@ -79,7 +76,6 @@ export class AccessNode {
     return this.childNodes.at(-1) ?? null;
   }
 
-  /** The parent element, or null for the root. */
   get parentElement(): AccessNode | null {
     return this.parentNode instanceof AccessNode ? this.parentNode : null;
   }

@@ -10,15 +10,13 @@ export interface RestrictedUser {
 
 /** An authorization query about one user and one configuration. */
 export type AccessQuery =
-  /**
-   * Requests the configuration filtered for the user, as serialized JSON. The result is null if all of it is visible.
-   */
+  /** Requests the configuration filtered for the user, as JSON text. The result is null if nothing is hidden. */
   | {
       readonly kind: 'configuration';
       readonly counter: number;
       readonly revisions: readonly (readonly [EntityKey, number])[];
     }
-  /** Authorizes a change. The result is its operations with the parts hidden from the user restored. */
+  /** Authorizes a change. The result is its operations, with any parts that the user cannot see restored. */
   | { readonly kind: 'change'; readonly operations: readonly ChangeOperation[] }
   /** Requests the status filtered for the user. */
   | { readonly kind: 'status'; readonly status: StatusReport }

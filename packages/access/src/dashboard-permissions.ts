@@ -6,8 +6,8 @@ import { type Permission, permissionsOf, permissionsOfRoles } from './access-rul
 const READ_ALL: Permission = { id: PAGE_ROLES.viewer, kind: 'read', xpath: '/cib' };
 
 /**
- * Returns the permissions of a dashboard user with a token, regardless of `enable-acl`: those of the token's roles or,
- * if it has none, those of the `acl_target` with its name. Undefined means unrestricted.
+ * Returns the permissions of a dashboard user with a token, regardless of `enable-acl`. They come from the token's
+ * roles or, if it has no roles, from the `acl_target` with the token's name. Undefined means unrestricted.
  */
 export function restrictDashboardUser(
   configuration: Configuration | undefined,

@@ -57,7 +57,7 @@ function sameAttributes(old: AccessNode, next: AccessNode): boolean {
   );
 }
 
-/** Pacemaker lets any user reorder elements. Holdfast checks it because a group's order is its start order. */
+/** Pacemaker lets any user reorder elements. Holdfast checks the order, because a group starts its members in it. */
 function sameOrder(old: AccessNode, next: AccessNode): boolean {
   const before = new Set(childrenByKey(old).keys());
   const kept = [...childrenByKey(next).keys()].filter((key) => before.has(key));
@@ -65,9 +65,7 @@ function sameOrder(old: AccessNode, next: AccessNode): boolean {
   return [...before].filter((key) => still.has(key)).join('\n') === kept.join('\n');
 }
 
-/**
- * Indexes children by element name and id. Siblings that share both, such as references without an id, are numbered.
- */
+/** Indexes children by element name and id. Siblings that share both, such as references without ids, are numbered. */
 function childrenByKey({ childNodes }: AccessNode): Map<string, AccessNode> {
   const counts = new Map<string, number>();
   return new Map(

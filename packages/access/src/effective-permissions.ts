@@ -33,7 +33,7 @@ export class EffectivePermissions {
     return this.#may(node, 'write');
   }
 
-  /** Write permission implies read. Read permission does not deny writing, which the ancestors then decide. */
+  /** Write permission implies read. A read permission does not deny writing: the ancestors decide that. */
   #may(node: AccessNode, wanted: 'read' | 'write'): boolean {
     for (let at: AccessNode | null = node; at !== null; at = at.parentElement) {
       const marks = this.#kindsByNode.get(at);

@@ -17,8 +17,8 @@ import { EffectivePermissions } from './effective-permissions.ts';
 import { isFullyReadable, withHiddenParts } from './hidden-parts.ts';
 
 /**
- * Authorizes a change and returns its operations with the parts hidden from the user restored. Refuses the whole change
- * if any part is not permitted.
+ * Authorizes a change and returns its operations, with any parts that the user cannot see restored. Refuses the whole
+ * change if any part is not permitted.
  * @throws HoldfastError if the change is invalid
  */
 export function permittedOperations(
@@ -34,7 +34,7 @@ export function permittedOperations(
   if (next instanceof HoldfastError) throw next;
   const problem = refusedEdit(before, new EffectivePermissions(cibTree(next.configuration), permissions));
   if (problem !== undefined) return { kind: 'refused', problem };
-  // Comments and revisions are not in the checked document, so a user without any write permission is refused here.
+  // The check above misses changes to comments and revisions, so refuse a user who has no write permission at all.
   if (!permissions.some(({ kind }) => kind === 'write'))
     return { kind: 'refused', problem: 'change the configuration' };
   return { kind: 'answer', value: operations };

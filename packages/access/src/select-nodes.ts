@@ -1,7 +1,7 @@
 import { createRequire } from 'node:module';
 import { type AccessDocument, AccessNode } from './access-node.ts';
 
-/** The parts of the `xpath` package that are used. It is loaded lazily, only if ACLs are configured. */
+/** The parts of the `xpath` package that are used. The package is loaded lazily, only if ACLs are configured. */
 interface XpathLibrary {
   parse(expression: string): { evaluate(options: { readonly node: unknown }): unknown };
 }

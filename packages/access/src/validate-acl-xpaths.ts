@@ -3,7 +3,7 @@ import { readPermission } from './access-rules.ts';
 import { parseXpath } from './select-nodes.ts';
 
 /**
- * Rejects ACL rules with an invalid XPath, because such a deny rule would deny nothing.
+ * Rejects ACL rules with an invalid XPath, because a deny rule with one would deny nothing.
  * @param operations the operations of a change, not yet validated
  * @throws HoldfastError CONFIG_INVALID
  */

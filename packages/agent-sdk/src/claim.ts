@@ -13,8 +13,8 @@ const UNAVAILABLE_CODES: readonly number[] = [CLUSTER_EXIT.noContact, CLUSTER_EX
 
 /**
  * A cluster-wide lock that one instance of a resource holds at a time, used to elect the instance that performs a task.
- * It is released when that instance stops or its node reboots, and no other instance gets it before that is confirmed,
- * so the holder can act without checking again. Pacemaker has no claims.
+ * The lock is released when the holder stops or its node reboots. No other instance can acquire it until that stop or
+ * reboot is confirmed, so the holder can act without checking again. Pacemaker has no claims.
  */
 export class Claim {
   readonly #context: AgentContext;

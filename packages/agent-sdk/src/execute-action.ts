@@ -48,7 +48,7 @@ export async function executeAction<P extends Parameters>(
     return { code: await perform(agent, action, context) };
   } catch (error) {
     if (action === 'stop' && error instanceof NotConfiguredError) {
-      // A start rejects these parameters before doing anything, so nothing can be running with them.
+      // The stop succeeds: a start rejects these parameters before doing anything, so nothing can be running with them.
       log('info', `nothing to stop: ${error.message}`);
       return { code: EXIT_CODE.ok };
     }

@@ -5,10 +5,7 @@ import { formatTime, type Parameter, type Parameters } from './parameter.ts';
 const DEFAULT_TIMEOUT_MS = 20_000;
 const DEFAULT_INTERVAL_MS = 10_000;
 
-/**
- * Returns the agent's meta-data XML. Uses OCF 1.0 with its DTD where possible, because `ocf-tester` supports no other
- * version, and OCF 1.1 if the agent needs its features.
- */
+/** Returns the agent's meta-data XML: OCF 1.0, the only version `ocf-tester` supports, unless it needs 1.1. */
 export function metadataXml<P extends Parameters>(agent: Agent<P>): string {
   const actions = actionNames(agent).map((name) => {
     const times = agent.times?.[name] ?? { timeoutMs: name === 'meta-data' ? 5000 : DEFAULT_TIMEOUT_MS };

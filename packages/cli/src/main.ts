@@ -1,4 +1,4 @@
-// Entry point of `holdfast`. All other modules load after the compile cache is enabled, so they compile only once.
+// Entry point of `holdfast`. It enables the compile cache before any other module loads, so all are cached.
 // `getBuiltinModule` is used because importing a Node module would evaluate all of its exports.
 const cache = ownCacheDirectory();
 if (cache !== undefined) process.getBuiltinModule('node:module').enableCompileCache(cache);
@@ -8,8 +8,8 @@ if (words.includes('join')) process.title = 'holdfast cluster join';
 void main(words);
 
 /**
- * Returns a cache directory in the home from the user database. Cached code is executed, and another user could plant
- * code in Node's default under /tmp or in a directory named by the environment.
+ * Returns a cache directory under the user's home, as the passwd database gives it. Cached code is executed, and
+ * another user could plant code in Node's default under /tmp or in a directory named by the environment.
  */
 function ownCacheDirectory(): string | undefined {
   try {

@@ -45,11 +45,10 @@ import { partsOf } from './staged-change.ts';
 
 /** The control socket of a daemon with the default configuration. */
 export const DEFAULT_SOCKET = '/run/holdfast/holdfast.sock';
-/** Maximum response size: 64 MiB. */
 const MAX_RESPONSE_BYTES = 64 * 1024 * 1024;
 /**
- * The default request timeout. A change is acknowledged once a majority has it on disk, which takes one election
- * timeout longer during an election, so 10 s does not cut off a request that would have succeeded.
+ * The default request timeout. A change is acknowledged once a majority has it on disk, which an election delays by one
+ * election timeout. 10 s is enough not to cut off a request that would have succeeded.
  */
 export const DEFAULT_TIMEOUT_MS = 10_000;
 
@@ -59,7 +58,7 @@ const ALERT_TEST_TIMEOUT_MS = 70_000;
 const DRILL_TIMEOUT_MS = 70_000;
 /** Longer than the daemon's timeout for a peer that is testing the object store. */
 const STORE_TIMEOUT_MS = 10_000;
-/** Attempts to send one part of a large change. A leader that fails meanwhile is replaced within seconds. */
+/** Attempts to send one part of a large change. Retries help, as a failed leader is replaced within seconds. */
 const STAGE_ATTEMPTS = 5;
 const STAGE_PAUSE_MS = 500;
 
@@ -261,7 +260,7 @@ export class ControlClient {
     return this.#call(CONTROL_PATHS.recover, body, limits) as Promise<DaemonReport>;
   }
 
-  /** Joins a cluster with a join token. Waits up to 30 s, as the daemon tries the nodes for 20 s. */
+  /** Joins a cluster with a join token. Waits up to 30 s, as the daemon tries to contact the cluster for 20 s. */
   join(token: string, options?: CallOptions): Promise<DaemonReport> {
     const limits = { timeoutMs: JOIN_TIMEOUT_MS, ...options };
     return this.#call(CONTROL_PATHS.join, { token }, limits) as Promise<DaemonReport>;

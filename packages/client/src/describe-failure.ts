@@ -4,7 +4,7 @@ import type { FailureReport } from '@holdfast/protocol';
 /** Describes a failure: the operation, its result, the agent's exit reason, and the fail count. */
 export function describeFailed(failure: FailureReport): string {
   const { node, operation, rcCode, exitReason, failCount, retryInMs } = failure;
-  // A monitor that finds the resource running is a failure only if it was expected to be promoted.
+  // Compare with `promoted`, because "running" counts as a failure only if a promoted instance was expected.
   const found = unexpectedCodeText(rcCode, OCF.promoted) ?? `exit code ${rcCode}`;
   const code = rcCode === OCF.unknown ? undefined : found;
   const what = operation === 'monitor' ? 'check' : operation;

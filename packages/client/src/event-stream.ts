@@ -7,13 +7,9 @@ export interface StreamEvent {
   readonly data: string;
 }
 
-/** Maximum size of one event: 16 MiB. */
 const EVENT_LIMIT_BYTES = 16 * 1024 * 1024;
 
-/**
- * Reads server-sent events (HTML standard, section 9.2) from chunks of bytes.
- * @throws HoldfastError REQUEST_INVALID when one event is larger than the limit.
- */
+/** Reads server-sent events (HTML standard, 9.2). @throws HoldfastError REQUEST_INVALID if one is too large */
 export async function* readEvents(chunks: AsyncIterable<Buffer>): AsyncGenerator<StreamEvent> {
   const decoder = new TextDecoder();
   let rest = '';

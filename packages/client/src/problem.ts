@@ -21,6 +21,6 @@ export interface Problem {
   readonly cause?: string;
   /** A command that fixes the problem or shows details. */
   readonly help?: string;
-  /** The command of `help` is refused until the cluster has quorum. */
+  /** Set if the command in `help` is refused until the cluster has quorum. */
   readonly needsQuorum?: true;
 }

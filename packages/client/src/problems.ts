@@ -18,7 +18,7 @@ export function problemsOf(status: StatusReport): Problem[] {
   );
 }
 
-/** The commands that only read, or that are named to restore quorum. A node without quorum refuses all others. */
+/** Matches the commands that only read or that restore quorum. A node without quorum refuses all others. */
 const WORKS_WITHOUT_QUORUM = /holdfast (cluster recover|node confirm \S+ --powered-off|status|history)/;
 
 function withoutQuorum(problem: Problem): Problem {

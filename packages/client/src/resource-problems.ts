@@ -101,7 +101,7 @@ function severityOf({ agent, failed, blocked }: ResourceReport, hasFailures: boo
   return failed || blocked || hasFailures ? 'warning' : 'note';
 }
 
-/** The reason without its remedy. Nodes with the same reason are named together. */
+/** Returns the reason without its remedy. Nodes with the same reason are named together. */
 function causeOf(reason: string, { byNode, retry }: ReasonParts = {}): string {
   if (byNode === undefined) return reason;
   const cause = byNode.map(({ nodes, why }) => `${listed(nodes)}: ${why}`).join('; ');
@@ -123,7 +123,7 @@ function isLeftDown({ managed, maintenance, nodes }: ResourceReport): boolean {
   return !managed && !maintenance && nodes.length === 0;
 }
 
-/** Resources that were left running on a node whose daemon is stopped. Nothing confirms that they still run. */
+/** Reports resources left running on a node whose daemon is stopped. Nothing confirms that they still run. */
 function unattendedResources({ resources, nodes }: StatusReport): Problem[] {
   return nodes
     .filter(({ state }) => state === 'offline')

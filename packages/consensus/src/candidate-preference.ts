@@ -1,12 +1,12 @@
 import { type Core, turnMs } from './core.ts';
 import type { PreVoteRequest } from './message.ts';
 
-/** Starts this member's own turn, during which it withholds pre-votes from other candidates. */
+/** Makes this member the preferred candidate for one turn, during which it withholds pre-votes from others. */
 export function preferSelf(core: Core): void {
   core.preferredCandidate = { name: core.options.self, untilMs: core.nowMs + turnMs(core) };
 }
 
-/** Returns how long `from` must wait for a pre-vote, or 0. Real votes are first come, first served. */
+/** Returns how long `from` must wait for a pre-vote while another candidate is preferred; 0 if it need not. */
 export function waitForTurnMs(core: Core, from: string, message: PreVoteRequest): number {
   const { preferredCandidate, nowMs } = core;
   if (
@@ -19,7 +19,7 @@ export function waitForTurnMs(core: Core, from: string, message: PreVoteRequest)
   return ownTurn && winsTiebreak(core, from, message) ? 0 : preferredCandidate.untilMs - nowMs;
 }
 
-/** Gives a candidate one turn. Repeated requests do not extend it, as others may be better connected. */
+/** Prefers candidate `name` for one turn. Repeated requests do not extend it: others may be better connected. */
 export function preferCandidate(core: Core, name: string): void {
   if (core.preferredCandidate?.name === name && core.nowMs < core.preferredCandidate.untilMs) return;
   core.preferredCandidate = { name, untilMs: core.nowMs + turnMs(core) };

@@ -70,10 +70,10 @@ export class ConsensusView {
   }
 
   /**
-   * Whether no quorum can form without this member. That holds if it has at least half of the votes in every member
-   * list that may be active, and no such list has a witness object, which another member could have claimed (rule 19).
-   * A newer list unknown to this member would have needed its vote. Rules 9 and 10 still let the others continue, but
-   * they require more than votes.
+   * Whether no quorum can form without this member. That holds if every member list that may be active gives this
+   * member at least half of the votes and has no witness object, which another member could have claimed (rule 19). No
+   * newer list can exist without this member's knowledge, as it would have needed this member's vote. Rules 9 and 10
+   * still let the others continue, but they require more than votes.
    */
   get isIndispensable(): boolean {
     const { log, commitIndex, options } = this.core;
@@ -91,10 +91,10 @@ export class ConsensusView {
   }
 
   /**
-   * Leader only: whether the election may have preceded the expiry of the previous leader's leases (after a leadership
-   * transfer, or because that leader was known to have exited). If false, no member that voted had had contact with the
-   * previous leader for an election timeout. Any two majorities overlap, so none of its leases is based on contact
-   * later than one election timeout before this election.
+   * Leader only: whether this member may have been elected before the previous leader's leases expired (after a
+   * leadership transfer, or because that leader was known to have exited). If false, every member that voted had been
+   * out of contact with the previous leader for an election timeout. Since any two majorities overlap, that leader's
+   * leases are then all based on contact at least one election timeout before this election.
    */
   get electedEarly(): boolean {
     return this.core.electedEarly;
@@ -122,7 +122,7 @@ export class ConsensusView {
     return contactMs === Number.NEGATIVE_INFINITY ? undefined : contactMs;
   }
 
-  /** Leader only: returns whether `member` has voted for it or replied to it within the election timeout. */
+  /** Leader only: returns whether `member` has voted for or replied to this leader within the election timeout. */
   isActiveFollower(member: string): boolean {
     return this.core.role === 'leader' && isReachable(this.core, member);
   }
@@ -165,7 +165,7 @@ export class ConsensusView {
     return pledgeOf(this.core);
   }
 
-  /** Describes what the store lacked at startup of an earlier incarnation's pledge, if anything (rule 16). */
+  /** Describes how the store at startup fell short of an earlier incarnation's pledge, if it did (rule 16). */
   describeRollback(pledge: Pledge): string | undefined {
     return findRollback(this.#start, pledge);
   }

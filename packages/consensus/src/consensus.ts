@@ -54,7 +54,8 @@ export class Consensus extends ConsensusView {
     resetElectionDeadline(this.core);
     const { members } = core.log.members;
     if (!mayCampaign(this.core)) this.core.electionDeadlineMs = Number.POSITIVE_INFINITY;
-    // The only member can campaign at once. With learners it waits, as they may report that its store was rolled back.
+    // A sole member can campaign at once. If there are learners it waits, as they may report that its store was rolled
+    // back.
     else if (members.voters.length === 1 && members.learners.length === 0)
       this.core.electionDeadlineMs = nowMs;
   }
@@ -182,8 +183,9 @@ export class Consensus extends ConsensusView {
 
   /**
    * Shortens the randomized election timeout because the failure detector suspects the leader. This member still waits
-   * for the minimum election timeout after its last contact with the leader, so any lease based on its replies, which
-   * is measured from when a heartbeat was *sent*, expires first. Ignored unless `leader` is the current leader.
+   * for the minimum election timeout after its last contact with the leader. Any lease based on its replies therefore
+   * expires first, as a lease is measured from when the heartbeat was *sent*. Ignored unless `leader` is the current
+   * leader.
    */
   suspectLeader(leader: string, nowMs: number): void {
     const { core } = this;

@@ -52,7 +52,6 @@ export interface Core {
   pendingMembersCommit: { readonly index: number; readonly token: number } | undefined;
   /** A snapshot from the leader that is not on disk yet, and the write batch that contains it. */
   installing: { readonly snapshot: Snapshot; readonly token: number } | undefined;
-  /** A partially received snapshot from the leader. */
   incoming: IncomingSnapshot | undefined;
 
   /** Time at which this member starts an election, unless a leader makes contact first. */
@@ -80,7 +79,7 @@ export interface Core {
   /** Leader only: replication progress of the other members. */
   readonly peers: Map<string, Progress>;
   leaderSinceMs: number;
-  /** Whether the current or winning campaign was started by TimeoutNow, bypassing the leader lease. */
+  /** Whether this member's latest campaign was started by TimeoutNow, which bypasses the leader lease. */
   byTransfer: boolean;
   round: number;
   nextHeartbeatMs: number;
@@ -194,7 +193,7 @@ export function advanceCommit(core: Core, index: number): void {
   });
   const list = core.log.members;
   if (list.index > core.commitIndex && list.index <= index) {
-    // After a restart this member must still know that the old list is obsolete, because its voters may be gone
+    // After a restart this member must still know that the old list is obsolete, because that list's voters may be gone
     // permanently. The change is therefore not reported as committed until the commit index is on disk.
     core.pendingMembersCommit = { index: list.index, token: core.persist.markCommit() };
   }
@@ -203,13 +202,13 @@ export function advanceCommit(core: Core, index: number): void {
 }
 
 /**
- * Fraction of the election timeout for which a member prefers the candidate it granted a pre-vote to. It must cover two
- * disk writes of the vote and the first heartbeat. A larger value delays the election if the candidate dies; a smaller
- * one causes split votes with slow disks or links.
+ * Length of a candidate's turn, as a fraction of the election timeout: how long a member prefers the candidate to which
+ * it granted a pre-vote. The turn must cover two disk writes of the vote and the first heartbeat. A larger value delays
+ * the election if the candidate dies; a smaller one causes split votes with slow disks or links.
  */
 const TURN_FRACTION = 0.2;
 
-/** Returns the length of a candidate's turn in milliseconds. It doubles after each failed election. */
+/** Returns for how many milliseconds one candidate is preferred. The time doubles after each failed election. */
 export function turnMs(core: Core): number {
   const { electionTimeoutMinMs } = core.options;
   const failed = Math.min(3, Math.max(0, core.term - core.lastLeaderTerm - 1));

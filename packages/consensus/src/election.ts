@@ -115,7 +115,7 @@ export function countOwnVote(core: Core): void {
   if (core.role !== 'candidate' || core.votes.has(core.options.self) || !core.persist.hardStateStored) return;
   core.votes.set(core.options.self, true);
   const tookMs = core.nowMs - core.campaignStartedMs;
-  // The other voters' disks may be equally slow, and some of them start writing later.
+  // This write was slow, so extend the election: other voters' disks may be as slow, and some start writing later.
   if (tookMs > core.options.electionTimeoutMinMs * SLOW_DISK_FRACTION)
     scheduleElectionRetry(core, 2 * tookMs);
   countVotes(core);
@@ -130,9 +130,9 @@ function countVotes(core: Core): void {
 export function onPreVoteRequest(core: Core, from: string, message: PreVoteRequest): void {
   const { log } = core;
   const inLease = inLeaderLease(core);
-  // A data member refuses a witness with an equal log, since it is the better leader and will campaign soon (rule 12;
-  // not needed for safety). It does not refuse while its member list may be uncommitted, because its own campaign would
-  // then also need a majority of the previous list, which may be gone.
+  // A data member refuses a witness with an equal log, since the data member is the better leader and will campaign
+  // soon (rule 12; not needed for safety). The exception is while the member list may be uncommitted: the data member's
+  // own campaign would then also need a majority of the previous list, and that majority may be gone.
   const outranksWitness =
     message.witness &&
     isVoter(core) &&

@@ -55,5 +55,5 @@ export interface Snapshot {
   readonly data: string;
 }
 
-/** The size in bytes accounted for entries that have no caller payload. */
+/** The size in bytes that is counted for an entry without a caller payload. */
 export const smallEntryBytes = 64;

@@ -41,7 +41,7 @@ export function stepDownIfDiskHung(core: Core): boolean {
   );
   core.outEvents.push({ type: 'disk-hung', term });
   if (successor) emit(core, successor.name, { type: 'timeout-now', term });
-  // As in any leadership transfer, the lease is revoked before another member can be elected.
+  // As in any leadership transfer, stepping down revokes the lease before another member can be elected.
   becomeFollower(core, term, undefined);
   return false;
 }

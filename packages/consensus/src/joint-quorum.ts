@@ -4,10 +4,11 @@ import { majorityValue, type Tally, tally } from './quorum/quorum.ts';
 import { findVoter, type Voter } from './quorum/voters.ts';
 
 /**
- * Returns the voters of the previous member list while a membership change is not known to be committed. Until then
- * every decision also needs a majority of that list: a demotion is committed by the voters it shrinks (rule 13), and
- * one of two voters cannot remove the other without its consent or a fencing confirmation (rule 9). Returns undefined
- * if only the active list counts, as it does after the two changes that bypass the old majority (rules 9 and 10).
+ * Returns the voters of the previous member list while a membership change is not known to be committed. Until it is,
+ * every decision also needs a majority of the previous list. Thus a demotion must be committed by the old voters (rule
+ * 13), and one of two voters cannot remove the other without that voter's consent or a fencing confirmation (rule 9).
+ * Returns undefined if only the active list counts, as after the two changes that bypass the old majority (rules 9 and
+ * 10).
  */
 function previousVoters(core: Core): readonly Voter[] | undefined {
   const { index, reason } = core.log.members;
@@ -47,7 +48,7 @@ export function otherVoters(core: Core): string[] {
  * long enough to commit that entry (Raft thesis §4.2.2).
  */
 export function mayCampaign(core: Core): boolean {
-  // With a hung disk its own vote would never be persisted, and the others would wait for it in the election.
+  // A member with a hung disk could never persist its own vote, and would only hold up the election.
   if (isDiskHung(core)) return false;
   const { self } = core.options;
   if (findVoter(core.log.members.members, self) !== undefined) return true;

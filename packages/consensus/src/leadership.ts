@@ -91,8 +91,8 @@ export function onHeartbeatReply(core: Core, from: string, message: HeartbeatRep
   if (progress.mode === 'snapshot') {
     resumeSnapshot(core, progress);
   } else if (progress.mode === 'replicate' && progress.inflight.length > 0) {
-    // If the heartbeat was sent after the in-flight entries and the follower's log ends before them, they were lost. If
-    // they stay unacknowledged for several rounds, the acknowledgement was lost.
+    // Entries were lost if the heartbeat was sent after them and the follower's log still ends before them. If they
+    // stay unacknowledged for several rounds, the acknowledgement was lost. Either way, probe again.
     progress.silentReplies++;
     const lost = message.round > progress.sentRound && message.lastIndex < progress.nextIndex - 1;
     if (lost || progress.silentReplies > 2) startProbing(progress, progress.matchIndex + 1);
@@ -125,10 +125,7 @@ export function quorumContactMs(core: Core): number {
   );
 }
 
-/**
- * CheckQuorum: steps down if no majority has replied within the election timeout (Raft thesis §6.2; rule 5). Returns
- * whether this member is still the leader.
- */
+/** CheckQuorum (Raft thesis §6.2; rule 5): steps down and returns false if no majority has replied in time. */
 export function checkQuorum(core: Core): boolean {
   if (core.nowMs < core.quorumDeadlineMs) return true;
   const contactMs = Math.max(quorumContactMs(core), core.leaderSinceMs);
@@ -163,10 +160,7 @@ export function hasCommittedOwnTerm(core: Core): boolean {
   return core.log.termAt(core.commitIndex) === core.term;
 }
 
-/**
- * Returns whether the leader must give up leadership and so rejects proposals: a transfer was requested, or it is a
- * witness (rule 12), or it is not a voter.
- */
+/** Returns whether the leader must hand over: a transfer was requested, or it is a witness (rule 12) or non-voter. */
 export function isTransferringLeadership(core: Core): boolean {
   return core.transfer !== undefined || isWitness(core) || !isVoter(core);
 }
@@ -183,8 +177,8 @@ export function maybeTransferLeadership(core: Core, member: string): void {
     // A leader that is being removed continues to lead until its removal is committed (Raft thesis §4.2.2).
     if (!isVoter(core) && core.log.members.index > core.commitIndex) return;
   } else if (core.transfer.to !== member) return;
-  // A leader that is no longer a voter may exit next. The others must first learn that its removal is committed, or
-  // they would still need its vote.
+  // A leader that is no longer a voter may exit next. Send heartbeats first so that the others learn that its removal
+  // is committed; otherwise they would still need its vote.
   if (!isVoter(core)) sendHeartbeats(core);
   emit(core, member, { type: 'timeout-now', term: core.term });
   core.transfer = undefined;

@@ -19,7 +19,7 @@ export type MembershipChange =
     }
   /**
    * Makes a voter of weight 1 a learner, after it was fenced or left cleanly, or at an operator's request (rule 13). A
-   * majority of the old list must also commit this. To remove it permanently, then remove the learner.
+   * majority of the old list must also commit this. To remove the member permanently, follow with `remove-learner`.
    */
   | { readonly type: 'demote'; readonly member: string; readonly details?: unknown }
   /** Sets the witness object that breaks a tie between two equal voters (rule 19); null removes it. */

@@ -3,7 +3,6 @@ import type { Message } from './message.ts';
 
 const { accepts, byField, count, flag, lenient, list, number, oneOf, optional, string, where } = codec;
 
-/** The maximum number of members in a member list. */
 const maxMembers = 10_000;
 /** Limits a received snapshot to 256 Mi characters, which is below the maximum string length. */
 const maxSnapshotParts = 1024;
@@ -34,7 +33,7 @@ const entry = byField('kind', {
   voters: entryWith(lenient({ members, note: lenient({ reason: string(0, Infinity) }) })),
 }) as ReturnType<typeof entryWith>;
 
-/** The entries follow the previous index without a gap, and their terms never decrease or exceed the leader's. */
+/** Entries must follow `previousIndex` without a gap, and their terms must neither decrease nor exceed the leader's. */
 const append = where(
   lenient({
     term: positive,
@@ -81,10 +80,7 @@ const message = byField('type', {
   'stale-term': lenient({ term }),
 } satisfies Record<Message['type'], unknown>);
 
-/**
- * Returns whether a value received from the network is a well-formed Raft message. Runs in linear time. The caller must
- * validate command payloads and snapshot data.
- */
+/** Returns whether a value is a well-formed Raft message. The caller must validate payloads and snapshot data. */
 export function isConsensusMessage(value: unknown): value is Message {
   return accepts(message, value);
 }

@@ -17,7 +17,7 @@ export interface PreVoteReply {
   /** The requested term if granted; otherwise the responder's current term. */
   readonly term: number;
   readonly granted: boolean;
-  /** Milliseconds to wait before retrying, if refused for a leader lease or another's turn; otherwise 0. */
+  /** Milliseconds to wait, if refused because of a leader lease or a preferred candidate; otherwise 0. */
   readonly waitMs: number;
 }
 
@@ -27,7 +27,7 @@ export interface VoteRequest {
   readonly term: number;
   readonly lastIndex: number;
   readonly lastTerm: number;
-  /** Set in a leadership transfer. The old leader has given up its lease, so voters may disregard it. */
+  /** Set in a leadership transfer. The old leader has given up its lease, so voters need not wait for it. */
   readonly transfer: boolean;
 }
 
@@ -129,7 +129,7 @@ export interface TimeoutNow {
   readonly term: number;
 }
 
-/** Informs the leader of an older term of the current term. */
+/** Notifies a deposed leader of the current term. */
 export interface StaleTerm {
   readonly type: 'stale-term';
   readonly term: number;

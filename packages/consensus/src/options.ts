@@ -12,15 +12,12 @@ export interface ConsensusOptions {
    */
   readonly electionTimeoutMinMs?: number;
   /**
-   * Upper bound of the randomized election timeout, unless the failure detector shortens it. To avoid split votes, max
-   * - min should be at least 5 round trips plus disk syncs.
+   * Upper bound of the randomized election timeout, unless the failure detector shortens it. To avoid split votes, it
+   * should exceed the minimum by at least 5 round trips plus disk syncs.
    * @default 2000
    */
   readonly electionTimeoutMaxMs?: number;
-  /**
-   * Time between heartbeats, which cost two small messages per member. New commit indexes are sent sooner.
-   * @default 200
-   */
+  /** Time between heartbeats (two small messages per member). Commit indexes are sent sooner. @default 200 */
   readonly heartbeatIntervalMs?: number;
   /** Maximum jitter after `suspectLeader`, so that members do not all campaign at once. @default 60 */
   readonly suspicionSpreadMs?: number;

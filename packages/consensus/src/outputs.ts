@@ -3,10 +3,7 @@ import type { OutboundMessage } from './message.ts';
 import type { PersistBatch } from './persistent-state.ts';
 import type { Members } from './quorum/voters.ts';
 
-/**
- * A member's Raft role. A `pre-candidate` is running a pre-vote and has not incremented its term. Learners are always
- * `follower`.
- */
+/** A member's Raft role. A `pre-candidate` is running a pre-vote. Learners are always `follower`. */
 export type Role = 'follower' | 'pre-candidate' | 'candidate' | 'leader';
 
 /** The result of `requestRead`. The read may be served once all entries up to `index` are applied. */
@@ -32,7 +29,7 @@ export type ConsensusEvent =
 
 /** Effects for the caller to execute. Those in one `Outputs` may start concurrently, in any order. */
 export interface Outputs {
-  /** Messages to send now; loss and duplication are safe. Those that need a write come after `persisted`. */
+  /** Messages to send now; loss and duplication are safe. Messages that await a write appear after `persisted`. */
   readonly messages: readonly OutboundMessage[];
   /** A batch to write, followed by a call to `persisted(token)`. Several batches may be in flight. */
   readonly persist: PersistBatch | undefined;

@@ -142,7 +142,7 @@ export class PersistQueue {
     return batch;
   }
 
-  /** Marks batches up to `token` as written, advances the stable index and adds held messages to `released`. */
+  /** Marks batches up to `token` as written, advances the stable index and moves unblocked messages to `released`. */
   done(token: number, log: ReplicatedLog, released: OutboundMessage[]): void {
     if (token <= this.#doneToken) return;
     this.#doneToken = token;

@@ -16,7 +16,7 @@ export interface PersistentState {
   readonly snapshot: Snapshot | null;
   /** Consecutive entries; the first ones may also be covered by the snapshot. */
   readonly entries: readonly StoredEntry[];
-  /** A lower bound of the commit index. It is persisted because it shows that older member lists are obsolete. */
+  /** A lower bound of the commit index, persisted so that older member lists stay obsolete after a restart. */
   readonly commitIndex: number;
 }
 
@@ -59,8 +59,8 @@ export function bootstrapState(members: Members): PersistentState {
 /** An operator's decision to force recovery after the permanent loss of a majority (rule 10). */
 export interface ForcedRecovery {
   /**
-   * The only member that continues; it must own this state. It may be a learner, because a member that left cleanly has
-   * no vote and may be the only one remaining.
+   * The only member that continues; the state being rewritten must be its own. It may be a learner, because a member
+   * that left cleanly has no vote and may be the only one remaining.
    */
   readonly survivor: string;
   /** The new epoch of the cluster identity. The caller rejects messages from older epochs. */
@@ -72,8 +72,8 @@ export interface ForcedRecovery {
 
 /**
  * Rewrites the persisted state of a stopped member to make it the only voter (rule 10). Acknowledged writes that never
- * reached it are lost, which the appended entry records permanently. All other members are removed and may rejoin only
- * as wiped learners; the caller enforces that through the epoch.
+ * reached this member are lost; the appended entry permanently records that risk. All other members are removed and may
+ * rejoin only as wiped learners; the caller enforces that through the epoch.
  *
  * @throws AssertionFailure if the survivor is not a member in this state
  */

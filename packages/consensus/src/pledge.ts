@@ -4,8 +4,8 @@ import type { ReplicatedLog } from './replicated-log.ts';
 
 /**
  * The durable state that a member has acknowledged to its peers: its vote in `term`, and that its log matches that
- * term's leader up to `index`, whose entry has the term `entryTerm` (0 if unknown). A majority may depend on it, so a
- * store that has lost it, for example by a restore from backup, must not be counted again (rule 16).
+ * term's leader up to `index`. `entryTerm` is the term of the entry at `index` (0 if unknown). A majority may depend on
+ * a pledge, so a store that has lost one, for example by a restore from backup, must not be counted again (rule 16).
  */
 export interface Pledge {
   readonly term: number;

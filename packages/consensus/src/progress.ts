@@ -34,7 +34,6 @@ export interface Progress {
   sentRound: number;
   /** In `replicate` mode: the appends in flight, oldest first. */
   readonly inflight: { readonly lastIndex: number; readonly bytes: number }[];
-  /** Total size of the appends in `inflight`. */
   inflightBytes: number;
   /** Number of heartbeat replies received with appends in flight since `matchIndex` last advanced. */
   silentReplies: number;

@@ -37,7 +37,8 @@ function adoptTerm(core: Core, from: string, message: Message): boolean {
       }
       break;
     case 'vote':
-      // Otherwise a member cut off from the leader could depose it repeatedly (Raft thesis §4.2.3; rule 5).
+      // Ignore the request during the lease, or a member cut off from the leader could depose it (Raft thesis §4.2.3;
+      // rule 5).
       if (inLeaderLease(core) && !message.transfer) return false;
       break;
     default:
@@ -74,7 +75,8 @@ function dispatch(core: Core, from: string, message: Message): void {
       break;
     case 'heartbeat-reply':
       onHeartbeatReply(core, from, message);
-      // The leader's own write may have committed the last entry after the last append was acknowledged.
+      // Retry the transfer here, as the leader's own write may have committed the last entry after the last append
+      // reply.
       maybeTransferLeadership(core, from);
       break;
     case 'append':

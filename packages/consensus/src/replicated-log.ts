@@ -26,7 +26,6 @@ export class ReplicatedLog {
   #baseTerm = 0;
   #lists: MembersAt[] = [];
 
-  /** Restores the log from the persisted snapshot and entries. */
   constructor(snapshot: Snapshot | undefined, entries: readonly Entry[]) {
     const first = entries[0];
     this.snapshot = snapshot;
@@ -68,7 +67,6 @@ export class ReplicatedLog {
     return this.#entries.at(-1)?.term ?? this.#baseTerm;
   }
 
-  /** The number of entries in memory. */
   get length(): number {
     return this.#entries.length;
   }
@@ -78,7 +76,7 @@ export class ReplicatedLog {
     return this.#lists.at(-1) ?? noMembers;
   }
 
-  /** Returns the member list active at `index`. Lists older than the latest committed one are not kept. */
+  /** Returns the member list active at `index`. Lists that were replaced before the snapshot are not kept. */
   membersAt(index: number): MembersAt {
     for (let at = this.#lists.length - 1; at >= 0; at--) {
       const list = this.#lists[at];
@@ -166,7 +164,7 @@ export class ReplicatedLog {
     this.stableIndex = 0;
   }
 
-  /** Returns whether a log ending at (`term`, `index`) is at least as up to date (Raft thesis §3.6.1). */
+  /** Returns whether a log ending at (`term`, `index`) is at least as up to date as this one (Raft thesis §3.6.1). */
   isUpToDate(term: number, index: number): boolean {
     return term > this.lastTerm || (term === this.lastTerm && index >= this.lastIndex);
   }

@@ -50,7 +50,7 @@ function canSend(core: Core, progress: Progress): boolean {
   return progress.nextIndex <= core.log.lastIndex;
 }
 
-/** Sends pending entries, then announces a new commit index to the members that were sent none. */
+/** Sends pending entries, then announces any new commit index to the members that were sent no entries. */
 export function flushReplication(core: Core): void {
   core.replicationDue = false;
   const announce = core.commitIndex > core.announcedCommit;
@@ -92,7 +92,7 @@ export function onAppendRefusal(core: Core, from: string, message: AppendRefusal
   const progress = core.peers.get(from);
   if (progress === undefined || progress.regressed) return;
   progress.lastReplyMs = core.nowMs;
-  // Ignore a stale rejection: the follower has since matched this index, or it replies to an earlier probe.
+  // Ignore a stale rejection: one for an index that the follower has since matched, or for an earlier probe.
   if (progress.mode === 'snapshot' || message.previousIndex <= progress.matchIndex) return;
   if (progress.mode === 'probe' && message.previousIndex !== progress.nextIndex - 1) return;
   const agreed = core.log.lastIndexWithTermAtMost(message.hintTerm, message.hintIndex);

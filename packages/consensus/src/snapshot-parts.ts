@@ -15,10 +15,7 @@ export interface Part {
   readonly checksum: number;
 }
 
-/**
- * A serialized snapshot split into parts of equal length. Checksums are computed lazily, part by part, so that a large
- * snapshot is never processed in one step.
- */
+/** A serialized snapshot split into parts. Checksums are computed lazily, so a large one is not hashed at once. */
 export class SnapshotParts {
   /** The number of parts; at least 1. */
   readonly count: number;

@@ -32,7 +32,7 @@ export function onSnapshotPartReply(core: Core, from: string, message: SnapshotP
   const transfer = progress.snapshot;
   if (progress.mode !== 'snapshot' || transfer === undefined) return;
   const { acked, parts, snapshot } = transfer;
-  // A reply without progress acknowledges a duplicate part. Lost parts are resent after a timeout.
+  // Ignore a reply without progress, which acknowledges a duplicate part. Lost parts are resent after a timeout.
   if (message.index !== snapshot.index || message.next === acked || message.next > parts.count) return;
   if (message.next < acked) transfer.sent = message.next;
   transfer.acked = message.next;
@@ -47,7 +47,7 @@ export function resumeSnapshot(core: Core, progress: Progress): void {
   if (transfer === undefined || core.nowMs - transfer.progressMs < core.options.snapshotRetryMs) return;
   transfer.sent = transfer.acked;
   transfer.progressMs = core.nowMs;
-  // The last part is acknowledged only once the whole snapshot is on the member's disk.
+  // Resend the last part, which is acknowledged only once the whole snapshot is on the member's disk.
   if (transfer.sent === transfer.parts.count) transfer.sent--;
   sendParts(core, progress);
 }

@@ -56,8 +56,8 @@ export interface SoleVoterStarted {
 
 /**
  * Determines from the log what one of two voters needs to continue alone. The other voter may be using any member list
- * from the last one known to be committed up to the latest. If only the latest list's witness object were claimed, both
- * voters could win.
+ * from the last one known to be committed up to the latest, so all of them count. If only the latest list's witness
+ * object had to be claimed, both voters could win.
  */
 export function soleVoterNeeds(core: Core): SoleVoterNeeds | Refused {
   const { self } = core.options;
@@ -69,8 +69,8 @@ export function soleVoterNeeds(core: Core): SoleVoterNeeds | Refused {
   if (members.voters.length !== 2 || !isVoter(core) || isWitness(core))
     return { ok: false, reason: 'not-half' };
   if (!isExactlyHalf(members.voters, (name) => name === self)) return { ok: false, reason: 'not-half' };
-  // Other members may be forming a quorum under a list that is not known to be committed, unless these two are its only
-  // voters.
+  // Refuse if the latest list, not known to be committed, has a voter other than these two: other members may be
+  // forming a quorum under that list.
   const latest = core.log.members.members;
   if (latest.voters.some(({ name }) => findVoter(members, name) === undefined)) {
     return { ok: false, reason: 'list-not-committed' };

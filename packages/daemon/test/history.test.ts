@@ -150,7 +150,10 @@ test('an older node is sent each event only once, even though it stores none', a
     payloads.push(Buffer.from(bytes).toString());
     return Buffer.from('{"ok":false}');
   };
-  members.set('n2', { history: { handleRequest: answer, stop: async () => undefined }, emit: () => undefined } as never);
+  members.set('n2', {
+    history: { handleRequest: answer, stop: async () => undefined },
+    emit: () => undefined,
+  } as never);
   for (const resource of ['first', 'second']) {
     n1.emit('running-twice', { resource, node: 'n1' });
     await replicated();

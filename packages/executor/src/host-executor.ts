@@ -44,16 +44,12 @@ export interface HostExecutor {
   readonly agentRunner: AgentRunner;
   readonly fenceRunner: FenceRunner;
   readonly alertRunner: AlertRunner;
-  /** Finds and lists the agents of this host. */
   readonly locator: AgentLocator;
   /** Metadata of the installed agents. Available only while a runner is started. */
   readonly descriptions: AgentDescriptions;
 }
 
-/**
- * Creates this host's runners without starting them. They share one spawner process, which runs from the first start()
- * to the last stop().
- */
+/** Creates this host's runners, unstarted. Their shared spawner runs from the first `start` to the last `stop`. */
 export function createHostExecutor(options: HostExecutorOptions): HostExecutor {
   const { logger } = options;
   const ocfRoot = options.ocfRoot ?? '/usr/lib/ocf';

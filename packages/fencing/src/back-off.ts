@@ -17,7 +17,7 @@ interface Target {
   retryAtMs: number;
 }
 
-/** Minimum delay between a failure and the retry after a device is reconfigured. Milliseconds. */
+/** Minimum delay between a failed request and its retry, even if a device was reconfigured. Milliseconds. */
 const CHANGED_WAIT_MS = 2000;
 
 /**
@@ -47,7 +47,6 @@ export class BackOff {
     return this.#targets.get(target)?.count ?? 0;
   }
 
-  /** Records the start of a request and the levels that it uses. */
   recordAttempt(order: TriedOrder, levels: readonly DeviceLevel[]): void {
     const { count = 0, failedAtMs = 0, retryAtMs = 0 } = this.#targets.get(order.target) ?? {};
     this.#targets.set(order.target, {

@@ -33,7 +33,7 @@ const SWITCH: FenceAgentTraits = {
 };
 const RESERVATION: FenceAgentTraits = { ...SWITCH, onTarget: true };
 
-/** Traits from the metadata and manual pages of fence-agents 4.12. A test checks the installed agents. */
+/** Traits from the metadata and manual pages of fence-agents 4.12. A test compares them with the installed agents. */
 const KNOWN: Readonly<Record<string, FenceAgentTraits>> = {
   fence_scsi: RESERVATION,
   fence_mpath: RESERVATION,
@@ -41,7 +41,7 @@ const KNOWN: Readonly<Record<string, FenceAgentTraits>> = {
   fence_cisco_mds: SWITCH,
   fence_ifmib: SWITCH,
   fence_sanbox2: SWITCH,
-  // The crash kernel itself confirms that nothing else is running on the target.
+  // Counts as power fencing, because the crash kernel itself confirms that nothing else is running on the target.
   fence_kdump: { ...POWER, reboots: false, switchesOn: false },
   fence_heuristics_ping: { ...POWER, effect: 'nothing' },
   fence_compute: { ...SWITCH, effect: 'nothing' },
@@ -62,7 +62,7 @@ export interface ListedAction {
 
 /**
  * Returns an agent's traits from its name and metadata. An agent that requires unfencing is treated as a fabric agent,
- * because a host that was powered off needs only to be powered on.
+ * because a host that was really powered off would need no unfencing.
  */
 export function traitsByMetadata(agent: string, actions: readonly ListedAction[]): FenceAgentTraits {
   const known = traitsByName(agent);

@@ -171,7 +171,7 @@ function readInteger(text: string | undefined, fallback: number): number {
   return Number.isInteger(value) ? value : fallback;
 }
 
-/** Collects the unconditional name-value pairs. Earlier owners take precedence. */
+/** Collects the unconditional name-value pairs. If a name is repeated, the earliest of `owners` wins. */
 function plainPairs(
   owners: readonly (readonly AttributeBlock[])[],
   blockById: BlockById,

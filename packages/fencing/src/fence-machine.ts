@@ -30,8 +30,8 @@ const withdrawable = { ...restartable, targetReachable: 'withdrawn' } as const;
 const stepResults = { next: 'waiting', skipPowerOn: 'proven', exhausted: 'failed', ...restartable } as const;
 
 /**
- * The statechart of a fencing request (rule 8). A request that has reached a device is proposed only from `proven`.
- * Before that it can adopt a proof that was obtained elsewhere. A proposed proof cannot be withdrawn.
+ * The statechart of a fencing request (rule 8). Once a request has reached a device, it can be proposed only from
+ * `proven`. Until then it may adopt a fencing confirmation obtained elsewhere. A proposal cannot be withdrawn.
  */
 export const FENCE_CHART = {
   initial: 'ordered',

@@ -69,7 +69,7 @@ export class FenceRequest {
     return this.isFinished ? undefined : this.#steps[this.#at];
   }
 
-  /** Comma-separated ids of the devices in the current level, which on success fenced the target. */
+  /** Comma-separated ids of the current level's devices. After success, these are the ones that fenced the target. */
   get devices(): string {
     return [...new Set(this.#steps.map(({ device }) => device.id))].join(',');
   }
@@ -91,7 +91,6 @@ export class FenceRequest {
     return step && this.#rounds.next(this.#hostsOf(step), step.device.actions[step.action].attempts);
   }
 
-  /** Records that the current step has started on a node. */
   markStarted(host: string, nowMs: number): void {
     if (this.#at === 0) this.startedAtMs = nowMs;
     this.#host = host;

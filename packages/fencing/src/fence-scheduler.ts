@@ -72,7 +72,6 @@ export class FenceScheduler {
   #levels: readonly FencingLevel[] = [];
   readonly #requests = new Map<string, FenceRequest>();
   readonly #running = new Map<number, Running>();
-  /** Per-target backoff after failed requests. */
   readonly backOff: BackOff;
   #outcomes: FenceOutcome[] = [];
   #nextAttempt = 1;
@@ -101,7 +100,6 @@ export class FenceScheduler {
     return this.#devices.length > 0;
   }
 
-  /** Returns the orders of all unfinished requests. */
   pending(): readonly FenceOrder[] {
     return [...this.#requests.values()].map(({ order }) => order);
   }
@@ -110,12 +108,10 @@ export class FenceScheduler {
     return this.#requests.has(target);
   }
 
-  /** Returns the action of the pending request for a target, or undefined if there is none. */
   pendingAction(target: string): FenceOrder['action'] | undefined {
     return this.#requests.get(target)?.order.action;
   }
 
-  /** Returns the earliest time at which fencing of the target may be retried. */
   retryAtMs(target: string): number {
     return this.backOff.retryAtMs(target);
   }

@@ -183,7 +183,7 @@ function prepareMember(member: DevMember, options: DevClusterOptions): void {
   });
 }
 
-/** Waits until all current members are online. Any node, even the first, may have been removed. */
+/** Waits until all current members are online. Polls each node in turn, as any of them may have been removed. */
 async function waitForAllOnline({ members }: DevClusterRecord, { signal }: DevClusterOptions): Promise<void> {
   let turn = 0;
   await waitUntil({ timeoutMs: STEP_MS, signal, operation: 'the return of every member' }, async () => {
@@ -206,7 +206,7 @@ async function configureExample(record: DevClusterRecord, from: string): Promise
   });
   const member = record.members[0];
   if (!member) return;
-  // Write the same defaults as `cluster init`. Otherwise killing one node would move services on other nodes.
+  // Write the same defaults as `cluster init`. Without them, killing a node would also move the others' services.
   await writeInitialDefaults(clientOf(member));
   await loadConfiguration(clientOf(member), text, join(example, 'cluster.crm'));
 }

@@ -48,7 +48,7 @@ export function failResource(record: DevRecord, resource: string): number {
   return killed;
 }
 
-/** Reads the PIDs that the bundled agents record on the first line of their AGENT-RESOURCE.pid files. */
+/** Reads a resource's PIDs from the first line of the bundled agents' AGENT-RESOURCE.pid files. */
 function recordedPids(member: DevMember, resource: string): number[] {
   if (!existsSync(member.agentsDirectory)) return [];
   return readdirSync(member.agentsDirectory)

@@ -7,7 +7,7 @@ import { runDev } from './run-dev.ts';
 
 const [word, plan = ''] = process.argv.slice(2);
 if (word === 'machines') {
-  // `dev --example NAME` runs this branch in new namespaces.
+  // `dev --example NAME` starts this program again in new namespaces, where it takes this branch.
   await serveContainers(JSON.parse(plan)).catch((error: Error) => {
     process.stderr.write(`${error.message}\n`);
     process.exit(1);

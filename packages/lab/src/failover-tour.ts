@@ -13,7 +13,7 @@ export interface TourResult {
   readonly victim: string;
   readonly survivor: string;
   readonly timeline: Timeline;
-  /** Time from the fault to the old instance's last response, and to the new instance's first response. */
+  /** Time from the fault to the old instance's last response. The next field is to the new instance's first. */
   readonly lastOldAnswerMs: number;
   readonly firstNewAnswerMs: number;
   /** Evidence that two instances ran at once. Must be empty. */
@@ -131,7 +131,7 @@ async function anyStatus(cluster: DevCluster): Promise<StatusReport> {
   return clientOf(member).status();
 }
 
-/** Returns the recorded starts at which another instance still held the service's file lock. */
+/** Returns the service's own records of starts that found its file lock held by another instance. */
 function lockViolations(cluster: DevCluster): string[] {
   const path = join(cluster.record.dataDirectory, 'web', 'violations');
   return existsSync(path) ? readFileSync(path, 'utf8').trim().split('\n') : [];

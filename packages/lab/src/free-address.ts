@@ -9,7 +9,7 @@ export async function isFree(host: string, port: number): Promise<boolean> {
   return server !== undefined;
 }
 
-/** Listens on an address without keeping the process alive. Undefined if the address is taken. */
+/** Listens on an address without keeping the process alive. Returns undefined if the address is in use. */
 function occupy(host: string, port: number): Promise<Server | undefined> {
   return new Promise((resolve) => {
     const server = createServer((socket) => socket.destroy());
@@ -21,7 +21,7 @@ function occupy(host: string, port: number): Promise<Server | undefined> {
 /** Number of third octets, starting at 10, that are available for loopback networks. */
 const SUBNETS = 240;
 
-/** The last octet of the address that marks a network as reserved. No node has it. */
+/** Last octet of the address that is bound to mark a network as reserved. No node uses that address. */
 const RESERVATION_HOST = 254;
 
 /** Loopback networks that no other development cluster uses until they are released or this process exits. */

@@ -1,6 +1,6 @@
 import { type DevRecord, spawnDashboard } from '@holdfast/admin';
 
-/** Serves the dashboard, which switches to another node if one is killed. Logs each further single-use URL. */
+/** Serves the dashboard, which fails over between nodes. Returns the first single-use URL and logs later ones. */
 export function openDashboard(
   { members }: DevRecord,
   log: (line: string) => void,

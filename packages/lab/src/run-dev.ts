@@ -111,7 +111,6 @@ function start(
   return runUntilInterrupted(boot, (cluster, dashboard) => clusterHints(cluster, directory, dashboard), log);
 }
 
-/** Boots a cluster, shows its status until Ctrl-C, and then stops it. */
 async function runUntilInterrupted<C extends { readonly record: DevRecord; stop(): Promise<void> }>(
   boot: (signal: AbortSignal) => Promise<C>,
   hintsFor: (cluster: C, dashboard: string) => readonly string[],

@@ -36,7 +36,7 @@ export function digestOf(text: string): string {
   return createHash('sha256').update(text).digest('hex');
 }
 
-/** Checks that the addresses in the nodes' logs are still free. @throws HoldfastError NOT_CONNECTED */
+/** Checks that a saved cluster's addresses are still free. @throws HoldfastError NOT_CONNECTED */
 export async function requireFreeAddresses({ members, endpoint }: DevClusterRecord): Promise<void> {
   for (const address of [...members.flatMap(({ addresses }) => addresses), endpoint]) {
     const [host = '', port = ''] = address.split(':');

@@ -67,7 +67,7 @@ export function exampleHints(
   ];
 }
 
-/** Returns the command prefix, such as `holdfast dev`, that addresses the cluster in a directory. */
+/** Returns the command prefix, such as `holdfast dev`, that selects the cluster in a directory. */
 function commandPrefix(directory: string): string {
   const isHere = directory === defaultDevDirectory(process.cwd());
   return `${programName()} dev${isHere ? '' : ` --dir ${directory}`}`;

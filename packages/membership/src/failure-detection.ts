@@ -1,7 +1,7 @@
 import { type Core, contactMs, send, setState, timeoutMultiplier } from './core.ts';
 import { bestLink, directContactMs, linkContactMs, type Peer } from './peer.ts';
 
-/** Updates a peer's state from how long it has been silent, and probes it if needed. Returns its deadline. */
+/** Updates a peer's state from the length of its silence, and probes it if needed. Returns when to check again. */
 export function evaluatePeer(core: Core, peer: Peer): number {
   if (peer.state === 'left') return Number.POSITIVE_INFINITY;
   const { options, nowMs } = core;

@@ -1,7 +1,7 @@
 /**
  * Flap damping state. A lost peer is alive again only after its heartbeats have arrived reliably for a window that
- * grows with each loss. A restarted peer need not wait, because the fault ended with its old incarnation. If its link
- * was bad while it was lost, it would be lost again, so it waits for one window even after a restart.
+ * grows with each loss. A restarted peer normally need not wait, because the fault ended with its old incarnation. But
+ * a peer whose link was bad would only be lost again, so it waits for one window even after a restart.
  */
 export interface FlapDamping {
   /** Number of consecutive losses without a long stable period between them. */
@@ -9,15 +9,15 @@ export interface FlapDamping {
   startedMs: number;
   firstSequence: number;
   goodRounds: number;
-  /** How long the lost peer was running but poorly connected, which indicates a bad link. In timeouts. */
+  /** How long the lost peer was running but poorly connected (a sign of a bad link), in failure timeouts. */
   degradedTimeouts: number;
   /** Send time of this node's latest heartbeat that the peer had echoed when a round was last counted. */
   echoedMs: number;
 }
 
 /**
- * Fraction of the rounds that must succeed in both directions. With 80 % one-way loss, 11 of 15 succeed in about one
- * window in 100,000; with 10 % loss in both directions, six windows in seven pass.
+ * Fraction of a window's heartbeat rounds that must succeed in both directions. With 80 % one-way loss, about one
+ * window in 100,000 passes (11 of 15 rounds); with 10 % loss in both directions, six windows in seven pass.
  */
 const requiredFraction = 0.7;
 
@@ -33,9 +33,9 @@ export function newFlapDamping(): FlapDamping {
 }
 
 /**
- * Duration of poor connectivity, in timeouts, that indicates a bad link. It exceeds 3 because a node whose links have
- * just recovered reports itself lossy for that long, and must not be penalized if it is fenced at that moment. It is
- * below 5 because a peer that only one node cannot reach counts as lost after 5.
+ * Duration of poor connectivity, in failure timeouts, that indicates a bad link. It exceeds 3 because a node whose
+ * links have just recovered reports itself lossy for 3 timeouts, and must not be penalized if it is fenced at that
+ * moment. It is below 5 because a peer that only one node cannot reach counts as lost after 5 timeouts.
  */
 const badLinkTimeouts = 4;
 
@@ -56,10 +56,7 @@ export function noteLoss(window: FlapDamping, quietMs: number, forgetAfterMs: nu
   window.goodRounds = 0;
 }
 
-/**
- * Counts a new heartbeat from a lost peer, and the time that it echoes. Returns whether the peer may be considered
- * alive again.
- */
+/** Counts a new heartbeat from a lost peer. Returns whether the peer may be considered alive again. */
 export function noteReturning(
   window: FlapDamping,
   sequence: number,

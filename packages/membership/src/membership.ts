@@ -8,7 +8,7 @@ import { OwnHealthMonitor } from './own-health.ts';
 import { discountPause, lastReceivedMs, newLink, newPeer, type Peer, provenContactMs } from './peer.ts';
 import { receive } from './receive.ts';
 
-/** Extra fraction of the interval that a heartbeat waits to be coalesced; larger than network jitter. */
+/** Fraction of the interval by which a heartbeat is delayed so that it can be coalesced; exceeds network jitter. */
 const coalesceSlackFraction = 1 / 8;
 
 /** A peer to monitor, and the names of the links to it. */
@@ -54,10 +54,7 @@ export class Membership {
     this.setPeers(peers, nowMs);
   }
 
-  /**
-   * Sets the peers to monitor. Known peers and links keep their history; peers that are not listed are removed without
-   * an event.
-   */
+  /** Sets the peers to monitor. Known peers and links keep their history; others are removed without an event. */
   setPeers(definitions: readonly PeerDefinition[], nowMs: number): void {
     const core = this.#core;
     this.#advance(nowMs);
@@ -117,10 +114,7 @@ export class Membership {
     return this.#core.deadlineMs;
   }
 
-  /**
-   * Handles a message received from a peer on a link. The caller must have validated the sender and the message shape
-   * (`isMembershipMessage`).
-   */
+  /** Handles a peer's message. The caller must have validated the sender and the shape (`isMembershipMessage`). */
   receive(from: string, link: string, message: Message, nowMs: number): void {
     this.#advance(nowMs);
     if (!this.#core.left) receive(this.#core, from, link, message);
@@ -158,7 +152,6 @@ export class Membership {
     return core.messages.length > 0 || core.events.length > 0 || core.piggybacks.length > 0;
   }
 
-  /** This node's assessment of its own health. */
   get ownHealth(): OwnHealth {
     return this.#core.ownHealth.health;
   }

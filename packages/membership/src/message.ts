@@ -43,8 +43,8 @@ export interface ProbeRequest extends FromIncarnation {
 }
 
 /**
- * Reports how long ago the sender was in contact with `target`. It is sent at once, even without recent contact, so
- * that the requester knows that it can still receive, and again when the target replies.
+ * Reports how long ago the sender was in contact with `target`. It is sent at once, even without recent contact, to
+ * show the requester that its own inbound links work. It is sent again when the target replies.
  */
 export interface ProbeResult extends FromIncarnation {
   readonly type: 'probe-result';

@@ -27,21 +27,15 @@ export interface MembershipOptions {
   readonly suspicionPart?: number;
   /** Number of other nodes through which a suspected peer is probed. @default 3 */
   readonly indirectProbes?: number;
-  /**
-   * A tick that is late by more than this indicates that this node was paused or starved of CPU.
-   * @default intervalMs
-   */
+  /** A tick later than this means that this node was paused or starved of CPU. @default intervalMs */
   readonly lateLimitMs?: number;
   /**
-   * How long most heartbeats of a lost peer must arrive before it is alive again, unless it has restarted. Doubles with
-   * each further loss, up to four times this value. Prevents flapping on a lossy link.
+   * How long a lost peer's heartbeats must mostly arrive before the peer is alive again, unless it has restarted.
+   * Doubles with each further loss, up to four times this value. Prevents flapping on a lossy link.
    * @default 3 x timeoutMs
    */
   readonly returnWindowMs?: number;
-  /**
-   * Inbound loss rate at which this node considers itself lossy, if seen on more than half of two or more peers.
-   * @default 0.4
-   */
+  /** Inbound loss rate, from most of two or more peers, at which this node considers itself lossy. @default 0.4 */
   readonly lossyPart?: number;
 }
 

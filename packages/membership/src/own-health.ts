@@ -36,8 +36,8 @@ export class OwnHealthMonitor {
 
   /**
    * Returns whether heartbeats from most peers have gaps, which suggests a local fault. Ongoing silence counts as a
-   * gap. Neither a silent minority (such as one crashed peer) nor many simultaneous crashes while other peers are
-   * received well may lengthen the timeouts.
+   * gap. Crashes must not lengthen the timeouts, so this is false if only a minority is silent, or if two peers are
+   * still received well.
    */
   #isLossy(peers: Iterable<Peer>, nowMs: number, options: ResolvedMembershipOptions): boolean {
     let recent = 0;
@@ -55,8 +55,8 @@ export class OwnHealthMonitor {
   }
 
   /**
-   * Returns whether most peers are silent and fewer than two are received well, which suggests a local fault. In a
-   * two-node cluster this cannot be determined and must not delay detection.
+   * Returns whether most peers are silent and fewer than two are received well, which suggests a local fault. Always
+   * false in a two-node cluster, where the faulty side cannot be determined and detection must not be delayed.
    */
   #isIsolated(peers: Iterable<Peer>, nowMs: number, options: ResolvedMembershipOptions): boolean {
     const suspicionMs = options.suspicionPart * options.timeoutMs;

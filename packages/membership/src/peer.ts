@@ -125,7 +125,7 @@ export function resetForIncarnation(peer: Peer, incarnation: number, nowMs: numb
   }
 }
 
-/** Shifts a peer's contact times by the length of this node's pause, so that it does not count as silence. */
+/** Shifts a peer's contact times by the length of this node's pause, so that the pause does not count as silence. */
 export function discountPause(
   peer: Peer,
   { lateMs, nowMs, timeoutMs }: { lateMs: number; nowMs: number; timeoutMs: number },

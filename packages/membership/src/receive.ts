@@ -95,7 +95,7 @@ function noteAlive(core: Core, peer: Peer, sequence: number): void {
   const bothWays = core.nowMs - directContactMs(peer, intervalMs) < timeoutMs;
   let echoedMs = Number.NEGATIVE_INFINITY;
   for (const link of peer.links) echoedMs = Math.max(echoedMs, link.echoedMs);
-  // A peer that reports itself as lossy would be lost again immediately.
+  // Restart the window without two-way contact, or if the peer reports itself lossy: it would be lost again at once.
   if (!bothWays || peer.health === 'lossy') {
     returning.goodRounds = 0;
     returning.degradedTimeouts += intervalMs / timeoutMs;
@@ -108,7 +108,7 @@ function noteReceived(core: Core, peer: Peer, link: Link, echoMs: number): void 
   const { intervalMs, timeoutMs } = core.options;
   const beforeMs = provenContactMs(peer, intervalMs);
   link.receivedMs = core.nowMs;
-  // An echoed time from before startup belongs to an earlier incarnation of this node.
+  // Ignore an echoed time from before startup, which belongs to an earlier incarnation of this node.
   if (echoMs >= core.startedMs && echoMs <= core.nowMs && echoMs > link.echoedMs) link.echoedMs = echoMs;
   if (provenContactMs(peer, intervalMs) - beforeMs >= timeoutMs) peer.steadySinceMs = core.nowMs;
 }

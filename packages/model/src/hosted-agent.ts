@@ -10,7 +10,7 @@ export interface HostedRequest {
   readonly environment: Readonly<Record<string, string>>;
 }
 
-/** The response of a hosted agent: the result that a separate process would have exited with. */
+/** The response of a hosted agent: the exit code and error output that a separate process would have produced. */
 export interface HostedResponse {
   readonly id: number;
   readonly code: number;
@@ -22,8 +22,9 @@ export interface HostedResponse {
 export const HOST_ACTION = 'host';
 
 /**
- * First argument that makes an agent load its code, write a newline to standard output, and run the one
- * `PrestartedAction` that it then reads as JSON from standard input. Agents that support it declare `prestarted="1"`.
+ * First argument that starts an agent in advance. The agent loads its code and writes a newline to standard output. It
+ * then reads one `PrestartedAction` as JSON from standard input and runs it. Agents that support this mode declare
+ * `prestarted="1"`.
  */
 export const PRESTART_ACTION = 'prestart';
 
@@ -31,7 +32,8 @@ export const PRESTART_ACTION = 'prestart';
 export type PrestartedAction = Omit<HostedRequest, 'id'>;
 
 /**
- * The launcher of a prestarted agent receives each notify action first, with this variable set to an exit code. If it
- * exits with that code, the notification succeeds at once and a prestarted process handles it in the background.
+ * The launcher of a prestarted agent receives each notify action first, with this variable set to an exit code. If the
+ * launcher exits with that code, the notification succeeds at once and a prestarted process handles it in the
+ * background.
  */
 export const BACKGROUND_EXIT = { variable: 'HOLDFAST_BACKGROUND_EXIT', code: 200 } as const;

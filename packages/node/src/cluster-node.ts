@@ -55,7 +55,7 @@ export class ClusterNode {
   step(input: NodeInput): readonly NodeOutput[] {
     if (this.#outbox.last) return [];
     this.#nowMs = Math.max(this.#nowMs, input.nowMs);
-    // Most inputs are messages, which carry no wall-clock time.
+    // Messages, the most common input, carry no wall-clock time, so it is derived from the last known offset.
     if (input.kind === 'message') this.#running?.handle(input, this.#nowMs, this.#nowMs + this.#wallOffsetMs);
     else this.#stepOther(input);
     return this.#outbox.take();
@@ -183,9 +183,7 @@ export class ClusterNode {
     };
   }
 
-  /**
-   * Returns the error for a rolled-back store. The node must rejoin with an empty store and a new identity (rule 16).
-   */
+  /** Builds the error for a rolled-back store. The node must rejoin with a new store and identity (rule 16). */
   #outdated(problem: string): HoldfastError {
     return new HoldfastError('STORE_OUTDATED', { node: this.#options.name, problem });
   }

@@ -7,7 +7,7 @@ export class DirtyFlags {
   /** Whether the components already know that this node has the authority to start resources. */
   knowsAuthority = false;
 
-  /** Sets the dirty flag if this lease may give the node authority. On an idle node nothing else would set it. */
+  /** Sets `dirty` if the extended lease may give the node authority. On an idle node nothing else would set it. */
   leaseExtended(): void {
     this.deadlinesChanged = true;
     if (!this.knowsAuthority) this.dirty = true;

@@ -5,9 +5,9 @@ type State = PolicyResult['state'];
 type Resource = State['resources'][number];
 
 /**
- * Returns, per fence device, the nodes from which location constraints ban it. Its agent is not run on those nodes,
- * whether or not the device is started anywhere. In an opt-in cluster (`symmetric-cluster=false`) a device may be used
- * only where a constraint allows it.
+ * Returns, per fence device, the nodes from which location constraints ban it. The device's agent is not run on those
+ * nodes, whether or not the device is started anywhere. In an opt-in cluster (`symmetric-cluster=false`) a device may
+ * be used only where a constraint allows it.
  */
 export function fenceBans(state: State): Record<string, string[]> {
   const bans: Record<string, string[]> = {};

@@ -55,7 +55,7 @@ export class FenceSetup {
     return /^(off|poweroff)$/.test(this.#replica.facts.option('fencing-action') ?? '') ? 'off' : 'reboot';
   }
 
-  /** Queues a fencing order. Returns false if one for that node is in progress or in backoff after a failure. */
+  /** Queues a fencing order. Returns false if an order for the same target is in progress or in backoff. */
   request(queue: FenceScheduler, order: FenceOrder, nowMs: number, lifecycle?: FenceLifecycle): boolean {
     this.configure(queue);
     return queue.request(order, this.#attributesOf(order.target), nowMs, lifecycle);
@@ -71,7 +71,6 @@ export class FenceSetup {
     return queue.levelsOf({ target, action, attributes: this.#attributesOf(target) });
   }
 
-  /** Updates a fencing queue with the current devices and topology. */
   configure(queue: FenceScheduler): void {
     queue.configure(this.devices, this.#replica.state.configuration.configuration.fencingTopology);
   }

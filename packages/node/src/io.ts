@@ -129,10 +129,7 @@ export type NodeOutput =
   | { readonly kind: 'configured'; readonly change: CommittedChange }
   /** The computation with this token produced a non-empty transition, so its input should be saved. */
   | { readonly kind: 'keepInput'; readonly token: number; readonly transition: string }
-  /**
-   * Exit the daemon: the node has left cleanly or must not continue. With `again`, nothing is wrong and the daemon may
-   * restart immediately.
-   */
+  /** Exit the daemon: the node has left or must not continue. `again`: nothing is wrong, it may restart at once. */
   | { readonly kind: 'exit'; readonly clean: boolean; readonly reason: string; readonly again?: true };
 
 /** A request about a witness object (rule 19). It always gets a response within seconds. */
@@ -183,7 +180,7 @@ export interface PolicyAnswer {
   readonly summary: readonly string[];
   /** Resource or instance id -> why it is stopped or blocked. */
   readonly reasons: Readonly<Record<string, string>>;
-  /** The parts of those `reasons` that list every node; `remedy` is the end of the text. Default: none. */
+  /** For the `reasons` that list every node: their text split by node, and the closing `remedy`. Default: none. */
   readonly unplaced?: Readonly<
     Record<string, Required<Pick<ReasonParts, 'byNode'>> & { readonly remedy: string }>
   >;
@@ -238,7 +235,7 @@ export interface NodeOptions {
   readonly cores: number;
   /** Highest feature level that this node supports. Set in mixed-version tests. @default FEATURE_LEVEL */
   readonly featureLevel?: number;
-  /** Changes with each boot of the host; empty if unavailable. Transient state is discarded when it changes. */
+  /** Id of the host's current boot; empty if unavailable. Transient state is discarded when the id changes. */
   readonly bootId: string;
   /** Unique random id of this incarnation. Distinguishes a restored store from its original (rule 16). */
   readonly incarnationId: string;

@@ -8,8 +8,8 @@ const REQUEST_AFTER_FACTOR = 3;
 
 /**
  * Keeps the monitored and allowed peers in sync with the member list in the log. A node whose log is behind may know
- * only a peer that has since been replaced, and would reject the replacement that has the missing entries. It therefore
- * accepts a newer list from a peer that it does know, until its own log has caught up.
+ * only a peer that has since been replaced, and would reject the replacement, which has the missing entries. Until its
+ * own log has caught up, the node therefore accepts a newer list from a peer that it does know.
  */
 export class MemberList {
   readonly #context: NodeContext;
@@ -38,8 +38,9 @@ export class MemberList {
   }
 
   /**
-   * Returns true while a name's current identity is not in the local log yet. That node may be the leader, but the vote
-   * that the log gives its name is not its own, so its support for this node does not count.
+   * Returns true while a name's current identity is not in the local log yet. That peer may be the leader, but the vote
+   * that the log gives to the name belongs to the previous identity, so the peer's support for this node does not
+   * count.
    */
   isUnconfirmedIdentity(name: string): boolean {
     return this.#others.get(name)?.peerId !== this.#context.replica.state.members.get(name)?.peerId;

@@ -24,7 +24,6 @@ export interface NodeContext {
   readonly membership: Membership;
   /** Returns a seeded random number in [0, 1). */
   readonly random: () => number;
-  /** The current incarnation of this node. */
   readonly incarnation: number;
   /** Capabilities of the fence agents in use. */
   readonly fenceAgents: FenceMetadataCache;

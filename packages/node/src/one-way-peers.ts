@@ -20,7 +20,7 @@ export class OneWayPeers {
     const receivedMs = membership.peer(name)?.lastHeardMs ?? Number.NEGATIVE_INFINITY;
     const isReceiving = nowMs - receivedMs < detectionMs / 2;
     const contactMs = membership.contactMs(name);
-    // Require earlier two-way contact: if either node has just started, it has had no time to receive anything.
+    // Require earlier two-way contact: if either node has just started, the peer has had no time to receive anything.
     if (isReceiving && Number.isFinite(contactMs) && receivedMs - contactMs >= detectionMs / 2)
       this.#untilMs.set(name, nowMs + RETENTION_MS);
   }

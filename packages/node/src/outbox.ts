@@ -21,7 +21,6 @@ export class Outbox {
   readonly #cluster: string;
   /** Messages that the node sends to itself, between its leader and member roles. */
   readonly loopback: PeerMessage[] = [];
-  /** Number of the current step. */
   step = 0;
   incarnation = 0;
   /** Random id of the current incarnation. */
@@ -84,12 +83,11 @@ export class Outbox {
     for (const [to, part] of waiting) this.send(to, part);
   }
 
-  /** Discards all waiting piggyback messages. */
   dropPiggyback(): void {
     this.#piggyback.clear();
   }
 
-  /** Peers with only one link. All messages to such a peer share one envelope, whether or not they name the link. */
+  /** Peers with only one link. Their messages share one envelope, whether or not a message names the link. */
   readonly singleLink = new Set<string>();
 
   /** Whether this step has a message for another node. */

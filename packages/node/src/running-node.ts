@@ -71,7 +71,7 @@ export interface RunningNodeInit {
   readonly persist: (batch: readonly StoreOperation[], done: (nowMs: number) => void) => void;
   /** Exits the process because the store is older than state that this node has acknowledged. */
   readonly outdated: (problem: string) => void;
-  /** Persists a higher incarnation and restarts. Needed if an earlier node of this name had reached a higher one. */
+  /** Persists a higher incarnation and restarts. Needed if an earlier node of this name had a higher incarnation. */
   readonly raiseIncarnation: (to: number) => void;
 }
 
@@ -242,7 +242,7 @@ export class RunningNode {
       this.#rollback.announceOutdated();
       return;
     }
-    // Timers run first, so that a node that was paused notices before it obeys queued commands (rule 7).
+    // Timers run first, so that a node that was paused notices the pause before it obeys queued commands (rule 7).
     this.#tickCores();
     switch (input.kind) {
       case 'tick':
@@ -330,7 +330,7 @@ export class RunningNode {
       soonestMs(this.#watches),
       membership.nextDeadlineMs(),
       replica.nextDeadlineMs(),
-      // A leader's Raft heartbeats are sent with the membership heartbeats, which are at most one interval away.
+      // A leader needs no Raft timer: its heartbeats go out with the membership heartbeats, at most one interval away.
       this.#leaderRole.leadership ? NEVER : replica.consensus.nextDeadlineMs(),
     );
   }

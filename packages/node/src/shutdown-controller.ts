@@ -11,7 +11,7 @@ const STOP_ALL_MS = 60_000;
 export class ShutdownController {
   readonly #context: NodeContext;
   readonly #member: LocalMember;
-  /** Persists a higher incarnation and restarts. Needed if an earlier node of this name had reached a higher one. */
+  /** Persists a higher incarnation and restarts. Needed if an earlier node of this name had a higher incarnation. */
   readonly #raiseIncarnation: (to: number) => void;
   #raising = false;
   #deadlineMs = NEVER;
@@ -80,7 +80,7 @@ export class ShutdownController {
     if (this.#hasClusterStopped()) this.exit(true, 'the cluster has stopped');
     if (nowMs < this.#deadlineMs) return;
     if (replica.state.stopAll && replica.consensus.leader !== undefined && !this.#waitsForOthers) {
-      // The stops on other nodes need this node's vote, and a node that exited first would be fenced.
+      // Wait for the other nodes: their stops need this node's vote, and a node that exited first would be fenced.
       this.#waitsForOthers = true;
       this.#limitMs = Math.max(this.#limitMs, nowMs + this.#clusterStopTimeoutsMs());
     }
@@ -106,7 +106,7 @@ export class ShutdownController {
   }
 
   /**
-   * Returns true if the whole cluster is stopping, nothing is active here, and the remaining voters are no majority.
+   * Returns true if the whole cluster is stopping, nothing is active here, and the remaining voters are not a majority.
    * Having no leader is not enough, because the next leader would find this node missing and fence it.
    */
   #hasClusterStopped(): boolean {

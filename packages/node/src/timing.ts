@@ -5,10 +5,10 @@ export interface Timing {
   readonly heartbeatMs: number;
   readonly detectionMs: number;
   /**
-   * Duration of the authority lease from the send time of the message that earned it: 0.8 x detection timeout. It must
-   * expire before this node can be declared lost (detection timeout) or another leader elected (election timeout), with
-   * a margin for clock drift and, with `unsafe-recovery`, for stopping services. Longer means fewer needless losses of
-   * authority; shorter leaves more time to stop.
+   * Duration of the authority lease: 0.8 x detection timeout, counted from the send time of the message that earned it.
+   * The lease must expire before this node can be declared lost (detection timeout) or another leader elected (election
+   * timeout), with a margin for clock drift and, with `unsafe-recovery`, for stopping services. A longer lease means
+   * fewer needless losses of authority; a shorter one leaves more time to stop.
    */
   readonly leaseMs: number;
   /** Resend interval for unacknowledged reports, commands and hellos: 2 x heartbeat, at most 500. */

@@ -21,7 +21,7 @@ export class EventSource {
     this.#options = options;
   }
 
-  /** Adds a listener and returns the function that removes it. */
+  /** Returns the function that removes the listener. */
   subscribe(listener: EventListener): () => void {
     this.#listeners.add(listener);
     return () => {

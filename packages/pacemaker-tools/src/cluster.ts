@@ -36,7 +36,7 @@ export function lastChangeIn(records: readonly AuditRecord[]): LastChange | unde
   return { time, user: record.who, client: client || 'holdfast', origin: record.host ?? '' };
 }
 
-/** The API requests that the tools make. The compiler forces every `Cluster` to handle a new kind. */
+/** The API requests that the tools make. Adding a kind makes the compiler flag every `Cluster` that lacks it. */
 export type CommandRequest = Extract<
   ApiRequest,
   {
@@ -57,9 +57,8 @@ export type CommandRequest = Extract<
 
 /** One node's view of the cluster, against which the tools run. */
 export interface Cluster {
-  /** Name of the local node. */
   readonly self: string;
-  /** The cluster's own name, which is the default of `cluster-name`. */
+  /** The cluster's own name, used as the default of the `cluster-name` option. */
   readonly name?: string;
   nodes(): readonly ClusterNode[];
   /** Returns the configuration as far as this node has applied the log. */
@@ -67,7 +66,6 @@ export interface Cluster {
   /** Returns a node's transient attributes. */
   attributesOf(node: string): Readonly<Record<string, string>>;
   status(): Promise<StatusReport>;
-  /** Returns the last configuration change, if known. */
   lastChange?(): LastChange | undefined;
   /** Returns the root attributes of the CIB if it comes from a file. Undefined for a live cluster. */
   fileHeader?(): Readonly<Record<string, string>> | undefined;
@@ -100,7 +98,7 @@ export function nodeNumber(cluster: Cluster, name: string): string {
   return String(hash >>> 1 || 1);
 }
 
-/** Refuses a call that needs an agent where no daemon answers it. @throws CommandFailure */
+/** Refuses a call that needs to run an agent but is not being handled by the daemon. @throws CommandFailure */
 export function refuseAgentRun(cluster: Cluster): never {
   if (cluster.fileHeader?.())
     throw new CommandFailure(EXIT.usage, 'only a machine of a cluster runs agents, and not a file');
@@ -114,10 +112,7 @@ export async function sendRequest(cluster: Cluster, request: CommandRequest): Pr
   throw failure(response.error);
 }
 
-/**
- * Waits until this node has applied all committed changes. Agents read back what they have written, and keep rewriting
- * it until they see it.
- */
+/** Waits until this node has applied all committed changes. Agents rewrite a value until they read it back. */
 export async function readBarrier(cluster: Cluster): Promise<void> {
   await sendRequest(cluster, { kind: 'configuration' });
 }

@@ -10,10 +10,7 @@ export interface CommandCall {
   readonly args: readonly string[];
   /** The caller's environment variables that the tools use. */
   readonly environment: Readonly<Record<string, string | undefined>>;
-  /**
-   * Reads one of the caller's files, or its standard input for `-`. Absent in the daemon, which reads neither.
-   * @throws Error
-   */
+  /** Reads one of the caller's files, or standard input for `-`. Absent in the daemon. @throws Error */
   readonly readInput?: (path: string) => string;
   /** The caller's shadow CIB files. Absent in the daemon. */
   readonly copies?: ShadowCibStore;
@@ -33,7 +30,7 @@ export interface ToolResult {
   readonly code: number;
   readonly stdout: string;
   readonly stderr: string;
-  /** Instructs the caller to write the output to a file, repeating the call to obtain the content. */
+  /** Instructs the caller to write the output to a file. The caller repeats the call to obtain the content. */
   readonly report?: OutputFile;
   /** Set by the daemon if the call must be repeated in the CLI process, for example to read files. */
   readonly apart?: true;

@@ -2,7 +2,7 @@ import { ConfigurationDraft, commitEdit, type EditTarget } from '@holdfast/forma
 import { type Configuration, changeToJson, HoldfastError } from '@holdfast/model';
 import { type Cluster, failure, readBarrier } from './cluster.ts';
 
-/** Commits an edit through `commitEdit`, and waits until this member has applied it. @throws CommandFailure */
+/** Commits an edit through `commitEdit`, and waits until this node has applied it. @throws CommandFailure */
 export async function commit(
   cluster: Cluster,
   edit: (before: Configuration) => Configuration,

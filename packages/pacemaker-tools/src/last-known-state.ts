@@ -14,7 +14,7 @@ export async function currentInformation(
   if (response.ok) return (response.value as PreviewAnswer).now;
   const { code } = response.error;
   if (code !== 'NO_LEADER' && code !== 'TIMEOUT') throw failure(response.error);
-  // The last report of a leader may list nodes that this member can no longer reach.
+  // The last report of a leader may list nodes as online that this node can no longer reach.
   const reachable = new Set(cluster.nodes().flatMap(({ name, online }) => (online ? [name] : [])));
   return lastKnown(
     cluster,
@@ -48,7 +48,7 @@ export function lastKnown(
       hasHistory: true,
     };
   });
-  // A member need not have an entry in the configuration.
+  // A node may have no entry in the configuration, so add the missing entries.
   const added = nodes
     .filter(({ name }) => !configuration.nodes.some((each) => each.name === name))
     .map(({ id, name }) => ({ id, name, attributes: [], utilization: [] }));
@@ -59,7 +59,7 @@ export function lastKnown(
   };
 }
 
-/** Synthesizes the minimal operation history of a node that reproduces the status report. */
+/** Synthesizes the smallest operation history for a node that reproduces the status report. */
 function historiesOn(node: string, { resources, failures }: StatusReport): ResourceHistory[] {
   return resources.flatMap(({ id: resource, agent, copies = [] }) => {
     const [standard = '', ...names] = agent.split(':');

@@ -14,10 +14,7 @@ const WITH_OUTPUT_OPTIONS: readonly string[] = [
   'stonith_admin',
 ];
 
-/**
- * Runs a tool and applies the common output options: `--output-as` selects text or XML, and `--output-to` a file.
- * Errors are returned as a result, never thrown.
- */
+/** Runs a tool and applies `--output-as` and `--output-to`. Errors are returned as a result, never thrown. */
 export async function runWithOutputOptions(
   call: CommandCall,
   answer: (call: CommandCall) => Promise<ToolResult>,
@@ -33,7 +30,7 @@ export async function runWithOutputOptions(
   return file === '-' ? written : { ...written, report: { file, everySeconds: 0, pidFile: '' } };
 }
 
-/** Removes `--output-to` from the arguments of a program that shares this option. The file `-` is standard output. */
+/** Removes `--output-to` from the arguments if the tool has the common output options. `-` is standard output. */
 export function takeOutputFile({ program, args }: CommandCall): {
   readonly args: readonly string[];
   readonly file: string;

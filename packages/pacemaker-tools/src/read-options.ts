@@ -70,10 +70,7 @@ export function readOptions(
   return given;
 }
 
-/**
- * Reads the options that precede a command, each written as a separate word. The first word that is no known option
- * begins the `rest`, which may contain options of its own.
- */
+/** Parses options, each a separate argument, up to the first argument that is not a known option. */
 export function readLeadingOptions(
   args: readonly string[],
   rules: readonly OptionRule[],

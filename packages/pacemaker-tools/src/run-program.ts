@@ -32,8 +32,8 @@ import { RULES as ISO8601_OPTIONS, iso8601 } from './programs/iso8601.ts';
 import { type GivenOptions, lastOf, type OptionRule, readOptions } from './read-options.ts';
 
 /**
- * The process that must answer a call. `cli` is a process of the caller, which has the caller's files, standard input
- * and time zone. `daemon` runs agents. An object names the `holdfast` command that replaces the call.
+ * The process that must handle a call. `cli` is the caller's own process, with the caller's files, standard input and
+ * time zone. `daemon` is needed to run agents. An object names the `holdfast` command that replaces the call.
  */
 export type Answerer = 'any' | 'cli' | 'daemon' | { readonly id: string; readonly argv: readonly string[] };
 
@@ -61,7 +61,7 @@ type Program = {
 
 const VERSION = `Pacemaker ${PACEMAKER_VERSION}\n`;
 
-/** Every program. A `standalone` one needs no cluster, except for `--live-check`. */
+/** All emulated programs. A `standalone` one needs no cluster, except with `--live-check`. */
 const TABLE: ReadonlyMap<string, Program> = new Map<string, Program>([
   ['attrd_updater', { run: attrdUpdater }],
   ['crm_attribute', { run: crmAttribute }],
@@ -89,7 +89,7 @@ const TABLE: ReadonlyMap<string, Program> = new Map<string, Program>([
     { standalone: crmVerify, answeredBy: [VERIFY_OPTIONS, cliWith('xml-file', 'xml-pipe', 'save-xml')] },
   ],
   ['iso8601', { standalone: iso8601, answeredBy: [ISO8601_OPTIONS, timeAnswerer] }],
-  // Agents look for `pacemakerd` to find out whether a cluster knows their node's name.
+  // Agents check for `pacemakerd` to decide whether they can get their node's name from the cluster.
   ['pacemakerd', { standalone: async () => succeed(VERSION) }],
 ]);
 
@@ -127,14 +127,14 @@ export const STANDALONE: readonly string[] = [...TABLE].flatMap(([name, row]) =>
 /** Names of all emulated Pacemaker and Corosync tools. */
 export const PROGRAMS: readonly string[] = [...TABLE.keys()];
 
-/** Where a call is answered, and the options that decided it. */
+/** The process that handles a call, and the options that selected it. */
 export interface Route {
   readonly answeredBy: Answerer;
   readonly needsCluster: boolean;
   readonly given: GivenOptions;
 }
 
-/** Looks a call up in the table of programs. */
+/** Determines which process handles a call, and whether the call needs a cluster. */
 export function routeOf(call: CommandCall): Route {
   const [options, choose] = TABLE.get(call.program)?.answeredBy ?? [];
   let given: GivenOptions = new Map();
@@ -145,7 +145,7 @@ export function routeOf(call: CommandCall): Route {
       answeredBy = choose(given, call);
     }
   } catch {
-    // Any process can print the help or the usage error.
+    // If parsing fails, keep `any`: every process can print the help or the usage error.
   }
   return { answeredBy, given, needsCluster: !STANDALONE.includes(call.program) || given.has('live-check') };
 }
@@ -157,7 +157,7 @@ export function routeOf(call: CommandCall): Route {
 export async function runProgram(call: CommandCall, cluster: Cluster | undefined): Promise<ToolResult> {
   if (call.args.some((arg) => arg === '-$' || arg === '--version')) return succeed(VERSION);
   const { answeredBy } = routeOf(call);
-  // Only a process of the caller may write a file in the caller's name.
+  // Only the caller's own process may write an output file, so that the caller's permissions apply.
   const needsCaller = answeredBy === 'cli' || takeOutputFile(call).file !== '-';
   if (typeof answeredBy === 'object' || (needsCaller && !call.readInput))
     return { ...succeed(''), apart: true };

@@ -25,10 +25,7 @@ import { resourceParameters } from './steps/digests.ts';
 import { unpackCluster } from './unpack/cluster.ts';
 import { unpackConstraints } from './unpack/constraints/constraints.ts';
 
-/**
- * Computes the next transition, that is, the placement and action graph, from configuration and status. The function is
- * pure: the same input gives the same output.
- */
+/** Computes the next transition (placement and action graph) from configuration and status. It is a pure function. */
 export function computeTransition(input: ClusterInformation, options: ComputeOptions = {}): PolicyResult {
   const first = computeOnce(input, options, new Set());
   const looped = loopedMigrations(first.graph);
@@ -47,15 +44,15 @@ function computeOnce(
   state.recordScores = options.scores ?? true;
   applyHealth(state);
   unpackConstraints(state);
-  // Read the state after the constraints, because a missing ticket may freeze resources. Later stages only decide the
-  // next state.
+  // Read the current state here: a missing ticket may freeze resources while constraints are unpacked, and later stages
+  // only decide the next state.
   const instances = instanceStates(state);
   const nodes = readNodeModes(state);
   delayFailbacks(state);
   applyNodeCriteria(state);
   createInternalConstraints(state);
   handleConfigurationChanges(state);
-  // Pacemaker stops a healthy resource for a move even while its start still waits for fencing.
+  // Pacemaker stops a healthy resource for a move even if the start must wait for fencing; Holdfast defers the stop.
   const healthy = state.pacemakerCompatible ? undefined : healthyInstances(state);
   assignResources(state);
   scheduleActions(state);

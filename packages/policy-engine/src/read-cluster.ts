@@ -11,10 +11,7 @@ export interface ClusterReading {
   readonly nodes: readonly NodeModes[];
 }
 
-/**
- * Returns the same `instances` and `nodes` as `computeTransition` at a fraction of the cost, by unpacking the
- * configuration and histories without scheduling.
- */
+/** Returns the same `instances` and `nodes` as `computeTransition`, but much faster because it does not schedule. */
 export function readCluster(input: ClusterInformation, options: ComputeOptions = {}): ClusterReading {
   // Only ticket constraints affect the current state. The others only affect future placement.
   const constraints = input.configuration.constraints.filter(({ kind }) => kind === 'ticket');

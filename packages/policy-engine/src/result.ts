@@ -8,10 +8,7 @@ import type { ScoreChange } from './state/score-journal.ts';
 export interface ComputeOptions {
   /** The current time in epoch seconds. @default `execution-date` of the header, else 0 */
   readonly nowSeconds?: number;
-  /**
-   * Note what makes up each score while it is computed. Without it reading `explanation` computes everything again.
-   * @default false
-   */
+  /** Record score contributions. Without this, reading `explanation` computes everything again. @default false */
   readonly explain?: boolean;
   /** The configuration that resolves `id-ref` when the input holds only part of it. @default the input's */
   readonly definitions?: Configuration;

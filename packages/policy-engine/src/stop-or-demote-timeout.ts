@@ -15,10 +15,7 @@ export interface StopTimeoutQuery {
   readonly utcOffsetSeconds?: number;
 }
 
-/**
- * Returns the timeout in milliseconds that a transition would give a stop or demote. It comes from the operation, the
- * template or the operation defaults, and is 20 s if none is configured.
- */
+/** Returns the timeout in milliseconds that a transition would give a stop or demote (20 s by default). */
 export function endingTimeoutMs(configuration: Configuration, query: StopTimeoutQuery): number {
   const { resource, task, nowSeconds, utcOffsetSeconds = 0 } = query;
   // Only this primitive is unpacked, because its operations do not depend on its parents or on other resources.

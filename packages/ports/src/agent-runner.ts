@@ -14,7 +14,7 @@ export interface AgentRun {
   readonly timeoutMs: number;
   /** Resource parameters and `CRM_meta_*` attributes, as in the transition graph. */
   readonly attributes: Readonly<Record<string, string>>;
-  /** Set to capture standard output in the result's `output`, which otherwise only meta-data runs have. */
+  /** Set to capture standard output in the result's `output`. Otherwise it is captured only for meta-data runs. */
   readonly isWatched?: true;
 }
 

@@ -10,10 +10,7 @@ export interface AlertRun {
   readonly timeoutMs: number;
   /** Whether the program prints its own error message, to which exit code 1 adds nothing. @default false */
   readonly printsErrors?: boolean;
-  /**
-   * The date(1) format of CRM_alert_timestamp. The time comes from CRM_alert_timestamp_epoch and _usec.
-   * @default the variable is not set
-   */
+  /** The date(1) format of CRM_alert_timestamp, which is built from the _epoch and _usec variables. @default unset */
   readonly timestampFormat?: string;
 }
 

@@ -44,10 +44,7 @@ export interface Transport {
   readonly peerId: string;
   /** Replaces the allow-list: disconnects unlisted peers, and dials new ones and keeps them connected. */
   setPeers(peers: readonly TransportPeer[]): void;
-  /**
-   * Sends one frame, on the best connected link unless `link` is given. Drops the frame and returns false if no link is
-   * connected or the link's queue is full.
-   */
+  /** Sends one frame on `link`, by default the best one. Returns false if it is dropped: no link, or a full queue. */
   send(to: string, bytes: Uint8Array, link?: number): boolean;
   request(options: {
     to: string;

@@ -19,7 +19,7 @@ export interface ClaimRequest {
   readonly name: string;
   readonly copy: string;
   readonly value?: string | null;
-  /** The receiving node's incarnation, filled in by that node. The request is void once it has exited. */
+  /** The receiving node's incarnation, filled in by that node. The request is void once that incarnation exits. */
   readonly life?: { readonly node: string; readonly incarnation: number };
   readonly origin: string;
   readonly by?: Author;

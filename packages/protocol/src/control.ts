@@ -128,11 +128,11 @@ type ApiRequestBody =
       readonly node: string;
       readonly name: string;
       readonly value: string | null;
-      /** The attribute's lifetime. Only `reboot` attributes support the increments `value++` and `value+=N`. */
+      /** The attribute's lifetime. The values `value++` and `value+=N` act as increments only if it is `reboot`. */
       readonly lifetime: 'forever' | 'reboot';
       /**
-       * For `reboot` only: a change affects placement only after the attribute has been stable on all nodes for this
-       * long. Milliseconds; if absent, the current dampening is kept.
+       * For `reboot` attributes only: a change affects placement only after the attribute has been stable on all nodes
+       * for this long. Milliseconds; if absent, the current dampening is kept.
        */
       readonly dampenMs?: number;
       readonly origin: string;

@@ -4,7 +4,7 @@ import type { Author } from './author.ts';
 export interface PageToken {
   /** The id by which the token is revoked. */
   readonly id: string;
-  /** The token's user, by which the ACLs in the configuration refer to them. */
+  /** The name of the token's user, as the ACLs in the configuration refer to it. */
   readonly name: string;
   /** `operator`, `viewer` or configured ACL roles. If empty, the roles of the user's `acl_target` apply. */
   readonly roles: readonly string[];
@@ -45,17 +45,14 @@ export interface PageVisitor {
   readonly roles: readonly string[];
 }
 
-/**
- * The cluster's certificate authority (CA) for dashboards, so that a browser needs to trust only one certificate. It is
- * stored on every node.
- */
+/** The cluster's CA for dashboards, stored on every node, so that a browser needs to trust only one certificate. */
 export interface PageAuthority {
   /** The CA certificate. It and `key` are in PEM format. */
   readonly certificate: string;
   readonly key: string;
   /** The hosts for which the CA was created. It may sign only for these and their networks and domains. */
   readonly names: readonly string[];
-  /** When the CA is replaced, so that its certificates do not outlive it. Epoch milliseconds. */
+  /** When the CA is replaced, so that no certificate it signs outlives it. Epoch milliseconds. */
   readonly signsUntilMs: number;
 }
 

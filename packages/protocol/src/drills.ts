@@ -79,7 +79,7 @@ export interface DrillReport extends DrillWish {
   readonly reason?: string;
   /** The policy engine's forecast from before the drill, as sentences. */
   readonly forecast: readonly string[];
-  /** Outages seen by the probe, and the phase of each. Milliseconds, accurate to 100. */
+  /** Outages seen by the probe, and the phase of each. Durations are accurate to 100 ms. */
   readonly silences: readonly { readonly during: 'drill' | 'return'; readonly lastedMs: number }[];
   /** Sentences that describe deviations from the forecast or from the state before the drill. */
   readonly differences: readonly string[];
@@ -117,7 +117,7 @@ export type DrillMessage =
   | { readonly kind: 'stop'; readonly id: string }
   /** Runs the resource's monitor once if it is active. Returns whether it is healthy (and `promoted`). */
   | { readonly kind: 'monitor'; readonly resource: string; readonly promoted?: true }
-  /** Kills a resource's processes to simulate a crash, and returns their number. `only` just counts them. */
+  /** Kills a resource's processes to simulate a crash, and returns their number. With `only`, just counts them. */
   | { readonly kind: 'kill'; readonly resource: string; readonly only?: 'count' };
 
 /** The author of a drill, for the audit record; the same fields as `Author`. */

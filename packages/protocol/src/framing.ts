@@ -86,7 +86,6 @@ export class FrameDecoder {
     else this.#length = length;
   }
 
-  /** Concatenates the buffered chunks and `last`, and clears the buffer. */
   #complete(last: Uint8Array): Uint8Array {
     if (this.#held === 0) return last;
     const whole = new Uint8Array(this.#held + last.length);

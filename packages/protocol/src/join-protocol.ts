@@ -35,13 +35,13 @@ export interface JoinRequest {
   readonly featureLevel?: number;
 }
 
-/** The request protocol over which a daemon queries the status of its own identity. The body is empty. */
+/** The request protocol over which a daemon asks a peer whether its identity is still current. The body is empty. */
 export const STANDING_PROTOCOL = '/holdfast/standing/1';
 
 /**
- * A peer's view of the requester's identity: a current node, with the time since it was last seen (null if it has no
- * link), or a former node, with the operator who removed it, if any. Versions up to 0.6.0 neither send nor read
- * `removal`.
+ * A peer's view of the requester's identity. `member`: a current node, last seen `silentMs` ago (null if it has no
+ * link). `replaced`: a former node; `removal` names the operator who removed it, if any. Versions up to 0.6.0 neither
+ * send nor read `removal`.
  */
 export type IdentityStanding =
   | { readonly kind: 'member'; readonly silentMs: number | null }

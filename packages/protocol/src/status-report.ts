@@ -47,7 +47,7 @@ export interface StatusReport {
   } | null;
   /** Warnings for the operator, such as missing fencing or blocked resources. Empty if all is well. */
   readonly warnings: readonly string[];
-  /** The code, level and subjects of each warning. Absent from 0.9.0: read it through `warningsOf`. */
+  /** The code, level and subjects of each warning. Version 0.9.0 omits it, so read it through `warningsOf`. */
   readonly warningDetails?: readonly StatusWarning[];
   /** The subset of `warnings` that are only advice and do not indicate a current fault. */
   readonly advice?: readonly string[];
@@ -63,17 +63,17 @@ export function isOutdated(report: StatusReport, known: StatusReport): boolean {
 /** A forecast of the steady state that would result if one node failed now. */
 export interface LossForecast {
   readonly member: string;
-  /** Whether the other nodes would keep quorum. Without it, no resource is recovered. */
+  /** Whether the other nodes would keep quorum. If not, no resource would be recovered. */
   readonly quorum: boolean;
   /** Whether the node could be fenced. If not, its exclusive resources would stay blocked. */
   readonly proof: boolean;
   /** The running resources that would stay down. */
   readonly stops: readonly LostService[];
-  /** Nodes whose loss is tolerated now, but would cost quorum while this node is down; absent if none. */
+  /** Nodes whose loss is tolerated now, but would cost quorum while `member` is down; absent if none. */
   readonly binds?: {
-    /** The nodes that become essential if this node leaves cleanly. */
+    /** The nodes that become essential if `member` leaves cleanly. */
     readonly left: readonly string[];
-    /** The nodes that become essential if this node is fenced. */
+    /** The nodes that become essential if `member` is fenced. */
     readonly fenced: readonly string[];
   };
 }
@@ -95,9 +95,9 @@ export interface LostService {
 
 /** The parts of a `reason` that a client needs separately, so that it does not parse the text. */
 export interface ReasonParts {
-  /** The start is scheduled and waits for another action. */
+  /** Set if the start is scheduled and waits for another action. */
   readonly waiting?: true;
-  /** No node may run the resource: each reason once, with the nodes to which it applies. */
+  /** Present if no node may run the resource: each distinct reason, with the nodes to which it applies. */
   readonly byNode?: readonly { readonly nodes: readonly string[]; readonly why: string }[];
   /** When the cluster retries the start, or why it does not. */
   readonly retry?: string;
@@ -171,7 +171,7 @@ export interface ResourceReport {
   /** Why the resource is stopped or blocked, or what its move is waiting for; otherwise null. */
   readonly reason: string | null;
   readonly reasonParts?: ReasonParts;
-  /** Since when the resource has not run as intended, in epoch milliseconds; absent if it does. */
+  /** Since when the resource has not been running as intended, in epoch milliseconds; absent if it is. */
   readonly sinceMs?: number;
   /** Set for an orphan: a resource that is no longer configured, shown until its last instance stops. */
   readonly removed?: true;
@@ -179,7 +179,7 @@ export interface ResourceReport {
   readonly lacksPromoted?: true;
   /** The instances of a partly running globally-unique clone that are stopped; absent if none. */
   readonly missing?: readonly LostService[];
-  /** The resource is stopped as intended, because this ticket is in standby or deliberately not granted here. */
+  /** The ticket for which the resource is stopped as intended: it is in standby or deliberately not granted here. */
   readonly awaitsTicket?: string;
 }
 
@@ -237,6 +237,6 @@ export interface FailureReport {
   readonly exitReason: string | null;
   readonly failCount: number;
   readonly atMs: number;
-  /** Milliseconds until the resource is tried again on this node by itself. Absent: no retry is planned there. */
+  /** Milliseconds until the cluster retries the resource on this node; absent if no retry is scheduled. */
   readonly retryInMs?: number;
 }

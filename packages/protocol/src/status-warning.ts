@@ -40,7 +40,7 @@ export const WARNING_LEVELS = {
 /** The stable name of a kind of warning. */
 export type WarningCode = keyof typeof WARNING_LEVELS;
 
-/** A warning of the status, for programs. They use the code, the level and the subjects: the text may change. */
+/** A status warning for programs, which should use the code, level and subjects because the text may change. */
 export interface StatusWarning {
   /** A newer leader may send other codes. `UNKNOWN`: the sender is too old to send any. */
   readonly code: WarningCode | 'UNKNOWN';
@@ -49,7 +49,7 @@ export interface StatusWarning {
   readonly resources: readonly string[];
   /** The entry of `warnings` that this describes. */
   readonly text: string;
-  /** The part of the text that gives the cause, where a client shows it with the resource. */
+  /** The part of `text` that gives the cause, for clients that show it next to the resource. */
   readonly cause?: string;
 }
 
@@ -68,7 +68,7 @@ interface WarningFields {
   readonly advice?: readonly string[];
 }
 
-/** The fields of a status that carry these warnings. */
+/** Builds the fields of a status report that carry these warnings. */
 export function warningFields(warningDetails: readonly StatusWarning[]): Required<WarningFields> {
   return {
     warnings: warningDetails.map(({ text }) => text),
@@ -78,8 +78,8 @@ export function warningFields(warningDetails: readonly StatusWarning[]): Require
 }
 
 /**
- * The warnings of a status. `warnings` decides which there are, because a 0.9.0 daemon that relays the leader's status
- * changes that field and leaves `warningDetails` as it is.
+ * Returns the warnings of a status. `warnings` is authoritative, because a 0.9.0 daemon that relays the leader's status
+ * changes that field but not `warningDetails`.
  */
 export function warningsOf({ warnings, warningDetails = [], advice = [] }: WarningFields): StatusWarning[] {
   const details = new Map(warningDetails.map((each) => [each.text, each]));
@@ -87,8 +87,8 @@ export function warningsOf({ warnings, warningDetails = [], advice = [] }: Warni
 }
 
 /**
- * COMPATIBILITY with 0.9.0, which sends no codes. This is the only place that recognises the text of a warning. Every
- * other outage is also evident from `quorate`, `nodes` or `resources`.
+ * COMPATIBILITY with 0.9.0, which sends no codes. This is the only place that recognises a warning by its text. Only
+ * one text is matched, as every other outage is also evident from `quorate`, `nodes` or `resources`.
  */
 function legacyWarning(text: string, advice: readonly string[]): StatusWarning {
   if (text.startsWith('All resources are kept stopped')) return statusWarning('ALL_RESOURCES_STOPPED', text);

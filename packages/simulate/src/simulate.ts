@@ -39,9 +39,7 @@ export function formatSimulation(simulation: Simulation, options: SimulateOption
   };
 }
 
-/**
- * Parses a CIB document, simulates it and formats the outputs. @throws HoldfastError if the document cannot be parsed
- */
+/** Parses a CIB, simulates it and formats the outputs. @throws HoldfastError if the document cannot be parsed */
 export function simulateDocument(
   document: string | Uint8Array,
   options: SimulateOptions = {},

@@ -9,7 +9,6 @@ export interface SimulateOptions {
   readonly now?: string;
   /** Epoch seconds if neither `now` nor the input gives a time. @default 0 */
   readonly fallbackSeconds?: number;
-  /** Operations that fail during playback. */
   readonly failures?: readonly InjectedFailure[];
   /** Decide as Pacemaker does, not as a Holdfast cluster does. @default false */
   readonly pacemakerCompatible?: boolean;

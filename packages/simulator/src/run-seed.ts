@@ -111,7 +111,7 @@ export function runSeed(options: SeedOptions): SeedResult {
   const statusReader = new StatusReader(world, random.fork());
   const endMs = (options.minutes ?? 10) * 60_000;
   const halt = () => world.checkers.findings.length > 0;
-  // Targeted faults kill and pause daemons, which unsafe recovery is not designed to survive.
+  // Targeted faults kill and pause daemons, which unsafe recovery is not designed to survive, so it gets none.
   const aimed = options.aimed && design.shape !== 'unsafe';
   const targeted = aimed ? new TargetedFaults(world, target, options.seed) : undefined;
   targeted?.prepare();
@@ -123,12 +123,12 @@ export function runSeed(options: SeedOptions): SeedResult {
   nemesis.start();
   const checksLosingSide = extras.slow === 0 && stopsOnQuorumLoss(design, faults);
   if (checksLosingSide) world.watchLosingSides();
-  // With unsafe recovery, nodes must stop resources when their lease expires, even if only the leader failed.
+  // Skip L3 for unsafe recovery, where nodes must stop resources when their lease expires after a leader failure.
   if (design.shape !== 'unsafe') world.watchMajorities();
   for (const operator of operators) operator.start();
   statusReader.start();
   if (wide) new ExtraChurn(world, target.admin, wide.random).start(endMs - QUIET_MS);
-  // A stop fails without its agent, which neither the S8 check nor unsafe recovery can tolerate.
+  // Uninstalling an agent makes stops fail, so skip it if S8 is checked or the cluster uses unsafe recovery.
   if (options.byHand && !checksLosingSide && design.shape !== 'unsafe')
     new AgentChurn(world, target, options.seed).start(endMs - QUIET_MS);
   const changes = options.changing ? new ChangeChurn(world, options.seed) : undefined;
@@ -182,7 +182,7 @@ function restartWhereHidden(world: World, target: WorldFaultTarget): void {
   }
 }
 
-/** @param reprobes whether the operator also re-probes everything, which could mask a missed update */
+/** Heals all faults. With `reprobes`, the operator also probes everything again, which can mask a missed update. */
 function startQuietPhase(world: World, target: WorldFaultTarget, reprobes: boolean): void {
   world.note('the quiet phase begins');
   target.isQuietPhase = true;

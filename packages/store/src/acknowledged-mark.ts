@@ -9,9 +9,10 @@ const MARK_BYTES = 12;
 
 /**
  * A file next to LevelDB that holds the sequence number of the last acknowledged batch. LevelDB treats a corrupt log
- * tail as an unfinished write and silently drops it; the mark distinguishes the two cases. It is overwritten in place,
- * without an fsync, after the batch is synced and before it is acknowledged. A process crash cannot lose it, and a
- * power failure can only leave an older number, which never causes an intact store to be rejected.
+ * tail as an unfinished write and silently drops it; the mark reveals whether acknowledged data was dropped. The mark
+ * is overwritten in place, without an fsync, after each batch is synced and before the batch is acknowledged. A process
+ * crash cannot lose the mark. A power failure can only leave an older number, which never causes an intact store to be
+ * rejected.
  */
 export class AcknowledgedMark {
   readonly #file: FileHandle;
@@ -28,11 +29,7 @@ export class AcknowledgedMark {
     this.acknowledged = acknowledged;
   }
 
-  /**
-   * Opens the mark file, or creates it for a new store.
-   *
-   * @throws StoreDamage if the file is corrupt, or is missing although the store exists
-   */
+  /** Opens or creates the mark file. @throws StoreDamage if it is corrupt, or missing from an existing store */
   static async open(path: string, storeExists: boolean): Promise<AcknowledgedMark> {
     const existing = await open(path, 'r+').catch(ignoreMissing);
     if (existing) {
@@ -57,7 +54,7 @@ export class AcknowledgedMark {
     const bytes = Buffer.alloc(MARK_BYTES);
     bytes.writeBigUInt64BE(BigInt(sequence), 0);
     bytes.writeUInt32BE(crc32(bytes.subarray(0, 8)), 8);
-    // This is on the path of every cluster write, and the callback API costs a third as much as the promise API.
+    // Use the callback API, which costs a third as much as the promise API, because every cluster write passes here.
     return new Promise((resolve, reject) => {
       write(this.#file.fd, bytes, 0, MARK_BYTES, 0, (error, written) => {
         if (error) reject(error);

@@ -19,8 +19,8 @@ export interface EncoderState {
 }
 
 /**
- * Converts batches to LevelDB operations and tracks the resulting head record. It runs ahead of the disk, which is safe
- * because the first failed write fails the store permanently.
+ * Converts batches to LevelDB operations and tracks the resulting head record. The encoder runs ahead of the disk,
+ * which is safe because the first failed write fails the store permanently.
  */
 export class BatchEncoder {
   readonly #fingerprints: Map<string, bigint>;

@@ -98,10 +98,7 @@ export class LevelStore implements Store {
     await this.#parts.lock.release();
   }
 
-  /**
-   * Encodes a large batch in slices so that it does not block the event loop. Later writes wait, which preserves their
-   * order. Resolves once the batch is queued for writing.
-   */
+  /** Encodes and queues a large batch without blocking the event loop. Later writes wait, to keep their order. */
   async #encodeInSlices(batch: readonly StoreOperation[]): Promise<{ readonly written: Promise<void> }> {
     const operations: LevelOperation[] = [];
     let size = 0;
@@ -123,7 +120,7 @@ export class LevelStore implements Store {
     if (this.#encoding === encoding) this.#encoding = undefined;
   }
 
-  /** Encodes a batch. A rejected batch may be partly applied to the encoder, so it fails the store. */
+  /** Encodes a batch. An invalid batch fails the store, because the encoder may have applied part of it. */
   #encode(batch: readonly StoreOperation[]): LevelOperation[] {
     try {
       return this.#encoder.encode(batch);

@@ -2,10 +2,7 @@ import { CHAIN_START } from './log-chain.ts';
 import { HEAD_KEY, StoreDamage, seal, unseal } from './record-codec.ts';
 import { STORE_FORMAT } from './store-options.ts';
 
-/**
- * A summary of the whole store, written with every batch. Any record that is lost, stale or swapped is inconsistent
- * with it.
- */
+/** A summary of the whole store, written with every batch, that exposes any lost, stale or swapped record. */
 export interface StoreHead {
   readonly format: number;
   /** Sequence number of the batch, starting at 1. */

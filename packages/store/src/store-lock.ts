@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { HoldfastError } from '@holdfast/model';
 import { makeDurableDirectory } from './durable-directory.ts';
 
-/** Stores locked by this process. A failed second open in one process would release LevelDB's own lock. */
+/** Stores locked by this process. Checked first, as a failed second open would release LevelDB's own lock. */
 const heldHere = new Set<string>();
 
 interface LockOwner {
@@ -68,7 +68,7 @@ async function readOwner(file: string): Promise<LockOwner | undefined> {
 
 function isAlive(owner: LockOwner | undefined): boolean {
   if (!owner || !Number.isSafeInteger(owner.pid) || owner.pid <= 0) return false;
-  // A lock with this process's PID that it does not hold predates a reboot or comes from another container.
+  // This process does not hold the lock, so a file with its PID predates a reboot or comes from another container.
   if (owner.pid === process.pid) return false;
   try {
     process.kill(owner.pid, 0);

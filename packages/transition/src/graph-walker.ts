@@ -37,9 +37,9 @@ const NEVER = Number.POSITIVE_INFINITY;
  * Executes a transition graph: returns the actions that can start, accepts their results, and detects when the
  * transition has finished. It does no I/O and reads no clock. Pseudo actions complete inside `next`.
  *
- * A failed or timed-out action blocks its successors, except for post-notifications. Those must still be sent because
- * replicas of some databases apply the data they have received only when notified that the primary was demoted, and
- * demoting a crashed server fails. The caller decides whether to `abort`.
+ * A failed or timed-out action blocks its successors, except for post-notifications. Those must still be sent: demoting
+ * a crashed primary fails, yet replicas of some databases apply the data they have received only when notified of the
+ * demotion. The caller decides whether to `abort`.
  */
 export class GraphWalker {
   readonly #entries = new Map<number, Entry>();
@@ -50,8 +50,8 @@ export class GraphWalker {
   /** Actions whose inputs are complete, excluding those in `#parked`. */
   #ready: Entry[] = [];
   /**
-   * Ready actions that only a node's action limit holds back, by node. With a thousand probes on each of many nodes,
-   * rescanning them all after every result would take all of the leader's CPU time.
+   * Ready actions that only a node's action limit holds back, by node. They are kept out of `#ready` because rescanning
+   * a thousand probes per node after every result would take all of the leader's CPU time.
    */
   readonly #parked = new Map<string, RankedQueue<Entry>>();
   readonly #inFlight = new Set<Entry>();
@@ -239,9 +239,9 @@ export class GraphWalker {
   }
 
   /**
-   * Ranks first the probes that other actions depend on. A thousand probes take a while after a node rejoins or a large
-   * change, and starts on other nodes should not wait for unrelated ones. Starts on the same node must wait until all
-   * of its probes are recorded (rule 6), so ranking them first would starve the probes.
+   * Gives the first rank to probes that other actions depend on. After a node rejoins or a large change, a thousand
+   * probes take a while, and starts on other nodes should not wait for unrelated probes. Starts are not ranked first:
+   * they must wait until all probes on their node are recorded (rule 6), and would starve those probes.
    */
   #rankOf(action: GraphAction): number {
     return isProbe(action) && this.#successors.has(action.id) ? 0 : 1;
@@ -346,7 +346,6 @@ export class GraphWalker {
     this.#release(entry);
   }
 
-  /** Decrements the count of missing inputs on each successor of a finished action. */
   #release({ synapse, afterFailure }: Entry): void {
     for (const successor of this.#successors.get(synapse.action.id) ?? []) {
       if (afterFailure && !isPostNotification(successor.synapse)) continue;

@@ -9,7 +9,6 @@ export type TransitionPhase = 'running' | 'draining' | 'complete' | 'stopped' | 
 
 type PhaseEvent = 'abort' | 'finished' | 'stuck';
 
-/** The next phase for each non-final phase and event. */
 const NEXT: Readonly<Partial<Record<TransitionPhase, Readonly<Record<PhaseEvent, TransitionPhase>>>>> = {
   running: { abort: 'draining', finished: 'complete', stuck: 'stopped' },
   draining: { abort: 'draining', finished: 'superseded', stuck: 'superseded' },

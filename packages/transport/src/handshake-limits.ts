@@ -10,16 +10,15 @@ interface Receiving {
 }
 
 /**
- * Bounds the work for inbound connections that are not authenticated yet (rule 25). Their data is processed for one
- * connection in each turn of the event loop, so that a burst of handshakes does not delay heartbeats.
+ * Bounds the work for inbound connections that are not authenticated yet (rule 25). Each turn of the event loop
+ * processes the data of only one such connection, so that a burst of handshakes does not delay heartbeats.
  */
 export class HandshakeLimits {
-  /** Functions that deliver the received data of one connection, in the order of arrival. */
+  /** One function per connection that delivers its buffered data, in order of arrival. */
   readonly #ready = new Set<() => void>();
   readonly #releases = new WeakMap<MultiaddrConnection, () => void>();
   #isScheduled = false;
 
-  /** Applies the limits to a connection that has just been accepted. */
   restrict(connection: MultiaddrConnection): void {
     const receiving = connection as unknown as Receiving;
     const onData = receiving.onData.bind(connection);

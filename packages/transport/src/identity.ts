@@ -33,11 +33,7 @@ export function identityFromText(text: string): Identity {
   return identityOf(privateKeyFromProtobuf(Buffer.from(text.trim(), 'base64url')));
 }
 
-/**
- * Generates an identity and stores it atomically in a file that only its owner can read.
- *
- * @throws Error EEXIST if the file already exists
- */
+/** Generates an identity and stores it atomically with mode 0600. @throws Error EEXIST if the file exists */
 export async function createIdentity(path: string): Promise<Identity> {
   const identity = await generateIdentity();
   const temporaryPath = `${path}.${process.pid}`;
@@ -62,7 +58,7 @@ export async function loadIdentity(path: string): Promise<Identity> {
   const text = await readFile(path, 'utf8');
   await chmod(path, 0o600);
   const identity = identityFromText(text);
-  // The file also holds the public key, so a valid PeerId does not show that the private key is intact.
+  // Derive the public key again: the file also stores it, so a valid PeerId does not prove the private key intact.
   const derived = await generateKeyPairFromSeed('Ed25519', identity.privateKey.raw.subarray(0, SEED_BYTES));
   const isIntact =
     derived.publicKey.equals(identity.privateKey.publicKey) && identityToText(identity) === text.trim();

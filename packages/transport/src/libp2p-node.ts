@@ -70,7 +70,8 @@ export async function makeLibp2pNode(
       yamux({
         enableKeepAlive: false,
         maxInboundStreams: 128,
-        // A fixed window bounds what a peer can have in flight. Yamux would widen it once a ping has been answered.
+        // A fixed window bounds the data that a peer can have in flight. By default yamux widens it once a ping is
+        // answered.
         streamOptions: { initialStreamWindowSize: WINDOW_BYTES, maxStreamWindowSize: WINDOW_BYTES },
       }),
     ],

@@ -186,7 +186,8 @@ export class Libp2pTransport implements Transport {
           return true;
         }
         handshakes.release(socket);
-        // A reachable peer that dials out of turn only wants to send a request; `accept` does not make that a link.
+        // This side normally dials this peer. If it is reachable, its connection is only for a request, so admit it;
+        // `accept` does not make it a link. Otherwise refuse the connection and dial the peer.
         if (!this.#directory.dials(peer) || this.#table.isReachable(peer.name)) return false;
         this.#table.handleKnock(peer.name);
         return true;

@@ -12,10 +12,7 @@ export interface LinkConnectionEvents {
   readonly onClosed: (connection: LinkConnection, reason: Error | undefined) => void;
 }
 
-/**
- * An authenticated connection that serves one link, with its long-lived frame stream. The two directions of the stream
- * are independent. The first frame from each side is a hello.
- */
+/** An authenticated connection that serves one link over a long-lived stream. Each side first sends a hello. */
 export class LinkConnection {
   readonly connection: Connection;
   readonly #stream: Stream;
@@ -36,7 +33,6 @@ export class LinkConnection {
   #drainedMs = Number.NEGATIVE_INFINITY;
   /** Time of the oldest send since data was last received; undefined if there is none. */
   #unansweredMs: number | undefined;
-  /** Time at which the last ping was sent. */
   #pingSentMs = Number.NEGATIVE_INFINITY;
   #isPingPending = false;
 
@@ -58,7 +54,6 @@ export class LinkConnection {
     connection.addEventListener('close', (event) => this.#onClosed(event.error));
   }
 
-  /** Sends the hello frame, which identifies the link. */
   sendHello(link: number): void {
     this.#write(Buffer.from(JSON.stringify({ version: 1, link })));
   }
@@ -80,7 +75,6 @@ export class LinkConnection {
     return this.#closed ? 0 : this.#stream.writeBufferLength + this.#bufferedBytes;
   }
 
-  /** Returns the time since data was last received. */
   silentMs(nowMs: number): number {
     return nowMs - this.#lastReceivedMs;
   }
@@ -139,7 +133,7 @@ export class LinkConnection {
     }
   }
 
-  /** Writes the buffered frames at once, as each write costs an encryption and a system call. */
+  /** Writes the buffered frames together, as each write costs an encryption and a system call. */
   #flush(): void {
     const frames = this.#buffered;
     this.#buffered = [];

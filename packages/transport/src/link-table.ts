@@ -51,7 +51,7 @@ export class LinkTable {
     return [...this.#links.values()].flat();
   }
 
-  /** Accepts an inbound link stream. It becomes a link once its hello identifies which one. */
+  /** Accepts an inbound link stream. The stream becomes a link once its hello gives the link number. */
   accept(stream: Stream, connection: Connection): void {
     let link: PeerLink | undefined;
     const peer = this.#directory.byId(connection.remotePeer.toString());
@@ -101,7 +101,7 @@ export class LinkTable {
     return chosen;
   }
 
-  /** Redials quiet links after a peer that this side dials tried to connect: it has started or lost a link. */
+  /** Handles a knock: a peer that this side dials has started or lost a link. Redials the peer's quiet links. */
   handleKnock(name: string): void {
     const nowMs = performance.now();
     const doubtfulMs = this.#owner.timing.stallMs / 2;
@@ -153,7 +153,6 @@ export class LinkTable {
   }
 }
 
-/** Returns the last time at which data was received on any of the links. */
 function lastReceivedMs(links: readonly PeerLink[], nowMs: number): number {
   return Math.max(
     ...links.map(({ current }) => nowMs - (current?.silentMs(nowMs) ?? Number.POSITIVE_INFINITY)),

@@ -25,7 +25,6 @@ export class MemberGossip {
     this.#options = options;
   }
 
-  /** Creates the libp2p service. */
   service(components: GossipSubComponents): GossipSub {
     const gossip = gossipsub({
       allowPublishToZeroTopicPeers: true,

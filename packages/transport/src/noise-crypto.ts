@@ -14,8 +14,8 @@ const keys = new WeakMap<Uint8Array, KeyObject>();
 type Bytes = Parameters<ICryptoInterface['chaCha20Poly1305Encrypt']>[0];
 
 /**
- * Noise's default algorithms, but with cached key objects. Given raw key bytes, Node creates an error with a stack
- * trace on every call to find that they are not a key object, which costs four times as much as the encryption.
+ * Noise's default algorithms, but with cached key objects. Given raw key bytes, Node's check for a key object creates
+ * an error with a stack trace on every call, which costs four times as much as the encryption.
  */
 export const noiseCrypto: ICryptoInterface = {
   ...defaultCrypto,

@@ -10,7 +10,6 @@ import { TRANSPORT_LIMITS, TRANSPORT_TIMING } from './transport-options.ts';
 export interface OutOfBandRequest {
   readonly identity: Identity;
   readonly peers: readonly TransportPeer[];
-  /** Name of the request protocol. */
   readonly protocol: string;
   readonly bytes: Uint8Array;
   readonly timeoutMs: number;

@@ -51,7 +51,6 @@ export class PeerLink {
   #isDialAccepted = false;
   /** Whether the path recovered during the current dial, which must then be retried. */
   #hasPathRecovered = false;
-  /** The time until which this link is avoided after a failure. */
   #penalizedUntilMs = Number.NEGATIVE_INFINITY;
   #penaltyMs = 0;
 
@@ -83,7 +82,7 @@ export class PeerLink {
     return this.#current;
   }
 
-  /** Dials now, or, if a dial is in progress and fails, soon after it. */
+  /** Dials now. If a dial is already in progress, only resets the backoff, so that a retry follows soon. */
   dialNow(): void {
     this.#backOff.reset();
     clearTimeout(this.#timer);
@@ -110,7 +109,7 @@ export class PeerLink {
     if (stalled && !this.#dialling && !this.#timer) void this.#dial();
   }
 
-  /** Returns whether the link failed recently. It may fail again even though small messages get through. */
+  /** Returns whether the link failed recently. Such a link may fail again even though small messages get through. */
   isPenalized(nowMs: number): boolean {
     return nowMs < this.#penalizedUntilMs;
   }
@@ -216,7 +215,6 @@ export class PeerLink {
     }
   }
 
-  /** Opens the link stream and waits for the peer's hello. */
   async #handshake(connection: Connection, signal: AbortSignal): Promise<void> {
     try {
       const stream = await connection.newStream(LINK_PROTOCOL, { signal });

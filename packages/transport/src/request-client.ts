@@ -64,7 +64,6 @@ export class RequestClient {
     }
   }
 
-  /** Aborts all in-flight requests. */
   stop(): void {
     for (const abort of this.#active) abort.abort(new Error('stopped'));
   }

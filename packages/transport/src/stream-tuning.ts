@@ -1,6 +1,6 @@
 import type { Connection } from '@libp2p/interface';
 
-/** Aborts a connection. If its socket is gone, the muxer throws on the first attempt but not the second. */
+/** Aborts a connection. Tries twice, because if the socket is gone the muxer throws on the first attempt only. */
 export function abortConnection(connection: Connection, reason: Error): void {
   try {
     connection.abort(reason);

@@ -5,10 +5,7 @@ import type { Identity } from './identity.ts';
 /** Transport settings. All times are in milliseconds. */
 export interface TransportOptions {
   readonly identity: Identity;
-  /**
-   * One local `host:port` per link, indexed by link number. Empty for a joiner, which does not listen and dials all of
-   * its peers.
-   */
+  /** One local `host:port` per link, by link number. Empty for a joiner, which only dials and does not listen. */
   readonly listen: readonly string[];
   /** Gossip topics that this node subscribes to. Default none. */
   readonly topics?: readonly string[];
@@ -44,14 +41,14 @@ export interface TransportTiming {
   readonly stallMs: number;
   /**
    * If nothing is received for this long after sending, the path may be down. The peer's host is then probed with TCP
-   * connects, and the link is redialled when a probe succeeds after failures. This keeps links that fail in turn from
-   * leaving a gap as long as TCP's retransmission backoff. Must exceed the heartbeat interval. A shorter value costs a
-   * SYN whenever a peer is busy.
+   * connects, and the link is redialled when a probe succeeds after failures. Otherwise links that fail one after
+   * another could leave a gap as long as TCP's retransmission backoff. Must exceed the heartbeat interval. A shorter
+   * value costs a SYN whenever a peer is busy.
    */
   readonly silentMs: number;
   /** Timeout of each TCP probe of a silent path; more than one round trip. */
   readonly probeTimeoutMs: number;
-  /** A link is avoided if its send queue is stuck for this long, or it is silent this much longer than another. */
+  /** A link is avoided if its send queue is stuck for this long, or if it is silent this much longer than another. */
   readonly stuckMs: number;
   /**
    * Timeout from the TCP connect until the link is ready. Noise, yamux and the hello take seven round trips. An

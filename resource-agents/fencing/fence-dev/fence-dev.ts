@@ -153,7 +153,6 @@ function requireNode(context: Context, node: string): void {
   }
 }
 
-/** Returns the pids of all processes that belong to a node. */
 function processesOf(context: Context, node: string): Set<number> {
   const { directory, marker, pid_file, agent_state } = context.parameters;
   const found = new Set(findByEnvironment(MARK, fill(marker, node)));

@@ -20,7 +20,7 @@ export async function previewChange(client: ControlClient, change?: unknown): Pr
   try {
     response = await client.preview(change);
   } catch (error) {
-    // A preview exposes the whole cluster, so a user with write access may still be denied one.
+    // A preview exposes the whole cluster, so ACCESS_DENIED does not mean that the change itself is forbidden.
     const unavailableCodes = ['REQUEST_INVALID', 'REQUEST_TOO_LARGE', 'FRAME_TOO_LARGE', 'ACCESS_DENIED'];
     if (error instanceof HoldfastError && unavailableCodes.includes(error.code)) return undefined;
     throw error;

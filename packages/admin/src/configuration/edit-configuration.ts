@@ -84,7 +84,7 @@ export function editConfiguration(
 }
 
 /**
- * Validates a draft of `state` and commits the difference in one transaction.
+ * Validates a draft of `base` and commits the difference in one transaction.
  * @throws HoldfastError CONFIG_INVALID, AGENT_REFUSES, CONFIG_CONFLICT, or any error from the cluster
  */
 export function commitDraft(

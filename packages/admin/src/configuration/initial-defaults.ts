@@ -23,7 +23,7 @@ export const INITIAL_RESOURCE_DEFAULTS: AttributeBlock = {
 const ATTEMPTS = 20;
 const PAUSE_MS = 500;
 
-/** Writes the initial resource defaults into a new cluster, retrying until it has a leader. */
+/** Writes the initial resource defaults into a new cluster, retrying until a leader is elected. */
 export async function writeInitialDefaults(client: ControlClient): Promise<void> {
   const entity = { kind: 'resource-defaults', value: INITIAL_RESOURCE_DEFAULTS } as const;
   const change = changeToJson({ operations: [{ kind: 'put', entity }] });

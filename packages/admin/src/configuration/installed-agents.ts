@@ -5,7 +5,7 @@ import { HoldfastError } from '@holdfast/model';
 /** A provider of agent metadata. */
 export type AgentSource = Pick<ControlClient, 'describeAgents'>;
 
-/** A name that no agent has. A daemon that cannot find an agent responds with its installed agents. */
+/** A name that no agent has. Querying it makes the daemon list the agents that are installed. */
 const NONEXISTENT_AGENT = 'ocf:holdfast:-';
 
 /** Returns the names of the agents that have metadata on the daemon's node. @throws HoldfastError */

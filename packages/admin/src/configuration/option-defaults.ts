@@ -1,7 +1,7 @@
 import { findInBlocks } from '@holdfast/formats';
 import { type AttributeBlock, currentOptionName, OPTION_DEFAULTS } from '@holdfast/model';
 
-/** The Pacemaker value that is closest to Holdfast's default behaviour, for scripts that query the option. */
+/** Defaults reported to scripts that query a Pacemaker option: the value closest to Holdfast's behaviour. */
 const PACEMAKER_EQUIVALENTS: Readonly<Record<string, string>> = { 'no-quorum-policy': 'stop' };
 
 /** Returns an option's value, set under its legacy or current name, or else its default if it has one. */

@@ -3,7 +3,6 @@ import { readFile } from 'node:fs/promises';
 import { decodeText } from '@holdfast/formats';
 import { HoldfastError, LIMITS } from '@holdfast/model';
 
-/** The name of standard input in error messages. */
 const STANDARD_INPUT = 'standard input';
 
 /**

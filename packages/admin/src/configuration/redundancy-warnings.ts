@@ -3,7 +3,7 @@ import type { Configuration, ConfigurationChange, Resource } from '@holdfast/mod
 import { standbyRisks } from '../database/standby-risks.ts';
 import type { Preview } from './change-preview.ts';
 
-/** Time budget of the check. The cluster's own forecast covers skipped nodes right after the change. */
+/** Time budget of the check. Nodes left unchecked appear in the cluster's own forecast after the change. */
 const BUDGET_MS = 3000;
 const DATABASE_AGENTS = /^ocf:holdfast:(postgres|mariadb|mongodb)$/;
 
@@ -18,7 +18,7 @@ export async function redundancyWarnings(
   const startMs = performance.now();
   const { forecast = [], resources } = await client.status();
   const survivable = forecast.filter(({ quorum }) => quorum);
-  // A node in standby keeps its vote but not its replica, so that risk exists even where no node can be lost.
+  // Standby stops a replica even though the node keeps its vote, so databases are checked in any case.
   const hasDatabase = resources.some(({ agent }) => DATABASE_AGENTS.test(agent));
   const { now, after } = (survivable.length > 0 || hasDatabase ? await preview() : undefined) ?? {};
   if (now === undefined || after === undefined) return [];

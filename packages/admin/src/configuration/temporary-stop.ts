@@ -5,8 +5,8 @@ import { editConfiguration } from './edit-configuration.ts';
 import { leaderNowMs, retryUntil, ruleDate } from './timed-edit.ts';
 
 /**
- * A temporary stop of a resource. `release` lifts it. Otherwise the cluster lets it expire, even if this process, its
- * connection or the leader has failed.
+ * A temporary stop of a resource. Unless `release` lifts it first, the stop expires by itself, even if this process,
+ * its connection or the leader has failed.
  */
 export class TemporaryStop {
   readonly #client: ControlClient;
@@ -53,14 +53,14 @@ export class TemporaryStop {
    * @throws HoldfastError the last error from the cluster
    */
   async release(): Promise<void> {
-    // A stop request that is still in flight could otherwise be applied after the release.
+    // Wait for a stop request that is still in flight, or it could be applied after the release.
     await this.#stopRequest?.catch(() => undefined);
     await retryUntil(this.#expiresAtMs, () =>
       editConfiguration(this.#client, (draft) => {
         clearTimedStop(draft, this.#target);
         const now = resourceValue(draft, this.#target, 'meta', 'target-role') ?? null;
         const role = this.#previousRole === undefined ? now : this.#previousRole;
-        // A restart also starts a resource that was stopped beforehand.
+        // This is part of a restart, which also starts a resource that was already stopped.
         const wanted = role === 'Stopped' ? 'Started' : role;
         if (this.#previousRole !== undefined || wanted !== role)
           setResourceValue(draft, this.#target, 'meta', 'target-role', wanted);

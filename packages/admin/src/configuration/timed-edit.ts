@@ -5,7 +5,7 @@ import { HoldfastError } from '@holdfast/model';
 const TRANSIENT = new Set(['NO_LEADER', 'TIMEOUT', 'NOT_CONNECTED']);
 const RETRY_MS = 1000;
 
-/** True for an error after which the request is worth repeating: a lost leader is replaced within seconds. */
+/** Returns true if a request is worth retrying after this error. A lost leader is replaced within seconds. */
 export function isTransient(error: unknown): error is HoldfastError {
   return error instanceof HoldfastError && TRANSIENT.has(error.code);
 }
@@ -21,7 +21,7 @@ export async function retryUntil<T>(deadlineMs: number, request: () => Promise<T
     }
 }
 
-/** Returns the leader's clock time in epoch milliseconds. That clock expires rules, even if it is wrong. */
+/** Returns the leader's time in epoch milliseconds. Rules expire by that clock, even if it is wrong. */
 export async function leaderNowMs(client: ControlClient): Promise<number> {
   const [{ leader }, { machines }] = await Promise.all([client.status(), client.machines([])]);
   return Date.now() + (machines.find(({ node }) => node === leader)?.clockAheadMs ?? 0);

@@ -6,9 +6,8 @@ import { DatabaseState, readCluster } from './database-state.ts';
 import { type LingeringConstraints, type Placement, TemporaryConstraints } from './temporary-constraints.ts';
 
 const POLL_MS = 300;
-/** Interval between progress messages during a long wait. Milliseconds. */
 const PROGRESS_MS = 15_000;
-/** How long a failed precondition is rechecked. Agents report every few seconds, so it may be stale. */
+/** How long a failed precondition is rechecked, because the agents' reports can be a few seconds old. */
 const PRECONDITION_TIMEOUT_MS = 12_000;
 /** How long constraints can outlive a killed command, not counting `MARGIN_MS`. Milliseconds. */
 const MAX_HOLD_MS = 300_000;
@@ -35,7 +34,7 @@ export class DatabaseProcedure {
   readonly clone: string;
   readonly hold: TemporaryConstraints;
   readonly log: (line: string) => void;
-  /** Returns the constraints that must outlive the command if it exits during the current step. */
+  /** Returns the constraints to leave in place if the command exits during the current step. */
   remainder: ((state: DatabaseState) => LingeringConstraints | undefined) | undefined;
   readonly #options: ProcedureOptions;
   readonly #cleanUps: (() => Promise<unknown>)[] = [];
@@ -100,7 +99,7 @@ export class DatabaseProcedure {
 
   /** Runs the cleanup callbacks and removes the temporary constraints, except those of `remainder`. */
   async close(): Promise<void> {
-    // An unresponsive node must not prevent the removal of the constraints.
+    // Errors are ignored, so that an unresponsive node cannot prevent the removal of the constraints.
     await Promise.allSettled(this.#cleanUps.map((cleanUp) => cleanUp()));
     const { remainder } = this;
     const state = remainder && (await this.#read().catch(() => undefined));

@@ -11,7 +11,7 @@ import { previewChange } from '../configuration/change-preview.ts';
 import { instancesOf, nodesOf, reportsOf } from '../status/resource-state.ts';
 import { readDatabases, valueIn } from './read-databases.ts';
 
-/** Maximum replica lag for a switchover, which keeps the database down until the replica has caught up. */
+/** Maximum replica lag for a switchover. The database is down until the replica has caught up. */
 const MAX_LAG_MS = 10_000;
 
 /** One replicated database at one moment, as its agents and the policy engine see it. */
@@ -97,7 +97,6 @@ export class DatabaseState {
     return synchronous === 'off' || (count > 0 && among.includes(node));
   }
 
-  /** Returns the failed operations of the database on a node. */
   failuresOn(node: string): FailureReport[] {
     return this.status.failures.filter(
       (each) => each.node === node && each.resource.replace(/:\d+$/, '') === this.id,
@@ -131,7 +130,7 @@ export async function readCluster(
   client: ControlClient,
 ): Promise<{ readonly information: ClusterInformation; readonly status: StatusReport }> {
   const preview = await previewChange(client);
-  // Repeat the request directly so that the cluster's own error is thrown.
+  // `previewChange` hides some errors, so repeat the request directly to throw the cluster's own error.
   if (preview === undefined) await client.preview();
   const status = await client.status();
   if (preview === undefined || !status.quorate || isUnheard(status)) throw new HoldfastError('NO_LEADER', {});

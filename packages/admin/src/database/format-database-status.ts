@@ -79,7 +79,6 @@ function promotionText(
   return `${node} promoted ${formatAge(nowMs - atMs)} ago: ${cost}${keptIn === undefined ? '' : `, kept in ${keptIn}`}`;
 }
 
-/** Formats an amount of data in the largest fitting unit. */
 function amountText(amount: bigint, unit: CopyReport['unit'] = 'bytes'): string {
   if (unit === 'transactions') return `${amount} transaction${amount === 1n ? '' : 's'}`;
   if (amount < 1000n) return `${amount} bytes`;

@@ -84,9 +84,9 @@ export function withForecast(
 ): DatabaseView {
   const isSafe = (node: string): boolean => {
     const loss = forecast.find(({ member }) => member === node);
-    // A new leader has no forecast yet, and with a node missing the quorum may have no vote to spare.
+    // A new leader has no forecast yet. Without one, assume that quorum survives only if all nodes are online.
     if (loss === undefined) return nodes.every(({ state }) => state === 'online');
-    // A replica set elects its primary without the cluster.
+    // A replica set elects its primary without the cluster, so the forecast stops do not apply to it.
     const stops = !database.replicaSet && loss.stops.some(({ resource }) => resource === database.id);
     return loss.quorum && !stops;
   };

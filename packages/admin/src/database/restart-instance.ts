@@ -26,9 +26,9 @@ export async function reinitReplica(
   const name = privateAttribute(reinitRequestName(id));
   const request = (value: string | null) => client.attribute({ node, name, value, lifetime: 'reboot' });
   procedure.log(`stopping the replica on ${node}`);
-  // A damaged replica may fail again until it is stopped.
+  // A damaged replica may keep failing until it is stopped, so later steps count failures from that point.
   const stopped = await stopReplica(procedure, before, { operation, node });
-  // A request that outlived the command would discard the replica at some later start.
+  // Withdraw the request on exit, or it would discard the replica's data at some later start.
   procedure.atExit(() => request(null));
   await request(String(before.record?.term));
   await client.cleanup({ resource: id, node });
@@ -48,7 +48,7 @@ export async function reinitReplica(
   procedure.log(`the new replica on ${node} follows ${before.primary}`);
 }
 
-/** Stops and starts the primary while no other node may be promoted. A failure lifts that restriction. */
+/** Restarts the primary while no other node may be promoted. If the restart fails, that ban is lifted. */
 export async function restartPrimary(
   procedure: DatabaseProcedure,
   before: DatabaseState,
@@ -131,7 +131,7 @@ function awaitReplica(
     failure: (now) => primaryChanged(before, now) ?? now.failureSince(before, node),
     missing: (now) => {
       if (now.reportOf(node)?.atMs === staleMs) return `the replica on ${node} is not ready`;
-      // A replica cannot take over until it is synchronous.
+      // A replica cannot take over until it is synchronous, so wait for that too.
       const uncounted = now.isCounted(node)
         ? undefined
         : `commits do not wait for the replica on ${node} yet`;

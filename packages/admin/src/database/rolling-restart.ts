@@ -27,7 +27,7 @@ export async function planRestart(procedure: DatabaseProcedure): Promise<Restart
       { kind: 'primary', node, reason: 'it must take a lower setting before its replicas' },
       ...replicas,
     ];
-  // After a switchover, a setting that was changed on the primary alone would not be in effect.
+  // A candidate needs all of the primary's pending settings, or the switchover would lose them.
   const candidates = state.replicas.filter((each) =>
     pendingRestart.every((setting) => state.reportOf(each)?.pendingRestart?.includes(setting)),
   );

@@ -2,7 +2,7 @@ import type { ClusterInformation } from '@holdfast/model';
 import type { Check, DatabaseProcedure } from './database-procedure.ts';
 import type { DatabaseState } from './database-state.ts';
 
-/** A switchover that the policy engine would carry out and not reverse. */
+/** A switchover that the policy engine is predicted to carry out and not to reverse afterwards. */
 export interface Switchover {
   readonly from: string;
   readonly to: string;
@@ -13,7 +13,7 @@ export interface Switchover {
 /** Time for the agents to exchange their promotion scores after a promotion: several monitor intervals. */
 const SCORE_EXCHANGE_MS = 30_000;
 
-/** Chooses the first candidate that can become the primary. Returns the reasons against them if none can. */
+/** Chooses the best candidate that can become the primary. If none can, returns the reasons as a string. */
 export async function planSwitchover(
   procedure: DatabaseProcedure,
   state: DatabaseState,

@@ -16,7 +16,7 @@ export interface Placement {
   readonly nodes?: readonly string[];
   /** The only node that may be promoted. */
   readonly onlyPrimary?: string;
-  /** The node to promote for as long as its agent gives it a promotion score. */
+  /** The node to promote, as long as the agent there reports a positive promotion score. */
   readonly preferredPrimary?: string;
 }
 
@@ -48,7 +48,7 @@ export class TemporaryConstraints {
     this.#primitive = primitive;
   }
 
-  /** Returns when the constraints of another `db` command expire, or undefined if none are in effect. */
+  /** Returns the expiry time of another `db` command's constraints, or undefined if none are in effect. */
   async heldByOtherUntil({ constraints }: Configuration): Promise<string | undefined> {
     const ends = constraints
       .flatMap((each) => (each.kind === 'location' && this.#ids.includes(each.id) ? each.rules : []))
@@ -92,7 +92,7 @@ export class TemporaryConstraints {
     return ruleDate((await leaderNowMs(this.#client)) + lifetimeMs);
   }
 
-  /** Returns the policy engine's input under a placement, without applying the placement. */
+  /** Returns the policy engine's input as it would be with a placement. Changes nothing. */
   async preview(placement: Placement): Promise<ClusterInformation | undefined> {
     const { configuration } = await fetchConfiguration(this.#client);
     const draft = new ConfigurationDraft(configuration);

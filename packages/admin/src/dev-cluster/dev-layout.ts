@@ -44,12 +44,12 @@ export interface DevClusterRecord extends DevRecord {
   readonly dataDirectory: string;
 }
 
-/** Returns the directory of a development cluster. Each kind has its own, so both can keep their state. */
+/** Returns the directory for one kind of development cluster. The kinds keep their state separately. */
 export function devDirectory(workingDirectory: string, kind: 'dev' | 'machines'): string {
   return join(workingDirectory, '.holdfast', kind);
 }
 
-/** Returns the directory of the development cluster that runs in a working directory, or else the default. */
+/** Returns the directory of the development cluster running in `workingDirectory`, or else the default one. */
 export function defaultDevDirectory(workingDirectory: string): string {
   const daemons = devDirectory(workingDirectory, 'dev');
   const machines = devDirectory(workingDirectory, 'machines');

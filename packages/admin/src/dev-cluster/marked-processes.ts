@@ -1,6 +1,6 @@
 import { readdirSync, readFileSync } from 'node:fs';
 
-/** A process started by, or as, a development daemon. */
+/** A development daemon or one of its descendants. */
 export interface MarkedProcess {
   readonly pid: number;
   /** The value of HOLDFAST_DEV_NODE in the process's environment. */

@@ -16,7 +16,6 @@ export interface CollectOptions {
 
 const NONE_KEYWORD = 'none';
 
-/** Matches a valid node name. */
 const MACHINE = /^[A-Za-z0-9][\w.-]*$/;
 
 /**
@@ -46,8 +45,8 @@ export function machinesText({ machines: { least, most } }: Pick<Example, 'machi
 }
 
 /**
- * Collects all values that an example needs. A value that was not supplied is prompted for or, without a prompt, takes
- * its default. @throws HoldfastError USAGE listing every missing or invalid value
+ * Collects all values that an example needs. Prompts for a value that was not supplied or, if prompting is not
+ * possible, uses its default. @throws HoldfastError USAGE listing every missing or invalid value
  */
 export async function collectValues(example: Example, options: CollectOptions): Promise<ExampleValues> {
   const { machines, given, ask } = options;
@@ -80,7 +79,6 @@ export async function collectValues(example: Example, options: CollectOptions): 
   return values;
 }
 
-/** Returns an error message for each supplied value that is invalid. */
 function invalidValueErrors({ placeholders }: Example, { machines, given }: CollectOptions): string[] {
   return placeholders.flatMap((placeholder) => {
     const text = given.get(placeholder.name);
@@ -93,7 +91,7 @@ function invalidValueErrors({ placeholders }: Example, { machines, given }: Coll
 class UniqueValues {
   readonly #holders = new Map<string, string>();
 
-  /** Reserves a value. Returns the label of its existing user, or undefined if the value was free. */
+  /** Reserves a value. Returns the label of the placeholder that already has it, or undefined if it was free. */
   claim({ kind }: Placeholder, value: string | symbol, label: string): string | undefined {
     if (!kind.isDistinct || typeof value === 'symbol') return undefined;
     const key = value.toLowerCase().replace(/\.service$/, '');
@@ -141,7 +139,6 @@ async function promptFor(
   return found;
 }
 
-/** Parses the value of a placeholder. Returns undefined if it is invalid. */
 function readValue(
   { kind, isEach, isOptional }: Placeholder,
   text: string,

@@ -69,7 +69,7 @@ function isFenceDevice(each: Primitive): boolean {
 
 /** Returns the simulated state of a new cluster once all its resources have started. */
 export function newCluster(configuration: Configuration, machines: readonly string[]): ClusterInformation {
-  // Without a fence device, assume that the operator confirms that a lost node is off.
+  // Without a fence device, disable fencing to model an operator who confirms that a lost node is off.
   const unfenced = { id: 'imagined-options', name: 'fencing-enabled', value: 'false' };
   const information: ClusterInformation = {
     header: { 'have-quorum': '1', 'execution-date': String(NOW) },

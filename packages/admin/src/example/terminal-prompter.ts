@@ -3,7 +3,6 @@ import { PassThrough, type Readable, Writable } from 'node:stream';
 import { StringDecoder } from 'node:string_decoder';
 import { HoldfastError } from '@holdfast/model';
 
-/** A terminal's input stream, or a substitute for it. */
 type TerminalInput = Readable & { setRawMode?(isRaw: boolean): unknown };
 
 /**

@@ -17,7 +17,7 @@ import {
 
 /** Matches the schemas that can express everything Holdfast writes. Older ones lack the current role names. */
 const SUPPORTED_SCHEMA = /^(pacemaker-(3\.([7-9]|1\d)|[4-9]\.\d+)|none)$/;
-/** The oldest supported schema. Every Pacemaker that knows the current role names has it. */
+/** The oldest supported schema. It ships with every Pacemaker that knows the current role names. */
 const OLDEST_SUPPORTED_SCHEMA = 'pacemaker-3.7';
 
 /** Cached content of pipes, by path. A pipe can be read only once: `CIB_file=<(cibadmin -Q) crm_mon`. */
@@ -49,7 +49,7 @@ export class CibFile {
   read(): CibFileContent {
     const text = this.#text();
     const information = isXml(text) ? this.#parseXml(text) : this.#parseStatements(text);
-    // Revision 0 is reserved for objects that do not exist.
+    // The checksum serves as the revision, but 0 is reserved for objects that do not exist.
     const version = Math.max(1, crc32(text));
     return { information, state: revisionedConfiguration(information.configuration, version) };
   }

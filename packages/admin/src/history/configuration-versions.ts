@@ -33,8 +33,8 @@ function versionOf({ event, atMs, fields }: HistoryEvent): Version[] {
 }
 
 /**
- * Returns a predicate for whether a node was already a member when a version was committed. If the history no longer
- * reaches back that far, only nodes whose join it still records count as newer. @throws HoldfastError
+ * Returns a predicate for whether a node was already a member when a version was committed. A node counts as a member
+ * unless the retained history shows that it joined later. @throws HoldfastError
  */
 export async function fetchMembership(
   client: ControlClient,
@@ -66,7 +66,7 @@ export async function fetchVersion(client: ControlClient, name: string): Promise
   let configuration = revisionedConfigurationFromJson(base);
   for (const change of changes) {
     const { operations } = changeFromJson(change);
-    // Revisions were checked when the change was committed.
+    // Drop the expected revisions, which were already checked when the change was committed.
     const unconditional = operations.map(({ expectedRevision: _, ...operation }) => operation);
     const next = applyChange(configuration, { operations: unconditional as typeof operations });
     if (next instanceof HoldfastError) throw next;

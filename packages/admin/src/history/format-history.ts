@@ -1,7 +1,6 @@
 import { eventText, type HistoryEvent, type Story } from '@holdfast/client';
 import type { FetchedHistory } from './fetch-history.ts';
 
-/** Width of the timestamp column. */
 const TIME_WIDTH = 16;
 
 /** Formats a timestamp in local time, such as `12-22 22:14:03`. */

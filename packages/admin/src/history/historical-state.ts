@@ -10,9 +10,7 @@ export interface HistoricalState {
   readonly information?: ClusterInformation;
 }
 
-/**
- * Fetches the state at transition `3.12`, version `v17`, or `now` (alias `live`). @throws HoldfastError USAGE, NOT_KEPT
- */
+/** Fetches the state at a transition (`3.12`), `v17`, `now` or `live`. @throws HoldfastError USAGE, NOT_KEPT */
 export async function fetchHistoricalState(client: ControlClient, name: string): Promise<HistoricalState> {
   if (/^v\d+$/.test(name)) return { configuration: await fetchVersion(client, name) };
   const { information } = await readSimulationInput(

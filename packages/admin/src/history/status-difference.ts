@@ -10,7 +10,6 @@ export function statusDifference(before: ClusterInformation, after: ClusterInfor
     .map((name) => `${name}: ${old.get(name) ?? 'not there'} -> ${next.get(name) ?? 'not there'}`);
 }
 
-/** Maps each node and resource to a description of its state. */
 function describeStates(information: ClusterInformation): ReadonlyMap<string, string> {
   const facts = new Map<string, string>();
   const { instances, nodes } = readCluster(information);

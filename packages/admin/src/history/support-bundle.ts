@@ -7,7 +7,6 @@ import { formatStatus } from '../status/format-status.ts';
 import { paint } from '../status/terminal-colours.ts';
 import { storyLines, timeText } from './format-history.ts';
 
-/** Timeout for collecting the logs of all nodes. */
 const LOGS_TIMEOUT_MS = 60_000;
 
 /** Collects the files of a support bundle, by name. Its `README.txt` lists anything that was unavailable. */

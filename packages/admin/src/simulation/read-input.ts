@@ -61,7 +61,7 @@ async function readLastTransition(client: ControlClient): Promise<ClusterInforma
   const answer = (await client.transition()) as { readonly input?: ClusterInformation } | null;
   if (!answer?.input) throw new HoldfastError('NO_SUCH_OBJECT', { kind: 'transition', id: 'yet' });
   const { configuration } = await fetchConfiguration(client);
-  // Keep the node list of the transition, because the leader adds its members to the configured nodes.
+  // Keep the transition's node list, which also has the cluster members that are not configured as nodes.
   return { ...answer.input, configuration: { ...configuration, nodes: answer.input.configuration.nodes } };
 }
 

@@ -8,7 +8,7 @@ export function formatConfiguredNodes(
   reports: readonly NodeReport[],
   wanted?: string,
 ): string[] {
-  // A configuration without a status section does not imply that its nodes are offline.
+  // A CIB file without a status section shows no node online. In that case no node is marked as offline.
   const isStateKnown = reports.some(({ state }) => state === 'online');
   const names = new Set([...configured, ...reports].map(({ name }) => name));
   return [...names].flatMap((name) => {

@@ -37,7 +37,7 @@ export function explainPlacement({ id, status, now }: PlacementQuery): string[] 
   ];
 }
 
-/** Describes the resource's state. Omits a reason that the per-node lines would repeat. */
+/** Describes the resource's state. Omits the reason if the per-node lines will give it. */
 function stateLines(status: StatusReport, id: string): string[] {
   const here = nodesOf(status, id);
   if (isRunning(status, id)) return [`${id} runs on ${listed(here, 12)}`];
@@ -48,7 +48,6 @@ function stateLines(status: StatusReport, id: string): string[] {
   return [here.length > 0 ? `${id} runs on ${listed(here, 12)} only in part` : `${id} does not run`];
 }
 
-/** Extracts the note about the next automatic retry from the reason that the leader reports. */
 function retries(status: StatusReport, id: string): string[] {
   return reportsOf(status, id).flatMap(({ id: resource, reasonParts }) =>
     reasonParts?.retry === undefined ? [] : [`  ${resource} is ${reasonParts.retry}`],
@@ -93,7 +92,7 @@ function reasonsAgainst(
 
 const WITH_GROUP = describeSource('#group-members');
 
-/** Returns the reason that keeps a group's first member off a node, since group constraints apply to it. */
+/** Returns why a group's first member cannot run on a node. The group's constraints apply to that member. */
 function firstOfGroup(
   parts: readonly ResourceExplanation[],
   node: string,
@@ -122,7 +121,6 @@ function unmonitoredWarning(status: StatusReport, id: string): string[] {
   ];
 }
 
-/** Returns the command that takes the cluster, the node or the resource out of maintenance, as applicable. */
 function leaveMaintenanceCommand(status: StatusReport, id: string): string {
   if (warningsOf(status).some(({ code }) => code === 'CLUSTER_MAINTENANCE'))
     return 'holdfast maintenance off';

@@ -19,7 +19,7 @@ export interface BriefFormat {
   readonly width: number;
 }
 
-/** Further problems are only counted, so that the status can be read at a glance. */
+/** Maximum number of problems listed. The rest are only counted, so that the status stays short. */
 const MAX_PROBLEMS = 8;
 
 /** Formats the brief status: overall health, problems and suggested fixes. Healthy resources are only counted. */

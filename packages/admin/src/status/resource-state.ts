@@ -33,9 +33,7 @@ export function isStopped(status: StatusReport, id: string): boolean {
   );
 }
 
-/**
- * Returns true if the resource is reported nowhere but may still run on a node that was lost or left in maintenance.
- */
+/** Returns true if a resource shown nowhere may still run on a node that was lost or left in maintenance. */
 export function mayStillRun({ nodes, blocked, failed }: ResourceReport): boolean {
   return nodes.length === 0 && blocked && !failed;
 }
@@ -71,7 +69,7 @@ export function requireKnownNode(status: StatusReport, node: string): void {
     throw new HoldfastError('NO_SUCH_OBJECT', { kind: 'node', id: node });
 }
 
-/** Returns true if the responding node has no quorum and cannot reach some nodes, which may run resources. */
+/** Returns true if the responding node lacks quorum and does not know what some other nodes are running. */
 export function isIsolated({ quorate, nodes }: StatusReport): boolean {
   return !quorate && nodes.some(({ state }) => state === 'unknown');
 }

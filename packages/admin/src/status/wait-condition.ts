@@ -27,7 +27,7 @@ const CLUSTER_CONDITIONS: Readonly<Record<string, WaitCondition>> = {
   well: {
     isMet: (status) => {
       if (!status.quorate || isUnheard(status) || levelOf(problemsOf(status)) === 'critical') return false;
-      // A queued start is not a critical problem, but the service is not available yet.
+      // A queued start is not a critical problem, so also check that every wanted service is running.
       const { wanted, well } = countServices(status);
       return well === wanted;
     },
@@ -40,7 +40,6 @@ const CLUSTER_CONDITIONS: Readonly<Record<string, WaitCondition>> = {
   },
 };
 
-/** Accepted synonyms for condition names. */
 const SYNONYMS: Readonly<Record<string, string>> = {
   healthy: 'well',
   ok: 'well',
@@ -76,7 +75,7 @@ export function readCondition(text: string): WaitCondition {
   throw new HoldfastError('USAGE', { problem });
 }
 
-/** A resource deleted during the wait counts as stopped once it leaves the status. An unknown one is an error. */
+/** Waits for a stop. A resource that is deleted meanwhile counts as stopped; one never seen is an error. */
 function stopped(id: string): WaitCondition {
   const known = new Set<string>();
   return {
@@ -84,7 +83,7 @@ function stopped(id: string): WaitCondition {
       const reports = reportsOf(status, id);
       for (const each of reports) known.add(each.id);
       if (reports.length > 0) return isStopped(status, id);
-      // A status from before the last change may not list a newly added resource.
+      // A status from before the last change may not list a newly added resource, so wait for a newer one.
       const isStale = status.transition?.state === 'computing';
       if (!status.quorate || isUnheard(status) || isStale) return false;
       if (known.size > 0) return !status.resources.some((each) => known.has(each.id));

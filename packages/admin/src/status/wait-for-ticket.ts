@@ -19,7 +19,7 @@ export function waitForTicketRelease(
   const isReleased = (status: StatusReport): boolean => {
     const report = status.tickets?.find(({ id }) => id === ticket);
     const isWithdrawn = report !== undefined && (!report.granted || report.standby);
-    // A node that has not been probed may run anything.
+    // A pending node has not been probed and may run anything, so the ticket does not count as released yet.
     const isKnown =
       status.quorate && !isUnheard(status) && status.nodes.every(({ state }) => state !== 'pending');
     return isKnown && isWithdrawn && report.usedBy.length === 0;

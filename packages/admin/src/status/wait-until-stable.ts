@@ -14,7 +14,6 @@ export interface StableWait {
   readonly condition: (status: StatusReport) => boolean;
 }
 
-/** Interval between checks for pending actions. Milliseconds. */
 const POLL_MS = 250;
 
 /**
@@ -37,7 +36,7 @@ export async function waitUntilStable(client: ControlClient, wait: StableWait): 
         : error;
     });
     const missing = await describePendingAction(client, resource);
-    // The engine may have seen a later state than the one that satisfied the condition.
+    // Check the condition again, because the policy engine may have seen a later state than the wait did.
     const status = await client.status();
     const isReached = isMet(status);
     if (missing === undefined && isReached) return status;

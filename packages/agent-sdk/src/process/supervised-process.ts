@@ -25,9 +25,9 @@ const KILL_WAIT_MS = 5000;
 const SPAWN_WAIT_MS = 2000;
 
 /**
- * A program that runs in its own session and outlives the agent. It is tracked by a pid file, which includes the start
- * time to detect pid reuse, and by a marker environment variable, which covers a lost pid file and children in other
- * process groups.
+ * A program that runs in its own session and outlives the agent. It is tracked in two ways. A pid file includes the
+ * start time, to detect pid reuse. A marker environment variable finds the program if the pid file is lost, and finds
+ * children in other process groups.
  */
 export class SupervisedProcess {
   readonly #pidFile: string;
@@ -43,7 +43,7 @@ export class SupervisedProcess {
       const found = findProcess(recorded.pid);
       return found?.startedAt === recorded.startedAt ? found : undefined;
     }
-    // The agent may have been killed before writing the pid file. The session leader is the main process.
+    // The agent may have been killed before writing the pid file, so take the marked group leader as the main process.
     const leader = this.#marked().find((each) => each.pid === each.groupId);
     if (leader !== undefined) this.#record(leader);
     return leader;
@@ -110,7 +110,7 @@ export class SupervisedProcess {
     const all = listProcesses();
     const holder = all.find((each) => each.pid === recorded?.pid);
     if (holder !== undefined && holder.startedAt === recorded?.startedAt) members.add(holder.pid);
-    // The kernel never reuses the id of a live session, so it is ours unless another process has that pid.
+    // The kernel never reuses a live session's id, so the recorded session is ours unless another process has its pid.
     const ours = holder === undefined || members.has(holder.pid);
     for (const each of all) if (ours && each.sessionId === recorded?.pid) members.add(each.pid);
     for (let before = -1; before !== members.size; ) {

@@ -17,7 +17,7 @@ const { notFound: NOT_FOUND, exists: EXISTS, noSuchAttribute: NO_SUCH_ATTRIBUTE 
 
 /**
  * Shared state of a replicated database: each replica's status report and the cluster's authoritative replication
- * record. Both use Pacemaker's command-line tools, so the agent works the same under Pacemaker.
+ * record. Both are accessed with Pacemaker's command-line tools, so the agent works the same under Pacemaker.
  *
  * A report is a private transient node attribute: rules cannot see it and it triggers no transition. The record is a
  * cluster property, stored in the replicated log and updated by compare-and-swap.
@@ -94,8 +94,8 @@ export class ReplicationBoard {
 
   /**
    * Accepts or declines a `holdfast db reinit` request for this node. Returns true if the local data is to be moved
-   * aside. That is safe only while the primary named by the request, which has every commit, still runs on another
-   * node.
+   * aside. That is safe only while the primary of the requested term still runs on another node, since that primary has
+   * every commit.
    */
   async takeReinitRequest(): Promise<boolean> {
     const name = reinitRequestName(this.#resource);
@@ -132,9 +132,8 @@ export class ReplicationBoard {
     );
   }
 
-  /** Returns the values of a transient attribute on all nodes. */
   async #attributes(name: string): Promise<{ node: string; value: string }[]> {
-    // If this variable is set, Pacemaker returns only the local node's value, even with `--all`.
+    // Unset this variable, or Pacemaker returns only the local node's value, even with `--all`.
     const env = { OCF_RESKEY_CRM_meta_on_node: undefined };
     const { stdout } = await runClusterCommand(
       this.#context,

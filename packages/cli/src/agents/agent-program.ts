@@ -26,9 +26,7 @@ export interface AgentCall {
 }
 
 export interface AgentProgramOptions {
-  /** Path of the agent's executable. */
   readonly file: string;
-  /** The resource parameters to pass to the agent. */
   readonly parameters: Readonly<Record<string, string>>;
 }
 
@@ -80,7 +78,7 @@ export class AgentProgram {
     return (await this.call('meta-data')).output.replaceAll(this.#directory, '$HA_RSCTMP');
   }
 
-  /** @throws Error if the file cannot be executed */
+  /** Invokes one action of the agent. @throws Error if the file cannot be executed */
   async call(
     action: string,
     { timeoutMs = 20_000, intervalMs = 0, parameters = this.parameters } = {},

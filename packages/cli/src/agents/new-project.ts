@@ -61,7 +61,7 @@ function json(value: unknown): string {
 function packSdk(sdk: string, directory: string): string {
   if (!existsSync(join(sdk, 'package.json')))
     throw new HoldfastError('USAGE', { problem: `this installation of Holdfast has no SDK in ${sdk}` });
-  // A source checkout builds the SDK while packing. An installation has it prebuilt and lacks build tools.
+  // In a source checkout, packing builds the SDK. An installation has no build tools, so skip the scripts.
   const isBuilt = !existsSync(join(sdk, 'src'));
   const flags = [
     '--pack-destination',

@@ -9,10 +9,9 @@ export interface RuleResult {
   readonly problem?: string;
 }
 
-/** The actions that every resource agent must implement. */
 const REQUIRED_ACTIONS = ['start', 'stop', 'monitor', 'meta-data'];
 const DEFAULT_TIMEOUT_MS = 20_000;
-/** Interval passed to a recurring monitor, to distinguish it from a probe, in which agents may do more. */
+/** Interval that marks a monitor as recurring. An agent may do more work in a probe, whose interval is 0. */
 const INTERVAL_MS = 10_000;
 
 /**
@@ -30,7 +29,7 @@ export class OcfTester {
     this.#onResult = onResult;
   }
 
-  /** Aborts the test after the current action. The resource is still stopped afterwards. */
+  /** Aborts the test after the current action. A final stop of the resource is attempted even then. */
   interrupt(): void {
     this.#interrupted = true;
   }
@@ -104,7 +103,6 @@ export class OcfTester {
     });
   }
 
-  /** Checks that the agent refuses to start without its required parameters. */
   async #checkRequired(): Promise<void> {
     if (!this.#metadata?.parameters.some(({ required }) => required)) return;
     const allowed = [OCF.notConfigured, OCF.invalidParameter];

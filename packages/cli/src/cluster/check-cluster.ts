@@ -148,7 +148,7 @@ function checkClocks({ machines: { machines, unheard } }: CheckInput): Finding[]
   }));
 }
 
-/** Reports differing timing settings. A node with a longer timeout may act after the others consider it lost. */
+/** Reports unequal timing settings. A node with a longer timeout may still act after it is declared lost. */
 function checkTiming({ machines: { machines } }: CheckInput): Finding[] {
   return (['detectionTimeoutMs', 'heartbeatIntervalMs'] as const).flatMap((name): Finding[] => {
     const reported = machines.flatMap(({ node, timing }) => (timing ? [{ node, ms: timing[name] }] : []));
@@ -222,21 +222,21 @@ function checkFencing({ status }: CheckInput): Finding[] {
   return [...broken, ...unreached, ...hosts.map((node) => fencingOf(node, status, broken.length > 0))];
 }
 
-/** Returns true if the forecast can confirm the loss of every node. Without fencing, that requires watchdogs. */
+/** Returns true if the forecast says every node's loss can be confirmed, which without devices means watchdogs. */
 function hasWatchdogFencing({ forecast = [], nodes }: StatusReport): boolean {
   const hosts = new Set(nodes.filter(({ witness }) => !witness).map(({ name }) => name));
   const losses = forecast.filter(({ member }) => hosts.has(member));
   return losses.length > 1 && losses.every(({ proof }) => proof);
 }
 
-/** Assesses a node by its last fencing, since only that shows that fencing works, or by a lack of devices. */
+/** Checks that some device can fence a node and that its last fencing succeeded, the only real test. */
 function fencingOf(
   { name }: NodeReport,
   { fencing, forecast = [] }: StatusReport,
   isBroken: boolean,
 ): Finding {
   const subject = 'fencing';
-  // In a single-node cluster there is no other node to do the fencing.
+  // Skip this check in a single-node cluster, where there is no other node to do the fencing.
   if (forecast.length > 1 && forecast.some(({ member, proof }) => member === name && !proof)) {
     const text = `of ${name}: no device that the others reach can reset it, so what it runs would stay away`;
     const device = `a device with ${name} in its pcmk_host_list`;
@@ -275,7 +275,7 @@ function checkWatchdogs({ status, machines: { machines, unheard } }: CheckInput)
     }));
   const without = machines.filter(({ watchdog }) => !watchdog).map(({ node }) => node);
   if (without.length === 0) return [good(subject, 'every machine has its device', unheard)];
-  // Fence devices make watchdogs optional. A watchdog helps only when the device is unreachable.
+  // With fence devices, a watchdog matters only when a device is unreachable, so having none is acceptable.
   if (status.fencing.configured && without.length === machines.length) return [];
   const text = `none on ${listOf(without)}`;
   const action =

@@ -2,7 +2,7 @@ import { setTimeout } from 'node:timers/promises';
 import type { ControlClient, StatusReport } from '@holdfast/client';
 import { HoldfastError } from '@holdfast/model';
 
-/** Timeout of the fencing request, longer than the daemon's own. After it, the status gives the outcome. */
+/** Timeout of the fencing request, longer than the daemon's own. If it expires, the status gives the outcome. */
 const REQUEST_TIMEOUT_MS = 150_000;
 const STATUS_MS = 2_000;
 const POLL_MS = 500;
@@ -23,7 +23,6 @@ export interface FencingRequest {
 }
 
 export interface FollowOptions {
-  /** Receives periodic progress messages. */
   readonly log: (line: string) => void;
   /** @default no limit while the fencing is in progress */
   readonly timeoutMs?: number;
@@ -64,7 +63,7 @@ export async function followFencing(
       tracker.observe(await client.status({ timeoutMs: STATUS_MS }).catch(() => undefined));
       const { device, tookMs } = tracker;
       if (response === 'proven') provenMs ??= tookMs;
-      // The status names the device shortly after the confirmation is committed to the log.
+      // The status names the device only shortly after the confirmation is committed, so wait briefly for it.
       if (provenMs !== undefined && (device !== null || tookMs > provenMs + DEVICE_NAME_WAIT_MS))
         return { device, tookMs: provenMs };
       if (provenMs === undefined && tracker.end(isLost) === 'proven') return { device, tookMs };

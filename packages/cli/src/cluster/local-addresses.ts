@@ -25,7 +25,7 @@ export function localAddresses(): LocalAddress[] {
   return found.sort((a, b) => rank(a) - rank(b));
 }
 
-/** Returns the interface of the IPv4 default route with the lowest metric. */
+/** Returns the interface of the IPv4 default route. Of several such routes, the lowest metric wins. */
 function interfaceOfDefaultRoute(): string | undefined {
   let table: string;
   try {

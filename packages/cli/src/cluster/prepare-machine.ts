@@ -49,7 +49,7 @@ export async function prepareMachine(options: PrepareOptions): Promise<void> {
   const isNew = !isConfigured();
   const isGiven = given.name !== undefined || given.addresses !== undefined;
   if (found instanceof HoldfastError && !isNew) {
-    // A cluster member must keep its name and addresses, and only its daemon knows whether it is one.
+    // Start the daemon before changing settings: only it knows if this node is a member, which must keep them.
     const report = await startDaemon(client);
     if (report && isSettled(report, given)) return log(STARTED);
     if (!isGiven) throw noResponseError();
@@ -119,7 +119,7 @@ function hasFailed(): boolean {
   return stdout.trim() === 'failed';
 }
 
-/** Returns the daemon's last journal lines, which explain its exit. `-u` would return systemd's own lines. */
+/** Returns the daemon's last journal lines, which explain its exit. Avoids `-u`, which adds systemd's lines. */
 function lastJournalLines(): string {
   const journalArgs = ['_SYSTEMD_UNIT=holdfastd.service', '-n', '3', '-o', 'cat'];
   const { stdout } = spawnSync('journalctl', journalArgs, { encoding: 'utf8' });

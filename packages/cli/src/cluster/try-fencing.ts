@@ -33,7 +33,7 @@ export async function testFencing(
   log(`${node} was reset after ${(fencedAfterMs / 1000).toFixed(1)} s; waiting until it is back`);
   await waitForStatus(
     client,
-    // The fenced incarnation still appears online until the confirmation is committed.
+    // Require a new incarnation, because the fenced one appears online until the confirmation is committed.
     ({ nodes }) =>
       nodes.some(
         (each) => each.name === node && each.state === 'online' && each.incarnation > oldIncarnation,

@@ -3,7 +3,7 @@ import type { ControlClient, StatusReport } from '@holdfast/client';
 import { HoldfastError } from '@holdfast/model';
 
 const POLL_MS = 300;
-/** A daemon that exits after this long without a leader gave up instead of being released. Milliseconds. */
+/** If the daemon exits after this long without a leader, it was cut off and missed the end of the shutdown. */
 const CUT_OFF_MS = 10_000;
 
 /** The outcome of a cluster shutdown, as far as the local daemon could observe it before exiting. */
@@ -17,10 +17,7 @@ export interface ShutdownOutcome {
   readonly members: readonly string[];
 }
 
-/**
- * Waits until the local daemon exits, which it does together with the other nodes. Logs the list of active resources
- * whenever it changes.
- */
+/** Waits until the local daemon exits in a cluster shutdown. Logs the active resources whenever they change. */
 export async function waitForShutdown(
   client: Pick<ControlClient, 'status'>,
   options: { readonly withinMs: number; readonly log: (line: string) => void },

@@ -3,7 +3,10 @@ import { dirname } from 'node:path';
 import { DEFAULT_SOCKET } from '@holdfast/client';
 
 interface AwaitStartOptions {
-  /** Whether the socket's directory exists only while the daemon should run. @default true for the default socket */
+  /**
+   * Whether to wait. An installed daemon's socket directory exists only while the daemon should be running. @default
+   * true for the default socket
+   */
   readonly isInstalled?: boolean;
   /** @default 5000 */
   readonly longestMs?: number;
@@ -11,10 +14,7 @@ interface AwaitStartOptions {
 
 const POLL_MS = 50;
 
-/**
- * Waits for the socket of an installed daemon that has just been started. `systemctl restart` returns before the socket
- * exists.
- */
+/** Waits for the socket of an installed daemon, because `systemctl restart` returns before the socket exists. */
 export function awaitStart(
   socketPath: string,
   { isInstalled = socketPath === DEFAULT_SOCKET, longestMs = 5_000 }: AwaitStartOptions = {},

@@ -51,7 +51,7 @@ export function takeLeadingFile(argv: readonly string[]): readonly string[] {
   return rest;
 }
 
-/** Extracts `--file FILE` and `--socket PATH` before a program name only, as the program may have such flags. */
+/** Extracts `--file FILE` and `--socket PATH` that precede a program name. Later flags belong to the program. */
 export function takeDestination(argv: readonly string[]): {
   readonly to: Destination;
   readonly words: readonly string[];

@@ -1,6 +1,6 @@
 import { editDistance } from '@holdfast/model';
 
-/** Returns the known word with the smallest edit distance, if that is at most two or a third of its length. */
+/** Returns the closest known word, if its edit distance is at most 2 or at most a third of the word's length. */
 export function closest(typed: string, known: readonly string[]): string | undefined {
   let best: { readonly word: string; readonly distance: number } | undefined;
   for (const word of known) {

@@ -3,7 +3,7 @@ import { HoldfastError } from '@holdfast/model';
 import type { PreviewStep, TransitionPreview } from '@holdfast/simulate';
 
 export interface ConsentOptions {
-  /** Whether `--ask` was given, which enables the check even without a terminal. */
+  /** Whether `--ask` was given, which requires confirmation even without a terminal. */
   readonly ask: boolean;
   readonly yes: boolean;
   /** Returns true for steps that are the command's purpose and need no interactive confirmation. @default none */
@@ -44,7 +44,7 @@ export function consentFor({
     const hurts = plan?.steps.filter((step) => step.hurts && (ask || !isIntended(step))) ?? [];
     if (plan !== undefined && hurts.length === 0) return;
     const { previewLines: planLines } = await import('@holdfast/simulate');
-    // If a node will be fenced, also show the steps that only move its services.
+    // If a node will be fenced, show all steps, including those that only move its services.
     const isFencing = hurts.some(({ kind }) => kind === 'fence');
     const lines = plan ? planLines({ steps: hurts }) : ['the cluster cannot tell what would happen'];
     const shown = plan && isFencing ? planLines(plan) : lines;

@@ -22,7 +22,7 @@ export function databaseFlags(waitSeconds: number) {
 
 /** A command that acts on a database of `ocf:holdfast:postgres` or `ocf:holdfast:mariadb`. */
 export abstract class DatabaseCommand extends HoldfastCommand {
-  /** Runs the work, and removes its temporary constraints after success, failure or a signal. */
+  /** Runs `work`, then removes the temporary constraints that it set, even after a failure or a signal. */
   protected async withDatabase(
     flags: ConnectionFlags & { readonly wait: number },
     {

@@ -43,7 +43,6 @@ export abstract class HoldfastCommand extends Command {
     if (this.ctor.args.value) this.argv = withValueLast(this.argv);
   }
 
-  /** Creates a client for the daemon or CIB file that the flags select. */
   protected client(flags: ConnectionFlags): ControlClient {
     return createClient(flags, {
       timeoutMs: flags.timeout * 1000,
@@ -75,7 +74,7 @@ export abstract class HoldfastCommand extends Command {
     for (const line of lines) this.log(line);
   }
 
-  /** Prints coloured lines without escaping. Untrusted text must already have passed through `escapeControlCharactersDeep`. */
+  /** Prints coloured lines as they are. Pass untrusted text through `escapeControlCharactersDeep` first. */
   protected printColoured(...lines: readonly string[]): void {
     for (const line of lines) super.log(line);
   }
@@ -85,7 +84,7 @@ export abstract class HoldfastCommand extends Command {
   ): Promise<void> {
     const known = unknownFlagError(error, this.ctor) ?? invalidChoiceError(error, this.ctor.usage) ?? error;
     if (!(known instanceof HoldfastError)) {
-      // oclif reports invalid flags and arguments itself, so replace its exit code with the usage code.
+      // oclif prints its own errors for invalid flags and arguments. Only their exit code is changed, to usage.
       if (known.oclif?.exit !== undefined && known.oclif.exit !== 0) known.oclif.exit = EXIT.usage;
       throw known;
     }
@@ -93,14 +92,14 @@ export abstract class HoldfastCommand extends Command {
   }
 }
 
-/** Moves values such as `-c work_mem=8MB` or `-INFINITY` after `--`. These commands have only long flags. */
+/** Moves values such as `-INFINITY` after `--`. They cannot be flags, as these commands have only long flags. */
 function withValueLast(argv: readonly string[]): string[] {
   const isValue = (word: string) => /^-[^-]/.test(word);
   if (argv.includes('--') || !argv.some(isValue)) return [...argv];
   return [...argv.filter((word) => !isValue(word)), '--', ...argv.filter(isValue)];
 }
 
-/** Converts oclif's unknown-flag error, which a screen of help would obscure, into a short usage error. */
+/** Converts oclif's unknown-flag error into a short usage error, because oclif buries it in a screen of help. */
 function unknownFlagError(error: Error & { readonly flags?: readonly string[] }, command: typeof Command) {
   const [typed] = error.flags ?? [];
   if (typed === undefined) return undefined;

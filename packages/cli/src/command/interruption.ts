@@ -3,7 +3,7 @@ import { constants } from 'node:os';
 const SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
 type Signal = (typeof SIGNALS)[number];
 
-/** Runs a task until it is done or this process receives a signal. Returns that signal, so the caller can clean up. */
+/** Runs a task until it finishes or a signal arrives. Returns the signal, if any, so the caller can clean up. */
 export async function orInterrupted(task: () => Promise<void>): Promise<Signal | undefined> {
   const { promise, resolve } = Promise.withResolvers<Signal>();
   for (const signal of SIGNALS) process.once(signal, resolve);

@@ -37,7 +37,7 @@ export abstract class NodeEditCommand extends EditCommand {
     return (await this.client(flags).status()).nodes.map(({ name }) => name);
   }
 
-  /** Resolves a node that is a member or only configured, by name or id. @throws HoldfastError NO_SUCH_OBJECT */
+  /** Like `nodeNamed`, but also accepts the name or id of a node that is configured and is not a member. */
   protected async memberOrConfigured(flags: ConnectionFlags, name: string): Promise<string> {
     const { configuration } = await fetchConfiguration(this.client(flags));
     const isConfigured = configuration.nodes.some((each) => each.name === name || each.id === name);

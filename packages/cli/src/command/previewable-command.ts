@@ -30,14 +30,13 @@ export abstract class PreviewableCommand extends HoldfastCommand {
     yes: Flags.boolean({ description: 'agree to that', default: false, helpGroup: 'CHANGE' }),
   };
 
-  /** Prints the predicted actions. */
   protected printPreview(plan: TransitionPreview | undefined): void {
     if (plan === undefined) this.printLines('the cluster cannot tell what it would lead to');
     else if (plan.steps.length === 0) this.printLines('nothing would stop, start or move');
     else this.printLines('it would lead to this:', ...previewLines(plan).map((line) => `  ${line}`));
   }
 
-  /** Warns about the redundancy lost while a node is down. @param way whether it leaves cleanly or is fenced */
+  /** Warns about the redundancy lost while a node is down. @param way whether the node leaves or is fenced */
   protected async warnAboutNodeLoss(
     flags: PreviewFlags,
     node: string,

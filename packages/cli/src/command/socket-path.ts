@@ -3,7 +3,6 @@ import { join } from 'node:path';
 import { type DevMember, defaultDevDirectory, readDevRecord } from '@holdfast/admin';
 import { DEFAULT_SOCKET } from '@holdfast/client';
 
-/** Environment variable that names the daemon's socket. */
 const SOCKET_VARIABLE = 'HOLDFAST_SOCKET';
 
 /**

@@ -16,18 +16,17 @@ class CrmStatement extends Configure {
   }
 }
 
-/** crmsh exits with 1 on any error. `--exit-code` and `--simple` keep their monitoring codes. */
+/** Maps every error to exit code 1, as crmsh does. `--exit-code` and `--simple` keep their monitoring codes. */
 function useCrmshExitCode(argv: readonly string[]): void {
   const isCheck = argv.includes('--exit-code') || argv.includes('--simple');
   if (Number(process.exitCode ?? 0) > 1 && !isCheck) process.exitCode = 1;
 }
 
-/** Returns the flags for the `shell` command. It has no `--force`, because each commit is forced separately. */
+/** Returns the flags for the `shell` command. Drops `--force`, which the shell takes per commit instead. */
 function optionsOfShell(flags: readonly string[]): readonly string[] {
   return ['--keep-going', ...flags.filter((each) => each !== '--force')];
 }
 
-/** Exit code of NO_LEADER. */
 const NO_LEADER_EXIT_CODE = new HoldfastError('NO_LEADER').exitCode;
 
 /** A command that returns once no action is pending or in progress. */
@@ -46,7 +45,7 @@ export class Crm extends Command {
   static override usage = 'crm [-F] [-w] [-D plain] [-c COPY] COMMAND...';
 
   override async run(): Promise<unknown> {
-    // Parsing flags replaces `this.argv`.
+    // Save the arguments first, because parsing flags replaces `this.argv`.
     const { argv } = this;
     const result = await this.#dispatch();
     useCrmshExitCode(argv);
@@ -75,7 +74,7 @@ export class Crm extends Command {
     // Like crmsh, an interactive or piped session continues after a line fails.
     const isSession = id === 'shell' && (argv.includes('-') || argv.every((each) => each.startsWith('--')));
     const result = await this.config.runCommand(id, isSession ? ['--keep-going', ...argv] : [...argv]);
-    // A partition without a leader can still report its problems through `status`.
+    // `crm_mon` fails without a leader, so fall back to `status`, which can still report the problems.
     const isLeaderless =
       id === 'tool' && argv.includes('crm_mon') && process.exitCode === NO_LEADER_EXIT_CODE;
     return isLeaderless ? this.config.runCommand('status', ['--all', ...takeFlags(argv).flags]) : result;

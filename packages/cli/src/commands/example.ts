@@ -35,7 +35,7 @@ interface ExampleFlags extends ChangeFlags {
   readonly values?: string | undefined;
 }
 
-/** With more nodes, the placement forecast table would be too wide. */
+/** The placement forecast is omitted above this number of nodes, because the table would be too wide. */
 const MAX_FORECAST_NODES = 5;
 
 const STANDARD_INPUT = '-';
@@ -98,7 +98,7 @@ export class Example extends EditCommand {
         flags.for ?? (members && supportsNodeCount(example, members.length) ? members.join() : undefined);
       const question = `your machines (${machinesText(example)}): `;
       machines = readMachines(example, named ?? (await ask?.(question)) ?? refuseMissingNodes(example));
-      // A CIB file may not list the cluster's nodes.
+      // Skip this check for a CIB file, which may not list the cluster's nodes.
       if (members && !this.fileOf(flags)) requireMembers(machines, members);
       const log = (line: string): void => this.logToStderr(line);
       values = await collectValues(example, { machines, given, ask, log });
@@ -129,7 +129,6 @@ export class Example extends EditCommand {
     return { examples };
   }
 
-  /** Prints the statements, followed by the placement forecast as a comment. */
   async #write(text: string, machines: readonly string[]): Promise<void> {
     this.printLines(text.trimEnd());
     if (machines.length > MAX_FORECAST_NODES) return;

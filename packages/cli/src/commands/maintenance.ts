@@ -16,7 +16,7 @@ export class Maintenance extends EditCommand {
 
   override async run(): Promise<EditResult> {
     const { args, flags } = await this.parse(Maintenance);
-    // A daemon on a non-default socket is a development daemon, which shares no services with Pacemaker.
+    // Only the installed daemon can share services with Pacemaker. Any other socket is a development daemon's.
     const isInstalled = !this.fileOf(flags) && this.client(flags).socketPath === DEFAULT_SOCKET;
     if (args.state === 'off' && isInstalled && !flags.force && !flags['dry-run'] && pacemakerManages())
       throw new HoldfastError('PACEMAKER_MANAGES');

@@ -130,7 +130,6 @@ export class Pcs extends EditCommand {
     if (lines.length > 0) this.printLines(lines.join('\n'));
   }
 
-  /** Resolves a list of nodes. @throws HoldfastError NO_SUCH_OBJECT for an unknown node */
   async #members(flags: ChangeFlags, nodes: readonly string[] | 'all'): Promise<readonly string[]> {
     if (nodes.length === 0) return [];
     const known = (await this.client(flags).status()).nodes.map(({ name }) => name);

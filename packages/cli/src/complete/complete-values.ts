@@ -4,7 +4,6 @@ import { OPERATION_META } from '@holdfast/model';
 /** The possible values of a setting: a list of choices, or a type name. */
 type ValueType = readonly string[] | string;
 
-/** The operation attributes that users commonly set. */
 const COMMON_ATTRIBUTES = [
   'interval',
   'timeout',

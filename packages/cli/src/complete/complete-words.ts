@@ -19,7 +19,6 @@ export interface KnownNames {
 
 /** Statements whose second argument is an agent. */
 const WITH_AGENT = ['primitive', 'rsc_template', 'create'];
-/** Subcommands of `configure` whose arguments are ids. */
 const WITH_IDS = [
   'show',
   'edit',
@@ -129,7 +128,7 @@ async function completeResource(
   }
 }
 
-/** Completes `ID AGENT [params] NAME=VALUE...`. */
+/** Completes the arguments `ID AGENT [params] NAME=VALUE...` of a statement that names an agent. */
 async function completeAgent(
   [id, agent, ...rest]: readonly string[],
   prefix: string,

@@ -44,7 +44,7 @@ export async function followDrill(
       if (running !== undefined) lastResponseMs = performance.now();
       // Repeat the cancellation, which may have failed because there was no leader or the node was starting.
       if (isCancelling && running?.id === id) await cancel();
-      // This node may learn of the drill's start and end slightly later than the node that runs it.
+      // If the drill is not listed as running, it has finished or this node has not yet learned of its start.
       const report = running?.id === id ? undefined : await findReport(client, id);
       if (report) return report;
       const phase = running?.id === id ? running.phase : UNKNOWN;

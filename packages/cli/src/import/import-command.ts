@@ -12,7 +12,6 @@ import { HoldfastError, quoteForShell, withoutSecrets } from '@holdfast/model';
 import { Flags } from '@oclif/core';
 import { HoldfastCommand } from '../command/holdfast-command.ts';
 
-/** Name of the configuration file that `--out` writes. */
 const STATEMENTS = 'cluster.crm';
 
 /** Name of the script that restores transient node attributes, which exist only in a running cluster. */
@@ -30,8 +29,8 @@ export abstract class ImportCommand extends HoldfastCommand {
 
   /**
    * Outputs the result. Without `out`, the statements go to standard output and the import notes to standard error.
-   * With it, both are written there, and the notes on changed or dropped items are printed. @param sources inputs that
-   * the notes refer to but that exist in no file
+   * With `out`, both are written to that directory, and the notes on changed or dropped items are printed. @param
+   * sources inputs that the notes refer to but that exist in no file
    */
   protected outputResult(
     result: ImportResult,

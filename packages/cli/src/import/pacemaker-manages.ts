@@ -4,7 +4,6 @@ import { isTrue } from '@holdfast/model';
 
 /** Full path of Pacemaker's `crm_attribute`. Holdfast's program of that name would query Holdfast. */
 const CRM_ATTRIBUTE = '/usr/sbin/crm_attribute';
-/** A generous timeout for a query to a local daemon. */
 const QUERY_TIMEOUT_MS = 10_000;
 
 /** Returns true if Pacemaker is running on this host and is not in maintenance mode. */

@@ -107,7 +107,7 @@ function usageError(problem: string): HoldfastError {
   return new HoldfastError('USAGE', { problem });
 }
 
-/** Returns `TASK_INTERVAL`. A monitor without an interval gets that of the resource's first recurring monitor. */
+/** Returns `TASK_INTERVAL`. A monitor's interval defaults to that of the resource's first recurring monitor. */
 function taskOf(operation: string, resource: string, configuration: Configuration): string {
   const [name = '', seconds] = operation.split(':');
   if (name === 'probe') return 'monitor_0';

@@ -50,7 +50,6 @@ export const CONFIGURE_COMMANDS = [
   'simulate',
 ] as const;
 
-/** crmsh's aliases for the `configure` commands. */
 const ALIASES: Readonly<Record<string, string>> = {
   remove: 'delete',
   rm: 'delete',
@@ -84,7 +83,6 @@ export class ConfigureLevel {
     this.#events = events;
   }
 
-  /** Whether there are uncommitted changes. */
   get changed(): boolean {
     return this.#changed;
   }
@@ -102,8 +100,8 @@ export class ConfigureLevel {
   }
 
   /**
-   * Rebases the draft after a switch of CIB. The draft is kept if both configurations are equal. Otherwise the user
-   * must agree to drop it; returns false if the user declines.
+   * Rebases the draft after a switch to another CIB. The draft is kept if the old and new CIB have the same
+   * configuration. Otherwise the user must agree to drop the draft; returns false if the user declines.
    */
   async rebase(): Promise<boolean> {
     const { configuration } = this.#base ?? {};
@@ -216,7 +214,7 @@ export class ConfigureLevel {
         preserveRuntimeRecords(draft, () => draft.erase(first === 'nodes' ? 'nodes' : 'others'));
         break;
       case 'filter':
-        // An empty shell command produces no output, which would delete every object.
+        // An empty filter command would produce no output and so delete every selected object.
         if (first.trim() === '')
           throw new HoldfastError('USAGE', { problem: 'filter PROGRAM [OBJECT]...: the program is missing' });
         this.#replace(draft, words.slice(1), (each) => this.#host.filter(first, each));

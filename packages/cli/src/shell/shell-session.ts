@@ -31,7 +31,7 @@ const LEVELS = [
   'cibstatus',
   'assist',
 ] as const;
-/** Unsupported crmsh levels. They are tracked so that a script's commands in them do not run in another level. */
+/** Unsupported crmsh levels. A script still enters them, so that their commands do not run in another level. */
 const UNSUPPORTED_LEVELS = ['template', 'script'] as const;
 type Level = 'root' | (typeof LEVELS)[number] | (typeof UNSUPPORTED_LEVELS)[number];
 
@@ -72,7 +72,6 @@ export class ShellSession {
     return `crm(${this.#shadow.name ?? this.#host.clusterName})${level}${this.#configure.changed ? '*' : ''}# `;
   }
 
-  /** Whether there are uncommitted changes. */
   get isChanged(): boolean {
     return this.#configure.changed;
   }
@@ -151,7 +150,7 @@ export class ShellSession {
     this.#isInsideConfigure = isInside;
   }
 
-  /** Switches level. If the commit fails, a user stays to fix the draft, but a script drops it and moves on. */
+  /** Switches level, committing first. If that fails, a user stays to fix the draft; a script drops the draft. */
   async #leaveFor(level: Level): Promise<void> {
     try {
       await this.#leave();
@@ -212,7 +211,6 @@ export class ShellSession {
     await this.#host.run(id, id === 'configure' ? [statementOf(text, words, argv)] : argv);
   }
 
-  /** Prints the configured nodes. @throws HoldfastError NO_SUCH_OBJECT */
   async #printNodes(wanted: string | undefined): Promise<void> {
     const { configuration } = await this.#host.fetch();
     const lines = formatConfiguredNodes(configuration.nodes, await this.#host.nodes(), wanted);
@@ -237,7 +235,7 @@ export class ShellSession {
     if (this.#level === 'root')
       return first === 'configure' && LEVELS_IN_CONFIGURE.includes(second) ? words.slice(1) : words;
     const isInside = this.#level === 'configure' && LEVELS_IN_CONFIGURE.includes(first);
-    // A bare `history` is also a command, so a line that is no history subcommand belongs to the root level.
+    // At the `history` level, a line that is not a history subcommand runs as a root-level command.
     const isRootCommand =
       this.#level === 'history' && ![...TIMEFRAME, ...(COMMANDS.history?.keys() ?? [])].includes(first);
     return isInside || isRootCommand ? words : [this.#level, ...words];

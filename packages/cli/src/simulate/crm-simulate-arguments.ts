@@ -15,7 +15,6 @@ export type CrmSimulateCall =
       readonly kind: 'simulate';
       readonly request: SimulationRequest;
       readonly form: 'text' | 'xml' | 'none';
-      /** File for the output instead of stdout. */
       readonly outputPath?: string;
       /** Whether to store the result in the input file. */
       readonly inPlace: boolean;

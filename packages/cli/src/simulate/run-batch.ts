@@ -21,8 +21,8 @@ export interface BatchResult {
 }
 
 /**
- * Runs `crm_simulate` on every XML file in a directory. The results are the files of Pacemaker's regression tests, so the
- * decisions are Pacemaker's too. @throws HoldfastError FILE_UNREADABLE if the directory is missing
+ * Runs `crm_simulate` on every XML file in a directory. The output is that of Pacemaker's regression tests, so the
+ * engine runs in Pacemaker-compatible mode. @throws HoldfastError FILE_UNREADABLE if the directory is missing
  */
 export function runBatch({ folder, out, nowSeconds }: BatchOptions): BatchResult {
   const names = listCases(folder);

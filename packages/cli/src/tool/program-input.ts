@@ -2,8 +2,8 @@ import { readFileSync } from 'node:fs';
 import { readStandardInput } from '@holdfast/admin';
 
 /**
- * Input files of a Pacemaker-compatible program, which reads them synchronously and before it changes anything.
- * Standard input is consumed only if the program requests it; the program is then run again with that input.
+ * Supplies input files to a Pacemaker-compatible program, which reads them synchronously before changing anything. If
+ * the program requests standard input, the run is aborted, the input is read, and the program is run again.
  */
 export class ProgramInput {
   #text: string | undefined;
@@ -17,7 +17,7 @@ export class ProgramInput {
     return this.#text;
   };
 
-  /** Runs a program that uses `read`. */
+  /** Runs a program that uses `read`, and runs it a second time if it requested standard input. */
   async supply<Answer>(run: () => Promise<Answer>): Promise<Answer> {
     try {
       const answer = await run();

@@ -23,7 +23,6 @@ const SHADOW_CIBS: ShadowCibStore = {
   remove: (name) => rmSync(shadowFile(name), { force: true }),
 };
 
-/** Handlers for queries about installed agents, by program. */
 const AGENT_QUERY_HANDLERS: Readonly<Record<string, typeof handleAgentQuery>> = {
   crm_resource: handleAgentQuery,
   stonith_admin: handleFenceAgentQuery,
@@ -53,7 +52,7 @@ export async function runPacemakerCommand(
       const client = needsCluster && createClient(to, origin === undefined ? {} : { origin });
       if (client) cluster = await ClientCluster.connect(client, cibFileOf(to) !== undefined);
     } catch (error) {
-      // Connects to the cluster. Without a leader, only the daemon itself has the configuration.
+      // Without a leader, only the daemon itself has the configuration, so forward the command to it.
       const isLeaderless = error instanceof HoldfastError && ['NO_LEADER', 'TIMEOUT'].includes(error.code);
       const fallback = isLeaderless && process.getuid?.() === 0 && (await daemonProgram(program, to));
       if (fallback) return spawnProgram(fallback, args);
@@ -68,15 +67,15 @@ export async function runPacemakerCommand(
 
 /** Output limit in bytes, enough for the configuration of a large cluster. */
 const MAX_BYTES = 64 * 1024 * 1024;
-/** Set on a command forwarded to the daemon, so that a CLI process it delegates to cannot forward it again. */
+/** Set when a command is forwarded to the daemon. If the daemon delegates it to the CLI, this prevents a loop. */
 const BY_DAEMON = 'HOLDFAST_BY_DAEMON';
 
-/** Returns the path of the script through which the local daemon answers a program, if this process may call it. */
+/** Returns the path of the script that forwards a program to the local daemon, if this process may run it. */
 async function daemonProgram(program: string, to: Destination): Promise<string | undefined> {
   if (cibFileOf(to) !== undefined || process.env[BY_DAEMON]) return undefined;
-  // Daemons before 0.6.0 do not report the directory, and a search of PATH could find Pacemaker's own program.
+  // Daemons before 0.6.0 do not report this directory. PATH is no fallback, as it may lead to Pacemaker's program.
   const { commands } = await createClient(to).daemon();
-  // Only the user of the daemon can look into that directory.
+  // Only the daemon's user can read the directory, so for other users the script appears not to exist.
   return commands !== undefined && existsSync(join(commands, program)) ? join(commands, program) : undefined;
 }
 

@@ -73,7 +73,6 @@ const PHASES: Readonly<Record<string, string>> = {
   superseded: 'gave way to a newer one',
 };
 
-/** Formats an audit event, such as `alice on n1: holdfast configure ...` or an action on a node. */
 function auditText({ who, host, action, reason, version, difference = [] }: EventFields['audit']): string {
   const isChange = version !== undefined;
   const subject = action === 'ticket' ? `ticket ${difference.join(', ')}` : action;

@@ -43,7 +43,6 @@ function movesOf(operations: readonly Operation[]): string[] {
   return moves;
 }
 
-/** Maximum number of names listed; the rest are only counted. */
 const MAX_LISTED = 6;
 
 function listOf(names: readonly string[]): string {

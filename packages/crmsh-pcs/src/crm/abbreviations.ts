@@ -1,4 +1,3 @@
-/** Command aliases, mapped to their canonical names. */
 const ALIASES: Readonly<Record<string, string>> = {
   collocation: 'colocation',
   get_property: 'get-property',

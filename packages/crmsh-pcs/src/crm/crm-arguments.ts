@@ -29,13 +29,13 @@ const TRANSLATORS: Readonly<Record<string, (args: readonly string[]) => Translat
   simulate: (args) => ({ id: 'simulate', argv: args.flatMap((each) => SIMULATE_FLAGS[each] ?? []) }),
 };
 
-/** The arguments of `configure ptest` that have a flag. The others only select graphs and verbosity. */
+/** The arguments of `configure ptest` that map to a `simulate` flag. The others select graphs and verbosity. */
 const SIMULATE_FLAGS: Readonly<Record<string, string>> = { scores: '--scores', utilization: '--utilization' };
 
 /** Translates crmsh's arguments for a Holdfast command. Holdfast flags may be mixed in. */
 export function translateArguments(id: string, args: readonly string[]): TranslatedCommand {
   const { flags, words } = takeFlags(args);
-  // Other flags may take values that would be mistaken for crmsh arguments.
+  // Skip the translation if there are unknown flags, whose values would be mistaken for crmsh arguments.
   if (words.some((each) => each.startsWith('--') && each !== '--all')) return { id, argv: args };
   // Flags for JSON output or a timeout need the Holdfast command instead of the Pacemaker tool.
   const hasHoldfastFlags = flags.some((each) => /^--(?!socket|file)/.test(each));
@@ -44,7 +44,7 @@ export function translateArguments(id: string, args: readonly string[]): Transla
   return { ...command, argv: withFlags(command, flags) };
 }
 
-/** Adds Holdfast flags to a command. They precede a tool's name, as its options may have the same names. */
+/** Adds Holdfast flags to a command. For a tool they go before its name, as it may have options of those names. */
 export function withFlags({ id, argv }: TranslatedCommand, flags: readonly string[]): readonly string[] {
   return id === 'tool' ? [...flags, ...argv] : [...argv, ...flags];
 }

@@ -107,7 +107,7 @@ export const LEVELS: Readonly<Record<string, ReadonlyMap<string, string>>> = {
   ]),
 };
 
-/** Levels that crmsh also offers inside `configure`, where uncommitted changes are kept meanwhile. */
+/** Levels that crmsh also offers inside `configure`. Entering them from there keeps uncommitted changes. */
 export const LEVELS_IN_CONFIGURE: readonly string[] = ['ra', 'cib', 'history', 'cibstatus', 'template'];
 
 /** Maps each top-level crmsh command, and its aliases, to the command that implements it. */
@@ -120,7 +120,7 @@ export const ROOT: ReadonlyMap<string, string> = new Map([
   ['help', 'help'],
 ]);
 
-/** `configure` commands that work on the shell's draft. Run on their own, they use the live configuration. */
+/** `configure` commands that work on the shell's draft. Outside the shell, they use the live configuration. */
 export const DRAFT_COMMANDS: ReadonlyMap<string, 'reads' | 'changes'> = new Map([
   ['save', 'reads'],
   ['get-property', 'reads'],

@@ -72,9 +72,9 @@ function translateCommand([first, ...rest]: readonly string[]): TranslatedComman
   // The whole command line may be quoted as one argument.
   if (/\s/.test(first)) return translateCommand([...splitLine(first), ...rest]);
   if (first === '-h') return { id: 'help', argv: [] };
-  // Options belong to one shell session, so on their own they can only be shown or apply to later lines.
+  // Options last for one shell session only, so the command runs in a session of its own.
   if (first === 'options') return { id: 'shell', argv: [asLine([first, ...rest])] };
-  // Simulated events belong to one session. Without arguments the session reads them from standard input.
+  // Simulated events last for one shell session. Without arguments, it reads them from standard input.
   if (first === 'cibstatus')
     return inShell([first, ...rest], { after: takeFlags(rest).words.length === 0 ? ['-'] : [] });
   const outer = [...Object.keys(LEVELS), ...ROOT.keys()];
@@ -142,7 +142,7 @@ function commandOf(word: string, commands: ReadonlyMap<string, string>): string 
   return fuzzyMatch(word, names, (name) => commands.get(name) ?? name);
 }
 
-/** Whether the Holdfast command always covers the whole cluster, so that arguments are dropped. */
+/** Returns true if the Holdfast command always covers the whole cluster and so takes no crmsh arguments. */
 function ignoresArguments(known: string, verb: string): boolean {
   return known.startsWith('status') || verb.startsWith('validate');
 }
@@ -158,7 +158,7 @@ function quoted(word: string): string {
   return word.includes("'") ? `"${word.replace(/["\\]/g, '\\$&')}"` : `'${word}'`;
 }
 
-/** Prepends the leading arguments. If the last ends with a colon, it is joined to the first of `args`. */
+/** Prepends `before` to `args`. If `before` ends with a colon, the two adjacent arguments are joined. */
 function prependArguments(before: readonly string[], args: readonly string[]): readonly string[] {
   const last = before.at(-1) ?? '';
   const [first = '', ...others] = args;

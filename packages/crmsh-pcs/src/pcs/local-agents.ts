@@ -4,7 +4,6 @@ import { hostname } from 'node:os';
 import { join } from 'node:path';
 import type { AgentsReport, ControlClient } from '@holdfast/client';
 
-/** Timeout of an agent's metadata action. */
 const METADATA_TIMEOUT_MS = 10_000;
 
 /** Makes a client that works on a file take agent metadata from the local host, as pcs does. */
@@ -21,7 +20,7 @@ export async function describeLocalAgents(names: readonly string[]): Promise<Age
   const installed = installedHere();
   const known = names.filter((each) => installed.includes(each));
   const isMissing = (name: string): boolean => {
-    // Plugins of cluster-glue, such as `external/ssh`, are never reported missing.
+    // Only `fence_*` agents match, so cluster-glue plugins such as `external/ssh` are never reported missing.
     const prefix = /^(?:ocf:[^:]+:|stonith:fence_)/.exec(name)?.[0];
     return prefix !== undefined && installed.some((each) => each.startsWith(prefix));
   };
@@ -90,7 +89,7 @@ function metadataOf(agent: string): Promise<string | null> {
       text += part;
     });
     child.once('error', () => resolve(null));
-    // A child of the killed agent could keep the pipe open forever.
+    // Close the pipe after a kill, because a child of the agent could keep it open forever.
     child.once('exit', (_, signal) => signal && child.stdout.destroy());
     child.once('close', () => resolve(text === '' ? null : text));
   });

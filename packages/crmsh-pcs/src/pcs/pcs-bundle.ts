@@ -18,7 +18,6 @@ const CONTAINER = [
 ];
 const NETWORK = ['control-port', 'host-interface', 'host-netmask', 'ip-range-start'];
 const LAST_PORT = 65_535;
-/** Valid ranges of the numeric bundle options. */
 const BOUNDS: Readonly<Record<string, readonly [least: number, most: number]>> = {
   masters: [0, Infinity],
   'promoted-max': [0, Infinity],
@@ -39,7 +38,6 @@ const MAPPINGS = {
 } as const;
 type MappingKind = keyof typeof MAPPINGS;
 
-/** The arguments of a bundle command, grouped by keyword. */
 interface BundleArguments {
   readonly container: readonly Pair[];
   readonly network: readonly Pair[];
@@ -74,7 +72,7 @@ function readBundle(words: readonly string[], options: PcsArguments['options']):
   return { container, network, parts, meta, force: options.has('force') };
 }
 
-/** Returns the names being set. Those being removed are not validated, because that is harmless. */
+/** Returns the names being set, which need validation. Removing an unknown name is harmless. */
 function namesToSet(pairs: readonly Pair[]): string[] {
   return pairs.flatMap(([name, value]) => (value === null ? [] : [name]));
 }

@@ -106,7 +106,7 @@ export function pcsCluster({ words, options }: PcsArguments): PcsTranslation | u
   }
 }
 
-/** Whether the argument selects a part of the CIB. Saving and loading support only complete files. */
+/** Returns true if the argument selects a part of the CIB. Only complete files can be saved and loaded. */
 function selectsPart(arg: string): boolean {
   return /^(scope|diff-against)=/.test(arg);
 }

@@ -32,7 +32,7 @@ export function withPairs(
     children: [...(found?.children.filter(isKept) ?? []), ...given],
   };
   const others = element.children.filter((each) => each !== found);
-  // Meta attributes stand first, and recipients last.
+  // Order the children so that meta attributes precede instance attributes and recipients come last.
   const order = ['description', 'select', 'meta_attributes', 'instance_attributes', 'recipient'];
   const children = [...others, next].sort((a, b) => order.indexOf(a.name) - order.indexOf(b.name));
   return { ...element, children };

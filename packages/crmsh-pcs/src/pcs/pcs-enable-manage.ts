@@ -66,7 +66,7 @@ export function unmanage({ words, options }: PcsArguments): PcsEdit {
   return {
     edit: ofResources(words, (draft, id) => {
       const primitives = primitivesIn(draft, id);
-      // A bundle itself is unmanaged too, because it has implicit resources.
+      // Unmanage a bundle itself too, because it has implicit resources.
       const bundle = resourceOf(draft, id).kind === 'bundle' ? [id] : [];
       setMeta(draft, [...bundle, ...primitives], ['is-managed', 'false']);
       if (options.has('monitor')) for (const each of primitives) switchMonitors(draft, each, false);
@@ -96,7 +96,7 @@ function ofResources(
   };
 }
 
-/** Returns a resource with the clone or bundle around it and its children, but never crosses a group. */
+/** Returns a resource, its enclosing clone or bundle, and its children. Never enters or leaves a group. */
 function relatives(draft: ConfigurationDraft, id: string): string[] {
   const inside = (of: string): string[] => {
     const found = resourceOf(draft, of);

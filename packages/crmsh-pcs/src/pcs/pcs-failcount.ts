@@ -11,7 +11,6 @@ interface FailureFilter {
   readonly interval?: string;
 }
 
-/** The fail count of one operation on one node. */
 interface FailCount {
   readonly resource: string;
   readonly node: string;

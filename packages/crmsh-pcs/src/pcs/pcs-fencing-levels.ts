@@ -66,7 +66,7 @@ function addLevel(
     throw new HoldfastError('NO_SUCH_OBJECT', { kind: 'fence device', id: unknownDevice });
   const added = { index, devices: devices.join(','), ...targetFrom(target) };
   const levels = levelsOf(draft);
-  // Pacemaker would merge two entries with one index into one level, but Holdfast would try them separately.
+  // Reject a duplicate index: Pacemaker would merge the two entries, but Holdfast would try them separately.
   if (levels.some((each) => isSelected(each, { index, target: added })))
     throw new HoldfastError('CONFIG_EXISTS', { id: `level ${index} of ${target}` });
   const id = `fl-${target.replace(/^\w+%|=.*$/g, '').replace(/[^\w.-]/g, '')}-${index}`;

@@ -73,7 +73,6 @@ export function addRule(command: string, [id = '', ...words]: readonly string[])
   };
 }
 
-/** Splits the arguments into the leading `NAME=VALUE` options and the rule's condition. */
 function split(words: readonly string[]): {
   readonly options: Readonly<Record<string, string>>;
   readonly conditions: readonly string[];

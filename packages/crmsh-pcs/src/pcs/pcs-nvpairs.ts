@@ -44,10 +44,7 @@ export function newBlock(pairs: readonly Pair[]): AttributeBlock[] {
   return assignPairs([], pairs);
 }
 
-/**
- * Sets and removes nvpairs in the first set, as pcs does. A set that becomes empty is kept, and none is created for
- * removals alone.
- */
+/** Sets and removes nvpairs in the first set, as pcs does. Keeps an emptied set, but creates no empty one. */
 export function assignPairs(blocks: readonly AttributeBlock[], pairs: readonly Pair[]): AttributeBlock[] {
   const given = pairs.flatMap(([name, value]): NameValue[] => (value === null ? [] : [{ name, value }]));
   const [first, ...others] = blocks;

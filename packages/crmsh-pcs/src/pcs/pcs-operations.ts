@@ -42,7 +42,7 @@ const KNOWN = [
   'stop',
   'validate-all',
 ];
-/** Agent actions that the cluster never schedules, and that get no default operation. */
+/** Agent actions that get no default operation, because the cluster never schedules them. */
 const NOT_RUN = ['meta-data', 'status', 'validate-all'];
 
 function isDuration(value: string): boolean {
@@ -124,7 +124,7 @@ export function newOperations(
   return all.sort((a, b) => ((a.name ?? '') < (b.name ?? '') ? -1 : a.name === b.name ? 0 : 1));
 }
 
-/** Makes intervals unique by adding seconds, as an agent may suggest one for several roles or depths. */
+/** Makes intervals unique by adding seconds. An agent may suggest the same interval for several roles or depths. */
 function withUniqueIntervals(advised: readonly OperationDefinition[]): OperationDefinition[] {
   const found: OperationDefinition[] = [];
   for (const each of advised) {
@@ -175,7 +175,6 @@ export function addOperation(
   });
 }
 
-/** Returns the check level of a monitor. */
 function depthOf({ params }: OperationDefinition): string | undefined {
   return findInBlocks(params, 'OCF_CHECK_LEVEL');
 }

@@ -48,7 +48,7 @@ export function addOrder(words: readonly string[], force: boolean): PcsEdit {
   };
 }
 
-/** Rejects ordering members of one group, which defines their order itself. @throws HoldfastError USAGE */
+/** Rejects an order between members of one group, which already orders them. @throws HoldfastError USAGE */
 function refuseOneGroup(draft: ConfigurationDraft, ids: readonly string[]): void {
   for (const id of ids) {
     const parent = draft.parentOf(id);
@@ -73,7 +73,7 @@ function orderOfSets(words: readonly string[], force: boolean): PcsEdit {
   };
 }
 
-/** Validates the options of an ordering. A legacy score of 0 means Optional, any other Mandatory. */
+/** Validates the options of an ordering. A legacy score of 0 means Optional; any other score means Mandatory. */
 function orderOptions(given: Readonly<Record<string, string>>): {
   orderKind?: string;
   symmetrical?: string;
@@ -215,7 +215,7 @@ function parseQualifiedResource(
   return known.includes(first.toLowerCase()) ? { id: second, word: first.toLowerCase() } : undefined;
 }
 
-/** Adds a constraint unless `isSame` finds a duplicate. Its id is the default if `given` has none. */
+/** Adds a constraint unless `isSame` finds a duplicate. `given.id` overrides the constraint's default id. */
 function putConstraint(
   draft: ConfigurationDraft,
   constraint: Constraint,

@@ -25,7 +25,7 @@ const SETS = {
   rsc_defaults: { kind: 'resource-defaults', id: 'rsc_defaults-meta_attributes' },
   op_defaults: { kind: 'operation-defaults', id: 'op_defaults-meta_attributes' },
 } as const;
-/** Read-only properties that the cluster maintains itself. */
+/** Properties that the cluster maintains itself. */
 const READ_ONLY_PROPERTIES: readonly string[] = [
   'cluster-infrastructure',
   'dc-version',

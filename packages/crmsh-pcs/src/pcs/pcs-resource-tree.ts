@@ -29,7 +29,7 @@ export function primitiveOf(draft: ConfigurationDraft, id: string): PrimitiveSta
 }
 
 /**
- * Rejects a constraint on a resource inside a clone or bundle, because it is placed with its parent.
+ * Rejects a constraint on a resource inside a clone or bundle, because the parent decides its placement.
  * @throws HoldfastError NO_SUCH_OBJECT, or USAGE unless forced
  */
 export function refuseInner(draft: ConfigurationDraft, id: string, force: boolean): void {

@@ -78,7 +78,7 @@ function refuseRemote({ provider, type }: Primitive, meta: readonly Pair[]): voi
     throw usageError(`remote nodes and guest nodes are not supported; ${REMOTE_ALTERNATIVE}`);
 }
 
-/** Rejects parameters that the agent does not take or that must be unique. @throws HoldfastError USAGE */
+/** Rejects parameters if the agent takes none, and duplicates of unique ones. @throws HoldfastError USAGE */
 function checkParameters(
   draft: ConfigurationDraft,
   { id, class: agentClass, provider, type, params }: Primitive,
@@ -100,7 +100,6 @@ function checkParameters(
   }
 }
 
-/** Splits `CLASS:TYPE` or `CLASS:PROVIDER:TYPE`. */
 function partsOf(agent: string): Pick<Primitive, 'class' | 'provider' | 'type'> {
   const [agentClass = '', ...rest] = agent.split(':');
   const [provider = '', ...type] = rest;

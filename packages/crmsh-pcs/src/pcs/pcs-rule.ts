@@ -21,7 +21,6 @@ const PERIODS = [
 
 type Conditions = Pick<Rule, 'booleanOp' | 'expressions'>;
 
-/** Valid ranges of the fields of a `date-spec`. */
 const RANGES: Readonly<Record<string, readonly [least: number, most: number]>> = {
   hours: [0, 23],
   monthdays: [1, 31],

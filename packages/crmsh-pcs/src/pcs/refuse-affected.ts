@@ -1,7 +1,6 @@
 import { type PreviewStep, previewLines, type TransitionPreview } from '@holdfast/simulate';
 import { type PcsEdit, usageError } from './pcs-arguments.ts';
 
-/** Determines which steps of a transition count as side effects. */
 interface SideEffectPolicy {
   readonly isIntended: (step: PreviewStep) => boolean;
   readonly spares: NonNullable<PcsEdit['spares']>;

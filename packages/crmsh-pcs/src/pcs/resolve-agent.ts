@@ -53,7 +53,7 @@ async function qualifiedName(client: ControlClient, written: string): Promise<st
   return usual ?? only;
 }
 
-/** Returns an agent's metadata, or undefined if no node has it. The commit reports that error. */
+/** Returns an agent's metadata, or undefined if no node has the agent. The commit reports a missing agent. */
 async function descriptionOf(client: ControlClient, name: string): Promise<AgentMetadata | undefined> {
   try {
     return await describeAgent(client, name);

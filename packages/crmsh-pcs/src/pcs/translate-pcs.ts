@@ -58,7 +58,7 @@ const LEVELS: Readonly<Record<(typeof PCS_LEVELS)[number], Level>> = {
   cib: pcsCib,
 };
 
-/** The commands that accept each option. Elsewhere it is rejected instead of being silently ignored. */
+/** The commands that accept each option. Any other command rejects the option instead of ignoring it. */
 const ACCEPTED_BY: Readonly<Record<string, RegExp>> = {
   after: /^(resource create|resource group add|stonith create|tag update)/,
   before: /^(resource create|resource group add|stonith create|tag update)/,
@@ -97,7 +97,7 @@ function inFormat(command: PcsQuery, given: PcsArguments): PcsTranslation {
     const view = ['configure:show', 'node:list'].includes(command.id) ? viewOf(given) : undefined;
     return view ? { ...command, view } : command;
   }
-  // The crm statements serve as the commands that recreate the configuration.
+  // For `cmd`, print crm statements, which also recreate the configuration.
   if (format === 'cmd' && command.id === 'configure:show') return command;
   throw usageError(`"${format}" is no format here (text, json)`);
 }

@@ -35,10 +35,10 @@ export interface AccessControlOptions {
 type SendRequest = (request: ApiRequest) => Promise<ApiResponse>;
 
 /**
- * Enforces the configuration's ACLs (`enable-acl`, roles, targets) on all requests from the control socket. They apply
- * to the peer user that the kernel reports; an unidentified peer has no permissions. Root, hacluster and the daemon's
- * own user are exempt. Operations outside the CIB (fencing, tokens, stopping nodes) require write access to the whole
- * CIB.
+ * Enforces the configuration's ACLs (`enable-acl`, roles, targets) on all requests from the control socket. The ACLs
+ * apply to the peer user that the kernel reports; an unidentified peer has no permissions. Root, hacluster and the
+ * daemon's own user are exempt. Operations outside the CIB (fencing, tokens, stopping nodes) require write access to
+ * the whole CIB.
  */
 export class AccessControl {
   readonly #options: AccessControlOptions;
@@ -139,7 +139,6 @@ export class AccessControl {
     return { user: user.name, permissions: permissionsOf(configuration, { ...user, user: user.name }) };
   }
 
-  /** Returns whether a peer is exempt from the ACLs. */
   async #isExempt(peer: PeerIdentity | null): Promise<boolean> {
     if (peer === null) return false;
     if (peer.visitor) return peer.visitor.roles.includes(PAGE_ROLES.operator);
@@ -176,7 +175,7 @@ export class AccessControl {
       : { ok: true, value: new SerializedConfiguration(response.value.state, text) };
   }
 
-  /** Authorizes a change and returns it with the checked revisions, so that it fails if they have changed. */
+  /** Authorizes a change, and pins the revisions that were checked so that it fails after a concurrent update. */
   async #authorizeChange(
     bound: RestrictedUser,
     send: SendRequest,

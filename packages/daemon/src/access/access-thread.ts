@@ -30,10 +30,7 @@ const CHECK_TIMEOUT_MS = 20_000;
 const IDLE_MS = 60_000;
 const MEMORY_MB = 512;
 
-/**
- * Evaluates ACLs in a worker thread, so that checking thousands of resources does not block the event loop. The thread
- * is started on demand and never runs if no user is subject to ACLs.
- */
+/** Evaluates ACLs in a worker thread, started on demand, so that large checks do not block the event loop. */
 export class AccessThread {
   readonly #entry: URL;
   readonly #waiting: PendingCheck[] = [];

@@ -35,7 +35,7 @@ export function findCaller(pid: string, directory: string, procDirectory = '/pro
   return answerTo === undefined ? undefined : { call: readCall(process, directory), answerTo };
 }
 
-/** Opens a caller's reply pipe. It must have the call FIFO open, as its PID may have been reused. */
+/** Opens a caller's reply pipe. The PID may have been reused, so the process must have the call FIFO open. */
 function openReplyPipe(process: string, directory: string): number | undefined {
   try {
     const calls = statSync(join(directory, CALLS));

@@ -12,9 +12,9 @@ export const REPLY_DESCRIPTOR = 3;
 /** The file descriptor on which a caller holds the FIFO open while it waits. */
 export const CALLS_DESCRIPTOR = 4;
 
-/** A separate Node program. Agents call it only when their cloud announces an event, not in monitors. */
+/** A separate Node program, which agents call only when their cloud announces an event, never in monitors. */
 const SIMULATOR = fileURLToPath(new URL('../../../cli/dist/bundle/crm_simulate', import.meta.url));
-/** The CLI, which runs the commands that the daemon does not serve in a separate process. */
+/** The CLI. Commands that the daemon does not serve are run through it, in a separate process. */
 const COMMAND_LINE = fileURLToPath(new URL('../../../cli/dist/bundle/holdfast', import.meta.url));
 
 /** Sent instead of an exit code to make the caller run the command through the CLI. */
@@ -27,8 +27,8 @@ export const CLIENT = 'client';
 
 /**
  * The shell script behind every command. It writes its PID to the FIFO and reads the reply from its own pipe, which the
- * daemon opens through /proc. It spawns no other process, so a call takes about a millisecond. Shells that keep here
- * documents in a file (bash before 5.1) use a named pipe instead.
+ * daemon opens through /proc. The script spawns no other process, so a call takes about a millisecond. The pipe is that
+ * of a here document; shells that keep here documents in a file (bash before 5.1) use a named pipe instead.
  */
 const SCRIPT = `#!/bin/sh
 # Asks the daemon of this machine, which reads the arguments from /proc and answers through descriptor 3.

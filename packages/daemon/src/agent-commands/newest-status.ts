@@ -5,9 +5,9 @@ import type { ApiRequest, ApiResponse, StatusReport } from '@holdfast/protocol';
 const LEADER_TIMEOUT_MS = 1000;
 
 /**
- * Returns the status for agents, from the leader if possible. Promote notifications reach other instances before the
- * next status update does, and agents then look up which instance was promoted. Falls back to this node's latest
- * status.
+ * Returns the status for agents, from the leader if possible, or else this node's latest status. The local status may
+ * be too old: a promote notification arrives before the next status update, and agents react to it by looking up which
+ * instance was promoted.
  * @throws Error if this node is not running
  */
 export async function newestStatus(

@@ -1,7 +1,6 @@
 import type { AgentDescription, AgentsReport, AgentsRequest } from '@holdfast/protocol';
 
 export interface AgentDirectoryOptions {
-  /** This node's name. */
   readonly node: string;
   /** Returns those of the given agents that are not installed on this host. */
   readonly missing: (agents: readonly string[]) => readonly string[];

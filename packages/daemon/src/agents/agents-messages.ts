@@ -11,10 +11,7 @@ export function decodeAgentsRequest(bytes: Uint8Array): AgentsRequest {
   return { agents, describe: describe === true };
 }
 
-/**
- * Decodes a peer's response. An older version rejects the request, so its agents remain unknown.
- * @throws HoldfastError FRAME_MALFORMED
- */
+/** Decodes a peer's response. @throws HoldfastError FRAME_MALFORMED, also if an older version rejects the request */
 export function decodeAgentsReport(bytes: Uint8Array): AgentsReport {
   const { node, missing, descriptions } = readPeerObject(bytes);
   if (typeof node !== 'string' || !isStringArray(missing)) throw malformed('not a report about agents');

@@ -27,7 +27,7 @@ export async function withAgentCheck(
 ): Promise<ApiResponse> {
   if (!response.ok) return response;
   const preview = await host.request({ kind: 'preview', change });
-  // A leader of an older version does not support previews.
+  // Skip the agent check if there is no preview, as with a leader of an older version.
   if (!preview.ok) return response;
   const { now, after } = preview.value as PreviewAnswer;
   const before: Configuration = now.configuration;

@@ -12,7 +12,6 @@ export const DEFAULT_PORT = 7420;
 const METRICS_PORT = 9664;
 /** The default port for load balancer health checks, the same as Patroni's. */
 const BALANCERS_PORT = 8008;
-/** The default dashboard port. */
 const DASHBOARD_PORT = 7430;
 /** The configuration file of a packaged daemon. */
 export const DEFAULT_CONFIGURATION_PATH = '/etc/holdfast/holdfast.json';
@@ -271,7 +270,6 @@ function parseObject(text: string, path: string): Readonly<Record<string, unknow
   return value;
 }
 
-/** Reads individual settings and names them in errors. */
 class FieldReader {
   readonly #record: Readonly<Record<string, unknown>>;
   readonly #path: string;
@@ -281,7 +279,6 @@ class FieldReader {
     this.#path = path;
   }
 
-  /** Returns a reader for a nested object. */
   inside(record: Readonly<Record<string, unknown>>): FieldReader {
     return new FieldReader(record, this.#path);
   }

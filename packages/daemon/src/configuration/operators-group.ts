@@ -4,8 +4,8 @@ const OPERATORS_GROUP = 'haclient';
 /**
  * Switches a root daemon to root's group, so that its child processes do not inherit the operators' group. Otherwise a
  * service that drops only its user id could change the configuration and so act as root. Returns the group for the
- * control socket: the one that the process was started with (as set by older or custom units), else `haclient`; null if
- * the socket keeps the process's own group.
+ * control socket: the one that the process was started with (set by older or custom systemd units), else `haclient`.
+ * Returns null if the socket keeps the process's own group.
  */
 export function keepGroupForSocket(): number | null {
   if (process.getuid?.() !== 0) return null;

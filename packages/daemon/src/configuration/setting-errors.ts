@@ -1,9 +1,6 @@
 import { HoldfastError } from '@holdfast/model';
 
-/**
- * Runs an operation that depends on a local setting, and attributes system errors to that setting.
- * @throws HoldfastError SETTING_UNUSABLE if a system call fails
- */
+/** Runs an operation that depends on a local setting. @throws HoldfastError SETTING_UNUSABLE on a system error */
 export function useSetting<T>(setting: string, value: string, use: () => T): T {
   try {
     return use();

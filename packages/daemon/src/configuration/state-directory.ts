@@ -52,7 +52,7 @@ export function prepareDirectories(paths: StatePaths, socket: string, socketGrou
     mkdirSync(paths.root, { recursive: true });
     chmodSync(paths.root, 0o751);
     mkdirSync(paths.agents, { recursive: true });
-    // Agents write files here that their services read as other users, as in /run/resource-agents.
+    // Make it world-readable, like /run/resource-agents: services running as other users read their agents' files here.
     chmodSync(paths.agents, 0o755);
   });
   useSetting('socket', socket, () => {

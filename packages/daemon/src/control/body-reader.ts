@@ -10,7 +10,7 @@ const [OPEN_LIST, CLOSE_LIST, OPEN_OBJECT, CLOSE_OBJECT] = [0x5b, 0x5d, 0x7b, 0x
  * body of empty objects has twenty times as many as a configuration of the same length.
  */
 class JsonSize {
-  /** The number of arrays and objects, plus one for each element after their first. */
+  /** The number of arrays and objects, plus the number of commas between their elements. */
   values = 0;
   /** Deepest nesting so far. */
   depth = 0;
@@ -48,7 +48,6 @@ const MAX_RESTRICTED_VALUES = 30_000;
 /** Maximum nesting depth of a body; far more than rules within `LIMITS.nesting` need. */
 const MAX_DEPTH = 200;
 
-/** A partially received request body. */
 interface Upload {
   heldBytes: number;
   readonly giveUp: () => void;

@@ -1,6 +1,5 @@
 import { JsonText } from '@holdfast/observe';
 
-/** Characters written per chunk. */
 const PIECE_CHARS = 64 * 1024;
 
 /** Wraps a string, possibly of several megabytes, as a JSON value that is written in chunks. */

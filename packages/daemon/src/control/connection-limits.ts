@@ -1,9 +1,7 @@
 import type { Socket } from 'node:net';
 
 export interface ConnectionLimitsOptions {
-  /** Maximum concurrent connections per user. */
   readonly perUser: number;
-  /** Maximum concurrent connections in total. */
   readonly total: number;
 }
 
@@ -12,7 +10,7 @@ export type ClientUid = number | null;
 
 /**
  * Limits connections per user and in total. When a user is at the limit, that user's longest-idle connection is closed
- * to admit the new one, so hung clients cannot lock out any user, including their own.
+ * to admit the new one, so hung clients cannot lock out anyone, not even other clients of the same user.
  */
 export class ConnectionLimits {
   readonly #options: ConnectionLimitsOptions;

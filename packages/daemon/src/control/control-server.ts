@@ -46,7 +46,6 @@ export interface ControlServerOptions {
   readonly answerTimeoutMs?: number;
 }
 
-/** Maximum connections per user and in total. */
 const CONNECTION_LIMITS = { perUser: 128, total: 1024 };
 /** A client that takes longer than this to send its request is disconnected. */
 const REQUEST_TIMEOUT_MS = 30_000;

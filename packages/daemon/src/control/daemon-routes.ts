@@ -43,7 +43,6 @@ export interface DaemonParts {
   readonly request: (request: ApiRequest) => Promise<ApiResponse>;
 }
 
-/** Sends a request to the node on behalf of a client. */
 type SendRequest = (request: ApiRequest, peer: PeerIdentity | null) => Promise<ApiResponse>;
 
 /** Returns the handlers for all routes of the control API. */

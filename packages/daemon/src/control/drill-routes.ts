@@ -23,7 +23,8 @@ export function drillRoutes(
       const request = { ...spec, ...fields.optionalText('when'), ...fields.optionalText('zone') };
       const by = await authorOf(peer, fields.text('origin'));
       const value = await drills().submit(request, by);
-      // Cancel the drill if the client disconnected during its preparation, since it could no longer stop it.
+      // Cancel the drill if the client disconnected during preparation, since the client has no id with which to stop
+      // it.
       if (signal.aborted && 'id' in value) await drills().cancel(value.id, by);
       return { ok: true, value };
     },

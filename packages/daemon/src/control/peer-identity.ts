@@ -38,7 +38,7 @@ export function identifyPeer(socket: Socket): PeerIdentity | null {
   return { pid: credentials.readInt32LE(0), uid: credentials.readUInt32LE(4) };
 }
 
-/** Loads the C library, which takes about 50 ms, before the node starts. Returns whether that succeeded. */
+/** Preloads the C library (about 50 ms) before the node starts. Returns whether that succeeded. */
 export function prepareToIdentify(): boolean {
   getsockopt ??= loadGetsockopt();
   return getsockopt !== null;

@@ -3,7 +3,7 @@ import { createRequire } from 'node:module';
 /** An operating system user, local or from a directory service. */
 export interface SystemUser {
   readonly name: string;
-  /** The groups that list the user as a member. The primary group is included only if it does so too. */
+  /** The groups that list the user as a member. The primary group is included only if it lists the user too. */
   readonly groups: readonly string[];
 }
 

@@ -13,7 +13,7 @@ export interface WatchStreamsOptions {
 const STREAM_LIMIT = 64;
 /** Unread bytes at which a slow client is disconnected. It can reconnect to get the latest status. */
 const BACKLOG_LIMIT_BYTES = 4 * 1024 * 1024;
-/** Interval at which the status is polled without any activity, since links and ages change silently. */
+/** Interval at which the status is polled even without activity, since links and ages change silently. */
 const POLL_INTERVAL_MS = 1_000;
 /** An unchanged status is resent at this interval, to update ages and detect dead clients. */
 const KEEP_ALIVE_MS = 5_000;

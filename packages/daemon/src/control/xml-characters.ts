@@ -15,7 +15,7 @@ export function checkXmlCharacters(request: ApiRequest): void {
   }
 }
 
-/** `path` is a stack that is restored on return: a copy for each value would dominate the time of a large change. */
+/** `path` is a shared stack, restored on return, as copying it for each value would dominate a large change. */
 function checkValue(value: unknown, path: string[]): void {
   if (typeof value === 'string') {
     const at = unwritableInXml(value);

@@ -78,7 +78,7 @@ export class DashboardListener {
     socket.on('error', () => undefined);
     if (this.#recentHandovers >= MAX_PASSED) return void socket.destroy();
     this.#recentHandovers += 1;
-    // Close the socket in case the server never took it over. A completed handover is not affected.
+    // Close the socket in case the dashboard server never took it over. A completed handover is not affected.
     setTimeout(() => {
       this.#recentHandovers -= 1;
       socket.destroy();
@@ -111,7 +111,7 @@ export class DashboardListener {
       ?.setEncoding('utf8')
       .on('data', (text: string) => this.#log('warn', 'dashboard', text.trim()));
     child.on('message', ({ taken }: IdleMessage) => {
-      // Keep the server if a connection is still being handed over to it.
+      // Release the idle server only if it has received every connection, as one may still be in transit.
       if (taken === this.#sent) this.#release(child);
     });
     child.once('error', (error) => {

@@ -10,8 +10,9 @@ const ROUND_MS = 1000;
 /** Number of rounds in which another process must be seen using the identity to prove a duplicate. */
 const ROUNDS = 3;
 /**
- * Minimum silence of a host that has rebooted. A shorter silence may be a busy original, and if its clone started, the
- * cluster would accept the clone's report that no resources are running. Milliseconds.
+ * Minimum silence that this node's identity must have shown if this host has rebooted. A shorter silence may mean that
+ * the original is only busy and this host is its clone. If the clone started, the cluster would accept its report that
+ * no resources are running. Milliseconds.
  */
 const BOOT_MS = 5000;
 
@@ -27,7 +28,8 @@ export function identityStatusOf(
 
 /**
  * Refuses to start if another process is using this node's identity. This host is then a clone, and the running
- * original keeps the identity. A daemon that was just killed stays silent, so it is not mistaken for an original.
+ * original keeps the identity. A predecessor that was just killed stays silent, so it is not mistaken for a running
+ * original.
  * @param hasBooted whether the store was last used during another boot or on another host
  * @throws HoldfastError MEMBER_COPIED, MEMBER_REPLACED
  */

@@ -67,7 +67,7 @@ export async function joinCluster(options: JoinClusterOptions): Promise<JoinGran
     }
     await pause(ROUND_PAUSE_MS, signal);
   }
-  // The cluster forgets an invitation that is no longer valid, and then cannot report that it has expired.
+  // Check expiry locally, because the cluster forgets an expired invitation and so cannot report the reason.
   if (Date.now() > token.expiresAtMs)
     throw new HoldfastError('TOKEN_EXPIRED', { expiredAt: new Date(token.expiresAtMs).toISOString() });
   const addresses = token.members.flatMap((member) => member.addresses).join(', ');

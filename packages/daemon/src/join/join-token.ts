@@ -13,10 +13,7 @@ export function encodeJoinToken(token: JoinToken): string {
   return `${TOKEN_PREFIX}.${body}.${checksumOf(body)}`;
 }
 
-/**
- * Decodes a token. Expiry is left to the cluster, since a new host's clock may be wrong. @throws HoldfastError
- * TOKEN_INVALID
- */
+/** Decodes a token, ignoring expiry as a new host's clock may be wrong. @throws HoldfastError TOKEN_INVALID */
 export function decodeJoinToken(text: string): JoinToken {
   const { body, checksum } = splitJoinToken(text);
   if (checksum !== checksumOf(body)) throw invalidToken('its checksum does not match');

@@ -4,8 +4,8 @@ import { HoldfastError } from '@holdfast/model';
 import { hostOf, type LinkSettings } from '../configuration/local-configuration.ts';
 
 /**
- * How long startup waits for an address, which a slow switch, DHCP or a VPN can delay. The daemon then exits, so that
- * systemd counts it as failed and restarts it. Milliseconds.
+ * How long startup waits for an address, which a slow switch, DHCP or a VPN can delay. After this time the daemon
+ * exits, so that systemd counts it as failed and restarts it. Milliseconds.
  */
 const ADDRESS_TIMEOUT_MS = 120_000;
 const POLL_INTERVAL_MS = 500;
@@ -19,10 +19,7 @@ export interface AddressWait {
   readonly timeoutMs?: number;
 }
 
-/**
- * Waits until this node can listen on at least one link. The other addresses may appear later.
- * @throws HoldfastError SETTING_UNUSABLE on timeout
- */
+/** Waits until this node can listen on at least one link. @throws HoldfastError SETTING_UNUSABLE on timeout */
 export async function awaitAddress(links: readonly LinkSettings[], wait: AddressWait): Promise<void> {
   const { timeoutMs = ADDRESS_TIMEOUT_MS } = wait;
   const untilMs = performance.now() + timeoutMs;
@@ -54,7 +51,7 @@ async function problemWith(links: readonly LinkSettings[]): Promise<string | und
   return (worse ?? (problems.length === links.length ? problems[0] : undefined))?.message;
 }
 
-/** Tries to bind, since an address such as those in 127.0.0.0/8 can be local without being on an interface. */
+/** Tests an address by binding it, since one such as 127.0.0.2 can be local without being on an interface. */
 function tryListen(listen: string): Promise<NodeJS.ErrnoException | undefined> {
   return new Promise((resolve) => {
     const server = createServer();

@@ -149,7 +149,7 @@ export class DaemonMetrics {
   }
 }
 
-/** Returns the status report in a gossip payload if it is well formed, since it comes from a peer. */
+/** Returns the status report in a peer's gossip payload, or undefined if it is malformed. */
 function reportIn(payload: unknown): StatusReport | undefined {
   const report = payload as Partial<StatusReport> | null;
   const isReport =

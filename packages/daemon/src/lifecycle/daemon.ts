@@ -195,7 +195,7 @@ export class Daemon {
     else void this.#closeUnlessMember();
   }
 
-  /** Closes the daemon unless a node is starting, which needs the store and is shut down once it exists. */
+  /** Closes the daemon unless it has a node. A starting node still needs the store, and gets its own shutdown. */
   async #closeUnlessMember(): Promise<void> {
     await Promise.allSettled([this.#started, this.#membership.memberStarted]);
     if (!this.#membership.member) await this.#close(0);
@@ -255,7 +255,7 @@ export class Daemon {
   #logAndWatch(record: LogRecord): void {
     this.#options.logger.log(record);
     this.events.onRecord(record);
-    // Strip the values from audit events, because a client that may watch events may not be allowed to read them.
+    // Strip the values from audit events, because a client that may watch events may not be allowed to read values.
     const isAudit = record.event === 'audit';
     const { difference: _, reason: __, ...fields } = record.fields as Readonly<Record<string, unknown>>;
     this.#watch.event(isAudit ? ({ ...record, fields } as LogRecord) : record);

@@ -30,10 +30,7 @@ export interface TransportRequest {
   readonly logger: Logger;
 }
 
-/**
- * Factories for everything that the daemon builds a node from. They keep all I/O dependencies in one place, and let
- * tests start a daemon whose disk or network they control.
- */
+/** Factories for all I/O dependencies of a node, so that tests can control a daemon's disk and network. */
 export interface MemberAdapters {
   openStore(path: string): Promise<Store>;
   /** Reads the stored identity. @throws Error if there is none */

@@ -27,7 +27,6 @@ export interface MemberLifecycleOptions {
   readonly joinTimeoutMs?: number;
   readonly notifyStatus?: (status: string) => void;
   readonly log: (level: LogRecord['level'], event: string, message: string) => void;
-  /** Returns whether a shutdown has been requested. */
   readonly isStopping: () => boolean;
   /** Called when the node has stopped and will not restart in this process. */
   readonly onEnd: (end: { readonly clean: boolean; readonly reason: string }) => void;
@@ -109,7 +108,8 @@ export class MemberLifecycle {
 
   /** Starts the stored node once its address is available. Returns false if a shutdown came while waiting. */
   async startStored(first: FirstRecord, stored: StoredState): Promise<boolean> {
-    // If the address is available, start even during a shutdown, as a crashed daemon's resources may need stopping.
+    // If the address was available at once, start even during a shutdown: a crashed daemon's resources may need
+    // stopping.
     const waited = await this.#awaitAddress(first.clusterName);
     if (waited && this.#options.isStopping()) return false;
     await this.#startMember(first, stored);
@@ -166,7 +166,7 @@ export class MemberLifecycle {
       const text = `${decision.operator} recovered the cluster by force: ${decision.reason}`;
       this.#options.log('warn', 'cluster-recovered', text);
     } catch (error) {
-      // A partial recovery leaves an unknown state, so exit and let the next start go by the store.
+      // A partial recovery leaves an unknown state, so exit and let the next start load it from the store.
       this.#options.onFatal(error);
       throw error;
     } finally {
@@ -243,7 +243,7 @@ export class MemberLifecycle {
     if (isStopping()) this.#member.shutdown(configuration.stopTimeoutMs);
   }
 
-  /** Restarts the node, as a replacement node must once the log shows its predecessor's incarnation number. */
+  /** Restarts the node. A replacement node needs this once it learns its predecessor's incarnation from the log. */
   async #restart(reason: string): Promise<void> {
     this.#options.log('info', 'member-again', `the next life begins: ${reason}`);
     try {

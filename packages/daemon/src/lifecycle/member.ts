@@ -68,7 +68,7 @@ export interface MemberOptions {
   readonly onLeftBehind: (cluster: string) => void;
 }
 
-/** A computation that takes longer has gone wrong; Pacemaker's slowest test cases take one second. */
+/** Timeout of the policy engine. Longer indicates a fault, as Pacemaker's slowest test cases take one second. */
 const POLICY_TIMEOUT_MS = 60_000;
 const POLICY_MEMORY_MB = 512;
 
@@ -250,7 +250,7 @@ export class Member implements MeasuredMember {
     return member;
   }
 
-  /** Warnings that the leader does not know. */
+  /** Returns this node's own warnings, which are not in the leader's status. */
   warnings(): StatusWarning[] {
     return [
       ...this.alerts.warnings().map((text) => statusWarning('ALERT_UNDELIVERED', text)),
@@ -303,27 +303,22 @@ export class Member implements MeasuredMember {
     return this.#driver.request(request);
   }
 
-  /** Returns agent metadata, from other nodes if necessary. */
   agents(request: AgentsRequest): Promise<AgentsReport> {
     return this.#peerRequests.agents(request);
   }
 
-  /** Returns information about every host, including which of the given agents it lacks. */
   machines(agents: readonly string[]): Promise<MachinesReport> {
     return this.#peerRequests.machines(agents);
   }
 
-  /** Tests an object store for witness objects from every voter. */
   checkObjectStore(request: StoreTrialRequest): Promise<StoreTrialsReport> {
     return this.#peerRequests.checkObjectStore(request);
   }
 
-  /** The names of the voters. */
   get voters(): readonly string[] {
     return this.#core.inspect().voters;
   }
 
-  /** The names of all other nodes. */
   get others(): readonly string[] {
     return this.#otherMembers().map(({ name }) => name);
   }

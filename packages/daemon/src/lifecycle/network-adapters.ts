@@ -13,7 +13,6 @@ import {
 } from '@holdfast/transport';
 import type { DaemonIdentity, MemberAdapters } from './member-adapters.ts';
 
-/** Wraps a transport identity as a `DaemonIdentity`. */
 class Libp2pIdentity implements DaemonIdentity {
   readonly identity: Identity;
 

@@ -29,7 +29,6 @@ import { ObjectStoreChecks } from '../witness/object-store-checks.ts';
 import type { MemberAdapters } from './member-adapters.ts';
 
 export interface PeerRequestsOptions {
-  /** This node's name. */
   readonly self: string;
   readonly clusterUuid: string;
   readonly configuration: LocalConfiguration;
@@ -88,17 +87,14 @@ export class PeerRequests {
     });
   }
 
-  /** Returns agent metadata, from other nodes if necessary. */
   agents(request: AgentsRequest): Promise<AgentsReport> {
     return this.#agents.ofCluster(request);
   }
 
-  /** Returns information about every host, including which of the given agents it lacks. */
   machines(agents: readonly string[]): Promise<MachinesReport> {
     return this.#machines.ofCluster(agents);
   }
 
-  /** Tests an object store for witness objects from every voter. */
   checkObjectStore(request: StoreTrialRequest): Promise<StoreTrialsReport> {
     return this.#stores.ofVoters(request);
   }

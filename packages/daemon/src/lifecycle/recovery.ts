@@ -12,8 +12,7 @@ export function refuseBarred(stored: StoredState, stateDir: string): void {
 }
 
 /**
- * Allows a forced recovery only on a node that has no leader and can reach no other node (rule 10).
- *
+ * Refuses a forced recovery unless this node has no leader and can reach no other node (rule 10).
  * @throws HoldfastError RECOVERY_REFUSED
  */
 export function refuseNeedlessRecovery(self: string, survivor: string, status: ApiResponse): void {

@@ -19,7 +19,7 @@ export class ServiceManager {
     try {
       writeSync(STANDARD_ERROR, `holdfastd: ${status}\n`);
     } catch {
-      // Standard error may be on the same full disk as the log.
+      // Ignore the error, since standard error may be on the same full disk as the log.
     }
     if (this.#socket === undefined) return;
     // Node does not support Unix datagram sockets, so use `systemd-notify`.

@@ -22,7 +22,7 @@ const STANDARD_OUTPUT = 1;
 const NOTHING = Buffer.alloc(0);
 
 /**
- * The log destination. The daemon keeps running if it fails: a write to a full disk is retried after reopening the
+ * The log destination. A write error does not stop the daemon: a write to a full disk is retried after reopening the
  * file, which may have been deleted to free space. (Pino's own writer would block forever on such a disk when the
  * process exits.)
  */

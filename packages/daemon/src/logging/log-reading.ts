@@ -32,10 +32,7 @@ interface WantedLog extends TimeWindow {
   readonly maxChars: number;
 }
 
-/**
- * Reads what this and earlier incarnations of the daemon logged in a time range, from the log file or else from the
- * systemd journal. Never rejects.
- */
+/** Reads the daemon's log for a time range, from the log file or else the systemd journal. Never rejects. */
 export async function readLog(
   logFile: string | null,
   window: TimeWindow,

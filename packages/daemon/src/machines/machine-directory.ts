@@ -75,7 +75,7 @@ function readFacts(bytes: Uint8Array): MachineFacts {
   };
 }
 
-/** Reads a node's timing, which versions up to 0.3.0 do not send. */
+/** Reads a node's failure detector timing, which versions up to 0.3.0 do not send. */
 function timingIn(value: unknown): Pick<MachineFacts, 'timing'> {
   const { heartbeatIntervalMs, detectionTimeoutMs } = (value ?? {}) as Partial<MemberTiming>;
   if (typeof heartbeatIntervalMs !== 'number' || typeof detectionTimeoutMs !== 'number') return {};

@@ -22,7 +22,7 @@ export function machineFacts({
   };
 }
 
-/** Detects the firewall manager from its files, since running it takes a second and starts an interpreter. */
+/** Detects the firewall manager from its files, since running the manager starts an interpreter and takes 1 s. */
 function firewallHere(): MachineFacts['firewall'] {
   if (existsSync('/run/firewalld.pid') || existsSync('/run/firewalld/firewalld.pid')) return 'firewalld';
   try {

@@ -68,7 +68,6 @@ export class EnvelopePort {
     return this.#peers;
   }
 
-  /** Cancels the grace period timer. */
   stop(): void {
     clearTimeout(this.#graceTimer);
   }
@@ -93,8 +92,8 @@ export class EnvelopePort {
   }
 
   /**
-   * Sets the allow-list. A joiner leaves the node's list as soon as its invitation is used, but still needs the
-   * response and may have to retry, so it remains admitted to the join protocol for a grace period.
+   * Sets the allow-list. The node core drops a joiner from its list as soon as the invitation is used. The joiner still
+   * needs the response and may have to retry, so it remains admitted to the join protocol for a grace period.
    */
   #setPeers(listed: readonly TransportPeer[]): void {
     const gone = this.#peers.filter(

@@ -19,7 +19,7 @@ import { PersistQueue } from './persist-queue.ts';
 const SLOW_LOOP_MS = 20;
 /** Time budget for inputs per turn of the event loop. The rest wait, so that socket I/O can run. */
 const TURN_BUDGET_MS = 10;
-/** The longest delay that Node's timers support; longer ones fire at once. Later deadlines need several. */
+/** The longest delay that Node's timers support; longer ones fire at once. A later deadline needs several timers. */
 const MAX_TIMER_MS = 2 ** 31 - 1;
 /** Minimum interval between slowness warnings, so that an overloaded host does not also fill its disk. */
 const SLOW_LOG_INTERVAL_MS = 5_000;

@@ -25,8 +25,9 @@ const MIN_SUSPEND_MS = 50;
 
 /**
  * Returns a monotonic clock that includes time spent suspended. Leases must have expired when the host resumes (time
- * only ever revokes authority), but Node's clock stops during suspension. The wall clock, which is cheap to read and
- * jumps on resume, only triggers a read of the boot clock, so setting it has no effect.
+ * only ever revokes authority), but Node's clock stops during suspension. The suspension is measured with the boot
+ * clock, which is read only when the cheaper wall clock jumps, as it does on resume. Setting the wall clock therefore
+ * has no effect on the result.
  */
 export function suspendAwareClock(sources: ClockSources): DaemonClock {
   const { monotonicMs, bootMs, wallMs } = sources;

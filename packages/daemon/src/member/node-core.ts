@@ -12,7 +12,6 @@ export interface NodeCore {
   configuration?(): RevisionedConfiguration | undefined;
   /** Returns the audit trail, oldest first. */
   audits?(): readonly AuditRecord[];
-  /** Returns the dashboard tokens. */
   pageTokens?(): readonly PageToken[];
   pageAuthority?(): PageAuthority | undefined;
   /** Returns all nodes and whether each is online. */

@@ -6,13 +6,10 @@ import type { Store, StoreOperation } from '@holdfast/ports';
  * longer than a multipath failover takes. Milliseconds.
  */
 const WRITE_TIMEOUT_MS = 90_000;
-/** The write timeout is counted in steps of this length, so a pause of the whole host counts as one at most. */
+/** The write timeout is counted in steps of this length, so a pause of the whole host adds at most one step. */
 const STEP_MS = 10_000;
 
-/**
- * Writes batches in order, and merges those that arrive while the disk is busy into one fsync (group commit). Under
- * load the cost is shared, and a lone batch is not delayed.
- */
+/** Writes batches in order. Those that arrive while the disk is busy share the next fsync (group commit). */
 export class PersistQueue {
   readonly #store: Store;
   readonly #onPersisted: (token: number) => void;
@@ -46,9 +43,9 @@ export class PersistQueue {
   }
 
   async #writeAll(): Promise<void> {
-    // Wait so that all batches of the current step share one write, and so that its frames are sent first: preparing a
-    // write takes longer, and the peers can write to their disks meanwhile. Two microtasks are needed because frames
-    // are flushed one microtask after they are queued, which happens after the batch is added.
+    // Wait so that all batches of the current step share one write, and so that the step's frames are sent first. The
+    // peers can then write to their disks while this write is being prepared. Two microtasks are needed because frames
+    // are queued after the batch is added, and are flushed one microtask later.
     await Promise.resolve();
     await Promise.resolve();
     while (this.#tokens.length > 0 && !this.#failed) {

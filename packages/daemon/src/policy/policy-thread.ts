@@ -12,14 +12,14 @@ const LARGE = 5000;
 
 /**
  * Returns the young generation size of the policy thread's heap, in MB. A computation for a large cluster allocates
- * about 50 MB, most of which survives to its end, so with less space the garbage collector copies it repeatedly.
+ * about 50 MB, most of which stays live until it finishes. With less space the garbage collector copies that data
+ * repeatedly.
  */
 export function youngGenerationMb(resources: number, members: number): number {
   return resources * members < LARGE ? 16 : 192;
 }
 
 export interface PolicyThreadOptions {
-  /** The worker's script. */
   readonly entry: URL;
   /** Timeout of a computation, after which the thread is terminated. */
   readonly timeoutMs: number;
@@ -71,8 +71,8 @@ export class PolicyThread {
   }
 
   /**
-   * Requests a forecast of the resources that could not run anywhere. It delays a computation by at most one of its
-   * steps, and is dropped if the thread exits.
+   * Requests a forecast of the resources that could not run anywhere. The forecast delays a computation by at most one
+   * forecast step, and is dropped if the thread exits.
    */
   foresee(token: number, input: ClusterInformation, lost: string | null): void {
     if (this.#worker) this.#post({ kind: 'forecast', token, ...this.#pack(input), lost });

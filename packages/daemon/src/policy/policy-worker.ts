@@ -41,7 +41,7 @@ port.on('message', (job: PolicyRequest) => {
     reply({ kind: 'plan', plan, lines: previewLines(plan) });
     return;
   }
-  // An error here kills the thread, and its replacement is sent the full state again.
+  // An error here is deliberately not caught: it kills the thread, and the replacement is sent the full state.
   const configuration = configurations.take(job.lists);
   const input = { ...job.input, configuration, status: statuses.take(job.status) };
   if (job.kind === 'forecast') {

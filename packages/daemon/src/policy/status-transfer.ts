@@ -1,8 +1,8 @@
 import type { ClusterStatus, NodeState, ResourceHistory } from '@holdfast/model';
 
 /**
- * A node's resource histories as a delta: null if it has none, `same` if they equal its last non-empty list, or else
- * for each history its index in that list or, if it is new, the history itself.
+ * A node's resource histories as a delta against the last non-empty list sent for that node. Null: the node has none.
+ * `same`: they equal that list. Otherwise each item is an index into that list, or a new history.
  */
 type SentHistories = null | 'same' | readonly (number | ResourceHistory)[];
 

@@ -4,7 +4,6 @@ import { malformed, readPeerObject } from '../member/peer-json.ts';
 import { ObjectStore } from './object-store.ts';
 
 export interface ObjectStoreChecksOptions {
-  /** This node's name. */
   readonly self: string;
   readonly clusterUuid: string;
   readonly voters: () => readonly string[];

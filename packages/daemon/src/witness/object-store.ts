@@ -20,7 +20,6 @@ interface HttpRequest {
   readonly body?: string;
 }
 
-/** Sends one HTTP request to the object store. */
 type Send = (path: string, request: HttpRequest) => Promise<Response>;
 
 /** Runs the witness protocol (rule 19) against an S3-compatible object store. */
@@ -58,7 +57,7 @@ class Session {
 
   /**
    * Sends requests concurrently. If the access key may not list the bucket, Amazon S3 responds to a GET of a missing
-   * object with 403. That is treated as "missing" only if the key can read an object that exists.
+   * object with 403. A 403 is therefore treated as "missing", but only if the key can read an object that exists.
    */
   async all(requests: readonly StoreRequest[]): Promise<StoreReply[]> {
     const results = await Promise.all(requests.map((request) => this.#one(request)));
@@ -134,7 +133,7 @@ const ATTEMPTS = 24;
 
 /**
  * Retries a request if its connection is closed, as servers close keep-alive connections even while a request is in
- * flight. If the first attempt did create the object, the retry sees that from its recorded owner.
+ * flight. If the first attempt did create the object, the owner recorded in the object reveals that after the retry.
  */
 async function withRetries(request: () => Promise<Response>): Promise<Response> {
   for (let attempt = 1; ; attempt++)
@@ -147,8 +146,8 @@ async function withRetries(request: () => Promise<Response>): Promise<Response> 
 }
 
 /**
- * Returns the server's time for re-signing if it rejected a signature for clock skew. A wrong local clock must not
- * prevent a failover, and no decision depends on it.
+ * Returns the server's time for re-signing if the server rejected a signature for clock skew. A wrong local clock must
+ * not prevent a failover, and no decision depends on this timestamp.
  */
 async function serverTimeIfSkewed(response: Response): Promise<string | undefined> {
   const atMs = Date.parse(response.headers.get('date') ?? '');
@@ -176,6 +175,6 @@ function reasonOf(error: unknown): string {
   if (!(error.cause instanceof Error)) return error.message;
   const { message, code = '', reason } = error.cause as NodeJS.ErrnoException & { readonly reason?: string };
   if (UNTRUSTED.test(code)) return 'this machine does not trust who has signed its certificate';
-  // The message is clear for a wrong name or an expired certificate, but other TLS errors quote OpenSSL source files.
+  // Use the short reason for TLS protocol errors, whose messages quote OpenSSL source files. Other messages are clear.
   return code.startsWith('ERR_SSL_') && reason ? `it speaks no TLS here (${reason})` : message;
 }

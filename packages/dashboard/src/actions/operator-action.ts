@@ -11,7 +11,6 @@ const RESOURCE_ACTIONS = {
   ready: { label: 'End maintenance', isHard: false },
 } as const;
 
-/** The actions on a node. */
 const NODE_ACTIONS = {
   standby: { label: 'Standby', isHard: false },
   online: { label: 'End standby', isHard: false },

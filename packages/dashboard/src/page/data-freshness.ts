@@ -8,8 +8,8 @@ export interface FreshnessInput {
 }
 
 /**
- * The freshness of the data. `lost`: no node responds; `minority`: the responding node has no quorum; `old`: it has had
- * no recent contact with the leader.
+ * The freshness of the data. `lost`: no node responds; `minority`: the responding node has no quorum; `old`: the
+ * responding node has had no recent contact with the leader.
  */
 export type DataFreshness = 'live' | 'old' | 'minority' | 'lost';
 

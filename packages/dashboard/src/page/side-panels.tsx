@@ -9,7 +9,6 @@ interface Panel {
   readonly content: (state: LiveState) => ComponentChildren;
 }
 
-/** The panels beside the resource table, from top to bottom. */
 const PANELS: readonly Panel[] = [
   { title: 'Last events', content: ({ stories }) => stories && <Stories stories={stories} /> },
   { title: 'Fencing', content: ({ view }) => view && <Fencing fencing={view.fencing} /> },
@@ -34,7 +33,7 @@ export function SidePanels({ state }: { readonly state: LiveState }) {
   );
 }
 
-/** Only the latest causes of a long incident are shown, because they matter most. */
+/** Maximum number of causes shown per incident. The latest are kept, because they matter most. */
 const MAX_CAUSES = 3;
 
 function Stories({ stories }: { readonly stories: readonly StoryView[] }) {

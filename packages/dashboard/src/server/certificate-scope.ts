@@ -9,7 +9,7 @@ export type CertificateScope =
   /** A domain, including its subdomains. */
   | { readonly domain: string };
 
-/** Returns the network or domain around a host, which is assumed to contain the other nodes' dashboards. */
+/** Returns the network or domain that contains a host. The other nodes' dashboards are assumed to be in it. */
 export function scopeOf(host: string): CertificateScope {
   if (isIP(host)) {
     const address = addressBytes(host);
@@ -18,7 +18,7 @@ export function scopeOf(host: string): CertificateScope {
     return { network: Buffer.from(address.map((byte, at) => byte & (mask[at] ?? 0))), mask };
   }
   const labels = host.toLowerCase().split('.');
-  // Never widen to two labels or fewer, because that may be a public suffix such as `co.uk` or `lan`.
+  // Never widen to a domain of two labels or fewer, which may be a public suffix such as `co.uk` or `lan`.
   return { domain: (labels.length > 3 ? labels.slice(1) : labels).join('.') };
 }
 

@@ -25,7 +25,7 @@ export interface ClusterFeedOptions {
 const RETRY_MS = 500;
 /** Polling interval for users who are not permitted to watch the event stream. */
 const POLL_MS = 2_000;
-/** The stream is reopened after this time, so that revoked permissions take effect. */
+/** The event stream is reopened after this time, so that revoked permissions take effect. */
 const RENEW_MS = 60_000;
 const DAY_MS = 86_400_000;
 /** Debounce delay before the history is read, because events come in bursts. */
@@ -67,7 +67,6 @@ export class ClusterFeed {
     return this.#listeners.size > 0;
   }
 
-  /** The socket of the node currently in use. */
   get socket(): string {
     return this.#options.sockets[this.#socketIndex % this.#options.sockets.length] ?? '';
   }

@@ -20,7 +20,7 @@ export function limitConnections(server: Server, timeouts = DEFAULT_TIMEOUTS): v
     keepAliveTimeout: 10_000,
     maxRequestsPerSocket: 1_000,
   });
-  // Node enforces these timeouts only after the `listening` event.
+  // Node enforces these timeouts only after `listening`, which a server that is handed its connections never emits.
   server.emit('listening');
   server.on('connection', (socket: Socket) => {
     const from = socket.remoteAddress ?? '';

@@ -7,7 +7,7 @@ import type { CommandRunner } from './command-runner.ts';
 import { SignInRateLimiter } from './sign-in-rate-limiter.ts';
 import type { StaticFile } from './static-files.ts';
 
-/** Request bodies contain only names and keys. */
+/** Size limit of a request body. It is small because bodies contain only names and keys. */
 const LIMIT_BYTES = 8 * 1024;
 
 /** Reads a short JSON body. @throws HoldfastError REQUEST_TOO_LARGE, REQUEST_INVALID */
@@ -42,12 +42,11 @@ export interface DashboardServerOptions {
 const MAX_STREAMS = 60;
 const MAX_KNOWN_KEYS = 500;
 const BACKLOG_LIMIT_BYTES = 4 * 1024 * 1024;
-/** Interval between keep-alive comments on an event stream. */
 const KEEP_ALIVE_MS = 5_000;
 
 /**
- * Serves the dashboard's files and API. Requests authenticate with a bearer key, which another site cannot make a
- * browser send, so there is no cookie to abuse for CSRF.
+ * Serves the dashboard's files and API. Requests authenticate with a bearer key and not with a cookie. Another site
+ * cannot make a browser send the key, which prevents CSRF.
  */
 export class DashboardServer {
   readonly #options: DashboardServerOptions;
@@ -176,7 +175,7 @@ export class DashboardServer {
     });
   }
 
-  /** Writes to a stream, or drops a client that reads too slowly. It reconnects and gets the latest state. */
+  /** Writes to a stream, or drops a client that reads too slowly. That client reconnects for the latest state. */
   #write(response: ServerResponse, text: string): void {
     if (response.writableLength > BACKLOG_LIMIT_BYTES) response.destroy();
     else response.write(text);
@@ -201,7 +200,7 @@ export class DashboardServer {
     response.end(request.method === 'HEAD' ? undefined : body);
   }
 
-  /** Returns false for a cross-origin browser request. Other clients send no origin and are not open to CSRF. */
+  /** Returns false for a cross-origin browser request. Non-browser clients send no origin and pose no CSRF risk. */
   #isSameOrigin({ headers }: IncomingMessage): boolean {
     const { origin } = headers;
     if (origin === undefined) return ['same-origin', undefined].includes(headers['sec-fetch-site'] as never);

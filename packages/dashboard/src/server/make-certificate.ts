@@ -16,7 +16,7 @@ export interface ServerCertificate {
 }
 
 export interface CertificateOptions {
-  /** Host names and IP addresses, primary first. A CA may sign for the networks and domains around them. */
+  /** Host names and IP addresses, primary first. A CA may sign for the networks and domains that contain them. */
   readonly names: readonly string[];
   /** The CA that signs the certificate. @default self-signed */
   readonly issuer?: ServerCertificate;

@@ -29,7 +29,6 @@ interface Settings {
 const EXIT_DELAY_MS = 500;
 const IDLE_MS = 120_000;
 const PEER_REFRESH_MS = 30_000;
-/** Interval between checks for a renewed certificate. */
 const RENEWAL_CHECK_MS = 30_000;
 const MAX_FEEDS = 60;
 

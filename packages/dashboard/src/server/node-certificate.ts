@@ -7,9 +7,8 @@ import { mayServe } from './certificate-scope.ts';
 import { makeCertificate, type ServerCertificate } from './make-certificate.ts';
 
 const DAY_MS = 86_400_000;
-/** Browsers reject certificates with a longer validity period. */
+/** Validity period of a node's certificate. Browsers reject much longer ones. */
 const VALID_DAYS = 390;
-/** A certificate is renewed this many days before it expires. */
 const RENEW_BEFORE_DAYS = 30;
 const AUTHORITY_DAYS = 3650;
 /** File beside the node's certificate that holds the CA certificate for browsers, without its key. */
@@ -29,8 +28,8 @@ export interface NodeCertificateOptions {
 
 /**
  * Returns this node's dashboard certificate from its root-only file, or issues a new one. A new certificate is signed
- * by the cluster's CA if that covers the name, and is self-signed otherwise. The certificate is reissued when the CA
- * changes.
+ * by the cluster's CA if the CA may sign for the name, and is self-signed otherwise. The certificate is reissued when
+ * the CA changes.
  */
 export async function nodeCertificate(
   client: Pick<ControlClient, 'pageAuthority'>,
@@ -41,7 +40,7 @@ export async function nodeCertificate(
   const found = readSavedCertificate(path);
   const saved = found && isUsable(found, name) ? found : undefined;
   const known = readText(authorityPath);
-  // Keep a certificate from a version without a CA, because browsers may have been set up to trust it.
+  // Keep a certificate issued by a Holdfast version that had no CA, because browsers may already trust it.
   if (saved && known === undefined) return saved;
   const proposed = newAuthority([name, ...(await others())]);
   const authority = await client.pageAuthority(proposed, { timeoutMs: AUTHORITY_MS }).catch((error) => error);
@@ -50,7 +49,7 @@ export async function nodeCertificate(
   if (stays) return stays;
   if (!hasAuthority && present) return present;
   const made = newCertificate(name, hasAuthority ? authority : undefined);
-  // Without a leader the certificate is not saved, so the next one gets signed. An older daemon signs none.
+  // Save the certificate unless a CA may sign a later one, as when there is no leader. An older daemon has no CA.
   if (hasAuthority || authority.code === 'REQUEST_INVALID') saveCertificate(path, made);
   if (hasAuthority) writeFileSync(authorityPath, authority.certificate);
   return made;

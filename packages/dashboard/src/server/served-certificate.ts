@@ -27,7 +27,7 @@ export class ServedCertificate {
     return this.#current;
   }
 
-  /** Serves the latest certificate to new connections. A mismatched pair, perhaps half copied, is retried later. */
+  /** Serves the latest certificate to new connections. A key that does not match it yet is retried later. */
   async renew(server: Pick<Server, 'setSecureContext'>): Promise<void> {
     try {
       const next = await this.#options.read(this.#current);

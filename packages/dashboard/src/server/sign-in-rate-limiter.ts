@@ -1,6 +1,6 @@
 /** Number of failed attempts that an address may make without delay, to allow for typos. */
 const FAILURE_BURST = 5;
-/** Time after which one more attempt is allowed. */
+/** Time after which an address is allowed one more failed attempt. */
 const REFILL_MS = 20_000;
 const MAX_ADDRESSES = 1_000;
 

@@ -8,7 +8,7 @@ export interface ClusterView {
   readonly answeredBy: string;
   readonly leader: string | null;
   readonly quorate: boolean;
-  /** Milliseconds since that node's last contact with the leader; null if there has been none. */
+  /** Milliseconds since `answeredBy` last had contact with the leader; null if it never has. */
   readonly ageMs: number | null;
   readonly level: ProblemLevel | 'well';
   /** A one-sentence summary of the cluster's health and redundancy. */
@@ -24,7 +24,7 @@ export interface ClusterView {
 export interface ProblemView {
   readonly level: ProblemLevel;
   readonly text: string;
-  /** Epoch milliseconds. */
+  /** When the problem began, in epoch milliseconds. */
   readonly sinceMs?: number;
   readonly atMs?: number;
   readonly cause?: string;

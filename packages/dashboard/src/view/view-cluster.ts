@@ -100,7 +100,7 @@ function viewResource(
   problems: readonly Problem[],
 ): ResourceView {
   const { id, parents, agent, disabled, maintenance = false, reason } = resource;
-  // Without quorum a node knows only its own resources, and the others may be running elsewhere.
+  // Without quorum a node knows only its own resources. Any other resource may be running elsewhere.
   const isKnown = quorate || resource.nodes.length > 0;
   const [state, level] = isKnown ? stateOf(resource, problems) : (['not here', 'note'] as const);
   return {

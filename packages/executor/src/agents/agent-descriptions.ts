@@ -30,7 +30,7 @@ interface CacheEntry {
   readonly answer: Promise<InstalledAgent>;
 }
 
-/** About ten times what Debian's slowest agents need. Callers can continue without the metadata. */
+/** Metadata timeout: about ten times what Debian's slowest agents need. Callers can continue without metadata. */
 const TIMEOUT_MS = 5_000;
 const MAX_OUTPUT_BYTES = 1024 * 1024;
 /** Maximum number of concurrent metadata calls. A configuration may use a hundred agents. */
@@ -161,10 +161,7 @@ const OPTIONAL_ACTIONS = new Set([
 ]);
 const LIBRARY_READ = /^\s*\.\s+\S*\/([\w.-]+)\s*$/gm;
 
-/**
- * Scans a shell agent and the libraries it sources for parameter and action names, because many agents support some
- * that their metadata omits.
- */
+/** Scans a shell agent and its libraries for parameter and action names, as metadata often omits some. */
 function scanUsedNames(file: string, ocfRoot: string): string[] {
   const found = new Set<string>();
   const texts = [readProgram(file)];

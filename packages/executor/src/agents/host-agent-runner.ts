@@ -151,7 +151,8 @@ export class HostAgentRunner implements AgentRunner {
       { file, args, env, timeoutMs: run.timeoutMs, ...limits, maxOutputBytes, ...reuse },
       (report) => {
         if (report.cutShort && entry.mayRetry) {
-          // The lost run shows nothing about the service, and a failure would cause a restart or, for a stop, fencing.
+          // Retry: a run lost with the spawner shows nothing about the service, and a failure would cause a restart or
+          // fencing.
           entry.mayRetry = false;
           this.#launch(entry);
           return;
@@ -164,7 +165,7 @@ export class HostAgentRunner implements AgentRunner {
     );
   }
 
-  /** Hosts only recurring monitors: they are safe to retry, and frequent enough to justify a process. */
+  /** Whether to use a long-lived process. Only recurring monitors are safe to retry and frequent enough for one. */
   #isHosted(run: AgentRun): boolean {
     if (run.operation !== 'monitor' || run.intervalMs === 0 || run.attributes.trace_ra !== undefined)
       return false;

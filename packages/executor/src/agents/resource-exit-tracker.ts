@@ -13,7 +13,7 @@ export interface ResourceExitTrackerOptions {
 
 /** Operations after which the service is no longer expected to run on this node. */
 const STOPPING_OPERATIONS: ReadonlySet<string> = new Set(['stop', 'migrate_to']);
-/** Milliseconds for which an observed exit can replace a monitor. Short, since a manual start may follow. */
+/** Milliseconds for which an observed exit can stand in for a monitor. Short, since a manual start may follow. */
 const FRESH_MS = 1000;
 
 /**
@@ -74,7 +74,7 @@ export class ResourceExitTracker {
     const { metadata, spawner } = this.#options;
     this.#following.set(run.resource, run);
     const described = await metadata.read(run);
-    // A newer operation has started in the meantime and may have stopped the service.
+    // Do not set up the watch if a newer operation has started in the meantime, as it may have stopped the service.
     if (this.#following.get(run.resource) !== run) return;
     this.#following.delete(run.resource);
     if (described === undefined) return;

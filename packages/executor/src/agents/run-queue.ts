@@ -56,13 +56,11 @@ export class RunQueue<Run extends QueuedRun> {
     this.#running -= 1;
   }
 
-  /** Removes a waiting run from the queue. */
   remove(matches: (run: Run) => boolean): Run | undefined {
     const index = this.#waiting.findIndex(matches);
     return index < 0 ? undefined : this.#waiting.splice(index, 1)[0];
   }
 
-  /** Empties the queue. */
   drain(): Run[] {
     const rest = this.#waiting;
     this.#waiting = [];

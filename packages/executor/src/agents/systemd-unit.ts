@@ -16,9 +16,10 @@ const DROP_IN = '50-holdfast.conf';
 const NO_SUCH_UNIT = 5;
 
 /**
- * Script that starts a unit with a drop-in that puts it under cluster control. systemd then does not restart it, so the
- * cluster sees failures, and at shutdown stops it only after our daemon has moved it away. The unit starts even if the
- * drop-in cannot be written. $1 systemctl, $2 unit, $3 directory, $4 drop-in name, $5 drop-in content.
+ * Script that starts a unit with a drop-in that puts it under cluster control. With the drop-in, systemd does not
+ * restart the unit, so the cluster sees failures. At shutdown, systemd stops the unit only after holdfastd has moved
+ * the resource away. The unit starts even if the drop-in cannot be written. $1 systemctl, $2 unit, $3 directory, $4
+ * drop-in name, $5 drop-in content.
  */
 const START = `
 if [ -d "$3" ] && mkdir -p "$3/$2.d" && printf %s "$5" > "$3/$2.d/$4"; then "$1" daemon-reload; fi 2>/dev/null
@@ -76,7 +77,7 @@ function stateCode(code: number, output: string): number {
   if (code !== 0) return OCF.error;
   const load = /^LoadState=(.*)$/m.exec(output)?.[1];
   const active = /^ActiveState=(.*)$/m.exec(output)?.[1];
-  // A crash-looping unit is "activating" between restarts. Report it as failed, since it will start again.
+  // A crash-looping unit is "activating" between restarts. Report it as failed, not stopped, since it will start again.
   if (/^SubState=auto-restart/m.test(output)) return OCF.error;
   switch (active) {
     case 'active':

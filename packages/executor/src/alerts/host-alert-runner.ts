@@ -8,10 +8,7 @@ const MAX_OUTPUT_BYTES = 16 * 1024;
 /** Maximum length of agent output included in an error message. */
 const MAX_REASON_CHARS = 300;
 
-/**
- * Wrapper script that sets CRM_alert_timestamp by formatting the event time with the system's `date`. If the result is
- * empty, the variable stays unset, as in Pacemaker.
- */
+/** Wrapper that sets CRM_alert_timestamp using `date`. As in Pacemaker, an empty result leaves it unset. */
 const WITH_TIMESTAMP = `stamp=$(date -d "@$CRM_alert_timestamp_epoch.$CRM_alert_timestamp_usec" "+$1" 2> /dev/null)
 [ -z "$stamp" ] || export CRM_alert_timestamp="$stamp"
 shift

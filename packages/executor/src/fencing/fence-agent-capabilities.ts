@@ -11,10 +11,7 @@ export interface FenceAgentCapabilities {
 /** For this agent, `nodename` means the hypervisor that hosts the target, not the target itself. */
 const HOSTS_BY_NODENAME = 'fence_pve';
 
-/**
- * Derives the target parameters as Pacemaker's pcmk_host_argument default does: `port`, else `plug`, plus `nodename` if
- * the agent accepts it.
- */
+/** Derives the target parameters as Pacemaker does: `port`, else `plug`, plus `nodename` if it is accepted. */
 export function capabilitiesOf({ name: agent, parameters, actions }: AgentMetadata): FenceAgentCapabilities {
   const names = new Set(parameters.map(({ name }) => name));
   const main = names.has('port') ? ['port'] : names.has('plug') ? ['plug'] : [];

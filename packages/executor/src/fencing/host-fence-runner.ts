@@ -38,7 +38,6 @@ const OUTPUT_MAX_BYTES = 256 * 1024;
 /** Timeout for fetching an agent's metadata. The action's remaining time also limits it. */
 const METADATA_TIMEOUT_MS = 10_000;
 
-/** Arguments and stdin of one call to a fence agent. */
 interface AgentCall {
   readonly args: readonly string[];
   readonly input: string;
@@ -114,7 +113,6 @@ export class HostFenceRunner implements FenceRunner {
     return directories.map((directory) => join(directory, agent)).find(isExecutable);
   }
 
-  /** Fetches the agent's metadata to find its target parameters and actions, then runs the action. */
   #loadMetadataAndRun(entry: Entry, file: string): void {
     const timeoutMs = () => Math.min(METADATA_TIMEOUT_MS, remainingMs(entry));
     entry.spawnId = this.#fetchMetadata(file, timeoutMs(), METADATA_BY_ARGUMENT, (first) => {
@@ -280,7 +278,7 @@ function targetProblem({ targetCheck, target = '' }: FenceRun, report: SpawnRepo
 
 function resultOf(report: SpawnReport): Omit<FenceResult, 'runId' | 'execTimeMs'> {
   const clean = report.code !== undefined && !report.timedOut && !report.cancelled;
-  // On success keep warnings out of the list or metadata. On failure all output may be useful.
+  // On success omit stderr, to keep warnings out of the list or metadata. On failure all output may be useful.
   const texts = clean && report.code === 0 ? [report.stdout] : [report.stdout, report.stderr];
   const output = texts.filter((text) => text !== '').join('\n');
   return {

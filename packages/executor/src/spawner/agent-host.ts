@@ -13,7 +13,7 @@ export class AgentHost {
   /** The process; undefined if it could not be spawned. */
   readonly #child: ChildProcess | undefined;
   readonly #waiting = new Map<number, (response: HostedResponse | undefined) => void>();
-  /** Marks of abandoned requests. Processes that they started are killed together with this process. */
+  /** Operation marks of abandoned requests. Processes with these marks are killed together with this process. */
   readonly #abandoned: string[] = [];
   readonly #idle: NodeJS.Timeout;
   #state: 'starting' | 'open' | 'retired' | 'ended' = 'starting';

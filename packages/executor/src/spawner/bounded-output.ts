@@ -1,10 +1,7 @@
 const REASON_PREFIX = 'ocf-exit-reason:';
 const REASON_MAX_LENGTH = 1024;
 
-/**
- * Keeps the head and tail of a program's output within a size limit. Remembers the last exit reason even if it was in
- * the dropped middle part.
- */
+/** Keeps the head and tail of a program's output within a size limit, and always its last exit reason. */
 export class BoundedOutput {
   readonly #limitBytes: number;
   readonly #head: Buffer[] = [];

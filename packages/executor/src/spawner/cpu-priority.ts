@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { getPriority, setPriority } from 'node:os';
 
-/** Nice levels gained. A busy service thread then gets about a ninth of the daemon's CPU share. */
+/** Nice levels by which the daemon is raised. A busy service thread then gets about a ninth of its CPU share. */
 const NICE_BOOST = 10;
 const LOWEST_NICE = -20;
 /** Environment variable that passes the daemon's original nice value to its threads and children. */
@@ -26,9 +26,9 @@ export function raisePriority(): void {
 }
 
 /**
- * Returns true for a session leader. Without cgroups, the kernel divides CPU time among sessions (autogroups) first,
- * and nice values apply only within one. The daemon's children have their own sessions. A shared session, such as a
- * terminal's, must not be changed.
+ * Returns whether this process is a session leader, and so may raise its session's priority. Without cgroups, the
+ * kernel divides CPU time among sessions (autogroups) first, and nice values apply only within one. The daemon's
+ * children have their own sessions, but a shared session, such as a terminal's, must not be changed.
  */
 function leadsSession(): boolean {
   const fields = readFileSync('/proc/self/stat', 'utf8')

@@ -47,7 +47,7 @@ interface Host {
 export class HostedAgents {
   readonly #options: HostedAgentsOptions;
   readonly #hosts = new Map<string, Host>();
-  /** Resources whose last monitor was slow or had no result. They use separate processes until it is fast. */
+  /** Resources whose last monitor was slow or had no result. They use separate processes until a monitor is fast. */
   readonly #slowResources = new Set<string>();
   /** Monitors per minute of each agent, as of its latest monitor. */
   readonly #rates = new Map<string, { readonly perMinute: number; readonly atMs: number }>();

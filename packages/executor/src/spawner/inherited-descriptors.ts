@@ -7,9 +7,9 @@ const NODES_OWN = /^(anon_inode|pipe):/;
 
 /**
  * Closes all inherited file descriptors except stdin, stdout and stderr. LevelDB opens its files without close-on-exec,
- * so a writable descriptor of the cluster's store would otherwise leak to services of any user, as would those of a
- * parent shell. Must be called before anything is opened or spawned. Returns the /proc link targets of the closed
- * descriptors.
+ * so a writable descriptor of the cluster's store would otherwise leak to services of any user. So would the
+ * descriptors of a parent shell. Must be called before anything is opened or spawned. Returns the /proc link targets of
+ * the closed descriptors.
  */
 export function closeInheritedDescriptors(processDirectory = '/proc/self'): string[] {
   const open = listDescriptors(processDirectory);

@@ -6,8 +6,8 @@ import { prestartMark } from './spawn-protocol.ts';
 
 /**
  * On-disk records of in-flight operations: one file per operation mark, containing the pid. If a spawner is killed
- * together with its daemon, the next one uses them to find the orphans. Otherwise an orphaned start could complete
- * after the new daemon's probe, when the service already runs on another node.
+ * together with its daemon, the next spawner uses the records to find the orphans. Otherwise an orphaned start could
+ * complete after the new daemon's probe, when the service already runs on another node.
  *
  * Disk errors are logged but not fatal: no agent can run without the spawner, and a restart would hit the same disk.
  * The daemon exits when its own store fails.
@@ -15,7 +15,6 @@ import { prestartMark } from './spawn-protocol.ts';
 export class OperationJournal {
   readonly #directory: string;
 
-  /** Creates the directory if it is missing. */
   constructor(directory: string) {
     this.#directory = directory;
     tryOrWarn('no operation can be noted', () => mkdirSync(directory, { recursive: true, mode: 0o750 }));
@@ -62,7 +61,6 @@ export class OperationJournal {
   }
 }
 
-/** Runs a file operation. On error, logs a warning and returns undefined. */
 function tryOrWarn<T>(consequence: string, act: () => T): T | undefined {
   try {
     return act();

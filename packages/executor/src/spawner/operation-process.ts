@@ -59,19 +59,18 @@ export class OperationProcess {
     this.#child = options.prestarted ?? this.#spawn(options.baseEnvironment);
     if (this.#child?.pid === undefined) return;
     this.#scope = { groupId: this.#child.pid, mark, known: new Map() };
-    // Record the pid before a prestarted process gets its action, since it cannot be found by the mark.
+    // Record the pid before a prestarted process gets its action, since that process lacks the operation's mark.
     options.onStarted?.(this.#child.pid);
     this.#supervise(this.#child, options.prestarted ? actionInput(options.request) : input);
   }
 
-  /** Terminates the program before it completes. */
   cancel(): void {
     if (this.#phase !== 'running' || this.#exit !== undefined) return;
     this.#cancelled = true;
     this.#terminate();
   }
 
-  /** Used when the daemon is gone. Signals only the process group, since other processes may be services. */
+  /** Signals only the process group, as other processes may be services. Used when the daemon is gone. */
   abandon(signal: NodeJS.Signals): void {
     if (this.#scope !== undefined) this.#control.signalGroup(this.#scope.groupId, signal);
   }
@@ -134,7 +133,7 @@ export class OperationProcess {
       this.#finish();
       return;
     }
-    // A process that outlives the program is holding its output open.
+    // A process that outlives the program is holding the output open, so wait only briefly for more.
     this.#timer = setTimeout(() => this.#finish(), DRAIN_MS);
   }
 

@@ -43,7 +43,6 @@ class PidfdExitWatcher implements ExitWatcher {
   readonly #wait: ReturnType<CLibrary['func']>;
   readonly #epoll: number;
   readonly #events = Buffer.alloc(MAX_EVENTS * EVENT_BYTES);
-  /** Exit callbacks by pidfd. */
   readonly #waiting = new Map<number, () => void>();
 
   constructor(library: CLibrary) {

@@ -34,7 +34,7 @@ export class PrestartedAgents {
   /** Takes an idle process of the request's agent from the pool. Returns undefined if none is ready. */
   take({ file, mark }: SpawnRequest): ChildProcess | undefined {
     const version = fileVersion(file);
-    // An upgraded agent must not run its old code.
+    // Discard the pool if the agent was upgraded, since its processes have loaded the old code.
     if (this.#pools.get(file)?.version !== version) this.#close(file);
     const pool = this.#pools.get(file) ?? this.#open(file, version, prestartMark(mark));
     pool.refill.refresh();

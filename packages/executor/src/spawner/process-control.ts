@@ -8,8 +8,8 @@ export interface OperationScope {
   readonly groupId: number;
   readonly mark: string;
   /**
-   * Start times of the processes already found in scope, by pid. A process cannot be identified again once its parent
-   * has exited or while it is in uninterruptible sleep.
+   * Start times of the processes already found in scope, by pid. They are remembered because a process cannot be
+   * identified again once its parent has exited or while it is in uninterruptible sleep.
    */
   readonly known: Map<number, string>;
 }
@@ -53,8 +53,8 @@ export function killMarked(marks: readonly string[]): number {
 }
 
 /**
- * Finds the processes in scope. An operation starts in its own session, so it created every session that one of its
- * processes is in, and all processes of those sessions are included.
+ * Finds the processes in scope. An operation starts in its own session, so any session that contains one of its
+ * processes was created by the operation. All processes of those sessions are therefore included.
  */
 function membersAmong(all: readonly ProcessEntry[], scope: OperationScope): ProcessEntry[] {
   const members = new Map<number, ProcessEntry>();

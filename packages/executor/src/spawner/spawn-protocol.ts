@@ -84,7 +84,7 @@ export interface ProcessExit {
 /** Environment variable that identifies the operation a process belongs to. Descendants inherit it. */
 export const OPERATION_MARK = 'HOLDFAST_OPERATION';
 
-/** Returns the mark for children of a hosted run. It differs because a retry may run concurrently. */
+/** Returns the mark for children of a hosted run. It differs from `mark` because a retry may run concurrently. */
 export function hostedMark(mark: string): string {
   return `${mark}-hosted`;
 }
@@ -96,7 +96,7 @@ export function hostMark(mark: string): string {
 
 /**
  * Returns the mark of the prestarted processes, given any operation mark of the same daemon. /proc shows only the
- * initial environment, so only the children of such a process have the operation's mark.
+ * initial environment, so a prestarted process keeps this mark, and only its children have the operation's mark.
  */
 export function prestartMark(mark: string): string {
   return mark.replace(/-\d+$/, '-prestarted');

@@ -31,7 +31,6 @@ export interface SpawnerClientOptions {
 
 interface InFlight {
   readonly request: SpawnRequest;
-  /** The serialized request. */
   readonly line: string;
   readonly onDone: (report: SpawnReport) => void;
   /** Deadline for the spawner's report. If it passes, the spawner is considered hung. */
@@ -55,8 +54,8 @@ const RESTART_DELAY_MS = 500;
 const STOP_WAIT_MS = 4000;
 
 /**
- * The daemon's client of the spawner process. Starts it, restarts it if it dies or hangs, and gives every run exactly
- * one report. Runs in flight when it dies are killed by their mark and reported as `cutShort`.
+ * The daemon's client of the spawner process. Starts the spawner, restarts it if it dies or hangs, and gives every run
+ * exactly one report. Runs in flight when the spawner dies are killed by their mark and reported as `cutShort`.
  */
 export class SpawnerClient {
   readonly #options: SpawnerClientOptions;
@@ -76,7 +75,6 @@ export class SpawnerClient {
   readonly #waiting = new Map<number, InFlight>();
   /** Watched pid files, by resource. */
   readonly #watched = new Map<string, string>();
-  /** Called when a watched process exits. */
   onProcessEnded: ((ended: ProcessExit) => void) | undefined;
   /** Runs of a dead spawner, kept until the new spawner has killed their processes. */
   #orphans: InFlight[] = [];
@@ -85,12 +83,10 @@ export class SpawnerClient {
     this.#options = options;
   }
 
-  /** Process id of the spawner while it runs. */
   get pid(): number | undefined {
     return this.#child?.pid;
   }
 
-  /** Environment of every program, to which each run adds its own variables. */
   get baseEnvironment(): Readonly<Record<string, string>> {
     return this.#options.baseEnvironment;
   }
@@ -207,7 +203,7 @@ export class SpawnerClient {
       this.#launch();
       return;
     }
-    // The spawner is crash-looping, so it may never be able to kill its predecessor's operations.
+    // The spawner is crash-looping and may never kill its predecessor's operations, so report them as unknown.
     this.#reportLost(this.#orphans, 'the process that runs agents cannot be kept running', true);
     this.#orphans = [];
     this.#restartTimer = setTimeout(() => this.#launch(), RESTART_DELAY_MS);
@@ -295,7 +291,6 @@ function lostReport(id: number, reason: string, unknown: boolean): SpawnReport {
   return { ...ending(id), error: 'SPAWNER_LOST', exitReason: reason, ...(unknown ? { unknown: true } : {}) };
 }
 
-/** Builds an empty report for a run that produced no result. */
 function ending(id: number): SpawnReport {
   return { type: 'done', id, execTimeMs: 0, stdout: '', stderr: '' };
 }

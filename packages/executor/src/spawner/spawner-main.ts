@@ -1,7 +1,7 @@
 /**
  * The spawner: a small process that runs programs for the daemon, so that the much larger daemon never blocks in fork.
- * It enforces timeouts itself, even while the daemon is busy or stopped. When stdin closes, the daemon is gone: it
- * kills the operations in flight, leaves started services running, and exits.
+ * It enforces timeouts itself, even while the daemon is busy or stopped. When stdin closes, the daemon is gone, so the
+ * spawner kills the operations in flight, leaves started services running, and exits.
  */
 import { dirname } from 'node:path';
 import { BACKGROUND_EXIT } from '@holdfast/model';
@@ -106,7 +106,7 @@ function fork(request: SpawnRequest, onDone: (report: SpawnReport) => void): Run
   });
 }
 
-/** Runs a notify. The agent's launcher discards most of them and defers the others to the background. */
+/** Runs a notify. The agent's launcher discards most notifications and defers the others to the background. */
 function notify(request: SpawnRequest, onDone: (report: SpawnReport) => void): RunningOperation {
   const env = { ...request.env, [BACKGROUND_EXIT.variable]: String(BACKGROUND_EXIT.code) };
   return fork({ ...request, env, prestarted: false }, (report) => {

@@ -80,7 +80,7 @@ export class LinuxWatchdog implements Watchdog {
       this.#log('info', 'watchdog-disarmed', 'the watchdog was disarmed');
       return;
     }
-    // Closing this device would reset the host.
+    // Closing a `nowayout` device would reset the host, so keep petting it instead.
     this.pet();
     this.#feeder = setInterval(() => this.pet(), this.#unstoppableMs / 8).unref();
     this.#log(

@@ -5,7 +5,7 @@ export interface AgentParameter {
   readonly type: string;
   readonly default?: string;
   readonly required: boolean;
-  /** The combined values of a group's parameters must be unique per resource. OCF 1.0's `unique` is a group of one. */
+  /** No two resources may have equal values for all parameters of this group. OCF 1.0's `unique` is a group of one. */
   readonly uniqueGroup?: string;
   /** Whether a change needs only `reload-agent` instead of a restart. */
   readonly reloadable: boolean;

@@ -26,7 +26,6 @@ import { type Named, suggestName } from './suggest-name.ts';
 type Agent = Primitive | Template;
 type ReportProblem = (level: Finding['level'], problem: string) => void;
 
-/** One configured parameter. */
 interface ConfiguredParameter {
   readonly name: string;
   readonly value: string | undefined;
@@ -89,7 +88,7 @@ function checkHoldfastAgent(
 ): void {
   // An empty value counts as unset.
   const values = new Map(given.flatMap(({ name, value }) => (value ? [[name, value] as const] : [])));
-  // With rules a parameter can have several values, and the effective combination depends on the node.
+  // Skip parameters that have several values (through rules), because the effective one depends on the node.
   const names = new Set(given.map(({ name }) => name));
   const isPlain = names.size === given.length && !names.has(ANY_NAME);
   if (!agent.startsWith('ocf:holdfast:') || !isPlain) return;
@@ -98,7 +97,7 @@ function checkHoldfastAgent(
   if (problem !== undefined) report('error', problem);
 }
 
-/** Warns if a pool member names an unknown pool, such as the pool's clone. It would silently receive no traffic. */
+/** Warns if a pool member names something that is not a pool, such as the pool's clone. It would get no traffic. */
 function checkPoolName(
   given: readonly ConfiguredParameter[],
   { resources, templates }: Configuration,
@@ -136,7 +135,6 @@ function lacksPromotion(known: KnownAgent | undefined): boolean {
   );
 }
 
-/** Returns the parameters that a primitive inherits from its group or clone. */
 function outerParams(resource: Resource): readonly AttributeBlock[] {
   if (resource.kind === 'primitive') return [];
   return resource.kind === 'clone' ? [...resource.params, ...outerParams(resource.child)] : resource.params;
@@ -242,8 +240,8 @@ const OTHER_ACTIONS = ['reload', 'reload-agent', 'restart', 'status', 'validate-
 const ALWAYS = new Set(['start', 'stop', 'monitor']);
 
 /**
- * Reports operations that the agent lacks. A recurring one would run anyway, so it is an error; a standard
- * non-recurring one only sets an unused timeout, so it is a warning.
+ * Reports configured operations that the agent does not implement. A recurring one is an error, because the cluster
+ * would still run it. A standard non-recurring one is a warning, because it only sets an unused timeout.
  */
 function checkActions({ operations }: Agent, agent: Agent, known: KnownAgent, report: ReportProblem): void {
   if (agent.class === 'stonith') return;

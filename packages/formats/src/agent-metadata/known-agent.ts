@@ -41,7 +41,7 @@ export function parameterProblem(parameter: AgentParameter, value: string): stri
   const { options, shortText, longText } = parameter;
   const text = value.trim();
   const problem = typeProblem(parameter.type, text, options);
-  // Some valid values appear only in the description, such as `safe` for the boolean `force_unmount`.
+  // Accept any value that the description mentions, such as `safe` for the boolean `force_unmount`.
   const described = `${shortText} ${longText}`.split(/[^\w./:-]+/);
   return problem === undefined || described.includes(text) ? undefined : problem;
 }
@@ -51,7 +51,7 @@ function typeProblem(type: string, text: string, options: readonly string[]): st
     case 'boolean':
       return parseBoolean(text) === undefined ? 'is not a boolean (true or false)' : undefined;
     case 'integer':
-      // Agents accept lists, ranges and units for parameters declared as integer: `80,443`, `10s`.
+      // Check only the first digit, because agents accept lists, ranges and units as integers: `80,443`, `10s`.
       return /^[+-]?\d/.test(text) ? undefined : 'is not a number';
     case 'second':
     case 'time':

@@ -126,7 +126,7 @@ function elements(root: XmlElement, container: string, name: string): XmlElement
     .flatMap((each) => each.children.filter((inner) => inner.name === name));
 }
 
-/** Returns the English description, or else the first one. Its line breaks are not significant. */
+/** Returns the English description, or else the first one. */
 function text(element: XmlElement, name: string): string {
   const all = element.children.filter((each) => each.name === name);
   const chosen = all.find((each) => /^en/i.test(each.attributes.lang ?? 'en')) ?? all[0];

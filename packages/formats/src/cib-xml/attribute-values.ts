@@ -1,6 +1,5 @@
 import type { XmlElement } from './xml-element.ts';
 
-/** The syntax that an attribute value must have, and its description for error messages. */
 interface ValueRule {
   readonly pattern: RegExp;
   readonly expected: string;
@@ -16,7 +15,7 @@ const CONTAINER = {
   'promoted-max': INTEGER,
 };
 
-/** Rules for attributes of any element. The parser itself accepts more score spellings than this. */
+/** Syntax rules for attributes of any element. `parseCib` itself accepts more spellings of scores. */
 const EVERYWHERE: Readonly<Record<string, ValueRule>> = {
   score: { pattern: /^\s*[+-]?(\d+|INFINITY)\s*$/, expected: 'a whole number, INFINITY or -INFINITY' },
   'boolean-op': { pattern: /^(and|or)$/, expected: '"and" or "or"' },

@@ -3,7 +3,6 @@ import { checkValues } from './attribute-values.ts';
 import { SCHEMA } from './schema-table.ts';
 import type { XmlElement } from './xml-element.ts';
 
-/** Callback that reports a problem with an element. */
 type Report = (element: XmlElement, problem: string) => void;
 
 /** Elements whose `id` is a reference or free text rather than an XML ID. */

@@ -14,10 +14,7 @@ import { formatBlocks } from './format-rules.ts';
 import { formatStatus } from './format-status.ts';
 import { formatXml, type XmlOutput, xml } from './format-xml.ts';
 
-/**
- * Serializes a whole CIB so that `parseCib` returns an equal value. Uses the newest schema, or pacemaker-3.10 if a
- * constraint has a `lifetime`.
- */
+/** Serializes a CIB losslessly, in the newest schema, or in pacemaker-3.10 if a constraint has a `lifetime`. */
 export function formatCib(information: ClusterInformation): string {
   const { header, configuration, status } = information;
   const lifetime = configuration.constraints.some(

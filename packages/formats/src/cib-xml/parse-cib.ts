@@ -14,8 +14,8 @@ export interface ParseCibOptions {
   /** Name of the input for error positions, such as a file name. */
   readonly source?: string;
   /**
-   * Whether to keep several rules in one location constraint, for a document that is written back in an older schema.
-   * @default each rule becomes a separate constraint, as the newest schema requires
+   * Whether a location constraint keeps several rules, for writing the document back in an older schema. By default
+   * each rule becomes a separate constraint, as the newest schema requires.
    */
   readonly keepsRules?: boolean;
   /** Called for each item that the parser does not recognize and ignores. */

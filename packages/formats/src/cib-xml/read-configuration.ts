@@ -78,7 +78,6 @@ function readTag(context: ReadContext, element: XmlElement): Tag {
   return { id: required(context, element, 'id'), members };
 }
 
-/** Copies an element verbatim. */
 function readRaw(element: XmlElement): RawElement {
   return {
     name: element.name,

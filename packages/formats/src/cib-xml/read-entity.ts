@@ -52,7 +52,7 @@ export function readEntities(
     section === undefined ? element : makeElement(section, {}, [element]),
   ]);
   const root = makeElement('cib', { 'validate-with': 'pacemaker-3.9' }, [configuration]);
-  // Minor mistakes that the upgrade drops, such as a duplicate pair, do not justify rejecting the input.
+  // Ignore the upgrade's warnings: a minor mistake, such as a duplicate pair, should not reject the input.
   if (options.upgrade !== false) upgradeCib({ warn: () => undefined }, root);
   return entitiesOf(readConfiguration(context, configuration));
 }

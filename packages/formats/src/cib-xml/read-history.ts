@@ -40,7 +40,7 @@ export class HistoryReader implements XmlEvents {
   readonly #resources = new FieldMapCache(RESOURCE);
   readonly #operations = new FieldMapCache(OPERATION_FIELDS);
   #histories: ResourceHistory[] = [];
-  /** The history at hand and its records so far. */
+  /** The history being parsed and its records so far. */
   #history: Writable<ResourceHistory> | undefined;
   readonly #records: OperationRecord[] = [];
   /** Number of entries of `#records` in use. The array is reused to avoid an allocation per history. */

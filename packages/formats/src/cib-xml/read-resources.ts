@@ -44,8 +44,8 @@ export function readResources(
 }
 
 /**
- * Limits the number of primitives, because each costs every node several hundred times the time and memory of its XML.
- * @throws HoldfastError XML_LIMIT
+ * Limits the number of primitives, because each costs every node several hundred times as much time and memory as its
+ * XML does. @throws HoldfastError XML_LIMIT
  */
 function boundPrimitives(context: ReadContext, element: XmlElement, seen: { count: number }): void {
   for (const child of element.children) {

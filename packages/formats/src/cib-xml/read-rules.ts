@@ -12,10 +12,9 @@ export function readBlocks(
   return blocks.length === 0 ? NO_BLOCKS : blocks.map((block) => readBlock(context, block));
 }
 
-/** A shared empty list. Most operations have no blocks, and most resources have only one. */
+/** A shared empty list that saves allocations: most operations have no blocks, and most resources only one. */
 export const NO_BLOCKS: readonly AttributeBlock[] = Object.freeze([]);
 
-/** Reads an attribute block: `instance_attributes`, `meta_attributes`, `utilization`, `cluster_property_set`. */
 function readBlock(context: ReadContext, element: XmlElement): AttributeBlock {
   const rules: Rule[] = [];
   const pairs: NameValue[] = [];

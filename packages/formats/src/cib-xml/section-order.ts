@@ -13,7 +13,7 @@ export function readSectionOrder(element: XmlElement): Pick<Annotated, 'sectionO
   const order: Section[] = [];
   for (const { name, children, attributes } of element.children) {
     const section = SECTIONS.get(name);
-    // An empty `operations` element is not written back, so it does not count.
+    // An empty `operations` element is not written back, so it is left out of the order.
     const isEmpty = section === 'operations' && children.length + Object.keys(attributes).length === 0;
     if (section && !isEmpty) order.push(section);
   }

@@ -33,7 +33,7 @@ export class StatusReader implements StreamingHooks {
   consume(element: XmlElement, ancestors: readonly XmlElement[]): boolean {
     if (element.name !== 'node_state' || !isWithin(ancestors, 2)) return false;
     const state = readNodeState(this.#context, element, this.#history.take());
-    // A node state without an id cannot be matched to a node. Pacemaker ignores it too.
+    // Drop a node state without an id, as Pacemaker does, because it cannot be matched to a node.
     if (state.id !== '') this.nodes.push(state);
     return true;
   }
@@ -44,8 +44,8 @@ function isWithin(ancestors: readonly XmlElement[], depth: number): boolean {
   for (let i = 0; i < depth; i++) {
     const name = HISTORY_ANCESTORS[i] as string;
     if (ancestors[i]?.name !== name) return false;
-    // Reject a duplicate section. `node_state` is exempt: it is not kept in the tree, and its histories are collected
-    // at its closing tag.
+    // Ignore the second occurrence of a section. `node_state` (index 2) is exempt: it is not kept in the tree, and its
+    // histories are collected at its closing tag.
     if (i > 0 && i !== 2 && childOf(ancestors[i - 1] as XmlElement, name) !== undefined) return false;
   }
   return true;

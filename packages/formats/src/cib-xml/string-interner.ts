@@ -16,8 +16,8 @@ export interface PredictionContext {
 /**
  * Interns the strings of a document, because a status section repeats a few thousand values hundreds of thousands of
  * times. A hash table over the raw bytes finds known strings without decoding them. To bound the cost, a string is not
- * interned if it is long, the table is full, or it needs too many probes (crafted collisions). The status of each node
- * resembles that of the previous one, so the string that followed last time in the same context is tried first.
+ * interned if it is long, the table is full, or it needs too many probes (crafted collisions). Nodes have similar
+ * status, so the next string is first predicted from the last one seen in the same context.
  */
 export class StringInterner {
   readonly #document: XmlDocument;
@@ -43,10 +43,8 @@ export class StringInterner {
   }
 
   /**
-   * Tests whether the value at `from` is the one predicted for this context. Returns its end offset, or 0 if it is not.
-   * After a match, `lastOf` returns the string.
-   *
-   * @param quote the byte that terminates the value
+   * Returns the end offset of the value at `from` if it is the one predicted for this context, otherwise 0. After a
+   * match, `lastOf` returns the string. `quote` is the byte that terminates the value.
    */
   matchPredicted(context: PredictionContext, from: number, quote: number): number {
     const expected = this.#successors[context.last] as number;
@@ -61,10 +59,7 @@ export class StringInterner {
     return this.#strings[context.last] as string;
   }
 
-  /**
-   * Returns the interned string between two offsets, and updates the prediction context if one is given.
-   * @throws HoldfastError XML_SYNTAX if it is not UTF-8
-   */
+  /** Interns the bytes between two offsets and updates `context`. @throws HoldfastError XML_SYNTAX if not UTF-8 */
   intern(from: number, to: number, context?: PredictionContext): string {
     if (from === to) return '';
     if (to - from > MAX_LENGTH) return this.decode(from, to);

@@ -12,7 +12,6 @@ class ParsedTag implements XmlTag {
   shape: XmlShape;
   readonly values: string[] = [];
   at = 0;
-  /** Offset after the tag name. */
   nameEnd = 0;
   /** For each value, the offset of its opening quote and the offset after its closing quote. */
   readonly starts: number[] = [];
@@ -34,7 +33,6 @@ class ParsedTag implements XmlTag {
     return this.#document.lineColumnOf(this.at).column;
   }
 
-  /** Returns the offset at which the first `count` attributes end. */
   endOf(count: number): number {
     return count === 0 ? this.nameEnd : (this.ends[count - 1] as number);
   }
@@ -46,7 +44,7 @@ class TagBuffers {
   next: ParsedTag;
   /** The string prediction context for each attribute index. */
   readonly contexts: PredictionContext[] = [];
-  /** The tag name that followed this one last time, and is predicted to follow it again. */
+  /** The buffers of the tag name that followed this name last time, and is predicted to follow it again. */
   successor: TagBuffers | undefined;
 
   constructor(name: string, shape: XmlShape, document: XmlDocument) {
@@ -60,8 +58,8 @@ export const INCOMPLETE = -1;
 
 /**
  * Parses start tags. In generated XML, a tag usually differs from the previous tag of the same name in only a few
- * values. So their bytes are compared eight at a time, the previous strings are reused where they match, and only the
- * differences are parsed character by character.
+ * values. The two tags are therefore compared eight bytes at a time: the previous strings are reused where the bytes
+ * match, and only the differences are parsed character by character.
  */
 export class TagReader {
   readonly #document: XmlDocument;
@@ -71,7 +69,6 @@ export class TagReader {
   readonly #byName = new Map<string, TagBuffers>();
   #buffers: TagBuffers | undefined;
   readonly #maxAttributes: number;
-  /** The most recently parsed tag. */
   tag: XmlTag;
 
   constructor(document: XmlDocument, strings: StringInterner, maxAttributes: number) {
@@ -83,8 +80,7 @@ export class TagReader {
   }
 
   /**
-   * Parses the tag that starts at `at`, up to its `>` or `/`.
-   * @returns the offset of that character, or INCOMPLETE
+   * Parses the tag that starts at `at`. Returns the offset of its closing `>` or `/`, or INCOMPLETE.
    * @throws HoldfastError XML_SYNTAX, XML_LIMIT
    */
   read(at: number): number {
@@ -129,8 +125,8 @@ export class TagReader {
     const bytes = this.#bytes;
     const known = last.shape.names;
     const lastEnd = last.endOf(known.length);
-    // `count` attributes of this tag and `seen` of the previous one are done. `shape` stays unset while their names
-    // match.
+    // `count` and `seen` are the numbers of attributes processed in this tag and in the previous one. `shape` stays
+    // unset while the attribute names of the two tags match.
     let count = 0;
     let seen = 0;
     let shape: XmlShape | undefined;

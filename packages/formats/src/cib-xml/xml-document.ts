@@ -32,8 +32,8 @@ export class XmlDocument {
   }
 
   /**
-   * Returns the offset, at most `end`, up to which the bytes at `from` equal those at `later`. Compares eight bytes at
-   * a time as doubles. That equals byte comparison only if there is no NUL, which holds for the already parsed range.
+   * Compares the bytes at `from` with those at `later`, and returns the offset of the first difference, at most `end`.
+   * Reads eight bytes at a time as doubles, which is exact because the already parsed range contains no NUL.
    */
   sameUntil(from: number, later: number, end: number): number {
     const { bytes, view } = this;
@@ -45,7 +45,6 @@ export class XmlDocument {
     return at;
   }
 
-  /** Returns the line and column of a byte offset. */
   lineColumnOf(at: number): LineColumn {
     if (this.#lines === undefined) this.#index();
     const block = Math.floor(at / BLOCK_BYTES);
@@ -58,7 +57,6 @@ export class XmlDocument {
     throw new HoldfastError('XML_SYNTAX', { problem }, this.position(at));
   }
 
-  /** Returns the source position of a byte offset, for an error. */
   position(at: number): LineColumn & { source?: string } {
     return this.#source === undefined
       ? this.lineColumnOf(at)

@@ -15,10 +15,7 @@ export interface XmlElement {
 
 /** Size limits for a document. The defaults are large enough for any real cluster. */
 export interface XmlLimits {
-  /**
-   * Document size in bytes or UTF-16 code units. The CIB of 100 nodes and 2000 resources is 125 MB.
-   * @default 268435456 (256 MiB)
-   */
+  /** Size in bytes or UTF-16 code units. A CIB of 100 nodes and 2000 resources is 125 MB. @default 256 MiB */
   readonly maxSize?: number;
   /** Nesting depth of elements. @default 128 */
   readonly maxDepth?: number;

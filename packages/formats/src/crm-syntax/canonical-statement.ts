@@ -1,10 +1,7 @@
 import { isAssumedType } from './print-attributes.ts';
 import type { Statement } from './statement.ts';
 
-/**
- * Returns a string that is equal for equivalent statements. It ignores inner ids, comments, section order and explicit
- * default values.
- */
+/** Returns a key for comparing statements. It ignores inner ids, comments, section order and explicit defaults. */
 export function canonicalStatement(statement: Statement): string {
   return JSON.stringify(strip(statement, ''));
 }
@@ -38,7 +35,6 @@ function strip(value: unknown, field: string): unknown {
   return Object.fromEntries(entries);
 }
 
-/** Returns whether a field has its default value and can be omitted. */
 function isDefaultValue(owner: Readonly<Record<string, unknown>>, name: string, value: unknown): boolean {
   if (owner.kind === 'rule' && name === 'score') return value === 'INFINITY';
   if (owner.kind === 'rule' && name === 'booleanOp') return value === 'and';
@@ -46,6 +42,6 @@ function isDefaultValue(owner: Readonly<Record<string, unknown>>, name: string, 
     return isAssumedType(String(value), String(owner.operation), String(owner.value));
   if (name === 'sequential') return value === 'true';
   if (owner.kind === 'date' && name === 'operation') return value === 'in_range';
-  // An order constraint may give its kind as a score instead.
+  // An order constraint may give its kind as a score instead, so such a score is ignored.
   return owner.kind === 'order' && name === 'score' && owner.orderKind === undefined;
 }

@@ -35,7 +35,7 @@ function parseTarget(cursor: TokenCursor): Readonly<Record<string, string>> {
   const name = (colon < 0 ? token.text : token.text.slice(0, colon)).toLowerCase();
   const argument = colon < 0 ? '' : token.text.slice(colon + 1);
   const isType = (name === 'type' || name === 'tag') && argument !== '';
-  // Ignoring the attribute would grant more access than was written.
+  // Reject an attribute without a type, because ignoring it would grant more access than was written.
   if (!isType && early.attribute !== undefined)
     throw cursor.error('an attribute belongs to type:ELEMENT', token);
   if (name === 'xpath' && argument) return { xpath: argument };

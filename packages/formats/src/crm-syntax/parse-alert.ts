@@ -8,7 +8,8 @@ const SELECTIONS = ['nodes', 'fencing', 'resources', 'attributes'];
 
 /**
  * Parses an `alert` statement after its keyword: `ID PATH [attributes nv*] [meta nv*] [select KIND*] (to [{] VALUE
- * [attributes nv*] [meta nv*] [}])*`. Sections after a recipient belong to it unless a brace has closed it.
+ * [attributes nv*] [meta nv*] [}])*`. Sections that follow a recipient belong to that recipient, up to its closing
+ * brace, if any.
  */
 export function parseAlert(cursor: TokenCursor): RawElement {
   const id = cursor.takeId();
@@ -68,7 +69,7 @@ function parseSelected(cursor: TokenCursor): RawElement[] {
   return children;
 }
 
-/** Adds an event kind, merging the attribute names of duplicates. A kind without names selects all attributes. */
+/** Adds an event kind to `selected`, or merges it with an earlier one. A kind without names selects all attributes. */
 function addSelected(selected: RawElement[], { name, children }: RawElement): void {
   const at = selected.findIndex((each) => each.name === name);
   const before = selected[at]?.children ?? [];

@@ -85,7 +85,7 @@ export function parseFencingTopology(cursor: TokenCursor): FencingLevel[] {
   return levels;
 }
 
-/** Parses the comma-separated devices of one level. @param before the devices of the previous level */
+/** Parses the comma-separated devices of one level. `before`, the previous level, is used only in error messages. */
 function parseDevices(cursor: TokenCursor, before = ''): string {
   const token = cursor.take('a device');
   const devices = token.text.split(',');

@@ -200,7 +200,7 @@ function operationFrom(
       if (bare) throw cursor.error(`operation ${name}: "${bare.name}" is not expected before ${pair.name}`);
       attributes.push([pair.name, pair.value]);
     } else {
-      // A miscapitalized name such as `Interval` would become an agent parameter, and the monitor would never recur.
+      // Reject a miscapitalized name. `Interval` would become an agent parameter, and the monitor would never recur.
       const lowercaseName = pair.name?.toLowerCase() ?? '';
       if (OPERATION_ATTRIBUTES.has(lowercaseName))
         throw cursor.error(`operation ${name}: "${pair.name}" is written ${lowercaseName}`);

@@ -40,13 +40,12 @@ type SetFlags = Readonly<Record<'sequential' | 'require-all', boolean>>;
 
 const SET_ATTRIBUTE = /^(sequential|require-all|ordering|action|role)=/i;
 
-/** The default flags of a set. */
 const DEFAULT_FLAGS: SetFlags = { sequential: true, 'require-all': true };
 
 /**
  * Parses resources and sets: `A B` in sequence, `( A B )` in any order, `[ A B ]` any one of them. A different role or
- * action starts a new set. `sequential=` and `require-all=` override the brackets for the current set and those after
- * it, up to the next closing bracket. After the last set they have no effect, as in crmsh.
+ * action starts a new set. `sequential=` and `require-all=` override the brackets for the current set and later sets,
+ * up to the next closing bracket. As in crmsh, they have no effect when written after the last set.
  */
 export function parseResourceSets(cursor: TokenCursor, syntax: SetSyntax): WrittenSets {
   return new SetParser(cursor, syntax).parse();
@@ -118,7 +117,6 @@ class SetParser {
     return open;
   }
 
-  /** Closes the current set and applies the current flags to it. */
   #finish(): void {
     for (const name of ['sequential', 'require-all'] as const)
       if (!this.#flags[name]) this.#open?.attributes.set(name, 'false');
@@ -169,7 +167,7 @@ class SetParser {
     if (!token.quoted && /[()[\]{}]/.test(token.text))
       throw this.#cursor.error(`"${token.text}" is no resource: brackets stand alone, between blanks`, token);
     const colon = token.text.lastIndexOf(':');
-    // A number after the colon denotes a clone instance, as in old configurations.
+    // A number after the colon is not a role or action: old configurations name clone instances that way.
     if (colon < 0 || /^\d+$/.test(token.text.slice(colon + 1))) return { id: token.text };
     const [id, given] = [token.text.slice(0, colon), token.text.slice(colon + 1)];
     const allowed = this.#syntax.qualifier === 'role' ? ROLES : ACTIONS;

@@ -78,7 +78,6 @@ function parseOne(tokenized: TokenizedStatement, source: string | undefined): Pa
   return { statement: withComments(statement, cursor.comments), position: cursor.position(first) };
 }
 
-/** Attaches the comments above a statement to the object that it defines. */
 function withComments(statement: Statement, comments: readonly string[]): Statement {
   if (comments.length === 0) return statement;
   const note = <T extends Annotated>(value: T): T => ({ ...value, comments });
@@ -116,7 +115,6 @@ function unquoted(text: string): string {
   return text.startsWith('"') ? inner.replace(/\\(["\\])/g, '$1') : inner;
 }
 
-/** Parses an `xml` statement, which gives one configuration element as XML. */
 function parseXmlStatement(cursor: TokenCursor): readonly Entity[] {
   try {
     return readEntities(unquoted(cursor.rest.trim()));

@@ -25,7 +25,7 @@ export interface ShownObject {
 export interface ShowOptions extends PrintOptions {
   /** Show only the objects for which this is true. @default all */
   readonly filter?: (shown: ShownObject) => boolean;
-  /** Order within each kind: `by-id`, as operators expect, or configuration order for `by-kind`. @default by-id */
+  /** Order within each kind: `by-id` sorts by id, and `by-kind` keeps the configuration order. @default by-id */
   readonly sorted?: 'by-id' | 'by-kind';
   /** For `by-kind`, an order of ids to use instead of the configuration order. */
   readonly order?: readonly string[];
@@ -149,10 +149,7 @@ function secondaryRank({ statement }: ShownObject): number {
   return statement.kind === 'acl' && statement.acl.name !== 'acl_role' ? 1 : 0;
 }
 
-/**
- * Prints one object in crm syntax. Falls back to XML if crm syntax cannot express the object, or if the result would
- * parse back differently.
- */
+/** Prints one object in crm syntax, or as XML if crm syntax cannot express it exactly. */
 export function printObject(shown: ShownObject, options: PrintOptions = {}): string {
   try {
     const text = printStatement(shown.statement, options);
@@ -172,7 +169,6 @@ function roundTrips(text: string, statement: Statement): boolean {
   }
 }
 
-/** Returns a predicate for whether an id is referenced anywhere in the configuration. */
 function referencedIds(configuration: Configuration): (id: string) => boolean {
   const found = new Set<string>();
   for (const entity of entitiesOf(configuration))

@@ -93,7 +93,7 @@ function member(id: string | undefined, qualifier: string | undefined): string {
   return quoteId(qualifier === undefined ? id : `${id}:${qualifier}`);
 }
 
-/** @param simpleCount number of plain resources that would be parsed as the simple form instead of as sets */
+/** Prints sets. Adds `SET_MARK` if they are `simpleCount` plain resources, which would parse as the simple form. */
 function printSets(sets: readonly ResourceSet[], qualifier: 'role' | 'action', simpleCount?: number): string {
   const text = sets.map((set) => printSet(set, qualifier)).join(' ');
   const isPlain = sets.every(({ attributes }) => Object.keys(attributes).every((name) => name === qualifier));

@@ -34,10 +34,7 @@ const KEYWORDS = {
   'operation-defaults': 'op_defaults',
 } as const;
 
-/**
- * Prints a statement so that parsing it gives the same object.
- * @throws NotPrintable if part of the object can only be expressed in XML
- */
+/** Prints a statement so that it parses back to the same object. @throws NotPrintable if only XML can express it */
 export function printStatement(statement: Statement, options: PrintOptions = {}): string {
   const context: PrintContext = {
     isReferenced: options.isReferenced ?? (() => false),

@@ -23,12 +23,10 @@ export class TokenCursor {
     return this.#statement.rest;
   }
 
-  /** Returns the next token without consuming it. */
   peek(ahead = 0): Token | undefined {
     return this.#tokens[this.#index + ahead];
   }
 
-  /** Whether all tokens have been consumed. */
   get atEnd(): boolean {
     return this.peek() === undefined;
   }

@@ -134,7 +134,6 @@ class Tokenizer {
     throw this.#error(confusable.problem, place);
   }
 
-  /** Consumes and returns the match of a sticky regular expression at the current position. */
   #consumeMatch(expression: RegExp): string {
     expression.lastIndex = this.#at;
     const text = expression.exec(this.#source)?.[0] ?? '';
@@ -158,7 +157,7 @@ class Tokenizer {
       this.#take();
       if (char === quote) return text;
       const next = this.#peek();
-      // The only remaining case is a backslash inside double quotes.
+      // Here `char` is a backslash inside double quotes. It escapes only a double quote or another backslash.
       text += next === '"' || next === '\\' ? this.#take() : char;
     }
   }

@@ -4,8 +4,8 @@ import type { ConfigurationDraft } from './configuration-draft.ts';
 import { isResource } from './statement-objects.ts';
 
 /**
- * Creates a template from the common agent of several primitives and makes them use it. Returns its id. @throws
- * HoldfastError NO_SUCH_OBJECT, CONFIG_INVALID
+ * Creates a template from the common agent of several primitives and makes them use it. Returns the template's id.
+ * @throws HoldfastError NO_SUCH_OBJECT, CONFIG_INVALID
  */
 export function shareTemplate(draft: ConfigurationDraft, ids: readonly string[]): string {
   const primitives = ids.map((id) => {

@@ -12,7 +12,7 @@ export interface EditTarget {
   read(attempt: number): RevisionedConfiguration | Promise<RevisionedConfiguration>;
   /** Commits a change that is not empty. @throws HoldfastError CONFIG_CONFLICT if an object has a newer revision */
   commit(change: ConfigurationChange, before: Configuration, after: Configuration): Promise<unknown>;
-  /** Decides whether to start again after `commit` has thrown. @default after a conflict, for up to five attempts */
+  /** Decides whether to retry after `commit` has thrown. @default retry after a conflict, for up to five attempts */
   readonly shouldRetry?: ((error: unknown) => boolean | Promise<boolean>) | undefined;
 }
 

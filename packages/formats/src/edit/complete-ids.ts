@@ -13,8 +13,8 @@ import type {
 import type { Statement, WrittenBundle } from '../crm-syntax/statement.ts';
 
 /**
- * Gives every part of an object that lacks an id one derived from its owner's, so that the object can be written as
- * XML. `isTaken` tests for ids used elsewhere; a number is appended to avoid collisions.
+ * Generates the missing ids of an object's parts, so that the object can be written as XML. Each id is derived from
+ * that of the part's owner. A number is appended if `isTaken` reports that the id is used elsewhere.
  */
 export function completeIds<T extends Statement>(statement: T, isTaken: (id: string) => boolean): T {
   const completer = new IdCompleter(isTaken);
@@ -93,7 +93,7 @@ class IdCompleter {
     return id;
   }
 
-  /** Returns an unused id of the form `OWNER_PRIORITY-NUMBER`, for parts that have no name. */
+  /** Returns an unused id of the form `OWNER-NUMBER`, for parts that have no name. */
   #numbered(owner: string, first = 0): string {
     let number = first;
     while (this.#own.has(`${owner}-${number}`) || this.#isTaken(`${owner}-${number}`)) number++;
@@ -213,7 +213,6 @@ class IdCompleter {
   }
 }
 
-/** Makes a name usable in an id by replacing invalid characters with `_`. */
 function idPart(name: string): string {
   return name.replace(/[^A-Za-z0-9_.-]/g, '_');
 }

@@ -60,12 +60,10 @@ export class ConfigurationDraft {
     return this.#objects.notes;
   }
 
-  /** Records a message about a side effect. */
   note(text: string): void {
     this.#objects.notes.push(text);
   }
 
-  /** Returns all objects in order. */
   objects(): readonly Statement[] {
     return this.#objects.all();
   }
@@ -103,7 +101,7 @@ export class ConfigurationDraft {
   }
 
   /**
-   * Deletes objects. Deleting a group, clone or bundle keeps its members and moves its constraints to the first one.
+   * Deletes objects. Deleting a group, clone or bundle keeps its members and moves its constraints to the first member.
    * Deleting a member removes it from its parent, and deletes a group or clone that becomes empty. Constraints and tags
    * lose their references to deleted objects, or are deleted too.
    * @throws HoldfastError NO_SUCH_OBJECT, CONFIG_INVALID (a deleted template is still in use)
@@ -148,7 +146,7 @@ export class ConfigurationDraft {
     );
     const before = this.#emptyContainers(statements);
     const vanished = ids.flatMap((id) => this.#objects.keysOf(id)).filter((key) => !wanted.has(key));
-    // Objects that are about to be written again are included, so that they are not reported as removed.
+    // The second argument includes the objects about to be written again, so that they are not reported as removed.
     this.#deleteAll(vanished, new Set([...vanished, ...wanted]));
     const kept = keepsOptions ? this.objects().filter(isSet).map(keyOf) : [];
     this.#putAll(statements, 'replace', before, kept);

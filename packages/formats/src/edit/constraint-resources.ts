@@ -1,8 +1,8 @@
 import type { ColocationConstraint, Constraint, OrderConstraint, ResourceSet } from '@holdfast/model';
 
 /**
- * Removes a resource from a constraint. Returns undefined if nothing meaningful remains. If two sets of one member or
- * one sequential set of two remain, the constraint is converted to the simple form.
+ * Removes a resource from a constraint. Returns undefined if nothing meaningful remains. If two resources remain, in
+ * separate sets or in one sequential set, the constraint is converted to the simple form.
  */
 export function withoutResource(constraint: Constraint, id: string): Constraint | undefined {
   if (namedDirectly(constraint).includes(id)) return undefined;
@@ -82,7 +82,10 @@ function simpleOrder(order: OrderConstraint, sets: readonly ResourceSet[]): Orde
   };
 }
 
-/** Converts to a simple colocation. In a set, later members depend on earlier ones; between sets it is the reverse. */
+/**
+ * Converts sets to a simple colocation. Within a set, later members depend on earlier ones, but earlier sets depend on
+ * later sets.
+ */
 function simpleColocation(
   colocation: ColocationConstraint,
   sets: readonly ResourceSet[],

@@ -38,7 +38,10 @@ export function deleteObject(
   removeReferences(objects, id, deletedTogether);
 }
 
-/** Removes a member from its parent. A clone or empty group is deleted, and its constraints move to `successor`. */
+/**
+ * Removes a member from its parent. If that empties a clone or group, deletes it and moves its constraints to
+ * `successor`.
+ */
 function removeFromParent(
   objects: DraftObjects,
   parent: ContainerStatement,

@@ -14,7 +14,7 @@ const ELEMENTS: Partial<Record<Statement['kind'], string>> = {
 };
 
 /**
- * Corrects the element name in a role's XPaths. ACL shortcuts such as `meta:web` expand to `//primitive`, which would
+ * Corrects the element name in an ACL role's XPaths. Shortcuts such as `meta:web` expand to `//primitive`, which would
  * match nothing if the id belongs to a group, clone, bundle or template.
  */
 function resolveAclXpaths(role: RawElement, find: (id: string) => Statement | undefined): RawElement {
@@ -40,7 +40,6 @@ export class DraftObjects {
   /** Keys of the objects that the current input redefines. Side effects on their old versions are not reported. */
   rewritten: ReadonlySet<string> = new Set();
 
-  /** Returns all objects in order. */
   all(): readonly Statement[] {
     return [...this.byKey.values()];
   }
@@ -75,7 +74,7 @@ export class DraftObjects {
     idsIn(complete, this.ids);
   }
 
-  /** Moves constraints from one resource to another, except those that relate it only to `to` or `together`. */
+  /** Moves constraints from `from` to `to`, except those whose other resources are all `to` or in `together`. */
   redirect(from: string, to: string, together: readonly string[] = []): void {
     for (const [key, each] of this.byKey) {
       if (each.kind !== 'constraint') continue;

@@ -8,8 +8,8 @@ export interface PairIds {
 
 /**
  * Sets a name in a list of blocks, or removes it if `value` is null. Updates the unconditional block that has the name,
- * or else the first unconditional block, or else adds a block. A block that becomes empty is removed unless
- * `isReferredTo` its id. With `ids`, only the block and pair with those ids are changed, and new ones get those ids.
+ * or else the first unconditional block, or else adds a block. A block that becomes empty is removed unless its id is
+ * referenced (`isReferredTo`). `ids` selects the block and pair to change, and names newly created ones.
  */
 export function setInBlocks(
   blocks: readonly AttributeBlock[],

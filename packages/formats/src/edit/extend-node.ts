@@ -3,8 +3,8 @@ import type { WrittenNode } from '../crm-syntax/statement.ts';
 import { setInBlocks } from './edit-attributes.ts';
 
 /**
- * Merges a `node` statement into an existing node, keeping its id. Nodes exist as soon as they have joined, so the
- * statement adds to their settings instead of conflicting.
+ * Merges a `node` statement into an existing node, keeping the node's id. A node exists as soon as it has joined, so
+ * the statement adds to its settings instead of being rejected as a duplicate.
  */
 export function extendNode(before: WrittenNode, written: WrittenNode): WrittenNode {
   const { id = written.id, name } = before;

@@ -10,8 +10,8 @@ export interface LevelContext {
 }
 
 /**
- * Merges new fencing levels into the existing ones. They replace a target's existing levels, or are appended if the
- * same input has already named that target.
+ * Merges new fencing levels into the existing ones. New levels replace the existing levels of their target, unless the
+ * same input has already named that target, in which case they are appended.
  */
 export function mergeLevels(
   had: readonly FencingLevel[],

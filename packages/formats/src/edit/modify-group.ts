@@ -4,7 +4,6 @@ import type { ConfigurationDraft } from './configuration-draft.ts';
 /** A position in a group, relative to a member. */
 export interface GroupPosition {
   readonly where: 'before' | 'after';
-  /** A member of the group. */
   readonly member: string;
 }
 

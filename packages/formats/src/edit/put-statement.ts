@@ -121,7 +121,7 @@ function redirectToClones(objects: DraftObjects, statement: ConstraintStatement)
   return { ...statement, constraint };
 }
 
-/** Checks that the new members of a group, clone or bundle are available, and moves their constraints to it. */
+/** Checks that each new member exists and has no other parent, and moves its constraints to the container. */
 function adoptMembers(
   objects: DraftObjects,
   container: ContainerStatement,
@@ -210,10 +210,7 @@ function putLevels(
   objects.store({ kind: 'fencing-topology', levels: mergeLevels(had, levels, { written, nodes }) });
 }
 
-/**
- * Rejects `node-attribute` in a colocation with sets, because sets are always colocated by node.
- * @throws HoldfastError CONFIG_SYNTAX
- */
+/** Throws CONFIG_SYNTAX for `node-attribute` in a colocation with sets, because sets are always colocated by node. */
 function rejectNodeAttributeWithSets(statement: Statement, position: TextPosition): void {
   if (statement.kind !== 'constraint' || statement.constraint.kind !== 'colocation') return;
   const { nodeAttribute, sets } = statement.constraint;
@@ -222,10 +219,7 @@ function rejectNodeAttributeWithSets(statement: Statement, position: TextPositio
   throw new HoldfastError('CONFIG_SYNTAX', { problem }, position);
 }
 
-/**
- * Rejects options and defaults without a value, because an empty value would be invalid.
- * @throws HoldfastError CONFIG_SYNTAX
- */
+/** Throws CONFIG_SYNTAX for an option or default without a value. */
 function rejectEmptyValues({ pairs }: AttributeBlock, position: TextPosition): void {
   const empty = pairs.find(({ idRef, value }) => idRef === undefined && (value ?? '') === '');
   if (empty === undefined) return;

@@ -11,10 +11,7 @@ const CUMULATIVE_KINDS: ReadonlySet<Statement['kind']> = new Set([
   'monitor',
 ]);
 
-/**
- * Rejects conflicting definitions of one object in an input, since one would be lost. Identical ones are allowed.
- * @throws HoldfastError CONFIG_SYNTAX at the second definition
- */
+/** Throws CONFIG_SYNTAX if an input has two different definitions of one object, since one would be lost. */
 export function rejectDuplicates(statements: readonly ParsedStatement[]): void {
   const seen = new Map<string, { readonly text: string; readonly line: number }>();
   for (const { statement, position } of statements)

@@ -83,10 +83,7 @@ export function setResourceMaintenance(draft: ConfigurationDraft, id: string, on
   }
 }
 
-/**
- * Makes a resource managed or unmanaged. Making it managed also takes it out of maintenance.
- * @throws HoldfastError NO_SUCH_OBJECT
- */
+/** Sets `is-managed`. Managing a resource also ends its maintenance. @throws HoldfastError NO_SUCH_OBJECT */
 export function setManaged(draft: ConfigurationDraft, id: string, managed: boolean): void {
   for (const each of resourcesNamed(draft, id)) {
     if (managed) setResourceValue(draft, commandTarget(draft, each), 'meta', 'maintenance', null);
@@ -204,10 +201,7 @@ export function timedRule(
   };
 }
 
-/**
- * Removes a resource's move and ban constraints, for one node or for all, and returns their ids.
- * @throws HoldfastError NO_SUCH_OBJECT
- */
+/** Removes a resource's moves and bans (for `node`, if given) and returns their ids. @throws NO_SUCH_OBJECT */
 export function clearMoves(draft: ConfigurationDraft, id: string, node?: string): string[] {
   const ids = movesOf(draft, id, node).map((each) => statementId(each) ?? '');
   if (ids.length > 0) draft.delete(ids);

@@ -39,10 +39,10 @@ export interface SelectOptions {
 }
 
 /**
- * Selects objects by selectors: ids (with the wildcards `*` and `?`), `changed`, `type:T` (`type:stonith` for fence
- * devices, `type:resource` for all other resources), `tag:T`, `related:ID`, `stonith:ID` (a fence device) and
- * `resource:ID` (another resource with its members). The result is their union, except that `and` intersects it with
- * the next selector. An empty list selects everything.
+ * Returns the union of the objects that the selectors match, except that `and` intersects the result so far with the
+ * next selector. An empty list selects everything. Selectors: ids (with the wildcards `*` and `?`), `changed`, `type:T`
+ * (`type:stonith` for fence devices, `type:resource` for all other resources), `tag:T`, `related:ID`, `stonith:ID` (a
+ * fence device) and `resource:ID` (any other resource, with its members).
  * @throws HoldfastError NO_SUCH_OBJECT for an unknown id, USAGE for an unknown type
  */
 export function selectObjects(
@@ -154,7 +154,6 @@ function isNode(statement: Statement, matchesName: (name: string) => boolean): b
   return statement.kind === 'node' && matchesName(statement.node.name);
 }
 
-/** Returns a matcher for a glob pattern, in which `*` matches any characters and `?` matches one. */
 function globMatcher(selector: string): (id: string) => boolean {
   if (!/[*?]/.test(selector)) return (id) => id === selector;
   const parts = selector

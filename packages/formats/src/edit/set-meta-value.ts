@@ -5,8 +5,8 @@ import { commandTarget, resourceValue, setResourceValue, setTargetRole } from '.
 import { isContainer, membersOf } from './statement-objects.ts';
 
 /**
- * Sets a meta attribute so that it takes effect. For a cloned resource it is set on the clone, unless the resource has
- * its own value. Members that have their own value are updated too. @throws HoldfastError NO_SUCH_OBJECT
+ * Sets a meta attribute where it takes effect. For a cloned resource that is the clone, unless the resource has its own
+ * value. Members that have their own value are updated too. @throws HoldfastError NO_SUCH_OBJECT
  */
 export function setMetaValue(draft: ConfigurationDraft, id: string, name: string, value: string): void {
   const hasOwnValue = (resource: string): boolean =>

@@ -70,7 +70,7 @@ export function putRank(statement: Statement): number {
     // Options come before defaults, because some deprecated options are converted to defaults.
     'options',
   ];
-  // A constraint given as XML must be applied after the groups and clones that it refers to, like any other.
+  // XML that defines no node, template or resource is ranked last, because it may refer to groups and clones.
   const isNamed =
     statement.kind !== 'xml' || statement.entities.some(({ kind }) => REFERENCED_KINDS.has(kind));
   const rank = order.indexOf(statement.kind);

@@ -18,7 +18,7 @@ export interface TraceOptions {
   readonly operation?: string;
   /** The interval as written, to select one of several operations with the same name. */
   readonly interval?: string;
-  /** @default DEFAULT_TRACE_FOLDER */
+  /** Directory in which the traces are written. @default DEFAULT_TRACE_DIRECTORY */
   readonly folder?: string;
 }
 

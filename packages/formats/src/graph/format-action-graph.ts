@@ -96,7 +96,7 @@ function formatAction(action: GraphAction): XmlOutput {
   ]);
 }
 
-/** Converts parameters to XML attributes. A name that starts with a digit is invalid there and becomes a `param`. */
+/** Converts parameters to XML attributes, or to `param` elements if the name starts with a digit (invalid in XML). */
 function formatParameters(parameters: Readonly<Record<string, string>>): XmlOutput {
   const names = Object.keys(parameters).sort();
   const digitNames = names.filter((name) => /^\d/.test(name));

@@ -14,10 +14,7 @@ const KINDS: Readonly<Record<string, GraphActionKind>> = {
   pseudo_event: 'pseudo',
 };
 
-/**
- * Parses a transition graph in Pacemaker's XML format (`.exp`).
- * @throws HoldfastError XML_SYNTAX, XML_LIMIT, or GRAPH_INVALID with line and column
- */
+/** Parses Pacemaker's transition graph XML (`.exp`). @throws HoldfastError XML_SYNTAX, XML_LIMIT, GRAPH_INVALID */
 export function parseActionGraph(input: string | Uint8Array, limits?: XmlLimits): ActionGraph {
   const root = readXml(input, limits);
   if (root.name !== 'transition_graph') throw invalid(root, `the document is a ${root.name}`);

@@ -26,10 +26,7 @@ export interface ConfusableCharacter {
 
 const QUOTED = /"(?:\\.|[^"\\])*"|'[^']*'/gs;
 
-/**
- * Finds the first invisible or lookalike character in a token. Characters inside quotes are not checked.
- * @param word the token as written, including its quotes
- */
+/** Finds the first invisible or lookalike character outside quotes. `token` is as written, including its quotes. */
 export function findConfusable(token: string): ConfusableCharacter | undefined {
   const plain = token.replace(QUOTED, (part) => '_'.repeat(part.length));
   return findInvisible(plain) ?? findTypographic(plain);

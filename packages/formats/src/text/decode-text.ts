@@ -2,7 +2,6 @@ import { HoldfastError } from '@holdfast/model';
 
 /** Matches the encoding in an XML declaration. Without one, a document is UTF-8 (XML 1.0, 4.3.3). */
 const XML_DECLARATION = /^<\?xml\s[^>]*?\bencoding\s*=\s*["']([A-Za-z][A-Za-z0-9._-]*)["']/;
-/** Number of leading bytes that are searched for an XML declaration. */
 const DECLARATION_LENGTH = 200;
 /** Magic numbers of compressed files and the program that unpacks each. Pacemaker compresses its scheduler inputs. */
 const COMPRESSED_FORMATS: readonly (readonly [bytes: readonly number[], program: string])[] = [
@@ -36,7 +35,7 @@ function decode(bytes: Uint8Array, source: string | undefined): string {
   if (wide !== undefined) return decodeAs(wide, bytes, source);
   const head = new TextDecoder('latin1').decode(bytes.subarray(0, DECLARATION_LENGTH));
   const declared = XML_DECLARATION.exec(head)?.[1];
-  // If a UTF-16 declaration is readable as single bytes, the file was converted without updating it.
+  // A UTF-16 declaration that is readable as single bytes is left over from a conversion, so decode as UTF-8.
   if (declared === undefined || /^utf-?(8|16)|^us-ascii$/i.test(declared)) return utf8(bytes, source);
   return decodeAs(declared, bytes, source);
 }
@@ -84,7 +83,6 @@ function utf8(bytes: Uint8Array, source: string | undefined): string {
   }
 }
 
-/** Returns the offset of the first invalid UTF-8 sequence. */
 function firstUnreadable(bytes: Uint8Array): number {
   for (let at = 0; at < bytes.length; ) {
     const lead = bytes[at] ?? 0;

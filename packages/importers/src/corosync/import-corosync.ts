@@ -6,7 +6,6 @@ import { type CorosyncSection, entriesOf, entryOf, parseCorosync } from './parse
 
 /** Context for importing a `corosync.conf`. */
 export interface CorosyncContext {
-  /** The nodes in Pacemaker's configuration. */
   readonly nodes: readonly NamedNode[];
   /** Resolves a host name to an address. Returns undefined if the name is unknown. */
   readonly resolve: (name: string) => string | undefined;
@@ -37,7 +36,7 @@ export function importCorosync(
   const timing = timingOf(root, members.length);
   for (const entry of entriesOf(root)) {
     const { path, key, value, line } = entry;
-    // Link addresses are reported per node below.
+    // Skip link addresses, which `linksOf` reports per node below.
     if (/^nodelist\.node\.ring\d_addr$/.test(path)) continue;
     // `key` is the cluster's encryption key, so its value is omitted like other secrets.
     const subject = key === 'key' || isSecretName(key) ? path : `${path}: ${value}`;
@@ -55,10 +54,7 @@ export function importCorosync(
   }));
 }
 
-/**
- * Converts an explicit Corosync token timeout to failure detection settings. It is carried over because a longer
- * timeout usually means that the hosts are known to pause.
- */
+/** Converts an explicit token timeout to failure detection settings, as it usually means that the hosts pause. */
 function timingOf(root: CorosyncSection, members: number) {
   const written = Number(entryOf(root, 'totem.token')?.value);
   if (!(written > 0)) return undefined;

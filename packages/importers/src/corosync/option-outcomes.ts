@@ -63,7 +63,6 @@ const OUTCOMES: Readonly<Record<string, Outcome>> = {
   'amf.*': OLD_SERVICE,
 };
 
-/** Options whose import outcome depends on their value. */
 const BY_VALUE: Readonly<Record<string, (value: string, members: number) => Outcome>> = {
   'quorum.two_node': (value) =>
     isOn(value)

@@ -16,7 +16,6 @@ export interface HealthCheck {
   readonly isReverse: boolean;
 }
 
-/** A check command that exits with 0 while the check passes. */
 interface Command {
   readonly command: string;
   readonly intervalS: number;
@@ -92,7 +91,7 @@ function argumentsOf({ block = [] }: KeepalivedStatement, keyword: string): read
 
 /**
  * Builds a clone of an idle process whose readiness command is the check. A failing instance is stopped and retried
- * after ten seconds, and resources colocated with it move accordingly.
+ * after ten seconds, and resources colocated with the clone move accordingly.
  */
 function checkClone(
   id: string,

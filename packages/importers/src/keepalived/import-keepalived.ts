@@ -104,7 +104,7 @@ interface NoteContext {
 /** Blocks that get one note as a whole, without notes for their lines. */
 const SINGLE_NOTE_BLOCKS = new Set(['authentication', 'unicast_peer', 'notification_email', 'virtual_rules']);
 
-/** Blocks whose lines get their outcomes during translation to pools. */
+/** Blocks whose lines get their import outcomes from `poolStatements`. */
 const POOLS = new Set(['virtual_server', 'virtual_server_group']);
 
 function addNotes(statement: KeepalivedStatement, ancestors: readonly string[], context: NoteContext): void {

@@ -91,9 +91,7 @@ const ESCAPES: Readonly<Record<string, string>> = {
   v: '\v',
 };
 
-/**
- * Splits a line into tokens at whitespace. Single or double quotes, even within a token, allow spaces and C escapes.
- */
+/** Splits a line into tokens at whitespace. Quotes, even within a token, allow spaces and C escapes. */
 function tokenizeLine(text: string): string[] {
   const words = text.match(/(?:"(?:\\.|[^"\\])*(?:"|$)|'(?:\\.|[^'\\])*(?:'|$)|\\.|[^\s"'])+/gs) ?? [];
   return words.map((word) =>

@@ -6,7 +6,7 @@ const IN_POOL: Outcome = ['kept', 'is in the pool'];
 const SHOWN_IN_STATUS: Outcome = ['dropped', 'holdfast pool status says what is well, and since when'];
 const NO_CONNECTION_COUNT: Outcome = ['dropped', 'the kernel does not count connections for this'];
 
-/** Import outcomes for the lines of a `virtual_server` and its real servers. `checkOf` reports the checks. */
+/** Import outcomes for the lines of a `virtual_server` and its real servers, except checks (see `checkOf`). */
 const OUTCOMES: Readonly<Record<string, Outcome>> = {
   delay_loop: IN_POOL,
   protocol: IN_POOL,

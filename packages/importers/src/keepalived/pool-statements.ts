@@ -14,7 +14,6 @@ interface VirtualServer {
   readonly statement: KeepalivedStatement;
 }
 
-/** A `real_server` of one host. */
 interface RealServer {
   readonly ip: string;
   /** Address and port. */
@@ -128,7 +127,7 @@ function poolOf(parts: readonly VirtualServer[], context: PoolContext): string[]
     for (const real of part.statement.block ?? []) {
       if (real.words[0] !== 'real_server') continue;
       const server = realServer(real, part.statement, report);
-      // A real server is listed once, even if the hosts give it different weights.
+      // Keying by endpoint lists a real server once, even if the hosts give it different weights.
       servers.set(server.endpoint, server);
     }
   for (const part of parts) reportLines(part.statement, report);
@@ -138,7 +137,7 @@ function poolOf(parts: readonly VirtualServer[], context: PoolContext): string[]
     return [];
   }
   const common = commonCheck(all);
-  // A UDP service need not accept TCP connections, so a TCP check would mark it down permanently.
+  // The fallback for UDP is no check, because a TCP check could mark a UDP-only server down permanently.
   const check = common ?? { check: protocol === 'udp' ? 'none' : 'tcp' };
   if (common === undefined)
     for (const each of all)
@@ -202,7 +201,7 @@ function reportLines({ block = [] }: KeepalivedStatement, report: ReportOutcome)
   for (const line of block) if (line.words[0] !== 'real_server') report(line, poolOutcome(line));
 }
 
-/** Returns the pool's load balancing parameters. `poolOutcome` reports where the behavior differs from keepalived's. */
+/** Returns the pool's load balancing parameters. `poolOutcome` reports any differences from keepalived. */
 function balancing(statement: KeepalivedStatement): Record<string, string | undefined> {
   const lines = statement.block ?? [];
   const sticky = lines.find(({ words }) => words[0] === 'persistence_timeout');
@@ -220,7 +219,7 @@ function balancing(statement: KeepalivedStatement): Record<string, string | unde
   };
 }
 
-/** Returns the health check timing. Each value comes from the check, or else the real or the virtual server. */
+/** Returns the health check timing. Each value comes from the check, else the real server, else the virtual server. */
 function timing(
   virtual: KeepalivedStatement,
   servers: readonly { readonly statement: KeepalivedStatement; readonly check: PoolCheck }[],

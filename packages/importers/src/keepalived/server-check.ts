@@ -155,8 +155,8 @@ function forAnyServer(command: string, { ip, port }: CheckedServer): string {
 }
 
 /**
- * Returns one check for all servers of a pool. If only their commands differ, the result selects the command by server.
- * Returns undefined if the checks differ otherwise.
+ * Returns one check for all servers of a pool. If the checks are different commands, the result is a command that
+ * selects among them by server. Returns undefined if the checks differ in any other way.
  */
 export function commonCheck(
   servers: readonly { readonly ip: string; readonly check: PoolCheck }[],

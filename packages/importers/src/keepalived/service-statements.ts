@@ -207,7 +207,8 @@ function trackStatements(
       const size = weight === 0 ? 'inf' : String(Math.abs(weight));
       found.set(check.id, [
         `colocation ${id}-with-${check.id} ${isReverse ? '-' : ''}${size}: ${id} ${check.id}`,
-        // Without the ordering, a service that starts with its check would be placed before the result is known.
+        // Without the ordering, a service starting together with its check would be placed before the check has a
+        // result.
         ...(isReverse ? [] : [`order ${id}-after-${check.id} Optional: ${check.id} ${id}`]),
       ]);
       report(track.statement, [

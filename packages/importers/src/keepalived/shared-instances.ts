@@ -28,7 +28,7 @@ export interface ParsedHost {
 
 /**
  * Matches VRRP instances across hosts and groups them into services. Instances match if they have the same name and
- * router id, or share an address, which two separate resources would duplicate.
+ * router id. They also match if they share an address, because separate resources would configure it twice.
  */
 export function findServices(hosts: readonly ParsedHost[]): Service[] {
   const shared: { parts: HostPart[] }[] = [];
@@ -70,7 +70,6 @@ function isSame({ instance: one }: HostPart, { instance: other }: HostPart): boo
   return hasCommonAddress || (one.routerId === other.routerId && one.name === other.name);
 }
 
-/** Returns whether this host's sync group lists the instance. */
 function isMember(groups: readonly HostPart[], host: string, instance: string): boolean {
   const own = groups.find((each) => each.host === host)?.instance.statement.block ?? [];
   return own

@@ -6,7 +6,6 @@ export interface VrrpAddress {
   readonly ip: string;
   /** The prefix length. Undefined if none is written, which means a single host address. */
   readonly prefix: string | undefined;
-  /** The interface, if the address specifies one. */
   readonly nic: string | undefined;
   readonly statement: KeepalivedStatement;
 }

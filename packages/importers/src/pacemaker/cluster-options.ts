@@ -10,7 +10,7 @@ import type { Outcome } from '../import-result.ts';
 
 /** The option that keeps the new cluster from acting until an operator turns it off. */
 const MAINTENANCE = 'maintenance-mode';
-/** In Holdfast, the time after which a watchdog resets its node. In Pacemaker, the time that other nodes wait. */
+/** In Holdfast this option is the time until a watchdog resets its node; in Pacemaker, how long other nodes wait. */
 const WATCHDOG_TIMEOUT = 'fencing-watchdog-timeout';
 const OLD_WATCHDOG_TIMEOUT = 'stonith-watchdog-timeout';
 /** sbd's default watchdog timeout (SBD_WATCHDOG_TIMEOUT). */

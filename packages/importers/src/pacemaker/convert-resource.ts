@@ -7,7 +7,6 @@ import {
   type Resource,
 } from '@holdfast/model';
 
-/** Callback that records how a resource was changed. */
 type ReportChange = (id: string, reason: string) => void;
 
 /** Meta attributes that make a virtual machine a guest node. */
@@ -45,7 +44,7 @@ function convertPrimitive(primitive: Primitive, report: ReportChange): Primitive
   return { ...primitive, operations, meta };
 }
 
-/** Makes recurring operations unique by adding a second to a duplicate, as results are keyed by name and interval. */
+/** Adds a second to the interval of a duplicate recurring operation, as results are keyed by name and interval. */
 function distinctOperations(
   { id, operations }: Primitive,
   report: ReportChange,

@@ -42,7 +42,7 @@ export interface CibFacts {
 }
 
 const UNCHANGED: Outcome = ['kept', 'as it is'];
-/** Without stickiness, healthy services placed by past failures would move when maintenance is turned off. */
+/** Defaults to 1 on import. Otherwise services placed by past failures would move when maintenance is turned off. */
 const STICKINESS = 'resource-stickiness';
 const NO_REMOTE = 'members without a vote take the place of remote nodes: holdfast cluster token --no-vote';
 
@@ -122,7 +122,7 @@ export function importCib(
   return { configuration, nodes, attributes };
 }
 
-/** Finds constraints on missing resources, which old schemas allowed. Pacemaker ignores them entirely. */
+/** Finds constraints on missing resources, which old schemas allowed. Pacemaker ignores such constraints. */
 function danglingConstraints({ constraints }: Configuration, draft: ConfigurationDraft): DroppedObject[] {
   return constraints.flatMap((constraint) => {
     const missing = resourcesOf(constraint).find((id) => !draft.find(id));
@@ -140,7 +140,7 @@ function isMember({ type }: Pick<ConfiguredNode, 'type'>): boolean {
   return type === undefined || type === 'member' || type === 'normal';
 }
 
-/** Returns whether a node entry has any settings. A node needs no entry to belong to the cluster. */
+/** Returns whether a node entry has any settings. An entry without any is not needed for membership. */
 function hasSettings({ attributes, utilization, description }: ConfiguredNode): boolean {
   return attributes.length > 0 || utilization.length > 0 || description !== undefined;
 }

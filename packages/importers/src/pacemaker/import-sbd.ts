@@ -8,7 +8,6 @@ export interface SbdFacts {
   readonly watchdogTimeout: string;
 }
 
-/** sbd's own defaults. */
 const DEFAULTS = { device: '/dev/watchdog', seconds: '5' };
 
 const OUTCOMES: Readonly<Record<string, Outcome>> = {

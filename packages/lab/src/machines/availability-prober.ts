@@ -31,7 +31,6 @@ export class AvailabilityProber {
     for (const probe of this.#inFlight) probe.kill('SIGKILL');
   }
 
-  /** Returns the number of successful probes since a given time. */
   successesSince(atMs: number): number {
     return this.#successTimes.filter((each) => each >= atMs).length;
   }

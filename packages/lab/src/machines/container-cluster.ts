@@ -120,7 +120,7 @@ function fenceDeviceStatement(directory: string, names: readonly string[]): stri
   );
 }
 
-/** Fences each of two nodes once, as docs/two-machines.md requires, so the cluster learns how long it takes. */
+/** Fences each of two nodes once, as docs/two-machines.md requires, so the cluster learns the fencing time. */
 async function fenceEachNode(
   record: ContainerCluster['record'],
   { directory, signal, progress }: ContainerClusterOptions,
@@ -131,7 +131,7 @@ async function fenceEachNode(
     [second, first],
   ] as const) {
     progress?.(`${from}: holdfast node fence ${target}`);
-    /** Waits until all nodes are online and the target's incarnation exceeds `after`, and returns it. */
+    /** Waits until all nodes are online and the target's incarnation exceeds `after`. Returns that incarnation. */
     const waitForIncarnation = (after: number) =>
       waitUntil({ operation: `the return of ${target}`, timeoutMs: PREPARE_MS, signal }, async () => {
         const { nodes } = await statusOf(record);
@@ -143,7 +143,7 @@ async function fenceEachNode(
     const before = await waitForIncarnation(0);
     const command = ['holdfast', 'node', 'fence', target, '--yes'];
     const prefix = containerPrefix(record.machinesPid, directory, from);
-    // The response is lost if the node that should send it is the one being reset.
+    // The response is lost if the node being reset was to send it, so an error counts only if no reboot follows.
     const response = runArgv([...prefix, ...command], PREPARE_MS);
     const problem = await response.then(() => undefined).catch((error: unknown) => error);
     await waitForIncarnation(before).catch((error) => {

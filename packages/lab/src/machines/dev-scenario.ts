@@ -21,7 +21,6 @@ export interface DevScenario {
 
 const FILE = 'dev.sh';
 const RESERVED_VARIABLES = ['needs', 'active', 'ask', 'machines', 'disk'];
-/** Matches a shell variable assignment at the start of a line. */
 const ASSIGNMENT = /^(\w+)=(?:'([^']*)'|"([^"]*)"|(\S*))$/gm;
 
 /** Reads an example's `dev.sh`. @throws HoldfastError NO_MACHINES if the example has none */
@@ -51,9 +50,9 @@ export function readDevScenario(directory: string): DevScenario {
 }
 
 /**
- * Returns the command line that calls a hook in `dev.sh`, if defined. `around` runs in the client's namespace with the
- * web server's command; `prepare` runs on each node with its number; `begin` runs on the active node once the service
- * has started.
+ * Returns the command line that calls a hook in `dev.sh`, if the hook is defined. `around` runs in the client's
+ * namespace and is passed the web server's command. `prepare` runs on each node and is passed the node's number.
+ * `begin` runs on the active node once the service has started.
  */
 export function hookCommand(
   { file }: DevScenario,

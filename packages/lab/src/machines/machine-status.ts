@@ -31,10 +31,7 @@ export function activeMachine({ resources }: StatusReport, { active }: DevScenar
   return service?.role === 'Started' ? service.nodes[0] : undefined;
 }
 
-/**
- * Returns true if the forecast shows that the service would fail over from a node. A database that has just started has
- * no promotable replica yet.
- */
+/** Returns true if the service is forecast to survive a node's loss. A new database needs a replica first. */
 export function canBeLost(
   { forecast = [] }: StatusReport,
   machine: string,

@@ -14,7 +14,7 @@ export interface DowntimeResult {
   readonly killedMs: number;
 }
 
-/** A database has to build its replicas first, which takes minutes on a busy host. */
+/** Timeout of each wait. A database has to build its replicas first, which takes minutes on a busy host. */
 const READY_MS = 180_000;
 /** This many recent successful probes show that the service works. */
 const MIN_SUCCESSES = 10;
@@ -35,7 +35,7 @@ export async function bootAndMeasureDowntime(
   }
 }
 
-/** Measures the downtime of a running example. The powered-off node may still be booting on return. */
+/** Measures the downtime of a running example. The node that was powered off may still be booting afterwards. */
 export async function measureDowntime(
   { record, directory }: ContainerCluster,
   { trial: scenario, signal }: Pick<ExampleRunOptions, 'trial' | 'signal'>,

@@ -89,7 +89,7 @@ class Machines {
     const { directory, names } = this.#plan;
     await Promise.allSettled(names.map((name) => this.#handleAction('off', name)));
     await runProgram('umount', ['--lazy', disksOf(directory)]).catch(() => undefined);
-    // Another cluster may have been created in the same directory meanwhile.
+    // Delete the directory only if it is the original, as another cluster may have been created at that path.
     if (birthtimeOf(directory) === this.#directoryBirthtimeMs)
       rmSync(directory, { recursive: true, force: true });
   }
@@ -162,7 +162,7 @@ class Machines {
     const boot = machine
       .powerOn(async (exited) => {
         writeFileSync(file, `${machine.pid}\n`);
-        // Remove the PID file on exit, because the PID could be reused by a process with access to the host's files.
+        // Remove the PID file on exit, or commands could enter a host process that has reused the PID.
         void exited.then(() => rmSync(file, { force: true }));
         const index = names.indexOf(name) + 1;
         await this.#network.connect(machine, index);
@@ -171,7 +171,7 @@ class Machines {
         const write =
           'mkdir -p /run/systemd/network && printf "[Network]\\n%s" "$1" > /run/systemd/network/own.network';
         await machine.exec('sh', '-c', write, 'sh', own);
-        // Programs assume that their clients are on the network of the default route.
+        // Add a default route, because programs assume that their clients are on that route's network.
         await machine.exec('ip', 'route', 'add', 'default', 'via', CLIENT_ADDRESS);
       })
       .finally(() => this.#boots.delete(name));

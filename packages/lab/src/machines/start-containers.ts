@@ -9,7 +9,6 @@ import { removeContainerCgroup, whyNoContainers } from './systemd-container.ts';
 
 /** Boot timeout. Containers boot in seconds, but take much longer on a busy host. */
 const BOOT_MS = 120_000;
-/** Timeout for powering off all containers. */
 const STOP_MS = 15_000;
 
 /** The containers that this process has started. */
@@ -75,7 +74,6 @@ export function missingPrograms(names: readonly string[]): string[] {
   );
 }
 
-/** Waits until the child process reports that all containers have booted. */
 function ready({ stdout, stderr }: ChildProcess, signal?: AbortSignal): Promise<void> {
   let errorOutput = '';
   stderr?.on('data', (data) => {
@@ -106,7 +104,7 @@ export function containerPrefix(pid: number, directory: string, name: string): s
     throw new HoldfastError('USAGE', { problem: `${name} has no power (dev heal ${name})` });
   const initPid = readFileSync(file, 'utf8').trim();
   const enter = ['nsenter', '-t', initPid, '-n', '-m', '-p', '-u', '-i', '-C', '-r', '-w'];
-  // The caller's HOLDFAST_SOCKET would name a daemon outside the container.
+  // Unset the caller's HOLDFAST_SOCKET, which would name a daemon outside the container.
   return [...clientPrefix(pid), ...enter, 'env', '-u', 'HOLDFAST_SOCKET'];
 }
 

@@ -13,7 +13,6 @@ import { activeMachine, isSettled, statusOf } from './machine-status.ts';
 import { runArgv } from './run-program.ts';
 import { clientPrefix, containerPrefix, requireContainerSupport } from './start-containers.ts';
 
-/** Default number of nodes for an example that does not specify one. */
 const DEFAULT_NODE_COUNT = 3;
 
 /** An example that runs on containers, together with its `dev.sh` settings. */
@@ -75,10 +74,7 @@ export async function deployExample(machines: ContainerCluster, options: LoadOpt
   await waitUntil({ ...wait, operation: 'its first data' }, () => on(active, begin));
 }
 
-/**
- * Removes an example from the cluster, even while a node is booting. Returns once all nodes are online and only the
- * fence device is left.
- */
+/** Removes an example, even while a node is booting. Returns once all nodes are online and it is gone. */
 export async function undeployExample(machines: ContainerCluster, options: LoadOptions): Promise<void> {
   const { record, names } = machines;
   const { design, signal } = options;

@@ -42,10 +42,7 @@ ip link set lo up
 pivot_root . mnt/before
 exec chroot . sh -c 'umount -l /mnt/before; exec "$@"' sh "$@" < /dev/null`;
 
-/**
- * The PATH inside a container. The caller's PATH is not used because npm prepends the project's own programs, including
- * a `crm` that is not the container's.
- */
+/** The PATH in a container. The caller's is unsuitable, as npm prepends the project's own `crm` to it. */
 const LOGIN_PATH = '/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin';
 
 /** Script that removes this host's enabled units and any previous cluster state from the image. */
@@ -62,7 +59,7 @@ ln -s /lib/systemd/system/multi-user.target /etc/systemd/system/default.target`;
 
 /** The root file systems of a set of containers. */
 export interface Disks {
-  /** Must be on a separate file system, because overlayfs layers cannot be nested. */
+  /** Directory for the containers' layers. It needs a separate file system, as overlayfs layers cannot be nested. */
   readonly directory: string;
   /** The Debian root file system that is every container's lowest layer. */
   readonly base: string;
@@ -124,7 +121,7 @@ export class SystemdContainer {
       return Number(children.split(' ')[0]) || undefined;
     });
     await waitUntil({ operation: `the root of ${this.name}`, timeoutMs: 10_000 }, async () => {
-      // Until systemd runs, the process still has this host's root, where the test could find the host's systemd.
+      // Wait for systemd first. Until then the process has this host's root, so the test could find the host's systemd.
       if (readFileSync(`/proc/${this.pid}/comm`, 'utf8').trim() !== 'systemd') return undefined;
       await this.exec('test', '-d', '/run/systemd/system');
       return true;

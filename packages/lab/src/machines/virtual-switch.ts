@@ -50,7 +50,6 @@ export class VirtualSwitch {
     }
   }
 
-  /** Deletes a container's network interfaces. */
   async disconnect(machine: NetworkHost): Promise<void> {
     for (const network of NETWORKS)
       await this.#ip('link', 'delete', portOf(machine, network)).catch(() => undefined);

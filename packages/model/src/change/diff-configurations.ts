@@ -76,7 +76,7 @@ function positionAt(wanted: readonly Entity[], index: number): EntityPosition {
   return previous ? { at: 'after', id: entityId(previous) } : { at: 'first' };
 }
 
-/** Returns the index in `wanted` of the last entity that keeps its position. New ones after it are appended. */
+/** Returns the index in `wanted` of the last unmoved entity. New entities after that index need no position. */
 function lastUnmovedIndex(wanted: readonly Entity[], unmoved: ReadonlySet<string>): number {
   return wanted.findLastIndex((each) => unmoved.has(entityId(each)));
 }

@@ -13,8 +13,8 @@ export type ConfigurationList = keyof Configuration;
 export const configurationLists: readonly ConfigurationList[] = CONFIGURATION_LISTS;
 
 /**
- * Serializes one configuration list as several JSON arrays. Reuses the cached JSON of each entity, which takes a fifth
- * of the time of a structured clone.
+ * Serializes one configuration list as several JSON arrays. Reusing the cached JSON of each entity makes this five
+ * times as fast as a structured clone.
  */
 export function listToJsonChunks(configuration: Configuration, name: ConfigurationList): readonly string[] {
   const kind = KIND_OF_LIST.get(name) as EntityKind;

@@ -6,7 +6,7 @@ import { OPERATIONS_PER_SLICE } from './slices.ts';
 
 /**
  * Runs `changeFromJson` incrementally, for changes large enough to block the event loop. Also validates each entity and
- * caches the result, which makes a later `applyChange` much cheaper. Returns the same result as `changeFromJson`.
+ * caches the result, which makes a later `applyChange` much cheaper.
  *
  * @throws HoldfastError JSON_INVALID with the path of the invalid value
  */

@@ -15,8 +15,8 @@ import { SliceCounter } from './slices.ts';
 const MAX_SINGLE_PARSE_CHARS = 64 * 1024;
 
 /**
- * Runs `JSON.parse` incrementally on JSON that contains the output of `revisionedConfigurationText`, where a line that
- * starts with an object holds list entries. Other JSON is parsed in one call.
+ * Runs `JSON.parse` incrementally on JSON that contains the output of `revisionedConfigurationText`. In that output,
+ * each line that starts with an object is a batch of list entries. Other JSON is parsed in one call.
  *
  * @throws SyntaxError if the input is not valid JSON
  */
@@ -29,7 +29,7 @@ export function* parseInSlices(text: string): Generator<void, unknown> {
       outline.push(line);
       continue;
     }
-    // The group's index is its placeholder in the outline. This is unambiguous because real entries are objects.
+    // The outline gets the batch's index as a placeholder, which is unambiguous because real entries are objects.
     outline.push(String(groups.length));
     groups.push(JSON.parse(`[${line}]`) as readonly unknown[]);
     yield;
@@ -50,11 +50,7 @@ function expandPlaceholders(json: unknown, groups: readonly (readonly unknown[])
   return filled;
 }
 
-/**
- * Runs `revisionedConfigurationFromJson` incrementally, yielding every few milliseconds.
- *
- * @throws HoldfastError JSON_INVALID if the JSON is not a revisioned configuration
- */
+/** Runs `revisionedConfigurationFromJson` incrementally. @throws HoldfastError JSON_INVALID for invalid input */
 export function* readConfigurationInSlices(json: unknown): Generator<void, RevisionedConfiguration> {
   const plain = checkSnapshotShape(json);
   // The top-level shape is unexpected, so let the non-incremental decoder report it.

@@ -5,7 +5,7 @@ export const OPERATIONS_PER_SLICE = 200;
 export class SliceCounter {
   #steps = 0;
 
-  /** Counts one iteration. Returns true if the previous one completed a slice and the loop should yield. */
+  /** Counts one iteration. Returns true if the previous iteration completed a slice, so the loop should yield. */
   isFull(): boolean {
     return this.#steps++ % OPERATIONS_PER_SLICE === 0 && this.#steps > 1;
   }

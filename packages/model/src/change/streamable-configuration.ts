@@ -4,10 +4,7 @@ import {
   revisionedConfigurationToJson,
 } from './revisioned-configuration.ts';
 
-/**
- * A configuration to be sent in a response. Serializes like `revisionedConfigurationToJson`, but a large one can be
- * written in chunks so that it does not block the event loop.
- */
+/** A configuration in a response. A large one can be written in chunks so that it does not block the event loop. */
 export class StreamableConfiguration {
   readonly state: RevisionedConfiguration;
 

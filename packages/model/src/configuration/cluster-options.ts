@@ -68,7 +68,7 @@ const ORIGINAL = {
   'last-lrm-refresh': ['text', null, "Recorded by Pacemaker's tools"],
 } as const satisfies Record<string, Definition>;
 
-/** Options added after version 0.3.0, whose nodes accept any value for them: see `findProposalErrors`. */
+/** Options added after version 0.3.0. Nodes of that version accept any value for them: see `findProposalErrors`. */
 const LATER = {
   'early-warning-health': ['boolean', 'false', 'Count early warnings as node health'],
   'witness-object': ['text', null, 'Location of the witness object (safety rule 19)'],
@@ -157,13 +157,13 @@ export const CLUSTER_OPTIONS: ReadonlyMap<string, ValueType> = new Map([
   ['stop-orphan-actions', 'boolean'],
 ]);
 
-/** The types that are checked only when a change is proposed. */
+/** The types of the options that are validated only when a change is proposed. */
 export const PROPOSAL_CHECKED_OPTIONS = new Map([...CLUSTER_OPTIONS].filter(([name]) => name in LATER));
 
-/** The types that are checked when a change is applied. */
+/** The option types that are validated when a change is applied. Options in `LATER` accept any string. */
 export const APPLIED_OPTIONS: ReadonlyMap<string, ValueType> = new Map(
   [...CLUSTER_OPTIONS].map(([name, type]) => [name, name in LATER ? 'text' : type]),
 );
 
-/** Options that an operator sets to change something, and that have no effect in Holdfast. */
+/** Pacemaker's tuning options, which Holdfast accepts but ignores. */
 export const OPTIONS_WITHOUT_EFFECT: ReadonlySet<string> = new Set(Object.keys(IGNORED));

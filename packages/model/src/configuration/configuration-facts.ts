@@ -25,7 +25,7 @@ export interface PlacedPrimitive {
   readonly singlePromoted: boolean;
   /** Whether it belongs to a clone that sets `clone-max`. */
   readonly limited: boolean;
-  /** Whether it is the only instance of an anonymous clone with `clone-max=1`, and so as exclusive as a primitive. */
+  /** Whether it belongs to an anonymous clone with `clone-max=1`, and so may run on only one node at a time. */
   readonly single: boolean;
 }
 
@@ -39,7 +39,7 @@ export function promotedHolding(resource: string): string {
   return `${resource}${PROMOTED_SUFFIX}`;
 }
 
-/** Splits an ownership name into the resource, without instance number, and whether it means the promoted role. */
+/** Splits an ownership name into the resource id (without instance number) and a flag for the promoted role. */
 export function holdingSubject(holding: string): {
   readonly resource: string;
   readonly promotedRole: boolean;
@@ -50,15 +50,15 @@ export function holdingSubject(holding: string): {
 }
 
 /**
- * The facts that the node itself derives from a configuration; placement is left to the policy engine. Created once per
- * change and computed lazily, so that a stream of changes to other parts does not pay for the size of these.
+ * The facts that a node derives from a configuration without the policy engine. An instance is created for every
+ * change, so the facts are computed lazily: frequent changes to unrelated entities must stay cheap.
  */
 export class ConfigurationFacts {
   readonly #configuration: Configuration;
   #placed: ReadonlyMap<string, PlacedPrimitive> | undefined;
   #bundleById: ReadonlyMap<string, Bundle> | undefined;
   #named: ReadonlyMap<string, string> | undefined;
-  /** Options parsed once: some are asked for with every step. */
+  /** Cache of parsed options, because some of them are read very often. */
   #values = new Map<OptionName, unknown>();
 
   /** @param before the facts of the previous configuration, whose caches are reused for unchanged parts */
@@ -115,7 +115,7 @@ export class ConfigurationFacts {
 
   /**
    * The `unsafe-recovery` settings as a comparable string: the delay after which an isolated node stops its resources.
-   * Null if nodes do not recover without fencing, as in maintenance.
+   * Null if recovery without fencing is off or the cluster is in maintenance mode.
    */
   get unsafeRecoverySettings(): string | null {
     if (this.value('maintenance-mode')) return null;

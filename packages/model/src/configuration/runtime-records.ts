@@ -42,8 +42,8 @@ export function withoutRecords(configuration: Configuration): Configuration {
 }
 
 /**
- * Returns `wanted` with the runtime records of `present`. A record of a third-party agent is taken from `wanted` if the
- * cluster has none of that name, because an import from Pacemaker must carry it over.
+ * Returns `wanted` with the runtime records of `present`. A record of a third-party agent is kept from `wanted` if
+ * `present` has none of that name, because an import from Pacemaker must carry such records over.
  */
 export function withRecordsOf(present: Configuration, wanted: Configuration): Configuration {
   const calendar = new Map(present.options.flatMap(({ pairs }) => pairs).map((pair) => [pair.name, pair]));
@@ -78,7 +78,7 @@ function hasRecords(blocks: readonly AttributeBlock[]): boolean {
   return blocks.some(({ pairs }) => pairs.some(isRecord));
 }
 
-/** Inserts the present records at their existing positions, so that an unrelated change does not rewrite them. */
+/** Inserts the records of `present` at their existing positions, so that an unrelated change does not move them. */
 function mergeRecords(
   present: readonly AttributeBlock[],
   wanted: readonly AttributeBlock[],
@@ -107,7 +107,6 @@ function mergeRecords(
   return blocks;
 }
 
-/** Removes the matching pairs, and any block that becomes empty as a result. */
 function removePairs(
   blocks: readonly AttributeBlock[],
   isRemoved: (pair: Pair) => boolean,
@@ -127,9 +126,7 @@ function mapPairs(blocks: readonly AttributeBlock[], map: (pair: Pair) => Pair):
   });
 }
 
-/**
- * Sets the last run time of a scheduled drill. That time is runtime state: restoring an older one repeats the drill.
- */
+/** Sets a scheduled drill's last run time. This is runtime state: restoring an older time would repeat the drill. */
 function withHandledMs(pair: Pair, handledMs: unknown): Pair {
   const entry = calendarEntry(pair);
   return entry && entry.handledMs !== handledMs

@@ -1,4 +1,4 @@
-/** Id of the cluster property set that stores drills so that they are replicated. Its entries are not options. */
+/** Id of the cluster property set in which drills are stored, to replicate them. Its entries are not options. */
 export const DRILLS_SET = 'holdfast-drills';
 
 /** Name of the entry in `DRILLS_SET` that records the running drill. */

@@ -33,12 +33,10 @@ export class HoldfastError extends Error {
     return this.entry.exitCode;
   }
 
-  /** The cause of the error, with the details filled in. */
   get why(): string {
     return fill(this.entry.why, this.details);
   }
 
-  /** The suggested remedy, with the details filled in. */
   get action(): string {
     return fill(this.entry.action, this.details);
   }

@@ -22,7 +22,7 @@ export class DecodeError extends Error {
 /** Encodes a value as plain JSON with a fixed key order, and validates and decodes such JSON. */
 export interface Codec<T> {
   encode(value: T): unknown;
-  /** @throws DecodeProblem if the JSON has the wrong shape. `depth` is the current object nesting depth. */
+  /** @throws DecodeError if the JSON has the wrong shape. `depth` is the current object nesting depth. */
   decode(json: unknown, depth: number): T;
 }
 
@@ -39,7 +39,7 @@ export type Fields<T> = { readonly [K in keyof T]-?: FieldCodec<T, K> };
 
 const identity = (value: unknown): unknown => value;
 
-/** A value that is its own JSON. `problem` says what is wrong if it fails the test. */
+/** Returns a codec for a value that needs no conversion. `problem` is the error message if `test` fails. */
 export function scalar<T>(problem: string, test: (json: unknown) => boolean): Codec<T> {
   return {
     encode: identity,
@@ -122,7 +122,7 @@ export function list<T>(codec: Codec<T>, limit: number = LIMITS.listLength): Cod
   };
 }
 
-/** At most `limit` names, each with a value that is its own JSON. Decoding checks the object and does not copy it. */
+/** Returns a codec for a map of at most `limit` entries. Values are validated in place, and never converted. */
 export function record<T>(
   codec: Codec<T>,
   limit: number = LIMITS.listLength,
@@ -148,8 +148,8 @@ export const textRecord: Codec<Readonly<Record<string, string>>> = {
 type Decoded<C> = C extends OptionalCodec<infer T> ? T | undefined : C extends Codec<infer T> ? T : never;
 
 /**
- * An object in a message from a peer. Unknown fields are accepted and kept, because the peer may be newer. Decoding
- * checks the object and does not copy it, so each field must be its own JSON.
+ * Returns a codec for an object in a message from a peer. Unknown fields are kept, because the peer may be newer.
+ * Fields are validated in place, and never converted.
  */
 export function lenient<F extends Record<string, Codec<unknown>>>(
   fields: F,
@@ -173,9 +173,7 @@ export function lenient<F extends Record<string, Codec<unknown>>>(
   };
 }
 
-/**
- * Returns a codec for an object. Rejects unknown fields, so that data from a newer version is never half understood.
- */
+/** Returns a codec for an object. Rejects unknown fields, so that a newer version's data is never half understood. */
 export function object<T extends object>(fields: Fields<T>): Codec<T> {
   const names = Object.keys(fields) as (keyof T & string)[];
   const known = new Set<string>(names);
@@ -212,7 +210,7 @@ export function byKind<T extends { readonly kind: string }>(
   return byField('kind', variants) as Codec<T>;
 }
 
-/** Objects whose field `name` selects the codec. */
+/** Returns a codec for a union that is discriminated by the field `name`. */
 export function byField(name: string, variants: Readonly<Record<string, Codec<unknown>>>): Codec<unknown> {
   const table = new Map(Object.entries(variants));
   const find = (value: unknown): Codec<unknown> => {

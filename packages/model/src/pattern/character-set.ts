@@ -109,7 +109,6 @@ function parseElement(text: readonly string[], at: number): { code: number; end:
   return { code: codeOf(name), end, isClass: mark === '=' };
 }
 
-/** Parses `[:name:]`, `[=name=]` or `[.name.]`. */
 function parseDelimitedName(
   text: readonly string[],
   at: number,

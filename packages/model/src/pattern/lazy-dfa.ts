@@ -97,7 +97,6 @@ function neighbour(code: number): Neighbour {
   return code < 128 && /^\w$/.test(String.fromCharCode(code)) ? 'word' : 'other';
 }
 
-/** Returns whether an assertion holds between two characters, or at the start or end of the input. */
 function holdsBetween(what: Assertion, before: Neighbour, after: Neighbour): boolean {
   switch (what) {
     case 'start':

@@ -8,7 +8,7 @@ import { type Assertion, parsePattern } from './syntax.ts';
 type Slots = readonly number[];
 
 const NO_SLOTS: Slots = new Array<number>(GROUPS * 2).fill(-1);
-/** How often a better thread may replace another at the same step and input position. Bounds the run time. */
+/** How many times a better thread may replace another at the same step and input position. Bounds the run time. */
 const MAX_THREAD_REPLACEMENTS = 4;
 
 /** The NFA threads that are active at one input position, at most one per step. */

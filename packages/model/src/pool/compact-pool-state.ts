@@ -4,13 +4,13 @@ import type { PoolServerState, PoolState } from './pool-state-types.ts';
 export const COMPACT_PREFIX = '2;';
 
 const STATES = ['up', 'down', 'off', 'sorry'] as const;
-/** Limits on the number and length of distinct failure reasons. Servers usually fail for the same few. */
+/** Limits on the number and length of distinct failure reasons. Servers usually fail for the same few reasons. */
 const MAX_PROBLEMS = 100;
 const MAX_PROBLEM_LENGTH = 60;
 
 /**
  * Encodes a pool state in about 40 bytes per server: `2;SERVICE;BACKEND;REASONS;SERVERS`, with `|` between list
- * entries. A server is `NAME,PLACE,WEIGHT,STATUS_ELEMENTS,SINCE,CONNECTIONS,REASON`. The name is empty if it equals the endpoint
+ * entries. A server is `NAME,PLACE,WEIGHT,STATE,SINCE,CONNECTIONS,REASON`. The name is empty if it equals the endpoint
  * (PLACE), the time is in base 36, and state and reason are indexes.
  */
 export function encodeCompactPoolState({ service, backend = '', servers }: PoolState): string {

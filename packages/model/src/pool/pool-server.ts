@@ -15,7 +15,7 @@ const MAX_WEIGHT = 1000;
 
 /**
  * Parses `10.0.0.1`, `10.0.0.1:8000`, `web1=10.0.0.1:8000*3` or `[fd00::1]:8000`. Returns an error message if the input
- * is invalid. The weight is an integer up to 1000. @default 1
+ * is invalid. The weight is an integer up to 1000 and defaults to 1.
  */
 export function readServer(text: string): PoolServer | string {
   const [, name, endpoint = '', weight = '1'] = /^(?:([^=\s]+)=)?(.+?)(?:\*(\d+))?$/.exec(text.trim()) ?? [];

@@ -10,11 +10,11 @@ export interface PoolServerState {
    * because no other is available.
    */
   readonly state: 'up' | 'down' | 'off' | 'sorry';
-  /** Epoch milliseconds. */
+  /** Time since which the server has been in this state, in epoch milliseconds. */
   readonly sinceMs: number;
   /** Recent number of open connections, or of requests if the balancer parses them. Absent if unknown. */
   readonly connections?: number;
-  /** Reason of the last failed check, while it is down or on its way there. */
+  /** Why the last health check failed. Set while the server is down or has started to fail its checks. */
   readonly problem?: string;
 }
 

@@ -16,8 +16,8 @@ export function isPoolState(attribute: string): boolean {
 const MAX_JSON_ENCODING_LENGTH = 60_000;
 
 /**
- * Encodes a pool state as an attribute value. It contains no quotes, which the attribute commands do not print
- * readably. Large pools use a compact encoding because a command argument is limited to 128 KiB.
+ * Encodes a pool state as an attribute value. The value contains no quotes, because the attribute commands do not print
+ * them readably. Large pools use a compact encoding because a command argument is limited to 128 KiB.
  */
 export function poolStateToText(state: PoolState): string {
   const plain = encodeURIComponent(JSON.stringify(state));

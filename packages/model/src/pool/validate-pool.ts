@@ -16,7 +16,7 @@ export const POOL_COUNTS = {
 
 /** The pool state is passed as one command argument. Linux allows 128 KiB, and failure reasons need part of that. */
 const MAX_STATE_LENGTH = 110_000;
-/** An arbitrary timestamp whose encoding is as long as that of the current time. */
+/** An arbitrary timestamp for estimating the state's size. Its encoding is as long as that of the current time. */
 const SAMPLE_TIME_MS = 1_700_000_000_000;
 
 /** Parses ports separated by commas or spaces. Returns undefined if there are none or one is invalid. */

@@ -1,6 +1,6 @@
 /**
  * A synchronous replication requirement: a commit is acknowledged to the client once any `count` of the replicas in
- * `among` have it. With 0, only the primary is certain to have it.
+ * `among` have it. If `count` is 0, only the primary is certain to have the commit.
  */
 export interface Acknowledgement {
   readonly count: number;
@@ -8,7 +8,7 @@ export interface Acknowledgement {
   readonly among: readonly string[];
 }
 
-/** Synchronous replication mode: `off`; `on` while a replica is streaming; `strict` blocks writes if none is. */
+/** Synchronous replication mode. If no replica is streaming, `on` becomes asynchronous and `strict` blocks writes. */
 export type SynchronousMode = 'off' | 'on' | 'strict';
 
 /** The next step in changing the synchronous replication requirement. */
@@ -35,7 +35,7 @@ export function wantedAcknowledgement(options: {
   if (mode === 'off') return PRIMARY_ALONE;
   if (mode === 'on')
     return among.length === 0 ? PRIMARY_ALONE : { count: Math.min(count, among.length), among };
-  // With too few replicas, writes block either way. Keeping the list preserves which replicas have the last commits.
+  // With too few replicas, writes block either way, so keep the present list: it shows who has the last commits.
   return among.length < count && present.count >= count ? present : { count, among };
 }
 
@@ -51,11 +51,10 @@ export function covers(record: Acknowledgement, database: Acknowledgement): bool
 }
 
 /**
- * Returns the next step from the database's current requirement to the wanted one, such that the record always covers
- * the database (see `covers`), whichever node fails in between. The record is updated before the database requires
- * fewer or different replicas, and after it requires more.
- *
- * `isSettled`: all commits from before the current requirement took effect are on as many replicas as it requires.
+ * Returns the next step from the database's current requirement to the wanted one. The record covers the database (see
+ * `covers`) after every step, so any node may fail in between. The record is therefore updated before the database
+ * requires fewer or different replicas, but after the database requires more.
+ * `isSettled` means that all older commits are on as many replicas as the current requirement demands.
  */
 export function nextAcknowledgementStep(options: {
   readonly record: Acknowledgement;
@@ -64,7 +63,7 @@ export function nextAcknowledgementStep(options: {
   readonly isSettled: boolean;
 }): AcknowledgementStep {
   const { record, database, wanted, isSettled } = options;
-  // This happens only if the record or the database setting was changed manually.
+  // The record can fail to cover the database only if one of them was changed manually.
   if (!covers(record, database)) return { kind: 'record', to: PRIMARY_ALONE };
   if (!isSameAcknowledgement(database, wanted)) {
     if (covers(record, wanted)) return { kind: 'database', to: wanted };

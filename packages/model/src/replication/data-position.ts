@@ -17,10 +17,7 @@ export interface StreamPosition {
 /** The replication position of a database instance, by stream name. Most databases have one stream. */
 export type DataPosition = Readonly<Record<string, StreamPosition>>;
 
-/**
- * How one position compares with another. `diverged` means that each has changes that the other lacks, so neither can
- * replicate from the other.
- */
+/** How one position compares with another. With `diverged`, each has changes that the other lacks. */
 export type Relation = 'same' | 'ahead' | 'behind' | 'diverged';
 
 /** Number of branches kept when a position is encoded. A replica that is further behind counts as diverged. */
@@ -83,13 +80,12 @@ function compareStreams(one = EMPTY_STREAM, other = EMPTY_STREAM): Relation {
   return one.at === other.at ? 'same' : one.at > other.at ? 'ahead' : 'behind';
 }
 
-/** Compares streams with no common branch. Equal offsets are a coincidence, so only an empty stream is behind. */
+/** Compares streams with no common branch. Their offsets are not comparable, so only an empty stream is behind. */
 function compareUnrelated(one: bigint, other: bigint): Relation {
   if (one === 0n) return other === 0n ? 'same' : 'behind';
   return other === 0n ? 'ahead' : 'diverged';
 }
 
-/** Returns the position up to which both streams are identical. */
 function sharedEnd(one: StreamPosition, other: StreamPosition): bigint {
   const fork = forkOf(one, other);
   if (!fork) return 0n;

@@ -11,8 +11,8 @@ export interface CopyChoice {
   /** Nodes whose replicas must all report if there is no record yet. */
   readonly expected: readonly string[];
   /**
-   * Whether commits that no reporting replica has may be lost. With `within-lag-limit`, only if a replica in the
-   * record's `withinLagLimit` list reports.
+   * Whether commits that no reporting replica has may be lost. `within-lag-limit` accepts the loss only if a replica in
+   * the record's `withinLagLimit` list has reported.
    */
   readonly acceptsLoss: boolean | 'within-lag-limit';
   /** Nodes in order of preference among equally advanced replicas. @default sorted by name */
@@ -20,8 +20,8 @@ export interface CopyChoice {
 }
 
 /**
- * Why no replica may be promoted. In order: a primary still accepts writes; all reporting replicas may lack a commit;
- * histories have diverged; none has data; none applies its changes; none is known to be within the lag limit.
+ * Why no replica may be promoted. `primary-lives`: a primary still accepts writes. `too-few`: all reporting replicas
+ * may lack a commit. `stalled`: none applies its changes. `lagging`: none is known to be within the lag limit.
  */
 export type ChoiceRefusal = 'primary-lives' | 'too-few' | 'diverged' | 'no-data' | 'stalled' | 'lagging';
 
@@ -96,9 +96,8 @@ function divergedBeforePromotion(
 }
 
 /**
- * Returns whether a replica has diverged from the last primary, in which case its extra commits were never
- * acknowledged. `divergedBeforePromotion` can miss this, because `since` is recorded only after a promotion, which may have been
- * interrupted.
+ * Returns whether a replica has diverged from the last primary, in which case the replica's extra commits were never
+ * acknowledged. `divergedBeforePromotion` can miss this, because an interrupted promotion does not record `since`.
  */
 function divergedFromLastPrimary(replica: CopyReport, last: CopyReport | undefined): boolean {
   return last !== undefined && relation(replica, last) === 'diverged';
@@ -119,9 +118,9 @@ function haveLastCommit(
   if (!record)
     return expected.every((node) => reports.some((each) => each.node === node && hasKnownPosition(each)));
   const { count, among } = record.acknowledgement;
-  // The last primary has every commit, unless its data was replaced with older data. Without synchronous replicas,
-  // another replica that is ahead does not prove such a replacement: it was already ahead before an interrupted
-  // promotion.
+  // The last primary has every commit, unless its data was replaced with older data, so it normally counts only if no
+  // replica is ahead of it. Without synchronous replicas it counts anyway, because a replica may have been ahead since
+  // before an interrupted promotion.
   const witnesses = count === 0 ? candidates : best;
   if (witnesses.some(({ node }) => node === record.primary)) return true;
   return (

@@ -4,7 +4,7 @@ const PREFIX = 'reinit-of-';
 
 /**
  * Returns the name of the private node attribute through which `holdfast db reinit` requests a replica rebuild. The
- * command sets it to the primary's term, and the agent replaces that with its response on its next start.
+ * command sets it to the primary's term. On its next start, the agent overwrites it with a response.
  */
 export function reinitRequestName(resource: string): string {
   return `${PREFIX}${resource}`;

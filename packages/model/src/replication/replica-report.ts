@@ -34,11 +34,11 @@ export interface CopyReport {
   /** Time of the report by the reporting node's clock, in epoch milliseconds. */
   readonly atMs: number;
   /**
-   * Set if replication was stopped before `position` was read. It stays stopped while the record has this revision.
-   * Only such reports count for a promotion.
+   * The record's revision, if replication was stopped before `position` was read. Replication stays stopped while the
+   * record has this revision. Only reports with this field count for a promotion.
    */
   readonly cutAt?: number;
-  /** The replica may have lost commits that it acknowledged, so its position proves nothing about the primary. */
+  /** The replica may have lost commits that it acknowledged, so its position does not prove that it has them all. */
   readonly incomplete?: true;
   /** The replica does not apply the changes that it has received, so it cannot be promoted. */
   readonly stalled?: true;

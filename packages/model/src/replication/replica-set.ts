@@ -17,7 +17,7 @@ export interface ReplicaSetState {
   readonly hasPrimary: boolean;
   /** Nodes of which any one can fail while `hasMajority` stays true. */
   readonly safeToLose: readonly string[];
-  /** The other nodes that run a member. The set has no majority if one of them fails. */
+  /** The nodes that run a member and are not in `safeToLose`. The set has no majority if one of them fails. */
   readonly needed: readonly string[];
   /** Problems of the set as a whole, which no single report shows. */
   readonly problems: readonly string[];
@@ -80,7 +80,7 @@ export function replicaSetState(
   };
 }
 
-/** Picks the most authoritative view, preferring a member's, then a recent one, the highest term, the primary's. */
+/** Picks the most authoritative view. The criteria, in order: from a member, recent, highest term, from a primary. */
 function authoritativeView(reports: readonly CopyReport[], nowMs: number): MemberView | undefined {
   const ranked = reports.flatMap((report) => {
     const view = report.replicaSet;

@@ -12,17 +12,14 @@ export interface PromotionNote {
   readonly atMs: number;
   /**
    * Amount of data that the previous primary had committed and the promoted replica lacks, in the unit of positions.
-   * Unknown, and absent, until the previous primary returns.
+   * Absent until the previous primary returns, because only then is it known.
    */
   readonly lost?: bigint;
   /** Where the lost data was saved, as `NODE:PATH`. */
   readonly keptIn?: string;
 }
 
-/**
- * The authoritative state of a replicated database. It is stored in the replicated log, and is written before the
- * database relies on it.
- */
+/** The authoritative state of a replicated database. It is committed to the log before the database relies on it. */
 export interface ReplicationRecord {
   /** Incremented on each write, so that a rollback of the record can be detected. */
   readonly revision: number;
@@ -44,7 +41,7 @@ export interface ReplicationRecord {
 const PROMOTIONS_KEPT = 5;
 const NAME = 'replication-of-';
 
-/** Returns the name of the cluster option that holds a resource's record. Its report attributes use it too. */
+/** Returns the name of a database's replication record (a cluster option), and of its replica report attributes. */
 export function replicationRecordName(resource: string): string {
   return `${NAME}${resource}`;
 }

@@ -6,7 +6,7 @@ import type { ReplicationRecord } from './replication-record.ts';
 /** A report older than this many milliseconds is stale: the replica may be in any state. */
 const STALE_REPORT_MS = 120_000;
 
-/** Returns whether a report is too old to count. Reports without a timestamp (agents with no record) never are. */
+/** Returns whether a report is too old to count. Agents without a record send no timestamp and are never stale. */
 export function isStaleReport({ atMs }: CopyReport, nowMs: number): boolean {
   return atMs > 0 && nowMs - atMs > STALE_REPORT_MS;
 }

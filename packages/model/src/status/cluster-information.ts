@@ -7,6 +7,6 @@ export interface ClusterInformation {
   readonly header: Readonly<Record<string, string>>;
   readonly configuration: Configuration;
   readonly status: ClusterStatus;
-  /** Offset of local time ahead of UTC on the deciding node, in seconds. Applies to dates without a zone. @default 0 */
+  /** Offset of local time from UTC on the scheduling node, in seconds. Applies to dates without a zone. @default 0 */
   readonly utcOffsetSeconds?: number;
 }

@@ -1,4 +1,4 @@
-/** One recorded operation of one resource on one node (`lrm_rsc_op`). Times are epoch seconds, durations milliseconds. */
+/** One recorded operation of a resource on a node (`lrm_rsc_op`). Times are epoch seconds, durations milliseconds. */
 export interface OperationRecord {
   readonly id: string;
   /** `start`, `stop`, `monitor`, `promote`, `demote`, `notify`, `migrate_to`, `migrate_from`, `reload-agent`, ... */

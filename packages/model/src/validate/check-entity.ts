@@ -28,7 +28,7 @@ export function checkEntity(entity: Entity, report: Report): void {
       return;
     case 'options':
       // The names in the drills set are not known options, so its warnings are suppressed. Errors are still reported,
-      // to match nodes of older versions that have no drills.
+      // so that this node reaches the same result as nodes of older versions, which know no drills.
       checkBlock(
         entity.value,
         entity.value.id ?? 'property',

@@ -40,9 +40,7 @@ export function checkResource(resource: Resource, report: Report): void {
   }
 }
 
-/**
- * Checks that a bundled resource is reachable: by its own IP address, or by a port if there is one replica per host.
- */
+/** Checks that a bundled resource is reachable: by its own IP address, or by a port with one replica per host. */
 function checkNetwork({ id, child, container, network }: Bundle, report: Report): void {
   const { 'ip-range-start': address, 'control-port': port } = network?.attributes ?? {};
   if (child === undefined || address) return;

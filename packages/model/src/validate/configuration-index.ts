@@ -79,7 +79,6 @@ export function* updateIndexInSlices(
   return { index: next, findings };
 }
 
-/** The ids and reference counts that a change modifies, and the new totals. */
 interface Recount {
   readonly ids: ReadonlyMap<string, IdOwner | undefined>;
   readonly counts: ReadonlyMap<string, number>;
@@ -149,7 +148,6 @@ function isIndexUnaffected(before: EntityFacts, after: EntityFacts): boolean {
   return before.ids.every(({ id, role }, at) => id === after.ids[at]?.id && role === after.ids[at]?.role);
 }
 
-/** Returns whether the referenced id exists and is of a kind that the reference accepts. */
 function isDefined(index: ConfigurationIndex, reference: Reference): boolean {
   if (reference.accepts.includes('node') && index.ids.has(idKey(reference.id, 'node'))) return true;
   if (reference.accepts.includes('guest') && index.ids.has(idKey(reference.id, 'guest'))) return true;
@@ -160,7 +158,6 @@ function isDefined(index: ConfigurationIndex, reference: Reference): boolean {
   return instance?.[1] !== undefined && isDefined(index, { ...reference, id: instance[1] });
 }
 
-/** Returns whether an id that is still referenced was removed or changed its role. */
 function losesReferencedId(
   before: ConfigurationIndex,
   ids: ReadonlyMap<string, IdOwner | undefined>,

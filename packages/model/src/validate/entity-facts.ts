@@ -210,9 +210,7 @@ class FactCollector {
     for (const child of element.children) this.#raw(child);
   }
 
-  /**
-   * Collects the ids of an ACL element. A `role` inside a target or group is a reference; other ids are definitions.
-   */
+  /** Collects the ids of an ACL element. The id of a `role` child is a reference; other ids are definitions. */
   #acl(element: RawElement): void {
     const isRole = element.name === 'acl_role';
     this.#define(element.attributes.id, isRole ? 'acl-role' : 'other');

@@ -7,10 +7,7 @@ const WRAPPED = /^(?:[“”„‟«»].*[“”‟«»]|[‘’‚‛].*[‘’
 /** Fields that hold free text and are not checked. */
 const FREE_TEXT = new Set(['description', 'comments']);
 
-/**
- * Finds values that contain invisible characters or are wrapped in typographic quotes. These may be intentional, so
- * they only cause a warning.
- */
+/** Warns about values with invisible characters or typographic quotes. These may be intended, so are not errors. */
 export function findHiddenCharacters(entities: readonly Entity[]): Finding[] {
   return entities.flatMap((entity) => {
     const problem = problemIn(entity.value, '');

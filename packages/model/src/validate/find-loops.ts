@@ -4,7 +4,6 @@ import type { ColocationConstraint, OrderConstraint, ResourceSet } from '../conf
 import { LIMITS } from '../limits.ts';
 import type { Finding } from './finding.ts';
 
-/** A directed edge that a constraint creates between two resources. */
 interface Edge {
   readonly to: string;
   readonly constraint: OrderConstraint | ColocationConstraint;

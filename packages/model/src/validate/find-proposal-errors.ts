@@ -46,7 +46,7 @@ function wrongValues(
   const findings: Finding[] = [];
   for (const { name = '', value } of blocks.flatMap(({ pairs }) => pairs)) {
     const type = typeOf(name);
-    // An empty meta attribute counts as unset.
+    // An empty meta attribute counts as unset, so it is not checked.
     if (type === undefined || value === undefined || (value === '' && entity.kind !== 'options')) continue;
     expectValue(value, type, `${owner}: ${name}`, owner, (level, id, problem) =>
       findings.push({ level, entity: entityKey(entity), id, problem }),

@@ -17,7 +17,7 @@ const ADDRESS_AGENTS: ReadonlyMap<string, string> = new Map([
   ['holdfast:vip', 'ip'],
 ]);
 const POOL = 'holdfast:pool';
-/** Configurations are immutable, so each is scanned only once, however often the status is requested. */
+/** Configurations are immutable, so the findings are cached instead of recomputed for every status request. */
 const CACHE = new WeakMap<Configuration, readonly Finding[]>();
 
 /** A virtual IP, or one of its ports, and the resource that uses it. */
@@ -32,9 +32,9 @@ interface Owner {
 }
 
 /**
- * Finds resources that use the same IP address without being mutually exclusive. On different nodes both would respond
- * to it; on the same node, the first to stop removes it for the other. Ignores addresses on `lo`, which real servers
- * use for direct routing, and parameters that depend on rules.
+ * Finds resources that use the same IP address without being mutually exclusive. On different nodes, both would respond
+ * to the address; on the same node, the first to stop would remove it for the other. Ignores parameters that depend on
+ * rules, and addresses on `lo`, which backend servers use for direct routing.
  */
 export function findSharedAddresses(configuration: Configuration): readonly Finding[] {
   const found = CACHE.get(configuration) ?? scanConfiguration(configuration);
@@ -91,7 +91,6 @@ function claimsOf(configuration: Configuration): Claim[] {
   return claims;
 }
 
-/** Returns the parameters that a primitive inherits from its group or clone, innermost first. */
 function outerParams(resource: Resource): (readonly AttributeBlock[])[] {
   if (resource.kind === 'primitive') return [];
   return resource.kind === 'clone' ? [...outerParams(resource.child), resource.params] : [resource.params];
@@ -127,7 +126,7 @@ function exclusions({ constraints, tags }: Configuration): (a: Owner, b: Owner) 
     const names = (known: ReadonlySet<string>) => (id: string | undefined) =>
       id !== undefined && known.has(id);
     if (timed.some(names(ofA)) && timed.some(names(ofB))) return true;
-    // The resources must match different ends of the constraint. One end that contains both does not separate them.
+    // The resources must be on different sides of the constraint. It does not separate two resources on one side.
     return antiColocations.some((ends) =>
       ends.some((end, at) => names(ofA)(end) && ends.some((other, to) => to !== at && names(ofB)(other))),
     );

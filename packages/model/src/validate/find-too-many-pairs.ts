@@ -34,7 +34,7 @@ function pairsBetweenSets(
   return constraint.kind === 'order' && constraint.symmetrical !== 'false' ? 2 * forwardPairs : forwardPairs;
 }
 
-/** Returns how many members of a set are paired with the adjacent set. In a sequential set, only the end member is. */
+/** Returns how many members of a set are paired with the adjacent set. A sequential set pairs only its end member. */
 function widthOf({ members, attributes }: ResourceSet, tags: ReadonlyMap<string, number>): number {
   if (attributes.sequential !== 'false') return 1;
   return members.reduce((sum, each) => sum + (tags.get(each) ?? 1), 0);

@@ -10,7 +10,6 @@ const ROLES = ['Stopped', 'Started', 'Promoted', 'Unpromoted', 'Master', 'Slave'
 /** Valid role names. `Master` and `Slave` are deprecated aliases. */
 export const ROLE_VALUES: readonly string[] = ROLES;
 
-/** Values of `on-fail`. */
 const ON_FAIL_VALUES: readonly string[] = [
   'ignore',
   'block',
@@ -68,7 +67,7 @@ const CLONE_META: Readonly<Record<string, ValueType>> = {
   'master-node-max': 'integer',
 };
 
-/** Meta attributes added after version 0.3.0, whose nodes accept any value for them. See `findProposalErrors`. */
+/** Meta attributes added after version 0.3.0. Nodes of that version accept any value: see `findProposalErrors`. */
 export const PROPOSAL_CHECKED_META: Readonly<Record<string, ValueType>> = {
   /** Holdfast extension: how long a preferred node must be healthy before a resource fails back to it. */
   'move-back-after': 'duration',

@@ -9,8 +9,8 @@ import type { Finding } from './finding.ts';
  */
 const MAX_ENV_STRING_BYTES = 131_071;
 /**
- * Maximum total size of a resource's parameters in bytes. Linux allows a quarter of the stack, 2 MiB by default, for
- * environment and arguments, and half of that is reserved for other uses. Every command to a node also carries them.
+ * Maximum total size of a resource's parameters in bytes: half of what Linux allows for environment and arguments (a
+ * quarter of the stack, 2 MiB by default). The parameters are also sent with every command to a node.
  */
 const MAX_TOTAL_PARAMETER_BYTES = 1_048_576;
 const PREFIX = 'OCF_RESKEY_';

@@ -41,7 +41,7 @@ export function findUnsupported(configuration: Configuration): readonly Unsuppor
   return found;
 }
 
-/** Finds the unsupported constructs in a part of a configuration. `whole` has the templates and blocks it refers to. */
+/** Like `findUnsupported`, for part of a configuration. References to templates and blocks are resolved in `whole`. */
 export function findUnsupportedIn(part: Configuration, whole: Configuration): Unsupported[] {
   const templates = new Map([...whole.templates, ...part.templates].map((each) => [each.id, each]));
   const guests = new GuestAttributes([whole, part]);

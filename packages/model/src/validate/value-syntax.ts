@@ -46,7 +46,7 @@ export function valueProblem(value: string, type: ValueType): string | undefined
     case 'positive-duration':
       return durationProblem(value);
     case 'duration':
-      // Negative durations either have a special meaning or are harmless.
+      // Negative durations are accepted, because they either have a special meaning or are harmless.
       return /^-\d+[a-z]*$/i.test(value.trim()) ? undefined : durationProblem(value);
     default:
       return type.some((each) => each.toLowerCase() === value.trim().toLowerCase())

@@ -25,7 +25,7 @@ export function scoreOr(text: string | undefined, otherwise: number): number {
   return parseScore(text) ?? parseScore(/^\s*[+-]?\d+/.exec(text)?.[0] ?? '') ?? otherwise;
 }
 
-/** Parses an integer, ignoring trailing text. Returns the default if it is absent or invalid, as INFINITY is. */
+/** Parses an integer, ignoring trailing text. Returns the default if the value is absent, invalid or INFINITY. */
 export function integerOr(text: string | undefined, otherwise: number): number {
   if (text === undefined) return otherwise;
   const match = /^\s*([+-]?\d+)/.exec(text);

@@ -13,10 +13,7 @@ const SECRET = new RegExp(
 /** Matches names that mention a secret but do not hold one, such as its file, its script or a flag to use it. */
 const ABOUT_SECRETS = /([-_](file|script|path|url|timeout|empty|dir|prot|backend|length)|file)$|^use[-_]/i;
 
-/**
- * Returns whether an agent parameter is secret, judging by its name: `password`, `monitor_password`,
- * `replication_passwd`, `apikey`, `access_key`, `community` and so on. Agents can also mark parameters as `private`.
- */
+/** Returns whether a parameter's name suggests a secret, such as `password`, `apikey` or `community`. */
 export function isSecretName(name: string): boolean {
   return SECRET.test(name) && !ABOUT_SECRETS.test(name);
 }

@@ -6,13 +6,10 @@ export const HIDDEN_VALUE = '******';
 /** Returns whether a parameter of this name is secret and must not be displayed. */
 export type SecretTest = (name: string) => boolean;
 
-/** Shorter secrets are not redacted, because they occur in too many words and protect nothing. */
+/** Minimum length of a secret to redact. Shorter ones occur in too many words and protect nothing. */
 const MIN_SECRET_LENGTH = 3;
 
-/**
- * Returns a copy of plain data, such as a configuration, with secret values redacted. Handles `{ name, value }` pairs,
- * element attributes, and properties that have a secret name.
- */
+/** Returns a copy of plain data with secrets redacted, both in `{ name, value }` pairs and in named properties. */
 export function withoutSecrets<T>(data: T, isSecret: SecretTest = isSecretName): T {
   if (Array.isArray(data)) return data.map((each) => withoutSecrets(each, isSecret)) as T;
   if (typeof data !== 'object' || data === null) return data;

@@ -24,8 +24,8 @@ export function claimProblem(
 }
 
 /**
- * Returns true if the request needs no log entry; instances send one with every monitor. A write by the owner always
- * needs an entry, because a release of its previous claim may still be in flight.
+ * Returns true if the request needs no log entry. That matters because instances send a request with every monitor. A
+ * write by the owner always needs an entry, because a release of its previous claim may still be in flight.
  */
 export function changesNothing(
   { claims }: ReplicatedState,

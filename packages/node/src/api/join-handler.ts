@@ -13,7 +13,7 @@ type JoinRequest = Extract<ApiRequest, { kind: 'join' }>;
 /** Handles invitations and the join requests that use them. */
 export class JoinHandler {
   readonly #context: NodeContext;
-  /** Per invitation with a join in flight: the queued joins, which must see its remaining uses. */
+  /** Joins queued behind one in flight, per invitation. They wait so that they see its remaining uses. */
   readonly #joins = new Map<string, (() => void)[]>();
 
   constructor(context: NodeContext) {
@@ -80,7 +80,8 @@ export class JoinHandler {
       respond(refusal('NAME_TAKEN', { name: request.name, status }));
       return;
     }
-    // The node left in maintenance. Its resources count as running until it restarts or is fenced.
+    // The node left in maintenance, so its resources count as running, and its name as taken, until it restarts or is
+    // fenced.
     if (known.status === 'left' && replica.state.holdings.mayHold(request.name)) {
       respond(refusal('NAME_TAKEN', { name: request.name, status: 'away with services that go on' }));
       return;

@@ -198,7 +198,7 @@ export class LeaderApi {
       respond(command);
       return;
     }
-    // Other ticket attributes only record the owner and expiry, and booth rewrites them periodically.
+    // Other ticket attributes, such as the owner and expiry that booth rewrites periodically, need no new transition.
     const affectsPlacement = ['granted', 'standby'].some(
       (name) => name in (request.change ?? { granted: null }),
     );

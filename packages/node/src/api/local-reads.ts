@@ -21,7 +21,7 @@ export class LocalReads {
     this.#context = context;
   }
 
-  /** @param response the leader's response to a `ReadIndexRequest` */
+  /** Queues a read until the index in the leader's `response` is applied here, or fails it if there is none. */
   confirmed(requestId: number, response: ApiResponse, deadlineMs: number): void {
     const index = response.ok ? (response.value as { readonly index?: unknown } | null)?.index : undefined;
     if (Number.isSafeInteger(index)) this.#waiting.push({ requestId, index: index as number, deadlineMs });

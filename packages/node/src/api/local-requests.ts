@@ -61,13 +61,12 @@ export class LocalRequests {
     }
   }
 
-  /** Returns true if another node is the leader. */
   #hasRemoteLeader(): boolean {
     const { leader, self } = this.#context.replica.consensus;
     return leader !== undefined && leader !== self;
   }
 
-  /** Handles a `fail` request. Marking a local instance as failed needs no leader. */
+  /** Marking a local instance as failed needs no leader, so only requests about other nodes are forwarded. */
   #fail(request: FailRequest): ApiResponse | undefined {
     const { options, wallMs } = this.#context;
     if (request.node !== options.name) return failOrderProblem(this.#context, request);
@@ -75,7 +74,7 @@ export class LocalRequests {
     return isKnown ? { ok: true, value: null } : notRunning(request);
   }
 
-  /** Without a leader, an operator's confirmation can make this node the leader, which then records it (rule 9). */
+  /** Without a leader, an operator's confirmation can make this node the leader and is then recorded (rule 9). */
   #confirmFenced({
     node,
     operator,

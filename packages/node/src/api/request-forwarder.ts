@@ -7,7 +7,7 @@ interface Forwarded {
   readonly requestId: number;
   readonly request: ApiRequest;
   readonly sinceMs: number;
-  /** For a fence request, the incarnation of the target. */
+  /** For a fence request, the incarnation of the node to be fenced. */
   readonly targetIncarnation: number;
   readonly deadlineMs: number;
   /** Time by which a leader must be known. */
@@ -18,7 +18,6 @@ interface Forwarded {
   isOrphan: boolean;
 }
 
-/** Maximum number of local requests that may wait for the leader. */
 const MAX_REQUESTS = 1000;
 const LEADER_WAIT_MS = 5000;
 const READ_INDEX: ReadIndexRequest = { kind: 'readIndex' };
@@ -62,7 +61,7 @@ export class RequestForwarder {
     this.#unsent++;
   }
 
-  /** Binds a claim or fencing confirmation to the incarnation known now, however late it is delivered (rule 8). */
+  /** Binds a claim or fencing confirmation to the incarnation known now, as it may be delivered late (rule 8). */
   #withIncarnation(request: ApiRequest): ApiRequest {
     if (request.kind === 'claim') {
       const { options, incarnation } = this.#context;
@@ -90,8 +89,8 @@ export class RequestForwarder {
   }
 
   /**
-   * Fails the requests sent to the previous leader, whose outcome is unknown. Fence requests keep waiting for the
-   * confirmation to appear in the log, because fencing one of two voters always costs the leader its majority.
+   * Fails the requests that were sent to the previous leader, because their outcome is unknown. Fence requests instead
+   * wait for the confirmation to appear in the log, as fencing one of two voters always costs the leader its majority.
    */
   leaderChanged(leader: string | undefined): void {
     for (const [id, entry] of this.#waiting) {

@@ -48,7 +48,7 @@ export function siteTicketCommand(
   return { kind: 'siteTicket', id, change: decision, ...author };
 }
 
-/** An explicit grant or revocation supersedes a lapse, and a grant also supersedes an expiry that has passed. */
+/** Extends a grant or revocation so that it clears a recorded lapse. A grant also clears an expiry that has passed. */
 function withoutStaleAttributes(known: TicketState, change: TicketChange, nowMs: number): TicketChange {
   return {
     ...(known.extra?.[LAPSE_ATTRIBUTE] === undefined ? {} : { [LAPSE_ATTRIBUTE]: null }),
@@ -61,7 +61,7 @@ function hasExpired(ticket: TicketState, nowMs: number): boolean {
   return (ticketExpiryMs(ticket) ?? Number.POSITIVE_INFINITY) <= nowMs;
 }
 
-/** Validates a ticket change. It may come from a node of another version or any client of the socket. */
+/** Validates a ticket change, which may come from a node of another version or from any client of the socket. */
 function problemOf(id: unknown, change: unknown): string | undefined {
   if (typeof id !== 'string' || id === '' || id.length > LIMITS.idLength) return 'a ticket has a name';
   if (change === null) return undefined;

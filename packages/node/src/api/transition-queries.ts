@@ -71,7 +71,7 @@ function previewResponse(now: ClusterInformation, after: ClusterInformation | nu
   const names = Object.keys(after.configuration) as (keyof Configuration)[];
   const changed = names.filter((name) => after.configuration[name] !== now.configuration[name]);
   const configuration = Object.fromEntries(changed.map((name) => [name, after.configuration[name]]));
-  // Operation histories do not depend on the configuration, but the set of nodes in the status does.
+  // Of the status, only the set of nodes depends on the configuration, so it is omitted unless the nodes changed.
   const status = changed.includes('nodes') ? { status: after.status } : {};
   return { now, after: { configuration, ...status } };
 }

@@ -2,8 +2,8 @@ import { ConfigurationFacts, EMPTY_CONFIGURATION, type Entity, HoldfastError } f
 import type { NodeContext } from '../node-context.ts';
 
 /**
- * Returns an error if the operations (as JSON) enable `unsafe-recovery` in a cluster of two voters. Neither voter has
- * quorum alone, so the option would never take effect, unless there is a witness object.
+ * Returns an error if the operations (as JSON) enable `unsafe-recovery` in a cluster of two voters without a witness
+ * object. Neither voter has quorum alone, so the option would never take effect.
  */
 export function unsafeRecoveryError(
   { replica }: NodeContext,

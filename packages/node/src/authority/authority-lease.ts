@@ -1,6 +1,6 @@
 /**
  * The lease that allows this node to start resources (rule 5). It lasts only while a leader with a majority keeps
- * receiving from this node. It is measured from this node's own send times, so network delay can only shorten it.
+ * receiving this node's messages. It is measured from this node's own send times, so network delay can only shorten it.
  */
 export class AuthorityLease {
   readonly #leaseMs: number;
@@ -17,7 +17,6 @@ export class AuthorityLease {
     return true;
   }
 
-  /** Gives up the lease before it expires. */
   drop(): void {
     this.#baseMs = Number.NEGATIVE_INFINITY;
   }

@@ -27,7 +27,7 @@ export class Autonomy {
     return this.mayBreakTie && !this.isFencingSuspended;
   }
 
-  /** Whether fencing is suspended because no node could take over a resource, so it would only stop services. */
+  /** Whether fencing is suspended: with all nodes in maintenance none can take over, so it would only stop services. */
   get isFencingSuspended(): boolean {
     const hosts = [...this.#replica.state.members.values()].filter(({ witness }) => !witness);
     return hosts.every(({ name }) => this.#maintenance.coversNode(name));

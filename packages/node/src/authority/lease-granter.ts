@@ -20,8 +20,8 @@ export class LeaseGranter {
   }
 
   /**
-   * @param quorumContactMs latest time at which a majority is known to have followed this leader, on its clock
-   * @returns the grant for the node, or undefined if it has not requested one or no majority is known
+   * Returns the lease grant for a node, or undefined if it has not requested one or no majority is known.
+   * @param quorumContactMs latest time, on the leader's clock, at which a majority is known to have followed it
    */
   grant(to: string, term: number, quorumContactMs: number | undefined): LeaseGrant | undefined {
     const latest = this.#requests.get(to);

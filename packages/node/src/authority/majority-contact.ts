@@ -15,8 +15,8 @@ export function majoritySinceMs({ replica, membership }: NodeContext): number {
 /**
  * Returns the last time that this node was in two-way contact with a majority of the voters. Such a majority has a
  * leader or is about to elect one, so its nodes lose authority only briefly. Contact gives no right to start anything.
- * It is used only where this node's resources are not recovered without a fencing confirmation, so that how long they
- * keep running here does not affect safety (S1, S2).
+ * This time is used only where recovering this node's resources needs a fencing confirmation, so how long they keep
+ * running here does not affect safety (S1, S2).
  */
 export function majorityContactMs({ replica, membership, nowMs }: NodeContext): number {
   const { self, members, leader, lastLeaderContactMs = Number.NEGATIVE_INFINITY } = replica.consensus;

@@ -7,9 +7,9 @@ const RECOVERY_CLEARS_WATCHDOGS_LEVEL = 2;
 const UNSAFE_SUSPENDED_LEVEL = 7;
 
 /**
- * The conditions under which other nodes may take over this node's resources (rule 15). If they need a confirmation
- * from a power fence device or an operator, stopping resources here gains nothing: it only takes the service away from
- * clients that can still reach it.
+ * The conditions under which other nodes may take over this node's resources (rule 15). If a takeover needs a
+ * confirmation from a power fence device or an operator, stopping the resources here gains nothing: it only takes the
+ * service away from clients that can still reach it.
  */
 export class TakeoverConditions {
   readonly #context: NodeContext;
@@ -41,7 +41,7 @@ export class TakeoverConditions {
     return !this.#context.replica.consensus.isIndispensable && this.#isFencedByFabric();
   }
 
-  /** Returns true if a fabric device can fence this node. It stops only what depends on that fabric (rule 18). */
+  /** Returns true if a fabric device can fence this node, which stops only what depends on the fabric (rule 18). */
   #isFencedByFabric(): boolean {
     const { fenceSetup, options } = this.#context;
     return fenceSetup.devices.some(

@@ -11,7 +11,7 @@ import { TieClaim } from './tie-claim.ts';
 import { TieFencing } from './tie-fencing.ts';
 import { tieDelayMs } from './tie-precedence.ts';
 
-/** The state when this node last had authority together with the other of two voters (rule 9 i). */
+/** The state at the last time that this node and the other of two voters had authority together (rule 9 i). */
 interface JointAuthority {
   readonly membersIndex: number;
   readonly peer: string;
@@ -55,7 +55,7 @@ export class TieBreak {
   advance(): void {
     const { tie, wallMs, nowMs, autonomy } = this.#context;
     if (this.#yields !== autonomy.yieldsInTie) {
-      // A shutdown that begins during the tie changes this node's turn.
+      // A shutdown that begins during the tie changes this node's turn, so its delay must be computed again.
       this.#yields = autonomy.yieldsInTie;
       this.#fencing.withdrawWaiting();
       this.#claim.abandon();
@@ -112,7 +112,7 @@ export class TieBreak {
     return !this.#wasSeen(other) && nowMs >= this.#startedAtMs + timing.startGraceMs;
   }
 
-  /** Returns true if the peer is lost, or has exited without a log entry, so that its services may still run. */
+  /** Returns true if the peer is lost, or has exited without logging that it left, so its services may still run. */
   #isGone(other: string): boolean {
     const { replica, membership } = this.#context;
     const state = membership.stateOf(other);
@@ -151,8 +151,8 @@ export class TieBreak {
   }
 
   /**
-   * Returns true if a fence agent that ran here for any leader has fenced the peer or is still running. This avoids
-   * fencing the peer again only because the result could not be committed.
+   * Returns true if a fence agent that ran on this node, for any leader, has fenced the peer or is still running.
+   * Otherwise the peer would be fenced again merely because the result could not be committed.
    */
   #isProvenAlready(joint: JointAuthority): boolean {
     const { fenceRuns } = this.#context;
@@ -256,7 +256,8 @@ export class TieBreak {
     const other = voters.find(({ name }) => name !== options.name);
     const two = voters.length === 2 && findVoter(members.members, options.name) !== undefined;
     if (!two || !other || committedMembers.index !== members.index) {
-      // After fencing, this node may still continue from a voter list that it has appended but could not commit alone.
+      // An appended voter list that this node cannot commit alone still lets it continue after fencing, so keep the
+      // record.
       if (!this.#jointAuthority || !this.#isVoterListCurrent(this.#jointAuthority))
         this.#jointAuthority = undefined;
       return;
@@ -281,8 +282,8 @@ export class TieBreak {
   }
 
   /**
-   * Returns true if the remembered voter list is still the committed one and no later entry removes this node. If one
-   * does, this node yields, because the peer may have committed that entry and continued (rule 13).
+   * Returns true if the remembered voter list is still the committed one and no later entry removes this node. If an
+   * entry does remove it, this node yields, because the peer may have committed that entry and continued (rule 13).
    */
   #isVoterListCurrent({ membersIndex }: JointAuthority): boolean {
     const { consensus } = this.#context.replica;
@@ -294,9 +295,7 @@ export class TieBreak {
     );
   }
 
-  /**
-   * Returns true if this node has exactly half of the votes, the peer is silent on every link, and it can be fenced.
-   */
+  /** Returns true if this node has exactly half the votes and the peer is silent on all links and can be fenced. */
   #isTied(joint: JointAuthority): boolean {
     const { replica, membership, fenceSetup, autonomy } = this.#context;
     if (replica.consensus.leader !== undefined || !this.#isVoterListCurrent(joint)) return false;
@@ -304,7 +303,6 @@ export class TieBreak {
     return this.#isGone(joint.peer) && this.#fencing.hasPowerDevice(joint.peer);
   }
 
-  /** Winds down fencing because the tie is over. */
   #windDownFencing(): void {
     if (this.#isFencing) this.#isFencing = this.#fencing.windDown();
   }

@@ -40,7 +40,6 @@ export class TieFencing {
   readonly #bans: () => FenceBans;
   #deviceCheck: DeviceCheck | undefined;
   #checkCount = 0;
-  /** The node being fenced. */
   #target = '';
   /** While an order is in flight: the time by which a device that received it will have carried it out. */
   #orderedUntilMs: number | undefined;
@@ -57,14 +56,14 @@ export class TieFencing {
     const { name } = context.options;
     this.#queue = new FenceScheduler({
       random: context.random,
-      // Device delays prevent a fence race. Here the turns of rule 14 do that, and delays would reorder them.
+      // Device delays exist to prevent a fence race. In a tie the turns of rule 14 do so, and delays would reorder
+      // them.
       deviceDelays: false,
       hostsOf: ({ device }) => (this.#mayRun(device, name) ? [name] : []),
     });
     this.#queue.backOff.maxAttempts = NEVER;
   }
 
-  /** Returns true if a power fence device is configured for the target. */
   hasPowerDevice(target: string): boolean {
     return this.#powerDevices(target).length > 0;
   }
@@ -74,7 +73,6 @@ export class TieFencing {
     return Math.max(0, ...this.#powerDevices(target).map(({ actions }) => actions.reboot.timeoutMs));
   }
 
-  /** The power devices in the fencing levels of the target. */
   #powerDevices(target: string): FenceDevice[] {
     const { fenceSetup } = this.#context;
     const levels = fenceSetup.levelsOf(this.#queue, target, fenceSetup.action);
@@ -147,13 +145,13 @@ export class TieFencing {
   }
 
   /**
-   * Winds down fencing after the tie is over, and returns true until that is complete. An order that is waiting for its
-   * turn is dropped. An order in flight is awaited, because it cannot be recalled from the device, and without its
-   * result the peer would be reset a second time.
+   * Winds down fencing after the tie is over. Returns true while that is still in progress. An order that is waiting
+   * for its turn is dropped. An order in flight is awaited, because it cannot be recalled from the device, and without
+   * its result the peer would be reset a second time.
    *
-   * An agent that runs for longer than its device normally takes has probably not reached the device, and would fence a
-   * healthy node once it does, so it is cancelled. In case it did reach the device, the next order is delayed to let
-   * the peer come back.
+   * An agent that runs for longer than its device normally takes is cancelled: it has probably not reached the device,
+   * and would fence a healthy node once it does. In case it did reach the device, the next order is delayed to let the
+   * peer come back.
    */
   windDown(): boolean {
     const { nowMs } = this.#context;
@@ -191,7 +189,7 @@ export class TieFencing {
     const ok = result.rcCode === 0 && !result.timedOut;
     const { nowMs } = this.#context;
     if (this.#deviceCheck?.runId === result.runId) {
-      // A device often responds again because the network is back, in which case the peer will soon be reachable.
+      // A device often responds again because the network is back, so give the peer time to reappear before fencing it.
       const waitMs = ok ? this.#context.timing.linksReturnMs : CHECK_INTERVAL_MS;
       this.#deviceCheck = { runId: undefined, dueMs: nowMs + waitMs, answered: ok };
       return true;
@@ -223,9 +221,7 @@ export class TieFencing {
     this.#deviceCheck = { runId: undefined, dueMs: nowMs + CHECK_INTERVAL_MS, answered: false };
   }
 
-  /**
-   * Returns true if an order may be issued. After a failure, the device must respond and the peer get time to return.
-   */
+  /** Whether an order may be issued. After a failure, waits for the device to respond and the peer to return. */
   #isDue(target: string): boolean {
     const check = this.#deviceCheck;
     if (!check) return true;

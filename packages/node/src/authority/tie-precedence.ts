@@ -45,7 +45,7 @@ export function tieTurn(
   const { consensus } = context.replica;
   const isFirst = comparePrecedence(context, peer, wasLeader) > 0;
   const hasUncommittedTail = !wasLeader && consensus.lastIndex > consensus.commitIndex;
-  // The peer may be unaware of either condition, so the penalty must exceed every turn that the peer can choose.
+  // The peer may not know that this node yields, so the penalty must exceed every turn that the peer can choose.
   const yields = context.autonomy.yieldsInTie || isCutOffFromClients(context, ownAttributes);
   return (hasUncommittedTail ? 2 : isFirst ? 0 : 1) + (yields ? 3 : 0);
 }
@@ -56,7 +56,7 @@ function turnLengthMs(context: NodeContext, timeoutMs: number): number {
   return Math.max(wantedMs, fencingDurationMs(context, context.options.name, timeoutMs));
 }
 
-/** Estimates the time to fence the target, with a margin, from its last fencing or else the timeout. Milliseconds. */
+/** Estimates the ms needed to fence the target, with a margin, from its last fencing or else from `timeoutMs`. */
 export function fencingDurationMs(
   { replica, timing }: NodeContext,
   target: string,
@@ -102,9 +102,9 @@ function comparePrecedence(
 }
 
 /**
- * Returns the longest `pcmk_delay_base` for fencing the target, by which operators mark the preferred node. Uses only
- * the configuration, which both nodes share; their agent metadata may differ. `pcmk_delay_max` is random and expresses
- * no preference.
+ * Returns the longest `pcmk_delay_base` for fencing the target. Operators use that delay to mark the preferred node.
+ * Reads only the configuration, which both nodes share, because their agent metadata may differ. `pcmk_delay_max` is
+ * ignored: it is random and expresses no preference.
  */
 function headStartMs(devices: readonly FenceDevice[], target: string): number {
   const able = devices.filter((device) => canFence(device, target));

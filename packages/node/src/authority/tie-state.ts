@@ -19,8 +19,8 @@ export interface TieState {
   /** The object store's response to this node's claim (rule 19); undefined if there is none or no tie. */
   claim: WitnessResponse | undefined;
   /**
-   * Set if the node won without ever having seen its peer: when it started listening, on its own clock. As leader it
-   * then does not have to wait for the peer a second time.
+   * When this node started listening for its peer, on its own clock. Set only if it won the tie without ever having
+   * seen the peer, so that as leader it does not wait for the peer a second time.
    */
   listensSinceMs: number | undefined;
   /** When this node will fence its peer unless contact is restored first, in epoch milliseconds. */

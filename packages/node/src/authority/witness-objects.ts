@@ -13,7 +13,7 @@ const RESPONSE_TIMEOUT_MS = 15_000;
 export const RETRY_MS = 1000;
 /** Poll interval of an object store that did not respond, while there is no tie. Milliseconds. */
 export const DEGRADED_POLL_MS = 10_000;
-/** Poll interval of a healthy object store, in milliseconds. Polls read the object, as a create may arrive late. */
+/** Poll interval of a healthy object store, in ms. Polls only read the object, because a create may arrive late. */
 export const POLL_MS = 60_000;
 
 interface CachedResponse {

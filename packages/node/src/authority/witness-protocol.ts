@@ -70,7 +70,7 @@ function* claim(object: WitnessObject, client: WitnessClient): WitnessExchange {
   if (owner !== client.self) return { owner };
   const other = voters?.find((voter) => voter !== client.self);
   if (other === undefined) {
-    // At feature level 6 there are no markers, so safety depends on the conditional create alone. Verify it.
+    // Feature level 6 has no markers, so safety depends on the conditional create alone. Check that a second one fails.
     const [again] = yield* send([{ method: 'create', name, body }]);
     return again?.status === 'exists' ? { owner } : { problem: IGNORES_CONDITION };
   }
@@ -142,7 +142,6 @@ function* send(requests: readonly StoreRequest[]): Step<readonly StoreReply[]> {
   return replies;
 }
 
-/** Returns the content of each object, or undefined for one that does not exist. */
 function* read(names: readonly string[]): Step<(string | undefined)[]> {
   const replies = yield* send(names.map((name) => ({ method: 'get', name })));
   return replies.map((reply) => (reply.status === 'done' ? (reply.body ?? '') : undefined));

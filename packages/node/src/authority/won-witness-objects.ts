@@ -29,7 +29,7 @@ export class WonWitnessObjects {
     this.#persist = persist;
   }
 
-  /** The loser's name, if it is still absent and the object store has lost a witness object that this node won. */
+  /** The loser of a tie that this node won, if it is still absent and the witness object has vanished. */
   get vanishedAgainst(): string | undefined {
     return this.#vanished ? this.#won?.loser : undefined;
   }

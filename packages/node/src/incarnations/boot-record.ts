@@ -4,7 +4,7 @@ export const BOOT_KEY = 'boot';
 /** A store's record of its host's current boot. */
 export interface BootRecord {
   readonly bootId: string;
-  /** The first incarnation on this boot; 0 if there may have been earlier ones. */
+  /** The first incarnation on this boot, or 0 if that is not known for certain. */
   readonly since: number;
 }
 

@@ -3,7 +3,7 @@ export type IncarnationEntry = readonly [incarnation: number, life: string];
 
 /** Key of the record that lists this store's incarnations, oldest first. */
 export const INCARNATIONS_KEY = 'lives';
-/** Number of its own incarnations that a store retains. A peer's memory of an older one cannot be verified. */
+/** Number of its own incarnations that a store retains. If a peer remembers an older one, it cannot be verified. */
 const KEPT_INCARNATIONS = 1000;
 
 /** The incarnations of one store, including the current one. A restored store lacks those after its backup. */
@@ -18,9 +18,7 @@ export class IncarnationHistory {
     this.#newest = entries.at(-1)?.[0] ?? 0;
   }
 
-  /**
-   * Returns why an incarnation that peers have seen is not this store's; undefined if it is, or is too old to check.
-   */
+  /** Checks an incarnation that peers have seen. Returns why this store lacks it, unless it is too old to check. */
   lacks(incarnation: number, id: string): string | undefined {
     if (incarnation > this.#newest)
       return `others have seen life ${incarnation} of this member, its store knows of ${this.#newest}`;

@@ -14,7 +14,7 @@ export const OUTDATED_KEY = 'outdated';
 const MAX_HELD_MESSAGES = 500;
 /** Time that a node with an outdated store spends notifying its peers before it exits, in milliseconds. */
 const ANNOUNCE_MS = 1000;
-/** Number of heartbeats that carry the durable state after it changes. Later, every tenth heartbeat does. */
+/** Number of consecutive heartbeats that carry the durable state after it changes. After that, every tenth does. */
 const FRESH_BEATS = 3;
 const REPEAT_BEATS = 10;
 
@@ -22,7 +22,7 @@ const REPEAT_BEATS = 10;
 interface SeenIncarnation {
   readonly incarnation: number;
   readonly life: string;
-  /** Whether the incarnation is verified to continue the remembered one, and that fact is on disk. */
+  /** Whether the peer's store is verified to contain what is remembered of it, and the incarnation is on disk. */
   verified: boolean;
   persisting: boolean;
   challengedAtMs: number;
@@ -44,9 +44,10 @@ export interface RollbackDetectorParts {
 
 /**
  * Detects stores that were restored from an older copy (rule 16). Messages from a peer's new incarnation are not used
- * until the peer has checked its store against what this node remembers: its earlier incarnation ids and its
- * acknowledged durable state. A store that lacks any of it is marked, and its node exits permanently. Each pair of
- * nodes checks independently, so one node that remembers is enough. Membership heartbeats continue meanwhile.
+ * until the peer has checked its store against what this node remembers: the peer's earlier incarnation ids and
+ * acknowledged durable state. A store that lacks any of these is marked as outdated, and its node exits permanently.
+ * Each pair of nodes checks independently, so one node that remembers is enough. Membership heartbeats continue during
+ * the check.
  */
 export class RollbackDetector {
   readonly memory: PeerMemory;
@@ -84,7 +85,8 @@ export class RollbackDetector {
       return fresh.verified ? 'all' : 'membership';
     }
     if (incarnation < seen.incarnation || life !== seen.life) {
-      // This is a late message from an old incarnation, or a restored store. The sender can determine which.
+      // Either a late message from an old incarnation, or the sender's store was restored. The sender can determine
+      // which.
       this.#challenge(from, seen);
       return 'none';
     }
@@ -158,7 +160,7 @@ export class RollbackDetector {
       : undefined;
   }
 
-  /** Marks this store as outdated if the node's record in the log, whoever wrote it, shows that state is missing. */
+  /** Marks this store as outdated if it lacks state that this node's record in the log shows, whoever wrote that. */
   watchOwnRecord(): void {
     const { replica, options } = this.#context;
     const record = replica.state.members.get(options.name);
@@ -259,7 +261,8 @@ export class RollbackDetector {
   #handleChallenge(from: string, { peerId, incarnation, life, pledge }: RememberedLife): void {
     const { options, replica, outbox } = this.#context;
     if (peerId !== options.peerId || this.isOutdated) return;
-    // The running incarnation cannot have lost its own state. The peer merely got a late message from an older one.
+    // If the peer remembers the running incarnation, no state can have been lost: it got a late message from an older
+    // one.
     const isPresent = incarnation === this.#context.incarnation && life === options.incarnationId;
     const forgotten = pledge && !isPresent ? replica.consensus.describeRollback(pledge) : undefined;
     const problem = this.#parts.lineage.lacks(incarnation, life) ?? forgotten;

@@ -30,7 +30,6 @@ export class LeaderRole {
     this.#tieBreak = parts.tieBreak;
   }
 
-  /** The leader state; undefined unless this node is the leader. */
   get leadership(): Leadership | undefined {
     return this.#leadership;
   }

@@ -39,14 +39,12 @@ export class Leadership {
   readonly reports = new ReportRegistry();
   readonly fencing: FenceCoordinator;
   readonly admissions: Admissions;
-  /** Resource states, derived from the reported operation histories. */
   readonly reading: ResourceStateCache;
   readonly current: ActiveTransitions;
   readonly schedule: TransitionSchedule;
   readonly planner: TransitionPlanner;
   /** Since when each node and resource has been degraded. */
   readonly degradedSince: DegradedTracker;
-  /** Forecast of the effect of losing each node. */
   readonly losses: LossForecaster;
   /** The nodes that can run fence agents, and the devices that they reach. */
   readonly hosts: FenceHosts;
@@ -56,7 +54,7 @@ export class Leadership {
   readonly #found: DiscoveredInstances;
   readonly #attributes: AttributeCoordinator;
   readonly #levels: FeatureLevels;
-  /** Components that are advanced in this order. Transitions come after the components that they depend on. */
+  /** Components that are advanced in this order. The planner comes after the components that it depends on. */
   readonly #parts: readonly TimedPart[];
   readonly #context: NodeContext;
   #memberVersion = -1;
@@ -105,7 +103,7 @@ export class Leadership {
     this.tickets = new TicketRevoker(context, {
       isInUse: (ticket) =>
         readCluster(planner.view()).instances.some(
-          // A resource that was left running on a node without its daemon may have lost power since.
+          // Only admitted nodes count: a resource left running on a node without its daemon may have lost power since.
           (each) =>
             usesTicket(each, ticket) &&
             context.replica.state.members.get(each.node ?? '')?.status === 'admitted',
@@ -182,7 +180,8 @@ export class Leadership {
     } else if (isLate && report.histories.length + report.removed.length > 0)
       this.schedule.invalidate(`${from} has ended what no plan waits for`);
     else if (attributesChanged) {
-      // Promotion scores often arrive with a start result. A failure's own fail count must not reset the retry backoff.
+      // Attributes often arrive with a result, e.g. promotion scores or a failure's fail count. Those must not reset
+      // the backoff.
       const cause = `attributes of ${from} changed`;
       if (report.results.length === 0) this.schedule.invalidateAndRetry(cause);
       else this.schedule.invalidate(cause);
@@ -216,7 +215,7 @@ export class Leadership {
   }
 
   nextDeadlineMs(): number {
-    // No timer makes this leader able to decide, and an overdue component that cannot act would cause a busy loop.
+    // Request no tick: time alone cannot let this leader decide, and an overdue component would cause a busy loop.
     if (!this.#mayDecide) return Number.POSITIVE_INFINITY;
     const ticketsMs = this.tickets.nextDeadlineMs();
     return this.tickets.blocksLeader ? ticketsMs : Math.min(ticketsMs, soonestMs(this.#parts));

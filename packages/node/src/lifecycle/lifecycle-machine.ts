@@ -62,9 +62,7 @@ export class Lifecycle {
     return this.state === 'leaving' || this.state === 'stoppingAll';
   }
 
-  /**
-   * Sends an event and returns whether the state changed. Events that do not apply in the current state are ignored.
-   */
+  /** Sends an event and returns whether the state changed. The current state ignores events that do not apply. */
   send(type: LifecycleEvent): boolean {
     const before = this.state;
     this.#snapshot = transition(machine, this.#snapshot, { type })[0];

@@ -32,7 +32,6 @@ export class AgentMetadataCache {
     this.#runIds = runIds;
   }
 
-  /** Returns an agent's metadata, or undefined if it has not been read yet. */
   of(agent: AgentOf): AgentFacts | undefined {
     return this.#known.get(nameOf(agent));
   }

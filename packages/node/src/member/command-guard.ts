@@ -14,12 +14,12 @@ export class CommandGuard {
     return null;
   }
 
-  /** Returns true if a later leader has been obeyed since this token. That leader plans from the state it finds. */
+  /** Returns true if a later leader than this token's has been obeyed. The later one plans from the state it finds. */
   isOfOldLeader({ term }: FencingToken): boolean {
     return term < this.#term;
   }
 
-  /** Raises the fencing token, which voids older commands. Returns whether it is newer than all previous ones. */
+  /** Raises the fencing token, which voids older commands. Returns whether the token is newer than all before it. */
   raise(term: number, transition: number, configIndex = 0): boolean {
     this.#configIndex = Math.max(this.#configIndex, configIndex);
     if (term < this.#term || (term === this.#term && transition <= this.#transition)) return false;

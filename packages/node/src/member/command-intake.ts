@@ -15,7 +15,7 @@ const APPLY_WAIT_MS = 2000;
 /** Maximum number of commands of earlier transitions that are retained with their results. */
 const MAX_KNOWN = 5000;
 
-/** Accepts the leader's commands: applies rule 7, deduplicates, and waits for the log. Each gets one result. */
+/** Accepts the leader's commands: applies rule 7, deduplicates, and waits for the log. Each command gets one result. */
 export class CommandIntake {
   readonly guard = new CommandGuard();
   readonly #facts: MemberFacts;
@@ -23,7 +23,7 @@ export class CommandIntake {
   #waiting: Waiting[] = [];
   /**
    * The commands accepted from the current leader, with their results once known, so that a duplicate is not executed
-   * twice. Several transitions may be in progress at once.
+   * twice. They may belong to several transitions that are in progress at once.
    */
   readonly #known = new Map<string, CommandResult | null>();
   #knownTerm = 0;
@@ -77,8 +77,8 @@ export class CommandIntake {
   }
 
   /**
-   * Returns why a command may no longer be executed, or null. A start needs authority and its grant in the log, which a
-   * delayed command may have outlived. Other commands only need a current token.
+   * Returns why a command may no longer be executed, or null. A start needs authority and its grant in the log, and
+   * either may be gone if the command was delayed. Other commands only need a current token.
    */
   refusal({ token, action }: Pick<Command, 'token' | 'action'>, nowMs: number): string | null {
     const older = this.guard.refuse(token, this.#facts.incarnation);

@@ -8,13 +8,13 @@ import type { RunIds } from './run-ids.ts';
 interface Running {
   readonly leader: string;
   readonly command: FenceCommand;
-  /** Set on a device check that has been cancelled. */
   isCancelled?: true;
 }
 
 /**
  * Runs fence agents on this host for the leader, and only with authority (S8). The node fences itself only if the
- * leader found no other node to do it. Its next incarnation, not the agent's result, then confirms the fencing.
+ * leader found no other node to do it. Self-fencing is confirmed by the node's next incarnation, not by the agent's
+ * result.
  */
 export class FenceExecutor {
   readonly #context: NodeContext;
@@ -65,9 +65,7 @@ export class FenceExecutor {
     outbox.emit({ kind: 'runFence', run: fenceRun(command, runId) });
   }
 
-  /**
-   * Handles a fence agent's result; false if the leader did not order the run. Only exit code 0 is success (rule 8).
-   */
+  /** Handles a fence agent's result (only exit code 0 is success, rule 8). False if no leader ordered the run. */
   result(result: FenceResult): boolean {
     const running = this.#running.get(result.runId);
     if (!running) return false;

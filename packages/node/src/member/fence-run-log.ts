@@ -2,7 +2,6 @@ import { withoutSecretValues } from '@holdfast/model';
 import type { FenceResult } from '@holdfast/ports';
 import type { NodeContext } from '../node-context.ts';
 
-/** Maximum length of the agent output that is logged. */
 const MAX_CHARS = 2000;
 
 /** A fence agent run on this node that fences or unfences a target. */

@@ -2,7 +2,7 @@ import { OCF, OP_STATUS } from '@holdfast/model';
 import type { AgentResult } from '@holdfast/ports';
 import type { Job, Recurring, ResourceSlot } from './resource-slot.ts';
 
-/** The result that replaces "stopped" while a start of the resource could not be killed. */
+/** The result that replaces "stopped" while a start that could not be killed may still take effect. */
 const STUCK_START_RESULT = {
   opStatus: OP_STATUS.error,
   rcCode: OCF.error,

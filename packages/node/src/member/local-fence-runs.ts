@@ -16,7 +16,7 @@ interface Run {
 
 /**
  * Tracks fence agent runs on this host until the log records them. The leader that ordered a run may fail before it
- * commits the result, possibly because of that very run. Its successor checks these records before it fences the same
+ * commits the result, possibly because of that very run. The next leader checks these records before it fences the same
  * incarnation again.
  */
 export class LocalFenceRuns {

@@ -108,7 +108,7 @@ export class LocalMember implements MemberFacts {
     const role = operation === 'promote' ? facts.promotedRole(own) : undefined;
     const instance = role ?? own;
     if (role === undefined && !facts.isExclusive(own)) return null;
-    // A leader of an earlier version starts such an instance without an ownership record.
+    // Below this feature level, a leader may start a single instance without an ownership record.
     const isSingle = role === undefined && facts.primitives.get(holdingSubject(own).resource)?.single;
     if (isSingle && state.featureLevel < SINGLE_INSTANCE_OWNERS_LEVEL) return null;
     const owner = operation === 'migrate_to' ? (attributes.CRM_meta_migrate_target ?? this.name) : this.name;
@@ -142,7 +142,7 @@ export class LocalMember implements MemberFacts {
 
   /** Applies a lease grant and returns whether it extended the lease. */
   grant(grant: LeaseGrant): boolean {
-    // A grant for another incarnation is late or from an uninformed leader, and its times refer to another clock.
+    // Ignore a grant for another incarnation (late, or from an uninformed leader): its times refer to another clock.
     return grant.incarnation === this.#context.incarnation && this.lease.extend(leaseBaseMs(grant));
   }
 
@@ -205,7 +205,8 @@ export class LocalMember implements MemberFacts {
 
   /**
    * Handles a log entry that records this incarnation as fenced while it still runs, as after fabric fencing. Returns
-   * true once the exclusive instances have stopped, or at once if `reset` leaves that to an armed watchdog.
+   * true once the exclusive instances have stopped. With `reset` and an armed watchdog it returns true at once, because
+   * the watchdog will stop them.
    */
   mayExitAfterFencing(reset: boolean): boolean {
     if (reset && this.#watchdog.isArmed) return true;
@@ -223,7 +224,7 @@ export class LocalMember implements MemberFacts {
     this.#quorumLoss.advance();
     this.#probeOrphans();
     this.operations.advance(nowMs, wallMs);
-    // An operation that has just finished may have unblocked a stop for quorum loss.
+    // Run this again, because an operation that has just finished may have unblocked a stop for quorum loss.
     this.#quorumLoss.advance();
     this.operations.cancelMigrations((resource, target) => this.#mayReceive(resource, target));
     for (const { to, ...each } of this.#received) outbox.send(to, { kind: 'received', ...each });
@@ -283,8 +284,8 @@ export class LocalMember implements MemberFacts {
   }
 
   /**
-   * Whether services may be active here that were not deliberately left running. Before its probes, an incarnation goes
-   * by what earlier ones on this boot of the host started or were granted.
+   * Whether services may be active here that were not deliberately left running. Before its probes, an incarnation
+   * relies on what earlier incarnations on this boot of the host started or were granted.
    */
   get mayRunServices(): boolean {
     if (this.totalStopTimeoutMs > 0) return true;
@@ -316,8 +317,8 @@ export class LocalMember implements MemberFacts {
 
   /** Discards the persisted history and attributes on a clean leave, as the next incarnation has no use for them. */
   left(): void {
-    // In maintenance, services keep running and the next incarnation needs their start parameters. An instance that
-    // this incarnation has not probed yet may be running too.
+    // Keep the state if services remain, as in maintenance: the next incarnation needs their start parameters. An
+    // instance that this incarnation has not probed yet may be running too.
     if (this.totalStopTimeoutMs === 0 && !this.#memory.hasUnprobed) this.#clearPersistedState();
     this.#memory.write(this.operations);
   }
@@ -328,9 +329,9 @@ export class LocalMember implements MemberFacts {
   }
 
   /**
-   * Tracks the instances that may arrive by live migration (rule 15). One may appear before this node gets any command,
-   * even if it was sent to an earlier incarnation. The leader waits for this node's report before it starts the
-   * migration.
+   * Tracks the instances that may arrive by live migration (rule 15). Such an instance may appear before this node gets
+   * any command, even if the migration targeted an earlier incarnation. The leader waits for this node's report before
+   * it starts the migration.
    */
   #expectArrivals(): void {
     const { state } = this.#context.replica;
@@ -375,8 +376,8 @@ export class LocalMember implements MemberFacts {
   }
 
   /**
-   * Forces a report after a local instance makes a claim, because earlier reports are no evidence about it. An instance
-   * that has stopped meanwhile would otherwise keep its claim.
+   * Forces a report after a local instance makes a claim, because the leader ignores earlier reports when it expires
+   * claims. An instance that has stopped meanwhile would otherwise keep its claim.
    */
   #followClaims(): void {
     const { claims } = this.#context.replica.state;
@@ -388,8 +389,8 @@ export class LocalMember implements MemberFacts {
 
   /**
    * The source's check of S2 in a live migration: returns true if the log lets the target own the instance. A lost
-   * target does not qualify. Its record stays until fencing is confirmed, which may be long after a reset, and an
-   * instance sent meanwhile would arrive on its next boot.
+   * target does not qualify. Its ownership record stays until fencing is confirmed, which may be long after a reset,
+   * and an instance sent meanwhile would arrive on the target's next boot.
    */
   #mayReceive(instance: string, target: string): boolean {
     const { state, facts } = this.#context.replica;
@@ -400,7 +401,7 @@ export class LocalMember implements MemberFacts {
 
   #hostsExclusive(): boolean {
     const { facts } = this.#context.replica;
-    // An instance that may still arrive by migration cannot be stopped permanently.
+    // An instance that may still arrive by migration counts as hosted, because no stop here would be final.
     if (this.#expected.size > 0) return true;
     return this.operations.slots.activeResources().some((id) => mustNotRunTwice(facts, this.operations, id));
   }

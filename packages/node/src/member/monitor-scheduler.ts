@@ -63,9 +63,7 @@ export class MonitorScheduler {
     this.#dueFirst = slot;
   }
 
-  /**
-   * Registers a recurring operation, replacing one with the same name and interval. The caller starts its first run.
-   */
+  /** Adds or replaces the recurring operation of this name and interval. The caller starts its first run. */
   register(slot: ResourceSlot, job: Job): void {
     const key = `${job.operation}_${job.intervalMs}`;
     this.#failPendingCommand(slot, slot.recurring.get(key));
@@ -74,7 +72,7 @@ export class MonitorScheduler {
 
   /**
    * Cancels all recurring operations of a resource before a state change, which must not wait for a hanging monitor. A
-   * running one is killed, as in Pacemaker's executor (`services_action_cancel`).
+   * running operation is killed, as in Pacemaker's executor (`services_action_cancel`).
    */
   cancelAll(slot: ResourceSlot): void {
     const { changes } = this.#parts;
@@ -108,7 +106,7 @@ export class MonitorScheduler {
     intake.answer(command, 'done', OCF.ok, null);
   }
 
-  /** Returns true if a timed-out monitor is retried first. A busy host responds late, and a restart adds more load. */
+  /** Returns true to retry a timed-out monitor before it fails. A busy host is slow, and a restart adds more load. */
   shouldRetry(slot: ResourceSlot, recurring: Recurring, result: AgentResult): boolean {
     if (result.opStatus !== OP_STATUS.timeout || result.unknown) {
       recurring.timeouts = 0;
@@ -126,7 +124,7 @@ export class MonitorScheduler {
   /** Handles the exit of a resource's process by running its monitor early. */
   processExited(resource: string, nowMs: number): void {
     const slot = this.#parts.slots.get(resource);
-    // The resource has already failed and is being recovered, so one crash would count as two failures.
+    // Ignore the exit if the resource has already failed and is being recovered, or one crash would count twice.
     for (const { job, reported } of slot?.recurring.values() ?? [])
       if (reported !== undefined && reported.rcCode !== job.targetRc) return;
     if (slot) {

@@ -25,10 +25,7 @@ export interface FinishedOperation {
   readonly privateNames: readonly string[];
 }
 
-/**
- * Builds the cluster history event for an operation. Returns undefined for a monitor with the expected result, which is
- * not an event.
- */
+/** Builds the cluster history event for an operation, or undefined for a monitor with the expected result. */
 export function operationEvent(finished: FinishedOperation): EventFields['operation-ended'] | undefined {
   const { resource, node, job, result, attributes, privateNames } = finished;
   const { operation, intervalMs, targetRc, token } = job;
@@ -52,7 +49,7 @@ export function operationEvent(finished: FinishedOperation): EventFields['operat
   };
 }
 
-/** Removes secret parameter values from agent output. Some agents echo them when they are rejected. */
+/** Removes secret parameter values from agent output, because some agents echo a value that they reject. */
 export function redactAgentOutput(
   text: string,
   attributes: GraphAction['attributes'],

@@ -74,7 +74,6 @@ export class OperationExecutor {
     this.#runIds = runIds;
   }
 
-  /** Starts the commands that are ready and the recurring operations that are due. */
   advance(nowMs: number, wallMs: number): void {
     for (const command of this.intake.takeReady(nowMs)) this.#admit(command, nowMs, wallMs);
     for (const { slot, job } of this.#recurring.takeDue(nowMs)) this.#start(slot, job, wallMs);
@@ -119,15 +118,11 @@ export class OperationExecutor {
     return { ...result, exitReason: redactAgentOutput(result.exitReason, attributes, privateNames) };
   }
 
-  /** Handles the exit of a resource's process by running its monitor early. */
   processExited(resource: string, nowMs: number): void {
     this.#recurring.processExited(resource, nowMs);
   }
 
-  /**
-   * Marks a resource as failed on request, regardless of its monitors, so that it is recovered. Returns false if it is
-   * not running here.
-   */
+  /** Marks a resource as failed on request, so that it is recovered. Returns false if it is not running here. */
   declareFailed(resource: string, by: string, wallMs: number): boolean {
     const slot = this.slots.get(resource) ?? this.slots.get(holdingSubject(resource).resource);
     if (!slot || slot.activeSince === 0) return false;
@@ -181,7 +176,7 @@ export class OperationExecutor {
     if (!running || this.#cancelling.has(running.runId)) return;
     const { runId } = running;
     this.#cancelling.set(runId, because);
-    // The start of a fence device is only a check with no side effects, so it may be left to finish.
+    // A fence device's start is only a check with no side effects, so it is left to finish unless superseded.
     if (history.resource.class !== 'stonith') this.#outbox.emit({ kind: 'cancelAgent', runId });
     else if (because === 'newer') this.#outbox.emit({ kind: 'cancelFence', runId });
   }
@@ -243,7 +238,8 @@ export class OperationExecutor {
       default: {
         const job = makeJob(command);
         if (job.intervalMs > 0 && job.targetRc !== OCF.notRunning && !this.slots.get(resource.id)) {
-          // The instance may have belonged to another resource name and stopped since, which is not a failure.
+          // Refuse the monitor: the instance may have belonged to another resource name and stopped, which is not a
+          // failure.
           this.intake.refuse(command, 'it has no record here any more');
           // Report the history as removed, or a leader that relies on a stale one would repeat this command forever.
           this.changes.dropped(resource.id);
@@ -362,7 +358,7 @@ export class OperationExecutor {
     const result =
       because === 'target' ? { ...reported, ...TARGET_GONE } : failIfStartStuck(slot, job, reported);
     if (reported.unknown && STARTING.has(job.operation)) slot.hasStuckStart = true;
-    // If the operation was ordered again meanwhile, the new job must still run and report its own result.
+    // Undefined if the operation was ordered again meanwhile. The new job must still run and report its own result.
     const recurring = slot.recurringOf(job);
     if (job.intervalMs > 0 && recurring) recurring.nextAtMs = nowMs + job.intervalMs;
     // A recurring operation that was cancelled or superseded says nothing about the state of the resource.

@@ -73,8 +73,8 @@ export class OperationHistory {
   }
 
   /**
-   * Records an operation as pending. A reload is skipped, which keeps the start record that shows the resource as
-   * running. Otherwise a new leader would stop its dependents.
+   * Records an operation as pending. A reload is not recorded, so that the start record still shows the resource as
+   * running. Otherwise a new leader would stop the resource's dependents.
    */
   recordPending(executed: ExecutedOperation): void {
     const { id } = this.resource;
@@ -114,8 +114,8 @@ export class OperationHistory {
   }
 
   /**
-   * A promotion after a failure proves that the failure was recovered, and a demotion does not. The record of that
-   * promotion is therefore kept when a demotion replaces it. Otherwise the policy engine would recover again.
+   * Keeps the record of a promotion that followed a failure when a demotion replaces it. The promotion proves that the
+   * failure was recovered and the demotion does not, so the policy engine would otherwise recover again.
    */
   #trackRecovery(operation: string): void {
     const { id } = this.resource;
@@ -144,7 +144,6 @@ export class OperationHistory {
     }
   }
 
-  /** Removes the failure record in a cleanup. */
   forgetFailures(): void {
     this.#records.delete(`${this.resource.id}_last_failure_0`);
     this.#records.delete(`${this.resource.id}_promote_0`);
@@ -204,7 +203,9 @@ export class OperationHistory {
   }
 }
 
-/** Returns true for a probe that found a clean state, expected or not. It must not replace the last failure. */
+/**
+ * Returns true for a probe that found a clean state, expected or not. Such a probe must not replace the last failure.
+ */
 function isConclusiveProbe(
   { operation, intervalMs }: ExecutedOperation,
   { opStatus, rcCode }: AgentResult,
@@ -241,10 +242,7 @@ export function isNotInstalled(history: ResourceHistory): boolean {
   return newest?.operation === 'monitor' && newest.intervalMs === 0 && newest.rcCode === OCF.notInstalled;
 }
 
-/**
- * Returns true if the newest record is a probe that failed, and so shows neither that the resource is active nor that
- * it is stopped.
- */
+/** Returns true if the newest record is a failed probe, which shows the resource neither active nor stopped. */
 export function isFailedProbe(history: ResourceHistory): boolean {
   const newest = newestRecord(history);
   if (newest?.operation !== 'monitor' || newest.intervalMs > 0) return false;

@@ -58,8 +58,7 @@ export class PersistedNodeState {
     this.#record = records.get(INCARNATION_RECORD_KEY) as IncarnationRecord | undefined;
     for (const key of records.keys()) if (key.startsWith(RESOURCE_PREFIX)) this.#onDisk.add(key);
     if (!this.#record) return;
-    // Unknown boots count as the same boot. A stale fail count costs a cleanup, but a lost one may cause a restart
-    // loop.
+    // Two unknown boot ids count as equal: a stale fail count costs a cleanup, but a lost one may cause a restart loop.
     if (this.#record.bootId !== bootId) {
       this.forgetAll();
       return;
@@ -118,7 +117,7 @@ export class PersistedNodeState {
 
   /**
    * Discards only the attributes, after the node was fenced without a reboot. Non-exclusive instances may have survived
-   * that, and one whose resource has since been deleted can be found only through its persisted record.
+   * the fencing, and one whose resource has since been deleted can be found only through its persisted record.
    */
   forgetAttributes(): void {
     this.#restored = {};
@@ -133,7 +132,6 @@ export class PersistedNodeState {
     if (nowMs >= this.#dueMs) this.write(of);
   }
 
-  /** Writes the pending changes immediately. */
   write(of: PersistableState): void {
     this.#dueMs = NEVER;
     this.#record = { bootId: this.#bootId, incarnation: this.#incarnation, lastCallId: of.lastCallId };

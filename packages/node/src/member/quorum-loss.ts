@@ -9,9 +9,9 @@ type Policy = 'stop' | 'demote' | 'leave' | 'fence';
 
 /** The conditions under which other nodes may take over this node's resources. */
 export interface TakeoverChecks {
-  /** Returns true if they recover without fencing as soon as this node's lease has expired. */
+  /** Returns true if other nodes recover without fencing as soon as this node's lease has expired. */
   readonly withoutProof: () => boolean;
-  /** Returns true if they may recover in any way that does not itself stop the resources here. */
+  /** Returns true if other nodes may recover in any way that does not itself stop the resources here. */
   readonly needsStop: () => boolean;
 }
 
@@ -61,7 +61,7 @@ export class QuorumLoss {
     const policy = mustStopAll ? 'stop' : this.#policy();
     if ((nowMs < this.#stopAtMs() && !mustStopAll) || policy === 'leave') return;
     if (policy === 'fence' && autonomy.maySelfFence) this.selfFence = true;
-    // If other nodes recover without fencing, this stop replaces fencing, which would not spare unmanaged resources.
+    // If other nodes recover without fencing, this stop replaces fencing, so it includes unmanaged resources too.
     const sparesUnmanaged = !this.#takeover.withoutProof();
     const active = this.#operations.slots
       .activeResources()
@@ -95,9 +95,9 @@ export class QuorumLoss {
   }
 
   /**
-   * Returns when resources are stopped. If other nodes need fencing to recover, the stop is not needed for safety, so
-   * it waits out brief outages and any time in which a majority is in contact and can elect a leader. With
-   * `unsafe-recovery` it must not wait.
+   * Returns when resources are stopped. If other nodes need fencing to recover, the stop is not needed for safety. It
+   * then waits out brief outages, and any time in which a majority is in contact and can elect a leader. With
+   * `unsafe-recovery` the stop must not wait.
    */
   #stopAtMs(): number {
     const { replica, timing } = this.#context;

@@ -60,7 +60,6 @@ export class Reporter {
     this.#repeatAtMs = Number.POSITIVE_INFINITY;
   }
 
-  /** Returns the report to send now, if any. */
   take(nowMs: number, basis: ReportBasis): MemberReport | undefined {
     if (this.#leader === undefined) return undefined;
     if (this.#outstanding) {

@@ -45,7 +45,6 @@ export interface Recurring {
   nextAtMs: number;
   /** Last reported result; undefined before the first. */
   reported: { readonly rcCode: number; readonly opStatus: number } | undefined;
-  /** Number of consecutive timeouts. */
   timeouts: number;
 }
 
@@ -87,7 +86,9 @@ export class ResourceSlot {
   hasStuckStart = false;
   /** The instance started or found here, until confirmed stopped. Later operations use its parameters (rule 20). */
   instance: StartedInstance | undefined;
-  /** Whether the instance found here belonged to another name and has stopped, which voids a running monitor. */
+  /**
+   * Whether the instance found here belonged to another resource name and has stopped. A running monitor is then void.
+   */
   belongedToOtherName = false;
   /** Whether the resource was stopped and the following start could not be executed, so there is nothing to stop. */
   untouched = false;
@@ -152,9 +153,7 @@ export class ResourceSlot {
     return { ...(remembered ?? { ...agentAndId(this.history.resource), started: {} }), copy: instance };
   }
 
-  /**
-   * Returns the history to report to the leader. Parameters are omitted: they may be secret and are needed only here.
-   */
+  /** Returns the history to report. It omits the parameters, which may be secret and are needed only here. */
   toReport(): ResourceHistory {
     const history = this.history.toResourceHistory();
     if (this.instance === undefined) {
@@ -209,7 +208,8 @@ export class ResourceSlot {
   /** Marks a process exit as explained by a finished operation, unless the result may predate the exit. */
   explainExit({ job, startedAfterExit }: NonNullable<ResourceSlot['running']>, result: AgentResult): void {
     if (result.opStatus === OP_STATUS.cancelled) return;
-    // A failure triggers recovery whichever came first, and a second monitor would count it twice.
+    // A failed result explains the exit even if it came first: it triggers recovery, and a second monitor would count
+    // twice.
     const explains = startedAfterExit || job.operation !== 'monitor' || result.rcCode !== job.targetRc;
     if (explains) this.hasUnexplainedExit = false;
   }

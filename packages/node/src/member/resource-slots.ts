@@ -20,7 +20,7 @@ export interface RecordParts {
 
 /** The resources for which this node has a history, and the cleanup operations on them. */
 export class ResourceSlots {
-  /** Resources that may arrive by live migration without a local operation, so that no probe can rule them out. */
+  /** Resources that may arrive by live migration without a local operation. No probe can rule them out. */
   expected: ReadonlyMap<string, unknown> = new Map();
   /** Whether the history of a possibly active resource was removed since the last scan for orphans. */
   hasForgotten = false;
@@ -152,8 +152,9 @@ export class ResourceSlots {
   }
 
   /**
-   * After a stop, discards the stale history of the same service under another name. That occurs when a running
-   * resource is renamed, and a probe of the new name finds the instance before it is stopped under the old one.
+   * After a stop, discards the stale history of the same service under another name. Such a history arises when a
+   * running resource is renamed, and a probe of the new name finds the instance before it is stopped under the old
+   * name.
    *
    * @param isDeleted the stopped resource is no longer configured, so its successor may also have other parameters
    */
@@ -174,9 +175,7 @@ export class ResourceSlots {
     }
   }
 
-  /**
-   * Returns true if a monitor's result merely reflects that the instance was, or is being, stopped under another name.
-   */
+  /** Returns true if a monitor's result only reflects a past or ongoing stop of the instance under another name. */
   isStopOfOtherName(slot: ResourceSlot, { operation }: Job, { rcCode }: AgentResult): boolean {
     const { belongedToOtherName, instance } = slot;
     slot.belongedToOtherName = false;
@@ -191,7 +190,7 @@ export class ResourceSlots {
     );
   }
 
-  /** Removes a history without a command and flags the report, or the leader would rely on the old one forever. */
+  /** Removes a history without a command, and flags that in the report so the leader does not rely on it forever. */
   forgetAndNotify(resource: string): void {
     this.forget(resource);
     this.#parts.changes.unsolicited = true;
@@ -213,7 +212,7 @@ interface NamedInstance {
   readonly instance: StartedInstance;
 }
 
-/** Returns true if two resource names refer to one service. Without parameters that cannot be determined. */
+/** Returns true if two resource names refer to one service. False if there are no parameters to compare. */
 function isSameUnderTwoNames(one: NamedInstance, other: NamedInstance): boolean {
   return (
     one.slot.id !== other.slot.id &&

@@ -53,12 +53,13 @@ export function attributesFor(
   const { attributes, operation, ownParameters = [] } = action;
   if (instance === undefined || CONFIGURING.has(operation)) return attributes;
   const own = Object.entries(attributes).filter(
-    // Older leaders do not list an operation's own parameters. Those in actual use start with `OCF_`.
+    // Older leaders do not send `ownParameters`. In practice an operation's own parameters start with `OCF_`.
     ([name]) => !isParameter(name) || ownParameters.includes(name) || name.startsWith('OCF_'),
   );
   const given = { ...instance.parameters, ...Object.fromEntries(own) };
   if (instance.clone === undefined || (operation !== 'stop' && operation !== 'demote')) return given;
-  // The action of a deleted resource has no clone variables, and those of a changed clone may name another instance.
+  // Supply the saved clone variables: a deleted resource's action has none, and a changed clone's may name another
+  // instance.
   const isAnonymous = instance.clone[UNIQUE] !== 'true' && attributes[UNIQUE] !== 'true';
   return isAnonymous ? { ...instance.clone, ...given } : { ...given, ...instance.clone };
 }

@@ -35,9 +35,7 @@ export class TransientAttributes {
     else this.#dampeningMs.delete(name);
   }
 
-  /**
-   * Sets an attribute for an agent or operator. `value++` and `value+=N` increment it, from 0 if it is not a number.
-   */
+  /** Sets an attribute for an agent or operator. `value++` and `value+=N` add to it; a non-number counts as 0. */
   update(name: string, text: string | null): void {
     this.set(name, text === null ? null : nextAttributeValue(text, this.#values.get(name)));
   }

@@ -4,7 +4,6 @@ import type { MemberRecord } from '../replicated/member-record.ts';
 
 /** The facts about the local node that the watchdog controller needs. */
 export interface WatchdogHooks {
-  /** Returns this node's record in the replicated state, once it exists. */
   readonly record: () => MemberRecord | undefined;
   /** Returns true if a leader has admitted the current incarnation (rule 6). */
   readonly admitted: () => boolean;
@@ -32,7 +31,7 @@ export class WatchdogController {
   readonly #context: NodeContext;
   readonly #hooks: WatchdogHooks;
   #device: 'idle' | 'arming' | 'armed' | 'disarming' = 'idle';
-  /** The timeout last requested from the device. A host without a watchdog is not asked for the same one again. */
+  /** The timeout last requested from the device. It is not requested again if the host has no watchdog. */
   #requestedMs = 0;
   /** The timeout in force while the device is armed. */
   #armedMs = 0;
@@ -100,7 +99,7 @@ export class WatchdogController {
   #reconcile(): void {
     const { replica, outbox, autonomy, maintenanceScope, nowMs, wallMs } = this.#context;
     const configuredMs = replica.facts.value('fencing-watchdog-timeout');
-    // Rule 21: in maintenance the watchdog is disarmed, in the same order as when it is switched off.
+    // Rule 21: in maintenance the watchdog is disarmed, with the same steps as when the option is switched off.
     const wantedMs = configuredMs > 0 && autonomy.maySelfFence ? configuredMs : 0;
     if (configuredMs > 0) this.#recheckAtMs = nowMs + maintenanceScope.changesAtMs - wallMs;
     if (this.#device === 'idle') {
@@ -113,7 +112,8 @@ export class WatchdogController {
     }
     if (this.#device !== 'armed') return;
     const timeoutToAnnounce = wantedMs === this.#requestedMs ? this.#armedMs : null;
-    // The log withdraws the timeout when a resource becomes exclusive. This node has seen that, so it announces again.
+    // The log withdraws the timeout when a resource becomes exclusive. Having applied that, this node announces it
+    // again.
     const record = this.#hooks.record();
     const isWithdrawn =
       record?.watchdogRound === this.#announcement.watchdogRound &&
@@ -131,8 +131,9 @@ export class WatchdogController {
   }
 
   /**
-   * Feeds the watchdog while the lease holds, no node relies on its expiry, or nothing exclusive may run here, and
-   * never after a failed stop (rules 11 and 15). No live migration is sent here before this node has acknowledged it.
+   * Feeds the watchdog while the lease holds, or no node relies on its expiry, or nothing exclusive may run here. Never
+   * feeds it after a failed stop (rules 11 and 15). A live migration cannot arrive unnoticed, because none is sent
+   * before this node has acknowledged it.
    */
   #feed(): void {
     const { nowMs, outbox } = this.#context;

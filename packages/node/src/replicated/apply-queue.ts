@@ -31,10 +31,10 @@ export interface ChangedState {
 }
 
 /**
- * The queue of committed entries that are waiting to be applied. A large configuration change is parsed, applied to a
- * copy and serialized for the hash in slices, one per step, so that it never delays heartbeats and votes (DESIGN 6).
- * Other entries are applied at once. Later entries wait behind a large one to preserve log order, and the configuration
- * is unchanged until it is complete.
+ * The queue of committed entries that are waiting to be applied. A large configuration change is processed in slices,
+ * one per step, so that it never delays heartbeats and votes (DESIGN 6): it is parsed, applied to a copy, and
+ * serialized for the hash. Other entries are applied at once, but wait behind a large change to preserve log order. The
+ * configuration is unchanged until the last slice.
  */
 export class ApplyQueue {
   readonly #entries: Entry[] = [];
@@ -143,7 +143,6 @@ function commandsOf(entry: Entry): readonly ReplicatedCommand[] {
   return (entry.payload as { readonly commands: readonly ReplicatedCommand[] }).commands;
 }
 
-/** Returns the command if the entry consists of a single `configureStaged`. */
 function stagedOf(
   commands: readonly ReplicatedCommand[],
 ): Extract<ReplicatedCommand, { kind: 'configureStaged' }> | undefined {
@@ -151,7 +150,6 @@ function stagedOf(
   return commands.length === 1 && only?.kind === 'configureStaged' ? only : undefined;
 }
 
-/** Returns the change if the entry consists of a single `configure`. */
 function changeOf(commands: readonly ReplicatedCommand[]): unknown {
   const only = commands[0];
   return commands.length === 1 && only?.kind === 'configure' ? only.change : undefined;

@@ -7,7 +7,6 @@ import type { ReplicatedCommand } from './command.ts';
 export const AUDITED_LEVEL = 2;
 /** Separate limits per category, so that a script's frequent changes cannot evict the record of a fencing. */
 const MAX_RECORDS = { change: 600, event: 400 } as const;
-/** Maximum length of a string in a record. */
 const MAX_CHARS = 400;
 /** The actions that count as changes by operators or programs, as opposed to actions of the cluster. */
 const CHANGES: ReadonlySet<string> = new Set(['configure', 'attribute', 'ticket']);
@@ -17,7 +16,7 @@ const CHANGES: ReadonlySet<string> = new Set(['configure', 'attribute', 'ticket'
  * every node has them, even one that joined later. The trail is bounded; older records are in the nodes' log files.
  */
 export class AuditTrail {
-  /** Total number of records ever added here, used to detect new ones. */
+  /** Total number of records ever added on this node. Callers compare it to detect new records. */
   count = 0;
   #kept: AuditRecord[] = [];
   readonly #sizes = { change: 0, event: 0 };
@@ -38,7 +37,6 @@ export class AuditTrail {
     );
   }
 
-  /** Replaces all records with those of a snapshot. */
   restore(records: readonly AuditRecord[]): void {
     this.#kept = [];
     this.#sizes.change = 0;
@@ -70,7 +68,8 @@ function recordOf(
     }
     case 'nodeAttribute': {
       const difference = changeDifference(before, after, touchedBetween(before, after));
-      // Agents set the same value repeatedly, and entries from older versions have no author or time.
+      // Skip unchanged values, which agents set repeatedly, and entries from older versions, which have no author or
+      // time.
       if (!command.by || difference.length === 0) return undefined;
       return { ...authorOf({ ...command, atMs: command.atMs ?? 0 }), action: 'attribute', difference };
     }
@@ -103,7 +102,7 @@ function recordOf(
       return { action: `member ${command.name} joined`, who: 'its token', reason: '', atMs: command.atMs };
     case 'proof': {
       const { target, method, device, atMs } = command;
-      // An operator's confirmation comes with its own `audit` command.
+      // An operator's confirmation needs no record here, because it comes with its own `audit` command.
       if (method === 'operator') return undefined;
       return { action: `fenced ${target}`, who: 'the cluster', reason: `${method} by ${device}`, atMs };
     }

@@ -14,7 +14,6 @@ const MAX_VALUE_CHARS = 120;
 /** Maximum number of entities described. Further ones are only counted. */
 const MAX_ENTITIES = 20;
 
-/** The entities that a change affects. */
 type Touched = readonly { readonly kind: EntityKind; readonly id: string }[];
 
 /** Describes a change with one human-readable line per changed value. Secret values are hidden. */
@@ -109,7 +108,8 @@ function collect(values: Map<string, string>, path: string, value: unknown): voi
 /** Returns the label that distinguishes an element of a list. */
 function labelOf(value: unknown): string | undefined {
   const { name, id, pairs, attributes } = (value ?? {}) as Readonly<Record<string, unknown>>;
-  // For a pair stored as raw XML, as in alerts, use its name: `nvpair` would not reveal that it is a password.
+  // Label a pair stored as raw XML, as in alerts, by its name. The label `nvpair` would not reveal that it is a
+  // password.
   const { name: ofPair } = (attributes ?? {}) as { name?: unknown };
   if (typeof ofPair === 'string') return ofPair;
   if (typeof name === 'string') return name;

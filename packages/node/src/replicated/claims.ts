@@ -9,7 +9,7 @@ export const MAX_CLAIMS = 1000;
 export interface Claim extends ClaimReport {
   /** The node's incarnation when the instance last made the claim. */
   readonly incarnation: number;
-  /** Log index of the latest claim entry. Earlier observations of the instance are no evidence about this claim. */
+  /** Log index of this claim's latest entry. Earlier observations of the instance cannot release the claim. */
   readonly index: number;
 }
 
@@ -38,7 +38,7 @@ export class Claims {
     return this.#byName.values();
   }
 
-  /** @returns for a `claim` command, the claim that is in force afterwards */
+  /** Applies a command. For `claim`, the outcome holds the claim that is in force afterwards. */
   apply(
     index: number,
     command: Extract<ReplicatedCommand, { kind: 'claim' | 'claimEnd' }>,
@@ -98,7 +98,7 @@ export function claimReport(claim: Claim | undefined): ClaimReport | null {
 
 /** The fields of a snapshot that hold the claims. */
 export interface ClaimsSnapshot {
-  /** Absent when there are none, as below level 4. */
+  /** Absent when there are none, which is always so below feature level 4. */
   readonly claims?: readonly Claim[];
   /** Log index of the newest claim, even if it was released. Absent before the first, and before version 0.10.0. */
   readonly newestClaim?: number;

@@ -1,7 +1,7 @@
 import { OPERATIONS_PER_SLICE } from '@holdfast/model';
 import type { ReplicatedCommand } from './command.ts';
 
-/** Longer strings are evicted from the cache once hashed. Short ones stay, although the log may hold many. */
+/** Strings longer than this leave the cache once hashed. Shorter ones stay, although the log may hold many. */
 const KEPT_CHARS = 4 * 1024;
 
 const texts = new WeakMap<readonly ReplicatedCommand[], string>();
@@ -28,7 +28,7 @@ export function* writeInSlices(commands: readonly ReplicatedCommand[]): Generato
   const [command] = commands;
   if (commands.length !== 1 || command?.kind !== 'configure' || texts.has(commands)) return;
   const { operations } = command.change as { readonly operations: readonly unknown[] };
-  // Inside a JSON string the quotes would be escaped, so the separator can match only the change itself.
+  // Splitting on `EMPTY_CHANGE` is safe: inside a JSON string its quotes would be escaped, so only the change matches.
   const [head, tail] = JSON.stringify([{ ...command, change: { operations: [] } }]).split(EMPTY_CHANGE);
   const pieces: string[] = [];
   for (const [at, operation] of operations.entries()) {

@@ -180,10 +180,7 @@ export type ReplicatedCommand =
       readonly incarnation: number;
       readonly changes: AttributeChanges;
     }
-  /**
-   * Acquires or updates an instance's claim on a cluster-wide name; null releases it. Void while another instance holds
-   * it. From level 4.
-   */
+  /** Acquires or updates a claim on a name; null releases it. Void if another instance holds it. From level 4. */
   | {
       readonly kind: 'claim';
       readonly name: string;
@@ -218,13 +215,9 @@ export type ReplicatedCommand =
       readonly method: 'off' | 'reset' | 'fabric' | 'watchdog' | 'operator';
       readonly device: string;
       readonly atMs: number;
-      /**
-       * Duration of the fencing in milliseconds, used to time the next tie. Absent: unknown. Older versions ignore it.
-       */
+      /** Duration of the fencing in ms, used to time the next tie. Absent: unknown. Older versions ignore it. */
       readonly tookMs?: number;
-      /**
-       * Instances that the target still owns as they do not depend on the fabric (rule 18). Absent: none. From level 2.
-       */
+      /** Instances that the target keeps, as they do not need the fabric (rule 18). Absent: none. From level 2. */
       readonly keeps?: readonly string[];
     }
   /** Records an operator's decision, with name and reason (S11). */

@@ -90,8 +90,8 @@ function configured(
 
 /**
  * Guards resources that have become exclusive. They may be active on lost nodes, which never needed a grant, so those
- * become owners (S2). A node that has not seen the change would keep feeding its watchdog without quorum (rule 11), so
- * every node must announce its watchdog again after applying it.
+ * nodes become owners (S2). A node that has not seen the change would keep feeding its watchdog without quorum (rule
+ * 11), so every node must announce its watchdog again after applying the change.
  */
 function guardNewlyExclusive(state: ReplicatedState, index: number, configuration: Configuration): void {
   const instances = newlyExclusive(state.configuration.configuration, configuration, state.featureLevel);

@@ -48,14 +48,13 @@ export class DashboardCredentials {
     return null;
   }
 
-  /** @param atMs timestamp of the entry; tokens that have expired by then are dropped */
+  /** Adds a token, and drops those that have expired by `atMs`, the timestamp of the log entry. */
   add(token: PageToken, atMs: number): void {
     const left = this.#tokens.filter(({ id, expiresAtMs }) => id !== token.id && expiresAtMs > atMs);
     const sorted = [...left, token].sort((a, b) => b.expiresAtMs - a.expiresAtMs);
     this.#tokens = sorted.slice(0, MAX_TOKENS);
   }
 
-  /** Removes a token and returns whether it existed. */
   remove(id: string): boolean {
     const before = this.#tokens.length;
     this.#tokens = this.#tokens.filter((each) => each.id !== id);

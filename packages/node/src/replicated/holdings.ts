@@ -31,9 +31,7 @@ export class Holdings {
     return this.#instances.get(resource) ?? [];
   }
 
-  /**
-   * Returns the ownership records of a primitive's instances and roles, or of a bundle's containers and virtual IPs.
-   */
+  /** Returns the ownership records of a primitive's instances and roles, or of a bundle's containers and IPs. */
   of({ kind, id }: Definition): Holding[] {
     const instances =
       kind === 'bundle'

@@ -76,12 +76,13 @@ function admit(
   if (incarnation === member.incarnation && member.status !== 'lost' && member.status !== 'admitted')
     return DONE;
   state.stopAll = false;
-  // An incarnation that was merely unreachable still has its watchdog armed.
+  // Only a new incarnation resets the watchdog record. One that was merely unreachable still has its watchdog armed.
   const watchdog =
     incarnation === member.incarnation ? {} : ({ watchdogMs: null, watchdogRound: 0 } as const);
   if (incarnation !== member.incarnation) state.attributes.forget(member.name);
   const fresh = { incarnation, life, featureLevel, probed: false, leaving: false };
-  // A node that left in maintenance does not count as absent, because its services kept running.
+  // A node that left in maintenance keeps its `sinceMs`: it does not count as absent, because its services kept
+  // running.
   const wasAway =
     member.status !== 'admitted' && !(member.status === 'left' && state.holdings.mayHold(member.name));
   const since = wasAway && atMs !== undefined ? { sinceMs: atMs } : {};
@@ -120,7 +121,7 @@ export function applyProof(
   state.holdings.releaseNode(target, targetIncarnation, keeps);
   // Rule 18: a node that is only cut off from a fabric keeps running everything else, and keeps its claims.
   if (command.method !== 'fabric') state.claims.releaseNode(target, targetIncarnation);
-  // A node that left needs no fencing, and a new node under this name has no incarnation that could be fenced.
+  // Keep the status `left`, which needs no fencing, and `new`, which has no incarnation that could be fenced.
   if (member.status !== 'left' && member.status !== 'new')
     state.updateMember(member, { status: 'fenced', probed: false, leaving: false });
   return DONE;
@@ -128,7 +129,7 @@ export function applyProof(
 
 /**
  * Applies a forced recovery (rule 10): all other nodes are barred and count as lost. They keep their ownership records
- * until they are fenced, because even here nothing is recovered without a confirmation (S10).
+ * until they are fenced, because even a forced recovery takes over nothing without a fencing confirmation (S10).
  */
 export function recover(
   state: ReplicatedState,
@@ -142,7 +143,8 @@ export function recover(
     if (member.status === 'admitted') {
       state.updateMember(member, { status: 'lost', probed: false, leaving: false });
     }
-    // Rule 11: a watchdog timeout proves nothing to a forced majority. Below level 2, nodes still rely on it.
+    // Rule 11: a watchdog timeout proves nothing to a forced majority, so clear it. Below level 2, nodes still rely on
+    // it.
     if (state.featureLevel >= 2) state.updateMember(state.members.get(member.name)!, { watchdogMs: null });
   }
   state.stopAll = false;

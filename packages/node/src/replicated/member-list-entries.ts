@@ -34,7 +34,7 @@ export function addMember(
       return refuse('TOKEN_INVALID', { problem: `it is for ${invitation.name}` });
     }
   }
-  // A node that left in maintenance counts as running its services until it restarts or is fenced.
+  // A node that left in maintenance cannot be replaced: its services count as running until it restarts or is fenced.
   if (known && (!mayBeReplaced(known) || (known.status === 'left' && state.holdings.mayHold(name)))) {
     return refuse('TOKEN_INVALID', { problem: `a member named ${name} exists` });
   }

@@ -25,8 +25,8 @@ export interface MemberRecord {
   /** Sequence number of this incarnation's latest watchdog announcement; 0 before the first. */
   readonly watchdogRound: number;
   /**
-   * Since when the node has been present, in epoch milliseconds. A restart before it was declared lost does not reset
-   * this. Absent: long ago, or not recorded.
+   * Since when the node has been present, in epoch milliseconds. A restart does not reset this unless the node was
+   * declared lost first. Absent: long ago, or not recorded.
    */
   readonly sinceMs?: number;
   /** Whether the node is shutting down, so that its resources move away. */
@@ -54,8 +54,8 @@ export function newMember(
 }
 
 /**
- * Returns true if the name may be given to another identity (rule 16). That requires that the node is down, or is a
- * lost witness, which runs nothing that would need fencing.
+ * Returns true if the name may be given to another identity (rule 16). The node must be down, or be a lost witness,
+ * which runs nothing that would need fencing.
  */
 export function mayBeReplaced({ status, witness }: MemberRecord): boolean {
   return status === 'new' || status === 'left' || status === 'fenced' || (status === 'lost' && witness);

@@ -2,14 +2,14 @@ import { NEVER } from '@holdfast/ports';
 import type { CommandOutcome, ReplicatedCommand } from './command.ts';
 
 /**
- * Group commit: how long a configuration change may wait for the round in flight, so that concurrent changes share
- * messages and disk writes. A single client never waits. With several, each waits at most this long and throughput
- * rises, because a round costs the same for one change as for many. Milliseconds.
+ * Group commit: how long a configuration change may wait for the round in flight, in milliseconds, so that concurrent
+ * changes share messages and disk writes. A single client never waits. With several clients, each waits at most this
+ * long and throughput rises, because a round costs the same for one change as for many.
  */
 const GATHER_MS = 5;
 /**
- * How long the first change after a round waits for the rest of that round's clients, which tend to return together.
- * Without this, a round of one would alternate with a round of all the others. Milliseconds.
+ * How long the first change after a round waits for that round's other clients, which tend to return together. Without
+ * this wait, rounds with one change would alternate with rounds with all the others. Milliseconds.
  */
 const RETURN_MS = 2;
 const DEFERRABLE: ReadonlySet<ReplicatedCommand['kind']> = new Set([
@@ -28,12 +28,12 @@ export interface Proposal {
   readonly decided: Decided | undefined;
 }
 
-/** Returns true if the commands only change the configuration, so their proposal and commit notice may be delayed. */
+/** Returns true if the commands only change the configuration. Their proposal and commit notice may then be delayed. */
 export function isDeferrable(commands: readonly ReplicatedCommand[]): boolean {
   return commands.every(({ kind }) => DEFERRABLE.has(kind));
 }
 
-/** Proposals that wait to be appended. They go at once, or are batched while a commit round is in flight. */
+/** Proposals that wait to be appended. They are submitted at once, or batched while a commit round is in flight. */
 export class ProposalQueue {
   #waiting: Proposal[] = [];
   /** Whether a waiting proposal must not be delayed. */
@@ -44,7 +44,7 @@ export class ProposalQueue {
   #roundSize = 0;
   /** Expected size of the next batch: the changes of the last round plus those that were waiting when it finished. */
   #expected = 0;
-  /** Since when the oldest proposal has waited, counted from no earlier than the end of the last round. */
+  /** When the oldest proposal started to wait, or when the last round finished if that is later. */
   #sinceMs = NEVER;
   #untilMs = NEVER;
 
@@ -94,7 +94,6 @@ export class ProposalQueue {
     return waiting;
   }
 
-  /** Records the log index at which a proposal was appended. */
   placed({ commands }: Proposal, index: number): void {
     if (!isDeferrable(commands)) return;
     this.#newestIndex = index;

@@ -12,8 +12,8 @@ export interface ReplacedIdentity {
 const MAX_IDENTITIES = 64;
 
 /**
- * The identities of former nodes, newest last. They let the cluster inform a node that was replaced and left running,
- * or removed and started again.
+ * The identities of former nodes, newest last. They let the cluster notify a node that it is no longer a member, if it
+ * is still running after being replaced or is restarted after being removed.
  */
 export class ReplacedIdentities {
   list: readonly ReplacedIdentity[] = [];

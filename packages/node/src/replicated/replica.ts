@@ -33,8 +33,9 @@ import { MAX_STAGED_TOGETHER_CHARS } from './staged-changes.ts';
 import { putSnapshot, readConsensus, snapshotRecords, VOTE_KEY } from './stored-consensus.ts';
 
 /**
- * A snapshot is taken once the entries applied since the last one are as large as the state and at least this large, or
- * number `SNAPSHOT_EVERY`. This bounds the replay at startup, and snapshots never cost more to write than the log did.
+ * A snapshot is taken once the entries applied since the last one exceed both this size and that of the state, or there
+ * are `SNAPSHOT_EVERY` of them. This bounds the replay at startup, and snapshots never cost more to write than the log
+ * did.
  */
 const SNAPSHOT_EVERY_BYTES = 8 * 1024;
 const SNAPSHOT_EVERY = 5000;
@@ -69,7 +70,6 @@ export class Replica {
   readonly consensus: Consensus;
   readonly state = new ReplicatedState();
   appliedIndex = 0;
-  /** Derived from the applied configuration. */
   facts = new ConfigurationFacts(this.state.configuration.configuration);
   #factsIndex = 0;
   readonly #options: ReplicaOptions;
@@ -105,8 +105,7 @@ export class Replica {
     const timeouts = {
       electionTimeoutMinMs: detectionMs,
       electionTimeoutMaxMs: 2 * detectionMs,
-      // `LeaderSuspicion` staggers campaigns. A little jitter remains for nodes that get the same rank from different
-      // lists.
+      // `LeaderSuspicion` staggers campaigns. This jitter separates nodes that get the same rank from different lists.
       suspicionSpreadMs: 8,
     };
     this.consensus = new Consensus(
@@ -120,7 +119,6 @@ export class Replica {
     }
   }
 
-  /** Highest feature level that this node supports. */
   get featureLevel(): number {
     return this.#options.featureLevel;
   }
@@ -161,9 +159,7 @@ export class Replica {
     return answer.ok ? undefined : answer;
   }
 
-  /**
-   * Raft ReadIndex: calls back with the read index once it is applied here, or with undefined if leadership is lost.
-   */
+  /** Raft ReadIndex: calls back with the index once it is applied here, or undefined if leadership is lost. */
   read(done: (index: number | undefined) => void, nowMs: number): void {
     const token = this.#nextRead++;
     const answer = this.consensus.requestRead(token, nowMs);
@@ -199,7 +195,7 @@ export class Replica {
       this.#committed.add(outputs.committed);
       const wasInMaintenance = deferrable && this.facts.value('maintenance-mode');
       if (this.#applyCommitted()) applied = true;
-      // The operator's next step may be to unplug a cable: every node must know of the maintenance by then.
+      // Notify the followers of maintenance at once, because the operator's next step may be to unplug a cable.
       if (deferrable && !wasInMaintenance && this.facts.value('maintenance-mode'))
         this.#options.outbox.flushPiggyback();
       this.#confirmed.push(...outputs.reads);
@@ -319,7 +315,7 @@ export class Replica {
 
   #afterApply(): void {
     this.#refreshFacts();
-    // Defer the snapshot, because staged parts would be rewritten with each one and will soon be gone.
+    // Defer the snapshot while changes are staged: every snapshot would rewrite their parts, which will soon be gone.
     if (this.state.staged.size > 0 && this.#appliedBytes < MAX_STAGED_TOGETHER_CHARS) return;
     const maxBytes = Math.max(SNAPSHOT_EVERY_BYTES, this.#snapshotChars);
     if (this.appliedIndex - this.#snapshotIndex < SNAPSHOT_EVERY && this.#appliedBytes < maxBytes) return;
@@ -407,8 +403,8 @@ export class Replica {
 }
 
 /**
- * Returns true if followers may learn of the entry's commit with the next message or heartbeat. Nothing waits for it
- * there, and under a stream of changes separate commit messages would be a third of all traffic.
+ * Returns true if followers may learn of the entry's commit with the next message or heartbeat. Nothing on a follower
+ * waits for that commit, and under a stream of changes separate commit messages would be a third of all traffic.
  */
 function isDeferrableEntry(entry: Entry): boolean {
   if (entry.kind !== 'command') return false;

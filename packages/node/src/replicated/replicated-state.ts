@@ -107,7 +107,6 @@ export class ReplicatedState {
     return `${JSON.stringify(data).slice(0, -1)}${staged},"configuration":${revisionedConfigurationText(this.configuration)}}`;
   }
 
-  /** Replaces the whole state with a snapshot. */
   restore(data: ReadSnapshot): void {
     this.members.clear();
     // Node records written by older versions lack these fields.

@@ -6,8 +6,9 @@ import { entriesOf, narrowed, type Retired, type Retirement, retire } from './re
 import { definitionsOf, serviceKeys } from './service-identity.ts';
 
 /**
- * Limits on the retained definitions that have no owner. They are kept because anonymous clone instances have no
- * ownership records, and a grant may be committed just after the deletion. An owned definition is always kept.
+ * Limits on the retained definitions that have no owner. Such definitions are kept because anonymous clone instances
+ * have no ownership records, and because a grant may be committed just after the deletion. A definition with an owner
+ * is always kept.
  */
 const UNHELD = { retirements: 32, definitions: 500 } as const;
 
@@ -18,9 +19,9 @@ export interface Ownership {
 }
 
 /**
- * The last definitions of deleted resources, for as long as instances of them may be active. Their dependents stop
- * before them, and the same service under another name does not start until they have stopped. The start gate reads
- * this, so it is part of the snapshot (rule 22).
+ * The last definitions of deleted resources, kept for as long as their instances may be active. Dependents stop before
+ * those instances, and the same service under another name does not start until the instances have stopped. The start
+ * gate reads these definitions, so they are part of the snapshot (rule 22).
  */
 export class RetiredResources {
   /** Oldest first. */
@@ -32,9 +33,7 @@ export class RetiredResources {
     return this.#deleted.size;
   }
 
-  /**
-   * Returns the deleted definition of a primitive or bundle, or of the bundle that had this container or virtual IP.
-   */
+  /** Returns the deleted definition of a primitive or bundle. A bundle is also found by a container or IP id. */
   get(resource: string): Retired | undefined {
     const own = this.#deleted.get(resource);
     if (own || this.#deleted.size === 0) return own;
@@ -85,7 +84,7 @@ export class RetiredResources {
     return next;
   }
 
-  /** @param retirements from a snapshot; absent in those of versions before 0.10.0 */
+  /** Restores the retirements from a snapshot. Snapshots before version 0.10.0 have none. */
   restore(retirements: readonly Retirement[] = []): void {
     this.#retirements = retirements;
     const deleted = retirements.filter(({ holders }) => holders === undefined).flatMap(entriesOf);

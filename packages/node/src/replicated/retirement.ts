@@ -14,11 +14,11 @@ export interface Retirement {
   /** The order constraints that named the top-level resources or their parts. */
   readonly orders: readonly OrderConstraint[];
   readonly templates: Configuration['templates'];
-  /** Per service key, the enabled resources that also had it, and that are therefore different services. */
+  /** Per service key, the enabled resources that had the same key. They coexisted, so they are other services. */
   readonly peers: readonly (readonly [key: string, ids: readonly string[]])[];
   /**
-   * Present if the ids have since been given another definition. Only these owners, which were absent at that change,
-   * can still run the old one.
+   * Set if the ids have since been given another definition. Only these owners, which were absent when that change was
+   * made, can still run the old definition.
    */
   readonly holders?: readonly Holding[];
 }

@@ -57,7 +57,7 @@ function isDistinctive(value: string): boolean {
   return !/^(\d+(\.\d+)?[a-z%]*|true|false|yes|no|on|off|)$/i.test(value);
 }
 
-/** Returns the definitions that are configured to run. A stopped one may be waiting to replace another. */
+/** Returns the definitions that are configured to run. Omits stopped ones, which may be waiting to replace another. */
 export function enabledDefinitions(configuration: Configuration): Definition[] {
   const found: Definition[] = [];
   const stopped = new Set(configuration.templates.filter(mayBeStopped).map(({ id }) => id));
@@ -72,7 +72,7 @@ export function enabledDefinitions(configuration: Configuration): Definition[] {
   return found;
 }
 
-/** Returns true if the target role may be Stopped, which includes any block or pair that is an id-ref. */
+/** Returns true if the target role may be Stopped. An id-ref block or pair is assumed to set it. */
 function mayBeStopped({ meta }: Pick<Primitive, 'meta'>): boolean {
   const says = (name?: string, value?: string) =>
     name === undefined || (name === 'target-role' && value?.toLowerCase() === 'stopped');

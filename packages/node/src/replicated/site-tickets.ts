@@ -26,7 +26,7 @@ export class SiteTickets {
     return true;
   }
 
-  /** @param tickets from a snapshot; absent in older snapshots */
+  /** Restores the tickets from a snapshot. Older snapshots have none. */
   restore(tickets: readonly TicketState[] = []): void {
     this.#tickets = tickets;
   }

@@ -22,11 +22,11 @@ export interface SnapshotData<C = unknown> extends ClaimsSnapshot {
   readonly audits: readonly AuditRecord[];
   /** Absent in snapshots of version 0.1.0. */
   readonly replaced?: readonly ReplacedIdentity[];
-  /** Absent when there are none, as below level 3. */
+  /** Absent when there are none, which is always so below feature level 3. */
   readonly pageTokens?: readonly PageToken[];
-  /** Absent when there is none, as below level 4. */
+  /** Absent when there is none, which is always so below feature level 4. */
   readonly pageAuthority?: PageAuthority;
-  /** Absent when there are none, as below level 4. */
+  /** Absent when there are none, which is always so below feature level 4. */
   readonly siteTickets?: readonly TicketState[];
   /** Absent when there are none, and before version 0.10.0. */
   readonly retired?: readonly Retirement[];
@@ -42,7 +42,7 @@ export interface SnapshotData<C = unknown> extends ClaimsSnapshot {
   readonly removed?: readonly (readonly [string, number])[];
   /** Staged changes. Absent when there are none. */
   readonly staged?: unknown;
-  /** Transient attributes by node. Absent when there are none, as below level 2. */
+  /** Transient attributes by node. Absent when there are none, which is always so below feature level 2. */
   readonly attributes?: readonly (readonly [string, OwnAttributes])[];
   readonly hash: string;
 }

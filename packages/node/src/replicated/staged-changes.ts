@@ -26,7 +26,6 @@ export class StagedChanges {
     return this.#changes.size;
   }
 
-  /** Returns the number of parts received for a change. */
   count(id: string): number {
     return this.#changes.get(id)?.parts.length ?? 0;
   }
@@ -58,11 +57,7 @@ export class StagedChanges {
     return change.parts.length;
   }
 
-  /**
-   * Parses a complete change, one part per slice.
-   *
-   * @throws HoldfastError STAGED_INCOMPLETE if the number of parts differs
-   */
+  /** Parses a change, one part per slice. @throws HoldfastError STAGED_INCOMPLETE unless it has `parts` parts */
   *read(id: string, parts: number): Generator<void, { readonly operations: readonly unknown[] }> {
     const known = this.#changes.get(id);
     if (known?.parts.length !== parts) throw incomplete(id, this.count(id), parts);

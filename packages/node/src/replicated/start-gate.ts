@@ -37,7 +37,7 @@ export function rivalsOf(
   if (definition === undefined) return rivals;
   for (const [former, held] of retired.held(holdings)) {
     if (!mayBeRenamedTo(former, definition)) continue;
-    // Unpromoted instances under the old name do not keep one under the new name from being promoted.
+    // Unpromoted instances under the old name do not block a promotion under the new name.
     const counts = ({ instance }: Holding) => !promotedRole || holdingSubject(instance).promotedRole;
     rivals.push(...(former.top.kind === 'clone' ? held.filter(counts) : held));
   }

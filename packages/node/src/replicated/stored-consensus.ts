@@ -50,7 +50,6 @@ export function snapshotRecords(stored: StoredState): number {
 
 /**
  * Returns the store operations that replace the previous snapshot, and the new number of text records.
- *
  * @param before the number of text records of the previous snapshot
  */
 export function putSnapshot(

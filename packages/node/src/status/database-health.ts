@@ -63,7 +63,7 @@ export function databaseHealth(
         return report ? [report] : [];
       },
     );
-    // No monitor runs in maintenance, so reports age without any fault, and the last ones are still used.
+    // No monitor runs in maintenance, so reports age without any fault. Passing time 0 keeps the last ones in use.
     const replicaSet = replicaSetState(reports, maintenance ? 0 : wallMs);
     for (const node of replicaSet?.needed ?? []) addLoss(node, id, 'the replica set would have no majority');
     const text = facts.option(name);
@@ -79,11 +79,11 @@ export function databaseHealth(
     const parameterOf = resourceValues(state.configuration.configuration, 'params');
     const parameter = (each: string) => parameterOf(id, each);
     const loss = acceptedLoss(parameter('synchronous'), parameter('maximum_lag_on_failover'));
-    // A replica in maintenance is not monitored: its server may be down, and its agent would not report a position.
+    // Skip replicas in maintenance. They are not monitored, so the server may be down and no position is reported.
     const monitored = reports.filter(
       ({ node }) => node === record.primary || !maintenanceScope.coversNode(node),
     );
-    // With asynchronous replication the operator has chosen to fail over at the cost of the newest commits.
+    // No warning for asynchronous replication: the operator has chosen to fail over at the cost of the newest commits.
     if (loss !== true && choiceWithoutPrimary(record, monitored, wallMs, loss)?.kind === 'refused') {
       const reason = loss
         ? 'no replica within maximum_lag_on_failover can take over'

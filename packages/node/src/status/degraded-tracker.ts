@@ -38,10 +38,7 @@ export class DegradedTracker {
   }
 }
 
-/**
- * Returns true if a resource is not running as it should. One that is being started or promoted still counts as
- * degraded until that has finished.
- */
+/** Returns true if a resource is not running as it should, which includes a start or promotion in progress. */
 function isDegraded(report: ResourceReport): boolean {
   const { role, nodes, failed, blocked, lacksPromoted = false, missing = [], copies = [] } = report;
   const isPromoting = copies.some((copy) => copy.role === 'Promoting') && role !== 'Promoted';

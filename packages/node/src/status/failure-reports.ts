@@ -46,7 +46,7 @@ function recorded(node: string, { histories, attributes }: ReportedState): Failu
   return failures;
 }
 
-/** Returns the fail counts that have no record, because the daemon restarted or a later failure replaced it. */
+/** Returns the fail counts without a failure record, which a daemon restart or a later failure has removed. */
 function onlyCounted(node: string, { histories, attributes }: ReportedState): FailureReport[] {
   const failures: FailureReport[] = [];
   for (const [name, value] of Object.entries(attributes)) {

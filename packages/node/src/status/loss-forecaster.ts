@@ -41,7 +41,7 @@ interface Round {
   /** Resources that run nowhere even without a loss; undefined until the first simulation has finished. */
   baseline: ReadonlySet<string> | undefined;
   readonly losses: LossForecast[];
-  /** Token of the simulation in flight. If it never returns, it is not retried until something changes. */
+  /** Token of the simulation in flight. A simulation that never returns is not retried until something changes. */
   pendingToken: number | undefined;
 }
 
@@ -100,7 +100,7 @@ export class LossForecaster {
     return this.#round?.fingerprint === this.#seen || dueMs <= this.#context.nowMs ? NEVER : dueMs;
   }
 
-  /** @param idle the resources that would run nowhere, or without a promoted instance */
+  /** Records a simulation's result. `idle` lists the resources that would run nowhere, or only unpromoted. */
   handleResult(token: number, idle: readonly LostService[]): void {
     const round = this.#round;
     if (round?.pendingToken !== token) return;

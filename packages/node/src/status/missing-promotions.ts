@@ -4,12 +4,11 @@ import { type StatusWarning, statusWarning } from '@holdfast/protocol';
 import type { InstancesByResource } from './resource-state-cache.ts';
 import type { StatusView } from './status-view.ts';
 
-/** Returns the transient attributes of a node. */
 type AttributeLookup = (node: string) => Readonly<Record<string, string>>;
 
 /**
- * Promotable resources that run and of which no copy may be promoted, since their agent has set no promotion score, or
- * only negative ones: a warning for each.
+ * Returns a warning for each running promotable resource that cannot be promoted anywhere, because its agent has set no
+ * promotion score or only negative ones.
  */
 export function missingPromotions(
   { replica }: StatusView,
@@ -39,7 +38,6 @@ export function missingPromotions(
   });
 }
 
-/** Returns true if the instance is unpromoted, enabled, and has no pending operation. */
 function isAtRest({ role, pending, disabled }: InstanceState): boolean {
   return role === 'Unpromoted' && pending === null && !disabled;
 }

@@ -1,8 +1,6 @@
 import type { StatusReport } from '@holdfast/protocol';
 
-/**
- * The newest status report that a leader has published, here or by gossip. A new leader on this node starts from it.
- */
+/** The newest status report that a leader has published. If this node becomes the leader, it starts from that. */
 export class NewestReport {
   report: StatusReport | undefined;
   #atMs = 0;

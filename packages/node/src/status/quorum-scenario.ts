@@ -7,7 +7,7 @@ export interface QuorumScenario {
   /** The reachable nodes. */
   readonly present: ReadonlySet<string>;
   /**
-   * Voters that could create the witness object (rule 19); undefined without one, when a tie needs fencing (rule 9).
+   * Voters that could create the witness object (rule 19). Undefined if there is none: ties then need fencing (rule 9).
    */
   readonly claimants: ReadonlySet<string> | undefined;
   /** The claimants that there would be if the voter list shrank to two. */
@@ -52,11 +52,11 @@ export function afterFencing(scenario: QuorumScenario, member: string): QuorumSc
     : { ...scenario, present };
 }
 
-/** Returns the voters that can be lost now but not in the scenario `after`, provided that it still has quorum. */
+/** Returns the voters whose loss is survivable now but not in the scenario `after`. Empty if that has no quorum. */
 export function criticalVotersAfter(now: QuorumScenario, after: QuorumScenario): string[] {
   const isAble = isMajority(after.voters, (name) => after.present.has(name));
   const left = now.voters.map(({ name }) => name).filter((name) => after.present.has(name));
-  // A single remaining node can never be lost anyway.
+  // Report nothing if only one node remains, because its loss could never be survived anyway.
   if (!isAble || left.length < 2) return [];
   return left.filter((name) => survivesLossOf(now, name) && !survivesLossOf(after, name));
 }

@@ -38,7 +38,7 @@ export interface ResourceFacts {
   readonly nextRetry: (resource: string) => PlannedRetry | undefined;
   /** Why each resource is stopped or blocked, according to the last transition. */
   readonly reasons: Readonly<Record<string, string>>;
-  /** The parts of those reasons that list every node. @default none */
+  /** For the `reasons` that list every node: their text split by node, and the remedy. @default none */
   readonly unplaced?: PolicyAnswer['unplaced'];
   /** Instances of globally-unique clones. @default none */
   readonly uniqueInstances?: readonly string[];
@@ -72,7 +72,6 @@ export function resourceReports({ replica }: StatusView, leadership: LeaderView)
   });
 }
 
-/** Returns, per resource whose start is waiting, a description of what it waits for. */
 function startsThatWait(waits: ReadonlyMap<GraphAction, GraphAction>): Map<string, string> {
   const found = new Map<string, string>();
   for (const [action, awaited] of waits) {
@@ -162,7 +161,6 @@ function whyStillThere({ managed }: ResourceReport): string {
   return 'it was deleted, and is stopped once the cluster manages it again';
 }
 
-/** Adds to a report the reason why the resource is not running, if there is one. */
 function explained(report: ResourceReport, facts: ResourceFacts): ResourceReport {
   const { id, role } = report;
   const { held, away, refused } = facts;

@@ -9,7 +9,7 @@ import type { ReportRegistry } from '../leader/members/report-registry.ts';
 import type { KeptTransition, TransitionPlanner } from '../leader/transitions/transition-planner.ts';
 import type { StatusView } from './status-view.ts';
 
-/** Up to this many primitives, all are read for each report. Above it, only changes since the last transition are. */
+/** Up to this many primitives, each report reads them all. Above it, only the changes since the last transition. */
 const FULL_READ_LIMIT = 200;
 /** Maximum age of the cached state, as rules and failure expiry depend on time. Milliseconds. */
 const FRESH_MS = 1000;
@@ -61,7 +61,8 @@ export class ResourceStateCache {
 
   /**
    * Whether a new leader of a large cluster has no transition yet. A full read would then block its main thread for as
-   * long as a transition takes to compute. On a busy host it would be deposed for that, and so would its successor.
+   * long as a transition takes to compute. On a busy host that pause would cost it the leadership, and its successor
+   * likewise.
    */
   get awaitsFirstTransition(): boolean {
     const { problem, kept } = this.#planner;

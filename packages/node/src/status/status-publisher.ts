@@ -13,8 +13,8 @@ export const STATUS_TOPIC = 'status';
 const DEBOUNCE_MS = 50;
 const MIN_INTERVAL_MS = 250;
 /**
- * Reports of a large cluster are slow to build, especially on a busy host. They take at most this share of the leader's
- * time, unless that makes them older than `MAX_AGE_PER_RESOURCE_MS` per resource.
+ * Maximum share of the leader's time spent on building reports, which is slow in a large cluster or on a busy host. The
+ * share is exceeded if reports would otherwise be older than `MAX_AGE_PER_RESOURCE_MS` per resource.
  */
 const MAX_TIME_SHARE = 1 / 20;
 const MAX_AGE_PER_RESOURCE_MS = 5;
@@ -38,7 +38,7 @@ export class StatusPublisher {
   #dueMs = NEVER;
   #lastMs = Number.NEGATIVE_INFINITY;
   #intervalMs = MIN_INTERVAL_MS;
-  /** The step in which the last report was built, until the next step shows how long that took. */
+  /** The step in which the last report was built. Cleared once the next step has measured how long that took. */
   #builtInStep: number | undefined;
   /** The step in which a report was deferred in favour of other outgoing messages. */
   #deferredInStep: number | undefined;
@@ -60,7 +60,6 @@ export class StatusPublisher {
     this.#sources.newest.keep(report, this.#context.nowMs);
   }
 
-  /** Records the leader's applied index from its response to a request from this node. */
   noteLeaderIndex(appliedIndex: number): void {
     this.#answeredIndex = Math.max(this.#answeredIndex, appliedIndex);
   }
@@ -110,16 +109,15 @@ export class StatusPublisher {
       quorate: own.quorate,
       votes: own.votes,
       ...(own.leader === null ? { nodes: own.nodes, fencing: own.fencing } : {}),
-      // A leader that lacked votes wrote its warnings from its own point of view.
+      // Use this node's own warnings if the leader is gone or lacked votes, as the leader's reflect its own point of
+      // view.
       ...(own.leader === null || !received.quorate ? warningFields(warningsOf(own)) : {}),
       transition: this.#transitionOf(received),
       ageMs,
     };
   }
 
-  /**
-   * Shows `computing` if the report predates a change made through this node, so the client does not see it as done.
-   */
+  /** Shows `computing` if the report predates a change made via this node, so the change does not seem done. */
   #transitionOf({ transition, appliedIndex }: StatusReport): StatusReport['transition'] {
     const isOlder = appliedIndex < this.#answeredIndex;
     return transition && isOlder ? { ...transition, state: 'computing' } : transition;
@@ -128,7 +126,7 @@ export class StatusPublisher {
   advance(): void {
     const { leadership } = this.#sources.leaderRole;
     if (!leadership) {
-      // The last report's duration can no longer be measured, and the next is due when this node leads again.
+      // Reset the timers: the last build can no longer be measured, and no report is due until this node leads again.
       this.#builtInStep = undefined;
       this.#dueMs = NEVER;
       this.#index = -1;

@@ -30,7 +30,7 @@ export function statusReport(context: StatusView, leadership: LeaderView | undef
   const { voters, object } = consensus.members.members;
   const nodeStates = leadership?.reading.latest().nodes ?? new Map<string, NodeModes>();
   const isHere = (name: string) => isVotePresent(context, name);
-  // If the policy engine is failing, nothing would be recovered, whatever the forecast says.
+  // Omit the forecast while the policy engine is failing, because nothing would be recovered whatever it says.
   const forecast = leadership?.planner.problem === undefined ? leadership?.losses.latest() : undefined;
   const unreached = leadership?.hosts.health.unreached() ?? [];
   const tickets = leadership ? ticketReports(state, leadership.reading.latest().instances) : [];
@@ -86,7 +86,7 @@ export function statusReport(context: StatusView, leadership: LeaderView | undef
     ...(forecast && databases ? { forecast: withDatabaseLosses(forecast, databases) } : {}),
   };
   if (!leadership) return report;
-  // A 0.9.0 daemon would pass the details on to users who may not read the warnings.
+  // Omit the details below this feature level: a 0.9.0 daemon would show them to users who may not read the warnings.
   const { warningDetails: _, ...withoutDetails } = report;
   const visible = replica.state.featureLevel < WARNING_DETAILS_LEVEL ? withoutDetails : report;
   return leadership.degradedSince.stamp(visible, context.wallMs);

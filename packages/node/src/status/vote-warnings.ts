@@ -7,8 +7,8 @@ import { claimText } from './witness-object-warnings.ts';
 const LEADERLESS_DETECTIONS = 10;
 
 /**
- * Returns true if the whole cluster is stopping and this incarnation with it. A node that was restarted since then
- * waits for the others instead.
+ * Returns true if the whole cluster is stopping, including this incarnation. A node that has restarted since the stop
+ * began waits for the other nodes instead.
  */
 export function isStoppingAll({ replica, options, incarnation }: StatusView): boolean {
   const { stopAll, members } = replica.state;
@@ -16,8 +16,8 @@ export function isStoppingAll({ replica, options, incarnation }: StatusView): bo
 }
 
 /**
- * True if the vote of a node counts as present. After a partition the membership layer keeps a node on probation for
- * some seconds, while its vote already counts for the leader.
+ * Returns true if a node's vote counts as present. After a partition the membership layer keeps a node on probation for
+ * some seconds, although its vote already counts for the leader.
  */
 export function isVotePresent(
   { options, membership, replica, timing, nowMs }: StatusView,
@@ -86,7 +86,7 @@ export function voteWarnings(context: StatusView): StatusWarning[] {
       ];
 }
 
-/** Returns the advice for a forced recovery, which leaves one survivor and is refused while any node is reachable. */
+/** Returns the advice for a forced recovery, which leaves one survivor and is refused while any peer is reachable. */
 function recoveryAdvice({ options, replica, membership }: StatusView, flags: string): string {
   const running = [...replica.state.members.keys()].filter(
     (name) => name === options.name || membership.peer(name)?.links.some(({ up }) => up),
@@ -156,7 +156,7 @@ function watchdogWarnings({ replica, maintenanceScope }: StatusView): StatusWarn
     ({ status, witness }) => !witness && (status === 'admitted' || status === 'lost'),
   );
   const isTimed = voters.length !== 2 || object !== undefined;
-  // The status already shows maintenance, and a watchdog that is disarmed for it is not a configuration error.
+  // Do not warn about a watchdog that is disarmed for maintenance. That is no error, and the status shows maintenance.
   const isPaused = (name: string) =>
     facts.value('fencing-watchdog-timeout') > 0 && maintenanceScope.coversNode(name);
   const unarmed = hosts

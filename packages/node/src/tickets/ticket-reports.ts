@@ -40,7 +40,10 @@ export function ticketReports(state: State, found: InstancesByResource): TicketR
   });
 }
 
-/** Returns the primitives that use each ticket. Ownership counts, as the instance may be on a lost node or starting. */
+/**
+ * Returns the primitives that use each ticket. An ownership record counts: its instance may be starting or on a lost
+ * node.
+ */
 function ticketUsers({ holders }: State, found: InstancesByResource): Map<string, Set<string>> {
   const users = new Map<string, Set<string>>();
   const add = (ticket: string, resource: string) =>
@@ -58,7 +61,7 @@ function ticketUsers({ holders }: State, found: InstancesByResource): Map<string
 
 /**
  * Marks a resource that is stopped or unpromoted because the site deliberately lacks its ticket. A resource whose
- * ticket lapsed counts as an outage until an operator grants or revokes the ticket.
+ * ticket lapsed is not marked, so it counts as an outage until an operator grants or revokes the ticket.
  */
 export function withAwaitedTicket(
   report: ResourceReport,

@@ -9,7 +9,6 @@ import type { MemberRecord } from '../replicated/member-record.ts';
 export interface RevokerParts {
   /** True if a node that has reported to this leader runs a resource in a role that requires the ticket. */
   readonly isInUse: (ticket: string) => boolean;
-  /** Requests a new transition. */
   readonly replan: (reason: string) => void;
 }
 
@@ -24,13 +23,14 @@ const REASONS: Readonly<Record<TicketLapse, string>> = {
 };
 
 /**
- * Revokes the tickets that another site may hold by now: grants that have expired, and grants from before an outage
- * of the site.
+ * Revokes the tickets that another site may hold by now: grants that have expired, and grants from before an outage of
+ * the site.
  *
- * A new leader keeps the grants if one node vouches for them: a node, not a witness, that still runs in the
- * incarnation that the log has admitted and has not been without a quorum for long. Otherwise it keeps only the tickets
- * that such an incarnation still uses. The leader admits no node before this is settled, so an incarnation that began
- * after an outage never vouches for a grant from before it, however often the leader changes.
+ * A new leader keeps the grants if one node vouches for them. That node must not be a witness, must still run in the
+ * incarnation that the log has admitted, and must not have been without a quorum for long. If no node vouches, the
+ * leader keeps only the tickets that an admitted incarnation still uses. It admits no node before this is settled, so
+ * an incarnation that began after an outage never vouches for a grant from before the outage, however often the leader
+ * changes.
  */
 export class TicketRevoker {
   readonly #context: NodeContext;
@@ -59,7 +59,8 @@ export class TicketRevoker {
     if (this.#isSettled) return;
     const record = this.#context.replica.state.members.get(from);
     if (message.kind === 'report' && !message.afterOutage) this.#inService.set(from, message.incarnation);
-    // An admitted incarnation also sends `hello` to announce its watchdog; its report is still to come.
+    // A `hello` from an admitted incarnation is no response: it only announces a watchdog, and the report is still to
+    // come.
     if (message.kind === 'report' || message.incarnation !== record?.incarnation) this.#responded.add(from);
   }
 

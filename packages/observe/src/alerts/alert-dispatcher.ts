@@ -27,7 +27,7 @@ export interface AlertDispatcherOptions {
 
 /** Minimum time between gossip messages, so that a burst of events is sent as one batch. */
 const GOSSIP_INTERVAL_MS = 100;
-/** Maximum number of events per gossip message. The rest follow in the next one. */
+/** Events beyond this number follow in the next gossip message. */
 const MAX_EVENTS_PER_MESSAGE = 500;
 /** Delays after a leader change at which a node requests all pending alerts. The second is a retry. */
 const RESYNC_DELAYS_MS = [2_000, 10_000];
@@ -166,7 +166,7 @@ export class AlertDispatcher {
     for (const target of this.#targetsOf(event).filter(isWanted)) {
       const own = { ...event, to: target.key };
       const key = deliveryKey(own);
-      // Several nodes may hand over the same event when its sender is lost.
+      // Several nodes may hand over the same event when its sender is lost, so a duplicate is skipped.
       this.#peers.forget(key);
       if (this.#pending.has(key)) continue;
       this.#pending.set(key, own);
@@ -221,8 +221,8 @@ export class AlertDispatcher {
   #currentTargets(): readonly AlertTarget[] {
     const seen = this.#options.seen.configuration();
     const { alerts } = seen.configuration;
-    // A node that is shutting down has an empty configuration. It keeps its queues so that another node takes them
-    // over.
+    // A node that is shutting down sees an empty configuration. Its queues are kept, so that another node takes over
+    // the undelivered events.
     if (seen === EMPTY_REVISIONED_CONFIGURATION || alerts === this.#alerts) return this.#targets;
     this.#alerts = alerts;
     this.#targets = alertTargets(alerts);

@@ -13,10 +13,7 @@ export interface AlertOrigin {
 /** Alert kinds for which `CRM_alert_nodeid` is set. */
 const KINDS_WITH_NODE_ID: ReadonlySet<string> = new Set(['node', 'attribute']);
 
-/**
- * Returns the environment of an alert agent: Pacemaker's `CRM_alert_*` variables, the alert's instance attributes, and
- * an event id with which a recipient can detect duplicates.
- */
+/** Returns an alert agent's environment, including an event id with which a recipient can detect duplicates. */
 export function alertEnvironment(
   { recipient, attributes }: AlertTarget,
   event: AlertEvent,

@@ -47,7 +47,7 @@ export function alertsOf(event: TypedEvent, isLeader: boolean): AlertFacts[] {
     case 'fencing-failed':
       return [fencingAlert({ ...event.fields, device: null }, event.fields.reason, atMs)];
     case 'sole-voter': {
-      // This node raises the alert for the lost peer next, once it is the leader.
+      // Only the fencing is reported here. The alert for the lost peer follows once this node is the leader.
       const { target, device = null } = event.fields;
       return device === null ? [] : [fencingAlert({ target, device, action: 'reboot' }, undefined, atMs)];
     }

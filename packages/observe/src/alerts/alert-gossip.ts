@@ -42,7 +42,6 @@ interface PendingDelivery {
 /** The pending deliveries and delivery errors that other nodes have gossiped. */
 export class PeerAlerts {
   readonly #pending = new Map<string, PendingDelivery>();
-  /** Latest incarnation id received from each node. */
   readonly #incarnationIds = new Map<string, string>();
   readonly #errors = new Map<string, readonly DeliveryError[]>();
 
@@ -68,7 +67,6 @@ export class PeerAlerts {
     return left;
   }
 
-  /** Stops tracking a delivery that this node has taken over. */
   forget(key: string): void {
     this.#pending.delete(key);
   }
@@ -81,7 +79,7 @@ export class PeerAlerts {
     return found.sort((a, b) => a.atMs - b.atMs);
   }
 
-  /** Returns other nodes' delivery errors. For an absent node, only dropped events are reported. */
+  /** Returns other nodes' delivery errors. For an absent node, errors that were still being retried are omitted. */
   troubles(isPresent: (member: string) => boolean): readonly DeliveryError[] {
     return [...this.#errors].flatMap(([member, all]) =>
       all.filter(({ atMs }) => atMs !== null || isPresent(member)),

@@ -26,7 +26,6 @@ export class AlertSender {
     this.#options = options;
   }
 
-  /** Returns the maximum number of events per delivery. */
   batchSize({ path }: AlertTarget): number {
     return BUILT_IN_ALERTS.has(path) ? MAX_BATCH_SIZE : 1;
   }
@@ -71,7 +70,6 @@ export class AlertSender {
   }
 }
 
-/** Returns the environment variables that make Node.js send HTTP requests through the proxy. */
 function proxyEnvironment(proxy: string | undefined): Readonly<Record<string, string>> {
   return proxy === undefined ? {} : { NODE_USE_ENV_PROXY: '1', HTTP_PROXY: proxy, HTTPS_PROXY: proxy };
 }

@@ -83,7 +83,7 @@ const KIND_OF: Readonly<Record<string, AlertFacts['kind']>> = {
   select_attributes: 'attribute',
 };
 
-/** Builds an alert's event filter from its `select`. The default is every kind except `attribute`. */
+/** Backoff between attempts, about 45 minutes in total. After the last attempt the event is dropped. */
 function selection(alert: RawElement): AlertTarget['selects'] {
   const selects = alert.children.filter(({ name }) => name === 'select').flatMap(({ children }) => children);
   if (selects.length === 0) return ({ kind }) => kind !== 'attribute';

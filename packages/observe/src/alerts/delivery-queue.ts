@@ -5,7 +5,7 @@ const BACKOFF_MS = [2_000, 10_000, 60_000, 300_000, 900_000, 1_500_000];
 /** Queue limit per recipient, sized for the start of a large cluster. Overflow drops the oldest event. */
 const MAX_WAITING = 2000;
 
-/** Consecutive failures after which an error is reported, so that a brief outage is not. */
+/** Consecutive failures before an error is reported, so that a brief outage causes no warning. */
 const FAILURE_THRESHOLD = 3;
 
 /** Summary of the events that were dropped as undeliverable. */
@@ -25,17 +25,15 @@ interface QueuedEvent {
 export interface DeliveryQueueOptions {
   /** Delivers a batch. Resolves with an error message, or undefined on success. */
   readonly deliver: (events: readonly AlertEvent[]) => Promise<string | undefined>;
-  /** Maximum number of events per delivery. */
   readonly batchSize: number;
   /** Minimum time between deliveries. Events that arrive meanwhile are batched. @default 0 */
   readonly minIntervalMs?: number;
   readonly onDelivered: (event: AlertEvent) => void;
   /** Called when an event leaves the queue, whether delivered or dropped. */
   readonly onSettled: (event: AlertEvent) => void;
-  /** Called after a failed attempt if `error` is set. */
+  /** Called after a failed attempt, once enough attempts have failed for `DeliveryQueue.error` to be set. */
   readonly onError: () => void;
   readonly onGivenUp: (reason: string) => void;
-  /** Returns the current time in epoch milliseconds. */
   readonly wallMs: () => number;
 }
 

@@ -14,7 +14,7 @@ export class LeaderlessWatch {
   readonly #cluster: Cluster;
   readonly #raise: (facts: AlertFacts) => void;
   readonly #delayMs: number;
-  /** The nodes reported as lost, with the incarnation that each had. */
+  /** The incarnation of each node that was reported as lost. */
   readonly #missing = new Map<string, number>();
   #timer: NodeJS.Timeout | undefined;
 

@@ -16,13 +16,12 @@ export interface BalancerListenerOptions {
   readonly retryMs?: number;
 }
 
-/** At this limit the oldest connection is closed, because a refused balancer marks the service down. */
+/** At this limit the oldest connection is closed. Refusing a new one would make the balancer mark the service down. */
 const MAX_CONNECTIONS = 256;
 /** Idle timeout. Longer than the usual interval between health checks on a keep-alive connection. */
 const IDLE_TIMEOUT_MS = 30_000;
-/** Timeout for receiving a complete HTTP request. */
 const REQUEST_TIMEOUT_MS = 3_000;
-/** How long to wait for HAProxy's `agent-send` string. A check that sends none is about the node. */
+/** How long to wait for HAProxy's `agent-send` string. Without one, the node is checked instead of a resource. */
 const AGENT_SEND_WAIT_MS = 200;
 /** How long a view of the cluster is cached, so that a burst of health checks shares one. */
 const VIEW_CACHE_MS = 100;
@@ -54,7 +53,7 @@ export class BalancerListener {
   constructor(options: BalancerListenerOptions) {
     this.#options = options;
     paceRequests(this.#http);
-    // Node.js enforces the request timeouts only after 'listening', and this server is fed by the TCP server.
+    // Node.js enforces request timeouts only after 'listening', and this HTTP server never listens by itself.
     this.#http.emit('listening');
     this.#http.keepAliveTimeout = IDLE_TIMEOUT_MS;
     this.#server = createTcpServer((socket) => this.#accept(socket));
@@ -89,7 +88,7 @@ export class BalancerListener {
       socket.off('data', onData);
       void this.#serveAgentCheck(socket, '');
     };
-    // After a stall of the event loop, timers fire before the bytes that arrived meanwhile are read.
+    // After an event loop stall, timers fire before pending bytes are read. `setImmediate` lets the read go first.
     const noDataTimer = setTimeout(() => setImmediate(onNoData), AGENT_SEND_WAIT_MS);
     const onData = (bytes: Buffer) => {
       clearTimeout(noDataTimer);

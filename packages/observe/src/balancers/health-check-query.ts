@@ -13,7 +13,7 @@ const PROBES = ['liveness', 'readiness', 'patroni'] as const;
 
 /** A load balancer's health check of this node, parsed. */
 export interface HealthCheckQuery {
-  /** Name of a resource, clone or group. If absent, the only promotable resource, or the node itself. */
+  /** A resource, clone or group. If absent: the only promotable resource, or, without role or probe, the node. */
   readonly resource?: string;
   /** If absent, the resource only has to be running on this node. */
   readonly role?: RequiredRole;

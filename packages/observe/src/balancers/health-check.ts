@@ -26,7 +26,6 @@ export interface ServiceView {
  */
 export interface HealthCheckResult {
   readonly state: 'up' | 'drain' | 'down' | 'unclear';
-  /** One-line explanation. */
   readonly text: string;
   /** The resource that the query resolved to. */
   readonly resource?: string;
@@ -46,7 +45,7 @@ const SERVING: ReadonlySet<string> = new Set(['Started', 'Promoted', 'Unpromoted
 export function evaluateHealthCheck(view: ServiceView, question: HealthCheckQuery): HealthCheckResult {
   const { status } = view;
   const { probe, ...rest } = question;
-  // A resource named like a probe path takes precedence over the probe.
+  // If a resource is named like a probe path, such as `liveness`, the path refers to the resource.
   if (probe && question.resource === undefined && typeof resourcesNamed(status, probe) !== 'string')
     return evaluateHealthCheck(view, { ...rest, resource: probe });
   if (probe === 'liveness') return ALIVE;
@@ -111,7 +110,7 @@ function checkInstance({ view, node, question, resource, copy }: InstanceCheck):
   if (copy.failed) return { ...known, state: 'down', text: `${name} has failed` };
   const refusal = mismatchReason(copy.role, question, replication);
   if (refusal) return { ...known, state: 'down', text: `${name} ${refusal}` };
-  // In maintenance the cluster moves nothing, regardless of `target-role` or standby.
+  // In maintenance the cluster moves nothing, so `target-role` and standby do not drain the instance.
   const isUnwanted = resource.disabled || resource.removed === true || copy.removed === true;
   const leaves = resource.managed && !resource.maintenance && (isUnwanted || isStandby(node));
   if (leaves) return { ...known, state: 'drain', text: `${name} is about to stop here` };

@@ -51,7 +51,7 @@ function stateOf(
   if (!instance || instance.role === 'Stopped') return 'stopped';
   if (instance.role === 'Stopping' || instance.role === 'Demoting') return 'stopping';
   if (report?.role === 'building') return 'creating replica';
-  // The start action succeeds before the server accepts connections.
+  // The start action succeeds before the server accepts connections, so the agent's report is checked too.
   return instance.role === 'Starting' || report?.role === 'stopped' || report?.role === 'empty'
     ? 'starting'
     : 'running';

@@ -22,7 +22,7 @@ function replicationIn(
   const text = attributes[privateAttribute(replicationRecordName(resource))];
   const report = text === undefined ? undefined : replicaReportFromText('', text);
   if (!report) return undefined;
-  // A replica that is disconnected from its primary reports a stale lag.
+  // A replica that is disconnected from its primary reports a stale lag, which is treated as unknown.
   const isKnown = report.trouble === undefined && report.unit !== 'transactions' && report.lag !== undefined;
   return { lagBytes: isKnown ? Number(report.lag) : null, synchronous: report.sync === 'waits', report };
 }

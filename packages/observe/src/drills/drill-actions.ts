@@ -11,7 +11,6 @@ const TRANSIENT_ERRORS: ReadonlySet<string> = new Set([
   'CONFIG_CONFLICT',
   'TOO_MANY_REQUESTS',
 ]);
-/** How long transient errors are retried. */
 const RETRY_TIMEOUT_MS = 60_000;
 const RETRY_DELAY_MS = 500;
 
@@ -74,7 +73,7 @@ export class DrillActions {
   }
 }
 
-/** Returns a function that pauses after a transient error and then allows a retry, until the timeout has passed. */
+/** Returns a `shouldRetry` callback, which allows retries of transient errors, after a pause, until the timeout. */
 function retryPolicy(): (error: unknown) => Promise<boolean> {
   const deadlineMs = performance.now() + RETRY_TIMEOUT_MS;
   return async (error) =>

@@ -43,7 +43,6 @@ export interface Schedule {
 /** An occurrence of a schedule that has come due. Times are epoch milliseconds. */
 export interface Due {
   readonly dueMs: number;
-  /** Whether it is too late to run this occurrence. */
   readonly isMissed: boolean;
   /** The new `handledMs` of the entry, or null if there is no further occurrence. */
   readonly handledMs: number | null;

@@ -42,7 +42,6 @@ export interface DrillCoordinatorOptions {
 
 /** Feature level from which every node, as leader, can restore the cluster after an interrupted drill. */
 const DRILLS_FEATURE_LEVEL = 3;
-/** Interval at which the leader checks the calendar and polls the node that runs a drill. */
 const POLL_INTERVAL_MS = 5_000;
 /** Number of polls that the node running a drill may miss before the leader takes over. */
 const MAX_MISSED_POLLS = 3;
@@ -76,7 +75,7 @@ export class DrillCoordinator {
   async submit(request: Omit<DrillRequest, 'origin'>, by: DrillAuthor): Promise<DrillAnswer> {
     const { resource, kind, probe, when, zone } = request;
     const spec = { resource, kind, probe };
-    // This throws if the probe is invalid.
+    // Called only for validation: it throws if the probe is invalid.
     probeOf(probe, { runner: this.#options.runner, monitor: async () => false });
     if (when === undefined) return this.#startDrill(spec, by);
     const entry = { ...spec, when, zone: zone ?? ownZone(), by, handledMs: Date.now() };
@@ -84,7 +83,7 @@ export class DrillCoordinator {
     const planned = plannedDrill(name, entry);
     if (!planned) throw new HoldfastError('DRILL_REFUSED', { problem: `"${when}" is in the past` });
     await this.#actionsFor(by).edit((before) => {
-      // This throws if the resource does not exist.
+      // Called only for validation: it throws if the resource does not exist.
       movesOf(new ConfigurationDraft(before), resource);
       return withCalendar(before, name, entry);
     });
@@ -154,7 +153,7 @@ export class DrillCoordinator {
     }
   }
 
-  /** Starts a drill, preferably from a node that is neither source nor target and so sees what clients see. */
+  /** Starts a drill, preferably run by a node that the service neither leaves nor moves to, for a client's view. */
   async #startDrill(spec: DrillWish, by: DrillAuthor): Promise<DrillAnswer> {
     const { seen, policyWorker, featureLevel } = this.#options;
     if (featureLevel() < DRILLS_FEATURE_LEVEL)
@@ -172,7 +171,7 @@ export class DrillCoordinator {
         return { id, runner, forecast };
       } catch (error) {
         if (error instanceof HoldfastError && error.code === 'DRILL_REFUSED') throw error;
-        // A node that is merely slow must not start the drill after another has, or after the client has left.
+        // Cancel the request, or a slow node could start the drill after another node has, or after the client left.
         void this.#request(runner, { kind: 'stop', id }).catch(() => undefined);
         problem = `${runner} cannot carry it out: ${error instanceof Error ? error.message : String(error)}`;
       }
@@ -206,7 +205,7 @@ export class DrillCoordinator {
   }
 
   #probeOf({ probe, resource, source, targets, homes }: DrillRecord) {
-    // A replica does not replace the primary, and the agents may promote another node than the forecast names.
+    // For a primary, only a promoted instance counts. Any node may be promoted, not just the forecast one.
     const promoted = homes[0]?.promoted === true;
     const candidates = promoted ? this.#options.seen.nodes().map(({ name }) => name) : [source, ...targets];
     const query = { kind: 'monitor', resource, ...(promoted ? { promoted } : {}) } as const;
@@ -225,7 +224,7 @@ export class DrillCoordinator {
     this.#polling = true;
     try {
       if (running) await this.#supervise(running);
-      // Only one drill starts. The next is still due when this one has finished.
+      // At most one drill starts per poll. Any other stays due until this one has finished.
       else for (const [name, entry] of calendar) if (await this.#startIfDue(name, entry)) break;
     } catch (error) {
       const message = `drills wait: ${error instanceof Error ? error.message : String(error)}`;
@@ -243,7 +242,7 @@ export class DrillCoordinator {
       this.#missedPolls = 0;
       return;
     }
-    // A runner that responds but does not know the drill has restarted.
+    // A runner that responds but does not know the drill (null) has restarted, so take over at once.
     this.#missedPolls = phase === null || !isOnline ? MAX_MISSED_POLLS : this.#missedPolls + 1;
     if (this.#missedPolls < MAX_MISSED_POLLS) return;
     this.#missedPolls = 0;

@@ -59,7 +59,6 @@ export function parseDrillSpec({ resource, kind, probe }: Readonly<Record<string
   return { resource, kind: known, probe };
 }
 
-/** Whether the record has a valid schedule. */
 function isCalendarRecord(
   record: Readonly<Record<string, unknown>>,
 ): record is Record<string, unknown> & CalendarRecord {

@@ -32,10 +32,7 @@ const LIFETIME_MS = 2 * 3_600_000;
 
 type Outcome = Pick<DrillReport, 'outcome' | 'reason'>;
 
-/**
- * Runs one drill: disrupts the service, measures the outage, and restores the original placement. The placement is
- * recorded in the configuration before anything is changed.
- */
+/** Runs one drill: records the placement, disrupts the service, measures the outage, and restores the placement. */
 export class DrillRun {
   readonly record: DrillRecord;
   readonly #options: DrillRunOptions;
@@ -74,7 +71,7 @@ export class DrillRun {
         refuse(`${record.resource} does not answer now, asked by ${record.probe} from ${record.runner}`);
       await actions.edit((before) => {
         const { running } = drillRecords(before);
-        // This drill's own record is present if the response to an earlier attempt was lost.
+        // This drill's own record is no conflict: it is present if the response to an earlier attempt was lost.
         if (running && (running.id !== record.id || running.runner !== record.runner))
           refuse(`${running.id} is under way, on ${running.runner}`);
         return withRunning(before, record);
@@ -181,7 +178,7 @@ export class DrillRun {
     const deadlineMs = performance.now() + limitMs;
     const { signal } = this.#wake;
     while (performance.now() < deadlineMs && !this.#isStopped) {
-      // The status is briefly unavailable during a leader change.
+      // An error counts as "not yet", because the status is briefly unavailable during a leader change.
       if (await holds().catch(() => false)) return true;
       await setTimeout(POLL_INTERVAL_MS, undefined, { signal }).catch(() => undefined);
     }
@@ -230,7 +227,7 @@ export async function restorePlacement(actions: DrillActions, record: DrillRecor
     if (!isOwn(now)) return now;
     return withRunning(edited(now, clear), null);
   });
-  // With the constraints gone, a resource without stickiness may move again if the cluster has changed.
+  // With the constraints gone, a resource without stickiness may move again, so wait before the final check.
   await setTimeout(STEADY_MS);
   const status = await waitForIdle(actions, () => true);
   return displaced(status).map(({ resource, node }) => `${resource} ran on ${node} before, and does not now`);
@@ -264,7 +261,7 @@ function constraintOptions({ node, promoted }: DrillHome): { node: string; role?
   return { node, until, ...(promoted ? { role: 'Promoted' } : {}) };
 }
 
-/** Limits the preference to nodes with a positive promotion score, lest it promote an unready replica. */
+/** Limits a location preference to nodes with a positive promotion score, so that no unready replica is promoted. */
 function whilePromotable(
   { resource, promoted }: DrillHome,
   { resources }: Configuration,
@@ -274,12 +271,12 @@ function whilePromotable(
   return { whilePositive: `master-${primitive?.id ?? resource}` };
 }
 
-/** Whether the resource should run, that is, not all of it was deleted or stopped on purpose. */
+/** Whether the resource should run: at least one of its members is neither deleted nor stopped on purpose. */
 function isWanted({ resource }: DrillHome, status: StatusReport): boolean {
   return resourcesIn(resource, status).some((each) => !isStoppedOnPurpose(each) && !each.removed);
 }
 
-/** Returns the nodes on which the resource runs, or on which it is promoted. */
+/** Returns the nodes on which the resource runs, or, if `promoted` is set, those on which it is promoted. */
 function nodesOf({ resource, promoted }: DrillHome, status: StatusReport): string[] {
   const inside = resourcesIn(resource, status);
   const copies = inside.flatMap((each) => each.copies ?? []);
@@ -289,8 +286,9 @@ function nodesOf({ resource, promoted }: DrillHome, status: StatusReport): strin
 }
 
 /**
- * Returns the resources with failures attributed to the drill: any failure of its own service, which had none before,
- * and those of other resources since it started. Failure times come from other nodes' clocks, in whole seconds.
+ * Returns the resources whose failures are attributed to the drill. Every failure of the drilled service counts,
+ * because it had none before. Other failures count if they occurred after the drill started, going by times that come
+ * from other nodes' clocks, in whole seconds.
  */
 function failuresOf({ resource, beganAtMs }: DrillRecord, status: StatusReport): Set<string> {
   const own = new Set(resourcesIn(resource, status).map(({ id }) => id));
@@ -299,7 +297,6 @@ function failuresOf({ resource, beganAtMs }: DrillRecord, status: StatusReport):
   return new Set(made.map((each) => each.resource));
 }
 
-/** Whether the cluster status shows the disruption that the drill caused. */
 function isDisruptionVisible(
   record: DrillRecord,
   { before, now }: { readonly before: StatusReport; readonly now: StatusReport },

@@ -73,7 +73,7 @@ async function processesOf({ resource, socket }: Victim): Promise<number[]> {
   return marked.filter((pid) => !isOperation(pid, parents));
 }
 
-/** Whether the process descends from the daemon, as a running agent does but a started service does not. */
+/** Whether the process descends from the daemon. A running agent does; a service that it started does not. */
 function isOperation(pid: number, parents: ReadonlyMap<number, number>): boolean {
   for (let each = parents.get(pid); each !== undefined && each > 1; each = parents.get(each))
     if (each === process.pid) return true;

@@ -4,7 +4,6 @@ import type { AgentResult, AgentRun, AgentRunner } from '@holdfast/ports';
 const FIRST_ID = 2 ** 40;
 const STOPPING_ACTIONS: ReadonlySet<string> = new Set(['stop', 'migrate_to']);
 
-/** An out-of-band agent run that is in flight. */
 interface PendingRun {
   readonly name: string;
   readonly resolve: (result: AgentResult) => void;
@@ -42,7 +41,7 @@ export class OutOfBandRunner implements AgentRunner {
     if (run.operation === 'monitor' && run.intervalMs > 0) this.#monitors.set(name, run);
     else if (STOPPING_ACTIONS.has(run.operation)) {
       this.#monitors.delete(name);
-      // Operations on a resource are serialized, and recovery must not wait for a drill's probe.
+      // Cancel out-of-band runs, because operations on a resource are serialized and recovery must not wait.
       for (const [runId, pending] of this.#pending) if (pending.name === name) this.#runner.cancel(runId);
     }
     this.#runner.run(run);
@@ -75,7 +74,6 @@ export class OutOfBandRunner implements AgentRunner {
   }
 }
 
-/** Strips the instance number from the name of a clone instance. */
 function nameOf(instance: string): string {
   return instance.replace(/:\d+$/, '');
 }

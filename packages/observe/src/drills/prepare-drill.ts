@@ -82,7 +82,7 @@ export async function prepareDrill(
 
 /**
  * Returns the forecast lines about resources that the drill would stop permanently. Instances on the node being reset
- * are ignored because they return with it; the node-loss forecast covers their service meanwhile.
+ * are ignored, because they return with the node. `refuseUnsafeLoss` checks the time in between.
  */
 export function permanentStops({ plan, lines }: SimulationResult, reset?: string): string[] {
   return lines.filter((_, at) => {

@@ -12,7 +12,6 @@ export interface ProbeRunners {
   readonly monitor: () => Promise<boolean>;
 }
 
-/** Timeout of a command probe. */
 const COMMAND_TIMEOUT_MS = 1000;
 const COMMAND = /^command:\s*(.+)$/s;
 const ADDRESS = /^(?:tcp:\/\/)?(?:\[([0-9a-f:.]+)\]|([^\s:/[\]]+)):(\d{1,5})\/?$/i;
@@ -25,7 +24,7 @@ export function probeOf(text: string, { runner, monitor }: ProbeRunners): Servic
   if (command !== undefined) return { question: () => probeCommand(runner, command) };
   if (/^https?:\/\//i.test(text) && URL.canParse(text)) {
     const { username, password } = new URL(text);
-    // The request would not use the credentials, and every report would expose them.
+    // Credentials are refused, because the probe would not use them and every report would expose them.
     if (username + password !== '')
       refuse('a URL with a password is not asked; a command can read it from a file');
     return { question: (signal) => probeUrl(text, signal) };
@@ -48,8 +47,8 @@ async function probeCommand(runner: AlertRunner, command: string): Promise<boole
 }
 
 /**
- * Probes a URL. Any status below 500 is a success. The certificate is not verified, because clients may trust a CA that
- * this host does not, and services are often probed by an address that it does not cover.
+ * Probes a URL. Any status below 500 is a success. The certificate is not verified: clients may trust a CA that this
+ * host does not, and services are often probed by an address that the certificate does not cover.
  */
 function probeUrl(url: string, signal: AbortSignal): Promise<boolean> {
   return new Promise((resolve) => {

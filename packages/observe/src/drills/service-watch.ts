@@ -46,12 +46,12 @@ export class ServiceWatch {
     const known = this.#results.filter(({ isUp }) => isUp !== undefined);
     const first = known[known.findLastIndex(({ isUp }) => !isUp) + 1];
     const last = known.at(-1);
-    // A monitor may take longer than other probes, so the age of a result counts from its arrival.
+    // A monitor can be slow, so the age of the last result counts from its arrival, not from the probe's start.
     if (!first || !last || this.#lastResultMs < nowMs - PROBE_TIMEOUT_MS - forMs) return false;
     return last.atMs - first.atMs >= forMs;
   }
 
-  /** Returns the durations of the outages that started in a time range: first failure to next success. */
+  /** Returns the duration, from first failure to next success, of each outage that started in the range. */
   outages(fromMs: number, toMs: number): number[] {
     const found: number[] = [];
     let startMs: number | undefined;

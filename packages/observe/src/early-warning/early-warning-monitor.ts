@@ -12,14 +12,13 @@ import { diskErrorText, type Health, healthOf, warningText } from './warning-mes
 export const WARNINGS_TOPIC = 'warnings';
 
 export interface EarlyWarningOptions extends MeasurementOptions {
-  /** Returns the cluster. A function because the cluster is created after the measured adapters. */
+  /** A function, because the cluster is created after the agent runner and store that this monitor wraps. */
   readonly seen: () => Cluster;
   readonly publish: (topic: string, payload: unknown) => void;
   readonly raise: (facts: AlertFacts) => void;
 }
 
 const CHECK_INTERVAL_MS = 60_000;
-/** How long the warnings received from another node stay valid. */
 const PEER_EXPIRY_MS = 3.5 * CHECK_INTERVAL_MS;
 /** Number of checks after which a restarted daemon has rediscovered any existing problem. */
 const WARM_UP_CHECKS = 10;
@@ -58,7 +57,6 @@ export class EarlyWarningMonitor {
     clearInterval(this.#timer);
   }
 
-  /** Wraps an agent runner to measure its recurring operations. */
   wrapAgentRunner(runner: AgentRunner): AgentRunner {
     const running = new Map<number, Parameters<AgentRunner['run']>[0]>();
     return {
@@ -78,7 +76,6 @@ export class EarlyWarningMonitor {
     };
   }
 
-  /** Wraps a store to measure its writes. */
   wrapStore(store: Store): Store {
     return measuredStore(store, (tookMs) => this.#measurements.write(tookMs));
   }
@@ -171,14 +168,14 @@ export class EarlyWarningMonitor {
     const facts = new ConfigurationFacts(seen.configuration().configuration);
     const isEnabled = facts.value(OPTION);
     const value = isEnabled ? await this.#healthFor(facts.option('node-health-strategy')) : null;
-    // The attribute lasts until reboot, so an earlier incarnation may have set it and still be right.
+    // The attribute lasts until reboot. A value set before the daemon restarted is not cleared during warm-up.
     if (value === (seen.attributesOf(seen.self)[HEALTH] ?? null)) return;
     if (isEnabled && value === null && this.#checks < WARM_UP_CHECKS) return;
     const about = { node: seen.self, name: HEALTH, value, lifetime: 'reboot' } as const;
     await seen.request({ kind: 'attribute', ...about, origin: 'early warning' });
   }
 
-  /** Returns this node's health, but never evicts the last usable node: disks often fill on all at once. */
+  /** Returns this node's health, softened if it would evict the last usable node. Disks often fill up together. */
   async #healthFor(strategy: string | undefined): Promise<Health> {
     const found = healthOf(this.#findings);
     const [mildest, evicts]: [Health, RegExp] =
@@ -198,7 +195,7 @@ export class EarlyWarningMonitor {
       ({ name, state, witness, standby, standbyOnFail }) =>
         name !== seen.self && state === 'online' && !witness && !standby && !standbyOnFail,
     );
-    // If several nodes turn unhealthy at once, the one with the lowest name backs down.
+    // If several nodes turn unhealthy at once, the one with the lowest name withdraws its evicting health value.
     const hasFallback = others.some(({ name }) =>
       evictingAttributes(name).every((attribute) => isPublished && attribute === HEALTH && name < seen.self),
     );

@@ -24,7 +24,7 @@ export interface MeasurementOptions {
 /** Maximum number of series on a node, which has a few for each resource and peer. */
 const MAX_SERIES = 1000;
 const BATCH_SIZE = 20;
-/** Sample key of store writes. While the store is idle, `PROBE_FILE` is written instead. */
+/** Key of the store's write times in `#samples`. While the store is idle, a write of `PROBE_FILE` is timed. */
 const WRITE = 'write ';
 const PROBE_FILE = 'disk-probe';
 /** A disk that has not completed the probe write within this time counts as hung. */
@@ -44,10 +44,9 @@ interface Series {
 interface LinkStats {
   readonly from: string;
   readonly link: number;
-  /** Sequence number of the last heartbeat. */
   last: number;
   lastMs: number;
-  /** Heartbeat intervals elapsed. `absent` counts the empty ones, since TCP turns loss into delay. */
+  /** Heartbeat intervals elapsed. `absent` counts those without a heartbeat, since TCP turns loss into delay. */
   due: number;
   absent: number;
   readonly roundTrips: number[];
@@ -64,14 +63,12 @@ export class Measurements {
   readonly #links = new Map<string, LinkStats>();
   #maxDelayMs = 0;
   #diskError: string | undefined;
-  /** The disk probe in flight, if any. */
   #diskProbe: Promise<string | undefined> | undefined;
 
   constructor(options: MeasurementOptions) {
     this.#options = options;
   }
 
-  /** Records the duration of an operation if it is recurring. */
   agent({ operation, resource, intervalMs, timeoutMs }: AgentRun, tookMs: number): void {
     if (intervalMs > 0) this.#sample('agent', `${operation} of ${resource}`, tookMs / timeoutMs);
   }
@@ -98,7 +95,7 @@ export class Measurements {
       if (type !== 'heartbeat' || typeof sequence !== 'number' || typeof echoMs !== 'number') continue;
       const key = `${from} ${link}`;
       const known = this.#links.get(key);
-      // The sequence number restarts with each incarnation of the peer.
+      // The sequence number restarts with each incarnation of the peer, so a lower one resets the statistics.
       if (!known || sequence < known.last) {
         this.#links.set(key, {
           from,
@@ -145,7 +142,7 @@ export class Measurements {
     this.#addPoint('memory', '', 1 - freemem() / totalmem(), atMs);
     const [disk, diskError] = await Promise.all([
       this.#diskProbe ? undefined : statfs(stateDir).catch(() => undefined),
-      // The last write may be a minute old, and the file system may have become read-only since.
+      // Check write access, because the file system may have become read-only since the last write.
       isIdle || this.#diskProbe
         ? probeError
         : access(stateDir, constants.W_OK).then(() => undefined, problemOf),
@@ -164,10 +161,7 @@ export class Measurements {
     return Promise.race([this.#diskProbe, setTimeout(DISK_TIMEOUT_MS, hung, { ref: false })]);
   }
 
-  /**
-   * Times a synced write and returns its error, if any. An idle store writes nothing for hours, so a slow disk would
-   * otherwise go unnoticed until a failover.
-   */
+  /** Times a synced write, so that a slow disk is noticed before a failover even if the store is idle for hours. */
   async #writeProbeFile(): Promise<string | undefined> {
     const startMs = performance.now();
     try {

@@ -25,10 +25,10 @@ const MINUTE_MS = 60_000;
 /** One hour of per-minute points and three days of hourly points take about 6 kB per series. */
 const MAX_MINUTES = 60;
 const MAX_HOURS = 72;
-/** Points in the median that gives the current value. The `near` test uses the longer `NEAR_POINTS`. */
+/** The current value is the median of this many points. The comparison with `near` uses `NEAR_POINTS`. */
 const RECENT_POINTS = 5;
 const NEAR_POINTS = 20;
-/** Hysteresis: a warning lasts down to this fraction of `near`, so that busy hours do not make it flap. */
+/** A warning stays until the value falls below this fraction of `near`, so that busy hours do not make it flap. */
 const HYSTERESIS = 0.5;
 /** Minimum number of points for a trend. */
 const MIN_POINTS = 25;
@@ -59,7 +59,6 @@ export class Trend {
     this.#rules = rules;
   }
 
-  /** Time of the newest measurement. */
   get newestMs(): number {
     return this.#minutes.at(-1)?.atMs ?? Number.NEGATIVE_INFINITY;
   }

@@ -4,7 +4,7 @@ import type { EventSource } from '../event-source.ts';
 import { type HistoryPeers, requestHistory } from './history-peers.ts';
 import { MAX_CHARS, readEvents } from './read-events.ts';
 
-/** Delay after a leader is found, because the node has more urgent work then. */
+/** Delay between finding a leader and catching up, because the node has more urgent work at that moment. */
 const PAUSE_MS = 10_000;
 /** Overlap with the local history, to allow for clock skew and for the last events having been lost. */
 const MARGIN_MS = 60_000;
@@ -12,7 +12,7 @@ const MARGIN_MS = 60_000;
 const MAX_RESPONSES = 50;
 /** Lines stored per turn of the event loop, which takes a few milliseconds. */
 const BATCH_SIZE = 500;
-/** After this many failures, wait for the next leader change. Queries still reach all nodes meanwhile. */
+/** After this many failures, wait for the next leader change. History queries still merge all nodes' events. */
 const MAX_FAILURES = 5;
 
 export interface CatchUpOptions {
@@ -20,16 +20,12 @@ export interface CatchUpOptions {
   readonly source: EventSource;
   readonly journals: readonly Journal[];
   readonly peers: HistoryPeers;
-  /** Stores the lines that this node has missed. */
   readonly store: (lines: readonly JournalLine[]) => void;
   /** @default 10,000 */
   readonly pauseMs?: number;
 }
 
-/**
- * Fetches the history events that this node missed while it was away, so that the history outlives the nodes that
- * recorded it. A replacement node starts with an empty history.
- */
+/** Fetches the events that this node missed, so that the history outlives the nodes that recorded it. */
 export class CatchUp {
   readonly #options: CatchUpOptions;
   /** Time of the newest local event when the daemon started. Undefined after the first catch-up. */
@@ -42,7 +38,7 @@ export class CatchUp {
 
   constructor(options: CatchUpOptions) {
     this.#options = options;
-    // Read this first, because events replayed from the Raft log do not prove that their period is complete.
+    // Read this before the Raft log is replayed, because replayed events would make a gap in the history look filled.
     this.#newestMs = newestIn(options.journals);
     options.source.subscribe((event) => {
       if (event.event !== 'leader-changed') return;

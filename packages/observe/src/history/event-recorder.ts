@@ -11,7 +11,7 @@ export interface EventRecorderOptions {
   readonly replicate: (lines: string) => void;
 }
 
-/** Audit actions that `VersionArchive` records together with the configuration version. */
+/** Audit actions that are skipped here, because `VersionArchive` records them with the configuration version. */
 const VERSIONED: ReadonlySet<string> = new Set(['configure', 'attribute']);
 
 /** Records the events of this node in the history. */
@@ -31,7 +31,7 @@ export class EventRecorder {
 
   #record(event: TypedEvent): void {
     const { self, store, replicate } = this.#options;
-    // The `operation-ended` event carries the same information.
+    // Skipped, because the `operation-ended` event carries the same information.
     if (event.event === 'operation-failed') return;
     if (event.event === 'audit' && VERSIONED.has(event.fields.action)) return;
     if (event.event === 'booted') {
@@ -50,7 +50,7 @@ export class EventRecorder {
     replicate(formatLine(line));
   }
 
-  /** Returns an id that is equal on all nodes, since all emit the events of an entry in the same order. */
+  /** Returns an event id that is equal on all nodes, since all emit a log entry's events in the same order. */
   #idOfEntry(index: number): string {
     this.#sameIndex = index === this.#index ? this.#sameIndex + 1 : 1;
     this.#index = index;

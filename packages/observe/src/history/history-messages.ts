@@ -21,7 +21,6 @@ const READERS: { readonly [K in HistoryMessage['kind']]: (fields: Fields) => His
   }),
 };
 
-/** Maximum number of search terms in one query. */
 const MAX_SEARCH_TERMS = 100;
 
 /** Decodes a history request from another node. @throws HoldfastError REQUEST_INVALID */

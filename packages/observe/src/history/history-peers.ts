@@ -13,7 +13,6 @@ export interface HistoryPeers {
   /** Returns the names of all voters, including this node if it is one. */
   readonly voters: () => readonly string[];
   readonly members: () => readonly string[];
-  /** Sends a `status` request to the local node. */
   readonly status: () => Promise<ApiResponse>;
   /** Sends a request to another node. Rejects on timeout. */
   readonly request: Transport['request'];
@@ -29,7 +28,7 @@ const LOG_TIMEOUT_MS = 30_000;
 /** Thrown when a peer runs a version that has no history. */
 export class HistoryUnsupportedError extends Error {}
 
-/** Sends a history request to a node and returns the response. @throws Error on timeout; `HistoryUnsupportedError` */
+/** Sends a history request to a node. @throws Error on timeout; `HistoryUnsupportedError` */
 export async function requestHistory(
   peers: HistoryPeers,
   to: string,
@@ -62,7 +61,7 @@ export async function linesResponse(lines: readonly JournalLine[]): Promise<Uint
   return Buffer.concat(pieces);
 }
 
-/** Returns the nodes that the status shows as down, since a link to a dead node can look healthy for long. */
+/** Returns the nodes that are down. Uses the status, because a link to a dead node can look healthy for a while. */
 async function nodesDown({ status }: HistoryPeers): Promise<ReadonlySet<string>> {
   const response = await status().catch(() => undefined);
   if (!response?.ok) return new Set();

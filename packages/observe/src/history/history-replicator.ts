@@ -2,7 +2,6 @@ import { type HistoryPeers, HistoryUnsupportedError, requestHistory } from './hi
 
 /** Number of other nodes to which each local event is replicated. */
 const REPLICA_COUNT = 3;
-/** How long lines are collected before they are sent as one batch. */
 const BATCH_DELAY_MS = 500;
 /** Maximum backlog for an unreachable node. The oldest lines are dropped first. */
 const MAX_WAITING_CHARS = 512 * 1024;
@@ -56,7 +55,7 @@ export class HistoryReplicator {
     try {
       await requestHistory(this.#peers, peer, { kind: 'keep', lines: lines.join('') });
     } catch (error) {
-      // A node of an older version never accepts the lines, so they would be sent again with every event.
+      // Requeue the lines, unless the peer runs an older version and would reject them again with every event.
       if (!(error instanceof HistoryUnsupportedError)) {
         backlog.lines.unshift(...lines);
         backlog.chars += chars;

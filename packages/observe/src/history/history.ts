@@ -24,7 +24,7 @@ import { newest, readEvents } from './read-events.ts';
 import { type ArchivedVersion, VersionArchive } from './version-archive.ts';
 
 const MEBIBYTE = 1024 * 1024;
-/** Disk limit of each part, after compression to about a tenth. With the open files, 64 MiB in total. */
+/** Disk limit of each part of the history, compressed to about a tenth. With the open files, 64 MiB in total. */
 const LIMITS = {
   events: 24 * MEBIBYTE,
   versions: 20 * MEBIBYTE,
@@ -34,7 +34,7 @@ const LIMITS = {
   drills: MEBIBYTE,
 } as const;
 
-/** Total log size in one response. Clients accept 64 MiB, and JSON escaping adds overhead. */
+/** Total log size in one support report. Clients accept 64 MiB, and JSON escaping adds overhead. */
 const LOG_CHARS = 36 * MEBIBYTE;
 
 /** The time range of the requested log, and its maximum size in characters. */
@@ -44,7 +44,6 @@ export interface FactsRequest extends SupportRequest {
 
 export interface HistoryOptions {
   readonly folder: string;
-  /** Name of this node. */
   readonly self: string;
   readonly source: EventSource;
   readonly peers: HistoryPeers;
@@ -53,10 +52,7 @@ export interface HistoryOptions {
   readonly logger: Logger;
 }
 
-/**
- * The cluster's history, kept for weeks on every node. It is separate from the state that the cluster needs: nothing
- * waits for it, and the cluster works without it.
- */
+/** The cluster's history, kept for weeks on every node. The cluster neither waits for it nor depends on it. */
 export class History {
   readonly #options: HistoryOptions;
   readonly #events: Journal;
@@ -211,7 +207,6 @@ export class History {
     return [this.#events, this.#changes, this.#attributes, this.#drills];
   }
 
-  /** Appends each event, local or replicated, to the journal for its kind. */
   #store(lines: readonly JournalLine[]): void {
     for (const line of lines)
       (isAttributesLine(line) ? this.#attributes : isDrillLine(line) ? this.#drills : this.#events).append(

@@ -7,10 +7,7 @@ const BATCH_SIZE = 50;
 /** Maximum decompressed size. No genuine input is larger. */
 const MAX_BYTES = 256 * 1024 * 1024;
 
-/**
- * Serializes the policy engine's input to JSON in steps, without secrets. A parameter is secret if its name suggests so
- * or if the operation history marks it as private.
- */
+/** Serializes the policy engine's input in steps, without parameters that look secret or are marked private. */
 export function* writeInput(input: ClusterInformation): Generator<undefined, string> {
   const isPrivate = privateNames(input);
   const isSecret = (name: string) => isPrivate.has(name) || isSecretName(name);

@@ -11,7 +11,7 @@ import type { CommittedChange } from '@holdfast/node';
 import type { Journal } from '@holdfast/store';
 import { eventLine, KIND } from './history-line.ts';
 
-/** A new base is written when the changes since the last one exceed both this size and twice the base. */
+/** A new base is written once the changes since the last base exceed both this size and twice that base's size. */
 const MIN_CHANGE_CHARS = 64 * 1024;
 /** A larger configuration is not archived, because writing it as one line would block the main loop. */
 const MAX_CHARS = 4 * 1024 * 1024;
@@ -39,7 +39,6 @@ export class VersionArchive {
   #charsSince = 0;
   #notBeforeMs = 0;
 
-  /** @param onProblem called when an error prevents a version from being archived */
   constructor(self: string, journal: Journal, onProblem: (problem: string) => void) {
     this.#self = self;
     this.#journal = journal;
@@ -98,7 +97,7 @@ export class VersionArchive {
     const pieces: string[] = [];
     let chars = 0;
     for (const piece of revisionedConfigurationPieces(state)) {
-      // Newlines occur only between JSON values, because those in strings are escaped.
+      // Removing newlines is safe: those in strings are escaped, so they occur only between JSON values.
       pieces.push(piece.replaceAll('\n', ''));
       chars += piece.length;
       if (chars > MAX_CHARS) {
@@ -116,7 +115,6 @@ export class VersionArchive {
     return true;
   }
 
-  /** Appends the audit event with the author and the diff of the change. */
   #appendAuditEvent({ index, before, after, records }: CommittedChange): void {
     const version = after.counter;
     const record = records[0] ?? { action: 'configure', who: 'the cluster', reason: '', atMs: Date.now() };

@@ -20,7 +20,7 @@ export function paceRequests(server: Server): void {
     for (const connection of ready) {
       ready.delete(connection);
       if (!connection.feed()) continue;
-      // The second slice is the body of a small request.
+      // Feed a second slice in the same turn, so that a small request's body follows its head at once.
       if (connection.feed()) ready.add(connection);
       break;
     }

@@ -7,9 +7,9 @@ const SLICE_BYTES = 16 * 1024;
 const END_OF_HEAD = '\r\n\r\n';
 
 /**
- * Stands between a socket and Node's HTTP parser, which would otherwise parse and dispatch everything that a client has
- * sent. The parser gets one slice at a time, a slice ends with the first request head, and the next request is not
- * parsed before the previous one is answered. Unread bytes stay in the socket, so TCP slows the client down.
+ * Sits between a socket and Node's HTTP parser, which would otherwise dispatch everything that a client has sent. The
+ * parser gets one slice at a time, cut after the first request head. The next request is not parsed until the previous
+ * one is answered. Unread bytes stay in the socket, so TCP slows the client down.
  */
 export class PacedConnection extends Duplex {
   readonly socket: Socket;
@@ -86,7 +86,7 @@ export class PacedConnection extends Duplex {
       return;
     }
     socket.cork();
-    // A failed write closes the socket, which destroys this stream.
+    // Write errors are ignored here, because a failed write closes the socket, which destroys this stream.
     for (const [at, { chunk }] of chunks.entries())
       socket.write(chunk, at === chunks.length - 1 ? () => done() : undefined);
     socket.uncork();

@@ -35,7 +35,7 @@ export class RetryingListener {
 
   start(): void {
     const { server, host, port } = this.#options;
-    // The server also emits 'error' while listening, when accept fails for lack of memory or descriptors.
+    // A retry can find the server listening, because a failed accept (no memory or descriptors) also emits 'error'.
     if (!server.listening) server.listen({ host, port });
   }
 

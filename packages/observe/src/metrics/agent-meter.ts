@@ -15,7 +15,6 @@ export class AgentMeter {
   /** Timeout of the latest run, by agent and action. */
   readonly #timeouts = new Map<string, { readonly labels: Labels; readonly value: number }>();
 
-  /** Wraps an agent runner to measure its runs. */
   wrapAgentRunner(runner: AgentRunner): AgentRunner {
     const running = new Map<number, AgentRun>();
     return {
@@ -35,7 +34,6 @@ export class AgentMeter {
     };
   }
 
-  /** Wraps a fence runner to count its runs. */
   wrapFenceRunner(runner: FenceRunner): FenceRunner {
     const running = new Map<number, FenceRun>();
     return {

@@ -1,7 +1,7 @@
 import type { NodeReport, ResourceReport, StatusReport } from '@holdfast/protocol';
 import type { Sample } from './metric-family.ts';
 
-/** A leader reports at least every 5 s. A gap above this means that there was no leader to start anything. */
+/** A leader reports at least every 5 s, so a longer gap than this means that the cluster had no leader. */
 const LEADERLESS_MS = 10_000;
 
 interface Service {
@@ -9,14 +9,10 @@ interface Service {
   nodes: readonly string[];
   /** Start of the current outage on the monotonic clock, or undefined while the resource is up. */
   downSinceMs: number | undefined;
-  /** Total duration of past outages. */
   pastMs: number;
 }
 
-/**
- * Accumulates each resource's downtime from the leader's status reports, so that every node can export it. Like any
- * counter, it restarts at 0 with the daemon.
- */
+/** Accumulates each resource's downtime from the leader's status reports. Restarts at 0 with the daemon. */
 export class DowntimeMeter {
   readonly #services = new Map<string, Service>();
   #lastMs = Number.POSITIVE_INFINITY;
@@ -57,7 +53,7 @@ export function isService({ agent, removed }: ResourceReport): boolean {
   return !removed && !agent.startsWith('stonith:');
 }
 
-/** Returns the time since the last heartbeat of the lost nodes, which is when their outage started. */
+/** Returns the time since the last heartbeat of the named nodes that are lost. The outage counts from then. */
 function silenceOf(names: readonly string[], nodes: readonly NodeReport[]): number {
   const silences = nodes
     .filter(({ name, state }) => names.includes(name) && state !== 'online')

@@ -15,7 +15,7 @@ const RECOVERING: ReadonlySet<string> = new Set(['start', 'promote']);
  */
 export class FailoverMeter {
   readonly #phases = new Histogram(BOUNDS);
-  /** The time at which each lost node was declared lost. */
+  /** When each lost node was declared lost. */
   readonly #lost = new Map<string, number>();
   /** The last successful fence agent run on this node. */
   #fenced: { readonly target: string; readonly tookMs: number } | undefined;
@@ -92,7 +92,7 @@ export class FailoverMeter {
   }
 
   families(): MetricFamily[] {
-    // An empty follow-up transition emits no event, so the superseded one is closed here.
+    // An empty transition emits no event, so a superseded recovery that nothing followed is counted as finished here.
     this.#endRecovery(this.#supersededAtMs);
     return [
       {
@@ -113,7 +113,7 @@ export class FailoverMeter {
   }
 
   #observe(phase: 'detect' | 'fence' | 'start', durationMs: number): void {
-    // The wall clock may have been set back meanwhile.
+    // Clamp to 0, because the wall clock may have been set back during the phase.
     this.#phases.observe({ phase }, Math.max(0, durationMs) / 1000);
   }
 }

@@ -4,7 +4,6 @@ import type { CopyReport, ResourceReport } from '@holdfast/protocol';
 import { type ClusterView, knowsResources, linksUp } from './cluster-view.ts';
 import type { Labels, MetricFamily, Sample } from './metric-family.ts';
 
-/** Length to which an attribute value is truncated when used as a label. */
 const MAX_VALUE_CHARS = 200;
 
 /**
@@ -157,7 +156,6 @@ function groupsIn(resource: Resources[number]): string[] {
   return resource.kind === 'clone' ? groupsIn(resource.child) : [];
 }
 
-/** The fail count of a resource on a node. */
 interface NodeFailCount {
   readonly labels: { readonly node: string; readonly resource: string };
   count: number;

@@ -91,7 +91,7 @@ export class MetricsListener {
     return this.#body;
   }
 
-  /** Emulates node_exporter's metric by which dashboards for ha_cluster_exporter find the leader. */
+  /** Emulates the node_exporter metric that dashboards for ha_cluster_exporter use to find the leader. */
   #unameInfo(): string {
     const name = 'node_uname_info';
     return `# HELP ${name} Name of this member\n# TYPE ${name} gauge\n${name}{nodename="${this.#options.name}"} 1\n`;

@@ -30,7 +30,7 @@ export async function attrdUpdater(call: CommandCall, cluster: Cluster): Promise
   const given = readOptions(call.args, RULES);
   const command =
     lastOf(given, ['update', 'update-both', 'update-delay', 'delete', 'refresh', 'query']) ?? 'query';
-  // There is nothing to flush, because every update is already being propagated.
+  // `--refresh` is a no-op, because every update is already being propagated.
   if (command === 'refresh') return succeed('');
   const name = given.get('name');
   if (name === undefined) throw new CommandFailure(EXIT.usage, 'Command requires --name argument');
@@ -60,7 +60,7 @@ export async function attrdUpdater(call: CommandCall, cluster: Cluster): Promise
   return succeed('');
 }
 
-/** Returns the key under which the attribute is stored. Whether it is private is fixed at creation. */
+/** Returns the attribute's storage key. An existing attribute stays private or public, whatever `isPrivate` says. */
 function keyOf(cluster: Cluster, name: string, isPrivate: boolean): string {
   const own = privateAttribute(name);
   const has = (key: string) =>

@@ -86,7 +86,7 @@ export async function writeAt(
     await readBarrier(cluster);
     return;
   }
-  // On a stale replica the value could appear to be set already, and the write would be skipped.
+  // This node's configuration may be stale and appear to have the value already, which would skip the write.
   await readBarrier(cluster);
   await commit(cluster, () => updatedEntity(cluster, location, name, value()));
 }
@@ -127,13 +127,12 @@ function updatedEntity(
   return { ...configuration, [list]: withEntry(blocks, next) };
 }
 
-/** Replaces the entry that has the same id, or appends it. */
 function withEntry<T extends { readonly id?: string }>(list: readonly T[], entry: T): T[] {
   const at = list.findIndex(({ id }) => id === entry.id);
   return at < 0 ? [...list, entry] : list.with(at, entry);
 }
 
-/** Returns the id of the set for new values: the default set or, if that has rules, one without. */
+/** Returns the id of the set for new values: the default set or, if that has rules, a set without rules. */
 function defaultSetId(blocks: readonly AttributeBlock[], usual: string): string {
   const known = blocks.find((each) => each.id === usual);
   if (!known || isPlain(known)) return usual;

@@ -6,7 +6,7 @@ import { lastOf, type OptionRule, readOptions } from '../read-options.ts';
 const RULES: readonly OptionRule[] = [
   { names: ['query', 'G', 'get-value'], value: 'none' },
   { names: ['delete', 'D', 'delete-attr'], value: 'none' },
-  // The legacy way to clear a fail count is to set it to 0.
+  // Accepted because the legacy way to clear a fail count is to set it to 0.
   { names: ['update', 'v', 'attr-value'], value: 'text' },
   { names: ['id', 'i'], value: 'text' },
   { names: ['resource', 'r', 'resource-id'], value: 'text' },
@@ -29,7 +29,7 @@ export async function crmFailcount(call: CommandCall, cluster: Cluster): Promise
   if (node === undefined) throw new CommandFailure(EXIT.noSuchObject, `Node '${wanted}' not found`);
   const operation = given.get('operation');
   const interval = given.get('interval');
-  // An operation given without an interval means the non-recurring one.
+  // An operation given without an interval gets interval 0, which selects the non-recurring operation.
   const isAny = interval === undefined && operation === undefined;
   const intervalMs = isAny ? undefined : (parseDurationMs(interval ?? '0') ?? 0);
   if (command === 'delete') {

@@ -19,7 +19,7 @@ const RULES: readonly OptionRule[] = [
 export async function crmStandby(call: CommandCall, cluster: Cluster): Promise<ToolResult> {
   const positionals: string[] = [];
   const given = readOptions(call.args, RULES, undefined, positionals);
-  // Ignoring a node name given without `--node` would apply the command to the local node.
+  // Reject a node name given without `--node`. If it were ignored, the command would apply to the local node.
   if (positionals.length > 0)
     throw new CommandFailure(
       EXIT.usage,

@@ -2,7 +2,6 @@ import type { XmlElement } from '@holdfast/formats';
 import { CommandFailure, EXIT } from '../command-call.ts';
 import { digestOf, VERSION_FIELDS } from './make-patch.ts';
 
-/** An element together with its parent. */
 interface FoundElement {
   readonly element: XmlElement;
   readonly parent: XmlElement | undefined;
@@ -23,7 +22,6 @@ export function applyPatch(document: XmlElement, patch: XmlElement, checksVersio
     const { operation, path = '', position } = change.attributes;
     const place = find(document, path);
     if (!place) {
-      // Deleting a missing element is a no-op.
       if (operation === 'delete') continue;
       throw failed();
     }

@@ -8,7 +8,6 @@ import type { GivenOptions } from '../read-options.ts';
 import { applyPatch } from './apply-patch.ts';
 import { cibDocument, configurationDocument, findElement } from './cib-document.ts';
 
-/** A `cibadmin` command that modifies the CIB. */
 interface Edit {
   readonly command: 'create' | 'modify' | 'replace' | 'patch' | 'delete' | 'delete-all' | 'erase';
   readonly given: GivenOptions;
@@ -22,7 +21,7 @@ export async function editCib(cluster: Cluster, edit: Edit): Promise<ToolResult>
   const element = text === undefined ? undefined : parseXmlInput(text);
   if (command === 'replace' && element?.name === 'cib') refuseOutdated(await cibDocument(cluster), element);
   const whole = command === 'patch' ? await cibDocument(cluster) : undefined;
-  // A patch or a whole CIB is based on one version, so repeating it would undo the concurrent change.
+  // Never retry a patch or a whole CIB: it is based on one version, and would undo the concurrent change.
   const isVersioned = command === 'patch' || element?.name === 'cib';
   await commit(
     cluster,
@@ -40,7 +39,7 @@ function applyEdit(
   before: Configuration,
 ): Configuration {
   const xpath = given.get('xpath');
-  // The element becomes part of the document, so each attempt parses its own.
+  // Parse the input again for each attempt, because the edit makes the element part of the document.
   const element = text === undefined ? undefined : parseXmlInput(text);
   if (command === 'erase') erase(root);
   else if (command === 'delete-all' || (command === 'delete' && xpath !== undefined)) {
@@ -50,7 +49,7 @@ function applyEdit(
     throw new CommandFailure(EXIT.usage, 'The XML is given with --xml-text, --xml-file or --xml-pipe');
   else if (command === 'patch') patch(root, element);
   else EDITS[command](root, element, given);
-  // A complete CIB includes the status from when it was read, which is ignored instead of rejected.
+  // A complete CIB includes the status from when it was read. That status is ignored instead of rejected.
   if (element?.name !== 'cib' && command !== 'patch')
     refuseState(root, command.startsWith('delete') ? (xpath ?? element?.name) : given.get('scope'));
   const edited = parseEdited(root, () => configurationDocument(cluster));
@@ -58,7 +57,7 @@ function applyEdit(
   return isExplicit ? edited : withRecordsOf(before, edited);
 }
 
-/** Whether the element is one nvpair or holds only runtime records, so that it edits them deliberately. */
+/** Whether the element is one nvpair or has only runtime records. Only such input may overwrite those records. */
 function isRecordOnly({ name, children }: XmlElement): boolean {
   const isRecord = (each: XmlElement) => each.name === 'nvpair' && isRuntimeRecord(each.attributes.name);
   return name === 'nvpair' || (children.length > 0 && children.every(isRecord));
@@ -88,7 +87,7 @@ export function parseXmlInput(text: string): XmlElement {
   }
 }
 
-/** Parses the edited CIB. @throws CommandFailure if the edit added anything that would be dropped */
+/** Parses the edited CIB. @throws CommandFailure if the edit added anything that the parser would drop */
 function parseEdited(root: XmlElement, unchanged: () => XmlElement): Configuration {
   const problems: string[] = [];
   const parse = (document: XmlElement, found: string[]) =>
@@ -135,7 +134,7 @@ const EDITS: Readonly<
   modify: (root, element, options) => {
     const present = findCounterpart(root, element);
     const xpath = options.get('xpath');
-    // Agents combine `--modify` with `--xpath` as a compare-and-swap.
+    // Agents combine `--modify` with `--xpath` as a compare-and-swap, so fail unless the XPath matches.
     if (xpath !== undefined && !(present && isSelected(root, xpath, present))) throw missing('cib_modify');
     if (present) merge(present, element);
     else if (options.has('allow-create')) sectionFor(root, options.get('scope')).children.push(element);
@@ -168,7 +167,6 @@ function refuseOutdated(present: XmlElement, next: XmlElement): void {
   throw new CommandFailure(EXIT.outdated, detail);
 }
 
-/** Finds the element with the same name and id as the given one. */
 function findCounterpart(root: XmlElement, { name, attributes }: XmlElement): XmlElement | undefined {
   return findElement(root, (each) => each.name === name && each.attributes.id === attributes.id);
 }

@@ -14,7 +14,7 @@ import { cibDocument, findElement } from './cib-document.ts';
 import { editCib, parseXmlInput } from './cib-edit.ts';
 import { digestOf, fileDigestOf } from './make-patch.ts';
 
-/** The options of this program. */
+/** The options of `cibadmin`. */
 export const RULES: readonly OptionRule[] = [
   { names: ['query', 'Q'], value: 'none' },
   { names: ['create', 'C'], value: 'none' },
@@ -62,7 +62,6 @@ const COMMANDS = [
   'md5-sum',
   'md5-sum-versioned',
 ] as const;
-/** Commands that require `--force`. */
 const DANGEROUS: readonly string[] = ['delete-all', 'erase', 'upgrade'];
 
 /** Implements `cibadmin`, which queries the CIB as XML and modifies its configuration section. */
@@ -100,7 +99,6 @@ export async function cibadmin(call: CommandCall, cluster: Cluster): Promise<Too
   }
 }
 
-/** Returns the XML input from `--xml-pipe`, `--xml-file` or `--xml-text`. */
 function xmlInput(call: CommandCall, given: GivenOptions): string | undefined {
   if (given.has('xml-pipe')) return inputOf(call, '-');
   const file = given.get('xml-file');
@@ -150,7 +148,6 @@ function selected(root: XmlElement, xpath: string, given: GivenOptions): string 
   return formatXml({ name: 'xpath-query', attributes: {}, children: elements });
 }
 
-/** Maps a node of an XPath result back to its element in the document. */
 function elementOf(root: XmlElement, node: AccessNode): XmlElement {
   const parent = node.parentElement;
   if (!parent) return root;

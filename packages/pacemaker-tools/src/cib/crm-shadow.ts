@@ -14,7 +14,7 @@ import { cibDocument, findElement } from './cib-document.ts';
 import { editCib } from './cib-edit.ts';
 import { emptyCib } from './cibadmin.ts';
 
-/** The options of this program. */
+/** The options of `crm_shadow`. */
 export const RULES: readonly OptionRule[] = [
   { names: ['which', 'w'], value: 'none' },
   { names: ['display', 'p'], value: 'none' },
@@ -39,10 +39,7 @@ const UNSET = `Please remember to unset the CIB_shadow variable by pasting the f
   unset CIB_shadow
 `;
 
-/**
- * Implements `crm_shadow`, which manages shadow CIBs. It never starts a shell, and instead prints the command that
- * selects the shadow CIB, as Pacemaker does with `--batch`.
- */
+/** Implements `crm_shadow`. It never starts a shell, but behaves as Pacemaker's does with `--batch`. */
 export async function crmShadow(call: CommandCall, cluster: Cluster): Promise<ToolResult> {
   const given = readOptions(call.args, RULES);
   const { copies: shadows } = call;
@@ -125,7 +122,6 @@ async function liveCibText(cluster: Cluster): Promise<string> {
   return formatXml(await cibDocument(cluster));
 }
 
-/** Extracts the configuration section from a CIB. */
 function configurationIn(text: string): string {
   const element = findElement(readXml(text), ({ name }) => name === 'configuration');
   if (element) return formatXml(element);

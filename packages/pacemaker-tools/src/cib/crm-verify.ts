@@ -12,7 +12,7 @@ import { type CommandCall, CommandFailure, EXIT, inputOf, type ToolResult } from
 import { type GivenOptions, lastOf, type OptionRule, readOptions } from '../read-options.ts';
 import { cibDocument } from './cib-document.ts';
 
-/** The options of this program. */
+/** The options of `crm_verify`. */
 export const RULES: readonly OptionRule[] = [
   { names: ['live-check', 'L'], value: 'none' },
   { names: ['xml-file', 'x'], value: 'text' },
@@ -70,7 +70,7 @@ async function sourceOf(
   }
 }
 
-/** Reads the input file. Pacemaker's `crm_verify` exits with 1 instead of 66 if it is unreadable. */
+/** Reads the input file. If it is unreadable, exits with 1 instead of 66, as Pacemaker's `crm_verify` does. */
 function fileText(call: CommandCall, path: string): string {
   try {
     return inputOf(call, path);

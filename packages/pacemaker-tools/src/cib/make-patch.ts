@@ -74,7 +74,6 @@ function counterpart({ children }: XmlElement, { name, attributes }: XmlElement)
   return children.find((each) => each.name === name && (id === undefined || each.attributes.id === id));
 }
 
-/** Returns the XPath step that selects the element. */
 function stepTo({ name, attributes }: XmlElement): string {
   return attributes.id === undefined ? `/${name}` : `/${name}[@id='${attributes.id}']`;
 }

@@ -19,7 +19,6 @@ const ALTERNATIVES = {
   'shutdown H force': 'systemctl stop holdfastd',
 };
 
-/** Transport name printed for the links. */
 const TRANSPORT = 'tcp';
 
 interface Member extends MemberReach {

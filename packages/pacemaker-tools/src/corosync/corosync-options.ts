@@ -1,7 +1,6 @@
 import { type CommandCall, CommandFailure, EXIT } from '../command-call.ts';
 import { type GivenOptions, type OptionRule, readOptions } from '../read-options.ts';
 
-/** The Corosync version that the tools emulate. */
 const COROSYNC_VERSION = '3.1.7';
 
 /** Returns the version line of a Corosync tool. */

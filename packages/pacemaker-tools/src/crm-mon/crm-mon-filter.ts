@@ -56,7 +56,6 @@ function filterElement(element: XmlOutput, filter: MonitorFilter): readonly XmlO
   }
 }
 
-/** Filters the children of an element, and drops the element if that removes all of them. */
 function filterOrDrop(element: XmlOutput, filter: MonitorFilter): readonly XmlOutput[] {
   const left = filterChildren(element, filter);
   return left.children.length === 0 && element.children.length > 0 ? [] : [left];

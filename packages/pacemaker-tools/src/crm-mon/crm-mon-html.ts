@@ -26,7 +26,6 @@ export interface HtmlOptions {
   /** Interval at which browsers reload the page. Undefined disables reloading. */
   readonly refreshSeconds?: number | undefined;
   readonly title?: string | undefined;
-  /** URL of an additional style sheet. */
   readonly stylesheet?: string | undefined;
 }
 
@@ -67,7 +66,6 @@ export function statusHtml(
   ].join('\n');
 }
 
-/** Writes a heading and the list below it. */
 function block(tag: string, { text, compactText, children }: PageLine): string {
   return `<${tag}>${escapeText(compactText ?? text.replace(/:$/, ''))}</${tag}>\n${list(children.map(itemOf))}`;
 }
@@ -91,7 +89,7 @@ function nodeItem([title = [''], ...state]: readonly Span[], resources: PageLine
 }
 
 const ONLINE: Span = [' online', 'online'];
-/** The page's wording for each condition of a node that is neither offline nor unclean. */
+/** The HTML wording for each condition of a node that is neither offline nor unclean. */
 const CONDITIONS: Readonly<Record<string, readonly Span[]>> = {
   online: [ONLINE],
   pending: [[' pending', 'online']],

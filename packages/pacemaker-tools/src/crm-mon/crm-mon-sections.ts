@@ -11,7 +11,6 @@ const SETS = {
 export type Section = (typeof SETS)[keyof typeof SETS][number];
 
 const ALL: readonly Section[] = Object.values(SETS).flat();
-/** Default sections of the text output. */
 const DEFAULT_SECTIONS: readonly Section[] = [
   'stack',
   'dc',

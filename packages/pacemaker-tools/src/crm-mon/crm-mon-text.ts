@@ -105,7 +105,7 @@ export async function statusText(cluster: Cluster, status: StatusReport, view: T
       fenceLines(events, 'pending'),
     ),
   ];
-  // A page has no maintenance notice, because each resource is shown as unmanaged.
+  // HTML output omits the maintenance notice, because each resource is shown as unmanaged.
   if (view.page) return statusHtml([...summary, ...others], view.page);
   const notice = sections.has('maint-mode') && state.options.maintenanceMode ? [MAINTENANCE_NOTICE] : [];
   return [...summary.map(formatSection), ...notice, ...others.map(formatSection)].join('\n');
@@ -115,7 +115,7 @@ function keepOnly<T>(list: T[], isWanted: (each: T) => boolean): void {
   list.splice(0, list.length, ...list.filter(isWanted));
 }
 
-/** Whether the resource is stopped or runs on one of the nodes. Also prunes its children accordingly. */
+/** Whether the resource is stopped or runs on one of the nodes. Removes the children for which that is false. */
 function isOn(resource: ResourceInstance, nodes: readonly string[]): boolean {
   const { isPrimitive, runningOn, children } = resource;
   if (isPrimitive) return runningOn.length === 0 || runningOn.some(({ name }) => nodes.includes(name));
@@ -185,7 +185,7 @@ function summaryLines(
   if (sections.has('times')) lines.push(fact('Last updated', [timeText(Math.floor(Date.now() / 1000))]));
   if (sections.has('times') && change) {
     const time = `${change.time}${authorOf(change)}`;
-    // The text has an extra space, which aligns the two times.
+    // The text output has an extra space, which aligns this time with that of "Last updated".
     lines.push({ ...fact('Last change', [time]), text: `Last change:  ${time}` });
   }
   if (sections.has('counts')) {
@@ -208,7 +208,6 @@ function leaderSpans({
   return [[`${name} -`], [' partition'], quorate ? [' with'] : [' WITHOUT', 'warning'], [' quorum']];
 }
 
-/** Formats the author of the last change, omitting the parts that the CIB does not record. */
 function authorOf({ user, client, origin }: LastChange): string {
   const parts = { by: user, via: client, on: origin };
   return Object.entries(parts)

@@ -12,7 +12,7 @@ import { timeText } from '../time-text.ts';
 import { bansIn, instanceCount } from './crm-mon-details.ts';
 import type { ChosenSections } from './crm-mon-sections.ts';
 
-/** A leader that does not answer by then is on its way out. Milliseconds. */
+/** A leader that has not responded within this time is about to be replaced, so the local state is used. */
 const LEADER_TIMEOUT_MS = 1000;
 
 /**
@@ -25,9 +25,9 @@ export async function monitorXml(
   sections: ChosenSections,
 ): Promise<XmlOutput[]> {
   const now = await leaderInformation(cluster);
-  // Every node counts as online here, so that instances on unreachable nodes are still listed as active.
+  // Without a leader, every node counts as online, so that instances on unreachable nodes are still listed.
   const state = unpackCluster(now ?? lastKnown(cluster, status, () => true));
-  // This member may have newer attributes than the leader.
+  // Prefer the local attribute values, which may be newer than the leader's.
   for (const node of state.nodes)
     for (const [name, value] of shownAttributes(cluster, node.name)) node.attributes.set(name, value);
   const events = [...status.fencing.pending, ...status.fencing.history];
@@ -45,7 +45,7 @@ export async function monitorXml(
       attributes: sections.has('attributes'),
       history: now && sections.has('operations', 'failcounts') ? 'operations' : undefined,
       failures: now !== undefined && sections.has('failures'),
-      // In a running cluster, membership is more recent than the policy engine's input.
+      // In a live cluster, take node states from the status, which is more recent than the policy engine's input.
       ...(cluster.fileHeader?.() ? {} : { overrideNode }),
     }),
     ...section(
@@ -106,7 +106,7 @@ function summary(
     disabled: resources.filter(({ disabled }) => disabled).length,
     blocked: resources.filter(({ blocked }) => blocked).length,
   };
-  // The schema demands all of it.
+  // The schema requires all four attributes, so they are empty if the last change is unknown.
   const change = cluster.lastChange?.() ?? { time: '', user: '', client: '', origin: '' };
   return [
     ...(sections.has('stack') ? [xml('stack', { type: written?.stack ?? 'holdfast' })] : []),
@@ -126,7 +126,7 @@ function summary(
   ];
 }
 
-/** Programs that watch clusters read from these that fencing is on. */
+/** Returns the attributes of `cluster_options`, from which monitoring tools learn whether fencing is enabled. */
 function optionsOf(cluster: Cluster) {
   const facts = new ConfigurationFacts(cluster.configuration().configuration);
   return {

@@ -56,10 +56,7 @@ const RULES: readonly OptionRule[] = [
 /** Default interval at which `--daemonize` rewrites the output file. */
 const INTERVAL_MS = 5000;
 
-/**
- * Implements `crm_mon` with text, XML, HTML or one-line output. It runs once, unless `--daemonize` keeps rewriting a
- * file in the background.
- */
+/** Implements `crm_mon`. It runs once, unless `--daemonize` keeps rewriting a file in the background. */
 export async function crmMon(call: CommandCall, cluster: Cluster): Promise<ToolResult> {
   const given = readOptions(call.args, RULES);
   const sections = sectionsOf(call.args, isXml(given));
@@ -88,7 +85,7 @@ async function shown(
     resources: named(given.get('resource'), cluster),
   };
   const status = await cluster.status();
-  // An unknown state must not look like a cluster with no running resources.
+  // Fail until a leader has reported, or the unknown state would look like a cluster with nothing running.
   if (status.ageMs === null)
     throw new CommandFailure(EXIT.notConnected, 'nothing was heard from a leader yet');
   if (given.has('simple-status')) return succeed(await shortText(cluster, status));

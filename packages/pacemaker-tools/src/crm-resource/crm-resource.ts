@@ -23,7 +23,7 @@ import { reasonLines, reasonsXml } from './resource-reasons.ts';
 import { constraintLines, instanceNames, resourceList, resourceXmlText } from './resource-views.ts';
 import { queryXml, XML_QUERIES } from './resource-xml.ts';
 
-/** The options of this program. */
+/** The options of `crm_resource`. */
 export const RULES: readonly OptionRule[] = [
   { names: ['resource', 'r'], value: 'text' },
   { names: ['node', 'N', 'H', 'host-uname'], value: 'text' },
@@ -129,14 +129,12 @@ export function resourceCommand(given: GivenOptions): (typeof COMMANDS)[number] 
   return lastOf(withQuiet(given), COMMANDS) ?? 'list';
 }
 
-/** A parsed `crm_resource` invocation. */
 interface Invocation {
   readonly given: GivenOptions;
   readonly command: (typeof COMMANDS)[number];
   readonly parameters: Readonly<Record<string, string>>;
 }
 
-/** Commands that produce their own XML output. */
 const NATIVE_XML_COMMANDS: readonly string[] = ['digests', 'list-operations', 'list-all-operations', 'why'];
 
 /** Runs a command and converts its result to XML. For a change, the XML holds only the exit status. */
@@ -177,7 +175,7 @@ async function execute(
       resultXml(call, await reasonsXml(cluster, { node: filterOf(given, cluster).node, resource })),
     );
   }
-  // With a resource, a command of the CLI answers these two instead.
+  // With a resource id, text `--why` and `--restart` go to `holdfast resource` commands and do not get here.
   if (command === 'why') return succeed(await reasonLines(cluster, filterOf(given, cluster).node));
   if (command === 'restart') throw new CommandFailure(EXIT.usage, 'Must supply a resource id with -r');
   if (['class', 'provider', 'agent'].some((each) => given.has(each)) && !isRun(command))
@@ -263,7 +261,6 @@ function isRun(command: string): command is RunOption {
 const WAIT_TIMEOUT_MS = 3_600_000;
 const POLL_INTERVAL_MS = 250;
 
-/** Waits until no transition is pending or in progress. */
 async function waitForIdle(given: GivenOptions, cluster: Cluster): Promise<ToolResult> {
   const endMs = performance.now() + (parseDurationMs(given.get('timeout') ?? '') ?? WAIT_TIMEOUT_MS);
   // Two idle polls are required, because the transition for a very recent change may not exist yet.
@@ -308,7 +305,7 @@ async function locate(given: GivenOptions, cluster: Cluster, resource: Resource)
   return succeed([...new Set(lines)].join(''));
 }
 
-/** Returns the top-level resource that contains the given one, to which constraints refer. */
+/** Returns the top-level resource that contains the given one. Constraints refer to the top-level resource. */
 function topOf({ resources }: Configuration, { id }: Resource): Resource {
   return resources.find((each) => withMembers(each).some((own) => own.id === id)) as Resource;
 }
@@ -323,7 +320,7 @@ async function deleteResource(
   if (type === undefined)
     throw new CommandFailure(EXIT.noSuchObject, 'You need to specify a resource type with -t');
   if (type !== kind) return succeed('');
-  // This deletes its members too, but fails if it is referenced, so no constraint is dropped silently.
+  // The members are deleted too. If the resource is referenced, this fails rather than drop a constraint.
   return editCib(cluster, { command: 'delete', given: new Map(), text: `<${kind} id="${id}"/>` });
 }
 

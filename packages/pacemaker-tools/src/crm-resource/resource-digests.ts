@@ -12,10 +12,7 @@ import { currentInformation } from '../last-known-state.ts';
 import type { GivenOptions } from '../read-options.ts';
 import { resultXml } from '../result-xml.ts';
 
-/**
- * Implements `crm_resource --digests`, which prints the digests by which the cluster detects that a resource's
- * parameters have changed since it started on a node. @throws CommandFailure
- */
+/** Implements `crm_resource --digests`, which prints a resource's parameter digests. @throws CommandFailure */
 export async function digests(
   call: CommandCall,
   cluster: Cluster,

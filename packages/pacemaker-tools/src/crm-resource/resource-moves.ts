@@ -16,7 +16,6 @@ import { type Cluster, nodeName } from '../cluster.ts';
 import { CommandFailure, EXIT } from '../command-call.ts';
 import type { GivenOptions } from '../read-options.ts';
 
-/** The resource to move or ban, with the draft that receives the constraints. */
 interface Subject {
   readonly cluster: Cluster;
   readonly draft: ConfigurationDraft;
@@ -41,8 +40,8 @@ export async function activeInstances(cluster: Cluster, { id }: Resource): Promi
 }
 
 /**
- * Resolves the node of a move or ban. The default is the node of the only active instance, or else that of the promoted
- * one. A move without a node becomes a ban of that node.
+ * Resolves the node of a move or ban. Without `--node`, the command becomes a ban of the node of the only active
+ * instance, or else of the promoted one.
  * @throws CommandFailure if there is no such node, or more than one
  */
 export async function moveTargetOf(
@@ -76,7 +75,8 @@ export function moveOrBan(
 ): string {
   const { id } = resource;
   const until = untilOf(given.get('lifetime'));
-  // A ban keeps the role even if the resource is not promotable, because without it the resource would stop.
+  // Only a move ignores `--promoted` for a resource that is not promotable. A ban without the role would stop the
+  // resource.
   const isIgnored = given.has('promoted') && command === 'move' && !canBePromoted(draft, id);
   const isAboutPromoted = given.has('promoted') && !isIgnored;
   const options = { ...(isAboutPromoted ? { role: 'Promoted' } : {}), ...(until && { until }) };
@@ -143,7 +143,6 @@ export function withMembers(resource: Resource): Resource[] {
   return [resource, ...primitivesOf(resource).filter((own) => own !== resource)];
 }
 
-/** Whether the resource is, or belongs to, a promotable clone. */
 function canBePromoted(draft: ConfigurationDraft, id: string): boolean {
   const target = draft.get(commandTarget(draft, id));
   return target.kind === 'clone' && isTrue(findInBlocks(target.clone.meta, 'promotable'));

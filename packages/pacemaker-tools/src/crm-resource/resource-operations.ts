@@ -14,7 +14,6 @@ export interface OperationFilter {
 
 type Attributes = Readonly<Record<string, string | undefined>>;
 
-/** An operation of a resource on a node. */
 interface KnownOperation {
   readonly id: string;
   readonly agent: string;
@@ -81,7 +80,6 @@ async function operationsOf(cluster: Cluster, wanted: OperationFilter): Promise<
   return found;
 }
 
-/** Returns the element's id without the instance number of a clone. */
 function plainName({ attributes }: XmlElement): string {
   return (attributes.id ?? '').replace(/:\d+$/, '');
 }

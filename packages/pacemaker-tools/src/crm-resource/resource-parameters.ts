@@ -38,7 +38,6 @@ export function showValue(given: GivenOptions, configuration: Configuration, { i
   return { code: EXIT.ok, stdout: '', stderr: `Attribute '${name}' not found for '${id}'\n` };
 }
 
-/** A request to set or delete a resource's parameter or meta attribute. */
 interface ValueChange {
   readonly draft: ConfigurationDraft;
   readonly resource: Pick<Resource, 'id'>;

@@ -49,7 +49,7 @@ function elementText(document: XmlElement, id: string): string {
 export async function resourceXmlText(cluster: Cluster, resource: Resource, isRaw: boolean): Promise<string> {
   const ids = new Set(primitivesOf(resource).map(({ id }) => id));
   const state = await stateOf(cluster);
-  // For a group, clone or bundle, stopped instances are omitted.
+  // Stopped instances are omitted for a group, clone or bundle.
   const lines = state.allResources
     .filter((each) => each.isPrimitive && ids.has(each.configured.id))
     .filter((each) => resource.kind === 'primitive' || each.runningOn.length > 0)

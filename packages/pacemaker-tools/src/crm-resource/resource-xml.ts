@@ -23,7 +23,7 @@ export interface XmlQuery {
   readonly id: string;
   /** Absent for a query about all resources. */
   readonly resource?: Resource | undefined;
-  /** The top-level resource that contains `resource`, to which constraints refer. */
+  /** The top-level resource that contains `resource`. Constraints refer to this one. */
   readonly top?: Resource | undefined;
   /** Name of the parameter for `--get-parameter`. */
   readonly parameter: string;

@@ -88,7 +88,6 @@ async function canFenceTarget(
   return result.rcCode === 0 && targetsIn(result).includes(target);
 }
 
-/** Runs a fence agent's `validate-all` action with the given parameters. */
 async function validate(
   call: CommandCall,
   cluster: Cluster,

@@ -9,7 +9,7 @@ import { resultXml } from '../result-xml.ts';
 import { timeText } from '../time-text.ts';
 import { DEVICE_QUERIES, queryFenceDevices } from './fence-device-queries.ts';
 
-/** The options of this program. */
+/** The options of `stonith_admin`. */
 export const RULES: readonly OptionRule[] = [
   { names: ['reboot', 'B'], value: 'text' },
   { names: ['fence', 'F', 'off'], value: 'text' },
@@ -97,7 +97,6 @@ export async function stonithAdmin(call: CommandCall, cluster: Cluster): Promise
   return succeed(`${lines.join('')}${events.length} event${events.length === 1 ? '' : 's'} found\n`);
 }
 
-/** Resolves the target, which is a numeric node id if `--as-node-id` is given. */
 function targetOf(cluster: Cluster, given: GivenOptions, text: string): string {
   if (!given.has('as-node-id')) return text;
   return cluster.nodes().find(({ name }) => nodeNumber(cluster, name) === text)?.name ?? text;

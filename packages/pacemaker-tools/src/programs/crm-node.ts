@@ -2,7 +2,7 @@ import { type Cluster, nodeNumber } from '../cluster.ts';
 import { type CommandCall, CommandFailure, EXIT, succeed, type ToolResult } from '../command-call.ts';
 import { lastOf, type OptionRule, readOptions } from '../read-options.ts';
 
-/** The options of this program. */
+/** The options of `crm_node`. */
 export const RULES: readonly OptionRule[] = [
   { names: ['cluster-id', 'i'], value: 'none' },
   { names: ['list', 'l'], value: 'none' },
@@ -16,7 +16,7 @@ export const RULES: readonly OptionRule[] = [
   { names: ['verbose', 'V'], value: 'none' },
 ];
 
-/** The options that select what the program does. If there are several, the last one counts. */
+/** The options that select what `crm_node` does. If several are given, the last one counts. */
 export const NODE_COMMANDS = [
   'cluster-id',
   'list',

@@ -7,7 +7,7 @@ import { type OptionRule, readOptions } from '../read-options.ts';
 import { resultXml } from '../result-xml.ts';
 import { localOffsetSeconds } from '../time-text.ts';
 
-/** The options of this program. */
+/** The options of `crm_rule`. */
 export const RULES: readonly OptionRule[] = [
   { names: ['check', 'c'], value: 'none' },
   { names: ['xml-text', 'X'], value: 'text' },
@@ -17,7 +17,6 @@ export const RULES: readonly OptionRule[] = [
   { names: ['verbose', 'V'], value: 'none' },
 ];
 
-/** The result of checking one rule. */
 interface Checked {
   readonly id: string;
   readonly code: number;

@@ -28,7 +28,7 @@ export async function crmadmin(call: CommandCall, cluster: Cluster): Promise<Too
   if (command === 'nodes') {
     const types = (given.get('nodes') || 'all').split(',');
     const wantsClusterNodes = types.includes('all') || types.includes('cluster');
-    // Holdfast has no guest or remote nodes.
+    // Holdfast has no guest or remote nodes, so a query for those types lists nothing.
     const nodes = wantsClusterNodes
       ? cluster.nodes().map(({ name }) => ({ name, id: nodeNumber(cluster, name) }))
       : [];

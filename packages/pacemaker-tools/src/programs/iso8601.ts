@@ -10,7 +10,7 @@ import { type CommandCall, CommandFailure, EXIT, type ToolResult } from '../comm
 import { type GivenOptions, lastOf, type OptionRule, readOptions } from '../read-options.ts';
 import { localOffsetSeconds } from '../time-text.ts';
 
-/** The options of this program. */
+/** The options of `iso8601`. */
 export const RULES: readonly OptionRule[] = [
   { names: ['now', 'n'], value: 'none' },
   { names: ['date', 'd'], value: 'text' },

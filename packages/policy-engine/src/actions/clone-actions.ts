@@ -30,8 +30,8 @@ export function createStartStop(
   createResourcePseudo(state, collective, 'start', !found.start);
   const started = createResourcePseudo(state, collective, 'running', !found.start);
   const stop = createResourcePseudo(state, collective, 'stop', !found.stop);
-  // A resource that depends on the clone may live-migrate instead of stopping, unless an instance restarts or moves. In
-  // that case it would reach the target node before the instance has started there.
+  // A resource that depends on the clone may live-migrate instead of stopping. If an instance restarts or moves, it may
+  // not, because it would reach the target node before the instance has started there.
   if (!found.restart) stop.flags |= ActionFlag.migratable;
   const stopped = createResourcePseudo(state, collective, 'stopped', true);
   started.priority = 1_000_000;

@@ -90,7 +90,7 @@ function handleHistory(
   }
   const running = resource.runningOn.includes(node);
   const changed = agentChanged(resource, history);
-  // This applies even if the device was only probed here, because the node was still unfenced with the old agent.
+  // Unfence even if the device was only probed here, because the node was unfenced with the old agent.
   if (changed) unfenceForDevice(state, resource, node, 'Device definition changed');
   if (!running) {
     if (changed) scheduleCleanup(state, resource, node, false);
@@ -110,8 +110,8 @@ function handleHistory(
 }
 
 /**
- * Avoids rescheduling a recurring operation with an expired failure if the history also has an earlier result since the
- * start. The operation is then known to be running and will report its next failure.
+ * Avoids rescheduling a recurring operation whose failure has expired, if the history also has an earlier result of it
+ * since the start. That result shows that the operation is still running.
  */
 function skipRunningRecurring({ expiredRecurring }: ClusterState, active: readonly OperationRecord[]): void {
   if (expiredRecurring.size === 0) return;
@@ -220,7 +220,7 @@ function definitionChanged(
   }
 }
 
-/** Nodes unfenced with the old definition of a device are unfenced again. */
+/** Unfences a node again after the definition of a fence device has changed. */
 function unfenceForDevice(
   state: ClusterState,
   resource: ResourceInstance,
@@ -233,7 +233,7 @@ function unfenceForDevice(
   for (const each of nodes) unfenceNode(state, each, reason);
 }
 
-/** Has a recurring operation run again, if the resource stays there. */
+/** Schedules a recurring operation to run again if the resource stays on the node. */
 function reschedule(
   state: ClusterState,
   resource: ResourceInstance,

@@ -2,10 +2,7 @@ import { ActionFlag } from '../state/action.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import { createAction } from '../steps/create-action.ts';
 
-/**
- * Creates the pseudo-action that lists all remote and guest nodes whose maintenance mode differs from the recorded one.
- * The mode is stored in the node's status so that it survives a cluster restart.
- */
+/** Creates the pseudo-action that records changes in the maintenance mode of remote and guest nodes. */
 export function updateMaintenanceModes(state: ClusterState): void {
   const changed = state.nodes.filter(
     (node) => node.isRemoteKind && node.maintenance !== node.remoteMaintenance,

@@ -6,10 +6,7 @@ import type { ResourceInstance } from '../state/resource-instance.ts';
 import { addOrdering } from '../steps/add-ordering.ts';
 import { createAction, startAction, stopAction } from '../steps/create-action.ts';
 
-/**
- * Returns whether a resource may live-migrate: it must be healthy and active on a clean node. Clone instances qualify
- * too, including promoted ones.
- */
+/** Returns whether a resource, even a promoted one, may live-migrate. It must be healthy and on a clean node. */
 export function canMigrate(
   { pacemakerCompatible }: ClusterState,
   resource: ResourceInstance,

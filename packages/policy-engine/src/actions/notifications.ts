@@ -129,7 +129,6 @@ export function createNotifications(state: ClusterState): void {
   state.resources.forEach(visit);
 }
 
-/** A clone instance with its current or future node. */
 interface Entry {
   readonly resource: ResourceInstance;
   readonly node: NodeInstance | undefined;
@@ -156,10 +155,7 @@ function notifyInstances(state: ClusterState, clone: ResourceInstance, notificat
   clone.children.forEach(visit);
 }
 
-/**
- * Returns whether any instance requires the operation, runnable or not. The notification pseudo-actions are then
- * required like the clone's own, even if no instance is left to notify.
- */
+/** Returns whether any instance requires the operation, even if it is unrunnable or no instance is left to notify. */
 function isRequiredByAnyInstance(resource: ResourceInstance, task: NotifiedTask): boolean {
   if (!resource.isPrimitive) return resource.children.some((child) => isRequiredByAnyInstance(child, task));
   return (resource.actionsByTask.get(task) ?? []).some(
@@ -299,10 +295,7 @@ function notifyInstance(
   }
 }
 
-/**
- * Returns whether a start is on a remote or guest node whose connection cannot start. Such an instance cannot be
- * notified, unlike one whose start is blocked for another reason.
- */
+/** Returns whether a start is on a remote or guest node whose connection cannot start, which rules out notifying. */
 function hasUnrunnableConnection(start: Action | undefined): boolean {
   const connection = start?.node?.connection;
   const connecting = connection === undefined ? undefined : findAction(connection, { task: 'start' });
@@ -372,7 +365,7 @@ export function notifyAfterFencing(
     ['notify_stop_resource', resource.id],
     ['notify_stop_uname', stop.node.name],
   ]);
-  // Bundle containers get only these variables. Clone instances get the complete lists later.
+  // For a bundle's container these variables are final. For a clone instance the complete lists replace them later.
   stop.notification = environment;
   const top = resource.top();
   for (const instance of top.isPrimitive ? [top] : instancesOf(top)) {

@@ -103,7 +103,6 @@ function decideMove(
   return { moving, allowMigrate, needStop };
 }
 
-/** Returns the next intermediate role on the way from role `from` to role `to`. */
 function nextRoleTowards(from: Role, to: Role): Role {
   switch (from) {
     case Role.unknown:
@@ -235,7 +234,6 @@ export function orderAfterUnfencing(
   if (!isUnfenced(node)) unfenceNode(state, node, `required by ${resource.id} ${action.task}`);
 }
 
-/** Returns whether the node has been unfenced, according to its `#node-unfenced` attribute. */
 function isUnfenced(node: NodeInstance): boolean {
   const value = node.attributes.get('#node-unfenced');
   return value !== undefined && value !== '0';
@@ -258,7 +256,7 @@ function promote(
   }
 }
 
-/** Schedules a demote on every node where the resource is active. Several nodes imply a recovery. */
+/** Schedules a demote on every node where the resource is active, which is more than one only in a recovery. */
 function demote(state: ClusterState, resource: ResourceInstance, optional: boolean): void {
   for (const node of resource.runningOn) {
     if (!isExpectedNode(resource, node)) demoteAction(state, resource, node, optional);

@@ -26,7 +26,6 @@ export function scheduleProbes(state: ClusterState): void {
   }
 }
 
-/** Returns whether a remote node has been fenced and is waiting for its `reconnect_interval`. */
 function waitsForReconnect({ connection, remoteWasFenced }: NodeInstance): boolean {
   return remoteWasFenced && connection !== undefined && connection.remoteReconnectMs !== 0;
 }
@@ -51,10 +50,7 @@ function probeAll(state: ClusterState, resources: readonly ResourceInstance[], n
   return any;
 }
 
-/**
- * Probes a clone. An anonymous clone is probed through a single instance: one whose state is known on the node, else
- * one assigned to the node, else the first.
- */
+/** Probes a clone. An anonymous clone is probed through one instance, preferably one that belongs to the node. */
 function probeClone(state: ClusterState, clone: ResourceInstance, node: NodeInstance): boolean {
   const { allowed } = clone;
   if (
@@ -151,9 +147,8 @@ function providesGuestNode(resource: ResourceInstance): boolean {
   return resource.launched.some((inner) => inner.isRemoteConnection);
 }
 
-/** Returns whether a resource's state on a node is unknown and a probe is allowed there. */
 function needsProbe(resource: ResourceInstance, node: NodeInstance): boolean {
-  // In a large cluster this check settles nearly every pair of resource and node.
+  // This check comes first because in a large cluster it settles nearly every pair of resource and node.
   if (resource.knownOn.has(node.index)) return false;
   if (node.kind === 'remote') {
     if (resource.fenceDevice || resource.isRemoteConnection) return false;
@@ -175,8 +170,9 @@ function needsProbe(resource: ResourceInstance, node: NodeInstance): boolean {
 }
 
 /**
- * Returns whether a resource is the IP address of this replica node or of an earlier replica. A replica that is listed
- * in the node configuration counts as an ordinary node until it is unpacked, so those addresses are probed there.
+ * Returns whether a resource is the IP address of the bundle replica that `node` belongs to, or of an earlier replica.
+ * A replica listed in the node configuration counts as an ordinary node until it is unpacked, so those addresses are
+ * probed there.
  */
 function isIpOfConfiguredReplica(resource: ResourceInstance, node: NodeInstance): boolean {
   const own = resource.replica;
@@ -212,7 +208,7 @@ function probePrimitive(state: ClusterState, resource: ResourceInstance, node: N
     flags |= OrderFlag.unrunnableFirstBlocks;
   }
   addOrdering(state, { action }, { resource: top, key: top.key('start') }, flags);
-  // All reloads have been scheduled by now.
+  // All reloads have been scheduled by now, so the ordering is needed only if one exists.
   const reload = resource.key('reload-agent');
   if (top.actionsByKey.has(reload)) {
     addOrdering(state, { action }, { resource: top, key: reload }, OrderFlag.ordered);
@@ -237,7 +233,7 @@ function guestAllowsProbe(state: ClusterState, resource: ResourceInstance, node:
   const guest = node.connection?.launcher;
   if (guest === undefined) return true;
   if (guest.role === Role.stopped) {
-    // Nothing runs in a stopped guest, but the guest's own probe may still find the guest active.
+    // A stopped guest needs no probe inside it. The start waits for the guest's own probe, which may find it active.
     const host = guest.assignedTo;
     if (host !== undefined && !guest.knownOn.has(host.index))
       addOrderingBeforeStart(state, guest, 'monitor', resource);

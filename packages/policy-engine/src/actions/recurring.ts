@@ -202,8 +202,8 @@ function orderAfterStops(
     if (stop.node !== node) continue;
     const wanted = (monitor.flags & ActionFlag.optional) === 0 || (stop.flags & ActionFlag.optional) === 0;
     if (!wanted) continue;
-    // The stop of an unmanaged resource never runs. An optional stop, which only completes a live migration, does not
-    // block the monitor.
+    // A required stop of an unmanaged resource never runs, so it blocks the monitor. An optional stop, which only
+    // completes a live migration, does not.
     const isUnmanagedStop = !resource.managed && (stop.flags & ActionFlag.optional) === 0;
     if (isUnmanagedStop || (stop.flags & ActionFlag.runnable) === 0) monitor.flags &= ~ActionFlag.runnable;
     addOrdering(

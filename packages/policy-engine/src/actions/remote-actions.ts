@@ -15,7 +15,7 @@ import { isShutdownRequested } from '../steps/node-available.ts';
  */
 export function orderRemoteActions(state: ClusterState): void {
   if (!state.haveRemoteNodes) return;
-  // Iterate over a copy, because the loop may add actions. Those are never on remote nodes.
+  // Iterate over a copy, because the loop may add actions. The added actions are never on remote nodes.
   const actions = [...state.actions].reverse();
   for (const action of actions) {
     const { resource, node } = action;
@@ -27,8 +27,8 @@ export function orderRemoteActions(state: ClusterState): void {
     const connection = node?.kind === 'remote' ? node.connection : undefined;
     if (connection === undefined) continue;
     if (action.is(ActionFlag.pseudo)) {
-      // Should a live migration turn out to be impossible, its mark becomes a start like any other.
-      // Unlike Pacemaker, Holdfast makes that start wait for the connection to the node.
+      // If a live migration proves impossible, its pseudo start becomes a real start. Unlike Pacemaker, Holdfast makes
+      // that start wait for the connection to the node.
       if (action.task === 'start' && !state.pacemakerCompatible)
         afterStart(state, connection, action, OrderFlag.ifThenExecuted);
       continue;
@@ -82,7 +82,6 @@ function stopElsewhereAfterConnection(
 
 type ConnectionState = 'alive' | 'resting' | 'unknown' | 'stopped' | 'failed';
 
-/** Returns whether the connection to a remote node is up, will be up again soon, or is unavailable. */
 function connectionState(node: NodeInstance): ConnectionState {
   const connection = node.connection as ResourceInstance;
   const host = currentNode(connection);
@@ -101,10 +100,7 @@ function connectionState(node: NodeInstance): ConnectionState {
   return migrating ? 'resting' : 'alive';
 }
 
-/**
- * True for a half of a live migration that uses the connection there is, and so has to be over before that stops or
- * moves itself.
- */
+/** Returns whether a live migration step uses the existing connection, and so must finish before that stops. */
 function usesExistingConnection({ pacemakerCompatible }: ClusterState, { task }: Action): boolean {
   // Pacemaker assumes that the target node is already connected; Holdfast waits for the connection.
   return task === 'migrate_to' || (task === 'migrate_from' && pacemakerCompatible);

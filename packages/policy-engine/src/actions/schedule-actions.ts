@@ -17,7 +17,7 @@ export function scheduleActions(state: ClusterState): void {
     for (const resource of state.resources) clearOrphanFailCounts(state, resource);
   }
   for (const resource of state.resources) createActions(state, resource);
-  // This comes last because it may find that remote nodes have to be fenced.
+  // This ordering step comes last because it may find that remote nodes have to be fenced.
   orderRemoteActions(state);
 }
 

@@ -9,10 +9,7 @@ import { assignPrimitive } from './primitive.ts';
 import { sortForPlacement } from './sort-resources.ts';
 import { resetCapacities } from './utilization.ts';
 
-/**
- * Assigns all resources to nodes in order of priority. Remote connections come first, because they determine whether
- * their remote nodes are usable.
- */
+/** Assigns all resources by priority. Connections come first, as they decide whether remote nodes are usable. */
 export function assignResources(state: ClusterState): void {
   resetCapacities(state);
   if (state.options.placementStrategy !== 'default') sortForPlacement(state);

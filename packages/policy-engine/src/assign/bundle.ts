@@ -13,8 +13,8 @@ import { type Assign, recordScores } from './node-assignment.ts';
 import { assignPrimitive } from './primitive.ts';
 
 /**
- * Assigns a bundle: first the containers, like instances of a clone, so that the hosts are known; then address
- * and connection of each replica; then what is inside, each instance to its own replica.
+ * Assigns a bundle. The containers come first, like clone instances, so that the hosts are known. Each replica's IP
+ * address, connection and bundled instance follow.
  */
 export function assignBundle(
   state: ClusterState,
@@ -23,7 +23,7 @@ export function assignBundle(
   stopIfFail: boolean,
 ): undefined {
   const data = bundle.bundle;
-  // In a colocation loop Pacemaker assigns the bundle again, so that its containers can swap nodes forever.
+  // In a colocation loop Pacemaker assigns the bundle again, so its containers can swap nodes forever.
   if (data === undefined || (bundle.assigning && !state.pacemakerCompatible)) return undefined;
   recordScores(state, bundle, 'pcmk__bundle_assign');
   const isPlaced = data.replicas.every(({ container }) => container?.assigned !== false);

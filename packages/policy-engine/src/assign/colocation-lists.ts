@@ -4,8 +4,8 @@ import type { ResourceInstance } from '../state/resource-instance.ts';
 import { compareByDependent, compareByPrimary } from '../steps/add-colocation.ts';
 
 /*
- * Collects the colocations that affect a resource. Those of a clone or bundle affect each instance. If a group is the
- * dependent they affect its first member, which the others follow. If it is the primary they affect its last member,
+ * Collects the colocations that affect a resource. Those of a clone or bundle affect each instance. A dependent group
+ * passes its colocations to its first member, which the others follow. A primary group passes them to its last member,
  * because the group is active only when that member is. Likewise, in a collocated group the first member takes on the
  * configured colocations in which later members are dependents, and the last member those in which earlier members are
  * primaries. An unmanaged member may be on any node, so each member after it also gets the group's mandatory
@@ -37,14 +37,14 @@ function addParents(resource: ResourceInstance, list: Colocation[]): void {
   }
 }
 
-/** The colocations of a whole that count for a part of it. */
+/** Returns the colocations that a child inherits from its parent. */
 function inheritedColocations(
   { pacemakerCompatible }: ResourceInstance,
   ofParent: readonly Colocation[],
   ofChild: readonly Colocation[],
 ): readonly Colocation[] {
   const [first] = ofParent;
-  // If the part has colocations of its own, Pacemaker repeats the parent's first one instead of using each.
+  // If the child has colocations of its own, Pacemaker repeats the parent's first one instead of using each.
   return !pacemakerCompatible || ofChild.length === 0 || first === undefined
     ? ofParent
     : ofParent.map(() => first);
@@ -59,7 +59,7 @@ function isMandatoryPositive({ score }: Colocation): boolean {
   return score >= INFINITY_SCORE;
 }
 
-/** Adds the colocations of a group's later members to the first member, because they follow its placement. */
+/** Adds the colocations of a group's later members to the first member, whose placement those members follow. */
 function addLaterMembers(group: ResourceInstance, first: ResourceInstance, list: Colocation[]): void {
   for (const member of group.children) {
     if (member === first) continue;
@@ -108,10 +108,7 @@ export function colocationsWith(
   return added ? list.sort(compareByDependent) : list;
 }
 
-/**
- * Returns whether a bundle's constraints apply to this part of it. They apply to the containers and, once those are
- * assigned and roles are being chosen, to the roles of the bundled resource.
- */
+/** Returns whether a bundle's constraints apply to a child: always to containers, otherwise only to role choices. */
 function inheritsBundleConstraints(
   bundle: ResourceInstance,
   child: ResourceInstance,

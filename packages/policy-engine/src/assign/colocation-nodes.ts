@@ -34,7 +34,6 @@ function keepsAttributesOnHost({ meta, replica }: ResourceInstance): boolean {
   return target === 'host';
 }
 
-/** Returns whether the resource is a bundled resource or one of its instances. */
 function isInside(resource: ResourceInstance): boolean {
   return resource.top() === resource.top(true).bundle?.child;
 }
@@ -50,8 +49,8 @@ export function sameColocationKey(a: string | undefined, b: string | undefined):
 
 /**
  * Bans the dependent from all nodes except the given ones, and optionally adds their scores. A score of -INFINITY is
- * not added, because an unmanaged primary may be on a node that it is banned from. Nodes must be identical here; the
- * colocation's `node-attribute` is ignored.
+ * not added, because an unmanaged primary may be on a node that it is banned from. Nodes are matched by identity, not
+ * by the colocation's `node-attribute`.
  */
 export function intersectNodes(
   state: ClusterState,

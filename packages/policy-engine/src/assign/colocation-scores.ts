@@ -29,8 +29,8 @@ const UNUSABLE = -100 * INFINITY_SCORE;
 const MAX_CHAIN = 200;
 const MAX_MERGES = 2000;
 /**
- * Limit on the colocations followed for all resources together, because thousands of colocations between a few
- * resources would each lead to thousands more. The scores of direct dependents are always merged.
+ * Limit on the colocations followed for all resources together. Without it, each of thousands of colocations between a
+ * few resources would lead to thousands more. Scores of direct dependents are merged regardless.
  */
 const MAX_FOLLOWED = 10_000_000;
 
@@ -91,12 +91,10 @@ export function mergeScores(state: ClusterState, merge: Merge): NodeTable | unde
   return result;
 }
 
-/** Returns whether the merge limit for the current resource, or the overall limit, has been reached. */
 function isExhausted(state: ClusterState): boolean {
   return state.merges >= MAX_MERGES || state.colocationsFollowed >= MAX_FOLLOWED;
 }
 
-/** Counts colocations towards `MAX_FOLLOWED`, and warns when that limit is reached. */
 function countFollowed(state: ClusterState, colocations: readonly Colocation[]): void {
   const before = state.colocationsFollowed;
   state.colocationsFollowed += colocations.length;
@@ -108,7 +106,7 @@ function countFollowed(state: ClusterState, colocations: readonly Colocation[]):
 /** Merges a group's scores through its first member, with which the other members are colocated. */
 function mergeGroup(state: ClusterState, merge: Merge): NodeTable | undefined {
   const { source } = merge;
-  // To reach the primaries of all members, start from the last one, which is colocated with those before it.
+  // To reach the primaries of all members, start from the last member, which is colocated with those before it.
   const first = merge.options.own && merge.table === undefined ? source.children.at(-1) : source.children[0];
   if (source.merging || first === undefined) return merge.table;
   source.merging = true;
@@ -218,9 +216,9 @@ function allowedOnOne(state: ClusterState, resource: ResourceInstance): boolean 
 }
 
 /**
- * Returns the scores that a dependent contributes. A collocated group's locations are applied only to its first member.
- * If a later member is the dependent of a configured colocation they are added here, so that the primary goes where the
- * group may run.
+ * Returns the scores that a dependent contributes. A collocated group's locations are normally applied only to its
+ * first member. If a later member is the dependent of a configured colocation, the locations are added here too, so
+ * that the primary goes where the group may run.
  */
 function dependentScores(source: ResourceInstance, colocation: Colocation | undefined): NodeTable {
   const { parent, allowed } = source;

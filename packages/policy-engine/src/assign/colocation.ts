@@ -28,7 +28,6 @@ import { placeWithPromoted, promoteWithPromoted } from './promoted-colocation.ts
  * optional colocation applies to each member and a mandatory one is ignored.
  */
 
-/** Returns whether a colocation currently affects the dependent's role, its location, or neither. */
 function colocationEffect(
   dependent: ResourceInstance,
   primary: ResourceInstance,
@@ -71,7 +70,7 @@ export function applyColocation(
     if (first !== undefined) applyColocation(state, first, primary, colocation);
     return;
   }
-  // A group without a single node cannot be colocated as a whole, so its primaries do not decide its role.
+  // A group that may span several nodes cannot be colocated as a whole, so its primaries do not decide its role.
   if (!dependent.hasSingleNode && (colocation.score >= INFINITY_SCORE || primary.isCollective)) return;
   switch (primary.kind) {
     case 'primitive':
@@ -91,7 +90,6 @@ export function applyColocation(
   }
 }
 
-/** Returns the members that represent a group as the primary of a colocation. */
 function representativeMembers(group: ResourceInstance, { score }: Colocation): readonly ResourceInstance[] {
   const isMandatory = score >= INFINITY_SCORE;
   if (!group.isCollocated) return isMandatory ? [] : group.children;
@@ -147,8 +145,8 @@ function applyToPriority(
   const own = locationOf(dependent);
   if (own === undefined) return;
   const { score, dependentRole, primaryRole } = colocation;
-  // The role of a primary without a node is not checked. Such a primary matches a node that lacks the colocation
-  // attribute.
+  // The role is checked only if the primary has a node. A primary without one matches any node that lacks the
+  // colocation attribute.
   if (at !== undefined && lacksRole(primary, primaryRole)) return;
   const primaryKey = at === undefined ? undefined : colocationKeyFor(at, colocation, primary);
   const together = sameColocationKey(primaryKey, colocationKeyFor(own, colocation, dependent));
@@ -158,7 +156,7 @@ function applyToPriority(
   }
   const added = dependentRole === Role.unpromoted ? -score : score;
   dependent.priority = addScores(dependent.priority, added);
-  // The first member represents the group, and its priority also becomes that of its actions.
+  // The first member represents the group, and the member's priority becomes that of its actions.
   const first = dependent.children[0];
   if (first !== undefined) first.priority = addScores(first.priority, added);
 }
@@ -203,7 +201,7 @@ function applyWithClone(
   if (colocation.score >= INFINITY_SCORE) {
     const nodes: { node: NodeInstance; score: number }[] = [];
     for (const instance of clone.children) {
-      // A group instance whose members are on different nodes has no node.
+      // A group instance whose members are on different nodes has no single node, so it is skipped.
       const node = homeOf(instance);
       if (node !== undefined && !isBlocked(instance))
         nodes.unshift({ node, score: instance.allowed.score(node.index) });
@@ -214,10 +212,10 @@ function applyWithClone(
   for (const instance of clone.children) applyColocation(state, dependent, instance, colocation);
 }
 
-/** Takes away the node of an instance that has no partner there and must. */
+/** Unassigns an instance that lacks the partner that a mandatory colocation requires on its node. */
 function unassignInstance({ pacemakerCompatible }: ClusterState, instance: ResourceInstance): void {
   const [first] = instance.children;
-  // Pacemaker unassigns only the first member of a group, so that unordered members keep running.
+  // Pacemaker unassigns only the first member of a group, so unordered members keep running.
   const leaving = !pacemakerCompatible || first === undefined ? instance : first;
   assignTo(leaving, undefined, { force: true, stopIfFail: true });
 }
@@ -228,7 +226,7 @@ function interleaves(
   clone: ResourceInstance,
   colocation: Colocation,
 ): boolean {
-  // Pacemaker interleaves anti-colocations too, so that an instance avoids one partner and moves to the next.
+  // Pacemaker interleaves anti-colocations too, so an instance avoids one partner only to move to the next.
   if (!pacemakerCompatible && colocation.score < 0) return false;
   const top = colocation.dependent;
   if (!top.isCollective || top === dependent || !top.interleave) return false;
@@ -273,8 +271,8 @@ function applyWithBundle(
 }
 
 /**
- * Colocates an instance of a clone or bundle with the container that is, or would be, on its node. If a mandatory
- * colocation has no such container the instance cannot run, even if that only emerges when roles are chosen.
+ * Colocates an instance of a clone or bundle with the container that is, or would be, on its node. If the colocation is
+ * mandatory and there is no such container, the instance is unassigned, even as late as the choice of roles.
  */
 function applyWithPartner(
   state: ClusterState,

@@ -10,8 +10,8 @@ export interface ActiveNodes {
 }
 
 /**
- * Returns the node that a primitive counts as active on, and the node counts. This is the source of a partial
- * migration, else the first clean node if the resource does not require fencing, else the first node.
+ * Returns a primitive's current node and the number of nodes it is active on. The current node is the source of a
+ * partial migration, else the first clean node if the resource does not require fencing, else the first node.
  */
 export function activeNodes(resource: ResourceInstance): ActiveNodes {
   let current: NodeInstance | undefined;

@@ -60,7 +60,7 @@ function compareInstances(
   return compareActive(scoreOf, a, nodeA, b, nodeB);
 }
 
-/** Returns whether an instance is an orphan on no online node. In Pacemaker it can displace an active one. */
+/** Returns whether an instance is an orphan that is not active on an online node. */
 function isOfflineOrphan({ removed }: ResourceInstance, node: NodeInstance | undefined): boolean {
   return removed && !node?.online;
 }
@@ -76,7 +76,7 @@ function allowedCurrent(
 ): NodeInstance | undefined {
   if (node === undefined) return undefined;
   const { allowed, removed, managed } = instance;
-  // An unmanaged instance is pinned to its node, unless that node is down.
+  // An unmanaged instance is pinned to its node by a score of INFINITY, unless that node is down.
   const worth = addScores(
     effectiveBaseScore(node),
     managed ? Math.max(0, instance.stickiness) : INFINITY_SCORE,
@@ -124,8 +124,8 @@ function compareByColocation(
 }
 
 /**
- * Returns the node's own score plus colocation scores on an instance's current node, ignoring negative scores of
- * dependents. Among instances that cannot all stay, one on a node that is shutting down thus sorts last.
+ * Returns the score of an instance's current node: the node's own score plus colocation scores, ignoring negative
+ * scores of dependents. If not all instances can stay, one on a node that is shutting down therefore sorts last.
  */
 function scoreWithColocations(state: ClusterState, instance: ResourceInstance, own: NodeInstance): number {
   const primaries = colocationsOf(instance);

@@ -27,10 +27,7 @@ export function locationOf(instance: ResourceInstance): NodeInstance | undefined
   return firstAssignedPrimitive(instance)?.assignedTo;
 }
 
-/**
- * Returns the node that an instance is assigned to as a whole. Undefined if its members are on different nodes, unless
- * the group has `collocated=false`.
- */
+/** Returns an instance's node, or undefined if its members are on different nodes without `collocated=false`. */
 export function homeOf(instance: ResourceInstance): NodeInstance | undefined {
   const node = locationOf(instance);
   if (instance.hasSingleNode && !instance.isCollocated) return node;

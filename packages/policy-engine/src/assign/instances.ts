@@ -13,7 +13,6 @@ interface Limits {
   readonly maxPerNode: number;
 }
 
-/** The limits that apply while the instances of one clone or bundle are assigned. */
 interface Placement {
   readonly collective: ResourceInstance;
   readonly assign: Assign;
@@ -37,7 +36,7 @@ export function assignInstances(
   const available = resetCounts(state, collective);
   const share = available > 0 ? Math.trunc(limits.maxTotal / available) : 0;
   const optimalPerNode = Math.max(1, share);
-  // Pacemaker starts another instance beside one that cannot be stopped; Holdfast counts its slot as taken.
+  // Pacemaker starts a second instance beside one that cannot be stopped; Holdfast counts that slot as taken.
   const stuck = state.pacemakerCompatible ? [] : instances.filter(isStuck);
   const placement = { assign, collective, maxPerNode: limits.maxPerNode, stuck };
   let assigned = 0;
@@ -65,7 +64,7 @@ export function resetCounts(state: ClusterState, collective: ResourceInstance): 
   return available;
 }
 
-/** The node an instance should preferably stay on: where it is healthy and the node's share is not used up. */
+/** Returns an instance's current node if the instance is healthy there and the node's share is not used up. */
 function nodeToKeep(
   { pacemakerCompatible }: ClusterState,
   collective: ResourceInstance,
@@ -75,7 +74,7 @@ function nodeToKeep(
   if (instance.assigned || !isRunning(instance) || instance.failed) return undefined;
   const node = instanceNode(instance);
   if (node === undefined || !isAvailable(node)) return undefined;
-  // Pacemaker offers a node with a negative score to any instance, so that instances can swap nodes forever.
+  // Pacemaker offers a node with a negative score to any instance, so instances can swap nodes forever.
   if (effectiveBaseScore(node) < 0 && pacemakerCompatible) return undefined;
   const { allowed } = collective;
   if (allowed.has(node.index) && (allowed.counts[node.index] as number) >= optimalPerNode) return undefined;
@@ -91,7 +90,6 @@ function isStuck(instance: ResourceInstance): boolean {
   return instance.isPrimitive ? isRunning(instance) && !instance.managed : instance.children.some(isStuck);
 }
 
-/** Returns an instance's current node. For a group, this is the node of its first active member. */
 function instanceNode(instance: ResourceInstance): NodeInstance | undefined {
   return currentNode(instance);
 }

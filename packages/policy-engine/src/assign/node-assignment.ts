@@ -68,8 +68,8 @@ function stopUnassigned(resource: ResourceInstance): void {
 }
 
 /**
- * Undoes the assignment of a resource and its members. The members stay marked as assigned if none of them has a node,
- * or if the group has no node as a whole.
+ * Undoes the assignment of a resource and its members. The members are left marked as assigned if none of them has a
+ * node, or if the group may span several nodes.
  */
 export function unassign(resource: ResourceInstance): void {
   if (isPlaced(resource)) for (const child of resource.children) unassign(child);

@@ -15,10 +15,7 @@ import { type Assign, assignTo, recordScores, recordUtilization } from './node-a
 import { compareNodes, sortedNodes } from './sort-nodes.ts';
 import { banInsufficientCapacity } from './utilization.ts';
 
-/**
- * Assigns a primitive to its best node. Mandatory colocations are applied before optional ones, so that as many as
- * possible can be satisfied.
- */
+/** Assigns a primitive to its best node. Mandatory colocations go first, so that as many as possible hold. */
 export function assignPrimitive(
   state: ClusterState,
   assign: Assign,
@@ -46,7 +43,7 @@ export function assignPrimitive(
   }
   recordScores(state, resource, 'pcmk__primitive_assign');
   resource.allowed.journal?.snapshot();
-  // Starting resources is unsafe if fencing is enabled but there is no fence device.
+  // If fencing is enabled without a fence device, starting is unsafe, so the resource is left unmanaged.
   if (options.fencingEnabled && !state.haveFenceDevice) resource.managed = false;
   if (!resource.managed) {
     setNextRole(resource, resource.role, 'unmanaged');
@@ -129,7 +126,6 @@ function assignBestNode(
   assignTo(resource, chosen, { force: false, stopIfFail });
 }
 
-/** Returns the current node if it ties with `best` at a positive score, else `best`. */
 function keepIfEqual(resource: ResourceInstance, best: NodeInstance): NodeInstance {
   const { allowed, parent } = resource;
   const score = allowed.score(best.index);

@@ -25,10 +25,7 @@ import { promotionScore } from './promotion-score.ts';
  * and `promoted-node-max`. An instance with a negative priority is never promoted.
  */
 
-/**
- * Adds positive promotion scores to the node scores, so that instances go where they can be promoted. A negative score
- * only forbids promotion on a node, not running there.
- */
+/** Adds positive promotion scores to the node scores, so that instances go where they can be promoted. */
 export function addPromotionScores(state: ClusterState, clone: ResourceInstance): void {
   if (clone.clone === undefined || clone.clone.promotionScoresAdded) return;
   clone.clone.promotionScoresAdded = true;
@@ -71,7 +68,6 @@ export function chooseRoles(state: ClusterState, clone: ResourceInstance): void 
   }
 }
 
-/** Changes the current role of an instance and its members from started to unpromoted. */
 function countAsUnpromoted(instance: ResourceInstance): void {
   for (const child of instance.children) countAsUnpromoted(child);
   if (instance.role === Role.started) instance.role = Role.unpromoted;
@@ -102,7 +98,7 @@ function mayPromote(state: ClusterState, clone: ResourceInstance, instance: Reso
 function setRoles(instance: ResourceInstance, role: Role, reason: string): void {
   // An instance without a node is stopped, even if its target role is unpromoted.
   const isUnassigned = instance.isPrimitive && instance.assignedTo === undefined;
-  // Even an unmanaged promoted member counts as unpromoted if its group as a whole cannot be promoted.
+  // If a group cannot be promoted as a whole, even an unmanaged member that is promoted counts as unpromoted.
   const mayChangeRole = isUnassigned || instance.nextRole !== Role.unpromoted;
   const next = isUnassigned ? Role.stopped : role;
   if (mayChangeRole && instance.nextRole !== Role.stopped && instance.nextRole !== next) {

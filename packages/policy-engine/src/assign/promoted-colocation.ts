@@ -8,12 +8,13 @@ import { colocationKeyFor, intersectNodes, sameColocationKey } from './colocatio
 import { firstAssignedPrimitive, isBlocked, locationOf, nextRoleOf } from './instance-placement.ts';
 
 /*
- * Applies a colocation with a role of a promotable clone.
+ * Applies a colocation whose primary is a role of a promotable clone.
  *
- * Placement, whatever the dependent's next role: every instance that will have the role acts as a primary. A mandatory
- * colocation also restricts the dependent to their nodes and adds their scores. A mandatory colocation of promoted with
- * promoted affects only promotion. Promotion: if a promoted instance is on the dependent's node, the score is added to
- * the dependent's priority. Otherwise +INFINITY prevents its promotion.
+ * For placement, every instance that will have the role acts as a primary, whatever the dependent's next role. A
+ * mandatory colocation also restricts the dependent to the nodes of those instances and adds their scores. A mandatory
+ * colocation of promoted with promoted affects only promotion, which `promoteWithPromoted` handles: if a promoted
+ * instance is on the dependent's node, the score is added to the dependent's priority. Otherwise +INFINITY prevents the
+ * dependent's promotion.
  */
 export function placeWithPromoted(
   state: ClusterState,

@@ -31,8 +31,8 @@ export function promotionScore(
 }
 
 /**
- * Returns the node that holds the promotion score. With `container-attribute-target=host` this is the container's host:
- * the current one until the instance is assigned.
+ * Returns the node that holds the promotion score. With `container-attribute-target=host` this is the container's
+ * current host until the instance is assigned, and its assigned host afterwards.
  */
 function attributeNode(instance: ResourceInstance, node: NodeInstance): NodeInstance | undefined {
   if (instance.meta.get('container-attribute-target')?.toLowerCase() !== 'host' || !node.isGuest) return node;
@@ -40,7 +40,6 @@ function attributeNode(instance: ResourceInstance, node: NodeInstance): NodeInst
   return instance.assigned ? container?.assignedTo : container?.runningOn[0];
 }
 
-/** Returns whether an instance is allowed on a node. Its promotion score is ignored elsewhere. */
 function mayRun({ allowed }: ResourceInstance, node: NodeInstance): boolean {
   return allowed.has(node.index) && allowed.score(node.index) >= 0;
 }
@@ -57,7 +56,6 @@ function promotionScoreApplies(instance: ResourceInstance, node: NodeInstance): 
   return instance.knownOn.has(node.index) || instance.runningOn.includes(node);
 }
 
-/** Returns the first counterpart of `member`, in any instance of the clone, that satisfies a predicate. */
 function findMember(
   clone: ResourceInstance,
   member: ResourceInstance,

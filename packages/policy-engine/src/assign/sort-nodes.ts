@@ -16,7 +16,7 @@ export function sortedNodes(
   for (const node of state.nodes) if (resource.allowed.has(node.index)) nodes.push(node);
   if (nodes.length < 2) return nodes;
   const compare = (a: NodeInstance, b: NodeInstance) => compareNodes(state, resource, active, a, b);
-  // Only the comparison of capacities is intransitive, which makes the initial order matter.
+  // The initial order matters only for `balanced`, because its comparison of capacities is intransitive.
   if (state.options.placementStrategy !== 'balanced') return nodes.sort(compare);
   return mergeSort(inHashTableOrder(nodes).reverse(), compare);
 }

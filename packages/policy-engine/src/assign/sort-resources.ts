@@ -31,7 +31,6 @@ export function sortForPlacement(state: ClusterState): void {
   state.resources.sort((a, b) => compare(a, b, tables, nodes));
 }
 
-/** Compares nodes before any assignment: by their own scores, then by free capacity. */
 function compareEmptyNodes(state: ClusterState, a: NodeInstance, b: NodeInstance): number {
   const difference = ownScore(b) - ownScore(a);
   if (difference !== 0) return difference;

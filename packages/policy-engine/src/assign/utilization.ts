@@ -16,10 +16,7 @@ import { instancesOf } from './instance-placement.ts';
  * few nodes, and `balanced` also prefers the node with the most free capacity.
  */
 
-/**
- * Limit on the colocated resources whose utilization is summed for one node. No real configuration comes close. Without
- * a limit, long colocation chains take quadratic time.
- */
+/** Limit on the colocated resources whose utilization is summed, since long chains would take quadratic time. */
 const MAX_COLOCATED = 1000;
 
 /** Resets every node's free capacity to its full capacity. */
@@ -93,10 +90,7 @@ export function banInsufficientCapacity(
   return maxFree;
 }
 
-/**
- * Bans the usable nodes that lack capacity. Others are left alone, so that a start waiting for a guest node shows as
- * blocked instead of being dropped.
- */
+/** Bans only usable nodes, so that a start waiting for a guest node shows as blocked instead of being dropped. */
 function banWhereTooBig(
   usable: readonly NodeInstance[],
   resource: ResourceInstance,
@@ -107,10 +101,7 @@ function banWhereTooBig(
   }
 }
 
-/**
- * Sum of what a set of resources needs. Members count once, whether or not their group is in the set, too; so do
- * containers.
- */
+/** Sums the utilization of resources. A member or container counts once, even if its parent is in the set too. */
 function sumUtilization(
   { pacemakerCompatible }: ClusterState,
   resources: ReadonlySet<ResourceInstance>,
@@ -132,10 +123,7 @@ function sumUtilization(
   return sum;
 }
 
-/**
- * Adds the primitives of a resource that would share a node with a colocated resource. A clone or bundle contributes
- * one instance or container, unless one is already included.
- */
+/** Adds the primitives that would share a node with a colocated resource: of a clone or bundle, one instance. */
 function addParts(resource: ResourceInstance, parts: Set<ResourceInstance>): void {
   if (resource.isPrimitive) {
     if (!resource.assigned) parts.add(resource);
@@ -154,10 +142,7 @@ function isIn(parts: ReadonlySet<ResourceInstance>, instance: ResourceInstance):
   return parts.has(instance) || instance.children.some((member) => parts.has(member));
 }
 
-/**
- * Returns the resources linked to this one by mandatory colocations, nearest first. Assigned resources need no further
- * capacity, but their colocations are still followed.
- */
+/** Returns all resources linked to this one by mandatory colocations, nearest first, even through assigned ones. */
 function mandatorySet(state: ClusterState, resource: ResourceInstance): ReadonlySet<ResourceInstance> {
   const found = new Set([resource]);
   // Iterating over a `Set` also visits entries added during the loop, so this is a breadth-first search.

@@ -40,7 +40,6 @@ function visit(state: ClusterState, resource: ResourceInstance, decisions: Decis
     visit(state, child, decisions);
 }
 
-/** Returns the implicit resources of a bundle, ordered by replica. */
 function bundleParts(bundle: ResourceInstance): ResourceInstance[] {
   const parts: ResourceInstance[] = [];
   for (const replica of bundle.bundle?.replicas ?? []) {
@@ -69,7 +68,7 @@ function resourceDecisions(state: ClusterState, resource: ResourceInstance): Dec
   let stop = find('stop', stopNode);
   if (stop === undefined && resource.stopUnexpected) stop = find('stop', undefined);
   const stops = resource.actionsByTask.get('stop') ?? [];
-  // Pacemaker reports every stop as blocked if the first one is; Holdfast reports each stop by itself.
+  // Pacemaker reports every stop as blocked if the first one is; Holdfast reports each stop separately.
   const reportedStop = state.pacemakerCompatible ? stops[0] : undefined;
   const found = { resource, current, next, moving, start, stop, reportedStop };
   return resource.role === resource.nextRole

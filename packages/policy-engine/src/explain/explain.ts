@@ -79,7 +79,6 @@ function reasonAgainst({ state, resource, node, known, score, contributions }: N
   return best > score ? `${chosen.name} has the better score` : `${chosen.name} was preferred at equal score`;
 }
 
-/** Returns by how much the assigned node's score exceeds that of `node`. */
 function scoreMarginOver({ assignedTo, allowed }: ResourceInstance, node: NodeInstance): number {
   return assignedTo === undefined ? 0 : allowed.score(assignedTo.index) - allowed.score(node.index);
 }

@@ -12,10 +12,7 @@ export const FAILURE_SOURCES: ReadonlySet<string> = new Set([
   'failed with on-fail=migrate',
 ]);
 
-/**
- * Describes a resource's last failure on a node, using the agent's exit reason if it gave one. Returns undefined if no
- * failure is recorded.
- */
+/** Describes a resource's last failure on a node, preferring the agent's exit reason. Undefined if there is none. */
 export function describeFailure(
   state: ClusterState,
   resource: ResourceInstance,

@@ -1,6 +1,5 @@
 import type { InstanceState } from './instance-state.ts';
 
-/** The transitional role that is shown for each pending operation. */
 const PENDING_ROLES = {
   start: 'Starting',
   stop: 'Stopping',
@@ -84,7 +83,6 @@ function hasPendingRole(pending: string | null): pending is keyof typeof PENDING
   return pending !== null && Object.hasOwn(PENDING_ROLES, pending);
 }
 
-/** Returns the summary of an instance as a one-element list, or an empty list if it is stopped. */
 function summarizeInstance(instance: InstanceState): InstanceSummary[] {
   const { id, node, role, pending, failed, degraded, removed, blocked, managed } = instance;
   const shown: InstanceSummary['role'] = hasPendingRole(pending) ? PENDING_ROLES[pending] : role;

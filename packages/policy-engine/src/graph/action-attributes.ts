@@ -9,10 +9,7 @@ export type ParameterReader = (
   node: NodeInstance | undefined,
 ) => ReadonlyMap<string, string>;
 
-/**
- * Returns the attributes passed to the agent for an action: the resource's parameters, and `CRM_meta_*` values for the
- * operation's meta attributes, its node and its clone.
- */
+/** Returns the attributes passed to the agent for an action: the resource's parameters and `CRM_meta_*` values. */
 export function actionAttributes(action: Action, parametersOf: ParameterReader): Record<string, string> {
   const { resource, node } = action;
   const shown = node !== undefined && showsNode(action) ? node : undefined;
@@ -31,7 +28,6 @@ export function actionAttributes(action: Action, parametersOf: ParameterReader):
 const ON_NODE = 'CRM_meta_on_node';
 const ON_NODE_UUID = 'CRM_meta_on_node_uuid';
 
-/** The most recently built attributes of a resource, with the inputs they were built from. */
 interface CachedAttributes {
   readonly hasNode: boolean;
   readonly parameters: ReadonlyMap<string, string>;
@@ -42,9 +38,9 @@ interface CachedAttributes {
 const attributeCache = new WeakMap<ResourceInstance, CachedAttributes>();
 
 /**
- * Returns the node-independent attributes of an action. They are cached because all probes of a resource share them,
- * and probes dominate in a large cluster. They include placeholders for the node, because adding keys to a copy is much
- * slower.
+ * Returns the node-independent attributes of an action. The result is cached because all probes of a resource share it,
+ * and probes dominate in a large cluster. It has placeholders for the node, because adding keys to a copy is much
+ * slower than overwriting them.
  */
 function commonAttributes(
   action: Action,
@@ -77,7 +73,7 @@ function makeAttributes(
   for (const [name, value] of parameters ?? []) setOwn(result, name, value);
   const external = resource?.meta.get('external-ip');
   if (external !== undefined) result[EXTERNAL_ADDRESS] = external;
-  // The maintenance modes are stored in a separate element of the graph action.
+  // Skip `maintenance_nodes`, whose modes are stored in a separate element of the graph action.
   if (action.hasExtra && action.task !== 'maintenance_nodes')
     for (const [name, value] of action.extra) setOwn(result, name, value);
   const meta = (name: string, value: string): void => {

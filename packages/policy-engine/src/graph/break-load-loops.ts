@@ -18,7 +18,6 @@ export function breakLoadLoops(state: ClusterState, inGraph: (action: Action) =>
   }
 }
 
-/** Returns whether `action` waits for `wanted`, directly or transitively. */
 function waitsFor(
   action: Action,
   wanted: Action,

@@ -127,9 +127,9 @@ function inputsOf(action: Action, context: GraphContext): readonly number[] {
 }
 
 /**
- * Returns a resource's synapse priority. An instance of a promotable clone uses the clone's priority, because its own
- * holds the promotion priority. A member of such an instance keeps its own, including additions from colocations of the
- * promoted role.
+ * Returns a resource's synapse priority. An instance of a promotable clone uses the clone's priority, because the
+ * instance's own field holds its promotion priority. A group member within such an instance uses its own priority,
+ * including additions from colocations of the promoted role.
  */
 function resourcePriority(resource: ResourceInstance | undefined): number {
   if (resource === undefined) return 0;
@@ -255,8 +255,9 @@ function graphResource(resource: ResourceInstance): ResourceName {
 }
 
 /**
- * Returns a resource's ids in the graph: the configured id, with the instance id as `longId`. For an orphaned instance
- * `id` is the name in its node's history, or the operation could hit an instance that should keep running.
+ * Returns a resource's ids in the graph: the configured id, with the instance id as `longId`. An orphaned instance uses
+ * the name in its node's history as `id`, because otherwise the operation could hit an instance that should keep
+ * running.
  */
 function resourceNames(resource: ResourceInstance): { id: string; longId?: string } {
   const { id, configured, historyId } = resource;

@@ -27,7 +27,7 @@ function isHealthyInPlace(resource: ResourceInstance): boolean {
   if (node === undefined || runningOn.length > 1 || !resource.isPrimitive || !resource.managed) return false;
   if (resource.failed || resource.blocked || resource.removed || resource.startPending) return false;
   if (resource.reload || danglingMigrations.length > 0 || partialMigrationSource !== undefined) return false;
-  // Connections, containers, resources on remote nodes and bundle parts also stop for other resources' sake.
+  // Exclude connections, containers, resources on remote nodes and bundle parts: other resources can make them stop.
   if (resource.isRemoteConnection || launched.length > 0 || node.isRemoteKind) return false;
   if (resource.top(true).isBundle) return false;
   if (!isAvailable(node) || !allowed.has(node.index) || allowed.score(node.index) < 0) return false;
@@ -39,8 +39,8 @@ function isHealthyInPlace(resource: ResourceInstance): boolean {
 /**
  * Returns the graph with the stops of healthy instances deferred until after fencing, if their restart waits for
  * fencing anyway. This covers moves that only rebalance the cluster and restarts caused by such moves. Pacemaker stops
- * the instance at once, so it is down needlessly if fencing fails. A stop is not deferred if that would delay other
- * actions.
+ * the instance at once, which causes needless downtime if fencing fails. A stop is not deferred if that would delay
+ * other actions.
  */
 export function deferMovesUntilFenced(
   graph: ActionGraph,
@@ -54,14 +54,13 @@ export function deferMovesUntilFenced(
   const stopping = [...healthy].filter((each) => idsOf(each, 'stop').length > 0 && !isMovingInstance(each));
   if (stopping.length === 0) return graph;
   const waits = new FencingWaits(synapses);
-  /** Lists the stops and demotes of an instance that would run before fencing completes. */
   const earlyStopsOf = (each: ResourceInstance): readonly number[] =>
     idsOf(each, 'stop', 'demote').filter((id) => !waits.has(id));
   let deferred = new Set(stopping.filter((each) => idsOf(each, 'start').some((id) => waits.has(id))));
   for (let before = -1; before !== deferred.size; ) {
     before = deferred.size;
     const deferrable = waits.canWait(new Set([...deferred].flatMap(earlyStopsOf)));
-    // An instance that restarts because of a lost, failed or new resource is not merely being rebalanced.
+    // A restart caused by a lost, failed or new resource is not mere rebalancing, so its stop is not deferred.
     const late = waits.afterOtherStarts(
       new Set([...deferred].flatMap((each) => idsOf(each, 'start', 'promote'))),
     );

@@ -10,7 +10,7 @@ export function downedNodes(action: Action, state: ClusterState): readonly strin
   if (task === 'stonith') {
     const direction = action.readonlyMeta.get('stonith_action') ?? action.readonlyMeta.get('stonith-action');
     if (node === undefined || direction === 'on') return [];
-    // A guest node can only be lost if its connection is active.
+    // The guests on the fenced node go down with it, but count only if their connection is active.
     const guests = state.nodes.filter(
       ({ isGuest, connection }) =>
         isGuest && connection?.launcher?.runningOn.includes(node) && connection.runningOn.length > 0,

@@ -2,7 +2,6 @@ import type { GraphAction, Synapse } from '@holdfast/model';
 
 /** Finds the actions in a graph that wait for fencing, and those that could wait without delaying others. */
 export class FencingWaits {
-  /** Ids of the actions that fence a node. */
   readonly fencings: readonly number[];
   readonly #synapses: readonly Synapse[];
   readonly #inputs = new Map<number, readonly number[]>();
@@ -31,8 +30,9 @@ export class FencingWaits {
   }
 
   /**
-   * Returns those of `actions` that can be delayed until all fencing is done: each of their successors either waits for
-   * the fencing already or is in `actions`. A fencing action is neither, so no cycle can arise.
+   * Returns the subset of `actions` that can be delayed until all fencing is done. An action qualifies if each of its
+   * successors already waits for the fencing or is itself in `actions`. A fencing action is neither, so no cycle can
+   * arise.
    */
   canWait(actions: ReadonlySet<number>): ReadonlySet<number> {
     const others = this.#synapses.filter(

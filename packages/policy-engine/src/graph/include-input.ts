@@ -40,7 +40,7 @@ function isStopOfMigration({ task, flags }: Action): boolean {
   return task === 'stop' && (flags & ActionFlag.migratable) !== 0;
 }
 
-/** Returns whether `first` runs on the action's node. For `migrate_to`, the target node counts. */
+/** Returns whether `first` runs on the action's node, or for `migrate_to` on the migration target. */
 function onSameNodeOrTarget(action: Action, first: Action): boolean {
   const place = action.task === 'migrate_to' ? action.resource?.assignedTo : action.node;
   return first.node !== undefined && first.node === place;
@@ -52,9 +52,9 @@ function requiredOnSameNode(action: Action, first: Action): boolean {
 }
 
 /**
- * Returns whether the second action runs in the guest node that the first action's resource provides. An ordering that
- * makes the container wait for it is invalid: stopping the container stops everything inside, and everything inside
- * waits for its start. The guest's fencing pseudo-action is exempt.
+ * Returns whether the second action runs in the guest node whose container the first action operates on. The container
+ * must not wait for such an action: stopping the container stops everything inside, and everything inside waits for the
+ * container's start. The guest's fencing pseudo-action is exempt.
  */
 function isInsideGuestOf({ resource }: Action, { resource: inner, node }: Action): boolean {
   if (resource === undefined || inner === undefined) return false;

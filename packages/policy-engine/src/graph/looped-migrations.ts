@@ -1,9 +1,9 @@
 import type { ActionGraph, Synapse } from '@holdfast/model';
 
 /**
- * Returns the resources whose live migration is part of a cycle: it waits for an action that can run only after the
- * resource has stopped on the source. Pacemaker produces such a graph, and reports it as invalid, when an earlier group
- * member has to restart.
+ * Returns the resources whose live migration is part of a cycle, that is, waits for an action that can run only after
+ * the resource has stopped on the source. Pacemaker produces such a graph, and reports it as invalid, when an earlier
+ * group member has to restart.
  */
 export function loopedMigrations({ synapses }: ActionGraph): ReadonlySet<string> {
   const found = new Set<string>();

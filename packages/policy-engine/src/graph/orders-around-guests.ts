@@ -33,7 +33,7 @@ export function replaceOrdersAroundGuests(
   };
   for (const node of nodes) {
     const host = node.isGuest ? node.connection?.launcher : undefined;
-    // The parts of a bundle have their own internal orderings.
+    // Skip bundles, whose parts have their own internal orderings.
     if (host === undefined || host.replica !== undefined) continue;
     for (const start of host.actionsByTask.get('start') ?? []) {
       for (const { first } of start.before.filter((each) => belongsAsInput(start, each, inGraph))) {
@@ -43,8 +43,8 @@ export function replaceOrdersAroundGuests(
         const late = new Set(inside);
         for (const outsideStart of outside) {
           const after = outsideStart.before.filter((each) => late.has(each.first));
-          // An instance that is only sequenced after one in the guest can start first. A member that depends on one in
-          // the guest cannot.
+          // A clone instance that is merely sequenced after an instance in the guest can start first. A group member
+          // that depends on a member in the guest cannot.
           if (after.every(({ flags }) => flags === OrderFlag.ordered)) {
             for (const each of after) drop(outsideStart, each.first);
             wait(start, outsideStart);
@@ -64,7 +64,6 @@ export function replaceOrdersAroundGuests(
   return dropped;
 }
 
-/** Partitions actions into those that run in the guest node and those that run elsewhere. */
 function partitionByGuest(actions: readonly Action[], guest: NodeInstance): readonly [Action[], Action[]] {
   const inside = actions.filter(({ node }) => node === guest);
   return [inside, actions.filter(({ node }) => node !== guest)];
@@ -78,7 +77,7 @@ function underlyingStarts({ collection, task }: Action): readonly Action[] {
   return collection === undefined || baseTask === undefined ? [] : actionsIn(collection, baseTask);
 }
 
-/** Returns a stop, demote or `migrate_to` itself, or for a pseudo-action the actions that it represents. */
+/** Returns the stops, demotes or `migrate_to` actions that an action represents. A primitive's represents itself. */
 function underlyingStops(action: Action): readonly Action[] {
   if (!LEAVING.has(action.task)) return [];
   return action.collection === undefined ? [action] : actionsIn(action.collection, action.task);

@@ -7,8 +7,8 @@ const START_OR_PROMOTE: ReadonlySet<string> = new Set(['start', 'promote']);
 
 /**
  * Returns extra inputs that make dependent starts wait for a pending start (S7). A start issued by an earlier
- * transition, possibly of another leader, is optional, as are the pseudo-actions of its group or clone. In Pacemaker,
- * orderings through them are lost, so dependents may start before it has finished.
+ * transition, possibly of another leader, is optional, as are the pseudo-actions of its group or clone. Pacemaker loses
+ * the orderings through these optional actions, so dependents may start before the pending start has finished.
  */
 export function waitsForStarts(
   state: ClusterState,

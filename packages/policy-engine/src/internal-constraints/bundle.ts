@@ -35,7 +35,6 @@ export function constrainBundle(state: ClusterState, bundle: ResourceInstance): 
   for (const replica of bundle.bundle?.replicas ?? []) constrainReplica(state, bundle, replica);
 }
 
-/** Orders a bundle's pseudo-actions like a promotable clone's: demote, stop, start, promote. */
 function orderRoleChanges(state: ClusterState, bundle: ResourceInstance): void {
   const order = (first: string, then: string): void =>
     orderResources(state, bundle, first, bundle, then, OrderFlag.ordered);

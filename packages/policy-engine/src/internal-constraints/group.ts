@@ -76,9 +76,9 @@ function orderWithGroup(
   orderResources(state, member, 'stop', group, 'stopped', afterDown);
   const afterGroup = (): void =>
     orderResources(state, group, 'start', member, 'start', OrderFlag.thenImpliesFirstGraphed);
-  // The sequence of these calls matters, because a member that stays stopped gets a start action only as the `first` of
-  // an ordering. As in Pacemaker, this makes the stop of an unordered member wait for the probes of the resources that
-  // the group is ordered after.
+  // The sequence of these calls matters, because a member that stays stopped gets a start action only when it is the
+  // `first` of an ordering. As in Pacemaker, the sequence makes the stop of an unordered member wait for the probes of
+  // the resources that the group is ordered after.
   if (options.ordered) afterGroup();
   orderResources(state, member, 'start', group, 'running', UP);
   if (!options.ordered) afterGroup();

@@ -8,10 +8,7 @@ import { addOrdering, orderResources } from '../steps/add-ordering.ts';
 import { createFencing } from '../steps/fence-action.ts';
 import { orderByLoad } from './utilization.ts';
 
-/**
- * Adds a primitive's internal constraints: stop before start, demote before stop, start before promote, and those for
- * unfencing, utilization and its container.
- */
+/** Adds a primitive's internal constraints: the order of its own actions, unfencing, utilization and container. */
 export function constrainPrimitive(state: ClusterState, resource: ResourceInstance): void {
   if (!resource.managed) return;
   orderResources(

@@ -6,10 +6,7 @@ import type { ResourceInstance } from '../state/resource-instance.ts';
 import { addOrdering } from '../steps/add-ordering.ts';
 import { clusterPseudo } from '../steps/create-action.ts';
 
-/**
- * Orders actions so that a node's capacity is freed before it is reused. Stops come before the pseudo-action
- * `load_stopped_NODE`, and starts and migrations after it.
- */
+/** Orders stops before the pseudo-action `load_stopped_NODE` and starts after it, so that capacity is freed first. */
 export function orderByLoad(state: ClusterState, resource: ResourceInstance): void {
   for (const node of resource.runningOn) {
     const pseudoAction = loadStopped(state, node);

@@ -8,10 +8,7 @@ import { findAction } from '../steps/create-action.ts';
 import { failCount, hasFailures } from '../steps/fail-counts.ts';
 import { adjustScore, applyLocation } from '../steps/locations.ts';
 
-/**
- * Applies the scores that do not depend on other resources: locations, shutdown locks, migration thresholds, exclusive
- * discovery and stickiness.
- */
+/** Applies scores that depend on no other resource: locations, shutdown locks, failures, discovery, stickiness. */
 export function applyNodeCriteria(state: ClusterState): void {
   for (const location of state.locations) applyLocation(location.resource, location);
   if (state.options.shutdownLock) for (const resource of state.resources) lockToNode(state, resource);

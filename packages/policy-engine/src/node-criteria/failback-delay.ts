@@ -8,7 +8,7 @@ import { Role } from '../state/role.ts';
 import { addLocation } from '../steps/locations.ts';
 import { isAvailable } from '../steps/node-available.ts';
 
-/** Name of the meta attribute, and source of the score of 1 that keeps a resource in place on a tie. */
+/** Name of the meta attribute. Also labels the score of 1 that keeps a resource in place on a tie. */
 const MOVE_BACK = 'move-back-after';
 const MAX_CLOCK_SKEW_SECONDS = 60;
 
@@ -37,12 +37,12 @@ export function delayFailbacks(state: ClusterState): void {
   for (const resource of state.resources) preferCurrentNodeOnTie(state, resource);
 }
 
-/** Keeps a resource in place on a tie. A node that has just rejoined would win it, having fewest resources. */
+/** Keeps a resource in place on a tie, which a newly rejoined node would win by having the fewest resources. */
 function preferCurrentNodeOnTie(state: ClusterState, resource: ResourceInstance): void {
   const after = resource.isCollective ? undefined : delayOf(resource);
   const [here, ...others] = new Set(after === undefined ? [] : activeNodesOf(resource, Role.unknown));
   if (after === undefined || here === undefined || others.length > 0 || !isAvailable(here)) return;
-  // In an opt-in cluster the added location would allow the current node, which may no longer be allowed.
+  // In an opt-in cluster, add no location unless the current node is already allowed, as that would allow it.
   const isOpen = ({ nodes }: Location) => nodes.some(({ index }) => index === here.index);
   if (!state.options.symmetric && !resource.locations.some(isOpen)) return;
   const isEarly = (node: NodeInstance) =>
@@ -62,7 +62,6 @@ function delayOf(resource: ResourceInstance): { seconds: number; text: string } 
   return longest;
 }
 
-/** Returns the nodes where a resource is active. For the promoted role, only promoted instances count. */
 function activeNodesOf(resource: ResourceInstance, role: Role): NodeInstance[] {
   if (resource.children.length > 0) return resource.children.flatMap((child) => activeNodesOf(child, role));
   return role !== Role.promoted || resource.role === Role.promoted ? resource.runningOn : [];
@@ -114,7 +113,8 @@ function startedAt(resource: ResourceInstance, node: NodeInstance): number {
 }
 
 /**
- * Describes when a resource will fail back to a node. Returns undefined if it would not move there anyway.
+ * Describes when a resource will fail back to a node, or returns undefined if it would not move there even without the
+ * delay.
  * @param lead margin by which the current node's score is higher
  */
 export function describeFailback(

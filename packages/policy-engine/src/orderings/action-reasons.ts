@@ -1,10 +1,10 @@
 import { type Action, ActionFlag } from '../state/action.ts';
 
-/** Clears a flag of an action and records the action `because` as the reason, unless it already has one. */
+/** Clears a flag of `action` and records `because` as the reason, unless a reason is already recorded. */
 export function clearBecause(action: Action, flag: number, because: Action): void {
   if ((action.flags & flag) === 0) return;
   action.flags &= ~flag;
-  // An action of the same resource is not recorded as the reason. The cause of the restart is.
+  // An action of the same resource is not recorded as the reason, so that the cause of the restart is shown.
   if (action.resource !== undefined && action.resource === because.resource) return;
   const change =
     flag === ActionFlag.optional ? 'required' : flag === ActionFlag.runnable ? 'unrunnable' : 'unmigrateable';

@@ -22,16 +22,16 @@ export function applyOrderings(state: ClusterState): void {
   // Free the orderings, which have become relations. In a large cluster they take a tenth of the memory.
   state.orderings.length = 0;
   for (let i = state.actions.length - 1; i >= 0; i--) resolver.update(state.actions[i] as Action);
-  // Pacemaker treats a failed, unmanaged resource as active and starts its dependents (S7).
+  // Pacemaker treats a failed, unmanaged resource as active and starts its dependents; Holdfast blocks them (S7).
   if (!state.pacemakerCompatible) blockUnsafeStarts(state, resolver);
   updateClonePseudos(state);
   orderRequiredStops(optionalStops);
 }
 
 /**
- * Updates the pseudo-actions of clones from their instances, which otherwise happens only if an action waits for them.
- * Bundles are skipped, so if only an ordering demotes an instance, the bundle's `demote` pseudo-action is not in the
- * graph.
+ * Updates the pseudo-actions of clones from their instances. Otherwise a pseudo-action is updated only if another
+ * action waits for it. Bundles are skipped, so if only an ordering demotes an instance, the bundle's `demote`
+ * pseudo-action is not in the graph.
  */
 function updateClonePseudos(state: ClusterState): void {
   for (const resource of state.resources) {
@@ -55,7 +55,7 @@ function connect(state: ClusterState, order: Ordering): void {
 function actionsFor(resource: ResourceInstance, key: string): readonly Action[] {
   const direct = resource.actionsByKey.get(key);
   if (direct !== undefined && direct.length > 0) return direct;
-  // The key already names this resource, so there is no such action.
+  // The key already names this resource, so translating it would find no action either.
   if (key.startsWith(resource.id) && isOperation(key, resource.id.length)) return [];
   const parts = /_([a-z-]+(?:_[a-z]+)*)_(\d+)$/.exec(key);
   if (parts === null) return [];

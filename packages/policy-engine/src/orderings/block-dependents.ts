@@ -6,7 +6,6 @@ import { Role } from '../state/role.ts';
 import { setReason } from './action-reasons.ts';
 import type { OrderingResolver } from './ordering-resolver.ts';
 
-/** An unrunnable action, with an iterator over the dependent actions that remain to be blocked. */
 interface Blocked {
   readonly action: Action;
   readonly dependents: Iterator<Action>;
@@ -15,8 +14,8 @@ interface Blocked {
 /**
  * Propagates an unrunnable start or promote to the dependents of mandatory colocations, transitively. The depth-first
  * search uses an explicit stack, because a colocation chain could overflow the call stack. With `early` (before probes
- * are ordered), successors of a blocked action are updated only if more than this changes, so that a probe in an
- * unreachable guest does not block instances elsewhere.
+ * are ordered), being blocked does not by itself update an action's successors, so that a probe in an unreachable guest
+ * does not block instances elsewhere.
  */
 export function blockDependents(resolver: OrderingResolver, action: Action, early = false): void {
   if ((action.flags & ActionFlag.runnable) !== 0 || !isStartOrPromote(action)) return;
@@ -43,10 +42,7 @@ function isStartOrPromote({ task }: Action): boolean {
   return task === 'start' || task === 'promote';
 }
 
-/**
- * Yields the runnable actions of mandatory colocation dependents that this action blocks. Each is looked up lazily,
- * after the previous one has been processed.
- */
+/** Lazily yields the runnable actions of mandatory colocation dependents that this action blocks. */
 function* dependentActions({ task, resource }: Action): Generator<Action, undefined> {
   if (resource === undefined) return;
   const subject = resource.top(true);
@@ -65,7 +61,7 @@ function colocatedWith(subject: ResourceInstance): readonly Colocation[] {
   return [...subject.colocatedWithThis, ...withMembers.filter(({ internal }) => !internal)];
 }
 
-/** Returns whether a child can complete a task. Without such an action it may already be in that state. */
+/** Returns whether a child can complete a task. A child with no action for it may already be in the target state. */
 function mayComplete(part: ResourceInstance, task: string): boolean {
   const first = part.actionsByTask.get(task)?.[0];
   return first === undefined || (first.flags & ActionFlag.runnable) !== 0;

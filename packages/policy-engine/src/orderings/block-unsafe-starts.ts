@@ -20,9 +20,9 @@ const ACTIVATION_TASKS: ReadonlySet<string> = new Set(['start', 'running', 'prom
 /**
  * Blocks starts that depend on a resource whose state is uncertain (S7). Pacemaker treats a failed resource as active,
  * even after a failed probe, and does not recover an unmanaged one (in maintenance, or held by a lost node, rule 17).
- * Its dependents would start although it may not be running. Here, healthy dependents keep running and may move, while
- * failed ones are only stopped. A start or restart that depends on a required but unrunnable action is blocked too, so
- * a group behaves like a single resource that cannot start.
+ * It would start the dependents although the resource may not be running. In Holdfast, healthy dependents keep running
+ * and may move, while failed ones are only stopped. A start or restart that depends on a required but unrunnable action
+ * is blocked too, so a group behaves like a single resource that cannot start.
  */
 export function blockUnsafeStarts(state: ClusterState, resolver: OrderingResolver): void {
   for (const resource of state.allResources) {
@@ -59,7 +59,7 @@ function unrunnablePrerequisite({ before }: Action): Action | undefined {
 
 /**
  * Returns whether an input is required but unrunnable, such as the pseudo-action of a group with a blocked member.
- * Pacemaker omits such an input from the graph without a reason, so the start would not wait for it.
+ * Pacemaker silently omits such an input from the graph, so the start would not wait for it.
  */
 function isUnrunnablePrerequisite({ first, flags }: Relation): boolean {
   if ((flags & OrderFlag.unrunnableFirstBlocks) === 0 || (flags & CONDITIONAL) !== 0) return false;
@@ -70,10 +70,7 @@ function startsAndPromotes({ actionsByTask }: ResourceInstance): readonly Action
   return ['start', 'promote'].flatMap((task) => actionsByTask.get(task) ?? []);
 }
 
-/**
- * Returns the required starts and promotions of inactive or failed resources that depend on an action, directly or
- * through pseudo-actions.
- */
+/** Returns the required starts and promotions of inactive or failed resources that depend on an action. */
 function dependentsOf(state: ClusterState, first: Action): Action[] {
   const walk = ++state.walk;
   const found: Action[] = [];

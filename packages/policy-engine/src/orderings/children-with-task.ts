@@ -7,10 +7,7 @@ export function childCacheOf(collection: ResourceInstance): ChildCache {
   return collection.childCache;
 }
 
-/**
- * Returns the members or instances that have a non-recurring action for a task. The result is cached until a child gets
- * a new action, because it is needed for every ordering of every child.
- */
+/** Returns the children with a non-recurring action for a task. Cached until a child gets a new action. */
 export function childrenWithTask(collection: ResourceInstance, task: string): readonly ResourceInstance[] {
   const { childrenByTask } = childCacheOf(collection);
   let found = childrenByTask.get(task);

@@ -21,9 +21,9 @@ function baseTask(task: string): string {
 }
 
 /**
- * Returns an action's effective flags for orderings. A group's action is required if any member's is, and a start or
- * promote is runnable only if all members' are. A clone's action is required or runnable if any instance's is. With
- * `node`, only actions on that node count.
+ * Returns an action's effective flags for orderings. A group's action is required if any member's action is. A group's
+ * start or promote is runnable only if it is runnable for all members. A clone's action is required or runnable if any
+ * instance's action is. With `node`, only actions on that node count.
  */
 export function effectiveFlags(action: Action, node: NodeInstance | undefined): number {
   const { resource } = action;
@@ -98,7 +98,7 @@ function membersOn(
   return found;
 }
 
-/** Returns the change clock time at which any state last changed that an ordering reads from this action. */
+/** Returns when, on the change clock, the state that orderings read from this action last changed. */
 export function changedAt(action: Action, asThen: boolean): number {
   const { collection } = action;
   if (collection === undefined) return action.changedAt;
@@ -118,7 +118,7 @@ function collectiveFlags(
   const task = subjectTask(action);
   for (const newest of newestOfInstances(collective, task)) {
     const isPrimitive = newest.collection === undefined;
-    // The result stays required and runnable, so skip primitives. Groups are still visited to update their flags.
+    // Once the result is required and runnable, primitives cannot change it. Groups still need their flags updated.
     if (isPrimitive && anyRunnable && (flags & ActionFlag.optional) === 0) continue;
     const own =
       isPrimitive && node !== undefined
@@ -139,7 +139,6 @@ function collectiveFlags(
   return flags;
 }
 
-/** Returns each instance's newest action for a task of its clone or bundle. */
 function newestOfInstances(collective: ResourceInstance, task: string): readonly Action[] {
   const { newestByTask } = childCacheOf(collective);
   let found = newestByTask.get(task);
@@ -173,10 +172,7 @@ function subjectTask(action: Action): string {
 
 const BUNDLED_RESOURCE_TASKS = new Set(['notify', 'promote', 'demote']);
 
-/**
- * Returns the instances that perform a task: a bundle's containers start and stop, while its bundled instances promote,
- * demote and notify.
- */
+/** Returns the instances that perform a task. A bundle's containers start and stop; their contents do the rest. */
 function actingInstances(collective: ResourceInstance, task: string): readonly ResourceInstance[] {
   const child = collective.bundle?.child;
   return child !== undefined && BUNDLED_RESOURCE_TASKS.has(task) ? child.children : instancesOf(collective);

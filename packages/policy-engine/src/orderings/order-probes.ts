@@ -14,10 +14,10 @@ export interface OptionalStop {
 }
 
 /**
- * Orders actions that wait for a resource's stop or start after its probes too, because the probes determine whether a
- * stop or start is needed at all. Stop pseudo-actions that are still optional are returned for `orderRequiredStops`
- * instead: they need the ordering only if they become required, and at cluster startup they account for a quarter of
- * all orderings.
+ * Finds the actions that wait for a resource's stop or start, and orders them after that resource's probes too, because
+ * the probes determine whether a stop or start is needed at all. Stop pseudo-actions that are still optional are
+ * returned for `orderRequiredStops` instead: they need the ordering only if they become required, and at cluster
+ * startup they account for a quarter of all orderings.
  */
 export function orderProbes(state: ClusterState): readonly OptionalStop[] {
   const search = { leads: leadingToStops(state), left: MAX_STEPS };
@@ -32,7 +32,7 @@ export function orderProbes(state: ClusterState): readonly OptionalStop[] {
   return optionalStops;
 }
 
-/** Orders the stop pseudo-actions that have become required after their probes. */
+/** Orders each stop pseudo-action that has become required after the probes recorded for it. */
 export function orderRequiredStops(optionalStops: readonly OptionalStop[]): void {
   for (const { probes, then } of optionalStops)
     if (!isOptional(then)) orderAfter(probes, [then], OrderFlag.ordered);
@@ -108,11 +108,10 @@ function orderInstanceStarts(probe: Action, then: Action): void {
   }
 }
 
-/** A stack frame of `orderRestarts`: an action and the index of its next successor to visit. */
 interface Visit {
   readonly then: Action;
   next: number;
-  /** For interleaved clones: the only instance that matters. */
+  /** For interleaved clones, the instance paired with the probed resource. Other instances are not followed. */
   readonly partner: { readonly instance: ResourceInstance | undefined } | undefined;
 }
 
@@ -138,7 +137,7 @@ function orderRestarts(state: ClusterState, probe: Action, start: Action, search
 
 /**
  * Returns the actions from which `orderRestarts` can reach a stop, for any probe. This avoids walking long chains of
- * inactive resources once per probe. Orderings added during the search create no new paths.
+ * inactive resources once per probe. The result stays valid, as orderings added by the search create no new paths.
  */
 function leadingToStops(state: ClusterState): ReadonlySet<Action> {
   const found = new Set<Action>(state.actions.filter((action) => stopsOfRestart(action).length > 0));
@@ -187,14 +186,14 @@ function follows(probe: Action, { then, partner }: Visit, next: Action): boolean
   if (((then.flagsTo(next) ?? 0) & OrderFlag.firstImpliesThen) !== 0) return true;
   const { resource } = then;
   if (resource === undefined || resource.isPrimitive) return false;
-  // A probe does not restart its siblings, except for a group member that stays stopped, whose start has no node.
+  // A probe does not restart sibling resources. The exception is a group member that stays stopped.
   if (probe.resource?.parent === resource && !restartsInside(resource, next)) return false;
   const child = next.resource;
   if (child === undefined || child.isCollective || child.parent !== resource) return false;
   return !(resource.isCollective && partner !== undefined && partner.instance !== child);
 }
 
-/** Returns whether a start belongs to a group member that stays stopped. A cloned group must be unordered. */
+/** Returns whether a start belongs to a member that stays stopped, in an uncloned or unordered group. */
 function restartsInside(group: ResourceInstance, start: Action): boolean {
   if (!group.isGroup || start.node !== undefined) return false;
   return group.parent === undefined || !booleanOr(group.meta.get('ordered'), true);
@@ -207,7 +206,7 @@ const SEQUENCE_ONLY_TYPES: ReadonlySet<number> = new Set([
   OrderFlag.ifRequiredOnSameNode,
 ]);
 
-/** Copies an ordering whose `first` is a stop to that resource's probes, unless `then` is the same resource. */
+/** Makes an action that waits for another resource's stop wait for that resource's probes too. */
 function orderAfterProbesOfStopped(order: Ordering, optionalStops: OptionalStop[]): void {
   const { firstResource, firstAction, thenResource, thenAction } = order;
   if (order.flags === 0 || firstResource === undefined || firstResource === thenResource) return;
@@ -216,7 +215,7 @@ function orderAfterProbesOfStopped(order: Ordering, optionalStops: OptionalStop[
   if (thenAction?.task === 'do_shutdown' || thenAction?.task === 'stonith') return;
   const thens = thenAction ? [thenAction] : thenResource?.actionsByKey.get(order.thenKey ?? '');
   if (thens === undefined) return;
-  // Do not order a probe before the stop of its container, because it may be scheduled after the container's restart.
+  // Do not order a probe before its container's stop, because the probe may have to follow the container's restart.
   const isContainer = thenResource !== undefined && firstResource.launcher === thenResource;
   if (isContainer && isStop(thenAction, order.thenKey)) return;
   let flags: number = OrderFlag.ordered;
@@ -230,7 +229,6 @@ function orderAfterProbesOfStopped(order: Ordering, optionalStops: OptionalStop[
   else orderAfter(probes, thens, flags);
 }
 
-/** Returns whether one side of an ordering, given as an action or as an operation key, is a stop. */
 function isStop(action: Action | undefined, key: string | undefined): boolean {
   return action === undefined ? (key?.endsWith('_stop_0') ?? false) : action.task === 'stop';
 }

@@ -13,7 +13,7 @@ import { updateForResource } from './update-resource.ts';
 /*
  * Recursion limit of the fixpoint computation that derives each action's flags from its inputs. When an action or an
  * input changes, its successors are updated. Changes propagate depth first, because the first recorded reason wins.
- * Beyond this depth, which no real configuration reaches, they go to a worklist.
+ * Beyond this depth, which no real configuration reaches, updates are deferred to a worklist.
  */
 const MAX_DEPTH = 400;
 /** Tasks that amount to a restart when an ordering requires them of a resource that should keep running. */
@@ -23,7 +23,7 @@ export class OrderingResolver {
   readonly state: ClusterState;
   #depth = 0;
   readonly #pending: Action[] = [];
-  /** Change clock time of the last unassignment, which matters because relations read a group's start node. */
+  /** Time of the last unassignment on the change clock. It matters because relations read a group's start node. */
   #unassignedAt = -1;
 
   constructor(state: ClusterState) {
@@ -43,7 +43,6 @@ export class OrderingResolver {
     for (let next = this.#pending.pop(); next !== undefined; next = this.#pending.pop()) this.update(next);
   }
 
-  /** Updates every action that waits for the given one. */
   updateAfter(action: Action): void {
     const { after } = action;
     for (let i = after.length - 1; i >= 0; i--) this.update(after[i] as Action);
@@ -212,7 +211,7 @@ export class OrderingResolver {
 
   /** Returns whether an unrunnable stop would force a restart, which would recur in every transition. */
   #isFutileRestart(first: Action, firstFlags: number, then: Action): boolean {
-    // Pacemaker schedules such a restart; Holdfast does not.
+    // Pacemaker lets an unrunnable stop force a restart; Holdfast does not.
     if (this.state.pacemakerCompatible || (firstFlags & ActionFlag.runnable) !== 0) return false;
     return RESTARTING.has(then.task) && (first.task === 'stop' || first.task === 'stopped');
   }
@@ -250,24 +249,20 @@ export class OrderingResolver {
   }
 }
 
-/**
- * Flags of orderings that only sequence two actions, possibly under a condition, and never change their flags. In a
- * large cluster most relations are of this kind, because most involve probes.
- */
+/** Flags of orderings that only sequence two actions and never change their flags, like most probe orderings. */
 const SEQUENCE =
   OrderFlag.ordered |
   OrderFlag.ifOnSameNodeOrTarget |
   OrderFlag.ifRequiredOnSameNode |
   OrderFlag.ifFirstUnmigratable;
 
-/** Returns whether neither action belongs to a group, clone or bundle. */
 function isBetweenSimpleActions(then: Action, first: Action): boolean {
   return then.collection === undefined && first.collection === undefined;
 }
 
 /**
- * Returns whether a sequence-only ordering can still affect the children of a clone or bundle. Interleaved instances
- * are ordered pairwise, and the pseudo-actions of group instances are updated.
+ * Returns whether a sequence-only ordering can still affect the children of a clone or bundle, by ordering interleaved
+ * instances pairwise or by updating the pseudo-actions of group instances.
  */
 function mayAffectChildren(first: Action, { collection }: Action): boolean {
   if (collection === undefined || collection.isGroup) return false;
@@ -294,7 +289,6 @@ function isWithin(inner: ResourceInstance, outer: ResourceInstance): boolean {
   return false;
 }
 
-/** Returns the node where a group will start, if the action is a group's start. */
 function groupStartNode(action: Action): NodeInstance | undefined {
   const { resource } = action;
   return resource?.isGroup && action.task === 'start' ? homeOf(resource) : undefined;

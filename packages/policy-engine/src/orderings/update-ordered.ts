@@ -27,7 +27,7 @@ export function updateOrdered(
     (thenBefore & optional) === 0 &&
     (filter & optional) !== 0
   ) {
-    // This changes only a pseudo-action of a group or clone, which is required if a child's action is.
+    // In effect this changes only a group's or clone's pseudo-action, which is required if a child's action is.
     if ((flags & optional) === 0) clearBecause(first, optional, then);
     if ((then.flags & migratable) === 0) clearBecause(first, migratable, then);
   }
@@ -75,7 +75,7 @@ export function updateOrdered(
   return (firstBefore !== first.flags ? Changed.first : 0) | (thenBefore !== then.flags ? Changed.then : 0);
 }
 
-/** Returns whether `updateOrdered` could change anything for any `then`. If not, members need no visit. */
+/** Returns whether `updateOrdered` could change anything for any `then`. If not, group members can be skipped. */
 export function mayHaveEffect(pair: {
   readonly first: Action;
   readonly flags: number;

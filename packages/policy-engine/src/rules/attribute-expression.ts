@@ -56,10 +56,7 @@ function referenceValue(expression: AttributeExpression, context: RuleContext): 
   }
 }
 
-/**
- * Returns the comparison type. By default `eq` and `ne` compare strings, and the other operations compare integers, or
- * numbers if either value has a decimal point.
- */
+/** Returns the comparison type. By default `eq` and `ne` compare strings, and the other operations numbers. */
 function valueType(
   expression: AttributeExpression,
   operation: string,

@@ -34,10 +34,7 @@ export function parseCalendarDuration(text: string): CalendarDuration | undefine
   };
 }
 
-/**
- * Adds a duration to a time, or subtracts it if `sign` is -1. @param epochSeconds shifted to the time zone whose
- * calendar applies
- */
+/** Adds or subtracts a duration. `epochSeconds` must be shifted to the time zone whose calendar applies. */
 export function addDuration(epochSeconds: number, duration: CalendarDuration, sign: 1 | -1 = 1): number {
   const units = ['years', 'months', 'days', 'seconds'] as const;
   return units.reduce((time, unit) => addUnits(time, unit, sign * duration[unit]), epochSeconds);

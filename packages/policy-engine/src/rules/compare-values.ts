@@ -54,10 +54,7 @@ export function compareVersions(a: string, b: string): number {
   return 0;
 }
 
-/**
- * Splits a version into signed 32-bit integers, so very large parts may wrap to negative values. A sign also starts a
- * new part: `1.2-3` is 1, 2 and -3.
- */
+/** Splits a version into signed 32-bit integers, which may wrap. A sign also starts a part: `1.2-3` is 1, 2, -3. */
 function versionParts(text: string): number[] {
   return text
     .split('.')

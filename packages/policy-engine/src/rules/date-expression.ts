@@ -8,8 +8,8 @@ export type DatePosition = 'before' | 'within' | 'after' | 'unclear';
 
 /**
  * Evaluates a date expression (Pacemaker Explained, "Date/Time Expressions"). `in_range` includes both ends, while `gt`
- * and `lt` are strict. Start and end times are reported to `nextChange`. A `date_spec` is not, because Pacemaker
- * notices it only at its periodic recheck and the graph's `recheck-by` must match.
+ * and `lt` are strict. Start and end times are reported to `nextChange`. A `date_spec` reports no times, because
+ * Pacemaker notices it only at its periodic recheck and the graph's `recheck-by` must match Pacemaker's.
  */
 export function datePosition(expression: DateExpression, context: RuleContext): DatePosition {
   const now = context.nowSeconds;
@@ -75,7 +75,7 @@ function inRange(start: number | undefined, end: number | undefined, context: Ru
 
 /**
  * Evaluates a `date_spec` in local time. Each field is a number (`9`) or a range (`9-17`, `9-`, `-17`), and all must
- * match. If several do not, the largest unit decides between `before` and `after`.
+ * match. If several fields do not match, the largest unit decides between `before` and `after`.
  */
 function dateSpecPosition(spec: Readonly<Record<string, string>>, context: RuleContext): DatePosition {
   const parts = dateSpecParts(context.nowSeconds + (context.utcOffsetSeconds ?? 0));

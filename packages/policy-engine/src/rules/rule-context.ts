@@ -21,17 +21,14 @@ export interface RuleContext {
   /** Resource parameters and meta attributes, for `value-source`. */
   readonly params?: ReadonlyMap<string, string>;
   readonly meta?: ReadonlyMap<string, string>;
-  /** The resource's agent, for `resource` expressions. */
   readonly resource?: {
     readonly standard: string;
     readonly provider?: string | undefined;
     readonly agent: string;
   };
-  /** The operation, for `operation` expressions. */
   readonly operation?: { readonly name: string; readonly intervalMs: number };
   /** Sub-matches of a location's resource pattern; `%0` is the whole match. */
   readonly submatches?: readonly string[];
-  /** Resolves `id-ref` of rules. */
   readonly ruleById?: (id: string) => Rule | undefined;
   readonly nextChange?: (epochSeconds: number) => void;
 }

@@ -98,7 +98,7 @@ export interface ChangeClock {
 export class Action {
   readonly id: number;
   readonly resource: ResourceInstance | undefined;
-  /** The action's resource if it is a group, clone or bundle, else undefined. */
+  /** The action's resource if that is a group, clone or bundle, else undefined. */
   readonly collection: ResourceInstance | undefined;
   node: NodeInstance | undefined;
   /** `start`, `stop`, `monitor`, ... or the name of a pseudo-action (`running`, `load_stopped_n1`). */
@@ -211,7 +211,7 @@ export class Action {
     return index < 0 ? undefined : this.#afterFlags[index];
   }
 
-  /** Makes an action wait for this one. */
+  /** Makes `then` wait for this action. */
   precede(then: Action, flags: number): void {
     const index = this.#indexInAfter(then);
     if (this.after.length === 0) {

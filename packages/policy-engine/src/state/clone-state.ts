@@ -20,13 +20,10 @@ export interface CloneState {
   ordered: boolean;
   /** Number of instances chosen for promotion so far. */
   promotedCount: number;
-  /** Next instance number to create. */
   nextNumber: number;
   /** Whether the instances are assigned and their roles are being chosen. */
   choosingRoles: boolean;
-  /** Whether the promotion scores have been added to the node scores. */
   promotionScoresAdded: boolean;
-  /** The notification pseudo-actions, if `notify=true`. */
   readonly notifications: Notification[];
   /** For a cloned group of mixed agent classes, the one instance whose members stay globally unique. */
   readonly uniqueInstance: 'first' | 'last' | undefined;

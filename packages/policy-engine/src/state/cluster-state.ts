@@ -79,7 +79,6 @@ export class ClusterState {
   readonly warnings: string[] = [];
   /** Whether the contributions to each score are recorded. */
   readonly explained: boolean;
-  /** Whether scores are recorded for output. */
   recordScores = true;
   /** See `ComputeOptions.pacemakerCompatible`. */
   readonly pacemakerCompatible: boolean;
@@ -101,7 +100,6 @@ export class ClusterState {
   merges = 0;
   /** Total number of colocations followed while merging scores. */
   colocationsFollowed = 0;
-  /** The clock that counts changes to action flags. */
   readonly changes: ChangeClock = { now: 0 };
   /** Work counter for resolving orderings: relations applied plus children visited. */
   orderingSteps = 0;

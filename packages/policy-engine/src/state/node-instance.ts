@@ -13,12 +13,8 @@ export class NodeInstance {
   readonly configured: ConfiguredNode | undefined;
   /** Whether the node is known only from an orphaned connection whose history is not unpacked yet. */
   late: boolean;
-  /** The node's `node_state` entry in the status. */
   status: NodeState | undefined = undefined;
-  /**
-   * The histories to compare with the configuration, omitting those that only record a configured resource as not
-   * running here. Undefined until the node's histories are unpacked.
-   */
+  /** The histories to compare with the configuration, omitting mere "not running" results. Set by unpacking. */
   historiesToCompare: ResourceHistory[] | undefined = undefined;
   /** Permanent and transient node attributes. Transient values take precedence. */
   readonly attributes = new Map<string, string>();
@@ -45,7 +41,6 @@ export class NodeInstance {
   shutdown = false;
   expectedUp = false;
   isDc = false;
-  /** Whether the node's status section has been unpacked. */
   unpacked = false;
   remoteRequiresReset = false;
   remoteWasFenced = false;
@@ -65,7 +60,6 @@ export class NodeInstance {
   /** Fencing priority: the sum of the priorities of the resources active here. */
   priority = 0;
 
-  /** Connection resource of a remote or guest node. */
   connection: ResourceInstance | undefined = undefined;
   /** Primitives active on the node, in history order. */
   readonly running: ResourceInstance[] = [];

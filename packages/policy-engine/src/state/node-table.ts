@@ -91,10 +91,7 @@ export class NodeTable {
     if (this.journal) for (let index = 0; index < this.size; index++) this.journal.forget(index);
   }
 
-  /**
-   * Returns a scratch copy with its own scores. It shares this table's nodes, which must not be changed. It has no
-   * journal, so the caller names the source when it adopts the scores.
-   */
+  /** Returns a scratch copy with its own scores and no journal. Its node set is shared and must not be changed. */
   draft(): NodeTable {
     return new NodeTable(this.size, this, true);
   }

@@ -20,7 +20,7 @@ export const OrderFlag = {
   firstElseThen: 1 << 6,
   /** Like `firstImpliesThen`, but only for instances of `then` on the node of `first`. */
   firstImpliesSameNodeThen: 1 << 7,
-  /** Orders a connection's probe after its container's start, which blocks it only if the container is inactive. */
+  /** Orders a connection's probe after its container's start. Only an inactive container can block the probe. */
   nestedRemoteProbe: 1 << 8,
   /** The ordering applies only if both actions are on the same node. */
   ifOnSameNode: 1 << 9,
@@ -30,7 +30,7 @@ export const OrderFlag = {
   ifRequiredOnSameNode: 1 << 11,
   /** The ordering is ignored if `first` is part of a live migration. */
   ifFirstUnmigratable: 1 << 12,
-  /** The ordering applies even if `first` runs in the guest node that the resource of `then` provides. */
+  /** The ordering applies even if `first` runs in the guest node whose container `then` operates on. */
   guestAllowed: 1 << 13,
   /** The ordering affects `then` only if `then` has not happened yet. */
   asymmetric: 1 << 14,

@@ -79,7 +79,7 @@ export class ResourceInstance {
   /** Whether constraints with another clone or bundle apply only between instances on the same node. */
   interleave = false;
   allowMigrate = false;
-  /** False for a group with `collocated=false` whose first member's node does not count as the group's. */
+  /** Whether the first member's node counts as the group's node. Can be false only with `collocated=false`. */
   hasSingleNode = true;
   /** Copy of `ClusterState.pacemakerCompatible` for the colocation lists, which have no access to the state. */
   pacemakerCompatible = false;
@@ -149,9 +149,7 @@ export class ResourceInstance {
   sortIndex = 0;
   /** Change clock time at which the flags of an action of this resource or a descendant last changed. */
   changedAt = 0;
-  /** For a group, clone or bundle, cached lookups over its children. */
   childCache: ChildCache | undefined = undefined;
-  /** Nodes on which a probe of the resource is scheduled. */
   readonly probedOn: NodeSet;
   /** All actions of this resource, in creation order. */
   readonly actions: Action[] = [];

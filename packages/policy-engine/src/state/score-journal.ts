@@ -41,7 +41,7 @@ export class ScoreJournal {
     return this.#snapshot === undefined ? this.changes(index) : (this.#snapshot[index] ?? []);
   }
 
-  /** Records an added score. A ban is recorded even on a banned node, because it would suffice on its own. */
+  /** Records an added score. A ban is recorded even on a banned node, because each ban suffices on its own. */
   recordAdd(index: number, score: number, source: string): void {
     if (score !== 0) this.#list(index).push({ source, score });
   }
@@ -66,7 +66,7 @@ export class ScoreJournal {
     this.#changes[index] = [];
   }
 
-  /** Replaces the entries with those of the journal of a copy of the same table. */
+  /** Replaces the entries with those of `copy`, provided that it belongs to a copy of the same table. */
   adopt(copy: ScoreJournal): void {
     if (copy.#root === this.#root) this.#changes = copy.#changes.map((list) => [...list]);
   }

@@ -23,10 +23,7 @@ function insertSorted(
   list.splice(at, 0, item);
 }
 
-/**
- * Compares colocations by primary: by priority, then bundles, clones (promotable first), groups and primitives, then by
- * id.
- */
+/** Compares colocations by primary: priority, then kind (bundle, promotable, clone, group, primitive), then id. */
 export function compareByPrimary(a: Colocation, b: Colocation): number {
   return compareResources(a.primary, b.primary) || compareIds(a.primary.id, b.primary.id);
 }

@@ -32,10 +32,7 @@ export function addOrdering(
   orderMigrations(state, order);
 }
 
-/**
- * Extends an ordering between the starts or stops of two resources to their live migrations. A migration is ordered
- * after the same actions as the start and the stop that it replaces.
- */
+/** Extends an ordering between starts or stops of two resources to the live migrations that replace them. */
 function orderMigrations(state: ClusterState, order: Ordering): void {
   const { firstResource: a, thenResource: b } = order;
   if (a === undefined || b === undefined || a === b || !b.allowMigrate) return;
@@ -81,10 +78,7 @@ export function orderResources(
   );
 }
 
-/**
- * Orders one action before another, unless an ordering with any of these flags already exists between them. Returns
- * whether an ordering was added.
- */
+/** Orders `first` before `then` and returns true, unless they are already ordered with any of these flags. */
 export function orderActions(first: Action, then: Action, flags: number): boolean {
   if (flags === 0 || first === then) return false;
   if (((first.flagsTo(then) ?? 0) & flags) !== 0) return false;

@@ -6,10 +6,7 @@ import type { ResourceInstance } from '../state/resource-instance.ts';
 import { Role } from '../state/role.ts';
 import { orderResources } from './add-ordering.ts';
 
-/**
- * Orders the actions of resources with a mandatory anti-colocation, so that one leaves the relevant role on a node
- * before the other enters its role there.
- */
+/** Orders mandatorily anti-colocated resources so that one leaves its role on a node before the other enters. */
 export function orderAntiColocated(state: ClusterState, colocation: Colocation): void {
   const { score, dependent, primary, dependentRole, primaryRole } = colocation;
   if (score > -INFINITY_SCORE) return;

@@ -4,10 +4,7 @@ import type { NodeInstance } from '../state/node-instance.ts';
 import type { ResourceInstance } from '../state/resource-instance.ts';
 import { expectedRc } from './expected-rc.ts';
 
-/**
- * True if an operation with on-fail=block is recorded to have failed on a node: that stays until an operator clears it,
- * whatever the failure timeout.
- */
+/** Returns whether an operation with `on-fail=block` has failed on a node. Such a failure never expires. */
 export function hasBlockingFailure(
   state: ClusterState,
   resource: ResourceInstance,
@@ -19,7 +16,7 @@ export function hasBlockingFailure(
   );
   if (blocking.length === 0) return false;
   const { historyId, configured } = resource;
-  // Pacemaker lets the failure expire for an instance of a unique clone, or after an earlier failure.
+  // Pacemaker lets a blocking failure expire for an instance of a unique clone, or after an earlier failure.
   if (state.pacemakerCompatible && historyId !== configured.id) return false;
   const failed =
     !state.pacemakerCompatible || record === undefined
@@ -28,7 +25,7 @@ export function hasBlockingFailure(
   return blocking.some(({ name, intervalMs }) => failed.has(`${name} ${intervalMs}`));
 }
 
-/** Returns the failed operations in a history. Cached, because this is called for each of its many records. */
+/** Returns the failed operations in a history. The result is cached, because it is needed for every record. */
 function failedOperationsOn(node: NodeInstance, historyId: string): ReadonlySet<string> {
   let failures = node.recordedFailures.get(historyId);
   if (failures === undefined) {

@@ -20,7 +20,7 @@ export function notifyKey(id: string, type: string, task: string): string {
 
 /**
  * Finds or creates the action with this key for a resource and node. `optional: false` makes an existing action
- * required, but `optional: true` never makes it optional again. Each call recomputes whether it is runnable.
+ * required, but `optional: true` never makes it optional again. Each call recomputes whether the action is runnable.
  */
 export function createAction(
   state: ClusterState,
@@ -90,7 +90,7 @@ function findExisting(
   return undefined;
 }
 
-/** Sets or clears `runnable` by node state and quorum. */
+/** Sets or clears `runnable` according to the node's state and quorum. */
 function updateRunnable(state: ClusterState, action: Action, resource: ResourceInstance): void {
   if (action.flags & ActionFlag.pseudo) return;
   const { node } = action;
@@ -99,7 +99,8 @@ function updateRunnable(state: ClusterState, action: Action, resource: ResourceI
     return;
   }
   const byLeader = (action.flags & ActionFlag.onLeader) !== 0;
-  // A resource running on an unattended node satisfies its dependents. Actions on offline nodes never enter the graph.
+  // A resource running on an unattended node must satisfy its dependents, so its actions stay runnable. They still
+  // never enter the graph, because the node is offline.
   const keepsRunning = node.unattended && resource.runningOn.includes(node);
   if (!byLeader && !node.online && !keepsRunning && (!node.isGuest || node.remoteRequiresReset)) {
     action.flags &= ~ActionFlag.runnable;
@@ -126,10 +127,7 @@ function updateRunnable(state: ClusterState, action: Action, resource: ResourceI
   applyQuorumPolicy(state, action, resource);
 }
 
-/**
- * Returns the `no-quorum-policy` that applies to a resource. Without quorum, `demote` keeps promotable instances
- * running unpromoted and stops all other resources.
- */
+/** Returns a resource's `no-quorum-policy`. `demote` keeps promotable instances unpromoted and stops the rest. */
 function effectivePolicy(state: ClusterState, resource: ResourceInstance): NoQuorumPolicy {
   if (state.quorate) return 'ignore';
   const policy = state.options.noQuorumPolicy;
@@ -178,10 +176,7 @@ export function isActive(resource: ResourceInstance, all: boolean): boolean {
   return all ? every : any;
 }
 
-/**
- * Returns a resource's newest action with a key or task on a node (any node if undefined). Falls back to an action
- * without a node.
- */
+/** Returns the newest action with a key or task on `node` (any if undefined), else one that has no node. */
 export function findAction(
   resource: ResourceInstance,
   by: { key?: string; task?: string },

@@ -18,10 +18,7 @@ export type DigestVerdict =
   /** The history holds no digest. */
   | 'unknown';
 
-/**
- * Returns the parameter digest to record with the result of a graph action. For a recurring operation the digest
- * includes the timeout.
- */
+/** Returns the parameter digest to record with an action's result. A recurring operation's includes the timeout. */
 export function actionDigest(attributes: Readonly<Record<string, string>>, intervalMs: number): string {
   const parameters = new Map<string, string>();
   for (const [name, value] of Object.entries(attributes)) {
@@ -30,7 +27,7 @@ export function actionDigest(attributes: Readonly<Record<string, string>>, inter
   return parameterDigest(parameters);
 }
 
-/** Parameters an operation is compared with: its own, and those of the resource. */
+/** Returns the parameters that an operation's digest covers: the operation's own and those of the resource. */
 function operationParameters(
   state: ClusterState,
   resource: ResourceInstance,
@@ -75,14 +72,13 @@ export function resourceParameters(
   return parameters;
 }
 
-/** A minimal rule context for evaluating blocks that contain no rules. */
 const NO_RULES = { nowSeconds: 0 };
 
 const staticParameterCache = new WeakMap<readonly AttributeBlock[], ReadonlyMap<string, string>>();
 
 /**
- * Returns parameters that depend only on the resource's own blocks. They are cached across transitions, and so are
- * their digests. Returns undefined if an ancestor has parameters too, or if a pair is an `id-ref`.
+ * Returns parameters that depend only on the resource's own blocks. The result and its digests are cached across
+ * transitions. Returns undefined if an ancestor has parameters too, or if a pair is an `id-ref`.
  */
 function staticParameters(resource: ResourceInstance): ReadonlyMap<string, string> | undefined {
   for (let r = resource.parent; r !== undefined; r = r.parent)
@@ -97,7 +93,7 @@ function staticParameters(resource: ResourceInstance): ReadonlyMap<string, strin
   return known;
 }
 
-/** Returns whether parameters may differ between nodes: a block has rules, or is a reference that may. */
+/** Returns whether parameters may differ between nodes, because a block has rules or is an `id-ref`. */
 function parametersVary(resource: ResourceInstance): boolean {
   for (let r: ResourceInstance | undefined = resource; r !== undefined; r = r.parent) {
     if (r.configured.params.some(({ rules, idRef }) => rules.length > 0 || idRef !== undefined)) return true;
@@ -159,7 +155,7 @@ function isMaskedBySecrets(parameters: ReadonlyMap<string, string>, record: Oper
   return !masked.every((name) => named.has(name)) || onlyPrivateDiffers(parameters, record);
 }
 
-/** Returns whether the secure digest matches. It omits private parameters, which the input may mask. */
+/** Returns whether the recorded secure digest, which omits private parameters, matches the current parameters. */
 function onlyPrivateDiffers(parameters: ReadonlyMap<string, string>, record: OperationRecord): boolean {
   if (record.opSecureDigest === undefined || record.opSecureParams === undefined) return false;
   const hidden = new Set(record.opSecureParams.split(/\s+/));
@@ -168,8 +164,9 @@ function onlyPrivateDiffers(parameters: ReadonlyMap<string, string>, record: Ope
 }
 
 /**
- * Returns the parameters that the secure digest covers, plus the private ones. Older versions omitted
- * operation-specific parameters, and fence device parameters that are meant for the cluster instead of the agent.
+ * Returns the parameters that the record's secure digest covers, plus the private ones. Older feature sets left two
+ * kinds out of that digest: operation-specific parameters, and fence device parameters that are meant for the cluster
+ * instead of the agent.
  */
 function securedParameters(
   parameters: ReadonlyMap<string, string>,
@@ -193,7 +190,6 @@ function isClusterParameter(name: string): boolean {
 
 const PER_ACTION_PARAMETER = /^pcmk_[^_]*_(action|timeout|retries)$/;
 
-/** Returns the parameters whose change requires a restart, as listed in the record. */
 function restartParameters(
   parameters: ReadonlyMap<string, string>,
   record: OperationRecord,

@@ -20,7 +20,7 @@ export function hasFailures(node: NodeInstance): boolean {
 /**
  * Returns a resource's fail count on a node, summed over its `fail-count-RSC#OP_INTERVAL` attributes. With `effective`,
  * the whole count expires once the last failure is older than `failure-timeout`. A failure with `on-fail=block`
- * disables that timeout; see `hasBlockingFailure` for the role of `record`.
+ * disables that timeout. In Pacemaker-compatible mode, only `record`, if given, is checked for such a failure.
  */
 export function failCount(
   state: ClusterState,

@@ -6,7 +6,7 @@ import { addUnfencingDigests } from './unfencing.ts';
 
 /**
  * Returns whether the cluster can fence a node (any node if undefined). Fencing must be enabled, a device must exist,
- * and the partition must have quorum or contain the node. A guest node is fenced through its container's hosts.
+ * and the partition must have quorum or contain the node. A guest node is instead fenced through its container's hosts.
  */
 export function canFence(
   state: ClusterState,
@@ -96,7 +96,7 @@ export function canBeUnfenced(node: NodeInstance): boolean {
 /** Schedules the unfencing of a node, if the node is up. */
 export function unfenceNode(state: ClusterState, node: NodeInstance, reason: string): void {
   if (!state.haveUnfencing || !canBeUnfenced(node)) return;
-  // `canFence` is true for a guest even without a device, but with fencing disabled there is nothing to undo.
+  // `canFence` is true for a guest even with fencing disabled, so keep the unfencing optional in that case.
   const optional = !state.options.fencingEnabled;
   createFencing(state, node, { operation: 'on', optional, reason, priorityDelay: false });
 }

@@ -4,8 +4,8 @@ import { createFencing } from './fence-action.ts';
 
 /**
  * Marks a node as unclean so that it will be fenced. A guest node is fenced by recovering its container. If a remote
- * node's connection is unmanaged, a resource failure on the node still causes fencing, but a connection failure does
- * not, because the flag is cleared when the node's status is unpacked.
+ * node's connection is unmanaged, a resource failure on the node still causes fencing. A failure of that connection
+ * does not, because `unclean` is cleared again when the node's status is unpacked.
  */
 export function fenceNode(
   context: { readonly state: ClusterState },

@@ -5,7 +5,7 @@ import { Discovery } from '../state/node-table.ts';
 import type { ResourceInstance } from '../state/resource-instance.ts';
 import { Role } from '../state/role.ts';
 
-/** Registers a location constraint. It excludes the node's own score, which resources start out with. */
+/** Registers a location constraint. Its scores exclude the node's own score, which resources already start with. */
 export function addLocation(
   state: ClusterState,
   init: {
@@ -22,7 +22,7 @@ export function addLocation(
     role: init.role ?? Role.unknown,
     discovery: init.discovery ?? Discovery.always,
     nodes: init.nodes
-      // Pacemaker lets node health or a rule for all nodes place unrelated resources in a bundle replica.
+      // Skip bundle replicas for unrelated resources. Pacemaker lets node health or a rule place such resources there.
       .filter(
         ({ node }) =>
           state.pacemakerCompatible || !node.bundleNode || targetsBundleContents(init.resource, init.role),
@@ -42,10 +42,7 @@ function targetsBundleContents(resource: ResourceInstance, role: Role = Role.unk
   return top.isBundle && (top !== resource || role >= Role.unpromoted);
 }
 
-/**
- * Adds to the score of a resource and its children on one node directly, without a constraint. Used for failures,
- * stickiness, unmanaged resources and defaults.
- */
+/** Adds to the score of a resource and its children on one node directly, without a constraint. */
 export function adjustScore(
   resource: ResourceInstance,
   node: NodeInstance,
@@ -116,9 +113,9 @@ function applyToBundle(bundle: ResourceInstance, location: Location, nodes: Loca
 }
 
 function applyToOwnScores(resource: ResourceInstance, location: Location, nodes: Location['nodes']): void {
-  // At this stage only `target-role` has set next roles. Role-specific locations are applied during promotion.
+  // Only `target-role` has set next roles so far. Other role-specific locations are applied during promotion.
   if (location.role > Role.unknown && location.role !== resource.nextRole) return;
-  // A child of a bundle becomes exclusive only if the location has nodes. The bundle itself always does.
+  // A bundle's child gets exclusive discovery only if the location has nodes. The bundle itself always gets it.
   if (location.discovery === Discovery.exclusive && nodes.length > 0) resource.exclusiveDiscovery = true;
   const table = resource.allowed;
   for (const { index, score } of nodes) {

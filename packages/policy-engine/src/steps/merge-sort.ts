@@ -1,6 +1,6 @@
 /**
- * Sorts stably with a defined result even for an intransitive comparator, such as the one for clone instances: active
- * instances precede inactive ones, which precede one on a banned node, which precedes one that is active twice. As in
+ * Sorts stably, with a defined result even for an intransitive comparator. The comparator for clone instances is one:
+ * active instances precede inactive ones, then comes one on a banned node, then one that is active twice. As in
  * Pacemaker, the first half of each split is the smaller one.
  */
 export function mergeSort<T>(list: readonly T[], compare: (a: T, b: T) => number): T[] {

@@ -53,8 +53,8 @@ export function operationMeta(
 }
 
 /**
- * Returns an operation's timeout. If the `op` element sets it, the other meta attributes are evaluated only if they
- * have rules, which may schedule a recheck.
+ * Returns an operation's timeout. If the `op` element sets it, evaluating the other meta attributes is skipped, unless
+ * they have rules, which may schedule a recheck.
  */
 export function operationTimeout(
   state: ClusterState,
@@ -106,10 +106,7 @@ function computeMeta(
   return meta;
 }
 
-/**
- * Gives a demote without `on-fail` the value written on the monitor of the promoted role. Operation defaults for
- * monitors are not inherited.
- */
+/** Gives a demote without `on-fail` the value written on the promoted role's monitor, not an operation default. */
 function inheritPromotedOnFail(resource: ResourceInstance, meta: Map<string, string>): void {
   for (const { name, intervalMs, enabled, definition } of resource.operations) {
     if (name !== 'monitor' || intervalMs === 0 || !enabled) continue;
@@ -185,10 +182,7 @@ function fenceMonitorTimeout(state: ClusterState, resource: ResourceInstance): n
   return value === undefined ? undefined : parseDurationMs(value);
 }
 
-/**
- * Returns the milliseconds until the next multiple of the interval after `origin` (`interval-origin`), so that a
- * recurring operation runs at fixed times regardless of when it was started.
- */
+/** Returns the milliseconds until the next multiple of the interval after `interval-origin`. */
 function startDelayFromOrigin(origin: string, intervalMs: number, nowSeconds: number): number | undefined {
   const originSeconds = parseTime(origin);
   if (originSeconds === undefined) return undefined;

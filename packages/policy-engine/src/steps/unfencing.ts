@@ -14,10 +14,7 @@ function unfencingDevices(resources: readonly ResourceInstance[]): ResourceInsta
   return found;
 }
 
-/**
- * Adds the parameter digests of the unfencing devices to a fencing action. If a device has changed and fencing is
- * possible, the action becomes required.
- */
+/** Adds the unfencing devices' digests to a fencing action. A changed device makes it required if `isPossible`. */
 export function addUnfencingDigests(
   state: ClusterState,
   action: Action,

@@ -1,9 +1,6 @@
 import type { Bundle } from '@holdfast/model';
 
-/**
- * Paths that containers are started with. They are part of the parameter digest, so changing them would make every
- * running container look modified.
- */
+/** Paths passed to containers. Changing them alters the parameter digest of every running container. */
 const LOG_DIRECTORY = '/var/log/pacemaker/bundles';
 const AUTHENTICATION_KEY = '/etc/pacemaker/authkey';
 const REMOTE_EXECUTOR = '/usr/sbin/pacemaker-remoted';

@@ -27,13 +27,9 @@ export interface BundleParts {
   readonly clone?: Clone;
 }
 
-/** The port of remote connections if a bundle sets no `control-port`. */
 const DEFAULT_REMOTE_PORT = '3121';
 
-/**
- * Expands a bundle into its implicit resources (Pacemaker Explained, "Bundles"): an IP address, a container and a
- * connection per replica, and one clone of the bundled resource.
- */
+/** Expands a bundle into its implicit resources (Pacemaker Explained, "Bundles"). */
 export function bundleParts(bundle: Bundle, count: number): BundleParts {
   const { attributes, runtime } = bundle.container;
   const network = bundle.network?.attributes ?? {};

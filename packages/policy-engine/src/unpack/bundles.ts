@@ -12,10 +12,7 @@ import type { UnpackContext } from './unpack-context.ts';
 /** The score of a bundled instance on its own replica's node. */
 const OWN_REPLICA_SCORE = 500;
 
-/**
- * Builds a bundle with its implicit resources. Only the bundled resource may run on a replica's node, each instance
- * only on its own replica, and connections only on cluster nodes.
- */
+/** Builds a bundle with its implicit resources, and restricts each of them to the nodes it may run on. */
 export function unpackBundle(context: UnpackContext, configured: Bundle): ResourceInstance {
   const bundle = createInstance(context, { kind: 'bundle', configured, parent: undefined });
   const parts = bundleParts(configured, replicaCount(context, configured));
@@ -39,7 +36,7 @@ export function unpackBundle(context: UnpackContext, configured: Bundle): Resour
   }
   for (const replica of parts.replicas) {
     const child = clone?.children[replica.offset];
-    // If the agent supports only anonymous instances there is at most one per node, so extra replicas would be empty.
+    // An agent that supports only anonymous instances gets at most one per node, so drop the replicas left empty.
     if (clone !== undefined && child === undefined) {
       dropReplica(context, replica);
       continue;
@@ -49,7 +46,7 @@ export function unpackBundle(context: UnpackContext, configured: Bundle): Resour
   return bundle;
 }
 
-/** Handles a replica without an instance. An unconfigured node of that name can only be an orphaned remote node. */
+/** Turns the unconfigured node of a replica that has no instance into an orphaned remote node. */
 function dropReplica({ state }: UnpackContext, { name }: ReplicaParts): void {
   const node = state.nodesByName.get(name);
   if (node === undefined || node.configured !== undefined) return;

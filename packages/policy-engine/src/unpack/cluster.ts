@@ -16,10 +16,7 @@ import { configuresUnfencing } from './unfencing-configured.ts';
 import type { UnpackContext } from './unpack-context.ts';
 import { usableResource } from './usable-resource.ts';
 
-/**
- * Unpacks configuration and status into the working state: nodes, resources, where they are active, and their failures.
- * This is enough for a status display. Nothing is assigned yet.
- */
+/** Unpacks configuration and status into the working state, without assigning. This suffices for a status display. */
 export function unpackCluster(input: ClusterInformation, options: ComputeOptions = {}): ClusterState {
   const { configuration } = input;
   const nowSeconds = options.nowSeconds ?? executionTime(input);
@@ -79,7 +76,6 @@ function executionTime(input: ClusterInformation): number {
   return /^\d+$/.test(text) ? Number(text) : (parseTime(text) ?? 0);
 }
 
-/** Builds the instance tree of every configured resource. */
 function unpackResources(context: UnpackContext): void {
   const { state } = context;
   for (const resource of state.input.configuration.resources) {

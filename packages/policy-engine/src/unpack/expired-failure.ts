@@ -63,7 +63,7 @@ export function isExpired(context: UnpackContext, history: OperationHistory): bo
   return expired;
 }
 
-/** Clears a connection's failures only after any fencing of its remote node, so that it does not reconnect earlier. */
+/** Orders the clearing of a connection's failures after its node's fencing, so that it cannot reconnect before. */
 function orderAfterRemoteFencing(context: UnpackContext, resource: ResourceInstance, clear: Action): void {
   const { state } = context;
   if (resource.remoteReconnectMs === 0 || !state.options.fencingEnabled) return;
@@ -73,7 +73,7 @@ function orderAfterRemoteFencing(context: UnpackContext, resource: ResourceInsta
   orderActions(fence, clear, OrderFlag.firstImpliesThen);
 }
 
-/** Returns whether a connection's failed monitor must be kept until its node is fenced, so it is not missed. */
+/** Returns whether a connection's failed monitor must not expire yet, because its node still has to be fenced. */
 function waitsForFencing(context: UnpackContext, history: OperationHistory): boolean {
   const { resource } = history;
   if (resource.remoteReconnectMs === 0 || !context.state.options.fencingEnabled) return false;

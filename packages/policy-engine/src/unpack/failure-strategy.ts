@@ -75,8 +75,8 @@ function parseOnFail(
     case 'demote':
       return 'demote';
   }
-  // An explicit `restart-container` also ends up here. A resource outside a container then gets the default, which
-  // never restarts it after a failed stop.
+  // An explicit `restart-container` also falls through to here. A resource outside a container then gets the default,
+  // so it is not restarted after a failed stop.
   if (resource.launcher !== undefined) return 'restart-container';
   if (isLostConnection) return 'reset-remote';
   return task === 'stop' ? stopDefault(fencing) : 'restart';

@@ -48,7 +48,7 @@ export function unpackHistories(context: UnpackContext): void {
   }
 }
 
-/** Unpacks every node that is currently readable. Returns whether there was one, which may enable others. */
+/** Unpacks every node whose history is readable. Returns true if there was one, as more may then be readable. */
 function readRound(context: UnpackContext, statuses: readonly NodeState[], evenIfDown: boolean): boolean {
   const { state } = context;
   let read = false;
@@ -80,8 +80,8 @@ function isReadable(context: UnpackContext, node: NodeInstance, evenIfDown: bool
     // Shutdown locks must be read even if the remote node is unreachable.
     return connection.role === Role.started || options.shutdownLock;
   }
-  // Online nodes come first, so that active instances get the low numbers. With fencing or shutdown locks the histories
-  // of offline nodes matter anyway, so all are read in the given order.
+  // Offline nodes normally wait, so that active instances get the low numbers. With fencing or shutdown locks their
+  // histories matter anyway, so all nodes are read in the given order.
   return node.online || node.unattended || options.fencingEnabled || options.shutdownLock;
 }
 
@@ -157,7 +157,7 @@ function unpackHistory(context: UnpackContext, node: NodeInstance, history: Reso
     setNextRole(resource, wanted, 'target-role');
   }
   if (savedRole > resource.role) resource.role = savedRole;
-  // True skips the later check for changed parameters. Instances can swap histories, so they never skip it.
+  // Returning true skips the check for changed parameters. Clone instances can swap histories, so they need it.
   return (
     isAbsent && !resource.removed && !resource.top(true).isCollective && !agentChanged(resource, history)
   );
@@ -165,7 +165,7 @@ function unpackHistory(context: UnpackContext, node: NodeInstance, history: Reso
 
 /**
  * Returns whether a history holds only a probe that found the resource stopped, as expected. In a large cluster nearly
- * all histories do. Unpacking them in full gives the same result, unless there is a `failure-timeout`.
+ * all histories do, so they take a fast path, which is equivalent unless there is a `failure-timeout`.
  */
 function isOnlyStoppedProbe({ operations }: ResourceHistory): boolean {
   const record = operations[0];
@@ -181,10 +181,7 @@ function isOnlyStoppedProbe({ operations }: ResourceHistory): boolean {
   );
 }
 
-/**
- * Returns whether a resource never ran on a node and failed there with parameters that have since changed. Such a
- * history is ignored, and the resource is probed again.
- */
+/** Returns whether a resource never ran on a node and only failed there with parameters that have since changed. */
 function isOutdated(
   { state }: UnpackContext,
   resource: ResourceInstance,

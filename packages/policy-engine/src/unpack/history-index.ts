@@ -5,7 +5,6 @@ export class HistoryIndex {
   readonly #statuses = new Map<string, NodeState>();
   readonly #histories = new Map<string, ReadonlyMap<string, ResourceHistory>>();
 
-  /** Registers a node's status under the node's name. */
   add(nodeName: string, status: NodeState): void {
     this.#statuses.set(nodeName, status);
     this.#histories.delete(nodeName);

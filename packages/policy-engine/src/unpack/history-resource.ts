@@ -42,7 +42,7 @@ function findConfigured(
     const first = index.get(`${id}:0`) ?? index.get(`${id.replace(/:\d+$/, '')}:0`);
     if (first !== undefined && !first.unique) found = first;
   }
-  // Only primitives have histories, so this one belongs to an orphan that had the same id.
+  // Only primitives have histories. If the id names another kind, the history belongs to an orphan with that id.
   if (found === undefined || !found.isPrimitive) return undefined;
   const parent = found.top();
   if (parent.isClone && parent.parent?.isBundle) {
@@ -64,10 +64,7 @@ function findConfigured(
   return found;
 }
 
-/**
- * Returns the index of resources by id, extended with any added since the last call. A clone instance that is created
- * later replaces an orphan with the same id.
- */
+/** Returns the index of resources by id, brought up to date. A new clone instance replaces an orphan of that id. */
 function resourceIndex(context: UnpackContext): Map<string, ResourceInstance> {
   const { allResources } = context.state;
   const index = context.resourcesById;
@@ -143,7 +140,6 @@ function findAnonymous(
   return found ?? createOrphanInstance(context, clone, base);
 }
 
-/** Returns whether an instance or any of its members has an operation pending on another node. */
 function isPendingElsewhere(instance: ResourceInstance, node: NodeInstance): boolean {
   const { pendingNode, children } = instance;
   if (pendingNode !== undefined && pendingNode !== node) return true;
@@ -155,7 +151,6 @@ function isUniversal(context: UnpackContext, clone: ResourceInstance): boolean {
   return clone.clone?.max === context.state.nodes.filter(({ late }) => !late).length;
 }
 
-/** Returns the nodes on which a resource or any of its children is active. */
 function currentNodes(resource: ResourceInstance): readonly NodeInstance[] {
   if (resource.isPrimitive) return resource.runningOn;
   const nodes = new Set<NodeInstance>();
@@ -180,7 +175,8 @@ function createOrphanInstance(
 
 /**
  * Links orphans to the containers they ran in. This runs after all of a node's histories are unpacked, because the
- * container's history may come later. An unknown container is skipped, since the orphan's next history names it again.
+ * container's history may come later. An unknown container is skipped, since the orphan's history on the next node
+ * names it again.
  */
 export function linkOrphansToContainers(context: UnpackContext): void {
   for (const { resource, container: id } of context.removedFillers.splice(0)) {

@@ -4,13 +4,11 @@ import type { RuleContext } from '../rules/rule-context.ts';
 import type { ResourceInstance } from '../state/resource-instance.ts';
 import type { UnpackContext } from './unpack-context.ts';
 
-/** Legacy names of meta attributes, with their current names. */
 const RENAMED: readonly (readonly [string, string])[] = [
   ['master-max', 'promoted-max'],
   ['master-node-max', 'promoted-node-max'],
 ];
 
-/** Returns the rule context for evaluating a resource's attribute blocks. */
 function resourceRule(context: UnpackContext, resource: ResourceInstance): RuleContext {
   return {
     ...context.baseRule,
@@ -18,10 +16,7 @@ function resourceRule(context: UnpackContext, resource: ResourceInstance): RuleC
   };
 }
 
-/**
- * Evaluates a resource's meta attributes. Its own values override those of its ancestors, which override the resource
- * defaults.
- */
+/** Evaluates a resource's meta attributes. Its own values win, then its ancestors', then the resource defaults. */
 export function readMeta(
   context: UnpackContext,
   resource: ResourceInstance,

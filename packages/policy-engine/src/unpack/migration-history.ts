@@ -10,8 +10,8 @@ import type { OperationHistory, UnpackContext } from './unpack-context.ts';
  * source. It is "partial" without `migrate_from`, and "dangling" without the final stop. The histories of both nodes
  * are consulted, because the newer one decides.
  *
- * This function returns a node's history under the resource's own id. Anonymous clone instances have none, because the
- * other node's records cannot be matched to an instance, so each node's history is judged on its own.
+ * This function returns a node's history under the resource's own id. It finds none for an anonymous clone instance,
+ * whose records on another node cannot be matched to it. Each node's history is then judged on its own.
  */
 
 function historyOn(
@@ -22,10 +22,7 @@ function historyOn(
   return context.histories.get(nodeName)?.get(resource.id);
 }
 
-/**
- * Returns a node's only record of an operation with the given migration peer. As in Pacemaker, none is returned if
- * there are several, for example when a failure is kept beside the last result.
- */
+/** Returns a node's record of an operation with a given peer. As in Pacemaker, several matches count as none. */
 function findRecord(
   context: UnpackContext,
   resource: ResourceInstance,

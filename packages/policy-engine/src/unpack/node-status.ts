@@ -16,7 +16,7 @@ export function unpackNodeStates(context: UnpackContext): void {
     if (node === undefined) continue;
     node.status = status;
     if (node.kind === 'remote') {
-      // This must be set before any history is unpacked, because interpreting failures depends on it.
+      // The flag is set before any history is unpacked, because interpreting failures depends on it.
       node.remoteWasFenced = integerOr(status.nodeFenced, 0) > 0;
       continue;
     }
@@ -32,7 +32,6 @@ export function unpackNodeStates(context: UnpackContext): void {
   }
 }
 
-/** Returns the node that a `node_state` entry belongs to. */
 function findNode(context: UnpackContext, status: NodeState): NodeInstance | undefined {
   return context.state.nodesById.get(status.id) ?? context.state.nodesByName.get(status.name);
 }
@@ -56,10 +55,7 @@ function readFlags(node: NodeInstance): void {
   if (isShutdownRequested(node)) node.shutdown = true;
 }
 
-/**
- * Unpacks the flags and attributes of a remote or guest node once its history becomes readable. Whether the node is
- * online is determined by its connection instead.
- */
+/** Unpacks the flags and attributes of a remote or guest node. Its connection determines whether it is online. */
 export function readRemoteState(context: UnpackContext, node: NodeInstance, status: NodeState): void {
   readTransientAttributes(context, node, status);
   if (!node.remoteRequiresReset) {
@@ -73,7 +69,7 @@ export function readRemoteState(context: UnpackContext, node: NodeInstance, stat
   if (isShutdownRequested(node)) node.shutdown = true;
   if (attributeIsTrue(node, 'standby')) node.standby = true;
   if (attributeIsTrue(node, 'maintenance') || node.connection?.managed === false) node.maintenance = true;
-  // Only remote nodes can disable probes, and only with fencing enabled, in case a resource is active there after all.
+  // Disabling probes needs fencing, in case a resource turns out to be active on the node after all.
   const discovery = node.attributes.get('resource-discovery-enabled');
   if (discovery !== undefined && !isTrue(discovery) && context.state.options.fencingEnabled)
     node.discoveryEnabled = false;

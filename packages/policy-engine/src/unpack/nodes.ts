@@ -26,10 +26,7 @@ interface NodeSpec {
   readonly late?: boolean;
 }
 
-/**
- * Creates all nodes: cluster, remote and guest nodes, and bundle replicas. They are sorted by name, with numbers in
- * names compared by value.
- */
+/** Creates all cluster, remote, guest and bundle nodes, sorted by name with numbers compared by value. */
 export function unpackNodes(context: UnpackContext): void {
   const { state } = context;
   const specs = collectNodeSpecs(state.input, context);
@@ -37,7 +34,7 @@ export function unpackNodes(context: UnpackContext): void {
   for (const spec of specs) {
     const node = new NodeInstance({ index: state.nodes.length, ...spec });
     node.bundleNode = spec.bundle;
-    // For colocations, Pacemaker treats all remote nodes that it has never seen as one node.
+    // Pacemaker leaves the key unset here, so its colocations treat all never-seen remote nodes as one node.
     if (!state.pacemakerCompatible) node.colocationKey = node.name;
     if (spec.bundle) node.baseScore = -1_000_000;
     else node.baseScore = scoreOr(spec.configured?.score, 0);
@@ -153,14 +150,12 @@ function* allPrimitives(resources: readonly Resource[]): Iterable<Primitive> {
   }
 }
 
-/** Returns whether a primitive is the connection to a remote node (`ocf:pacemaker:remote`). */
 function isRemoteAgent(primitive: Primitive): boolean {
   if (primitive.class !== 'ocf' || primitive.provider !== 'pacemaker' || primitive.type !== 'remote')
     return false;
   return true;
 }
 
-/** Returns the name of the guest node that a primitive's `remote-node` meta attribute defines. */
 function guestName(primitive: Primitive, context: UnpackContext): string | undefined {
   const meta = evaluateBlocks(primitive.meta, context.baseRule, { references: context.references });
   return meta.get('remote-node');

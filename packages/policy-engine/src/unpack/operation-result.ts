@@ -21,7 +21,6 @@ import { migrateFromFailed, migrateToFailed, migrateToSucceeded } from './migrat
 import type { OperationHistory, UnpackContext } from './unpack-context.ts';
 
 export interface FailureState {
-  /** The latest failure so far. */
   lastFailure: OperationRecord | undefined;
   onFail: OnFail;
 }
@@ -47,7 +46,7 @@ export function unpackOperation(
   failures: FailureState,
 ): void {
   const task = record.operation;
-  // A cancelled operation is ignored too, whatever its exit code.
+  // Ignore other tasks, and cancelled operations whatever their exit code.
   if (!STATE_TASKS.has(task) || record.opStatus === OP_STATUS.cancelled) return;
   const history: OperationHistory = {
     resource,
@@ -63,13 +62,13 @@ export function unpackOperation(
     status: record.opStatus,
   };
   const isMasked = !isBundled(resource) && isMaskedProbe(history);
-  // A missing agent does not appear by itself, so that failure never expires.
+  // A missing agent will not appear by itself, so a "not installed" failure never expires.
   const expired = history.status !== OP_STATUS.notInstalled && isExpired(context, history);
   remapResult(history, isMasked);
   if (isFinished(history, isMasked)) applyExitCode(context, history, failures, { expired, isMasked });
   if (expired && discardExpired(context, history, isMasked)) return;
   if (isMasked) {
-    // A masked probe failure means stopped and banned here, regardless of `on-fail` and the execution status.
+    // A masked probe failure (see `isMaskedProbe`) means stopped and banned here, whatever `on-fail` says.
     resource.role = Role.stopped;
     banForHardError(history);
     context.state.failedOperations.push({ resource, node, record });
@@ -104,7 +103,7 @@ export function unpackOperation(
   unpackFailure(context, history, failures);
 }
 
-/** Returns whether an expired result is ignored. Only failures are; a success stays valid at any age. */
+/** Returns whether to ignore an expired result. Only failures are ignored; a success stays valid at any age. */
 function discardExpired(context: UnpackContext, history: OperationHistory, isMasked: boolean): boolean {
   const { resource, node, record } = history;
   if (isMasked && record.rcCode !== history.expectedRc) {
@@ -159,10 +158,7 @@ function isProbe(history: OperationHistory): boolean {
   return history.task === 'monitor' && history.intervalMs === 0;
 }
 
-/**
- * Returns whether a probe failed for a missing agent or an invalid parameter. This is treated as "not running", and
- * bans the resource from the node.
- */
+/** Returns whether a probe failed for a missing agent or invalid parameter, which counts as "not running". */
 function isMaskedProbe(history: OperationHistory): boolean {
   if (!isProbe(history)) return false;
   const { rcCode, opStatus } = history.record;
@@ -171,10 +167,7 @@ function isMaskedProbe(history: OperationHistory): boolean {
   );
 }
 
-/**
- * Maps a recorded result to success, an ordinary failure, a hard failure (a retry on this node cannot help) or a fatal
- * failure (no node can help).
- */
+/** Maps a recorded result to success or to an ordinary, hard (this node) or fatal (all nodes) failure. */
 function remapResult(history: OperationHistory, isMasked: boolean): void {
   if (history.task === 'monitor')
     history.resource.degraded = stateOfExitCode(history.rc)?.condition === 'degraded';
@@ -307,7 +300,7 @@ function applyResult(
   if (rc === OCF.notInstalled) {
     resource.role = Role.stopped;
   } else if (rc === OCF.notRunning) {
-    // The role is not set here. An ignored failure does not prove that the resource is stopped, so it is probed again.
+    // The role is left unset, because an ignored failure does not prove a stop. The resource is then probed again.
     clearsFailures = true;
   } else {
     clearsFailures = applyTask(context, history, failures);
@@ -338,7 +331,7 @@ function applyTask(context: UnpackContext, history: OperationHistory, failures: 
       return failures.lastFailure !== undefined && failures.lastFailure.operationKey === history.key;
     case 'start':
     case 'migrate_from':
-      // A promotable instance is also just started here. Only a demote or a monitor makes it unpromoted.
+      // Even a promotable instance only counts as started here. A demote or a monitor makes it unpromoted.
       resource.role = Role.started;
       return true;
     case 'stop':

@@ -86,7 +86,7 @@ function noQuorumPolicy(
       return 'demote';
     case 'fence':
     case 'suicide':
-      // This policy needs fencing to be enabled, and a cluster that never had quorum has nothing to protect.
+      // The `fence` policy needs fencing enabled. A cluster that never had quorum has nothing to protect, so it stops.
       return fencingEnabled && hadQuorumOnce ? 'fence' : 'stop';
     default:
       return 'stop';

@@ -17,7 +17,7 @@ export function unpackActiveRecurring(
   if (!node.online || !operations.some(({ intervalMs }) => intervalMs !== 0)) return;
   const { startIndex, stopIndex } = activeRange(operations);
   operations.forEach((record, position) => {
-    // After a stop only monitors of the stopped role are active.
+    // A stop ended the recurring operations recorded before it. Only later stopped-role monitors are active.
     if (startIndex < stopIndex && position <= stopIndex) return;
     if (position < startIndex || record.intervalMs === 0 || record.opStatus === OP_STATUS.pending) return;
     const key = operationKey(resource.id, record.operation, record.intervalMs);

@@ -3,10 +3,7 @@ import type { ResourceInstance } from '../state/resource-instance.ts';
 import { unpackResource } from './resources.ts';
 import type { UnpackContext } from './unpack-context.ts';
 
-/**
- * Creates an implicit connection resource for each primitive that defines a guest node with `remote-node`. The
- * connections are listed after the configured resources.
- */
+/** Appends an implicit connection resource for each primitive that defines a guest node with `remote-node`. */
 export function unpackGuestConnections(context: UnpackContext): void {
   const { state } = context;
   for (const top of [...state.resources]) {
@@ -28,7 +25,6 @@ function* primitivesIn(resource: ResourceInstance): Iterable<ResourceInstance> {
   else if (resource.isGroup) for (const child of resource.children) yield* primitivesIn(child);
 }
 
-/** Returns the implicit connection resource of a guest node. */
 function guestConnection(host: ResourceInstance, name: string): Primitive {
   const meta = host.meta;
   return connectionPrimitive({

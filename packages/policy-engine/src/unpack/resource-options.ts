@@ -77,10 +77,7 @@ function allowAllNodes({ state }: UnpackContext, resource: ResourceInstance): vo
   }
 }
 
-/**
- * Returns whether a replica still counts as an ordinary node for a resource. A replica that is listed in the node
- * configuration does so until it is unpacked.
- */
+/** Returns whether a replica still counts as an ordinary node: it is configured as a node and not yet unpacked. */
 function countsAsOrdinaryNode(
   context: UnpackContext,
   resource: ResourceInstance,
@@ -95,7 +92,6 @@ function isPartOf(context: UnpackContext, bundle: ResourceInstance | undefined, 
   return configured?.kind === 'bundle' && bundleNodeNames(context, configured).includes(node.name);
 }
 
-/** Returns a connection's `reconnect_interval`, evaluating its parameters without a node. */
 function reconnectMs({ state }: UnpackContext, resource: ResourceInstance): number {
   const interval = readParameters(state.context, resource, undefined).get('reconnect_interval');
   return parseDurationMs(interval ?? '0') ?? 0;

@@ -33,7 +33,7 @@ export function applyHistoryState(
   if (resource.failed && resource.isRemoteConnection) {
     const { nodesByName, options } = context.state;
     const remote = nodesByName.get(resource.id);
-    // The node of an orphaned connection is not fenced, but its state is as uncertain as that of an unclean node.
+    // Treat an orphaned connection's node like an unclean one: it is not fenced, but its state is as uncertain.
     const isUncertain =
       remote?.unclean || (resource.removed && options.startupFencing && options.fencingEnabled);
     if (remote && isUncertain) remote.unseen = false;
@@ -62,10 +62,7 @@ export function applyHistoryState(
   }
 }
 
-/**
- * Drops the numbered history id of a stopped instance, so it does not affect the next start. Only old histories have
- * such ids.
- */
+/** Drops a stopped instance's numbered history id, found only in old histories, so the next start ignores it. */
 function resetNumberedHistoryId(resource: ResourceInstance): void {
   if (!resource.historyKnown || !resource.historyId.includes(':')) return;
   resource.historyKnown = false;
@@ -193,8 +190,8 @@ export function addRunning(
     // In an opt-in cluster this also allows the node, unless the node is down.
     if (!allowed.has(node.index)) allowed.set(node.index, effectiveBaseScore(node), 'node-score');
     adjustScore(resource, node, INFINITY_SCORE, 'not managed');
-    // Ancestors list the node once per unmanaged member, which matters because instances with more entries are assigned
-    // later. A member on an offline node does not make its ancestors active.
+    // Ancestors list the node once per unmanaged member; the duplicates matter because instances with more entries are
+    // assigned later. A member on an offline node does not make its ancestors active.
     if (!node.online && !node.unattended) return;
     for (let outer = resource.parent; outer !== undefined; outer = outer.parent) outer.runningOn.push(node);
     return;

@@ -23,7 +23,6 @@ function agentClasses(context: UnpackContext, clone: Clone): string[] {
   return primitives.map((primitive) => mergeTemplate(primitive, context).class ?? '');
 }
 
-/** Agent classes that support globally unique clones. */
 const UNIQUE_CLASSES = new Set(['ocf', 'stonith']);
 
 /** Builds a primitive, group or clone with everything below it; `number` makes it an instance of a clone. */
@@ -120,7 +119,7 @@ function unpackGroup(
 ): ResourceInstance {
   const group = createInstance(context, { kind: 'group', configured, parent, number });
   readMeta(context, group, configured.meta);
-  // Pacemaker does not count a cloned group with `collocated=false` towards the limits of the clone.
+  // Pacemaker does not count a cloned group with `collocated=false` towards the clone's limits; Holdfast does.
   group.hasSingleNode = group.isCollocated || !context.state.pacemakerCompatible;
   readResourceOptions(context, group);
   if (number !== undefined) setHistoryId(group, configured.id);
@@ -218,10 +217,7 @@ export function addCloneInstance(context: UnpackContext, clone: ResourceInstance
   return instance;
 }
 
-/**
- * Returns how many of a clone's requested instances to create. The number is capped because each instance costs memory
- * and time per node, even if it cannot run, and nothing else limits it.
- */
+/** Returns how many instances to create. The count is capped, as each costs memory and time even if it cannot run. */
 function boundedInstances(context: UnpackContext, clone: Clone, wanted: number): number {
   const { id, child } = clone;
   const members = child.kind === 'group' ? Math.max(1, child.members.length) : 1;

@@ -4,7 +4,8 @@ import { mergeSort } from '../steps/merge-sort.ts';
 /**
  * Sorts operations in execution order: by call id, or by transition if pending (call id -1). Call ids are per executor,
  * so records from different executors, such as a guest and its host, are compared by time. Completed records without a
- * call id, such as notifications, can make the order intransitive. The result then matches Pacemaker's sort.
+ * call id, such as notifications, can make the comparison intransitive. `mergeSort` then gives the same result as
+ * Pacemaker.
  */
 export function sortOperations(operations: readonly OperationRecord[]): readonly OperationRecord[] {
   return operations.length < 2 ? operations : mergeSort(operations.toReversed(), compareOperations);

@@ -1,9 +1,6 @@
 import type { AttributeBlock, Configuration, Resource } from '@holdfast/model';
 
-/**
- * Returns whether any meta attribute in the configuration sets `provides` or `requires` to `unfencing`. A single
- * occurrence enables unfencing for all resources.
- */
+/** Returns whether any meta attribute sets `provides` or `requires` to `unfencing`, which enables it everywhere. */
 export function configuresUnfencing(configuration: Configuration): boolean {
   const { resources, templates, resourceDefaults } = configuration;
   if (mentionsUnfencing(resourceDefaults)) return true;

@@ -38,7 +38,7 @@ function usableClone(context: UnpackContext, clone: Clone): Clone | undefined {
   const parts = child.kind === 'group' ? child.members : [child];
   if (parts.every((part) => canPromote(context, part))) return found;
   context.state.warnings.push(`${clone.id} cannot be promotable: only ocf agents can promote`);
-  // Instances later omit the members that cannot be promoted, but `globally-unique` depends on all members.
+  // Keep the members that cannot be promoted, because `globally-unique` depends on all. Instances omit them later.
   return parts.some((part) => canPromote(context, part)) ? found : undefined;
 }
 

@@ -37,7 +37,6 @@ function append(...indexes: readonly number[]): StoreOperation {
   return { op: 'append', entries: indexes.map((index) => entry(index)) };
 }
 
-/** Writes the batches in order, reopens the store and checks its content. */
 async function writeAndExpect(
   harness: StoreHarness,
   batches: readonly (readonly StoreOperation[])[],

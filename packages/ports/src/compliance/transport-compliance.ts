@@ -175,7 +175,7 @@ const STEPS: Readonly<Record<string, Step>> = {
   'gossip reaches every other member with the name of its author': async (harness) => {
     const [a, b, c] = await connect(harness, 'a', 'b', 'c');
     assert(a && b && c, 'three members');
-    // Subscriptions propagate asynchronously, so the first messages may not be delivered.
+    // Publish repeatedly: subscriptions propagate asynchronously, so the first messages may not be delivered.
     let number = 0;
     await harness.until(() => {
       number += 1;

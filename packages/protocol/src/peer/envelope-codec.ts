@@ -7,7 +7,7 @@ const anyObject = lenient({});
 
 /**
  * Maximum frame size in bytes. It must fit the `explain` response of a large cluster, which a follower receives in one
- * frame and relays to its client. Snapshots and large changes are sent in parts, and whole configurations never.
+ * frame and relays to its client. Snapshots and large changes are sent in parts; whole configurations are never sent.
  */
 export const MAX_FRAME_BYTES = 48 * 1024 * 1024;
 const ENCODER = new TextEncoder();

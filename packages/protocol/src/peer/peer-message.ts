@@ -24,8 +24,8 @@ export interface LeaseAsk {
 }
 
 /**
- * The leader's reply to the latest `LeaseAsk`: it had a majority `quorumOffsetMs` after (if negative, before) the
- * request arrived. The node's lease starts at its own send time, or earlier if the offset is negative (rule 5).
+ * The leader's reply to the latest `LeaseAsk`. The leader had a majority `quorumOffsetMs` after (if negative, before)
+ * the request arrived. The lease starts at the request's send time, or earlier if the offset is negative (rule 5).
  */
 export interface LeaseGrant {
   readonly kind: 'lease';
@@ -107,7 +107,7 @@ export interface CommandResult {
   readonly term: number;
   readonly transition: number;
   readonly action: number;
-  /** `refused` means that nothing was executed, because the command was stale (rule 7) or authority was lost. */
+  /** `refused`: nothing was executed, because the command was stale (rule 7) or the node had lost authority. */
   readonly outcome: 'done' | 'failed' | 'refused';
   readonly rcCode: number;
   readonly reason: string | null;
@@ -147,7 +147,7 @@ export interface MemberReport {
   readonly appliedIndex: number;
   /** Hash of the replicated state at `appliedIndex` (S5). */
   readonly stateHash: string;
-  /** Fencing run on the node but not yet in the log. Absent if there is none, and in older versions. */
+  /** Fence agent runs on this node that are not in the log yet. Absent if none, and in older versions. */
   readonly fencings?: readonly FencingNote[];
 }
 
@@ -286,9 +286,9 @@ export interface PledgeNews {
 }
 
 /**
- * The reply to an unknown incarnation: the latest incarnation that the sender remembers for that name and identity,
- * with its pledge. The new incarnation's messages are ignored until it confirms that its store was not rolled back
- * (rule 16).
+ * The reply to an unknown incarnation of a peer: the latest incarnation that the sender remembers for that name and
+ * identity, with its pledge. The sender ignores the new incarnation's messages until the peer confirms that its store
+ * was not rolled back (rule 16).
  */
 export interface RememberedLife {
   readonly kind: 'remembered';
@@ -305,7 +305,7 @@ export interface ContinuedLife {
   readonly after: string;
 }
 
-/** Announces that the sender's store was rolled back. It exits, and its identity must not count again. */
+/** Announces that the sender's store was rolled back. The sender exits, and its identity must not count again. */
 export interface OutdatedStore {
   readonly kind: 'outdated';
   readonly peerId: string;

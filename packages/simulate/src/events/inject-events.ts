@@ -31,7 +31,6 @@ export interface InjectedEvents {
 /** The cluster state after events have been injected. */
 export interface InjectionResult {
   readonly information: ClusterInformation;
-  /** Modifications that were made, in order. */
   readonly modifications: readonly Modification[];
   /** Error messages for the events that could not be injected. */
   readonly errors: readonly string[];
@@ -100,7 +99,7 @@ function setOption(configuration: Configuration, value: string): readonly Attrib
   return configuration.options.map((block) => (block === before ? { ...block, pairs } : block));
 }
 
-/** Returns whether `move-back-after` is used. It needs node join times, which Pacemaker does not inject. */
+/** Returns whether `move-back-after` is used. If so, node join times must be injected, unlike in Pacemaker. */
 function usesFailbackDelay({ resources, resourceDefaults, templates }: Configuration): boolean {
   const metas = [...resources, ...resources.flatMap(primitivesOf), ...templates].flatMap(({ meta }) => meta);
   return [...resourceDefaults, ...metas].some(({ pairs }) =>
@@ -200,7 +199,6 @@ function injectOperation(
   }
 }
 
-/** Returns the configured primitive for an instance id such as `web:1`. */
 function findPrimitive(configuration: Configuration, name: string): Primitive | undefined {
   const id = name.replace(/:\d+$/, '');
   return configuration.resources

@@ -39,7 +39,7 @@ export class StatusEditor {
   #tickets: TicketState[];
   #header: Record<string, string>;
   readonly #original: ClusterInformation;
-  /** Mutable histories by node. An entry is valid only while the node's `resources` is that same list. */
+  /** Mutable histories by node. An entry is valid only while its `list` is still the node's `resources`. */
   readonly #mutable = new Map<NodeState, MutableHistories>();
 
   constructor(information: ClusterInformation) {
@@ -79,7 +79,6 @@ export class StatusEditor {
     return made;
   }
 
-  /** Returns the history of a resource on a node, if there is one. */
   history(nodeName: string, resource: string): ResourceHistory | undefined {
     const node = this.#nodes.find(({ name }) => name === nodeName);
     if (node === undefined) return undefined;
@@ -87,7 +86,7 @@ export class StatusEditor {
     return list[places.get(resource) ?? -1];
   }
 
-  /** Returns a node's mutable histories. They are copied only once, as there may be one result per history. */
+  /** Returns a node's mutable histories. The list is copied only once, because every history may get a result. */
   #historiesOf(node: Editable<NodeState>): MutableHistories {
     const known = this.#mutable.get(node);
     if (known !== undefined && known.list === node.resources) return known;

@@ -17,10 +17,7 @@ export function formatDecisions(decisions: readonly Decision[], plain = false): 
   return formatHeading('Transition Summary', plain) + formatItems(lines, plain);
 }
 
-/**
- * Returns the name column's width. A longer name widens it by two extra characters, as in Pacemaker, because scripts
- * may cut lines by column.
- */
+/** Returns the name column's width, computed exactly as in Pacemaker because scripts may cut lines by column. */
 function widthFor(names: readonly string[]): number {
   return names.reduce((width, { length }) => (length > width ? length + 2 : width), 5);
 }

@@ -1,7 +1,6 @@
 import type { ActionGraph } from '@holdfast/model';
 import { type Action, ActionFlag, type ClusterState } from '@holdfast/policy-engine';
 
-/** The label and Graphviz style of one action. */
 interface Box {
   readonly name: string;
   readonly style: string;

@@ -79,7 +79,7 @@ export function shownFailures(state: ClusterState): ShownFailure[] {
   }));
 }
 
-/** Returns Pacemaker's description of an exit code. For 190 it has only the symbolic name. */
+/** Returns Pacemaker's description of an exit code. For code 190, Pacemaker prints only the symbolic name. */
 function exitText(rcCode: number): string {
   return rcCode === OCF.degraded ? 'OCF_DEGRADED' : (ocfCodeText(rcCode) ?? 'unknown');
 }

@@ -66,15 +66,15 @@ export function nodeCondition(node: NodeInstance): string {
   return node.online ? 'online' : 'OFFLINE';
 }
 
-/** Returns a node's displayed state, followed by its health if that is not green. */
 function nodeStateText(node: NodeInstance, options: ClusterOptions): string {
   const health = nodeHealth(node, options);
   return nodeCondition(node) + (health === 'green' ? '' : ` (health is ${health.toUpperCase()})`);
 }
 
 /**
- * Returns the worst colour among a node's health attributes. `red` and `yellow` count as written. `green` and numbers
- * are compared with the strategy's scores for red and, if it differs from green, for yellow.
+ * Returns the worst colour among a node's health attributes. `red` and `yellow` count as written. Any other value is
+ * converted to a score, which is red or yellow if it is at most the strategy's score for that colour. Yellow applies
+ * only if its score differs from green's.
  */
 export function nodeHealth(node: NodeInstance, options: ClusterOptions): 'green' | 'yellow' | 'red' {
   if (options.healthStrategy === 'none') return 'green';

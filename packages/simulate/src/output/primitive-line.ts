@@ -48,8 +48,8 @@ export function agentName({ standard, provider, agent }: ResourceInstance): stri
 }
 
 /**
- * Returns whether any member (with `wholly`, every member) is active. An offline node counts only if it is unclean or
- * the resource is unmanaged.
+ * Returns whether any member (with `wholly`, every member) is active. An instance on an offline node counts only if the
+ * node is unclean or the resource is unmanaged.
  */
 export function isActive(resource: ResourceInstance, wholly: boolean): boolean {
   if (!resource.isPrimitive) {
@@ -65,7 +65,6 @@ export function printedId(resource: ResourceInstance): string {
   return resource.unique || resource.parent === undefined ? resource.id : resource.configured.id;
 }
 
-/** The state that is displayed for each pending operation. */
 const PENDING_STATES: Readonly<Record<string, string>> = {
   start: 'Starting',
   stop: 'Stopping',

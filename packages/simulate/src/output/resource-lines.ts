@@ -119,8 +119,8 @@ function stoppedLines(clone: ResourceInstance, disabled: boolean, context: Statu
 }
 
 /**
- * Returns whether a clone may be listed as stopped on a node: any node known when it was unpacked in a symmetric
- * cluster, otherwise only nodes with a history of it. Bundle replicas are never listed.
+ * Returns whether a clone may be listed as stopped on a node. A node with a history of the clone qualifies. In a
+ * symmetric cluster, so does any node that was known when the clone was unpacked. Bundle replicas never qualify.
  */
 function mayListAsStopped(clone: ResourceInstance, node: NodeInstance, { state }: StatusContext): boolean {
   if (node.connection?.replica !== undefined) return false;

@@ -7,9 +7,9 @@ export interface StatusContext {
   readonly pending: boolean;
   /** Whether every clone instance and every part of a bundle gets its own line. @default false */
   readonly copies?: boolean;
-  /** The line of a resource omits the nodes on which it runs. @default false */
+  /** Whether a resource's line omits the nodes on which it runs. @default false */
   readonly omitNodes?: boolean;
-  /** Text has no headings, bullets, indentation or labels of node lists. @default false */
+  /** Whether the text omits headings, bullets, indentation and the labels of node lists. @default false */
   readonly plain?: boolean;
   /** Returns the id to print for a node. @default text has no ids, and XML has the configured ones */
   readonly nodeId?: ((node: NodeInstance) => string) | undefined;
@@ -23,7 +23,6 @@ export interface StatusLine {
   readonly children: readonly StatusLine[];
   /** The text without column padding or a label, for HTML. @default `text` */
   readonly compactText?: string;
-  /** The resource that the line describes. */
   readonly resource?: ResourceInstance;
   /** The node that the line describes, or on which its resource runs. */
   readonly node?: NodeInstance | undefined;

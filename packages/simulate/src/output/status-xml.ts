@@ -16,7 +16,7 @@ export interface StatusXmlOptions {
   readonly attributes?: boolean;
   readonly history?: 'failcounts' | 'operations' | undefined;
   readonly failures?: boolean;
-  /** Returns attributes that replace those of a node's element. */
+  /** Returns attributes that override those of a node's XML element. */
   readonly overrideNode?: (node: NodeInstance) => XmlOutput['attributes'];
 }
 

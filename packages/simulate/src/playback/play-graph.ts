@@ -4,7 +4,6 @@ import { type ExecutedAction, type ExecuteOptions, executeAction, formatExecuted
 
 /** The result of simulating the execution of a graph. */
 export interface PlaybackResult {
-  /** Actions that were executed, in order. */
   readonly executed: readonly ExecutedAction[];
   /** The executed actions as formatted lines, without bullets. */
   readonly lines: readonly string[];

@@ -36,10 +36,7 @@ const ORDER: readonly PreviewStep['kind'][] = [
   'no-place',
 ];
 
-/**
- * Previews a change by comparing the settled states reached from `now` and from `after`. Actions that would happen
- * without the change are left out.
- */
+/** Previews a change by comparing the settled states with and without it, so unrelated actions are left out. */
 export function computePreview(now: ClusterInformation, after: ClusterInformation): TransitionPreview {
   const nowSeconds = executionDate(after) ?? executionDate(now) ?? 0;
   const baseline = settle(now, nowSeconds);
@@ -77,7 +74,7 @@ function stepsOf(subject: string, baseline: Settled, then: Settled, whyNot: WhyN
   const taken = without(after.nodes, before.nodes);
   const steps: PreviewStep[] = [];
   const decisions = then.decisions.filter((each) => matchesSubject(each.subject, subject));
-  /** Without the change the resource would keep running, so a restart that waits for fencing counts as disruptive. */
+  /** A move or restart that waits for fencing is disruptive, as the resource would otherwise keep running. */
   const interruption = (): Pick<PreviewStep, 'reason' | 'hurts'> => {
     const fenced = awaitedFencing(then.first.graph, (instance) => matchesSubject(instance, subject));
     if (fenced.length === 0) return { hurts: false };
@@ -150,7 +147,7 @@ function promotions(subject: string, before: Activity, after: Activity, then: Se
   });
   const isLost = after.promoted.length === 0;
   const reason = isLost && lost.length > 0 ? whyUnpromoted(subject, then.last) : {};
-  // A stopped instance is reported only as a stop, unless it leaves the remaining instances without a promoted one.
+  // A promoted instance that stops gets a demote step only if other instances remain and none is promoted.
   for (const from of lost)
     if (after.nodes.includes(from) || (isLost && after.nodes.length > 0))
       steps.push({ kind: 'demote', subject, from, ...reason, hurts: isLost });
@@ -203,7 +200,7 @@ function without(all: readonly string[], others: readonly string[]): string[] {
 
 /**
  * Returns the nodes whose fencing delays the restart of a resource that this graph stops at once. The resource stays
- * down for as long as that fencing fails. Empty if the stop also waits for fencing.
+ * down for as long as that fencing fails. Returns an empty list if the stop also waits for fencing.
  * @param isInstance selects the instances of the resource
  */
 function awaitedFencing(

@@ -7,8 +7,8 @@ import { type InactiveResource, sortCausesFirst } from './sort-causes-first.ts';
 import { whyUnpromoted } from './why-unpromoted.ts';
 
 /**
- * Returns the currently inactive resources, without reasons. No transition is simulated, because an idle cluster may
- * still run resources that its next transition, whatever triggers it, would stop.
+ * Returns the currently inactive resources, without reasons. No transition is simulated, because that could report
+ * resources as inactive that an idle cluster still runs and would stop only in its next transition.
  */
 export function inactiveNow(input: ClusterInformation): InactiveResource[] {
   const active = activityOf(unpackCluster(input, { nowSeconds: executionDate(input) ?? 0 }));
@@ -25,7 +25,7 @@ export function* inactiveAfterLoss(
   lost: string | null,
 ): Generator<undefined, InactiveResource[]> {
   if (lost === null) return inactiveNow(input);
-  // A node with a fencing confirmation needs no further fencing. If the lost node still does, it cannot be fenced.
+  // Treat the lost node as unfenceable. If it already has a fencing confirmation, no action waits for fencing.
   const settled = yield* settleStepwise(input, executionDate(input) ?? 0, lost);
   const isSurvivor = (node: string): boolean => node !== lost;
   const idle = [...settled.active].flatMap(([name, activity]) =>

@@ -5,15 +5,12 @@ import { inactiveAfterLoss, inactiveNow } from './inactive-after-loss.ts';
 import { settle } from './settle.ts';
 import type { InactiveResource } from './sort-causes-first.ts';
 
-/**
- * Returns a function that forecasts which resources would stay down if a node were lost and successfully fenced. The
- * forecast starts from the state in which the cluster has settled.
- */
+/** Returns a function that forecasts which resources would stay down if a node of the settled cluster is fenced. */
 export function nodeLossForecast(input: ClusterInformation): (node: string) => InactiveResource[] {
   const nowSeconds = executionDate(input) ?? 0;
   const settled = settle(input, nowSeconds).information;
   const alreadyInactive = new Set(inactiveNow(settled).map(keyOf));
-  // Witnesses run no resources and are not in the status. Injecting their loss would add them as nodes.
+  // Skip witnesses, which run no resources and are not in the status. Injecting their loss would add them.
   const hosts = new Set(settled.status.nodes.map(({ name }) => name));
   return (node) => {
     if (!hosts.has(node)) return [];

@@ -3,10 +3,7 @@ import type { Decision, ResourceInstance } from '@holdfast/policy-engine';
 import { executionDate } from '../effective-time.ts';
 import { type Settled, settle } from './settle.ts';
 
-/**
- * Describes the next action that the cluster will take on a resource or one of its children. Returns undefined if the
- * resource is already in its settled state.
- */
+/** Describes the next action on a resource or its children, or returns undefined if the resource has settled. */
 export function pendingAction(input: ClusterInformation, id: string): string | undefined {
   return firstAction(settle(input, executionDate(input) ?? 0), id);
 }

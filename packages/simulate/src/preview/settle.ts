@@ -15,7 +15,6 @@ export interface Activity {
   /** Node names, sorted. */
   readonly nodes: readonly string[];
   readonly promoted: readonly string[];
-  /** Whether the resource is promotable. */
   readonly promotable: boolean;
   /** Whether the resource is a fence device. */
   readonly fences: boolean;
@@ -47,10 +46,7 @@ export function settle(input: ClusterInformation, nowSeconds: number): Settled {
   }
 }
 
-/**
- * Generator version of `settle` that yields between scheduler runs.
- * @param unfenceable a node that no device can fence
- */
+/** Like `settle`, but yields between scheduler runs. @param unfenceable a node that no device can fence */
 export function* settleStepwise(
   input: ClusterInformation,
   nowSeconds: number,

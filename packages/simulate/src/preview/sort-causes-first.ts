@@ -27,7 +27,6 @@ export function sortCausesFirst(
   return sortTopologically(idle, dependencies);
 }
 
-/** Returns the displayed ids of the primitives in a resource. */
 function namesIn(resource: ResourceInstance): Set<string> {
   if (resource.isPrimitive) return new Set([printedId(resource)]);
   return new Set(resource.children.flatMap((child) => [...namesIn(child)]));
@@ -51,10 +50,7 @@ function sortTopologically(
   return found;
 }
 
-/**
- * A resource that is not active on any node, or has no promoted instance. Fence devices are excluded, because they only
- * need to be reachable.
- */
+/** A resource that is inactive or has no promoted instance. Never a fence device, which need not be running. */
 export interface InactiveResource {
   readonly resource: string;
   /** Set if the resource is active but none of its instances is promoted. @default false */

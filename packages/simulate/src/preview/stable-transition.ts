@@ -21,7 +21,7 @@ export const STATE_CHANGING_OPERATIONS: ReadonlySet<string> = new Set([
 
 /** Decisions that stop, demote or move an instance that has not failed. */
 const DISRUPTIVE_VERBS: ReadonlySet<string> = new Set(['Move', 'Migrate', 'Stop', 'Demote']);
-/** Number of transitions to look ahead. No longer cycle has been observed. */
+/** Number of transitions to look ahead. No cycle longer than this has been observed. */
 const MAX_PLANS = 6;
 /** Number of resources that the warning names. The rest are only counted. */
 const MAX_NAMED = 5;
@@ -56,10 +56,7 @@ function mayOscillate(decisions: readonly Decision[]): boolean {
   );
 }
 
-/**
- * Returns whether later transitions cycle back to this state and transition, and no state in the cycle has more active
- * instances.
- */
+/** Returns whether later transitions cycle back to this one without passing a state with more active instances. */
 function oscillates(input: ClusterInformation, first: PolicyResult, options: ComputeOptions): boolean {
   const nowSeconds = options.nowSeconds ?? executionDate(input) ?? 0;
   const lookaheadOptions = { ...options, explain: false, scores: false, nowSeconds };
@@ -85,8 +82,8 @@ function oscillates(input: ClusterInformation, first: PolicyResult, options: Com
 }
 
 /**
- * Returns whether every stopped instance is replaced by another instance on the same node. This excludes a restart for
- * changed parameters, which also returns to the same state but is necessary.
+ * Returns whether every stopped instance is replaced by another instance on the same node. A restart for changed
+ * parameters does not count: it also returns to the same state, but is necessary.
  */
 function onlySwapsInstances({ decisions }: PolicyResult): boolean {
   const done = decisions.filter(({ blocked }) => !blocked);

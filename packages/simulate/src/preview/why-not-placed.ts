@@ -11,10 +11,7 @@ export interface RequestedPlacement {
   readonly notOn?: string;
 }
 
-/**
- * Returns why none of the resources would be on the requested node once the cluster settles, or undefined if one would
- * be.
- */
+/** Returns why none of the resources would settle on the requested node, or undefined if one would. */
 export function whyNotPlaced(input: ClusterInformation, wanted: RequestedPlacement): string | undefined {
   const settled = settle(input, executionDate(input) ?? 0);
   const { resources, node, notOn } = wanted;

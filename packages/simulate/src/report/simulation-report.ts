@@ -26,12 +26,8 @@ export interface ReportOptions {
   readonly attributes?: boolean;
   /** Show fail counts and failed operations (`-c`). @default false */
   readonly failCounts?: boolean;
-  /**
-   * Use headings, bullets and indentation. @default true, except with scores or utilization, which programs parse (as
-   * in Pacemaker)
-   */
+  /** Use headings, bullets and indentation. @default true, except with scores or utilization, as in Pacemaker */
   readonly fancy?: boolean;
-  /** Injected events. */
   readonly modifications: readonly Modification[];
 }
 
@@ -65,7 +61,6 @@ export function formatReport(
   return parts.join('');
 }
 
-/** Returns the sections for the initial cluster status and the injected modifications. */
 function statusParts(simulation: Simulation, report: ReportOptions, time: string, plain: boolean): string[] {
   const { current } = simulation;
   const parts = [
@@ -102,7 +97,6 @@ function transitionParts(
   return parts;
 }
 
-/** Formats an executed action, followed by the details of its injected failure, if any. */
 function executedText(action: ExecutedAction, plain: boolean): string {
   const line = formatItems([formatExecuted(action)], plain);
   const { pretended } = action;

@@ -50,7 +50,6 @@ export class Checkers {
   readonly #livingIncarnation: (host: string) => number | undefined;
   readonly #now: () => number;
   readonly #design: ClusterDesign;
-  /** Resources that may be active on at most one node. */
   readonly #exclusiveResources: ReadonlySet<string>;
 
   constructor(options: {
@@ -119,7 +118,6 @@ export class Checkers {
     this.exclusive.found(host, resource, this.#now());
   }
 
-  /** Called when a node sends a message. */
   sent(from: string, to: string, { parts }: Envelope): void {
     for (const part of parts) {
       if (part.kind === 'report') this.#knowledge.reportSent(from, part, this.#now());
@@ -129,7 +127,6 @@ export class Checkers {
     }
   }
 
-  /** Called when a message reaches a node. */
   delivered(host: SimulatedHost, from: string, { parts }: Envelope): void {
     for (const part of parts) {
       if (part.kind === 'report') this.#knowledge.reportReceived(host.name, from, part);
@@ -148,10 +145,10 @@ export class Checkers {
     const subject = promotes ? PROMOTED_DATABASE : run.resource;
     if ((run.operation !== 'start' && !arrives && !promotes) || !this.#exclusiveResources.has(subject))
       return;
-    // Process this step's commits first, because its outputs are executed before `stepped` is called.
+    // Check the commits of the current step first: its outputs, such as this agent run, precede the `stepped` call.
     this.stepped(host);
     const now = this.#now();
-    // Unsafe recovery needs no fencing confirmation, so only S1 is checked there, within its time bounds.
+    // Unsafe recovery needs no fencing confirmation, so S2 is not checked for it. S1 still is.
     if (this.#design.shape !== 'unsafe') this.recovery.startCommanded(host.name, host.generation, subject);
     // During a live migration the service and its dependencies stay active, so there is no order to check.
     if (!arrives && !promotes) this.#checkOrder(host, run);
@@ -201,7 +198,6 @@ export class Checkers {
     this.needless.leads(host.name, host.generation);
   }
 
-  /** Called when a batch has been synced to a host's disk. */
   synced(host: string, batch: readonly StoreOperation[]): void {
     for (const operation of batch) {
       if (operation.op !== 'put' || operation.key !== 'consensus/vote') continue;

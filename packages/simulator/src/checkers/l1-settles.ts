@@ -4,10 +4,7 @@ import type { World } from '../world/world.ts';
 /** The longest monitor interval plus the agent's run time, in milliseconds. */
 const MONITORED_WITHIN_MS = 45_000;
 
-/**
- * L1: after the faults stop, a majority elects one leader, and every resource runs once and is monitored. Called at the
- * end of the quiet phase. The operator has cleaned up resource failures, so nothing may stay down.
- */
+/** L1: two minutes after the last fault and cleanup, there is one leader, and every resource runs once, monitored. */
 export function checkSettled(world: World): void {
   const views = [...world.hosts.values()].map((host) => host.node?.inspect());
   const leaders = views.filter((view) => view?.role === 'leader');

@@ -1,7 +1,7 @@
 import type { AgentRun } from '@holdfast/ports';
 import type { Report } from './finding.ts';
 
-/** Milliseconds that exceed any election plus the wait for a lease, even with 25 % packet loss. */
+/** A time longer than any election plus the wait for a lease, even with 25 % packet loss. */
 const SETTLED_MS = 5000;
 
 /**
@@ -10,7 +10,7 @@ const SETTLED_MS = 5000;
  * messages.
  */
 export class NeedlessStopChecker {
-  /** Stop commands not yet executed, by `host#generation resource`. A new leader sends its own. */
+  /** Stop commands not yet executed, by `host#generation resource`. There can be several, as each leader sends one. */
   readonly #ordered = new Map<string, Set<string>>();
   readonly #led = new Set<string>();
   readonly #connectedSinceMs = new Map<string, number>();

@@ -11,7 +11,6 @@ const ANNOUNCEMENT_MS = 500;
  */
 export class ResetCauseChecker implements ResetObserver {
   readonly #site: Site;
-  /** Nodes that have applied `maintenance-mode`, with the time at which they did. */
   readonly #maintenanceSinceMs = new Map<string, number>();
   /** When a node last applied the end of `maintenance-mode`. */
   #maintenanceEndedMs = Number.NEGATIVE_INFINITY;
@@ -46,15 +45,16 @@ export class ResetCauseChecker implements ResetObserver {
     const site = this.#site;
     const wasAdmitted = this.#admitted.delete(host);
     const wasLeaving = site.shutdowns.delete(host);
-    // Clear the flag here too, because an incarnation can be too short for `observe` to see it.
+    // Clear `#exitedCleanly` here too, because an incarnation can be too short for `observe` to see it.
     this.#exitedCleanly.delete(host);
     if (clean) {
       if (wasAdmitted && !this.#isDeclaredLost(host)) this.#exitedCleanly.add(host);
-      // The cluster has not recorded this exit, and cannot know what runs on the node.
+      // The cluster has not recorded this exit and cannot know what runs on the node, so the exit counts as a failure.
       else site.noteFailure(host);
       return;
     }
-    // A shutdown may time out while a service cannot stop or no leader can release the node.
+    // An unclean shutdown is a finding only in a healthy cluster and on a node that runs nothing. Otherwise it may time
+    // out because a service cannot stop or no leader can release the node.
     if (
       wasLeaving &&
       !site.causes.hasFaultyNode &&
@@ -98,7 +98,7 @@ export class ResetCauseChecker implements ResetObserver {
   }
 
   #objectionToFencing(from: string, target: string): string | undefined {
-    // A fencing request can reach the executing node before that node has applied the end of maintenance.
+    // Tolerate fencing just after maintenance ends, because the executing node may not have applied the end yet.
     const hasJustEnded = this.#site.nowMs - this.#maintenanceEndedMs < ANNOUNCEMENT_MS;
     if (!hasJustEnded && this.#wasInMaintenance(from, target)) return 'in cluster maintenance';
     if (!this.#site.world.isOn(target)) return undefined;

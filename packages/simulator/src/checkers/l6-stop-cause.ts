@@ -21,7 +21,7 @@ export class StopCauseChecker implements AgentObserver {
   readonly #site: Site;
   /** The configurations that each node had applied in the most recent observations. */
   readonly #recent = new Map<string, readonly (Configuration | undefined)[]>();
-  /** Nodes on which the last member of the group has failed to start. Another failure there is no new cause. */
+  /** Nodes on which the group's last member has failed to start. A repeated failure there justifies no new move. */
   readonly #failedOn = new Set<string>();
   #groupMayMoveUntilMs = 0;
 
@@ -96,7 +96,7 @@ export class StopCauseChecker implements AgentObserver {
     return causes.services.has(service) || this.#site.hostsRunning(service).some(isFaulty);
   }
 
-  /** Returns true if a failed start may move the group. Faults delay that, and a restart clears fail counts. */
+  /** Returns true if a failed start may still move the group. Faults and node restarts lift the time limit. */
   #mayMoveGroup(): boolean {
     const { causes, nowMs } = this.#site;
     if (this.#failedOn.size === 0) return false;

@@ -15,7 +15,6 @@ import { type Script, waitFor } from '../operator/script.ts';
 import type { Site } from '../operator/site.ts';
 import { serviceOf } from '../world/service-name.ts';
 
-/** Milliseconds within which a suggested command must resolve its problem. */
 const EFFECT_MS = 8000;
 /** Commands that only give information, or that the status suggests as a test. */
 const NO_REMEDY = /^holdfast (resource why|history|node fence|cluster recover --help|status)/;
@@ -65,7 +64,9 @@ export class AdviceChecker {
     return hasActed;
   }
 
-  /** An operator confirms fencing only if the node's daemon is down, and forces recovery only if one is down. */
+  /**
+   * Returns whether an operator would run the command: `node confirm` and `cluster recover` need a daemon to be down.
+   */
   #applies(command: string): boolean {
     const site = this.#site;
     const [, noun, verb, subject = ''] = command.split(' ');

@@ -1,7 +1,7 @@
 import type { ReplicatedCommand } from '@holdfast/node';
 import type { MemberReport } from '@holdfast/protocol';
 
-/** An agent's result for a resource on one host. It may be false. */
+/** An agent's result for a resource on one host. The agent may have lied. */
 interface ObservedResult {
   readonly saysActive: boolean;
   /** Incarnation of the daemon that received the result. */
@@ -16,10 +16,10 @@ interface MembershipState {
 }
 
 /**
- * Tracks which resources a leader may legitimately consider active, whether or not they are: those whose latest agent
- * result known to it, from an admitted incarnation, reported them active. A leader knows a result once it has received
- * a node report that was first sent after it. Results from a lost node do not count, except without fencing, when its
- * resources are left alone (rule 17).
+ * Tracks which resources a leader may legitimately consider active, whether or not they are. It may if the latest agent
+ * result that it knows, from an admitted incarnation, says so. A leader knows a result once it has received a node
+ * report that was first sent after that result. Results from a lost node count only in a cluster without fencing, which
+ * leaves that node's resources alone (rule 17).
  */
 export class LeaderKnowledge {
   readonly #leaveAlone: boolean;
@@ -36,7 +36,6 @@ export class LeaderKnowledge {
     this.#leaveAlone = options.leaveAlone;
   }
 
-  /** Records an agent result that reached a host's executor. */
   recordResult(host: string, resource: string, result: ObservedResult): void {
     const hosts = this.#results.get(resource) ?? new Map<string, ObservedResult[]>();
     this.#results.set(resource, hosts);

@@ -24,8 +24,8 @@ export class ExclusiveChecker {
   }
 
   /**
-   * Records that a monitor found an instance that was falsely reported as stopped. The duplicate is the agent's fault,
-   * but the cluster is responsible for what happens from now on.
+   * Records that a monitor found an instance that was falsely reported as stopped. Until now a second instance was the
+   * agent's fault; after `DISCOVERY_GRACE_MS`, starting one is the cluster's.
    */
   found(host: string, resource: string, nowMs: number): void {
     this.#hostSet(resource).add(host);
@@ -37,7 +37,6 @@ export class ExclusiveChecker {
     this.#foundMs.delete(`${resource}@${host}`);
   }
 
-  /** Returns the hosts on which the resource is currently active. */
   hostsOf(resource: string): readonly string[] {
     return [...(this.#activeOn.get(resource) ?? [])];
   }

@@ -36,11 +36,11 @@ export class ProofChecker {
     this.proofs++;
     const living = this.#livingIncarnation(proof.target);
     if (living !== proof.targetIncarnation) return;
-    // The proof is about the old host if a replacement with the same name has reached the same incarnation number.
+    // A replacement machine can reach the same incarnation number. The proof is then about the old one and is valid.
     const identity = this.#acknowledged.get(`${proof.target}#${living}`);
     if (identity !== undefined && identity !== this.#identityOf(proof.target)) return;
-    // A node with no lease and no exclusive resource may keep petting its watchdog (rule 11). Nothing is recovered from
-    // it, it may start nothing, and it exits once it learns of the fencing confirmation.
+    // Not a violation: a node with no lease and no exclusive resource may keep petting its watchdog (rule 11). Nothing
+    // is recovered from it, it may start nothing, and it exits once it learns of the fencing confirmation.
     if (proof.method === 'watchdog' && !this.#runsAnything(proof.target)) return;
     this.#report(
       'S10-proof',

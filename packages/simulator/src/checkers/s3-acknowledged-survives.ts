@@ -7,10 +7,8 @@ export interface ReadFloor {
   readonly observed: ReadonlyMap<string, number>;
 }
 
-/** Values of all keys, as one read returned them. */
 type Values = ReadonlyMap<string, number>;
 
-/** Number of recent reads with which each new read is compared. */
 const KEPT_READS = 30;
 
 /**

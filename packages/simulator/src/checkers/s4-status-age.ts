@@ -14,8 +14,8 @@ const DRIFT = 0.06;
 const HORIZON_MS = 60_000;
 
 /**
- * S4, second half: a status may be stale but must report its age correctly. Its index was the applied index of some
- * node at the time that the age implies, and is never ahead of every node.
+ * S4, second half: a status may be stale but must report its age correctly. Its index must have been the applied index
+ * of some node at the time that the age implies, and must not exceed the highest index applied anywhere.
  */
 export class StatusAgeChecker {
   readonly #history = new Map<string, Applied[]>();
@@ -36,7 +36,7 @@ export class StatusAgeChecker {
     while (known.length > 2 && (known[1]?.atMs ?? nowMs) < limitMs) known.shift();
   }
 
-  /** @param heldMs how long the daemon may have been paused; it measures ages from when it resumed */
+  /** Checks a status. `heldMs` is how long the daemon may have been paused, which the reported age does not include. */
   checkResponse(host: string, status: StatusReport, nowMs: number, heldMs: number): void {
     this.responses++;
     const { appliedIndex, ageMs } = status;

@@ -16,7 +16,6 @@ export class OneLeaderChecker {
       this.#report('S6-one-leader', `term ${term} has the leaders ${known} and ${host}`);
   }
 
-  /** Number of terms that had a leader. */
   get elections(): number {
     return this.#leaders.size;
   }

@@ -33,7 +33,6 @@ export class StaleCommandChecker {
     this.#led.add(`${host}#${generation}`);
   }
 
-  /** Records a barrier or command that has reached a node. */
   delivered({ name, generation, node }: SimulatedHost, part: Barrier | Command): void {
     if (part.kind === 'barrier') {
       this.#advance(name, generation, part);

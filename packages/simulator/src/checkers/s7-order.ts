@@ -33,7 +33,7 @@ export class OrderChecker {
     this.#ordered.set(order, this.#lacking(leader, resource));
   }
 
-  /** @param order id of the start command; undefined if the host is the leader and issues it itself */
+  /** Checks a start. `order` is the id of its command, or undefined if the host is the leader and issued it locally. */
   startCommanded(host: string, resource: string, order: string | undefined): void {
     const known = order === undefined ? undefined : this.#ordered.get(order);
     for (const dependency of known ?? this.#lacking(host, resource)) {

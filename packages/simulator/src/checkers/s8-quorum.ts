@@ -2,7 +2,7 @@ import type { Report } from './finding.ts';
 
 /**
  * S8: a node without quorum neither starts resources nor fences. A node has quorum while it is connected in both
- * directions, directly or indirectly, to a majority of the voters. It has one lease period to notice a loss.
+ * directions, directly or indirectly, to a majority of the voters. It may take one lease period to notice a loss.
  */
 export class QuorumChecker {
   readonly #lastQuorateMs = new Map<string, number>();

@@ -9,7 +9,6 @@ export class ZeroAuthorityChecker {
     this.#report = report;
   }
 
-  /** Records that the admission of an incarnation has been committed. */
   admit(host: string, incarnation: number): void {
     if (incarnation > (this.#admitted.get(host) ?? 0)) this.#admitted.set(host, incarnation);
   }

@@ -35,7 +35,6 @@ export class AdminChurn {
     this.#change([this.#newParameters(this.#pickPrimitive())]);
   }
 
-  /** Changes the parameters of one resource twice concurrently, as two independent operators would. */
   changeParametersTwice(): void {
     const primitive = this.#pickPrimitive();
     for (let operator = 0; operator < 2; operator++) this.#change([this.#newParameters(primitive)]);

@@ -3,23 +3,18 @@ import type { World } from '../world/world.ts';
 import { repeatRandomly } from './repeat-randomly.ts';
 import type { WorldFaultTarget } from './world-fault-target.ts';
 
-/** Mean time between two changes. Milliseconds. */
 const MEAN_PAUSE_MS = 25_000;
 /** Minimum time for which an agent is uninstalled, and the mean extra time, in milliseconds. */
 const GONE_MS = 3000;
 const STREAM = 0x6167656e;
 
-/**
- * Simulates manual changes: uninstalls the agent of a running service for a while, often with a daemon restart, and
- * toggles `allow-migrate`.
- */
+/** Simulates manual changes: temporarily uninstalls a running service's agent, and toggles `allow-migrate`. */
 export class AgentChurn {
   readonly #world: World;
   readonly #target: WorldFaultTarget;
   readonly #random: SeededRandom;
   readonly #migratable = new Set<string>();
 
-  /** @param seed seed of the run, from which a separate random stream is derived */
   constructor(world: World, target: WorldFaultTarget, seed: number) {
     this.#world = world;
     this.#target = target;

@@ -6,7 +6,6 @@ import { SeededRandom } from '../world/random.ts';
 import type { World } from '../world/world.ts';
 import { repeatRandomly } from './repeat-randomly.ts';
 
-/** Mean time between two changes. Milliseconds. */
 const MEAN_PAUSE_MS = 9000;
 const STREAM = 0x6368616e;
 const TYPES = ['Address', 'Mount', 'Store'] as const;
@@ -26,13 +25,12 @@ interface ResourceSpec {
 export class ChangeChurn {
   readonly #world: World;
   readonly #random: SeededRandom;
-  /** Resources whose last change was acknowledged. One with an unknown outcome is not changed again. */
+  /** Resources whose last change was acknowledged. A resource whose change has an unknown outcome is left alone. */
   readonly #resources = new Map<string, ResourceSpec>();
   #made = 0;
   #wanted: readonly ResourceSpec[] | undefined;
   #status: StatusReport | undefined;
 
-  /** @param seed seed of the run, from which a separate random stream is derived */
   constructor(world: World, seed: number) {
     this.#world = world;
     this.#random = new SeededRandom(seed ^ STREAM);

@@ -1,7 +1,7 @@
 import type { StoredState } from '@holdfast/ports';
 import type { World } from '../world/world.ts';
 
-/** Downtime before the restart with the old disk, long enough for peers to persist the node's durable state. */
+/** Downtime before the restart with the old disk, long enough for peers to persist the node's term and index. */
 const SPREAD_MS = 1500;
 const POLL_MS = 1000;
 
@@ -9,16 +9,18 @@ const POLL_MS = 1000;
 export interface RestoreHooks {
   /** Returns true if a store may be lost now and still leave a majority that can readmit the node. */
   readonly mayStrike: () => boolean;
-  /** Called with true when the daemon is killed and false once it has recovered. No other store may be lost between. */
+  /**
+   * Called with true when the daemon is killed and false once it has recovered. Meanwhile no other store may be lost.
+   */
   readonly struck: (since: boolean) => void;
   /** Called when the daemon has exited because its store is outdated, so that the operator replaces it. */
   readonly outdated: () => void;
 }
 
 /**
- * Tests rule 16 by rolling a node's disk back to a backup from this or an earlier incarnation. Only done if every other
- * voter is up and has persisted the node's durable state (term and acknowledged index), since otherwise no protocol
- * could detect the rollback.
+ * Tests rule 16 by rolling a node's disk back to a backup from this or an earlier incarnation. This is done only if
+ * every other voter is up and has persisted the node's term and acknowledged index, since otherwise no protocol could
+ * detect the rollback.
  */
 export class DiskRestore {
   readonly #world: World;
@@ -39,7 +41,7 @@ export class DiskRestore {
     const backup = host.disk.load();
     const { admitted } = host;
     world.queue.after(ageMs, () => {
-      // The durable state is known only once it is synced, so skip the fault while a write is in flight.
+      // The node's term and index (`pledge`) are known only once synced, so skip the fault while a write is in flight.
       const pledge = host.node?.inspect().pledge;
       if (!pledge || host.paused || host.peerId !== peerId || !hooks.mayStrike()) return;
       world.observeQuorum();
@@ -62,11 +64,11 @@ export class DiskRestore {
     world.note(`${name}: an old copy of the store is restored`);
     host.disk.restore(backup);
     world.services.get(name)?.dynamicResources.storeLost();
-    // The node's own history no longer constrains it. Only its peers' records of it do.
+    // Make the log checker forget this node's history, because its term and index have legitimately gone back.
     world.checkers.log.wiped(name);
   }
 
-  /** Returns true if every other voter is up and has persisted this incarnation and its durable state. */
+  /** Returns true if every other voter is up and has persisted this incarnation and at least this term and index. */
   #isKnown(incarnation: number, pledge: { readonly term: number; readonly index: number }): boolean {
     const world = this.#world;
     const name = this.#name;
@@ -80,7 +82,7 @@ export class DiskRestore {
     return true;
   }
 
-  /** Returns true if the backup knows a current voter's identity. Otherwise no peer would connect to it. */
+  /** Returns true if the backup admits a current voter. Otherwise the restored node could connect to no peer. */
   #knowsAnyone(admitted: ReadonlySet<string>): boolean {
     const world = this.#world;
     const name = this.#name;

@@ -4,13 +4,9 @@ import type { World } from '../world/world.ts';
 import type { AdminChurn } from './admin-churn.ts';
 import { repeatRandomly } from './repeat-randomly.ts';
 
-/** Mean time between two changes. Milliseconds. */
 const MEAN_PAUSE_MS = 15_000;
 
-/**
- * Simulates operators who, during faults, change the watchdog timeout, live-migrate resources and change which host is
- * preferred for the promoted database.
- */
+/** Simulates operators who change the watchdog timeout, migrate resources and change promotion scores during faults. */
 export class ExtraChurn {
   readonly #world: World;
   readonly #admin: AdminChurn;

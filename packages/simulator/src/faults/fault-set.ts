@@ -1,6 +1,5 @@
 import type { SeededRandom } from '../world/random.ts';
 
-/** The fault kinds from which a seed's faults are drawn. */
 const FAULT_KINDS = [
   'killDaemon',
   'powerLoss',
@@ -45,7 +44,7 @@ const FAULT_KINDS = [
   'fenceOutage',
 ] as const;
 
-/** A kind of fault. Kinds outside `FAULT_KINDS` are only used by name, as adding them would change every seed. */
+/** A kind of fault. Kinds outside `FAULT_KINDS` are never drawn, because adding them would change every seed's run. */
 export type FaultKind = (typeof FAULT_KINDS)[number] | 'hungDisk';
 
 /** The faults of one seed. Drawn once, so that seeds differ in their mix of faults (swarm testing). */
@@ -55,10 +54,7 @@ export interface FaultSet {
   readonly meanIntervalMs: number;
 }
 
-/**
- * Draws a seed's fault set: each kind with probability 1/2, or every kind if `all` is set. Omits faults that the
- * cluster is not designed to survive.
- */
+/** Draws a seed's faults: each survivable kind with probability 1/2, or all of them if `all` is set. */
 export function drawFaultSet(
   random: SeededRandom,
   options: { all: boolean; only?: readonly FaultKind[]; survives: (kind: FaultKind) => boolean },

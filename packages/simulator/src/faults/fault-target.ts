@@ -28,7 +28,6 @@ export interface FaultTarget {
   starve(host: string, lastsMs: number): void;
   /** Drops 80 % of the messages sent to the host. */
   dropInbound(host: string, lastsMs: number): void;
-  /** Additional operator actions. */
   readonly admin: AdminChurn;
   cleanLeave(host: string, restartMs: number): void;
   toggleStandby(host: string): void;

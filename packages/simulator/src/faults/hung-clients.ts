@@ -3,9 +3,8 @@ import { SeededRandom } from '../world/random.ts';
 import type { World } from '../world/world.ts';
 import { repeatRandomly } from './repeat-randomly.ts';
 
-/** Mean time between two bursts of hung clients, in milliseconds. */
 const MEAN_PAUSE_MS = 10_000;
-/** Maximum response time: that of a fencing request plus a pause of the daemon. */
+/** Maximum response time: the longest that a fencing request takes, plus a pause of the daemon. */
 const MAX_RESPONSE_MS = 60_000;
 const STREAM = 0x68756e67;
 /** Maximum clients per burst. Exceeds the number of slots for staged changes. */
@@ -30,7 +29,6 @@ export class HungClients {
   #lastId = 0;
   #outcome = 'no answer';
 
-  /** @param seed seed of the run, from which a separate random stream is derived */
   constructor(world: World, seed: number) {
     this.#world = world;
     this.#random = new SeededRandom(seed ^ STREAM);

@@ -9,7 +9,6 @@ export class Nemesis {
   readonly #random: SeededRandom;
   readonly #faults: FaultSet;
   #active = true;
-  /** Number of injected faults of each kind, for the run's report. */
   readonly injected = new Map<FaultKind, number>();
 
   constructor(options: { world: FaultTarget; random: SeededRandom; faults: FaultSet }) {
@@ -22,7 +21,6 @@ export class Nemesis {
     if (this.#faults.kinds.size > 0) this.#scheduleNext();
   }
 
-  /** Stops injecting faults, at the start of the quiet phase. */
   stop(): void {
     this.#active = false;
   }

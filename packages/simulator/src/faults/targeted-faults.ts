@@ -16,10 +16,10 @@ const STREAM = 0x61696d65;
 const SWITCH_STREAM = 0x706f7274;
 
 /**
- * Injects faults that random timing rarely produces. The leader or the chosen node is killed or paused between the
- * grant of a start and its command. Two operators change one resource during fencing. Links fail one after another, or
- * lose messages in one direction. Two nodes are replaced at once. A rolling upgrade runs. The only network switch
- * restarts, and its ports return one by one.
+ * Injects faults that random timing rarely produces: killing or pausing the leader, or killing the chosen node, between
+ * the grant of a start and its command; two concurrent changes to one resource during fencing; links that fail in turn
+ * or lose messages in one direction; two simultaneous node replacements; a rolling upgrade; and a restart of the only
+ * network switch, whose ports return one by one.
  */
 export class TargetedFaults implements FaultHooks {
   readonly #world: World;
@@ -28,7 +28,6 @@ export class TargetedFaults implements FaultHooks {
   readonly #switchRandom: SeededRandom;
   #untilMs = 0;
 
-  /** @param seed seed of the run, from which a separate random stream is derived */
   constructor(world: World, target: WorldFaultTarget, seed: number) {
     this.#world = world;
     this.#target = target;

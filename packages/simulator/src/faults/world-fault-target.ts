@@ -117,7 +117,7 @@ export class WorldFaultTarget implements FaultTarget {
         { kind: 'removeMember', node: name, origin: 'nemesis' },
         proceed,
       );
-      // Wait for the removal, because one still in flight would remove the new machine of the same name.
+      // Wait long for a response, because a removal still in flight would remove the new machine of the same name.
       this.after(40_000, proceed);
     });
   }
@@ -131,7 +131,6 @@ export class WorldFaultTarget implements FaultTarget {
   /** Number of nodes that are leaving, or have left and not returned. */
   #leaving = 0;
 
-  /** Hosts that are waiting to rejoin. */
   readonly rejoining = new Set<string>();
 
   fillDisk(name: string, lastsMs: number): void {
@@ -220,7 +219,7 @@ export class WorldFaultTarget implements FaultTarget {
 
   cleanLeave(name: string, restartMs: number): void {
     const host = this.#world.host(name);
-    // With three voters, a node leaving while another has lost its store would leave no majority.
+    // Skip the fault while another node has lost its store, because three voters would be left without a majority.
     if (!host.node || this.rejoining.size > 0 || this.#restoring) return;
     this.#leaving++;
     host.input((nowMs) => ({ kind: 'shutdown', nowMs, timeoutMs: 20_000 }));
@@ -237,7 +236,6 @@ export class WorldFaultTarget implements FaultTarget {
     this.#setStandby(name, on);
   }
 
-  /** Takes every node out of standby, as part of the quiet phase. */
   endStandby(): void {
     // Reset all nodes, because the outcome of a request without a response is unknown.
     for (const name of this.hostNames) this.#setStandby(name, false);

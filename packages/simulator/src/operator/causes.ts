@@ -1,7 +1,6 @@
 /**
- * The justifications that faults and operators have given the cluster for resetting a node or stopping a service. A
- * cause does not expire, because the cluster may be unable to react for a long time. All are cleared once it has
- * settled.
+ * The faults and operator commands that justify resetting a node or stopping a service. A cause does not expire,
+ * because the cluster may be unable to react for a long time. All are cleared once the cluster has settled.
  */
 export class Causes {
   /** Nodes that have crashed, hung or lost power, with the time of the first occurrence. */

@@ -156,7 +156,7 @@ export function* setTicket(
   allowStopOf(site, TICKET_SERVICE);
   const change = { granted: String(granted) };
   const response = yield* sendRequest(site, { kind: 'siteTicket', id: TICKET, change, origin: ORIGIN }, host);
-  // A start that was ordered before the revocation may still be in flight.
+  // Wait, because a start that was ordered before the revocation may still be in flight.
   if (response?.ok && !granted) yield 1000;
   if (response?.ok && site.hosts.some((each) => site.hasAuthority(each)))
     site.ticket = granted ? 'granted' : 'revoked';

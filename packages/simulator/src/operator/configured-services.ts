@@ -2,7 +2,7 @@ import { type AttributeBlock, type Configuration, isTrue, primitivesOf } from '@
 import { DATABASE, PROMOTED_DATABASE } from '../workload/extras.ts';
 import { serviceOf } from '../world/service-name.ts';
 
-// Looks up an attribute independently, so that the checkers share no bugs with the code under test.
+// Looks up an attribute without the model's functions, so that checkers share no bugs with the code under test.
 
 function attributeOf(blocks: readonly AttributeBlock[], name: string): string | undefined {
   return blocks.flatMap(({ pairs }) => pairs).find((pair) => pair.name === name)?.value;

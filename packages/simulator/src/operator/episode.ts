@@ -8,7 +8,6 @@ import { PROCEDURES, type ProcedureName } from './procedures.ts';
 import { type Script, spawn, waitFor } from './script.ts';
 import type { Site } from './site.ts';
 
-/** Upper bound on the duration of any procedure or fault, in milliseconds. */
 const MAX_DURATION_MS = 900_000;
 
 function draw<Name extends string>(site: Site, odds: Readonly<Record<Name, EventOdds>>): Name {
@@ -26,7 +25,6 @@ export class Episode {
   /** The configurations at the start of this and the earlier episodes. */
   readonly versions: readonly Configuration[];
   readonly #site: Site;
-  /** The procedures in progress. */
   readonly #active: ProcedureName[] = [];
   #pendingFault: FaultName | undefined;
   /** Whether the fault was chosen for the first procedure, and so is injected at the first opportunity. */
@@ -42,7 +40,7 @@ export class Episode {
     return this.#pendingFault !== undefined || this.#fault !== undefined;
   }
 
-  /** @param pair the procedure and fault to use instead of random ones */
+  /** Runs the episode. `pair` names a procedure and a fault to use instead of random ones. */
   *run(pair?: EventPair): Script {
     const site = this.#site;
     const first = pair?.procedure ?? draw(site, PROCEDURE_ODDS);
@@ -69,7 +67,7 @@ export class Episode {
     this.#active.splice(this.#active.indexOf(name), 1);
   }
 
-  /** Marks a point at which a fault on this node or the leader is most harmful, and usually injects it. */
+  /** Marks a point at which a fault on `host` or the leader is most harmful, and usually injects the pending fault. */
   *faultPoint(host: string): Script {
     if (this.#isAimed || this.#site.random.chance(0.7)) yield* this.#injectFault(host);
   }

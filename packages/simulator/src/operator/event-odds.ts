@@ -51,7 +51,7 @@ export const FAULT_ODDS: Readonly<Record<FaultName, EventOdds>> = {
 export interface EventPair {
   readonly procedure: ProcedureName;
   readonly fault: FaultName;
-  /** The features that the cluster must have for both. */
+  /** The cluster features that the procedure and the fault need. */
   readonly needs: readonly Feature[];
 }
 

@@ -78,7 +78,7 @@ function* serviceCrash(site: Site, host: string): Script {
   yield 1000;
 }
 
-/** Fails the fence device together with the node, so that only an operator can confirm that it is off. */
+/** Fails both the fence device and a node, so that only an operator can confirm that the node is off. */
 function* fencingOutage(site: Site, host: string): Script {
   site.causes.arbiterFailed = true;
   site.world.fencing.faults = { ...HEALTHY_FENCING, failure: 1 };
@@ -97,7 +97,7 @@ function* storeStall(site: Site, host: string): Script {
   yield* cut(site, host, 20_000);
 }
 
-/** Deletes the witness object after a tie, then boots the loser while it cannot reach the winner. */
+/** Lets one node win a tie, deletes the witness object, then boots the loser while it cannot reach the winner. */
 function* objectDeletion(site: Site, host: string): Script {
   switchOff(site, host, 'power loss');
   setLinks(site, [host], true);

@@ -246,7 +246,7 @@ function* fenceNode(site: Site, episode: Episode): Script {
   yield* sendRequest(site, { kind: 'fence', node, action: 'reboot', origin: ORIGIN });
 }
 
-/** Deploys a release of the group's last member that cannot start anywhere, beyond the first retry. */
+/** Deploys a release of the group's last member that cannot start anywhere, until after the first start retry. */
 function* badDeployment(site: Site, episode: Episode): Script {
   const [host] = site.hostsRunning('app');
   if (host === undefined) return;

@@ -13,7 +13,6 @@ import { TICKET_SERVICE } from './site-design.ts';
 const OPERATOR_DELAY_MS = 4000;
 /** Upper bound in milliseconds for automatic recovery: the boot grace period, then a watchdog timeout. */
 const SELF_RECOVERY_MS = 40_000;
-/** Time within which a cluster with all of its nodes settles. Milliseconds. */
 const SETTLING_MS = 120_000;
 
 /** Commands that the status suggests while a change made by an episode is still in effect. */
@@ -33,7 +32,6 @@ function statusText(site: Site): string {
   return [headlineOf(status), ...problems].join(' | ');
 }
 
-/** Returns why the cluster has not settled, or undefined if it has. */
 function unsettled(site: Site): string | undefined {
   const absent = site.hosts.find((host) => !site.hasAuthority(host));
   if (absent !== undefined) return `${absent} has no authority`;
@@ -59,7 +57,7 @@ function unsettled(site: Site): string | undefined {
   return problem && `the status reports a problem: ${problem.subjects.join()} ${problem.text}`;
 }
 
-/** Checks that, with machines down, the status suggests commands that restore service or a machine to start. */
+/** Checks that, while machines are down, the status either leads to restored service or names a machine to start. */
 function* recoverWithoutRepair(site: Site, advice: AdviceChecker): Script {
   const down = () => site.hosts.filter((host) => !site.isUp(host));
   const allRun = () => missingServices(site)?.length === 0;
@@ -78,7 +76,7 @@ function* recoverWithoutRepair(site: Site, advice: AdviceChecker): Script {
 function* startMissingNodes(site: Site): Script {
   const members = site.statusOf(site.leader())?.nodes.map(({ name }) => name);
   for (const host of site.hosts) {
-    // A removal took effect although its response was lost.
+    // Rejoin a host that is no longer a member: its removal took effect although the response was lost.
     if (members && !members.includes(host)) rejoin(site, host);
     startNode(site, host);
   }
@@ -86,8 +84,8 @@ function* startMissingNodes(site: Site): Script {
 }
 
 /**
- * Finishes an episode. The operator follows the status's advice while machines are still down, then repairs them and
- * follows it again. The cluster must settle without any other help (L1).
+ * Finishes an episode. The operator follows the advice of the status while machines are still down, then repairs the
+ * machines and follows the advice again. The cluster must settle without any other help (L1).
  */
 export function* recover(site: Site, advice: AdviceChecker): Script {
   const { world } = site;
@@ -109,7 +107,7 @@ export function* recover(site: Site, advice: AdviceChecker): Script {
   }
 }
 
-/** Undoes what an episode left and the status does not mention: move constraints and a revoked ticket. */
+/** Undoes leftovers of an episode that the status does not report: move constraints and a revoked ticket. */
 export function* tidyUp(site: Site): Script {
   yield* edit(site, 'clear all moves', (draft) => {
     for (const id of primitiveIds(draft.configuration())) clearMoves(draft, commandTarget(draft, id));

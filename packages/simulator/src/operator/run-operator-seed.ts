@@ -33,7 +33,6 @@ export interface OperatorSeedOptions {
 const STREAM = 0x6f706572;
 const EPISODES = 4;
 const OBSERVATION_MS = 250;
-/** Upper bound on the duration of a run, in milliseconds. */
 const MAX_RUN_MS = 3_600_000;
 
 function createSite({ seed, computePolicy, traceLines = 0 }: OperatorSeedOptions): Site {
@@ -57,7 +56,7 @@ function createSite({ seed, computePolicy, traceLines = 0 }: OperatorSeedOptions
   return new Site(world, features, random.fork());
 }
 
-/** Tracks the ticket, which is lost with the whole site's power but must last while an admitted daemon runs. */
+/** Updates the expected ticket state. A grant must last while any admitted daemon runs, and is lost in a blackout. */
 function observeTicket(site: Site, resets: ResetCauseChecker): void {
   if (resets.hasAdmittedDaemon) return;
   if (!site.hosts.some((host) => site.world.isOn(host))) site.ticket = 'revoked';

@@ -21,11 +21,9 @@ export class Site {
   ticket: TicketKnowledge = 'revoked';
   /** Services whose start fails on every node. */
   readonly unstartable = new Set<string>();
-  /** Whether the hypervisors refuse live migrations. */
   refusesMigration = false;
   /** Duration of a service stop, for the nodes on which it takes more than a few milliseconds. */
   readonly stopMs = new Map<string, number>();
-  /** Source and target of the live migration that is in progress. */
   migration: { readonly source: string; readonly target: string } | undefined;
   /** Daemons that are shutting down, with the time of the request. */
   readonly shutdowns = new Map<string, number>();
@@ -49,7 +47,6 @@ export class Site {
     return this.world.host(host).node !== null;
   }
 
-  /** Returns true if the daemon runs and is not paused. */
   isResponsive(host: string): boolean {
     return this.isUp(host) && !this.world.host(host).paused;
   }

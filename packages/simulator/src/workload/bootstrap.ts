@@ -3,10 +3,7 @@ import { CLUSTER_UUID, type World } from '../world/world.ts';
 import { designChange } from './cluster-design.ts';
 import { JoinProcedure } from './join-procedure.ts';
 
-/**
- * Sets up a cluster as an operator would: bootstraps one node, joins the others with tokens, then writes the
- * configuration. Each step is retried until it succeeds.
- */
+/** Sets up a cluster as an operator would: founds it, joins the other nodes and configures it, retrying each step. */
 export class Bootstrap {
   readonly #world: World;
   readonly #founder: string;

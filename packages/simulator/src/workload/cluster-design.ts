@@ -22,9 +22,7 @@ export interface ClusterDesign {
   readonly constraints: readonly Constraint[];
   /** Node entries of the configuration. Default: none. */
   readonly nodes?: readonly ConfiguredNode[];
-  /** Default: none. */
   readonly resourceDefaults?: readonly AttributeBlock[];
-  /** Default: none. */
   readonly fencingTopology?: readonly FencingLevel[];
   /** The primitives that may be active on at most one node. */
   readonly exclusive: readonly string[];
@@ -63,7 +61,6 @@ function service(id: string, monitorSeconds: number): Primitive {
   };
 }
 
-/** Returns the primitive with `allow-migrate=true`, which enables live migration. */
 function migratable(primitive: Primitive): Primitive {
   return { ...primitive, meta: [block(`${primitive.id}-meta`, { 'allow-migrate': 'true' })] };
 }

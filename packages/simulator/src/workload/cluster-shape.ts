@@ -9,9 +9,9 @@ export interface HostRole {
 }
 
 /**
- * Kind of cluster. `plain` has only data voters, `pair` has two (rule 9), `witness` has two and a witness, `learners`
- * has three and two learners, `unsafe` has three that recover without fencing (rule 17's opt-out), and `object`, which
- * is never drawn at random, has two and a witness object (rule 19).
+ * Kind of cluster. `plain`: only data voters. `pair`: two voters (rule 9). `witness`: two voters and a witness.
+ * `learners`: three voters and two learners. `unsafe`: three voters that recover without fencing (rule 17's opt-out).
+ * `object`: two voters and a witness object (rule 19); never drawn at random.
  */
 export type ClusterShape = 'plain' | 'pair' | 'witness' | 'learners' | 'unsafe' | 'object';
 
@@ -52,9 +52,9 @@ export function drawRoles(shape: ClusterShape, random: SeededRandom, size?: numb
 }
 
 /**
- * Faults that each shape is not designed to survive. Without fencing, nothing may keep a partitioned node from stopping
- * its services in time, such as a killed or paused daemon or a slow or failing agent. With two voters, one that has a
- * new disk has no vote, so there is no majority to readmit it.
+ * Faults that each shape is not designed to survive. Without fencing, a partitioned node must stop its services in
+ * time, which a killed or paused daemon or a slow or failing agent would prevent. With two voters, a node with a new
+ * disk has no vote, so there is no majority to readmit it.
  */
 const EXCLUDED: Readonly<Record<ClusterShape, readonly FaultKind[]>> = {
   plain: [],

@@ -15,8 +15,8 @@ export interface ClusterAccess {
 
 /**
  * A client that continuously writes and reads counters through random nodes, and reports each acknowledgement to the
- * checker. It has one write in flight at a time. A write with an unknown outcome may still take effect, so it then
- * switches to a new counter. Every counter therefore only increases.
+ * checker. It has one write in flight at a time. A write with an unknown outcome may still take effect later, so after
+ * one the client switches to a new counter. Every counter therefore only increases.
  */
 export class CounterClient {
   readonly #name: string;

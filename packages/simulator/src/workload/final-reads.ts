@@ -1,10 +1,7 @@
 import type { World } from '../world/world.ts';
 import { countersIn } from './counter-client.ts';
 
-/**
- * Reads the configuration from every node at the end of the quiet phase. Each must respond (L4) with every acknowledged
- * write (S3).
- */
+/** The final configuration reads. Every node must respond (L4) with every acknowledged write (S3). */
 export class FinalReads {
   readonly #world: World;
   readonly #open = new Set<string>();

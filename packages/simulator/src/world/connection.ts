@@ -17,10 +17,7 @@ export class Connection {
     this.receiver = receiver;
   }
 
-  /**
-   * Whether each host has the other's identity on its peer list. This is checked for every message, so the result is
-   * cached until a list or an identity changes.
-   */
+  /** Whether each host has the other on its peer list. Cached, because it is checked for every message. */
   get open(): boolean {
     const { sender, receiver } = this;
     if (

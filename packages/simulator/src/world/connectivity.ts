@@ -2,11 +2,9 @@ import type { SimulatedHost } from './host.ts';
 import type { SimulatedNetwork } from './network.ts';
 
 /**
- * Returns the hosts that are connected, directly or indirectly, to a majority of their own voter list. Two hosts are
- * connected if some link works in both directions. A CPU-starved host counts as up, even if it never runs at the same
- * instant as another one.
- *
- * @param up the hosts whose daemon is running and not paused, each with its voter list
+ * Returns the hosts that are connected, directly or indirectly, to a majority of their own voter list. `up` maps each
+ * host whose daemon runs and is not paused to that list. A CPU-starved host counts as up, even if it never runs at the
+ * same instant as another one. Two hosts are connected if some link works in both directions.
  */
 function quorateHosts(
   up: ReadonlyMap<string, readonly string[]>,
@@ -74,8 +72,8 @@ export class QuorumTracker {
 }
 
 /**
- * The worst conditions under which an election must still succeed, such as 25 % packet loss and slow disks. A
- * crash-looping daemon is up most of the time but must not count, hence the minimum age.
+ * The worst conditions under which an election must still succeed. `daemonAgeMs` is a minimum uptime that excludes a
+ * crash-looping daemon, which is up most of the time.
  */
 const WORST = { loss: 0.25, reorder: 0.2, meanDelayMs: 40, diskDelayMs: 200, daemonAgeMs: 1000 };
 

@@ -6,7 +6,7 @@ export class SimulatedDisk {
   #entries: StoredEntry[] = [];
   readonly #codec: boolean;
 
-  /** @param options.codec whether batches are round-tripped through JSON like in a real store, or shared */
+  /** @param options.codec whether batches are round-tripped through JSON, as in a real store, or kept by reference */
   constructor(options: { codec: boolean }) {
     this.#codec = options.codec;
   }
@@ -33,7 +33,6 @@ export class SimulatedDisk {
     this.#entries = [...entries];
   }
 
-  /** Erases everything, as when the disk is replaced. */
   wipe(): void {
     this.#records = new Map();
     this.#entries = [];

@@ -8,7 +8,7 @@ const WRITTEN_MS = 10_000;
 /** OCF provider of the resources that operators reconfigure at runtime, identified by type and location. */
 export const DYNAMIC_PROVIDER = 'things';
 
-/** Metadata of the dynamic resources' agents. Changing `at` means a different instance, so nothing is reloadable. */
+/** Metadata of the dynamic resources' agents. `at` is not reloadable, because it identifies the instance. */
 export const DYNAMIC_METADATA =
   '<?xml version="1.0"?><resource-agent name="Thing"><parameters><parameter name="at" required="1"/></parameters>' +
   '<actions/></resource-agent>';
@@ -83,7 +83,9 @@ export class DynamicResources {
     return operation === 'monitor' && !this.#instances.has(name) ? NOT_RUNNING : 0;
   }
 
-  /** Marks recently started instances as forgotten, since the dead daemon may not have persisted them. */
+  /**
+   * Marks recently started instances as forgotten, since the daemon may have died before persisting their parameters.
+   */
   daemonDied(): void {
     for (const [name, { beganMs }] of this.#instances)
       if (this.#now() - beganMs < WRITTEN_MS) this.#forgotten.add(name);

@@ -12,7 +12,6 @@ interface QueuedEvent {
 export class EventQueue {
   /** Virtual milliseconds since the start of the simulation. */
   nowMs = 0;
-  /** Events executed so far. */
   executed = 0;
   readonly #heap: QueuedEvent[] = [];
   #sequence = 0;
@@ -24,10 +23,7 @@ export class EventQueue {
     this.#onLivelock = onLivelock;
   }
 
-  /**
-   * Schedules `run` at a virtual time, or now if that has passed. Passing `subject` as its argument avoids allocating a
-   * closure for frequent events.
-   */
+  /** Schedules `run(subject)` at a virtual time, or now if that has passed. `subject` avoids allocating a closure. */
   at(atMs: number, run: (subject: unknown) => void, subject?: unknown): void {
     const event = { atMs: Math.max(atMs, this.nowMs), sequence: this.#sequence++, run, subject };
     const heap = this.#heap;

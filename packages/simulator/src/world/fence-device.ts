@@ -61,7 +61,7 @@ export class FenceDevice {
   faults: FenceFaults;
   /** Number of requests that actually cut a host's power, for the checkers. */
   executed = 0;
-  /** Devices with the parameter `supply` switch one of the two power supplies of a host. */
+  /** The outlets, which are switched by fence devices that have the parameter `supply`. */
   readonly supplies = new PowerSupplies();
   readonly #queue: EventQueue;
   readonly #random: SeededRandom;

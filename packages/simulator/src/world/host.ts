@@ -19,7 +19,6 @@ export interface HostEnvironment {
   readonly services: HostServices;
   /** Executes every node output except timers, persistence and agent runs. */
   carryOut(host: SimulatedHost, output: NodeOutput): void;
-  /** Called just before the daemon exits. */
   beforeDaemonExit(host: SimulatedHost): void;
   /** Called after the daemon has exited, failed an assertion or been killed. */
   daemonEnded(host: SimulatedHost, reason: string, clean: boolean): void;
@@ -27,7 +26,6 @@ export interface HostEnvironment {
   coreFailed(host: SimulatedHost, error: unknown): void;
   /** Called for each store operation when it is queued for the disk, for the checkers. */
   persisted(host: SimulatedHost, operation: StoreOperation): void;
-  /** Called when a batch has been synced to the disk. */
   synced(host: SimulatedHost, batch: readonly StoreOperation[]): void;
   /** Called for every node input except messages, for the digest of the run. */
   inputReceived(kind: NodeInput['kind'], nowMs: number): void;
@@ -42,7 +40,6 @@ export interface HostEnvironment {
  * next log entry (S14).
  */
 const EXPECTED_EXIT_ERRORS: ReadonlySet<string> = new Set(['STORE_OUTDATED', 'MEMBER_TOO_OLD']);
-/** Value of the local monotonic clock when a daemon starts. */
 const FIRST_MS = 1000;
 
 /** A simulated machine with power, a disk, services, its own clock and, while it is up, a daemon. */
@@ -53,11 +50,9 @@ export class SimulatedHost {
   peerId: string;
   /** Peer ids that the daemon accepts and connects to. */
   admitted: ReadonlySet<string> = new Set();
-  /** Connections to other hosts, by host name. */
   readonly connections = new Map<string, Connection>();
   /** Highest feature level that the host's software supports; undefined for the current release. */
   featureLevel: number | undefined;
-  /** Whether the disk is full, so that every write fails. */
   diskFull = false;
   /** Time until which all disk writes block. */
   diskHungUntilMs = 0;
@@ -82,7 +77,6 @@ export class SimulatedHost {
   /** Reference point of the local clock: a virtual time and the local time at that instant. */
   #clockSet = { atMs: 0, localMs: FIRST_MS };
   #pausedAtMs = 0;
-  /** End time and duration of the last pause. */
   #lastPause = { endMs: Number.NEGATIVE_INFINITY, lengthMs: 0 };
   readonly #environment: HostEnvironment;
   readonly #makeOptions: (host: SimulatedHost) => NodeOptions;
@@ -339,7 +333,7 @@ export class SimulatedHost {
       this.#timerAtMs = Number.POSITIVE_INFINITY;
       if (this.paused) return;
       const nowMs = this.localNowMs();
-      // As in the daemon's driver, the deadline may have moved in the meantime.
+      // The deadline may have moved since the timer was set, so check it again, as the daemon's driver does.
       if (nowMs < node.nextDeadlineMs()) {
         this.#armTimer();
         return;

@@ -39,7 +39,6 @@ export class Messenger {
     this.#world.network.send(host.name, to, best, frame);
   }
 
-  /** Handles a frame that the network has delivered. */
   deliver(frame: unknown): void {
     const { connection, link, peerId, content } = frame as Frame;
     const { sender, receiver } = connection;

@@ -108,7 +108,7 @@ export class SimulatedNetwork {
     if (this.#random.chance(quality.reorder)) delayMs += this.#random.exponential(50);
     if (quality.clogged) {
       const waiting = this.#held.get(quality) ?? [];
-      // A real socket buffer is bounded as well.
+      // Drop messages beyond a limit, because a real socket buffer is bounded too.
       if (waiting.length < 1000) waiting.push(message);
       this.#held.set(quality, waiting);
       return;

@@ -122,7 +122,7 @@ export class NodeEffects {
       this.#world.faultHooks?.fencingStarted(run.target ?? '?');
       this.#world.resetObserver?.fencing(host.name, run.target ?? '?');
       this.#world.observeQuorum();
-      // Rule 9: with two voters, each may fence the other.
+      // S8 is not checked in a two-voter tie, because each voter may then fence the other without quorum (rule 9).
       const voters = host.node?.inspect().voters ?? [];
       const tie = voters.length === 2 && voters.includes(host.name) && voters.includes(run.target ?? '');
       if (!tie)

@@ -8,7 +8,6 @@ import {
 import type { EventQueue } from './event-queue.ts';
 import type { SeededRandom } from './random.ts';
 
-/** Timeout of an exchange with the object store, in milliseconds. */
 const TIMEOUT_MS = 5000;
 
 /** Time between the check and the write of a conditional PUT that is not atomic. Milliseconds. */

@@ -3,7 +3,6 @@ import { DATABASE } from '../workload/extras.ts';
 
 /** The promotion scores that the simulated database agent sets after each run. */
 export class PromotionScores {
-  /** The promotion score of each host. */
   readonly #scores = new Map<string, number>();
   /** The resource id under which each host last ran the database agent, which changes on a rename. */
   readonly ids = new Map<string, string>();

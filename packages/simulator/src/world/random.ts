@@ -61,7 +61,6 @@ export class SeededRandom {
     return item;
   }
 
-  /** Returns a new array with the items in random order. */
   shuffled<T>(items: readonly T[]): T[] {
     const result = [...items];
     for (let i = result.length - 1; i > 0; i--) {

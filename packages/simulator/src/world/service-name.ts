@@ -1,6 +1,6 @@
 const RENAMED = /-v\d+(?=:|$)/;
 
-/** Returns the service that a resource id controls: `web-v2` is `web` after a rename, and `worker-v2:1` is `worker:1`. */
+/** Returns the service that a resource id controls, ignoring renames: `web-v2` gives `web`. */
 export function serviceOf(resource: string): string {
   return resource.includes('-v') ? resource.replace(RENAMED, '') : resource;
 }

@@ -61,14 +61,13 @@ const STATUS_DONE = 0;
 const STATUS_CANCELLED = 1;
 const STATUS_TIMEOUT = 2;
 const STATUS_NOT_INSTALLED = 7;
-/** Mean duration of a slow agent run. */
 const SLOW_MS = 4000;
 
 /** Receives the actual state changes of services, regardless of what their agents report. */
 export interface ServiceObserver {
   started(host: string, resource: string): void;
   stopped(host: string, resource: string): void;
-  /** Called when an agent reports a false state. The cluster cannot know better until another run. */
+  /** Called when an agent reports a false state. The cluster cannot learn the truth until the agent runs again. */
   lied(host: string, resource: string): void;
   /** Called when an operation in `COMMANDED` reaches the host's executor. */
   commanded(host: string, run: AgentRun): void;
@@ -163,7 +162,7 @@ export class HostServices {
       finished = true;
       this.#running.delete(run.runId);
       if (run.operation === 'monitor' && rcCode === 0) this.#find(run.resource);
-      // A cancelled monitor has no result, and the node ignores it.
+      // Do not tell the checkers about a cancelled monitor, because the node ignores its result.
       if (run.operation !== 'monitor' || opStatus !== STATUS_CANCELLED)
         observer.agentReturned(host, run, rcCode);
       onResult({
@@ -211,7 +210,6 @@ export class HostServices {
     });
   }
 
-  /** Cancels a run after a short delay. */
   cancel(runId: number): void {
     const end = this.#running.get(runId);
     if (end) this.#later(this.#daemonGeneration, 1 + this.#options.random.exponential(50), end);
@@ -230,7 +228,6 @@ export class HostServices {
     this.dynamicResources.daemonDied();
   }
 
-  /** Stops all services when the host loses power. */
   powerLost(): void {
     this.daemonDied();
     this.dynamicResources.powerLost();
@@ -334,7 +331,9 @@ export class HostServices {
     this.#options.observer.stopped(this.#options.host, resource);
   }
 
-  /** Reports a hidden instance as found. A falsely successful monitor has no instance to find. */
+  /**
+   * Reports that a monitor found a hidden instance. A no-op if there is none, as after a falsely successful monitor.
+   */
   #find(resource: string): void {
     if (this.#hidden.delete(resource)) this.#options.observer.found(this.#options.host, resource);
   }

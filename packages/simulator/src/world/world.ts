@@ -138,7 +138,9 @@ export class World implements PowerSwitch {
     this.checkers.quorum.observe(this.queue.nowMs, this.#quorum.hosts());
   }
 
-  /** Checks every virtual second that hosts without quorum have stopped their resources. A pause resets the wait. */
+  /**
+   * Checks each virtual second that hosts without quorum stop their resources. A daemon pause restarts the deadline.
+   */
   watchLosingSides(): void {
     const { nowMs } = this.queue;
     this.observeQuorum();

@@ -98,12 +98,11 @@ export class Journal {
     const known = this.#current;
     this.#current = undefined;
     const { number, bytes } = await this.#writableSegment(known);
-    // A previous writer may have crashed in the middle of a line.
+    // Start a new line on the first write, because a previous writer may have crashed in the middle of one.
     await appendFile(this.#files.pathOf(number), known ? text : `\n${text}`, { mode: 0o600 });
     this.#current = { number, bytes: bytes + Buffer.byteLength(text) };
   }
 
-  /** Returns the segment to write to, rotating to a new one if the current one is full. */
   async #writableSegment(known: WritePosition | undefined): Promise<WritePosition> {
     const { segmentBytes = SEGMENT_BYTES } = this.#options;
     const { number, bytes } = known ?? (await this.#open());

@@ -60,7 +60,7 @@ export class SegmentFiles {
     try {
       if (!isCompressed) return await readFile(path, 'utf8');
     } catch {
-      // The segment was compressed after it was listed.
+      // The segment may have been compressed after it was listed, so try the compressed file.
     }
     try {
       const packed = await readFile(`${this.pathOf(number)}.gz`);

@@ -4,7 +4,6 @@ import { EXIT } from '@holdfast/model';
 import { Args, Flags } from '@oclif/core';
 import { type ConnectionFlags, HoldfastCommand } from '../../command/holdfast-command.ts';
 
-/** The nodes that have an agent installed, and those that lack it. */
 interface AgentAvailability {
   readonly agent: string;
   readonly on: readonly string[];
@@ -46,7 +45,6 @@ export class AgentList extends HoldfastCommand {
     return agents;
   }
 
-  /** Lists agents in crmsh's output format. */
   async #listAsCrmsh(query: AgentQuery, flags: ConnectionFlags): Promise<readonly string[]> {
     const client = useLocalAgents(this.client(flags), this.fileOf(flags));
     const lines = formatAgentQuery(query, await installedAgents(client));
@@ -54,7 +52,7 @@ export class AgentList extends HoldfastCommand {
     return lines;
   }
 
-  /** Lists the nodes that have each agent. Exits with an error if a node lacks one, so scripts can poll. */
+  /** Lists the nodes that have each agent. Exits with an error if any node lacks an agent, so scripts can poll. */
   async #listByNode(
     agents: readonly string[],
     flags: ConnectionFlags,

@@ -62,7 +62,7 @@ export class ClusterJoin extends HoldfastCommand {
 async function addressesTowards(targets: readonly string[]): Promise<string[]> {
   const addresses = await Promise.all(targets.map(addressTowards));
   return addresses.map((address, link) => {
-    // A route through a gateway may yield another link's address, which the daemon cannot bind twice.
+    // Reject a duplicate: a route through a gateway may yield another link's address, which cannot be bound twice.
     if (address !== undefined && addresses.indexOf(address) === link) return address;
     const problem = `this machine is not in the network of ${targets[link]}: connect it, or use --address IP for each network`;
     throw new HoldfastError('JOIN_FAILED', { problem, addresses: targets.join(', ') });

@@ -48,8 +48,8 @@ confirmed with "node confirm".`;
 }
 
 /**
- * Refuses the recovery if other nodes accept connections. A removed node receives no messages and trusts its stale
- * store. If recovered alone, it would fence the others and start their resources.
+ * Refuses the recovery if other nodes accept connections. This node may have been removed without knowing it, because a
+ * removed node receives no messages. If recovered alone, it would fence the others and start their resources.
  * @throws HoldfastError RECOVERY_REFUSED
  */
 async function refuseIfOthersLive(client: ControlClient): Promise<void> {

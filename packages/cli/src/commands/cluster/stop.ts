@@ -3,7 +3,7 @@ import { Flags } from '@oclif/core';
 import { waitForShutdown } from '../../cluster/wait-for-shutdown.ts';
 import { PreviewableCommand } from '../../command/previewable-command.ts';
 
-/** Longer than any reasonable sum of stop timeouts. The daemons exit on their own. Milliseconds. */
+/** How long to wait for the shutdown: more than any reasonable sum of stop timeouts. Milliseconds. */
 const SHUTDOWN_TIMEOUT_MS = 3_600_000;
 
 /** `holdfast cluster stop`. */

@@ -13,7 +13,7 @@ import { type ChangeFlags, EditCommand } from '../../command/edit-command.ts';
 import { readKey } from '../../witness/read-access-key.ts';
 import { configuredObjectStore, setObjectStore } from '../../witness/witness-options.ts';
 
-/** Time for the leader to check the object store and commit a voter list that names it. Milliseconds. */
+/** Time for the leader to check the object store and commit a voter list that includes the store. Milliseconds. */
 const ACTIVATION_TIMEOUT_MS = 20_000;
 
 interface WitnessResult extends Partial<StoreTrialsReport> {
@@ -130,7 +130,6 @@ function votersOf({ nodes }: Pick<StatusReport, 'nodes'>): string[] {
   return nodes.filter(({ voter }) => voter).map(({ name }) => name);
 }
 
-/** Describes in one sentence whether the object store currently acts as a tiebreaker. */
 function describeTiebreaker(status: StatusReport, store: string, { trials }: StoreTrialsReport): string {
   const voters = votersOf(status);
   const able = trials.filter(({ problem }) => problem === null).map(({ node }) => node);

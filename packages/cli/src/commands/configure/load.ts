@@ -12,7 +12,7 @@ import { type ChangeFlags, EditCommand } from '../../command/edit-command.ts';
 
 /** The load methods. As in crmsh, `push` is like `replace` but keeps options that the file does not set. */
 const METHODS = ['update', 'replace', 'push'];
-/** The file that a user loads to erase the configuration deliberately. */
+/** Loading this empty file erases the configuration on purpose, so it needs no confirmation. */
 const NULL_DEVICE = '/dev/null';
 
 /** `holdfast configure load FILE`: loads statements or a CIB from a file in one transaction. */

@@ -18,7 +18,7 @@ export class ConfigureRename extends EditCommand {
     return this.change(flags, (draft) => draft.rename(args.id, args.to), `${args.id} is now ${args.to}`);
   }
 
-  /** Refuses to rename a running primitive. Groups and clones are safe, as instances use the primitives' ids. */
+  /** Refuses to rename a running primitive. A group or clone may be renamed, as instances use the primitive's id. */
   async #refuseRunning(flags: ChangeFlags, { id, to }: { id: string; to: string }): Promise<void> {
     const { resources } = await this.client(flags).status();
     const nodes = resources.find((each) => each.id === id)?.nodes ?? [];

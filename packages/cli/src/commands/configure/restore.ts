@@ -45,7 +45,7 @@ export class ConfigureRestore extends EditCommand {
 
 /**
  * Restores node attributes but keeps the current set of nodes. A node appears in the configuration only once it has an
- * attribute, so a member that the old version omits had none.
+ * attribute. So if the old version omits a node that was already a member, that node's attributes are cleared.
  */
 function withNodesOf(
   now: Configuration,

@@ -69,7 +69,6 @@ export class DashboardToken extends HoldfastCommand {
   }
 }
 
-/** Returns a message that lists the URLs at which a token holder can reach the dashboard. */
 async function describeDashboardUrls(client: ControlClient): Promise<string> {
   const { machines } = await client.machines([]);
   const urls = machines.flatMap(({ dashboard }) =>

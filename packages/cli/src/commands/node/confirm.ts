@@ -23,7 +23,7 @@ export class NodeConfirm extends PreviewableCommand {
         problem: 'give --powered-off when you have seen that the machine is off',
       });
     const { leader } = await this.client(flags).status();
-    // The survivor of a two-node cluster has no leader to compute a preview until it gets this confirmation.
+    // Skip the preview without a leader. The survivor of a two-node cluster has none until this confirmation.
     const isPlanned = leader !== null || flags['dry-run'];
     if (isPlanned && !(await this.previewOrConfirm(flags, (now) => withoutNode(now, args.node))))
       return undefined;

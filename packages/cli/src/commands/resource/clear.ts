@@ -17,7 +17,7 @@ export class ResourceClear extends EditCommand {
     const { node } = args;
     const status = node === undefined ? undefined : await this.client(flags).status();
     const edit = (draft: ConfigurationDraft): void => {
-      // Constraints on a node that has left the cluster can still be cleared, so the node is validated last.
+      // Validate the node only if nothing was cleared, so that constraints on a removed node can still be cleared.
       const cleared = clearMoves(draft, args.id, node);
       if (cleared.length === 0 && status && node !== undefined) requireKnownNode(status, node);
     };

@@ -51,7 +51,6 @@ export class ResourceFailcount extends HoldfastCommand {
   }
 }
 
-/** Parses a fail count. @throws HoldfastError USAGE */
 function parseFailCount(text = ''): string {
   const count = parseScore(text);
   if (count !== undefined && count >= 0) return formatScore(count);

@@ -21,7 +21,7 @@ export class ResourceOperations extends HoldfastCommand {
     for (const { name, resources } of status.nodes) {
       if (args.node !== undefined && args.node !== name) continue;
       for (const { id, operations } of resources) {
-        // Instances of a globally unique clone have a numeric suffix.
+        // Strip the numeric suffix that instances of a globally unique clone have.
         if (ids && !ids.includes(id.replace(/:\d+$/, ''))) continue;
         for (const each of [...operations].sort((a, b) => a.callId - b.callId)) {
           found.push(each);

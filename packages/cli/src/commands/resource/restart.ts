@@ -14,7 +14,7 @@ import type { ChangeFlags } from '../../command/edit-command.ts';
 import { exitFor, orInterrupted } from '../../command/interruption.ts';
 import { ResourceCommand } from '../../command/resource-command.ts';
 
-/** How long after the wait timeout the temporary stop expires. Milliseconds. */
+/** How much longer than the wait timeout the temporary stop lasts. Milliseconds. */
 const MARGIN_MS = 30_000;
 
 /** `holdfast resource restart ID`. */
@@ -66,10 +66,7 @@ export class ResourceRestart extends ResourceCommand {
     return { restarted: args.id };
   }
 
-  /**
-   * Prints a preview of the restart. Dependent resources stop and start with the target, so their stops are shown as
-   * restarts.
-   */
+  /** Previews the restart as a stop, but shows each stop as a restart, since dependents start again too. */
   async #previewRestart(flags: ChangeFlags, target: string): Promise<void> {
     const { plan } = await editConfiguration(
       this.client(flags),

@@ -132,7 +132,6 @@ function line(word: string, pairs: readonly Pair[]): string[] {
   return pairs.length === 0 ? [] : [`  ${word}${quotedPairs(pairs)}`];
 }
 
-/** Formats pairs as shell-quoted `NAME=VALUE` arguments. */
 function quotedPairs(pairs: readonly Pair[]): string {
   const quoted = (word: string): string =>
     /^[\w@%+=:,./-]+$/.test(word) ? word : `'${word.replaceAll("'", `'"'"'`)}'`;

@@ -95,7 +95,6 @@ function agentText({ class: standard, provider, type, template }: XmlElement['at
   return [`class=${standard}`, ...(provider ? [`provider=${provider}`] : []), `type=${type}`].join(' ');
 }
 
-/** Formats an attribute set: its id, its nvpairs and its rule. */
 function setLines(title: string, set: XmlElement): string[] {
   const pairs = pairsIn(set).map(([name, value]) => pairText(name, value));
   const rules = childrenOf(set, 'rule').flatMap((each) => ruleLines(each, EVERYTHING));

@@ -44,7 +44,7 @@ function conditionText({ name, attributes, children }: XmlElement): string {
   }
 }
 
-/** Whether a rule can never match again: any expression of an `and`, or all of an `or`, has expired. */
+/** Returns true if a rule has expired: any one expression of an `and` rule, or every expression of an `or`. */
 export function isExpired(rule: XmlElement, options: ViewOptions): boolean {
   if (options.noExpireCheck) return false;
   const isOver = (each: XmlElement): boolean =>

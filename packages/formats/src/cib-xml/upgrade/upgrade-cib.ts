@@ -4,7 +4,6 @@ import { pairBlock } from './pair-block.ts';
 import { upgradeConstraints } from './upgrade-constraints.ts';
 import { upgradeLegacyOptions } from './upgrade-legacy-options.ts';
 
-/** The schema version that all others are upgraded to. */
 const NEWEST_SCHEMA = 'pacemaker-4.0';
 
 /**
@@ -22,7 +21,7 @@ export function upgradeCib(context: ReadContext, root: XmlElement, keepsRules = 
     const constraints = childOf(configuration, 'constraints');
     if (from < 4 && constraints) upgradeConstraints(constraints, keepsRules);
   }
-  // `none` disables validation. It is kept because Pacemaker reports it.
+  // The schema `none` disables validation. It is not upgraded, because Pacemaker still reports it.
   if (root.attributes['validate-with'] !== 'none') root.attributes['validate-with'] = NEWEST_SCHEMA;
 }
 

@@ -7,10 +7,10 @@ const REASON = 'not installed any more, and it may still run here';
 
 /**
  * Turns "not installed" probe results into failures where the resource may still be running. An agent that is missing,
- * or lacks a dependency, cannot determine whether the service runs. If it was never granted to the node, or the host
- * has booted since, it does not, and the policy engine rightly treats it as stopped. But if the log shows a grant
- * during this boot, the software may have been removed after the start. The probe then counts as failed, so the
- * resource is stopped on the node, and the node is fenced if that fails too.
+ * or lacks a dependency, cannot determine whether the service runs. If the resource was never granted to the node, or
+ * the host has booted since, it is not running, and the policy engine rightly treats it as stopped. But if the log
+ * shows a grant during this boot, the software may have been removed after the start. The probe then counts as failed,
+ * so the resource is stopped on the node, and the node is fenced if the stop fails too.
  */
 export function withAgentMissingFailures(
   state: Pick<ReplicatedState, 'holders'>,

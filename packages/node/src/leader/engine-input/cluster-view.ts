@@ -34,7 +34,6 @@ export type ViewedState = Pick<
 
 export interface ClusterViewOptions {
   readonly state: ViewedState;
-  /** Facts derived from the configuration in `state`. */
   readonly facts: ConfigurationFacts;
   readonly reports: ReportRegistry;
   readonly leader: string;
@@ -42,7 +41,7 @@ export interface ClusterViewOptions {
   /** Whether fence devices exist and fencing is enabled. */
   readonly fencing: boolean;
   readonly haveWatchdog: boolean;
-  /** Whether live migration is allowed, which requires that recovery needs fencing. See `withoutLiveMigration`. */
+  /** Whether live migration is allowed. It is only if recovery requires fencing; see `withoutLiveMigration`. */
   readonly liveMigration: boolean;
   /** Returns true if nodes must be unfenced with this fence agent. */
   readonly unfences: (agent: string) => boolean;
@@ -79,9 +78,9 @@ export function clusterView(options: ClusterViewOptions): ClusterInformation {
 }
 
 /**
- * Returns the configuration for the policy engine. Nodes without an entry get one, witnesses are omitted (rule 12),
- * deleted resources that still run are added so that they are stopped, and resources that an absent node may still run
- * are unmanaged if it cannot be fenced (rule 17).
+ * Returns the configuration for the policy engine. Nodes without an entry get one, and witnesses are omitted (rule 12).
+ * Deleted resources that still run are added so that they are stopped. Resources that may still run on an absent node
+ * that cannot be fenced become unmanaged (rule 17).
  */
 function effectiveConfiguration(options: ClusterViewOptions): Configuration {
   const { state, facts, reports, fencing, liveMigration, unfences } = options;
@@ -135,7 +134,8 @@ export function heldBy(
   for (const [instance, holders] of state.holders) {
     if (holders.some(({ node }) => absent.includes(state.members.get(node)?.status ?? 'new'))) {
       held.add(instance);
-      // The policy engine manages a clone as a whole, so one such instance or role makes the whole clone unmanaged.
+      // The policy engine manages a clone as a whole, so one instance or role on an absent node makes all of it
+      // unmanaged.
       held.add(holdingSubject(instance).resource);
     }
   }
@@ -247,8 +247,9 @@ function overrideOptions(
 }
 
 /**
- * Disables live migration. With `unsafe-recovery` a lost node must have stopped its resources by a deadline, which it
- * cannot meet for an instance that arrives after its lease has expired. Resources are stopped and started instead.
+ * Disables live migration, so that the resource is stopped and started instead. With `unsafe-recovery` a lost node must
+ * stop its resources by a deadline, which it cannot meet for an instance that arrives after the node's lease has
+ * expired.
  */
 function withoutLiveMigration(primitive: Primitive): Primitive {
   return override(primitive, 'allow-migrate');

@@ -71,7 +71,6 @@ export class FailedProbes {
     }
   }
 
-  /** Orders the reprobes that are due. */
   advance(): void {
     const { nowMs, replica, outbox } = this.#context;
     if (this.nextDeadlineMs() > nowMs) return;

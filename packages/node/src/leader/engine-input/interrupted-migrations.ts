@@ -27,10 +27,10 @@ function isFoundActive(history: ResourceHistory | undefined): boolean {
 }
 
 /**
- * True if the target of a live migration may have part of an instance that will never be completed. Only a stop removes
- * it: a probe reports a paused, half-transferred guest as running, and a start then does nothing.
+ * Returns true if the target of a live migration may have part of an instance that will never be completed. Only a stop
+ * removes that part: a probe reports a paused, half-transferred guest as running, and a start then does nothing.
  *
- * @param atSource the history of the instance that the present incarnation of the source has reported, if any
+ * @param atSource the instance's history as reported by the current incarnation of the source, if any
  */
 export function isInterrupted(
   { holders, members }: OwnedState,
@@ -41,9 +41,9 @@ export function isInterrupted(
   if (from === undefined || hasArrived(history) || isNotInstalled(history)) return false;
   const source = members.get(from.node);
   const isPresent = source?.status === 'admitted';
-  // A restarted source has no record of the migration. The start would merely wait for its probe.
+  // A restarted source has no record of the migration, so a start on the target would merely wait for its probe.
   if (source?.incarnation !== from.incarnation && !isFoundActive(atSource)) return true;
-  // The policy engine decides from the histories of both nodes.
+  // The source still owns the instance, so the policy engine can decide from the histories of both nodes.
   if (isPresent && holders.get(history.id)?.some(({ node }) => node === from.node)) return false;
   return !isPresent || source.incarnation !== from.incarnation || !provesStopped(history);
 }
@@ -62,7 +62,7 @@ export function withFailedMigration(history: ResourceHistory, source: string): R
     operationKey: id,
     intervalMs: 0,
     callId: newest.callId + 1,
-    // Call ids order only the records of one node.
+    // Call ids order only the records of one node, so this record must name the same node as the newest one.
     ...(newest.onNode === undefined ? {} : { onNode: newest.onNode }),
     rcCode: OCF.error,
     opStatus: OP_STATUS.error,
@@ -83,7 +83,9 @@ export function* openMigrations({
       if (from) yield [instance, { ...holder, from }];
 }
 
-/** Returns the instances that a lost node may still be migrating. A stop on the target is final only after fencing. */
+/**
+ * Returns the instances that a lost node may still be migrating. Until it is fenced, no stop on the target is final.
+ */
 export function sentByLostNodes(state: OwnedState): string[] {
   return [...openMigrations(state)]
     .filter(([, { from }]) => state.members.get(from.node)?.status === 'lost')

@@ -65,7 +65,7 @@ export function asNeverRan(history: ResourceHistory): ResourceHistory {
   return { ...history, operations: [probe], neverRan: true };
 }
 
-/** Returns the agent's reason why a resource that never ran on a node is unusable there, if there is one. */
+/** Returns why the agent cannot manage a resource on a node where it never ran, or undefined if it can. */
 export function whyUnusable(
   state: Pick<ReplicatedState, 'holdings'>,
   member: Pick<MemberRecord, 'name' | 'featureLevel'>,

@@ -88,8 +88,8 @@ export function withRemoved(
       definition.kind === 'primitive' &&
       (needsProbe || top.child.id === id)
     ) {
-      // The clone still exists with other children. The engine probes only configured instances, and only those can
-      // be ordered to stop before their successors start.
+      // The clone still exists with other children, so the deleted child gets its own clone. The engine probes only
+      // configured instances, and only those can be ordered to stop before their successors start.
       const former = { ...top, id: `${removalMarkerId(id)}-clone`, child: definition };
       added.set(former.id, stopped(former));
     }
@@ -115,7 +115,8 @@ export function withRemoved(
 
 /**
  * Keeps the policy engine from probing a deleted resource on a node that runs the same service under a new name and
- * does not own the old one. The probe would find the renamed instance, and the resulting stop would interrupt it.
+ * does not own it under the old name. The probe would find the renamed instance, and the resulting stop would interrupt
+ * the service.
  *
  * @param configuration the result of `withRemoved`
  */

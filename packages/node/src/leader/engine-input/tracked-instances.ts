@@ -2,8 +2,9 @@ import type { NodeContext } from '../../node-context.ts';
 
 /**
  * Tracks which exclusive instances had an owner while another node was already admitted. According to the log, that
- * other node has no such instance. If one was started there outside the cluster, it was already running alongside the
- * managed one, so recovering the managed one before the node has reported its probes makes nothing worse.
+ * other node does not run the instance. If a second one was started there outside the cluster, it was already running
+ * alongside the managed one. Recovering the managed one before that node has reported its probes therefore makes
+ * nothing worse.
  */
 export class TrackedInstances {
   readonly #context: NodeContext;
@@ -39,7 +40,9 @@ export class TrackedInstances {
     for (const [instance, seen] of this.#lastSeen) if (seen < oldest) this.#lastSeen.delete(instance);
   }
 
-  /** Returns true if the node does not own the instance, but another did during this node's current incarnation. */
+  /**
+   * Returns true if the node does not own the instance, but another node did during the former's current incarnation.
+   */
   wasOwnedElsewhere(member: string, instance: string): boolean {
     const { members, holders } = this.#context.replica.state;
     if (holders.get(instance)?.some(({ node }) => node === member)) return false;

@@ -35,7 +35,8 @@ export function unattendedHistories(
   const instances = held.filter((each) => !holdingSubject(each).promotedRole);
   const promoted = new Set<string>();
   for (const { resource } of held.map(holdingSubject).filter(({ promotedRole }) => promotedRole)) {
-    // The log does not say which instance of a unique clone is promoted. Version 0.9.0 recorded only the role.
+    // The log does not say which instance of a unique clone is promoted, so take any. Version 0.9.0 recorded only the
+    // role.
     const instance = instances.find((each) => holdingSubject(each).resource === resource);
     if (instance === undefined) instances.push(resource);
     promoted.add(instance ?? resource);
@@ -97,7 +98,8 @@ export function blockedByFormerNames(
   if (away.length === 0) return blocked;
   const reason = (node: string, instance: string) =>
     `it may still be active on ${node} as ${instance.replace(promotedHolding(''), '')}`;
-  // Hundreds of deleted resources may share one key, so keep one record per change, preferably a promoted role.
+  // Hundreds of deleted resources may share a key, so keep one record per configuration change, preferring a promoted
+  // one.
   const byKey = new Map<string, Map<Retirement, Holding>>();
   for (const [{ definition, retirement }, held] of state.retired.held(state.holdings))
     for (const holding of held.filter(({ node }) => away.some(({ name }) => name === node)))
@@ -120,7 +122,8 @@ export function blockedByFormerNames(
       const { resource, promotedRole } = holdingSubject(instance);
       const placed = facts.primitives.get(resource);
       if (placed === undefined || promotedRole || facts.runsEverywhere(resource)) continue;
-      // The policy engine treats an instance of the previous form as a removed resource, and would start the new form.
+      // The resource changed between unique clone and single instance. The engine would regard the old instance as
+      // removed and start the new one.
       if (placed.unique ? instance === resource : placed.exclusive && instance !== resource)
         blocked.set(resource, reason(name, instance));
     }

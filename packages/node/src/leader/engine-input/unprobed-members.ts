@@ -53,8 +53,8 @@ export function withNodesBanned(input: ClusterInformation, members: readonly str
 }
 
 /**
- * Returns true if actions on other nodes need not wait for this probe of a rejoined node. That is so if any instance
- * that it finds was already running alongside the managed one, or is one of many.
+ * Returns true if actions on other nodes need not wait for this probe of a rejoined node. They need not if any instance
+ * that the probe finds was already running alongside the managed one, or is one of many.
  */
 export function isNonBlockingProbe(
   { replica }: NodeContext,
@@ -67,7 +67,8 @@ export function isNonBlockingProbe(
   const role = replica.facts.promotedRole(resource.id);
   if (role !== undefined && !tracked.wasOwnedElsewhere(member, role)) return false;
   if (replica.facts.isExclusive(resource.id)) return tracked.wasOwnedElsewhere(member, resource.id);
-  // An instance that survived a restart of the daemon counts against clone-max.
+  // Unless the host has booted, the probe may find an instance that survived a daemon restart and counts against
+  // clone-max.
   const entry = reports.get(member);
   const hasBooted = entry !== undefined && entry.bootSince === entry.incarnation;
   return hasBooted || replica.facts.runsEverywhere(holdingSubject(resource.id).resource);

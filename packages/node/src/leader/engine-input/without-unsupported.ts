@@ -20,7 +20,7 @@ import {
 export function withoutUnsupported(view: ClusterInformation, stored: Configuration): ClusterInformation {
   const { status } = view;
   const hasConnections = status.nodes.some(({ resources }) => resources.some(isRemoteAgent));
-  // The view also has deleted resources that are still being stopped.
+  // The view may also contain deleted resources that are still being stopped, which must then be checked too.
   const hasDeleted = view.configuration.resources.length !== stored.resources.length;
   if (!hasConnections && findUnsupported(hasDeleted ? view.configuration : stored).length === 0) return view;
   const nodes = status.nodes.map((node) => ({

@@ -16,9 +16,9 @@ import type { FenceHosts } from './fence-hosts.ts';
 
 /** Minimum interval between starting two checks, and between scans for a due one. Milliseconds. */
 const PACE_MS = 1000;
-/** Pause after checks were cancelled for fencing, so that a flapping node cannot cause endless checks. Milliseconds. */
+/** Pause in ms after checks were cancelled for fencing, so that a flapping node cannot cause endless checks. */
 const COOLDOWN_MS = 10_000;
-/** Maximum number of concurrent checks. All but one of them are checks that hang. */
+/** Maximum number of concurrent checks. Checks overlap only if all but one of them hang. */
 const MAX_CHECKS = 8;
 /** First attempt id of these checks, far above any that fencing reaches in one term. */
 const FIRST_ATTEMPT = 2 ** 40;
@@ -35,7 +35,7 @@ interface RunningCheck extends DeviceCheckRequest {
   readonly beganAtMs: number;
   readonly deadlineMs: number;
   readonly round: number;
-  /** When the device will be reported as unresponsive; undefined once it has been. */
+  /** When the device will be reported as unresponsive; undefined after it has been reported. */
   overdueAtMs: number | undefined;
 }
 
@@ -122,7 +122,6 @@ export class DeviceHealthChecks implements TimedPart {
     }
   }
 
-  /** Returns true if a node is being fenced or may be about to be. */
   #isFencingNear(): boolean {
     const { replica, membership } = this.#context;
     if (this.#sources.fencing.pendingReports().length > 0) return true;

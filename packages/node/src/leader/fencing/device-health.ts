@@ -25,13 +25,13 @@ const OVERDUE_MS = 15_000;
 export class DeviceHealth {
   /** Incremented whenever the reachability of a device from a node changes. */
   version = 0;
-  /** Incremented when all failed checks are to be retried. An earlier check may still hang despite a repair. */
+  /** Incremented to retry all failed checks. A check from an earlier round may still hang despite a repair. */
   round = 0;
   readonly #results = new Map<string, CheckResult>();
   /** The device and node pairs passed to `isDue` since the last `pruneUnused`. */
   #inUse = new Set<string>();
 
-  /** @param earlier the failures known to the previous leader, which stand until there is a newer result */
+  /** @param earlier the failures known to the previous leader, which apply until there is a newer result */
   constructor(earlier: readonly UnreachedDevice[] = []) {
     for (const { member, device, problem } of earlier)
       this.#results.set(keyOf(device, member), {
@@ -72,7 +72,7 @@ export class DeviceHealth {
     this.#keep({ ...result, about, reaches, againAtMs, tookMs: isHealthy ? tookMs : (known?.tookMs ?? 0) });
   }
 
-  /** Returns how long a check may run before it is reported. A device that is always slow is not degraded. */
+  /** Returns how long a check may run before it is overdue. Allows more time for a device that is always slow. */
   overdueAfterMs(device: string, member: string): number {
     return Math.max(OVERDUE_MS, 2 * (this.#results.get(keyOf(device, member))?.tookMs ?? 0));
   }

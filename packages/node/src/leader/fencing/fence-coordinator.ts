@@ -68,7 +68,6 @@ export class FenceCoordinator {
     });
   }
 
-  /** Whether fence devices exist and fencing is enabled. */
   get enabled(): boolean {
     this.#configure();
     return this.#context.fenceSetup.enabled;
@@ -80,7 +79,6 @@ export class FenceCoordinator {
     return this.#context.fenceSetup.levelsOf(this.queue, target, 'reboot');
   }
 
-  /** Returns true if fencing would be enabled under the given configuration. */
   enabledBy(configuration: Configuration): boolean {
     const isOn = new ConfigurationFacts(configuration).value('fencing-enabled');
     return isOn && fenceDevices(configuration).length > 0;
@@ -88,7 +86,7 @@ export class FenceCoordinator {
 
   /**
    * Returns true if the node is being fenced, so that its new incarnation must wait to be admitted. Self-fencing does
-   * not count, because it stops together with the node.
+   * not count, because the fence agent dies with the node that runs it.
    */
   isFencing(target: string): boolean {
     if (this.queue.isSelfFencing(target)) return false;
@@ -131,7 +129,7 @@ export class FenceCoordinator {
       reason,
     };
     const work = { order, done: [done], lifecycle: new FenceLifecycle() };
-    // Delay a retry, so that links that came back together with the device are noticed before it is used.
+    // Delay a retry, so that if the target's links came back together with the device, that is noticed before fencing.
     const delayed = isRetry ? { ...work, order: { ...order, delayMs: timing.detectionMs } } : work;
     if (action !== 'on' && this.#reportedRuns.busyUntilMs(target) > nowMs) {
       delayed.lifecycle.send('awaitAgent');
@@ -145,7 +143,7 @@ export class FenceCoordinator {
     return `${this.#context.replica.consensus.term}-${target}-${incarnation}`;
   }
 
-  /** The order under which a proof is reported that this leader did not ask for. */
+  /** Builds an order under which to report a fencing confirmation that this leader did not request. */
   #orderFor(proof: Pick<Proof, 'target' | 'targetIncarnation' | 'method'>, reason: string): FenceOrder {
     const { target, targetIncarnation, method } = proof;
     const requestedBy = this.#context.replica.consensus.self;
@@ -161,7 +159,6 @@ export class FenceCoordinator {
     return isOwn && action !== 'on' && this.queue.backOff.failures(target) > 0;
   }
 
-  /** Returns true while an order for this node is in progress. */
   isOrdered(target: string): boolean {
     return this.#work.has(target);
   }
@@ -249,7 +246,7 @@ export class FenceCoordinator {
     }
     for (const { target, targetIncarnation, method, device } of this.#reportedRuns.proofs()) {
       const work = this.#work.get(target);
-      // Only a request that has not reached the devices adopts the proof of an earlier leader.
+      // A request adopts an earlier leader's fencing confirmation only if it has not reached the devices yet.
       if (method === null || (work && !work.lifecycle.can('begin'))) continue;
       const reason = 'an agent confirmed it to the leader before';
       const order = work?.order ?? this.#orderFor({ target, targetIncarnation, method }, reason);
@@ -264,8 +261,8 @@ export class FenceCoordinator {
   }
 
   /**
-   * Checks the devices before a retry. After one failure the retry follows soon. After several the network was probably
-   * down, so it waits for the links to return.
+   * Checks the devices before a retry. After one failure the retry follows soon. After several failures the network was
+   * probably down, so the retry waits for the links to return.
    */
   #checkBeforeRetry(work: Work): void {
     const { target } = work.order;
@@ -322,7 +319,7 @@ export class FenceCoordinator {
     this.#commitProof(order, keeps.length === 0 ? proof : { ...proof, keeps });
   }
 
-  /** Commits a confirmation obtained before this node was the leader, which is how it won a tie of two voters. */
+  /** Commits the fencing confirmation with which this node won a tie of two voters, before it was the leader. */
   record(proof: Proof): void {
     const order = this.#orderFor(proof, `proven by ${proof.device}`);
     this.#addToHistory(this.#report(order, 'done', proof.device));
@@ -333,7 +330,7 @@ export class FenceCoordinator {
   #commitProof(order: FenceOrder, proof: Proof): void {
     const { target } = order;
     const known = this.#work.get(target);
-    // A proof that the present request did not obtain, such as that of a withdrawn request, gets its own lifecycle.
+    // A confirmation that the current request did not obtain, e.g. that of a withdrawn request, gets its own lifecycle.
     const lifecycle = known?.lifecycle.can('propose') ? known.lifecycle : new FenceLifecycle();
     this.#work.set(target, { order, done: known?.done ?? [], lifecycle: lifecycle.send('propose') });
     this.#context.replica.propose([proof], (outcomes) => {

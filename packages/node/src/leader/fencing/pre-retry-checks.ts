@@ -14,7 +14,7 @@ const FIRST_ATTEMPT = 2 ** 39;
 /** The checks that delay a fencing retry for one target. */
 interface Wait {
   checks: readonly DeviceCheckRequest[];
-  /** When to retry. A device that has not responded by then is down, so fencing is as harmless as a check. */
+  /** When to retry. A device that has not responded by then is down, so a fencing attempt is as harmless as a check. */
   orderAtMs: number;
   /** Time that the target gets to reconnect once a device responds, in milliseconds. */
   readonly graceMs: number;
@@ -48,7 +48,6 @@ export class PreRetryChecks {
     for (const check of checks) startDeviceCheck(this.#context, check);
   }
 
-  /** Returns true once fencing may be retried. */
   mayRetry(target: string): boolean {
     return this.#context.nowMs >= (this.#waits.get(target)?.orderAtMs ?? 0);
   }

@@ -1,7 +1,7 @@
 import type { NodeContext } from '../../node-context.ts';
 import type { FenceCoordinator } from './fence-coordinator.ts';
 
-/** Number of resets within `RECENT_MS` from which a node, or its network, counts as flapping. */
+/** A node, or its network, counts as flapping after this many resets within `RECENT_MS`. */
 const FLAPPING_RESETS = 15;
 const RECENT_MS = 600_000;
 /** How long a flapping node must stay reachable before it is admitted again, in milliseconds. */

@@ -9,7 +9,6 @@ const GRACE_FACTOR = 10;
  */
 export class ReturningMembers {
   readonly #context: NodeContext;
-  /** Per node, the time since which it is reachable again. */
   readonly #sinceMs = new Map<string, number>();
 
   constructor(context: NodeContext) {

@@ -7,17 +7,19 @@ import type { TransitionSchedule } from '../transitions/transition-schedule.ts';
 import type { FenceCoordinator } from './fence-coordinator.ts';
 
 /**
- * How often per incarnation a leader that is to be fenced transfers leadership before it orders its own fencing. The
- * count spans terms, because a successor that is also to be fenced transfers it straight back.
+ * Maximum number of times per incarnation that a leader that is to be fenced transfers leadership instead of ordering
+ * its own fencing. The count spans terms, because a successor that is also to be fenced transfers leadership straight
+ * back.
  */
 const MAX_TRANSFERS = 3;
-/** Node attribute with the time of the last unfencing. If it is set, the policy engine schedules no other. */
+/** Node attribute with the time of the last unfencing. While it is set, the policy engine does not unfence again. */
 const UNFENCED = '#node-unfenced';
 
 /**
- * Executes the fencing actions of transitions without waiting for their other actions. When an aborted transition still
- * has slow operations in flight, the next one cannot start until they finish, but a node that it would fence first is
- * fenced at once. No operation in flight can invalidate that: a lost node stays lost, and a failed stop stays failed.
+ * Executes the fencing actions of transitions without waiting for their other actions. While an aborted transition has
+ * slow operations in flight, the next transition cannot start, but a node that the next one would fence first is fenced
+ * at once. No operation in flight can make that fencing unnecessary: a lost node stays lost, and a failed stop stays
+ * failed.
  */
 export class TransitionFencing {
   readonly #context: NodeContext;
@@ -42,7 +44,7 @@ export class TransitionFencing {
   execute(action: GraphAction, complete: (success: boolean) => void): void {
     const target = action.onNode ?? '';
     const { replica, oneWayPeers, outbox, nowMs } = this.#context;
-    // The log cannot record a proof for a name that is not a member, so every transition would fence it again.
+    // Refuse a non-member: the log cannot record its fencing, so every transition would fence it again.
     if (!replica.state.members.has(target)) {
       outbox.log('error', 'fencing-refused', `${target} is not a member and is not fenced`, { target });
       complete(false);
@@ -75,15 +77,14 @@ export class TransitionFencing {
     });
   }
 
-  /** Stores the fence device bans and the fencing reasons from a policy result. */
   updateFromResult({ fenceBans = {}, fenceReasons = {} }: PolicyAnswer): void {
     this.#fencing.hosts.bans = fenceBans;
     this.#reasons = fenceReasons;
   }
 
   /**
-   * Transfers leadership before this leader is fenced, and returns whether it did. Otherwise the result of the fencing
-   * would be lost with it, and its successor would fence it again.
+   * Transfers leadership before this leader is fenced, and returns whether it did. Without a transfer, the result of
+   * the fencing would be lost with this node, and the next leader would fence it again.
    */
   #transferLeadership(): boolean {
     const { replica, fenceRuns, nowMs } = this.#context;

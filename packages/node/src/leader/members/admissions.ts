@@ -41,7 +41,6 @@ export class Admissions {
   readonly #busy = new Set<string>();
   /** Peer ids for which an `outdated` log entry is in flight. */
   readonly #marking = new Set<string>();
-  /** Per node, when this leader first saw it recorded as lost. */
   readonly #lostHereSinceMs = new Map<string, number>();
   /** Per node that has not reported yet, when to request its report. */
   readonly #reportDueMs = new Map<string, number>();
@@ -135,13 +134,13 @@ export class Admissions {
       );
       return;
     }
-    // A new node that reuses a name must first raise its incarnation above that of its predecessor.
+    // Ignore stale hellos. A new node that reuses a name must first raise its incarnation above its predecessor's.
     const dead = known && record.status !== 'lost' && record.status !== 'admitted';
     if (incarnation < record.incarnation || dead || (known && record.status === 'admitted')) {
       this.#hellos.delete(record.name);
       return;
     }
-    // Fencing in progress finishes first, and a node that came back during it must show that it was not hit. A lost
+    // Fencing in progress finishes first, and a node that came back during it must show that it was not reset. A lost
     // incarnation is readmitted only once its links are healthy again.
     if (this.#fencing.isFencing(record.name) || this.#fencing.mayHaveReset(record.name, incarnation)) {
       this.#recheckIn(this.#context.timing.heartbeatMs);
@@ -168,7 +167,7 @@ export class Admissions {
     });
   }
 
-  /** Requests a full report. A node that returned without a restart assumes that this leader still has its state. */
+  /** Requests a full report, because a node that returned without a restart assumes that this leader has its state. */
   #requestReport({ name, incarnation }: MemberRecord): void {
     if (this.#reports.current(name, incarnation)) {
       this.#reportDueMs.delete(name);
@@ -224,9 +223,9 @@ export class Admissions {
   }
 
   /**
-   * Commits fencing by watchdog (rule 11). This leader has a majority, and the lost node had committed an armed
-   * watchdog that it feeds only while its lease holds. After the lease plus twice the timeout, the node has been reset.
-   * The factor of two covers clock drift.
+   * Commits fencing by watchdog (rule 11). This leader has a majority, and the log records that the lost node armed a
+   * watchdog, which it feeds only while its lease holds. After the lease plus twice the watchdog timeout, the node has
+   * therefore been reset. The factor of two covers clock drift.
    */
   #considerWatchdog({ name, incarnation, watchdogMs }: MemberRecord): void {
     if (watchdogMs === null) return;
@@ -267,7 +266,7 @@ export class Admissions {
       return;
     }
     const votes = findVoter(members, name) !== undefined;
-    // This also covers a node that started to leave in a cluster-wide stop that a later admission cancelled.
+    // Demote the voter first, even if it started to leave in a cluster-wide stop that a later admission cancelled.
     if (votes && !isSelf && !witnessHasVeto(rest)) {
       const refused = replica.proposeMembershipChange(
         { type: 'demote', member: name, details: 'leave' },
@@ -328,8 +327,8 @@ export class Admissions {
 
   /**
    * Returns true if the leader, which leaves last, must still wait for another node. A witness does not count, as it
-   * runs no resources. A voter that is merely suspected or has just reconnected does, as it would be left without a
-   * majority.
+   * runs no resources. A voter that is merely suspected or has just reconnected does count, as it would be left without
+   * a majority.
    */
   #anyoneElsePresent(self: string): boolean {
     const { state, consensus } = this.#context.replica;

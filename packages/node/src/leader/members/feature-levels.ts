@@ -49,7 +49,7 @@ export class FeatureLevels {
     });
   }
 
-  /** Returns the nodes that keep the cluster below the level that the leader supports, for the status. */
+  /** Returns the nodes that keep the cluster below the leader's feature level. The status report lists them. */
   static laggards({ state, featureLevel }: Pick<NodeContext['replica'], 'state' | 'featureLevel'>): string[] {
     if (state.featureLevel >= featureLevel) return [];
     return [...state.members.values()]

@@ -3,7 +3,6 @@ import type { NodeContext } from '../../node-context.ts';
 /** Adds the node that bootstrapped the cluster to the member list. */
 export class Founder {
   readonly #context: NodeContext;
-  /** The term in which the entry was last proposed. */
   #proposedIn = 0;
 
   constructor(context: NodeContext) {

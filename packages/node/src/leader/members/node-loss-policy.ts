@@ -35,7 +35,7 @@ export class NodeLossPolicy {
   readonly #leases: LeaseGranter;
   readonly #silences = new Map<string, Silence>();
   readonly #evaluated = new Set<string>();
-  /** Nodes that have not had healthy links since before this leader was able to decide. */
+  /** Nodes whose links have been unhealthy ever since this leader became able to decide. */
   readonly #inherited = new Set<string>();
   readonly #sinceMs: number;
   /** Since when this node has been listening for all of its peers. */
@@ -68,7 +68,8 @@ export class NodeLossPolicy {
       return NEVER;
     }
     if (!this.#hasMajority()) {
-      // The leader itself is cut off. A `lost` entry appended now would be committed if it were elected again.
+      // The leader itself is cut off, so it waits: a `lost` entry appended now would be committed if it were
+      // re-elected.
       this.#inherited.add(name);
       return nowMs + timing.heartbeatMs;
     }
@@ -84,8 +85,8 @@ export class NodeLossPolicy {
       return nowMs + timing.heartbeatMs;
     }
     if (this.#hasNothingToRecover(record) && this.#isReceivingFrom(name)) {
-      // The node's messages arrive, but it receives none. Fencing would reset it repeatedly and gain nothing. Once it
-      // receives again, it gets the usual grace period for its links to become healthy.
+      // The node's messages arrive, but it receives none. Wait, since fencing would reset it repeatedly and gain
+      // nothing. Once it receives again, it gets the usual grace period for its links to become healthy.
       this.#silences.set(name, { ...silence, sinceMs: nowMs, hasGrace: true });
       return nowMs + timing.heartbeatMs;
     }
@@ -104,7 +105,6 @@ export class NodeLossPolicy {
     return nowMs - (replica.consensus.quorumContactMs() ?? Number.NEGATIVE_INFINITY) < timing.leaseMs;
   }
 
-  /** Records that a `lost` entry for the node is being proposed. */
   declared(name: string): void {
     const silence = this.#silences.get(name);
     if (silence) silence.isDeclared = true;
@@ -115,7 +115,8 @@ export class NodeLossPolicy {
   /**
    * Starts tracking a silence. A busy node that has just booted could be reset over and over, so it gets a grace period
    * while its loss leaves nothing to recover: it may not start resources yet (rule 6) and owns none from earlier
-   * incarnations. A node with resources gets one if its previous incarnation was also lost this early.
+   * incarnations. A node with resources gets a grace period if it falls silent soon after admission, as its previous
+   * incarnation did.
    */
   #silenceOf(record: MemberRecord): Silence {
     const { name, sinceMs } = record;
@@ -131,7 +132,7 @@ export class NodeLossPolicy {
   /**
    * Returns the end of the grace period after a network-wide outage. Links that fail together do not return together,
    * so a leader that has just regained a majority cannot know which of the silent nodes are dead. A leader that never
-   * lost its majority can, and does not wait.
+   * lost its majority does know, and does not wait.
    */
   #returnsUntilMs(name: string): number {
     const { membership, nowMs, timing } = this.#context;
@@ -152,9 +153,9 @@ export class NodeLossPolicy {
   }
 
   /**
-   * Returns true if a node is back that was unreachable before this leader's election, which it may have caused. If it
-   * responds to replication it is not lost, even though its links are not confirmed healthy yet. If only its heartbeats
-   * arrive, it gets one detection timeout to respond.
+   * Returns true if a node that was unreachable before this leader's election, and may have caused that election, is
+   * back. If it responds to replication it is not lost, even though its links are not confirmed healthy yet. If only
+   * its heartbeats arrive, it gets one detection timeout to respond.
    */
   #isBack(name: string, { returnsUntilMs = this.#sinceMs }: Partial<Silence> = {}): boolean {
     const { replica, nowMs, timing } = this.#context;
@@ -171,7 +172,8 @@ export class NodeLossPolicy {
 
   /**
    * Returns true if declaring the node lost also releases its instances. A node stops them in time only if it knows the
-   * `unsafe-recovery` settings, and a node that has been probed since they changed has applied that entry.
+   * `unsafe-recovery` settings. A node that has been probed since the settings changed has applied the log entry with
+   * that change.
    */
   releasesWithoutProof({ probed }: MemberRecord): boolean {
     const { state, facts } = this.#context.replica;
@@ -180,7 +182,7 @@ export class NodeLossPolicy {
 
   /**
    * Returns when a node may be declared lost without fencing: after its lease has expired and its services have had
-   * time to stop. Leases from an earlier leader count too. This leader stops extending its own once the node is
+   * time to stop. Leases granted by an earlier leader count too. This leader stops extending the lease once the node is
    * unreachable.
    */
   #unsafeDueMs(name: string): number {

@@ -34,7 +34,6 @@ export class ReportRegistry {
     return this.#entries.get(name);
   }
 
-  /** Returns the node's entry only if it belongs to the given incarnation. */
   current(name: string, incarnation: number): ReportedState | undefined {
     const entry = this.#entries.get(name);
     return entry?.incarnation === incarnation ? entry : undefined;
@@ -77,12 +76,10 @@ export class ReportRegistry {
     return isKnown ? 'known' : 'new';
   }
 
-  /** Returns the ids of the histories that changed after the given version. */
   changedSince(version: number): string[] {
     return [...this.#changes].filter(([, changedIn]) => changedIn > version).map(([id]) => id);
   }
 
-  /** Returns a copy that contains only the selected histories. */
   filtered(isSelected: (id: string) => boolean): ReportRegistry {
     const registry = new ReportRegistry();
     for (const [name, entry] of this.#entries) {
@@ -92,7 +89,6 @@ export class ReportRegistry {
     return registry;
   }
 
-  /** Returns a copy without the given node. */
   without(name: string): ReportRegistry {
     const registry = new ReportRegistry();
     for (const [each, entry] of this.#entries) if (each !== name) registry.#entries.set(each, entry);

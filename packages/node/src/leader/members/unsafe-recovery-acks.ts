@@ -2,9 +2,9 @@ import type { NodeContext } from '../../node-context.ts';
 import type { ReportRegistry } from './report-registry.ts';
 
 /**
- * `unsafe-recovery` (rule 17) relies on a node stopping its own resources when it is cut off, so it is valid only for
- * nodes that know the setting. After the option or its delay changes, this commits an entry once every admitted node
- * has applied the change. A node that joins or rejoins later knows it by the time its probes are recorded.
+ * Commits an entry once every admitted node has applied a change to `unsafe-recovery` or its delay. The option (rule
+ * 17) relies on a node stopping its own resources when it is cut off, so it is valid only for nodes that know the
+ * setting. A node that joins or rejoins later knows the setting by the time its probes are recorded.
  */
 export class UnsafeRecoveryAcks {
   readonly #context: NodeContext;

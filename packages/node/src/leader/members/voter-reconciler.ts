@@ -12,8 +12,8 @@ export function isPresent({ replica, membership }: NodeContext, name: string): b
 }
 
 /**
- * Returns true if a witness would have a veto among these voters. A leaving node then keeps its vote (rule 13): any two
- * of two nodes and a witness have quorum, so it does not matter which comes back first.
+ * Returns true if a witness would have a veto among these voters. A leaving node then keeps its vote (rule 13). With
+ * two nodes and a witness, any two of the three have quorum, so it does not matter which node comes back first.
  */
 export function witnessHasVeto(voters: readonly Voter[]): boolean {
   const witnesses = voters.filter(({ witness }) => witness).length;
@@ -94,7 +94,7 @@ export class VoterReconciler {
       if (this.#replacing.has(name)) continue;
       const votes = voters.some((each) => each.name === name);
       const learns = learners.includes(name);
-      // A voter with an outdated store is demoted (rule 16). With two voters, the other has no majority to do that.
+      // A voter with an outdated store is demoted (rule 16), unless there are only two: the other then has no majority.
       const isLost = votes && record.outdated && voters.length > 2;
       if (isLost) {
         const type = 'demote';

@@ -59,7 +59,7 @@ export class WitnessObjectRotation implements TimedPart {
     return answer?.owner !== undefined || answer?.vanished === true;
   }
 
-  /** Returns a new object once the store has passed its test and has the markers; null if it failed, else undefined. */
+  /** Returns a new object once it is prepared, null if the store failed its test, or undefined while waiting. */
   #newObject(store: string): WitnessObject | null | undefined {
     const { options, replica, witnessObjects, nowMs } = this.#context;
     const { term, lastIndex, members } = replica.consensus;

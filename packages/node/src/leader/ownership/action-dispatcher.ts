@@ -34,7 +34,6 @@ const DELETES_HISTORY: ReadonlySet<string> = new Set(['delete', 'lrm_delete']);
 /** Sends a transition's actions to the nodes. A start waits for probes, the start gate and a committed grant. */
 export class ActionDispatcher {
   readonly commands: CommandSender;
-  /** Number of the transition being executed. */
   readonly #transition: number;
   readonly #context: NodeContext;
   readonly #reports: ReportRegistry;
@@ -93,7 +92,7 @@ export class ActionDispatcher {
     this.#grantAndSend(walker, ready);
   }
 
-  /** Returns true if an earlier leader's order of this migration step is still running. A second run would fail. */
+  /** Returns true if this migration step, ordered by an earlier leader, is still running. A second run would fail. */
   #isInProgress(action: GraphAction): boolean {
     const { operation, resource } = action;
     if (!operation.startsWith('migrate_') || !resource) return false;
@@ -142,7 +141,8 @@ export class ActionDispatcher {
       if (!state.members.get(node)?.probed) unprobed.set(node, incarnation);
     }
     for (const [node, incarnation] of unprobed) commands.push({ kind: 'probed', node, incarnation });
-    // An instance that another node may still own is not even granted, so the log never shows two owners needlessly.
+    // Skip the grant for an instance that another node may still own, so that the log never shows two owners
+    // needlessly.
     const free = committing.filter((each) => this.#passesGate(walker, each));
     const holdings = free.map(({ holding }) => holding).filter((holding) => holding !== undefined);
     if (holdings.length > 0) commands.push({ kind: 'grant', holdings });
@@ -160,7 +160,7 @@ export class ActionDispatcher {
   #resume(walker: GraphWalker, each: Dispatched): void {
     const { id } = each.action;
     if (walker.stateOf(id) !== 'inFlight') return;
-    // S7: the transition was aborted, possibly for a dependency of this start. The next one reuses the grant.
+    // Put the action back: the abort may concern one of its dependencies (S7). The next transition reuses the grant.
     if (walker.phase === 'draining') walker.requeue(id);
     else this.#sendAnnounced(walker, each);
   }
@@ -188,8 +188,9 @@ export class ActionDispatcher {
 
   /**
    * The start gate: refuses a start while the log shows another owner, whatever the policy engine decided. The first
-   * refusal aborts the transition, because its commands to the possible owners are void from then on. If the conflict
-   * persists, every second transition continues without that start, so that unrelated actions are not blocked.
+   * refusal sends barriers to the possible owners. Those void the transition's commands to them, so the transition is
+   * aborted. If the conflict persists, every second transition continues without that start, so that unrelated actions
+   * are not blocked.
    */
   #passesGate(walker: GraphWalker, { action, holding }: Dispatched): boolean {
     if (!holding || walker.stateOf(action.id) !== 'inFlight') return !holding;

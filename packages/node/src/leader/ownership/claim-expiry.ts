@@ -34,7 +34,7 @@ export class ClaimExpiry {
     const entry = member?.status === 'admitted' ? this.#reports.current(node, member.incarnation) : undefined;
     if (!entry) return false;
     if (incarnation < entry.bootSince) return true;
-    // An instance may claim during its start, when the node's earlier reports still show it as stopped.
+    // An instance may make a claim while it starts, so ignore earlier reports, which still show it as stopped.
     if (entry.appliedIndex < index || entry.inFlight.some((key) => key.startsWith(`${copy}_`))) return false;
     return assessOwnership(entry, copy, incarnation) === 'released';
   }

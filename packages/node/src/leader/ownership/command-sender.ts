@@ -49,7 +49,6 @@ export class CommandSender {
     }
   }
 
-  /** Stops resending the command of a finished action. */
   settle(action: number): void {
     this.#outstanding.delete(action);
   }

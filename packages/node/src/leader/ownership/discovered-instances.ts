@@ -15,8 +15,8 @@ export const RUNNING_TWICE = 'running-twice';
 
 /**
  * Records ownership of instances that may be active on a node without a grant: a probe found one that was started by
- * hand, or a configuration change made it exclusive. The log must name their owner like any other (S2), or they would
- * be started elsewhere without fencing once the node is lost.
+ * hand, or a configuration change made it exclusive. The log must name their owner as for any other instance (S2), or
+ * they would be started elsewhere without fencing once the node is lost.
  */
 export class DiscoveredInstances {
   readonly #context: NodeContext;
@@ -49,7 +49,7 @@ export class DiscoveredInstances {
     this.#grantIfActive(member, holdings);
   }
 
-  /** Checks the resources that a configuration change made exclusive. Applying the entry covers the lost nodes. */
+  /** Checks the resources that a configuration change made exclusive. Lost nodes are handled when it is applied. */
   reconfigured(): void {
     const before = this.#configuration;
     this.#configuration = this.#context.replica.state.configuration;
@@ -73,7 +73,7 @@ export class DiscoveredInstances {
       if (!isActiveOnNode(entry, instance, isKnown)) continue;
       const holding = { instance, node: member, incarnation };
       found.push(holding);
-      // Several instances are expected of a clone that was just deleted, or that a change has made exclusive.
+      // No audit for a clone that was just deleted or made exclusive, because several instances are expected then.
       const isDeleted = facts.definitionOf(holdingSubject(instance).resource) === undefined;
       if (!changed && !isDeleted && !this.#granting.has(holdingName(holding)))
         this.#auditDuplicate(instance, member, holders);
@@ -109,7 +109,7 @@ export class DiscoveredInstances {
     for (const each of holdings) this.#granting.add(holdingName(each));
     this.#context.replica.propose([{ kind: 'grant', holdings }], (outcomes) => {
       for (const each of holdings) this.#granting.delete(holdingName(each));
-      // The instance may have been reported as stopped before the grant was committed.
+      // Review the node again, because the instance may have been reported as stopped before the grant was committed.
       if (outcomes !== null) this.#ownership.review(member);
     });
   }

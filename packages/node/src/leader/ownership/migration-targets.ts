@@ -36,9 +36,10 @@ export class MigrationTargets {
   }
 
   /**
-   * Returns true if the target has reported applying the grant, and so knows that the instance may arrive. The
-   * migration waits for that: a target cut off earlier would not know what to stop, and would keep feeding the watchdog
-   * whose timeout counts as its fencing (rules 11 and 15). Returns undefined if that incarnation of the target is gone.
+   * Returns true if the target has reported applying the grant, and so knows that the instance may arrive. Returns
+   * undefined if that incarnation of the target is gone. The migration waits for this, because a target that is cut off
+   * earlier would not know what to stop, and would keep feeding the watchdog whose timeout counts as its fencing (rules
+   * 11 and 15).
    */
   isAnnounced({ instance, node, incarnation }: Holding): boolean | undefined {
     const { members, holders } = this.#context.replica.state;
@@ -90,10 +91,7 @@ export class MigrationTargets {
     return this.#isQuiet(holding, this.#current.migrating());
   }
 
-  /**
-   * Reprobes the targets that have only stale evidence that nothing arrived. Returns the nodes whose reports now
-   * confirm it.
-   */
+  /** Reprobes the targets whose evidence that nothing arrived is stale. Returns those whose evidence is fresh. */
   advance(): readonly string[] {
     const { state } = this.#context.replica;
     if (state.holdings.arriving.size === 0 && this.#quietSince.size === 0) return [];

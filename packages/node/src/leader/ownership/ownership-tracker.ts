@@ -69,8 +69,8 @@ export class OwnershipTracker {
   }
 
   /**
-   * Whether to send barriers, which rule out a delayed start on a node that no later transition has an action for. A
-   * barrier also cancels the commands of transitions in progress, so it waits until they have finished.
+   * Whether to send barriers now. They rule out a delayed start on a node for which no later transition has an action.
+   * A barrier also cancels the commands of transitions in progress, so it waits until those have finished.
    */
   get #isBarrierDue(): boolean {
     return this.#awaitingBarrier.size > 0 && this.#current.walks.length === 0;
@@ -118,7 +118,8 @@ export class OwnershipTracker {
 
   /**
    * Returns conflicting owners that only node reports reveal. A resource whose agent was changed while unmanaged still
-   * runs with the previous agent. Once it is deleted, a resource with that agent may be the same service.
+   * runs with the previous agent. Once that resource is deleted, another one with the previous agent may be the same
+   * service.
    */
   #rivalsByReport(wanted: Holding): Holding[] {
     const { state, facts } = this.#context.replica;
@@ -136,14 +137,13 @@ export class OwnershipTracker {
     return rivals;
   }
 
-  /** Returns true if the release of this ownership record is in flight. */
   isReleasing(holding: Holding): boolean {
     return this.#releasing.has(holdingName(holding));
   }
 
   /**
    * Returns true if the node's history of this resource is the only evidence that can release its ownership record,
-   * e.g. after a refused start of a resource that was later deleted. Without it the same service could never start
+   * e.g. after a refused start of a resource that was later deleted. Without that history the service could never start
    * again.
    */
   needsHistory({ resource: about }: GraphAction, member: string): boolean {
@@ -158,7 +158,7 @@ export class OwnershipTracker {
     });
   }
 
-  /** Records a dispatched start. The node's reports prove a stop only after it has obeyed a later transition. */
+  /** Records a dispatched start. The node's reports prove a stop only once the node has obeyed a later transition. */
   noteDispatch(holding: Holding, transition: number): void {
     this.#dispatched.set(holdingName(holding), transition);
   }
@@ -216,7 +216,9 @@ export class OwnershipTracker {
     this.#propose({ stopped, moved, reported, arrived }, record);
   }
 
-  /** Returns false for an anonymous instance or shared role, which has a record only while no daemon reports it. */
+  /**
+   * Returns false for an anonymous instance or shared role: it has an ownership record only while its daemon is down.
+   */
   #isTracked(instance: string): boolean {
     const { facts } = this.#context.replica;
     const { resource, promotedRole } = holdingSubject(instance);
@@ -240,7 +242,8 @@ export class OwnershipTracker {
     const isConfigured = facts.definitionOf(resource) !== undefined;
     // The host has booted since the grant. A configured resource is probed first, as the boot may have started it.
     if (incarnation < entry.bootSince) return probed || !isConfigured;
-    // Snapshots from before version 0.10.0 lack deleted definitions. The node probes every instance that it remembers.
+    // The definition is gone (snapshots before 0.10.0 omit deleted ones), and a probed node has probed all that it
+    // remembers.
     return probed && !isConfigured && state.retired.get(resource) === undefined;
   }
 
@@ -278,14 +281,12 @@ export class OwnershipTracker {
     for (const key of keys) this.#releasing.add(key);
     this.#context.replica.propose(commands, (outcomes) => {
       for (const key of keys) this.#releasing.delete(key);
-      // A stop that was reported meanwhile applies to the ownership record that this entry has granted.
+      // Review again, because a stop that was reported meanwhile applies to the ownership record just granted.
       if (outcomes !== null && arrived.length + moved.length > 0) this.review(name);
     });
   }
 
-  /**
-   * Returns true if no earlier start can still take effect on the node. Requests a barrier if one may be in transit.
-   */
+  /** Whether no earlier start can still take effect on the node. Requests a barrier if a start may be in transit. */
   #isSettled(holding: Holding, entry: ReportedState): boolean {
     const { resource, promotedRole } = holdingSubject(holding.instance);
     const prefix = promotedRole ? resource : holding.instance;

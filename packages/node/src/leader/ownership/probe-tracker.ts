@@ -3,15 +3,12 @@ import type { NodeContext } from '../../node-context.ts';
 import type { ReplicatedCommand } from '../../replicated/command.ts';
 import type { ReportRegistry } from '../members/report-registry.ts';
 
-/**
- * Commits a `probed` entry once all probes of an incarnation are recorded. Only then may it start resources (rule 6).
- */
+/** Commits `probed` once all probes of an incarnation are recorded. Only then may it start resources (rule 6). */
 export class ProbeTracker {
   readonly #context: NodeContext;
   readonly #reports: ReportRegistry;
   /** The nodes, with their incarnation, whose probes are part of the current transition. */
   readonly #unprobed = new Map<string, number>();
-  /** Number of proposals in flight. */
   #recording = 0;
 
   constructor(context: NodeContext, reports: ReportRegistry) {
@@ -19,12 +16,11 @@ export class ProbeTracker {
     this.#reports = reports;
   }
 
-  /** Whether a `probed` entry is in flight. */
   get isRecording(): boolean {
     return this.#recording > 0;
   }
 
-  /** Called when a transition is computed. It contains the probes of every node that has reported but is unprobed. */
+  /** Called for each new transition, which contains the probes of every node that has reported but is unprobed. */
   start(): void {
     this.#unprobed.clear();
     for (const { name, status, probed, incarnation } of this.#context.replica.state.members.values()) {

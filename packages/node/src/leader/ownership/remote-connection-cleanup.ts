@@ -5,7 +5,7 @@ import type { TimedPart } from '../../timed-part.ts';
 
 /**
  * Releases the ownership records that an earlier version granted for connections to remote nodes. A connection is not a
- * process and is never probed, so nothing else would release it, and its owner could not leave the cluster.
+ * process and is never probed, so nothing else would release its record, and its owner could not leave the cluster.
  */
 export class RemoteConnectionCleanup implements TimedPart {
   readonly #context: NodeContext;

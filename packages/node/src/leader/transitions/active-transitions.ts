@@ -52,7 +52,6 @@ export class ActiveTransitions {
     return this.walks.reduce((sum, { walker }) => sum + walker.doneCount, 0);
   }
 
-  /** Returns the transition with this number, unless it has finished. */
   find(number: number): ActiveTransition | undefined {
     return this.walks.find((walk) => walk.number === number);
   }
@@ -75,7 +74,6 @@ export class ActiveTransitions {
     return new Map(this.walks.flatMap(({ walker }) => [...walker.blockedActions()]));
   }
 
-  /** Returns the instances with a `migrate_to` or `migrate_from` in flight. */
   migrating(): ReadonlySet<string> {
     const halves = this.inFlight().filter(({ operation }) => operation.startsWith('migrate_'));
     return new Set(halves.map(({ resource }) => resource?.id ?? ''));

@@ -81,9 +81,9 @@ export interface ConcurrencyLimits {
 }
 
 /**
- * Returns the part of a transition that is independent of the actions in flight, or undefined if it has no resource
- * action. Excludes the actions of resource families that are busy, whatever waits for those, and fencing, which is
- * started separately.
+ * Returns the part of a transition that is independent of the actions in flight, or undefined if that part has no
+ * resource action. Excludes the actions of busy resource families, the actions that wait for those, and fencing, which
+ * is started separately.
  */
 export function independentPart(
   graph: ActionGraph,
@@ -100,7 +100,7 @@ export function independentPart(
     if (nonBlocking.has(nameOf(action))) return true;
     const family = action.resource && families.of(action.resource.id);
     if (action.kind !== 'resource' || family === undefined || busy.has(family)) return true;
-    // An action on a guest depends on the resource that is the guest.
+    // Hold an action on a guest node, because it depends on the resource that runs the guest.
     if (executingNode(action) !== action.onNode) return true;
     return STARTING.has(action.operation) && !isProbed(executingNode(action));
   };

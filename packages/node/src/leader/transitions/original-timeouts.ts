@@ -3,8 +3,8 @@ import { executingNode } from '@holdfast/transition';
 import type { ReportRegistry } from '../members/report-registry.ts';
 
 /**
- * Raises action timeouts to those that the instance was started with, if they exceed the configured ones. The node uses
- * the original timeout to stop or demote it (rule 20), so the leader must wait as long for the result.
+ * Raises action timeouts to those that the instance was started with, if those are longer. The node uses the original
+ * timeout to stop or demote the instance (rule 20), so the leader must wait as long for the result.
  */
 export function withOriginalTimeouts(graph: ActionGraph, reports: ReportRegistry): ActionGraph {
   let any = false;

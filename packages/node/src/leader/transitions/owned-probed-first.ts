@@ -7,7 +7,7 @@ import { dependsOn } from './renamed-probed-last.ts';
 /**
  * Makes the stops, demotions and migrations related to an owned instance wait for its probe. After a daemon restart the
  * policy engine assumes that the instance is stopped, and would stop its dependents. A probe that finds it running
- * aborts the transition.
+ * aborts the transition before that happens.
  */
 export function withOwnedProbedFirst(
   graph: ActionGraph,

@@ -21,7 +21,7 @@ const NAMING = new Set(['attribute', 'scoreAttribute', 'nodeAttribute', 'targetA
 /** Cache of the attribute names per configuration list. Unchanged lists are shared between configurations. */
 const namesByList = new WeakMap<readonly unknown[], ReadonlySet<string>>();
 
-/** Returns true if placement may depend on this node attribute. Agents set many that only they read. */
+/** Returns true if placement may depend on this node attribute. Agents set many attributes just for their own use. */
 export function mattersForPlacement(configuration: Configuration, name: string): boolean {
   if (BUILT_IN_PREFIX.test(name) || BUILT_IN_NAMES.has(name)) return true;
   const lists: readonly (readonly unknown[])[] = Object.values(configuration);

@@ -2,7 +2,7 @@ import type { ActionGraph, GraphAction } from '@holdfast/model';
 import type { PlannedStep } from '@holdfast/protocol';
 import { executingNode } from '@holdfast/transition';
 
-/** Maximum number of steps logged with a transition. Its action count shows whether there are more. */
+/** Maximum number of steps logged with a transition. The logged action count shows whether there are more. */
 const MAX_STEPS = 200;
 /** Operations that are not logged as steps, because they change nothing or only a resource's history. */
 const OMITTED: ReadonlySet<string> = new Set(['monitor', 'notify', 'cancel', 'delete', 'lrm_delete']);

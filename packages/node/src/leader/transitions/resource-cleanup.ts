@@ -45,8 +45,8 @@ export function clearFailures(context: NodeContext, { resource, operation, node 
 
 /**
  * Orders nodes to reprobe the resources that they consider stopped, which an operator or another manager may have
- * started. Nothing starts until all have done so. An active instance is reprobed only if it has no recurring monitor
- * and has an ownership record, which keeps its dependents running until the result is known.
+ * started. Nothing starts until all nodes have done so. An active instance is reprobed only if it has no recurring
+ * monitor and has an ownership record. That record keeps its dependents running until the probe result is known.
  */
 export function orderReprobe(context: NodeContext, reports: ReportRegistry, choice: CleanupScope): void {
   const { replica, outbox } = context;
@@ -66,7 +66,6 @@ export function orderReprobe(context: NodeContext, reports: ReportRegistry, choi
   }
 }
 
-/** True for an active instance that has no recurring monitor and no operation in progress. */
 function isUnmonitored({ copy, operations }: ResourceHistory): boolean {
   return (
     copy !== undefined &&

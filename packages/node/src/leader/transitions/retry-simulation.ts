@@ -12,8 +12,8 @@ import { executingNode } from '@holdfast/transition';
 const DISRUPTIVE: ReadonlySet<string> = new Set(['stop', 'demote', 'migrate_to']);
 
 /**
- * Returns the nodes whose failures keep a resource off one node: that node, and those on which the agent returned "not
- * configured", which bans a resource everywhere.
+ * Returns the nodes whose failures keep a resource off `node`: that node itself, and those on which the agent returned
+ * "not configured", which bans a resource everywhere.
  */
 export function nodesToClear({ status }: ClusterInformation, resource: string, node: string): string[] {
   const isFatal = ({ id, operations }: ResourceHistory) =>

@@ -13,7 +13,7 @@ interface Retry {
   seenAtMs: number;
   /** Whether a retry was made after the current pause. */
   tried: boolean;
-  /** The nodes from which only its failures ban the resource. */
+  /** The nodes from which the resource is banned only because of its failures. */
   nodes: readonly string[];
   /** Why the last retry was skipped. */
   obstacle?: string | undefined;
@@ -34,19 +34,17 @@ interface RetrySimulation {
 export interface PlannedRetry {
   readonly inMs: number;
   readonly nodes: readonly string[];
-  /** Why the last retry was skipped. The next one is simulated again. */
+  /** Why the last retry was skipped. The next retry is simulated again and may go ahead. */
   readonly obstacle: string | undefined;
 }
 
 /** The planner functions that start retries use. */
 export interface RetryPlanner {
-  /** Returns the current policy engine input. */
   view(): ClusterInformation;
   /** Starts a policy engine run whose transition is not executed, and returns its token. */
   compute(input: ClusterInformation): number;
 }
 
-/** Longest pause between two attempts. Milliseconds. */
 const MAX_PAUSE_MS = 15 * 60_000;
 /** How long a resource must run beyond its last pause before the backoff is reset, in milliseconds. */
 const STABLE_MS = 60_000;

@@ -53,7 +53,6 @@ export interface PlannerParts extends Omit<WalkParts, 'survey'> {
 }
 
 const KEPT = 10;
-/** Maximum number of transitions executed concurrently. */
 const MAX_WALKS = 8;
 /** Lowest feature level at which a node distinguishes a resent command that it is executing from a stale one. */
 const CONCURRENT_TRANSITIONS_LEVEL = 2;
@@ -76,7 +75,6 @@ export class TransitionPlanner {
   readonly #failedProbes: FailedProbes;
   /** Nodes on which the newest transition places nothing because they are still being probed. */
   #beingProbed: readonly string[] = [];
-  /** Transitions in progress, oldest first. */
   #walks: readonly TransitionWalk[] = [];
   #computing: Computing | undefined;
   #nextToken = 1;
@@ -110,13 +108,12 @@ export class TransitionPlanner {
     return this.#walks.length === 0 && !this.#computing && !this.#parts.schedule.isOutdated;
   }
 
-  /** Whether no transition is being computed, executed or due. One that keeps failing is due only after its backoff. */
+  /** Whether no transition is being computed, executed or due. A failing one is not due during its backoff. */
   get #isQuiet(): boolean {
     const { schedule } = this.#parts;
     return this.#walks.length === 0 && !this.#computing && !(schedule.isOutdated && schedule.isTransitionDue);
   }
 
-  /** Advances the running transitions and starts the next computation if one is due. */
   advance(): void {
     const { schedule, planned } = this.#parts;
     schedule.advance();
@@ -204,10 +201,7 @@ export class TransitionPlanner {
     this.#heldMigrations = held;
   }
 
-  /**
-   * Applies the result of a lookahead: fences nodes at once, and starts the actions that are independent of the
-   * transitions in progress.
-   */
+  /** Applies a lookahead: fences nodes at once and starts the actions that are independent of those in flight. */
   #applyLookahead(computing: Computing, answer: PolicyAnswer): void {
     const { current, schedule, planned } = this.#parts;
     const { state } = this.#context.replica;
@@ -315,7 +309,7 @@ export class TransitionPlanner {
 
   /**
    * Returns the current policy engine input or, given a configuration, the input if that were committed.
-   * @param hypothetical hypothetical node records and reports to use instead of the real ones
+   * @param hypothetical node records and reports to use instead of the real ones
    */
   view(
     configuration?: RevisionedConfiguration,

@@ -4,7 +4,6 @@ import type { PolicyAnswer } from '../../io.ts';
 import type { NodeContext } from '../../node-context.ts';
 import type { ActiveTransitions } from './active-transitions.ts';
 
-/** Maximum number of causes recorded per transition. */
 const MAX_CAUSES = 8;
 
 /** Records which events caused each transition, so that it can be explained later. */
@@ -18,7 +17,7 @@ class TransitionCauses {
     if (this.#pending.length < MAX_CAUSES && !this.#pending.includes(cause)) this.#pending.push(cause);
   }
 
-  /** Assigns the pending events to the transition being computed, with the causes of one that never started. */
+  /** Assigns the pending events to the transition being computed. Keeps the causes of one that never started. */
   planning(): void {
     const before = this.#hasStarted ? [] : this.newest;
     this.newest = [...new Set([...before, ...this.#pending])].slice(0, MAX_CAUSES);
@@ -26,7 +25,6 @@ class TransitionCauses {
     this.#hasStarted = false;
   }
 
-  /** Records that the newest transition has started. */
   started(): void {
     this.#hasStarted = true;
   }
@@ -36,7 +34,6 @@ class TransitionCauses {
 export interface TransitionOutcome {
   /** Whether all actions were completed. */
   readonly complete: boolean;
-  /** Whether the graph had any actions. */
   readonly hadActions: boolean;
   /** Number of actions that changed something. */
   readonly progress: number;
@@ -113,7 +110,7 @@ export class TransitionSchedule {
     this.#urgent = urgent;
   }
 
-  /** Like `changed`, but also resets the backoff, so that failed actions may be retried at once. */
+  /** Like `invalidate`, but also resets the backoff, so that failed actions may be retried at once. */
   invalidateAndRetry(reason: string): void {
     this.#runsWithoutProgress = 0;
     this.#notBeforeMs = 0;
@@ -184,7 +181,7 @@ export class TransitionSchedule {
       this.#recheckAtMs = Math.min(this.#recheckAtMs, nowMs + Math.max(1000, byMs - wallMs));
   }
 
-  /** Handles a finished transition. @param isRemoving whether a deleted resource still ran when it was computed */
+  /** Handles a finished transition. `isRemoving`: whether a deleted resource still ran when it was computed. */
   finished({ complete, hadActions, progress }: TransitionOutcome, isRemoving: boolean): void {
     if (this.#current.walks.length === 0) {
       this.#lookaheadAtMs = NEVER;
@@ -229,7 +226,6 @@ export class TransitionSchedule {
     return this.#onlyProbes && this.#current.walks.some(({ walker }) => walker.hasOpen(isProbe));
   }
 
-  /** Records that a lookahead has started, and doubles the delay before the next. */
   lookaheadStarted(): void {
     this.causes.planning();
     this.#lookaheadAtMs = NEVER;

@@ -61,7 +61,6 @@ export class TransitionWalk implements ActiveTransition {
     });
   }
 
-  /** Expires overdue actions and dispatches those that are ready. */
   advance(): void {
     const { walker } = this;
     this.#dispatcher.commands.advance();
@@ -152,7 +151,7 @@ export class TransitionWalk implements ActiveTransition {
       return true;
     }
     if (action.operation === 'clear_failcount' || action.operation === 'lrm_delete') return false;
-    // Other cluster actions, such as a node's shutdown, are no-ops. They recur in every transition and are not
+    // Other cluster actions, such as a node's shutdown, are no-ops. They recur in every transition, so are not
     // progress.
     this.walker.complete(action.id, true);
     return true;

@@ -32,7 +32,7 @@ export async function sendMail(message: AlertMessage): Promise<void> {
 }
 
 /**
- * Returns the SMTP connection options: implicit TLS on port 465, otherwise STARTTLS if offered. An open relay's
+ * Returns the SMTP options: implicit TLS on port 465, otherwise STARTTLS if offered. With STARTTLS, an open relay's
  * certificate is not verified, because it is usually self-signed and the alternative is clear text.
  */
 function connectionOptions(server: string, isOpenRelay: boolean) {

@@ -1,6 +1,5 @@
 import type { AlertMessage } from './message.ts';
 
-/** Maximum length of the response body quoted in an error message. */
 const MAX_RESPONSE_CHARS = 200;
 
 /**

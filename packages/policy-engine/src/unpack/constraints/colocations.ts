@@ -14,7 +14,7 @@ interface Side {
   readonly names: readonly string[];
   readonly role: Role;
   readonly sequential: boolean;
-  /** The dependents of the next set, and the primaries of the previous set. A sequential set uses its ends. */
+  /** The members colocated with adjacent sets. A sequential set uses its first as dependent, its last as primary. */
   readonly asDependents: readonly ResourceInstance[];
   readonly asPrimaries: readonly ResourceInstance[];
 }
@@ -128,10 +128,10 @@ function unpackSequential(
   countPairs(state, constraint.id, score > 0 ? length : (length * length) / 2);
   side.resources.forEach((dependent, position) => {
     const first = score > 0 ? Math.max(0, position - 1) : 0;
-    // Where a clone goes by the name of what is cloned it is kept away from the later ones, too.
+    // A clone that is listed under its child's id is also anti-colocated with the later members of the set.
     const isAlias = score < 0 && side.names[position] !== dependent.id;
     for (const primary of side.resources.slice(first, isAlias ? length : position)) {
-      // Pacemaker does not recognize the clone by that name and anti-colocates it with itself.
+      // Pacemaker does not recognize the clone under its child's id and anti-colocates it with itself.
       if (primary === dependent && (!isAlias || !state.pacemakerCompatible)) continue;
       add(state, constraint, { dependent, primary, dependentRole: side.role, primaryRole: side.role, score });
     }

@@ -9,8 +9,8 @@ export class ConstraintResources {
   readonly #cloned = new Set<string>();
 
   /**
-   * Indexes the resources by name. A cloned resource has no name of its own: its instances are known by their numbers,
-   * and constraints name the clone. The id of the cloned resource also refers to the whole clone.
+   * Indexes the resources by id. Constraints normally name a clone itself or a numbered instance, but the id of the
+   * clone's child also refers to the whole clone.
    */
   constructor(state: ClusterState) {
     for (const resource of state.allResources) {
@@ -18,7 +18,7 @@ export class ConstraintResources {
       const configured = resource.configured.id;
       if (configured === resource.id || this.#byId.has(configured)) continue;
       const known = resource.historyKnown && resource.historyId === configured;
-      // Pacemaker resolves that id only once an anonymous instance has a history under it.
+      // Pacemaker resolves the child's id only once an anonymous instance has a history under that id.
       if (known || !state.pacemakerCompatible) this.#byId.set(configured, resource.top());
       else this.#cloned.add(configured);
     }
@@ -34,15 +34,11 @@ export class ConstraintResources {
     for (const tag of state.tags.values()) this.#lists.set(tag.id, [...tag.members]);
   }
 
-  /** Returns the resource with this id, or undefined. */
   findById(id: string): ResourceInstance | undefined {
     return this.#byId.get(id);
   }
 
-  /**
-   * Returns the first id, after expanding tags and templates, that names a clone's child and does not resolve to the
-   * clone.
-   */
+  /** Returns the first id, with tags and templates expanded, that names a clone's child and cannot be resolved. */
   firstCloned(ids: readonly string[]): string | undefined {
     return ids.flatMap((id) => this.expandTagOrTemplate(id) ?? [id]).find((id) => this.#cloned.has(id));
   }
@@ -68,10 +64,7 @@ export class ConstraintResources {
     return { resources: this.known(at < 0 ? names : names.slice(0, at)), missing: names[at] };
   }
 
-  /**
-   * Returns a constraint's sets with tags and templates expanded to resource ids. If any id in the constraint is
-   * missing, nothing is expanded.
-   */
+  /** Expands tags and templates in a constraint's sets. If any id in the constraint is missing, nothing is expanded. */
   expandSets<S extends Pick<ResourceSet, 'members'>>(
     sets: readonly S[],
   ): { set: S; names: readonly string[] }[] {

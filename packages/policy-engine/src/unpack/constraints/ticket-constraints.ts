@@ -75,7 +75,7 @@ function enforce(state: ClusterState, resource: ResourceInstance, dependency: Ti
   const source = `${ticket.granted ? TICKET_SOURCES.standby : TICKET_SOURCES.missing}${ticket.id}`;
   const ban = (): void => adjustScoreEverywhere(state, resource, -INFINITY_SCORE, source);
   if (ticket.granted) {
-    // A standby ticket bans the resource without fencing or freezing it, unless it only prevents promotion.
+    // A standby ticket never fences or freezes. It bans the resource, unless the ticket only governs promotion.
     if (!forPromoted || policy === 'stop') ban();
     return;
   }
@@ -90,7 +90,7 @@ function enforce(state: ClusterState, resource: ResourceInstance, dependency: Ti
       return;
     case 'fence':
     case 'freeze':
-      // An instance starts unpromoted, so a ticket for that role also prevents the start.
+      // An inactive resource is banned even if only the unpromoted role needs the ticket, because it starts unpromoted.
       if (resource.runningOn.length === 0) {
         if (!forPromoted) ban();
       } else if (roleMatches) loseTicket(state, resource, dependency);
