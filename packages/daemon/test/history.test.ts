@@ -151,7 +151,7 @@ test('an older node is sent each event only once, even though it stores none', a
     return Buffer.from('{"ok":false}');
   };
   members.set('n2', {
-    history: { handleRequest: answer, stop: async () => undefined },
+    history: { answer, stop: async () => undefined },
     emit: () => undefined,
   } as never);
   for (const resource of ['first', 'second']) {

@@ -183,7 +183,7 @@ function prepareMember(member: DevMember, options: DevClusterOptions): void {
   });
 }
 
-/** Waits until all current members are online. Polls each node in turn, as any of them may have been removed. */
+/** Waits until all current members are online. Polls each node in turn, since any may have been removed. */
 async function waitForAllOnline({ members }: DevClusterRecord, { signal }: DevClusterOptions): Promise<void> {
   let turn = 0;
   await waitUntil({ timeoutMs: STEP_MS, signal, operation: 'the return of every member' }, async () => {
