@@ -10,7 +10,7 @@ const SYSCTLS = {
   ip6: '/proc/sys/net/ipv6/conf/all/forwarding',
 } as const;
 
-/** Content of the marker file until IP forwarding has been enabled. */
+/** Written to the marker file before forwarding is enabled, and replaced once that has succeeded. */
 const PENDING = 'pending';
 
 /**

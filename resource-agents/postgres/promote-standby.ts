@@ -79,7 +79,7 @@ export async function promoteStandby(context: Context): Promise<void> {
       throw new AgentError('the server was not promoted in time');
   } catch (error) {
     if (record && (await diedAsStandby(context)))
-      // Restore the previous record, but keep the timeline reserved, because its history file may exist.
+      // Restore the replication record but keep the new `since`: the failed promotion may have used its timeline ID.
       await board.writeRecord(promoted, { ...record, revision: promoted.revision + 1, since });
     throw error;
   }

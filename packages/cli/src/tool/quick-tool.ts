@@ -5,8 +5,8 @@ import type { Destination } from '../command/cib-selection.ts';
 import { runPacemakerCommand } from './run-pacemaker-command.ts';
 
 /**
- * Fast path of `holdfast tool NAME ...` for commands that the daemon also serves, used for CIB files and for input that
- * the daemon does not read. Returns false if the program maps to a `holdfast` command.
+ * Runs `holdfast tool NAME ...` without loading oclif. Agents reach this when the daemon cannot serve a call itself, as
+ * with `CIB_file`. Returns false if the program is implemented by a `holdfast` command, which needs oclif.
  */
 export async function quickTool(
   [program = '', ...args]: readonly string[],

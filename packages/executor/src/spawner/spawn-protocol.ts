@@ -89,7 +89,7 @@ export function hostedMark(mark: string): string {
   return `${mark}-hosted`;
 }
 
-/** Returns the mark of the long-lived agent processes, given any operation mark of the same daemon. */
+/** A mark is an environment value that identifies an operation's processes. Returns that of long-lived agents. */
 export function hostMark(mark: string): string {
   return mark.replace(/-\d+$/, '-host');
 }

@@ -3,7 +3,7 @@ import { NEVER, type StoreOperation } from '@holdfast/ports';
 
 /** Key of the record that holds the peers' incarnations and durable state. */
 const PEER_INCARNATIONS_KEY = 'peer-lives';
-/** Delay before received durable state is written, so that updates share one write. Milliseconds. */
+/** Milliseconds to collect the terms, votes and log positions that peers report, so that they share one write. */
 const FLUSH_MS = 1000;
 
 /** A peer's newest incarnation and the durable state (term, vote, log index) that it has acknowledged (rule 16). */

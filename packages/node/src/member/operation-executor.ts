@@ -358,7 +358,7 @@ export class OperationExecutor {
     const result =
       because === 'target' ? { ...reported, ...TARGET_GONE } : failIfStartStuck(slot, job, reported);
     if (reported.unknown && STARTING.has(job.operation)) slot.hasStuckStart = true;
-    // Undefined if the operation was ordered again meanwhile. The new job must still run and report its own result.
+    // If the leader has sent this monitor again meanwhile, the lookup fails, so this job does not delay the new one.
     const recurring = slot.recurringOf(job);
     if (job.intervalMs > 0 && recurring) recurring.nextAtMs = nowMs + job.intervalMs;
     // A recurring operation that was cancelled or superseded says nothing about the state of the resource.
