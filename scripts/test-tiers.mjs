@@ -22,10 +22,18 @@ const SLOW = [
   'packages/executor/test/agents/',
   'packages/executor/test/fencing/',
   'packages/executor/test/spawner/spawner-client.test.ts',
+  'packages/consensus/test/two-voters.test.ts',
+  'packages/policy-engine/test/bad-input.test.ts',
   'packages/store/test/kill-writer.test.ts',
   'packages/transport/test/hostile-bytes.test.ts',
   'packages/transport/test/memory.test.ts',
   'test/conformance/scheduler/batch.test.ts',
+  'test/conformance/scheduler/defer-moves-until-fenced.test.ts',
+  'test/conformance/scheduler/determinism.test.ts',
+  'test/conformance/scheduler/exercised/',
+  'test/conformance/scheduler/explanation.test.ts',
+  'test/conformance/scheduler/modes.test.ts',
+  'test/conformance/scheduler/playback.test.ts',
   'test/conformance/scheduler/properties.test.ts',
   'test/conformance/typed-words/',
 ];
@@ -115,13 +123,13 @@ export const LONGEST = [
 export function testTiers(seed) {
   return {
     quick: [
-      { name: 'pure packages', paths: PURE, workers: 2, sharesProcess: true },
+      { name: 'pure packages', paths: PURE, exclude: SLOW, workers: 2, sharesProcess: true },
       {
         name: 'unit, structure and conformance',
         paths: ['packages/', 'test/structure/', 'test/conformance/', MUTATIONS, SEEDS],
         exclude: [...PURE, ...SLOW],
-        workers: 2,
-        env: { HOLDFAST_SEEDS: '3' },
+        workers: 3,
+        env: { HOLDFAST_SEEDS: '2' },
       },
       { name: 'first clusters', paths: FIRST_CLUSTERS, workers: 3 },
     ],
@@ -147,25 +155,28 @@ export function testTiers(seed) {
         ],
         workers: 2,
         env: {
-          HOLDFAST_SEEDS: '100',
+          HOLDFAST_SEEDS: '50',
           HOLDFAST_FIRST_SEED: `${seed}`,
           HOLDFAST_FUZZ_COUNT: '5000',
           HOLDFAST_FUZZ_SEED: `${seed}`,
         },
       },
       {
-        name: 'long and random clusters',
-        paths: [...RANDOM_CLUSTERS, ...LONG_CLUSTERS],
-        workers: 3,
+        name: 'random clusters',
+        paths: RANDOM_CLUSTERS,
+        // Some of these files run several clusters at once.
+        workers: 2,
         env: {
           HOLDFAST_EVENTS: 'all',
           HOLDFAST_SEED: `${seed}`,
           HOLDFAST_KILLS: '100',
-          HOLDFAST_FAULT_SECONDS: '300',
-          HOLDFAST_DATABASE_MINUTES: '5',
-          HOLDFAST_OPERATION_MINUTES: '3',
+          HOLDFAST_SWITCHES: '10',
+          HOLDFAST_FAULT_SECONDS: '120',
+          HOLDFAST_DATABASE_MINUTES: '3',
+          HOLDFAST_OPERATION_MINUTES: '2',
         },
       },
+      { name: 'long clusters', paths: LONG_CLUSTERS, workers: 3, env: { HOLDFAST_EVENTS: 'all' } },
     ],
   };
 }

@@ -15,8 +15,7 @@ const SETUPS: readonly (readonly [string, ClusterSetup])[] = [
   ['watchdogs and a witness object', { nodes: 2, witness: true }],
 ];
 
-const reason =
-  namespacesSkipReason() ?? (MINUTES > 0 ? undefined : 'it runs with HOLDFAST_OPERATION_MINUTES=15');
+const reason = namespacesSkipReason() ?? (MINUTES > 0 ? undefined : 'it takes minutes (npm run test:soak)');
 if (reason) console.warn(`random operations: skipped, ${reason}`);
 
 describe.skipIf(reason).concurrent.each(SETUPS)(
