@@ -1,0 +1,134 @@
+import { readdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { type Agent, metadataXml } from '@holdfast/agent-sdk';
+import {
+  ConfigurationDraft,
+  checkAgents,
+  type DescribedAgent,
+  knownAgents,
+  readStatements,
+} from '@holdfast/formats';
+import { type Configuration, type NodeState, primitivesOf, validateConfiguration } from '@holdfast/model';
+import { computeTransition, type Decision } from '@holdfast/policy-engine';
+import { describe, expect, it } from 'vitest';
+import { ROOT } from './source-files.ts';
+
+const NODES = ['n1', 'n2', 'n3'];
+const CRM_BLOCK = /^( *)```crm(?: \S+)?\n([\s\S]*?)^\1```$/gm;
+
+/** Returns the contents of a page's fenced `crm` blocks. */
+function snippetsOf(page: string): string[] {
+  const text = readFileSync(join(ROOT, 'docs', page), 'utf8');
+  return [...text.matchAll(CRM_BLOCK)].map((match) => match[2] ?? '');
+}
+
+/** Loads the snippets one after another into a three-node cluster, as `holdfast configure load` does. */
+function load(snippets: readonly string[]): Configuration {
+  const draft = new ConfigurationDraft();
+  for (const text of [...NODES.map((name) => `node ${name}`), ...snippets])
+    draft.update(readStatements(text));
+  return draft.configuration();
+}
+
+/** Describes the agent `ocf:holdfast:NAME` from its definition. Rejects if there is no such agent. */
+async function describeAgent(name: string): Promise<DescribedAgent> {
+  const path = join(ROOT, 'resource-agents', name, `${name}.ts`);
+  const exported = Object.values((await import(path)) as Record<string, Agent | undefined>);
+  const definition = exported.find((each) => each?.name === name && each.parameters !== undefined);
+  if (!definition) throw new Error(`${path} does not define the agent ${name}`);
+  return { agent: `ocf:holdfast:${name}`, metadata: metadataXml(definition), reads: [] };
+}
+
+/** Returns the validation errors of a configuration, including wrong parameters of Holdfast's own agents. */
+async function errorsOf(configuration: Configuration): Promise<string[]> {
+  const own = configuration.resources.flatMap(primitivesOf).filter(({ provider }) => provider === 'holdfast');
+  const agents = knownAgents(await Promise.all(own.map(({ type = '' }) => describeAgent(type))));
+  // `checkAgents` skips an agent whose metadata cannot be parsed.
+  expect([...agents.values()]).not.toContain(undefined);
+  return [...validateConfiguration(configuration).errors, ...checkAgents(configuration, agents)]
+    .filter(({ level }) => level === 'error')
+    .map(({ problem }) => problem);
+}
+
+describe('crm snippets in the manual', () => {
+  const pages = readdirSync(join(ROOT, 'docs')).filter(
+    (page) => page.endsWith('.md') && snippetsOf(page).length > 0,
+  );
+
+  it('are found in the configuration guide', () => {
+    expect(pages).toContain('configuration.md');
+  });
+
+  it.each(pages)('%s: each snippet is valid together with the earlier ones', async (page) => {
+    const snippets = snippetsOf(page);
+    for (const [index, snippet] of snippets.entries())
+      expect(await errorsOf(load(snippets.slice(0, index + 1))), snippet).toEqual([]);
+  });
+});
+
+/** Returns the state of an online node without resources. The agent of `pg` has set a promotion score on it. */
+function onlineNode(name: string, index: number): NodeState {
+  const promotionScore = { name: 'master-pg', value: String(100 * (index + 1)) };
+  return {
+    id: name,
+    name,
+    inCcm: 'true',
+    crmd: 'online',
+    join: 'member',
+    expected: 'member',
+    transientAttributes: [{ id: `status-${name}`, rules: [], pairs: [promotionScore] }],
+    resources: [],
+  };
+}
+
+/** Returns the runnable decisions of the first transition for the guide's configuration and further statements. */
+function decide(...statements: string[]): Decision[] {
+  const fenceDevice = 'primitive power stonith:fence_test params pcmk_host_list="n1 n2 n3"';
+  const { decisions } = computeTransition({
+    header: { 'have-quorum': 'true' },
+    configuration: load([fenceDevice, ...snippetsOf('configuration.md'), ...statements]),
+    status: { nodes: NODES.map(onlineNode), tickets: [] },
+  });
+  return decisions.filter(({ blocked }) => !blocked);
+}
+
+/** Returns the sorted nodes on which a primitive, or the instances of a cloned primitive, will run. */
+function nodesOf(decisions: readonly Decision[], id: string): string[] {
+  return decisions
+    .filter(({ subject }) => subject.split(':')[0] === id)
+    .flatMap(({ toNode }) => toNode ?? [])
+    .sort();
+}
+
+describe('placement that docs/configuration.md describes', () => {
+  it('the group runs on its preferred node', () => {
+    const decisions = decide();
+    expect(nodesOf(decisions, 'web-ip')).toEqual(['n2']);
+    expect(nodesOf(decisions, 'web-server')).toEqual(['n2']);
+  });
+
+  it('the group stays together on another node when its preferred node is unavailable', () => {
+    const decisions = decide('node n2 attributes standby=on');
+    expect([['n1'], ['n3']]).toContainEqual(nodesOf(decisions, 'web-ip'));
+    expect(nodesOf(decisions, 'web-server')).toEqual(nodesOf(decisions, 'web-ip'));
+  });
+
+  it('anti-colocated resources run on different nodes, even if both prefer the same one', () => {
+    const decisions = decide('location reports-prefers-n2 reports 50: n2');
+    expect(nodesOf(decisions, 'web-server')).toEqual(['n2']);
+    expect(nodesOf(decisions, 'reports')).toEqual(['n3']);
+  });
+
+  it('a clone has one instance on each node', () => {
+    const decisions = decide();
+    expect(nodesOf(decisions, 'cache')).toEqual(NODES);
+    expect(nodesOf(decisions, 'pg')).toEqual(NODES);
+  });
+
+  it('the instance with the best promotion score is promoted, and the virtual IP follows it', () => {
+    const decisions = decide();
+    const promotions = decisions.filter(({ verb }) => verb === 'Promote');
+    expect(promotions.map(({ toNode }) => toNode)).toEqual(['n3']);
+    expect(nodesOf(decisions, 'db-ip')).toEqual(['n3']);
+  });
+});
