@@ -43,13 +43,14 @@ export function agentTable(agents: readonly InstalledAgent[], versions: string):
   });
   const readable = agents.filter(({ metadata }) => metadata).length;
   const run = agents.filter(({ name }) => tested.has(name)).length;
-  return `# Agents of Debian
+  return `# Debian resource agents
 
-The ${agents.length} resource agents that Debian installs with
-${versions},
-as a test finds them. The metadata of ${readable} can be read; ${run} are run by the
-[tests of whole clusters](../test/cluster/README.md). **Programs** are those that an agent looks for, some of them only
-with certain parameters; the cluster commands are [Holdfast's own](agents.md#commands-that-agents-call).
+A test generates this table of the ${agents.length} resource agents that Debian installs with
+${versions}.
+Holdfast can read the metadata of ${readable} of them. The [cluster tests](../test/cluster/README.md) run ${run}; the others are untested.
+
+The **programs** column lists the programs that an agent looks for, some of them only with certain parameters.
+Holdfast provides the [**cluster commands**](agents.md#commands-that-agents-call).
 
 | agent | parameters | programs | cluster commands | tested |
 | --- | --- | --- | --- | --- |
