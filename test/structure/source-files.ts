@@ -16,7 +16,15 @@ const SKIPPED = new Set(['node_modules', 'dist', 'testdata', '.git']);
 
 /** Returns every TypeScript or .mjs source file below the given directories. */
 export function sourceFiles(...directories: string[]): SourceFile[] {
-  return directories.flatMap((directory) => walk(join(ROOT, directory))).map(read);
+  return directories.flatMap((directory) => walk(join(ROOT, directory), /\.(tsx?|mts|mjs)$/)).map(read);
+}
+
+/** Returns the paths of all Markdown files, relative to the root. */
+export function markdownFiles(): string[] {
+  const below = ['docs', 'examples', 'packages', 'resource-agents', 'test']
+    .flatMap((directory) => walk(join(ROOT, directory), /\.md$/))
+    .map((path) => relative(ROOT, path));
+  return [...readdirSync(ROOT).filter((name) => name.endsWith('.md')), ...below];
 }
 
 /** Returns the sorted names of the packages. */
@@ -27,7 +35,7 @@ export function packageNames(): string[] {
     .sort();
 }
 
-function walk(directory: string): string[] {
+function walk(directory: string, pattern: RegExp): string[] {
   let entries: ReturnType<typeof readEntries>;
   try {
     entries = readEntries(directory);
@@ -37,8 +45,8 @@ function walk(directory: string): string[] {
   return entries.flatMap((entry) => {
     if (SKIPPED.has(entry.name)) return [];
     const path = join(directory, entry.name);
-    if (entry.isDirectory()) return walk(path);
-    return /\.(tsx?|mts|mjs)$/.test(entry.name) ? [path] : [];
+    if (entry.isDirectory()) return walk(path, pattern);
+    return pattern.test(entry.name) ? [path] : [];
   });
 }
 

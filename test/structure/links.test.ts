@@ -1,0 +1,39 @@
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { expect, test } from 'vitest';
+import { markdownFiles, ROOT } from './source-files.ts';
+
+const LINK = /\]\((?!\w+:)([^)\s#]*)(?:#([^)\s]*))?\)/g;
+
+function prose(path: string): string {
+  return readFileSync(join(ROOT, path), 'utf8').replace(/^ *```[\s\S]*?^ *```/gm, '');
+}
+
+/** Returns the anchors that GitHub derives from the headings of a page. */
+function anchorsOf(path: string): string[] {
+  return [...prose(path).matchAll(/^#+ (.*)$/gm)].map(([, title = '']) =>
+    title
+      .toLowerCase()
+      .replace(/[^\p{L}\d _-]/gu, '')
+      .replaceAll(' ', '-'),
+  );
+}
+
+test('every relative link in the documentation leads to a file and a heading that exist', () => {
+  const pages = markdownFiles();
+  expect(pages.length).toBeGreaterThan(50);
+  const broken = pages.flatMap((page) =>
+    [...prose(page).matchAll(LINK)].flatMap(([link, file = '', anchor]) => {
+      const target = file === '' ? page : join(dirname(page), file);
+      const exists = existsSync(join(ROOT, target)) && (!anchor || anchorsOf(target).includes(anchor));
+      return exists ? [] : [`${page}: ${link}`];
+    }),
+  );
+  expect(broken).toEqual([]);
+});
+
+test('docs/index.md links to every page of the manual', () => {
+  const linked = [...prose('docs/index.md').matchAll(LINK)].map(([, file]) => file);
+  const pages = readdirSync(join(ROOT, 'docs')).filter((name) => name.endsWith('.md') && name !== 'index.md');
+  expect(pages.filter((name) => !linked.includes(name))).toEqual([]);
+});
