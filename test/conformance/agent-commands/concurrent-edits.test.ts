@@ -17,7 +17,7 @@ function race(words: readonly string[], rival: string) {
   const view = viewOf(world, 'n1');
   let hasRivalRun = false;
   const request: Cluster['request'] = async (asked) => {
-    if (asked.kind === 'change' && !hasRivalRun) {
+    if (['change', 'attribute'].includes(asked.kind) && !hasRivalRun) {
       hasRivalRun = true;
       expect(await run(rival.split(' '))).toMatchObject({ code: 0 });
     }
@@ -37,11 +37,14 @@ test.each([
   expect(resource).toContain(`name="rival" value="${program}"`);
 });
 
-test('two concurrent increments of an option both count', async () => {
-  await output('crm_attribute -n counter -v 1');
-  const increment = 'crm_attribute -n counter -v value++';
+test.each([
+  ['an option', 'crm_attribute -n counter'],
+  ['a permanent node attribute', 'crm_attribute -N n2 -n counter'],
+])('two concurrent increments of %s both count', async (_, command) => {
+  await output(`${command} -v 1`);
+  const increment = `${command} -v value++`;
   expect(await race(increment.split(' '), increment)).toMatchObject({ code: 0 });
-  expect(await output('crm_attribute -n counter -G -q')).toBe('3\n');
+  expect(await output(`${command} -G -q`)).toBe('3\n');
 });
 
 test('a whole CIB is refused after a conflict, even if it claims a later version', async () => {

@@ -73,13 +73,15 @@ export async function writeAt(
   const value = () =>
     text === null ? null : nextAttributeValue(text, pairAt(cluster, location, name)?.value);
   const { set, pair } = location.ids ?? {};
-  if (location.section === 'nodes' && !location.utilization && set === undefined && pair === undefined) {
+  // An increment depends on the value that was read, so it needs the revision check of a configuration change.
+  const isIncrement = text !== null && nextAttributeValue(text, undefined) !== text;
+  if (location.section === 'nodes' && !location.utilization && (set ?? pair) === undefined && !isIncrement) {
     const { node } = location;
     await sendRequest(cluster, {
       kind: 'attribute',
       node,
       name,
-      value: value(),
+      value: text,
       lifetime: 'forever',
       origin: 'agent',
     });
