@@ -142,7 +142,9 @@ export class NamespaceCluster {
   /** Waits until every node is online, every resource is running and the cluster is idle. */
   async settled(timeoutMs = 60_000): Promise<StatusReport> {
     return until('the cluster to settle', timeoutMs, async () => {
-      const status = await this.status();
+      // A node that has just reconnected still has a report from before it was declared lost, so ask the leader.
+      const { leader } = await this.status();
+      const status = await this.machine(leader ?? '').client.status({ timeoutMs: 1000 });
       const online = status.nodes.filter((node) => node.state === 'online' && node.voter).length;
       // A node that is about to be reset, or has just been reset, may still be reported as online.
       const powered = this.power.pending === 0 && this.machines.every(({ poweredOn }) => poweredOn);
@@ -151,7 +153,8 @@ export class NamespaceCluster {
         ({ role, agent }) => role === 'Started' || role === 'Promoted' || agent.startsWith('stonith:'),
       );
       // Before the first report of a new leader the status lists no resources.
-      if (!isUnheard(status) && powered && online === this.machines.length && idle && running) return status;
+      const isCurrent = status.leader === status.answeredBy && !isUnheard(status);
+      if (isCurrent && powered && online === this.machines.length && idle && running) return status;
       throw new Error(
         JSON.stringify({ nodes: status.nodes, resources: status.resources, idle }).slice(0, 3000),
       );
