@@ -66,12 +66,12 @@ export type * from './pool/pool-state-types.ts';
 export * from './pool/validate-pool.ts';
 export * from './replication/acknowledgement.ts';
 export * from './replication/data-position.ts';
-export type { MemberView, SetMember } from './replication/member-view.ts';
 export * from './replication/promotion-choice.ts';
 export * from './replication/reinit-request.ts';
 export { withRecordsRenamed } from './replication/renamed-databases.ts';
 export * from './replication/replica-report.ts';
 export * from './replication/replica-set.ts';
+export type { MemberView, SetMember } from './replication/replica-set-view.ts';
 export * from './replication/replication-record.ts';
 export {
   blocksCommits,

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { neverRan } from '../src/leader/engine-input/never-ran.ts';
-import { Holdings } from '../src/replicated/holdings.ts';
+import { Holdings } from '../src/replicated/ownership-records.ts';
 
 const MEMBER = { name: 'n1', featureLevel: 5 };
 

@@ -1,7 +1,7 @@
 import { EMPTY_CONFIGURATION, type Primitive } from '@holdfast/model';
 import { expect, test } from 'vitest';
 import { withRemoved } from '../src/leader/engine-input/removed-resources.ts';
-import { Holdings } from '../src/replicated/holdings.ts';
+import { Holdings } from '../src/replicated/ownership-records.ts';
 import { RetiredResources } from '../src/replicated/retired-resources.ts';
 import { primitive } from './cluster-fixtures.ts';
 

@@ -12,7 +12,7 @@ import type { AccessControl } from '../access/access-control.ts';
 import { withAgentCheck } from '../agents/check-change.ts';
 import type { LocalConfiguration } from '../configuration/local-configuration.ts';
 import { dashboardAuthRoutes } from '../dashboard/dashboard-auth-routes.ts';
-import type { DroppedPeers } from '../development/dropped-peers.ts';
+import type { DroppedPeers } from '../development/simulated-partition.ts';
 import { historyRoutes } from '../history/history-routes.ts';
 import { createJoinToken } from '../join/create-join-token.ts';
 import type { DaemonMetrics } from '../lifecycle/daemon-metrics.ts';

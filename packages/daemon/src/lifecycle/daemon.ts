@@ -25,7 +25,7 @@ import { daemonRoutes } from '../control/daemon-routes.ts';
 import { SystemUsers } from '../control/system-users.ts';
 import { WatchStreams } from '../control/watch-streams.ts';
 import { authenticateToken } from '../dashboard/dashboard-auth-routes.ts';
-import { DroppedPeers, NO_FILTER } from '../development/dropped-peers.ts';
+import { DroppedPeers, NO_FILTER } from '../development/simulated-partition.ts';
 import { memberFacts } from '../history/member-facts.ts';
 import type { DaemonLogger } from '../logging/pino-logger.ts';
 import { DaemonMetrics } from './daemon-metrics.ts';

@@ -1,6 +1,6 @@
 import { type DataPosition, dataPositionFromText, dataPositionToText } from './data-position.ts';
 import { decodeKeyValues, encodeKeyValues } from './key-value-encoding.ts';
-import { type MemberView, memberViewFromText, memberViewToText } from './member-view.ts';
+import { type MemberView, memberViewFromText, memberViewToText } from './replica-set-view.ts';
 
 /**
  * Role of a database instance: `primary` accepts writes; `replica` replicates or is ready to; `building` is being

@@ -1,5 +1,5 @@
-import type { MemberView, SetMember } from './member-view.ts';
 import type { CopyReport } from './replica-report.ts';
+import type { MemberView, SetMember } from './replica-set-view.ts';
 import { isStaleReport, replicaProblem } from './safe-to-lose.ts';
 
 /** The state of a replica set that elects its own primary, derived from the reports of its members. */

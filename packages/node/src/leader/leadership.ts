@@ -29,9 +29,9 @@ import { OwnershipTracker } from './ownership/ownership-tracker.ts';
 import { RemoteConnectionCleanup } from './ownership/remote-connection-cleanup.ts';
 import { StagedChangeExpiry } from './staged-change-expiry.ts';
 import { ActiveTransitions } from './transitions/active-transitions.ts';
+import { TransitionSchedule } from './transitions/computation-schedule.ts';
 import { hasSamePlacement } from './transitions/placement-attributes.ts';
 import { TransitionPlanner } from './transitions/transition-planner.ts';
-import { TransitionSchedule } from './transitions/transition-schedule.ts';
 
 /** The leader's state for one term: collects reports, computes and runs transitions, fences, and writes the log. */
 export class Leadership {

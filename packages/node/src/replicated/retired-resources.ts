@@ -1,7 +1,7 @@
 import { bundleOfPart, type Configuration, type Definition } from '@holdfast/model';
 import type { Holding } from './command.ts';
-import type { Holdings } from './holdings.ts';
 import type { MemberRecord } from './member-record.ts';
+import type { Holdings } from './ownership-records.ts';
 import { entriesOf, narrowed, type Retired, type Retirement, retire } from './retirement.ts';
 import { definitionsOf, serviceKeys } from './service-identity.ts';
 

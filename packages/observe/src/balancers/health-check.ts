@@ -1,7 +1,7 @@
 import type { CopyReport as DatabaseReport } from '@holdfast/model';
 import type { CopyReport, NodeReport, ResourceReport, StatusReport } from '@holdfast/protocol';
 import type { HealthCheckQuery, RequiredRole } from './health-check-query.ts';
-import { isStreaming, type PatroniDocument, patroniDocument } from './patroni-document.ts';
+import { isStreaming, type PatroniDocument, patroniDocument } from './patroni-response.ts';
 
 /** Replication state of the local database instance, as reported by its agent. */
 export interface Replication {

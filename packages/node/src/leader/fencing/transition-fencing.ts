@@ -3,7 +3,7 @@ import type { PolicyAnswer } from '../../io.ts';
 import type { NodeContext } from '../../node-context.ts';
 import type { ReportRegistry } from '../members/report-registry.ts';
 import { isPresent } from '../members/voter-reconciler.ts';
-import type { TransitionSchedule } from '../transitions/transition-schedule.ts';
+import type { TransitionSchedule } from '../transitions/computation-schedule.ts';
 import type { FenceCoordinator } from './fence-coordinator.ts';
 
 /**

@@ -7,7 +7,7 @@ import type { MemberRecord } from '../../replicated/member-record.ts';
 import type { FenceCoordinator } from '../fencing/fence-coordinator.ts';
 import { RepeatedResets } from '../fencing/repeated-resets.ts';
 import { instancesLeftRunning, type LeftRunningParts } from '../ownership/instances-left-running.ts';
-import type { TransitionSchedule } from '../transitions/transition-schedule.ts';
+import type { TransitionSchedule } from '../transitions/computation-schedule.ts';
 import { NodeLossPolicy } from './node-loss-policy.ts';
 import type { ReportRegistry } from './report-registry.ts';
 import { isPresent, VoterReconciler, witnessHasVeto } from './voter-reconciler.ts';

@@ -4,7 +4,7 @@ import type { NodeContext } from '../../node-context.ts';
 import type { Holding, ReplicatedCommand } from '../../replicated/command.ts';
 import type { ReportRegistry } from '../members/report-registry.ts';
 import type { ActiveTransitions } from '../transitions/active-transitions.ts';
-import type { TransitionSchedule } from '../transitions/transition-schedule.ts';
+import type { TransitionSchedule } from '../transitions/computation-schedule.ts';
 import { CommandSender } from './command-sender.ts';
 import { instanceOf, type OwnershipTracker } from './ownership-tracker.ts';
 import { hasOpenProbe, type ProbeTracker } from './probe-tracker.ts';

@@ -1,6 +1,6 @@
 import { type ActionGraph, type Configuration, holdingSubject } from '@holdfast/model';
 import { executingNode, isProbe } from '@holdfast/transition';
-import type { Holdings } from '../../replicated/holdings.ts';
+import type { Holdings } from '../../replicated/ownership-records.ts';
 import { ResourceFamilies } from './independent-part.ts';
 import { dependsOn } from './renamed-probed-last.ts';
 

@@ -6,11 +6,11 @@ import type { NodeContext } from '../../node-context.ts';
 import type { TransitionFencing } from '../fencing/transition-fencing.ts';
 import { ActionDispatcher, type DispatchParts } from '../ownership/action-dispatcher.ts';
 import type { ActiveTransition } from './active-transitions.ts';
+import type { TransitionOutcome } from './computation-schedule.ts';
 import { withNumberedStops } from './numbered-instances.ts';
 import { withOriginalTimeouts } from './original-timeouts.ts';
 import { withOwnedProbedFirst } from './owned-probed-first.ts';
 import { withRenamedProbedLast } from './renamed-probed-last.ts';
-import type { TransitionOutcome } from './transition-schedule.ts';
 
 /** The leader components that execute a transition. */
 export interface WalkParts extends DispatchParts {
