@@ -40,6 +40,7 @@ const SLOW = [
 
 const MUTATIONS = 'test/simulation/mutations.test.ts';
 const SEEDS = 'test/simulation/seeds.test.ts';
+const THIRD_PARTY_DATABASES = 'test/cluster/replicated-databases-others.test.ts';
 
 /** The real clusters of `npm test`: a failover with fencing, a clean shutdown and a daemon restart. They need no root. */
 const FIRST_CLUSTERS = [
@@ -57,9 +58,8 @@ const EXCLUSIVE = [
   'test/cluster/package.test.ts',
 ];
 
-/** Clusters under random faults. `test:system` runs a short, fixed sequence of some of them. */
+/** Clusters under random faults. */
 const RANDOM_CLUSTERS = [
-  'test/cluster/durable-writes.test.ts',
   'test/cluster/random-databases.test.ts',
   'test/cluster/random-faults.test.ts',
   'test/cluster/random-operations.test.ts',
@@ -84,7 +84,7 @@ const LONG_CLUSTERS = [
   'test/cluster/replicated-databases.test.ts',
   'test/cluster/replicated-databases-all-machines.test.ts',
   'test/cluster/replicated-databases-mariadb.test.ts',
-  'test/cluster/replicated-databases-others.test.ts',
+  THIRD_PARTY_DATABASES,
   'test/cluster/replicated-databases-watchdog.test.ts',
   'test/cluster/hung-probes.test.ts',
   'test/cluster/two-machines-short-partition.test.ts',
@@ -103,7 +103,7 @@ export const LONGEST = [
   'test/cluster/two-machines-object.test.ts',
   'test/cluster/replicated-databases-mariadb.test.ts',
   'test/cluster/two-machines-no-fencing.test.ts',
-  'test/cluster/replicated-databases-others.test.ts',
+  THIRD_PARTY_DATABASES,
   'test/cluster/examples-databases.test.ts',
   'test/cluster/mongodb.test.ts',
   'test/cluster/random-databases.test.ts',
@@ -140,7 +140,7 @@ export function testTiers(seed) {
       {
         name: 'clusters in parallel',
         paths: ['test/browser/', 'test/cluster/'],
-        exclude: [...FIRST_CLUSTERS, ...EXCLUSIVE],
+        exclude: [...FIRST_CLUSTERS, ...EXCLUSIVE, ...RANDOM_CLUSTERS, THIRD_PARTY_DATABASES],
         workers: 3,
       },
       { name: 'clusters one at a time', paths: EXCLUSIVE, workers: 1 },
@@ -163,7 +163,7 @@ export function testTiers(seed) {
       },
       {
         name: 'random clusters',
-        paths: RANDOM_CLUSTERS,
+        paths: [...RANDOM_CLUSTERS, 'test/cluster/durable-writes.test.ts'],
         // Some of these files run several clusters at once.
         workers: 2,
         env: {

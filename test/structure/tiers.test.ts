@@ -9,9 +9,14 @@ const sources = sourceFiles('packages', 'resource-agents', 'test');
 const tests = sources.map(({ path }) => path).filter((path) => path.endsWith('.test.ts'));
 const filesIn = (tier: readonly TestPhase[]) => tier.flatMap((phase) => filesOf(phase, tests));
 
-test('`npm test` and `test:system` together run every test file, and only the seeds run in both', () => {
+test('every test file is in a tier', () => {
   expect(tests.length).toBeGreaterThan(300);
-  expect(filesIn([...quick, ...system]).sort()).toEqual([...tests, 'test/simulation/seeds.test.ts'].sort());
+  expect([...new Set(filesIn(phases))].sort()).toEqual([...tests].sort());
+});
+
+test('only the seeds run twice in `npm test` and `test:system`', () => {
+  const files = filesIn([...quick, ...system]);
+  expect(files.filter((file, at) => files.indexOf(file) !== at)).toEqual(['test/simulation/seeds.test.ts']);
 });
 
 test('`test:soak` runs every file that skips cases without HOLDFAST_EVENTS', () => {
