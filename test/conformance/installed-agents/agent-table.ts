@@ -47,7 +47,8 @@ export function agentTable(agents: readonly InstalledAgent[], versions: string):
 
 A test generates this table of the ${agents.length} resource agents that Debian installs with
 ${versions}.
-Holdfast can read the metadata of ${readable} of them. The [cluster tests](../test/cluster/README.md) run ${run}; the others are untested.
+Holdfast can read the metadata of ${readable} of them. The [cluster tests](../test/cluster/README.md) run
+${run}; the others are untested.
 
 The **programs** column lists the programs that an agent looks for, some of them only with certain parameters.
 Holdfast provides the [**cluster commands**](agents.md#commands-that-agents-call).
