@@ -55,11 +55,7 @@ export interface ConsensusOptions {
 /** Options with every default filled in. */
 export type ResolvedConsensusOptions = Required<ConsensusOptions>;
 
-/**
- * Applies defaults and validates the options.
- *
- * @throws AssertionFailure if the values are inconsistent
- */
+/** Applies defaults and validates the options. @throws AssertionFailure if the values are inconsistent */
 export function resolveOptions(options: ConsensusOptions): ResolvedConsensusOptions {
   const resolved: ResolvedConsensusOptions = {
     electionTimeoutMinMs: 1000,

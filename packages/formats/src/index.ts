@@ -61,6 +61,5 @@ export { setObjectValue } from './edit/set-object-value.ts';
 export { clearTimedStop, stopUntil } from './edit/timed-stop.ts';
 export * from './edit/trace-operations.ts';
 export { formatActionGraph } from './graph/format-action-graph.ts';
-export { parseActionGraph } from './graph/parse-action-graph.ts';
 export { decodeText } from './text/decode-text.ts';
 export { isXml, type ReadTextOptions, readConfiguration, readStatements } from './text/read-text.ts';

@@ -1,7 +1,8 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { formatActionGraph, parseActionGraph } from '../src/index.ts';
+import { formatActionGraph } from '../src/index.ts';
+import { parseActionGraph } from './parse-action-graph.ts';
 
 const shared = process.env['HOLDFAST_SHARED'] ?? join(import.meta.dirname, '../../../../shared');
 const directories = ['scheduler-cases', 'scheduler-generated']

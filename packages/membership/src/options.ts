@@ -42,11 +42,7 @@ export interface MembershipOptions {
 /** Options with every default filled in. */
 export type ResolvedMembershipOptions = Required<MembershipOptions>;
 
-/**
- * Applies defaults and validates the options.
- *
- * @throws AssertionFailure if the values are inconsistent
- */
+/** Applies defaults and validates the options. @throws AssertionFailure if the values are inconsistent */
 export function resolveOptions(options: MembershipOptions): ResolvedMembershipOptions {
   const intervalMs = options.intervalMs ?? 200;
   const timeoutMs = options.timeoutMs ?? 1000;

@@ -74,11 +74,6 @@ export class MemberGossip {
     for (const topology of this.#topologies.values()) topology.onConnect?.(connection.remotePeer, connection);
   }
 
-  /** Stops gossip with a peer that has no links left. */
-  detach(peerId: PeerId): void {
-    for (const topology of this.#topologies.values()) topology.onDisconnect?.(peerId);
-  }
-
   #guard(registrar: GossipSubComponents['registrar']): GossipSubComponents['registrar'] {
     const isMember = this.#options.isMember;
     const topologies = this.#topologies;

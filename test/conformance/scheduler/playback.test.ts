@@ -1,8 +1,9 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { parseActionGraph, parseCib } from '@holdfast/formats';
+import { parseCib } from '@holdfast/formats';
 import { playGraph } from '@holdfast/simulate';
 import { describe, expect, it } from 'vitest';
+import { parseActionGraph } from '../../../packages/formats/test/parse-action-graph.ts';
 import { CASE_DIRECTORIES, caseDirectoryPath, listCases } from './case-files.ts';
 import { readSections } from './summary-sections.ts';
 

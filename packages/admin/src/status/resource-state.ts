@@ -60,10 +60,7 @@ export function explainState(status: StatusReport | undefined, id: string): stri
   return `${report.id} is ${state}${report.nodes.length > 0 ? ` on ${report.nodes.join(' ')}` : ''}${why}`;
 }
 
-/**
- * Rejects a node name that is not in the cluster. Accepts any name if a CIB file lists no nodes.
- * @throws HoldfastError NO_SUCH_OBJECT
- */
+/** Rejects an unknown node name, unless a CIB file lists no nodes at all. @throws HoldfastError NO_SUCH_OBJECT */
 export function requireKnownNode(status: StatusReport, node: string): void {
   if (status.nodes.length > 0 && !status.nodes.some(({ name }) => name === node))
     throw new HoldfastError('NO_SUCH_OBJECT', { kind: 'node', id: node });

@@ -43,10 +43,7 @@ function interfaceOfDefaultRoute(): string | undefined {
   return routes[0]?.[0];
 }
 
-/**
- * Returns the source address that the kernel would use to reach a target. Sends no packets.
- * @param target `HOST:PORT`
- */
+/** Returns the source address that the kernel would use to reach `HOST:PORT`. Sends no packets. */
 export async function addressTowards(target: string): Promise<string | undefined> {
   const [, host = '', port = ''] = /^\[?(.*?)\]?:(\d+)$/.exec(target) ?? [];
   const socket = createSocket(isIP(host) === 6 ? 'udp6' : 'udp4');

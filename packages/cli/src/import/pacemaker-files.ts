@@ -26,10 +26,7 @@ export function localClusterFiles(): { corosync?: string; sbd?: string; booth: s
   };
 }
 
-/**
- * Returns the CIB of the local Pacemaker, or its saved CIB if Pacemaker is not running.
- * @throws HoldfastError USAGE if neither is available
- */
+/** Returns the local Pacemaker's live CIB, or else its saved one. @throws HoldfastError USAGE if there is neither */
 export function readLocalCib(timeoutMs: number): { readonly text: string; readonly isLive: boolean } {
   const { CIB_file: _, CIB_shadow: _shadow, ...env } = process.env;
   const result = spawnSync(CIBADMIN, ['--query'], { env, timeout: timeoutMs, maxBuffer: MAX_CIB_BYTES });

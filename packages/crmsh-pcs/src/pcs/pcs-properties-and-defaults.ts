@@ -118,10 +118,7 @@ function createSet(keyword: Keyword, words: readonly string[]): PcsEdit {
 
 type Conditions = Pick<Rule, 'expressions'>;
 
-/**
- * Checks the rule of a defaults set. Only operation defaults may depend on the operation or on node attributes.
- * @throws HoldfastError USAGE
- */
+/** Only operation defaults may have rules about operations or node attributes. @throws HoldfastError USAGE */
 function checkDefaultsRule(keyword: Keyword, rule: Conditions, hasValues: boolean): void {
   if (keyword === 'rsc_defaults' && (isAbout(rule, 'attribute') || isAbout(rule, 'operation')))
     throw usageError('a rule of defaults for resources is about resource or date, not about op or a node');

@@ -66,10 +66,7 @@ export function commandText(args: readonly string[]): string {
   return ['holdfast', ...args].map(quoteForShell).join(' ');
 }
 
-/**
- * Validates an action received from the browser.
- * @throws HoldfastError REQUEST_INVALID
- */
+/** Validates an action received from the browser. @throws HoldfastError REQUEST_INVALID */
 export function parseAction(value: unknown): OperatorAction {
   const { about, kind, name, to } = (value ?? {}) as Readonly<Record<string, unknown>>;
   const known = about === 'resource' ? RESOURCE_ACTIONS : about === 'member' ? NODE_ACTIONS : {};

@@ -38,10 +38,7 @@ export function deleteObject(
   removeReferences(objects, id, deletedTogether);
 }
 
-/**
- * Removes a member from its parent. If that empties a clone or group, deletes it and moves its constraints to
- * `successor`.
- */
+/** Removes a member from its parent. An emptied clone or group is deleted, and its constraints go to `successor`. */
 function removeFromParent(
   objects: DraftObjects,
   parent: ContainerStatement,

@@ -1,7 +1,4 @@
-/**
- * Characters that control a terminal or reorder its output: bidirectional marks, and all control characters except tab
- * and newline.
- */
+/** Bidirectional marks and control characters other than tab and newline, which can manipulate a terminal. */
 // biome-ignore lint/suspicious/noControlCharactersInRegex: they are what this is about.
 const CONTROLS = /[\u0000-\u0008\u000b-\u001f\u007f-\u009f\u061c\u200e\u200f\u2028-\u202e\u2066-\u2069]/g;
 /** Characters that an XML document cannot contain, even as character references. */

@@ -203,9 +203,7 @@ export class OperationHistory {
   }
 }
 
-/**
- * Returns true for a probe that found a clean state, expected or not. Such a probe must not replace the last failure.
- */
+/** Returns true for a probe that found a clean state, expected or not. It must not replace the last failure. */
 function isConclusiveProbe(
   { operation, intervalMs }: ExecutedOperation,
   { opStatus, rcCode }: AgentResult,

@@ -86,9 +86,7 @@ export class ResourceSlot {
   hasStuckStart = false;
   /** The instance started or found here, until confirmed stopped. Later operations use its parameters (rule 20). */
   instance: StartedInstance | undefined;
-  /**
-   * Whether the instance found here belonged to another resource name and has stopped. A running monitor is then void.
-   */
+  /** Whether the instance found here had another resource name and has stopped. A running monitor is then void. */
   belongedToOtherName = false;
   /** Whether the resource was stopped and the following start could not be executed, so there is nothing to stop. */
   untouched = false;

@@ -6,9 +6,7 @@ export interface QuorumScenario {
   readonly voters: readonly Voter[];
   /** The reachable nodes. */
   readonly present: ReadonlySet<string>;
-  /**
-   * Voters that could create the witness object (rule 19). Undefined if there is none: ties then need fencing (rule 9).
-   */
+  /** Voters that could create the witness object (rule 19). Undefined without one: ties then need fencing. */
   readonly claimants: ReadonlySet<string> | undefined;
   /** The claimants that there would be if the voter list shrank to two. */
   readonly nextClaimants: ReadonlySet<string> | undefined;

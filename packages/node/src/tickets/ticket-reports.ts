@@ -40,10 +40,7 @@ export function ticketReports(state: State, found: InstancesByResource): TicketR
   });
 }
 
-/**
- * Returns the primitives that use each ticket. An ownership record counts: its instance may be starting or on a lost
- * node.
- */
+/** Returns the primitives that use each ticket, including owned ones that may be starting or on a lost node. */
 function ticketUsers({ holders }: State, found: InstancesByResource): Map<string, Set<string>> {
   const users = new Map<string, Set<string>>();
   const add = (ticket: string, resource: string) =>

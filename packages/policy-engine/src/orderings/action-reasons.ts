@@ -8,11 +8,6 @@ export function clearBecause(action: Action, flag: number, because: Action): voi
   if (action.resource !== undefined && action.resource === because.resource) return;
   const change =
     flag === ActionFlag.optional ? 'required' : flag === ActionFlag.runnable ? 'unrunnable' : 'unmigrateable';
-  if (because.resource !== undefined && because.resource === action.resource) {
-    // Within one resource, inherit the reason that made the other action required or unrunnable.
-    setReason(action, because.reason);
-    return;
-  }
   const name = because.resource === undefined ? '' : ` ${because.resource.id}`;
   setReason(action, `${change}${name} ${because.task}`);
 }

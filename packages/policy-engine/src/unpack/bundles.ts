@@ -118,7 +118,6 @@ function connect(
   // The container may run on a remote node, but its connection may not.
   remote.allowRemoteRemotes = true;
   remote.launcher = replica.container;
-  remote.allowRemoteRemotes = true;
   node.connection = remote;
   remote.remoteNode = node;
   node.attributes.set('#kind', 'container');

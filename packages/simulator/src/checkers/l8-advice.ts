@@ -64,9 +64,7 @@ export class AdviceChecker {
     return hasActed;
   }
 
-  /**
-   * Returns whether an operator would run the command: `node confirm` and `cluster recover` need a daemon to be down.
-   */
+  /** Returns whether an operator would run the command. `node confirm` and `cluster recover` need a dead daemon. */
   #applies(command: string): boolean {
     const site = this.#site;
     const [, noun, verb, subject = ''] = command.split(' ');

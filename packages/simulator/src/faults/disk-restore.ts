@@ -9,9 +9,7 @@ const POLL_MS = 1000;
 export interface RestoreHooks {
   /** Returns true if a store may be lost now and still leave a majority that can readmit the node. */
   readonly mayStrike: () => boolean;
-  /**
-   * Called with true when the daemon is killed and false once it has recovered. Meanwhile no other store may be lost.
-   */
+  /** Called with true when the daemon is killed, and false once it recovers. Meanwhile no other store may be lost. */
   readonly struck: (since: boolean) => void;
   /** Called when the daemon has exited because its store is outdated, so that the operator replaces it. */
   readonly outdated: () => void;

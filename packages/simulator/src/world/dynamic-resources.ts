@@ -83,9 +83,7 @@ export class DynamicResources {
     return operation === 'monitor' && !this.#instances.has(name) ? NOT_RUNNING : 0;
   }
 
-  /**
-   * Marks recently started instances as forgotten, since the daemon may have died before persisting their parameters.
-   */
+  /** Marks recently started instances as forgotten: the daemon may have died before persisting their parameters. */
   daemonDied(): void {
     for (const [name, { beganMs }] of this.#instances)
       if (this.#now() - beganMs < WRITTEN_MS) this.#forgotten.add(name);

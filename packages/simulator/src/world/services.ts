@@ -331,9 +331,7 @@ export class HostServices {
     this.#options.observer.stopped(this.#options.host, resource);
   }
 
-  /**
-   * Reports that a monitor found a hidden instance. A no-op if there is none, as after a falsely successful monitor.
-   */
+  /** Reports that a monitor found a hidden instance. Does nothing if the monitor's success was false. */
   #find(resource: string): void {
     if (this.#hidden.delete(resource)) this.#options.observer.found(this.#options.host, resource);
   }

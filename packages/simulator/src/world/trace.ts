@@ -12,9 +12,7 @@ export class Trace {
     this.#maxLines = maxLines;
   }
 
-  /**
-   * Adds an event to the digest without a trace line. Its time and `mark` (see `markOf`) suffice to tell runs apart.
-   */
+  /** Adds an event to the digest without a trace line. Its time and `mark` suffice to tell runs apart. */
   mix(nowMs: number, mark: number): void {
     this.digest = (Math.imul(Math.imul(this.digest, 31) + Math.floor(nowMs * 1000), 31) + mark) >>> 0;
   }

@@ -138,9 +138,7 @@ export class World implements PowerSwitch {
     this.checkers.quorum.observe(this.queue.nowMs, this.#quorum.hosts());
   }
 
-  /**
-   * Checks each virtual second that hosts without quorum stop their resources. A daemon pause restarts the deadline.
-   */
+  /** Checks each virtual second that hosts without quorum stop their resources. A pause restarts the deadline. */
   watchLosingSides(): void {
     const { nowMs } = this.queue;
     this.observeQuorum();

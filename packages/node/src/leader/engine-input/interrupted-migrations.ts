@@ -83,9 +83,7 @@ export function* openMigrations({
       if (from) yield [instance, { ...holder, from }];
 }
 
-/**
- * Returns the instances that a lost node may still be migrating. Until it is fenced, no stop on the target is final.
- */
+/** Returns the instances that a lost node may still be migrating. No stop on the target is final before fencing. */
 export function sentByLostNodes(state: OwnedState): string[] {
   return [...openMigrations(state)]
     .filter(([, { from }]) => state.members.get(from.node)?.status === 'lost')

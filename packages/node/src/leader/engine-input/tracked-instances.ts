@@ -40,9 +40,7 @@ export class TrackedInstances {
     for (const [instance, seen] of this.#lastSeen) if (seen < oldest) this.#lastSeen.delete(instance);
   }
 
-  /**
-   * Returns true if the node does not own the instance, but another node did during the former's current incarnation.
-   */
+  /** Returns true if another node owned the instance during this node's incarnation, and this node does not. */
   wasOwnedElsewhere(member: string, instance: string): boolean {
     const { members, holders } = this.#context.replica.state;
     if (holders.get(instance)?.some(({ node }) => node === member)) return false;

@@ -40,9 +40,7 @@ export class FenceHosts {
     return this.#reports.current(name, incarnation)?.histories.get(device);
   }
 
-  /**
-   * Returns the reachable nodes that can run the step, best first. Among equals the leader wins: it needs no message.
-   */
+  /** Returns the reachable nodes that can run the step, best first. The leader wins a tie, to save a message. */
   of({ device, action }: FenceStep, target: string): string[] {
     const { replica, membership } = this.#context;
     const { self } = replica.consensus;

@@ -216,9 +216,7 @@ export class OwnershipTracker {
     this.#propose({ stopped, moved, reported, arrived }, record);
   }
 
-  /**
-   * Returns false for an anonymous instance or shared role: it has an ownership record only while its daemon is down.
-   */
+  /** Returns false for anonymous instances and shared roles, which are owned only while their daemon is down. */
   #isTracked(instance: string): boolean {
     const { facts } = this.#context.replica;
     const { resource, promotedRole } = holdingSubject(instance);

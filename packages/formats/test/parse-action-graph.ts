@@ -5,8 +5,8 @@ import {
   HoldfastError,
   type Synapse,
 } from '@holdfast/model';
-import { childOf, childrenOf, pick, without } from '../cib-xml/element-reader.ts';
-import { positionOf, readXml, type XmlElement, type XmlLimits } from '../cib-xml/xml-element.ts';
+import { childOf, childrenOf, pick, without } from '../src/cib-xml/element-reader.ts';
+import { positionOf, readXml, type XmlElement, type XmlLimits } from '../src/cib-xml/xml-element.ts';
 
 const KINDS: Readonly<Record<string, GraphActionKind>> = {
   rsc_op: 'resource',
