@@ -1,5 +1,5 @@
 import { type GossipSub, type GossipSubComponents, gossipsub } from '@chainsafe/libp2p-gossipsub';
-import type { Connection, PeerId, StreamHandler, StreamHandlerOptions, Topology } from '@libp2p/interface';
+import type { Connection, StreamHandler, StreamHandlerOptions, Topology } from '@libp2p/interface';
 import type { TransportLimits } from './transport-options.ts';
 
 const NOTHING = new Uint8Array();
