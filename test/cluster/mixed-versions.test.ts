@@ -4,6 +4,7 @@ import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
 import { viewSince } from './namespaces/client-view.ts';
 import type { Machine } from './namespaces/machine.ts';
 import { baseConfiguration, NamespaceCluster } from './namespaces/namespace-cluster.ts';
+import type { PowerAction } from './namespaces/power-switch.ts';
 import { buildReleased, hasReleased } from './namespaces/released-version.ts';
 import { pause, until } from './namespaces/run-command.ts';
 
@@ -88,6 +89,27 @@ describe.skipIf(reason)('two nodes with the released version', () => {
 
   afterAll(() => room.close(), 30_000);
 
+  afterEach((context) => {
+    if (context.task.result?.state === 'fail') console.error(room.logs());
+  });
+
+  /** Installs this version and restarts the daemon. Returns the fencing actions that were executed meanwhile. */
+  async function upgrade(machine: Machine, beganMs: number): Promise<PowerAction[]> {
+    machine.installed = ROOT;
+    await machine.holdfast('cluster stop');
+    await until(`the end of ${machine.name}`, 60_000, () => !machine.daemonRuns());
+    await pause(3000);
+    // Wait for the other node to serve before restarting this one, however long the switchover takes.
+    await until(`the service without ${machine.name}`, 60_000, () => {
+      const { servedBy, isAway } = viewSince(room.observer!, beganMs);
+      return !isAway && servedBy.at(-1) !== machine.name;
+    });
+    // A fenced host starts the installed version when it boots.
+    if (room.power.pending + room.power.executed.length === 0) machine.startDaemon();
+    await room.settled();
+    return room.power.executed.splice(0);
+  }
+
   test('are upgraded as docs/two-machines.md describes, and each service moves at most once', async () => {
     const document = readFileSync(`${ROOT}/docs/two-machines.md`, 'utf8');
     const upgrades = document.slice(document.indexOf('## Upgrades'));
@@ -97,22 +119,13 @@ describe.skipIf(reason)('two nodes with the released version', () => {
     const activeNode = await until('the address', 20_000, () => room.holderOf('vip'));
     const beganMs = Date.now();
     // Upgrade the idle node first, so that the active one has to continue without it.
-    for (const machine of [...room.machines].sort((a) => (a.name === activeNode ? 1 : -1))) {
-      await machine.holdfast('cluster stop');
-      await until(`the end of ${machine.name}`, 60_000, () => !machine.daemonRuns());
-      await pause(3000);
-      // Wait for the other node to serve before restarting this one, however long the switchover takes.
-      await until(`the service without ${machine.name}`, 60_000, () => {
-        const { servedBy, isAway } = viewSince(room.observer!, beganMs);
-        return !isAway && servedBy.at(-1) !== machine.name;
-      });
-      machine.startDaemon(ROOT);
-      await room.settled();
-    }
+    const idle = room.machines.find(({ name }) => name !== activeNode)!;
+    // A busy 0.1.0 daemon can miss the last message of its peer and then fences it, as the manual warns.
+    expect((await upgrade(idle, beganMs)).filter(({ machine }) => machine !== idle.name)).toEqual([]);
+    expect(await upgrade(room.machine(activeNode), beganMs)).toEqual([]);
     const { servedBy, awayMs } = viewSince(room.observer!, beganMs);
     expect(servedBy).toHaveLength(2);
     // A switchover takes a second, whereas waiting for an unreachable node would take 20 s.
     expect(awayMs).toBeLessThan(15_000);
-    expect(room.power.executed).toEqual([]);
   }, 300_000);
 });

@@ -35,11 +35,14 @@ while :; do sleep 1000 & wait $!; done`;
 export class Machine {
   readonly options: MachineOptions;
   readonly client: ControlClient;
+  /** The build directory of the version that the host starts at boot. */
+  installed: string;
   #init: ChildProcess | undefined;
   #pid: number | undefined;
 
   constructor(options: MachineOptions) {
     this.options = options;
+    this.installed = options.root;
     this.client = new ControlClient({ socketPath: this.socket, origin: 'test' });
   }
 
@@ -144,7 +147,7 @@ export class Machine {
   }
 
   /** Starts the daemon that was built in `root`, which may be another version. */
-  startDaemon(root = this.options.root): void {
+  startDaemon(root = this.installed): void {
     const { directory } = this.options;
     const config = join(directory, 'holdfast.json');
     writeFileSync(config, JSON.stringify(this.#configuration(), null, 2));
