@@ -4,12 +4,12 @@ import { HoldfastCommand } from '../command/holdfast-command.ts';
 
 /** `holdfast audit`: prints the audit log. */
 export class Audit extends HoldfastCommand {
-  static override summary = 'Show who changed what, and what was done to machines.';
+  static override summary = 'Show the audit log of configuration changes and actions on nodes.';
   static override description =
-    'Users are those whom the kernel named. Every member has the record, of the last 1000 things that were done.';
+    'Users are identified by the kernel. Every node keeps the latest 1000 entries.';
   static override examples = ['<%= config.bin %> audit', '<%= config.bin %> audit --last 5 --json'];
   static override flags = {
-    last: Flags.integer({ description: 'only that many, the newest', min: 1 }),
+    last: Flags.integer({ description: 'Show only this many of the latest entries', min: 1 }),
   };
 
   override async run(): Promise<readonly AuditRecord[]> {

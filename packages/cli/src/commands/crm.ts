@@ -35,14 +35,14 @@ const WAIT_FOR_IDLE = ['crm_resource', '--wait'];
 /** `holdfast crm ...` and the `crm` program: a crmsh-compatible command line. */
 export class Crm extends Command {
   static override summary =
-    'Accept the command lines of crmsh: crm configure, resource, node, status, history, cluster, ra, verify, report.';
+    'Run a crmsh command: configure, resource, node, status, history, cluster, ra, verify or report.';
   static override examples = [
     '<%= config.bin %> crm configure show',
     '<%= config.bin %> crm resource migrate web n2',
     '<%= config.bin %> crm -F node standby n1',
   ];
   static override strict = false;
-  static override usage = 'crm [-F] [-w] [-D plain] [-c COPY] COMMAND...';
+  static override usage = 'crm [-F] [-w] [-D plain] [-c SHADOW] COMMAND...';
 
   override async run(): Promise<unknown> {
     // Save the arguments first, because parsing flags replaces `this.argv`.
@@ -57,7 +57,7 @@ export class Crm extends Command {
 
   async #dispatch(): Promise<unknown> {
     if (this.argv[0] === '--version') {
-      this.log(`Holdfast ${this.config.version}, for the command lines of crmsh`);
+      this.log(`Holdfast ${this.config.version} (crmsh-compatible command line)`);
       return undefined;
     }
     const options = readCrmOptions(this.argv);

@@ -3,13 +3,18 @@ import { HoldfastCommand } from '../command/holdfast-command.ts';
 
 /** `holdfast dev`: runs a development cluster of real daemons on this host. */
 export class Dev extends HoldfastCommand {
-  static override summary = 'Boot a cluster of real daemons on this machine, break it, and watch.';
+  static override summary = 'Run a development cluster on this host and inject faults.';
   static override description =
-    'start (default), tour, status, stop; kill, pause, resume, cut, heal NODE; fail RESOURCE. ' +
-    'start takes up the cluster that was stopped in this folder, with its changes. Options: --dir DIR, --fresh (a new ' +
-    'cluster), --example NAME (or its folder), --nodes N, --port PORT. The designs that "holdfast example" lists run as ' +
-    'root, on machines with addresses of their own; enter PLACE COMMAND runs something on one of them, or with the ' +
-    'place "client" outside.';
+    '"start" (the default) starts the cluster and shows its live status. It resumes the cluster that was stopped in ' +
+    'this directory, with its changes. "tour" shows and measures one failover. "status" shows the live status, and ' +
+    '"stop" stops the cluster.\n\n' +
+    '"kill NODE" kills the daemon of a node. "pause NODE" freezes it until "resume NODE". "cut NODE" disconnects ' +
+    'its network until "heal NODE". "fail RESOURCE" kills the processes of a resource.\n\n' +
+    'Options: --dir DIR (directory of the cluster), --fresh (start a new cluster), --example NAME (name or ' +
+    'directory of an example), --nodes N (number of nodes), --port PORT (HTTP port of the example service).\n\n' +
+    'The examples that "holdfast example" lists require root, and run each node in a container with its own IP ' +
+    'address. "enter NODE COMMAND" runs a command on such a node, and "enter client COMMAND" runs it outside the ' +
+    'cluster, as a client.';
   static override examples = [
     '<%= config.bin %> dev',
     '<%= config.bin %> dev kill n1',

@@ -41,39 +41,40 @@ const MAX_FORECAST_NODES = 5;
 const STANDARD_INPUT = '-';
 
 const UNFENCED = [
-  '# Without power control nothing of a lost machine starts elsewhere until somebody has said that it is off:',
-  '#   holdfast node confirm MACHINE --powered-off --reason "..."',
+  '# Without fencing, the resources of a lost node fail over only after you confirm that the node is off:',
+  '#   holdfast node confirm NODE --powered-off --reason "..."',
 ];
 
 /** `holdfast example [NAME]`: renders a bundled example configuration for the user's nodes. */
 export class Example extends EditCommand {
-  static override summary = 'List classic designs, or write one as a configuration for your machines.';
+  static override summary = 'List the example configurations, or generate one for your nodes.';
   static override description =
-    'At a terminal it asks for what it needs to know: addresses, devices, passwords. Scripts give that with --set, or ' +
-    'with --values, where no other user of this machine can see it. The configuration goes to standard output, or with ' +
-    '--load into the cluster, after it was told what that would lead to.';
+    'On a terminal, the command prompts for the values that the example needs, such as IP addresses, devices and ' +
+    'passwords. In scripts, pass them with --set, or with --values, which hides them from other users of this host. ' +
+    'The configuration is written to standard output. With --load, it is loaded into the cluster after a preview of ' +
+    'the effects.';
   static override examples = [
     '<%= config.bin %> example',
     '<%= config.bin %> example hot-standby --for n1,n2 > cluster.crm',
     '<%= config.bin %> example postgres --for n1,n2,n3 --set address=192.0.2.10 --set power=none --load',
   ];
-  static override args = { name: Args.string({ description: 'the design; without it all are listed' }) };
+  static override args = { name: Args.string({ description: 'Example name; omit it to list all examples' }) };
   static override flags = {
     for: Flags.string({
-      description: 'your machines in order, as n1,n2; with --load all members if they are not named',
-      helpValue: 'MACHINE,MACHINE...',
+      description: 'Node names in order, such as n1,n2 (default with --load: all nodes)',
+      helpValue: 'NODE,NODE...',
     }),
     set: Flags.string({
-      description: 'a value that it needs, as NAME=VALUE; may be repeated',
+      description: 'Set a value that the example needs, as NAME=VALUE; can be repeated',
       helpValue: 'NAME=VALUE',
       multiple: true,
       multipleNonGreedy: true,
     }),
     values: Flags.string({
-      description: 'file with lines NAME=VALUE; - is standard input',
+      description: 'Read NAME=VALUE lines from this file, or "-" for standard input',
       helpValue: 'FILE',
     }),
-    load: Flags.boolean({ description: 'load it into the cluster', default: false }),
+    load: Flags.boolean({ description: 'Load the configuration into the cluster', default: false }),
   };
 
   override async run(): Promise<ExampleResult> {
@@ -96,7 +97,7 @@ export class Example extends EditCommand {
     try {
       const named =
         flags.for ?? (members && supportsNodeCount(example, members.length) ? members.join() : undefined);
-      const question = `your machines (${machinesText(example)}): `;
+      const question = `node names (${machinesText(example)}): `;
       machines = readMachines(example, named ?? (await ask?.(question)) ?? refuseMissingNodes(example));
       // Skip this check for a CIB file, which may not list the cluster's nodes.
       if (members && !this.fileOf(flags)) requireMembers(machines, members);
@@ -113,7 +114,8 @@ export class Example extends EditCommand {
     else if (process.stdout.isTTY !== true) await this.#write(text, machines);
     else {
       await this.#write(shown, machines);
-      if (shown !== text) this.logToStderr('Passwords are not shown here; a file gets them: > cluster.crm');
+      if (shown !== text)
+        this.logToStderr('Passwords are hidden on a terminal. To include them, redirect the output: > cluster.crm');
     }
     return { machines, configuration: shown };
   }
@@ -125,7 +127,7 @@ export class Example extends EditCommand {
     });
     const width = Math.max(...examples.map(({ name }) => name.length));
     for (const { name, title } of examples) this.printLines(`${name.padEnd(width)}  ${title}`);
-    this.printLines('', 'holdfast example NAME --for n1,n2 writes one for your machines.');
+    this.printLines('', 'To generate one for your nodes: holdfast example NAME --for n1,n2');
     return { examples };
   }
 
@@ -139,7 +141,7 @@ export class Example extends EditCommand {
     } = await import('@holdfast/admin/example-forecast');
     const configuration = readConfiguration(text);
     const lines = foretoldLines(foretell(configuration, machines)).map((line) => `#   ${line}`);
-    this.printLines('', '# What runs where:', ...lines, ...(hasFencing(configuration) ? [] : UNFENCED));
+    this.printLines('', '# Expected placement:', ...lines, ...(hasFencing(configuration) ? [] : UNFENCED));
   }
 
   async #load(flags: ExampleFlags, { name }: Design, text: string): Promise<void> {
@@ -155,8 +157,8 @@ export class Example extends EditCommand {
       });
       this.printPreview(plan);
     }
-    if (needsConfirmation && !(await confirm('Load it?'))) this.printLines('nothing was loaded');
-    else await this.change({ ...flags, yes: flags.yes || needsConfirmation }, edit, `${name} is loaded`);
+    if (needsConfirmation && !(await confirm('Load this configuration?'))) this.printLines('nothing was loaded');
+    else await this.change({ ...flags, yes: flags.yes || needsConfirmation }, edit, `loaded ${name}`);
   }
 
   /** Returns the nodes that can run resources, which excludes witnesses. */
@@ -174,7 +176,9 @@ async function givenValues({ set = [], values }: ExampleFlags): Promise<Map<stri
     [...lines.map((line) => line.trim()), ...set].map((pair) => {
       const at = pair.indexOf('=');
       // The error does not quote the input, because it may be a password.
-      if (at < 1) throw new HoldfastError('USAGE', { problem: 'a value is given as NAME=VALUE' });
+      if (at < 1) throw new HoldfastError('USAGE', {
+        problem: 'invalid entry in --set or --values: expected NAME=VALUE',
+      });
       return [pair.slice(0, at).trim(), pair.slice(at + 1)];
     }),
   );
@@ -186,6 +190,6 @@ function withoutPasswords({ placeholders }: Design, values: ExampleValues): Exam
 }
 
 function refuseMissingNodes(example: Design): never {
-  const problem = `name your machines: --for n1,n2 (${example.name} is for ${machinesText(example)})`;
+  const problem = `missing node names: pass --for n1,n2 (${example.name} is for ${machinesText(example)})`;
   throw new HoldfastError('USAGE', { problem });
 }

@@ -2,7 +2,7 @@ import { Command, Help } from '@oclif/core';
 
 /** `holdfast help [COMMAND]`. */
 export class HelpCommand extends Command {
-  static override summary = 'Show the commands, or one of them in full.';
+  static override summary = 'List the commands, or show the help for one command.';
   static override strict = false;
   static override usage = 'help [COMMAND]...';
 

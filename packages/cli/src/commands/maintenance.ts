@@ -8,10 +8,14 @@ import { pacemakerManages } from '../import/pacemaker-manages.ts';
 
 /** `holdfast maintenance on|off`: sets maintenance mode for the whole cluster. */
 export class Maintenance extends EditCommand {
-  static override summary =
-    'Leave everything in the cluster alone, also its monitors, or take care of it again.';
+  static override summary = 'Turn cluster maintenance mode on or off.';
+  static override description = 'In maintenance mode, the cluster does not start, stop or monitor any resource.';
   static override args = {
-    state: Args.string({ description: 'on or off', options: ['on', 'off'], required: true }),
+    state: Args.string({
+      description: 'Whether to turn maintenance mode on or off',
+      options: ['on', 'off'],
+      required: true,
+    }),
   };
 
   override async run(): Promise<EditResult> {
@@ -21,6 +25,6 @@ export class Maintenance extends EditCommand {
     if (args.state === 'off' && isInstalled && !flags.force && !flags['dry-run'] && pacemakerManages())
       throw new HoldfastError('PACEMAKER_MANAGES');
     const statement = parseStatement(`property maintenance-mode=${args.state === 'on'}`);
-    return this.change(flags, (draft) => draft.put(statement), `maintenance of the cluster: ${args.state}`);
+    return this.change(flags, (draft) => draft.put(statement), `cluster maintenance mode is ${args.state}`);
   }
 }

@@ -2,10 +2,10 @@ import { HoldfastCommand } from '../command/holdfast-command.ts';
 
 /** `holdfast metrics`: prints metrics in Prometheus format. */
 export class Metrics extends HoldfastCommand {
-  static override summary = 'Print the cluster in numbers, as Prometheus reads them.';
+  static override summary = 'Print metrics in Prometheus format.';
   static override description =
-    'Any member tells of the whole cluster, without asking the others. A daemon can also be scraped: "metrics" in its ' +
-    'local configuration.';
+    'Any node reports metrics for the whole cluster without querying the other nodes. To let Prometheus scrape a ' +
+    'daemon directly, set "metrics" in its node settings.';
   static override examples = [
     '<%= config.bin %> metrics',
     '<%= config.bin %> metrics > /var/lib/prometheus/node-exporter/holdfast.prom.new',

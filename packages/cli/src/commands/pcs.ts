@@ -32,7 +32,7 @@ const DEFAULT_WAIT_MS = 3_600_000;
 /** `holdfast pcs ...` and the `pcs` program: a pcs-compatible command line. */
 export class Pcs extends EditCommand {
   static override summary =
-    'Accept the command lines of pcs: pcs status, resource, stonith, constraint, property, node, cluster, config.';
+    'Run a pcs command: status, resource, stonith, constraint, property, node, cluster or config.';
   static override examples = [
     '<%= config.bin %> pcs resource create web ocf:heartbeat:nginx op monitor interval=10s',
     '<%= config.bin %> pcs constraint location web prefers n1=100',
@@ -47,7 +47,7 @@ export class Pcs extends EditCommand {
     const { options } = parsePcsArguments(words);
     const own = options.has('simulate') ? [...typed, '--dry-run'] : typed;
     if (options.has('wait') && option === '-f')
-      throw usageError('nothing happens in a file that --wait could wait for');
+      throw usageError('--wait and -f cannot be used together');
     const isForced = own.includes('--force');
     const translation = translatePcs(isForced ? [...words, '--force'] : words);
     if ('program' in translation) {
@@ -109,7 +109,7 @@ export class Pcs extends EditCommand {
     if (before && code === 0) await this.#show(flags, before);
     const lines = stdout.split('\n').filter((line) => line !== '');
     if (list && code === 0 && stdout === '') {
-      if (list.empty === undefined) throw usageError('there is no such resource');
+      if (list.empty === undefined) throw usageError('no such resource');
       this.printLines(list.empty);
     } else if (below && code === 0) this.#printBlock([below, ...lines.map((line) => ` ${line}`)]);
     else if (stdout !== '') this.printLines(stdout.trimEnd());

@@ -10,18 +10,26 @@ import { HoldfastCommand } from '../command/holdfast-command.ts';
 
 /** `holdfast report`: collects a support bundle into one archive. */
 export class Report extends HoldfastCommand {
-  static override summary = 'Collect configuration, status, history and logs of all members in one archive.';
+  static override summary =
+    'Collect the configuration, status, history and logs of all nodes in a support archive.';
   static override description =
-    'Without a time: of the last 24 hours. Values of passwords are left out. Look into it before you send it: logs may ' +
-    "name what is nobody else's business.";
+    'Covers the last 24 hours by default. Passwords are omitted. Review the archive before you send it, because ' +
+    'logs may contain sensitive information.';
   static override examples = [
     '<%= config.bin %> report',
     '<%= config.bin %> report --since "yesterday 22:00" --until 6:00 last-night',
   ];
-  static override args = { archive: Args.string({ description: 'where to write it; .tar.gz is added' }) };
+  static override args = {
+    archive: Args.string({
+      description: 'Path of the archive; .tar.gz is appended',
+    }),
+  };
   static override flags = {
-    since: Flags.string({ char: 'f', description: 'from this time on, as in "history"' }),
-    until: Flags.string({ char: 't', description: 'up to this time' }),
+    since: Flags.string({
+      char: 'f',
+      description: 'Start of the time range, such as 2h (ago), yesterday or "2026-03-01 22:30"',
+    }),
+    until: Flags.string({ char: 't', description: 'End of the time range, in the same format as --since' }),
   };
 
   override async run(): Promise<{ readonly archive: string; readonly files: readonly string[] }> {
@@ -36,7 +44,7 @@ export class Report extends HoldfastCommand {
     const files = await collectSupportBundle(this.client(flags), { sinceMs, untilMs });
     const archive = `${wanted}.tar.gz`;
     await pack(archive, basename(wanted), files);
-    this.printLines(`${archive} is written, with ${files.size} files`);
+    this.printLines(`wrote ${archive} (${files.size} files)`);
     this.printLines(...(files.get('README.txt') ?? '').trimEnd().split('\n'));
     return { archive, files: [...files.keys()] };
   }

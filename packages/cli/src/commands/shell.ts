@@ -10,11 +10,12 @@ import type { ShellSession } from '../shell/shell-session.ts';
 
 /** `holdfast shell`, and `crm` without a command. */
 export class Shell extends HoldfastCommand {
-  static override summary = 'Work interactively: levels as in crmsh, and nothing is applied until "commit".';
+  static override summary = 'Start an interactive crmsh-style shell.';
   static override description =
-    'configure, resource, node and cluster enter a level, up leaves it, quit ends. In configure, statements are collected; ' +
-    'show, verify, delete, rename and modgroup work on what is collected, and commit applies it as one transaction. Lines ' +
-    'that are given as arguments are carried out in place of those that are typed.';
+    '"configure", "resource", "node" and "cluster" enter a level, "up" leaves it, and "quit" exits. At the ' +
+    'configure level, changes are pending until "commit" applies them as one transaction; "show", "verify", ' +
+    '"delete", "rename" and "modgroup" work on the pending configuration. If you pass lines as arguments, the shell ' +
+    'runs them instead of reading input.';
   static override examples = [
     '<%= config.bin %> shell',
     "<%= config.bin %> shell configure 'set web.target-role Started' commit",
@@ -23,9 +24,12 @@ export class Shell extends HoldfastCommand {
   static override strict = false;
   static override usage = 'shell [LINE]...';
   static override flags = {
-    yes: Flags.boolean({ description: 'agree to what a commit would stop', default: false }),
+    yes: Flags.boolean({
+      description: 'Do not ask for confirmation when a commit would stop resources',
+      default: false,
+    }),
     'keep-going': Flags.boolean({
-      description: 'go on behind a line that is refused, as scripts of crmsh do',
+      description: 'Continue after a line fails, as crmsh scripts do',
       default: false,
     }),
   };
@@ -109,7 +113,7 @@ export class Shell extends HoldfastCommand {
       if (isTerminal) return true;
       // A script stops here by default, because later lines may depend on the failed one.
       if (!this.#keepsGoing && session.isChanged)
-        this.logToStderr('the script ends here: nothing since the last commit is applied');
+        this.logToStderr('script aborted: changes since the last commit were not applied');
       return this.#keepsGoing;
     }
   }

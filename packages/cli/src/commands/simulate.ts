@@ -11,12 +11,13 @@ const many = (description: string) => Flags.string({ description, multiple: true
 
 /** `holdfast simulate [FILE]`: shows the actions that the cluster would take. */
 export class Simulate extends HoldfastCommand {
-  static override summary =
-    'Show what the cluster would do: with its state now, or with a CIB or statements from a file.';
+  static override summary = 'Simulate what the cluster would do, based on its current state or on a file.';
   static override description =
-    'Events are applied first; then the decisions are made and played back. Without a file the cluster is asked for its ' +
-    'state of now; nothing is done to it. Statements of a file are put into that state, and what they would change is ' +
-    'told, unless the command brings nodes of its own (--node-up, ...) or no daemon answers.';
+    'The simulator applies the events that you specify, computes the transition and simulates its actions. It never ' +
+    'changes the cluster. Without FILE, it starts from the current state of the cluster.\n\n' +
+    'If FILE contains crmsh statements, they are merged into the current state, and the command shows their ' +
+    'effects. The file is simulated on its own if no daemon responds, or if you pass --node-up, --node-down, ' +
+    '--node-fail or --save-input.';
   static override examples = [
     '<%= config.bin %> simulate --node-down n1',
     '<%= config.bin %> simulate web.crm',
@@ -25,42 +26,58 @@ export class Simulate extends HoldfastCommand {
     '<%= config.bin %> simulate --transition 3.12 --scores',
     '<%= config.bin %> simulate --batch xml --out results',
   ];
-  static override args = { file: Args.string({ description: 'CIB or statements; - is standard input' }) };
-  static override flags = {
-    scores: Flags.boolean({ char: 's', description: 'show the scores', default: false }),
-    utilization: Flags.boolean({ description: 'show capacities and what is taken of them', default: false }),
-    attributes: Flags.boolean({ description: 'show the attributes of the nodes', default: false }),
-    failures: Flags.boolean({ description: 'show fail counts and failed operations', default: false }),
-    explain: many('explain this resource: the scores, what made them up, why not elsewhere, what blocks it'),
-    quiet: Flags.boolean({ char: 'q', description: 'show the scores only', default: false }),
-    time: Flags.string({ char: 't', description: 'the time to assume' }),
-    quorum: Flags.string({ description: 'assume quorum', options: ['true', 'false'] }),
-    watchdog: Flags.string({ description: 'assume an active watchdog', options: ['true', 'false'] }),
-    'node-up': many('bring a node online'),
-    'node-down': many('take a node offline cleanly'),
-    'node-fail': many('let a node fail'),
-    op: many('record a result: RSC_TASK_INTERVALMS@NODE=RC'),
-    'op-fail': many('let an operation fail in the simulation: RSC_TASK_INTERVALMS@NODE=RC'),
-    'ticket-grant': many('grant a ticket'),
-    'ticket-revoke': many('revoke a ticket'),
-    'ticket-standby': many('make a ticket standby'),
-    'ticket-activate': many('activate a ticket'),
-    'all-actions': Flags.boolean({ description: 'draw what is not part of the graph too', default: false }),
-    xml: Flags.boolean({ description: 'print XML as crm_simulate does', default: false }),
-    dot: Flags.string({ description: 'write the graph for Graphviz to this file' }),
-    svg: Flags.string({ description: 'write a drawing of the graph to this file' }),
-    graph: Flags.string({ description: 'write the graph as XML to this file' }),
-    'save-input': Flags.string({ description: 'write the CIB after the events to this file' }),
-    'save-output': Flags.string({ description: 'write the CIB after the simulation to this file' }),
-    transition: Flags.string({
-      description: 'begin with what this transition of "history" met, and decide anew',
+  static override args = {
+    file: Args.string({
+      description: 'File with CIB XML or crmsh statements, or "-" for standard input',
     }),
-    live: Flags.boolean({
-      description: 'put the file into the running cluster in any case, also a CIB',
+  };
+  static override flags = {
+    scores: Flags.boolean({ char: 's', description: 'Show placement scores', default: false }),
+    utilization: Flags.boolean({ description: 'Show node capacities and their utilization', default: false }),
+    attributes: Flags.boolean({ description: 'Show node attributes', default: false }),
+    failures: Flags.boolean({ description: 'Show fail counts and failed operations', default: false }),
+    explain: many('Explain the placement of this resource: its scores, their sources, rejected nodes and blockers'),
+    quiet: Flags.boolean({ char: 'q', description: 'Show only the scores', default: false }),
+    time: Flags.string({ char: 't', description: 'Date and time to simulate, in ISO 8601 format' }),
+    quorum: Flags.string({
+      description: 'Simulate that the cluster has quorum (true) or does not (false)',
+      options: ['true', 'false'],
+    }),
+    watchdog: Flags.string({
+      description: 'Simulate that a watchdog is active (true) or is not (false)',
+      options: ['true', 'false'],
+    }),
+    'node-up': many('Simulate that the named node comes online'),
+    'node-down': many('Simulate that the named node shuts down cleanly'),
+    'node-fail': many('Simulate that the named node fails'),
+    op: many('Inject an operation result before the simulation, as RESOURCE_OPERATION_INTERVAL@NODE=RC ' +
+        '(interval in milliseconds, RC an OCF exit code), such as web_monitor_10000@n1=7'),
+    'op-fail': many('Make an operation fail during the simulation, in the same format as --op'),
+    'ticket-grant': many('Simulate granting this ticket'),
+    'ticket-revoke': many('Simulate revoking this ticket'),
+    'ticket-standby': many('Simulate putting this ticket in standby'),
+    'ticket-activate': many('Simulate taking this ticket out of standby'),
+    'all-actions': Flags.boolean({
+      description: 'Also draw actions that are not part of the transition',
       default: false,
     }),
-    batch: Flags.string({ description: 'run crm_simulate on every NAME.xml of this directory' }),
-    out: Flags.string({ description: 'where a batch writes NAME.summary, .exp, .scores and .dot' }),
+    xml: Flags.boolean({ description: 'Output as XML, in the format of crm_simulate', default: false }),
+    dot: Flags.string({ description: 'Write the transition graph to this file in Graphviz DOT format' }),
+    svg: Flags.string({ description: 'Write the transition graph to this file as SVG' }),
+    graph: Flags.string({ description: 'Write the transition graph to this file as XML' }),
+    'save-input': Flags.string({ description: 'Write the CIB to this file after applying the events' }),
+    'save-output': Flags.string({ description: 'Write the CIB to this file after the simulation' }),
+    transition: Flags.string({
+      description: 'Recompute this transition from its recorded input; "history" shows the IDs',
+    }),
+    live: Flags.boolean({
+      description: 'Always merge FILE into the current state of the cluster, even if it is CIB XML',
+      default: false,
+    }),
+    batch: Flags.string({ description: 'Run crm_simulate on every NAME.xml file in this directory' }),
+    out: Flags.string({
+      description: 'Directory in which --batch writes NAME.summary, .exp, .scores and .dot',
+    }),
   };
 
   override async run(): Promise<unknown> {
@@ -75,7 +92,7 @@ export class Simulate extends HoldfastCommand {
         : 'if-possible';
     const { transition } = flags;
     if (transition !== undefined && args.file !== undefined)
-      throw new HoldfastError('USAGE', { problem: 'either a file or a transition is simulated' });
+      throw new HoldfastError('USAGE', { problem: 'FILE and --transition cannot be used together' });
     const alone =
       transition === undefined ? ({ kind: 'live' } as const) : ({ kind: 'kept', transition } as const);
     const { information, now } = await readSimulationInput(
@@ -122,7 +139,7 @@ export class Simulate extends HoldfastCommand {
     this.printLines((flags.xml ? outcome.xml('holdfast simulate') : outcome.text()).trimEnd());
     if (now && !flags.quiet && !flags.xml) {
       const lines = previewLines(computePreview(now, information));
-      this.printLines('', `With ${args.file} in the running cluster:`);
+      this.printLines('', `Effects of ${args.file} on the running cluster:`);
       this.printLines(
         ...(lines.length > 0 ? lines : ['nothing would stop, start or move']).map((line) => `  * ${line}`),
       );
@@ -135,10 +152,10 @@ export class Simulate extends HoldfastCommand {
   }
 
   #batch(folder: string, out: string | undefined, nowSeconds: number): unknown {
-    if (out === undefined) throw new HoldfastError('USAGE', { problem: '--batch needs --out' });
+    if (out === undefined) throw new HoldfastError('USAGE', { problem: '--batch requires --out' });
     const result = runBatch({ folder, out, nowSeconds });
     for (const { name, problem } of result.failed) this.logToStderr(`${name}: ${problem}`);
-    this.printLines(`${result.done} simulated, ${result.failed.length} not`);
+    this.printLines(`${result.done} simulated, ${result.failed.length} failed`);
     if (result.failed.length > 0) process.exitCode = 1;
     return result;
   }

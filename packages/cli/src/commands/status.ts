@@ -12,7 +12,8 @@ interface StatusFlags extends ConnectionFlags, StatusOptions {
 
 /** `holdfast status`: shows the cluster as the queried node sees it. */
 export class Status extends HoldfastCommand {
-  static override summary = 'Show whether all is well, what is not, since when, why, and what helps.';
+  static override summary =
+    'Show the health of the cluster, with the cause of each problem and how to fix it.';
   static override examples = [
     '<%= config.bin %> status',
     '<%= config.bin %> status --all',
@@ -24,28 +25,31 @@ export class Status extends HoldfastCommand {
   static override flags = {
     scores: Flags.boolean({
       char: 's',
-      description: 'also the scores by which resources are placed and promoted now',
+      description: 'Also show the current placement and promotion scores',
       default: false,
     }),
-    watch: Flags.boolean({ char: 'w', description: 'stay, and show each change', default: false }),
-    all: Flags.boolean({ description: 'show what is well, too', default: false }),
+    watch: Flags.boolean({ char: 'w', description: 'Keep running and show each change', default: false }),
+    all: Flags.boolean({ description: 'Also show healthy nodes and resources', default: false }),
     by: Flags.option({
-      description: 'show everything by node or by resource',
+      description: 'Show everything, grouped by node or by resource',
       options: ['node', 'resource'] as const,
     })(),
     simple: Flags.boolean({
-      description: 'one line, and the exit code of a monitoring plugin (see --exit-code)',
+      description: 'Print one line and return the exit code of a monitoring plugin (see --exit-code)',
       default: false,
     }),
     'exit-code': Flags.boolean({
-      description: 'exit with 0: well, 1: something wants a look, 2: outage or no quorum, 3: not known',
+      description: 'Exit with 0 (OK), 1 (warning), 2 (critical: outage or no quorum) or 3 (unknown)',
       default: false,
     }),
     wait: Flags.string({
       description:
-        'wait until this is so: quorum, idle, well, RESOURCE=running|stopped|promoted, RESOURCE@NODE, NODE=online|offline',
+        'Wait for a condition: quorum (the cluster has quorum), idle (quorum, and no transition is in progress), ' +
+        'well (quorum, no critical problem, and every resource that should run is running), ' +
+        'RESOURCE=running|stopped|promoted, RESOURCE@NODE (running on that node), NODE=online, or NODE=offline ' +
+        '(offline or fenced)',
     }),
-    within: Flags.integer({ description: 'seconds to wait at most', default: 60, min: 1 }),
+    within: Flags.integer({ description: 'Timeout for --wait, in seconds', default: 60, min: 1 }),
   };
 
   override async run(): Promise<StatusReport | undefined> {
@@ -66,7 +70,7 @@ export class Status extends HoldfastCommand {
       timeoutMs: within * 1000,
       operation: `waiting for ${wait}`,
       problem,
-      onUnreachable: ({ why }) => this.logToStderr(`the daemon is not there, and is waited for: ${why}`),
+      onUnreachable: ({ why }) => this.logToStderr(`waiting for the daemon, which is unreachable: ${why}`),
     });
   }
 

@@ -20,26 +20,31 @@ const ACTIONS = {
 
 /** `holdfast ticket list`, `holdfast ticket grant|revoke|standby|activate|show|time|delete NAME`. */
 export class Ticket extends HoldfastCommand {
-  static override summary =
-    'Grant, revoke or show a ticket of this site: resources bound by rsc_ticket need it.';
+  static override summary = 'Grant, revoke or show the tickets of this site.';
   static override description =
-    'Nothing here knows whether another site has the ticket: a grant and a revocation take --force. "revoke" and "standby" wait until the resources that need the ticket are stopped or demoted.';
+    'Resources with an rsc_ticket constraint run only while their ticket is granted. Holdfast cannot check whether ' +
+    'another site has the ticket, so "grant" and "revoke" require --force.\n\n' +
+    '"revoke" applies the loss policy of the resources. "standby" stops them without applying it, until "activate". ' +
+    'Both wait until the resources that need the ticket are stopped or demoted. "list" lists all tickets, "show" ' +
+    'prints whether a ticket is granted, "time" prints when it was last granted, and "delete" deletes its "granted" ' +
+    'attribute.';
   static override examples = ['<%= config.bin %> ticket grant siteA --force'];
   static override args = {
     action: Args.string({
-      description: 'what to do',
+      description: 'Action to perform: list, grant, revoke, standby, activate, show, time or delete',
       required: true,
       options: ['list', ...Object.keys(ACTIONS)],
     }),
-    name: Args.string({ description: 'the ticket; list needs none' }),
+    name: Args.string({ description: 'Ticket name; not needed for list' }),
   };
   static override flags = {
     force: Flags.boolean({
-      description: 'do it although resources may start, or stop, by it',
+      description: 'Confirm the change, which may start or stop resources',
       default: false,
     }),
     wait: Flags.integer({
-      description: 'seconds that revoke and standby wait for the resources; 0 does not wait',
+      description:
+        'Seconds that revoke and standby wait for resources to stop or be demoted; 0 disables waiting',
       default: 60,
       min: 0,
     }),
@@ -53,11 +58,11 @@ export class Ticket extends HoldfastCommand {
       if (code !== 0) {
         this.logToStderr(stderr.trimEnd());
         process.exitCode = code;
-      } else this.printLines(stdout === '' ? 'no ticket is known here' : stdout.trimEnd());
+      } else this.printLines(stdout === '' ? 'no tickets found' : stdout.trimEnd());
       return { tickets: stdout.split('\n').filter(Boolean) };
     }
     if (ticket === undefined)
-      throw new HoldfastError('USAGE', { problem: 'the name of the ticket is missing' });
+      throw new HoldfastError('USAGE', { problem: 'missing ticket name' });
     const action = args.action as keyof typeof ACTIONS;
     const force = flags.force ? ['--force'] : [];
     const words = [...force, '--ticket', ticket, ...ACTIONS[action]];
@@ -78,7 +83,10 @@ export class Ticket extends HoldfastCommand {
       return { ticket };
     }
     if (code !== 0)
-      throw new HoldfastError('NO_SUCH_OBJECT', { kind: `"${action}" of a ticket`, id: ticket });
+      throw new HoldfastError('NO_SUCH_OBJECT', {
+        kind: `attribute ${action === 'time' ? 'last-granted' : 'granted'} of ticket`,
+        id: ticket,
+      });
     if (action === 'time') this.printLines(`ticket ${ticket} last time granted on ${timeText(value)}`);
     else this.printLines(`ticket ${ticket} is ${value === 'true' ? 'granted' : 'revoked'}`);
     return { ticket, value };
@@ -94,6 +102,6 @@ export class Ticket extends HoldfastCommand {
     const stopped = users.filter((id) => !demoted.includes(id));
     if (stopped.length > 0) this.printLines(`stopped: ${listed(stopped)}`);
     if (demoted.length > 0) this.printLines(`demoted: ${listed(demoted)}`);
-    if (users.length === 0) this.printLines('no resource that needs it is active');
+    if (users.length === 0) this.printLines('no resource that needs the ticket is active');
   }
 }

@@ -6,7 +6,7 @@ import { quickTool } from '../tool/quick-tool.ts';
 
 /** `holdfast tool NAME ...`: implements the compatibility programs that the daemon does not serve itself. */
 export class Tool extends Command {
-  static override summary = 'Accept the command lines of crm_verify, corosync-quorumtool and others.';
+  static override summary = 'Run a Pacemaker or Corosync command, such as crm_verify or corosync-quorumtool.';
   static override examples = [
     '<%= config.bin %> tool crm_verify -x cib.xml',
     '<%= config.bin %> tool corosync-quorumtool -s',

@@ -4,17 +4,21 @@ import { type Configuration, EXIT, HoldfastError, LIMITS, validateConfiguration 
 import { Args, Flags } from '@oclif/core';
 import { type ConnectionFlags, HoldfastCommand } from '../command/holdfast-command.ts';
 
-const NOT_CONNECTED = ['no daemon answers, so parameters are not compared with what the agents take'];
+const NOT_CONNECTED = ['cannot reach a daemon, so parameters were not checked against the agent metadata'];
 
 /** `holdfast verify`: checks the configuration of the cluster or of a file. */
 export class Verify extends HoldfastCommand {
-  static override summary = 'Check the configuration of the cluster, or a file with statements or a CIB.';
+  static override summary = 'Validate the cluster configuration, or a file with crmsh statements or CIB XML.';
   static override description =
-    'Parameters and operations are compared with what the agents say about themselves, if a daemon can be asked.';
+    'If a daemon is reachable, parameters and operations are also checked against the metadata of the agents.';
   static override examples = ['<%= config.bin %> verify', '<%= config.bin %> verify web.crm'];
-  static override args = { file: Args.string({ description: 'file to check instead; - is standard input' }) };
+  static override args = {
+    file: Args.string({
+      description: 'File to validate, or "-" for standard input (default: the cluster configuration)',
+    }),
+  };
   static override flags = {
-    quiet: Flags.boolean({ char: 'q', description: 'tell errors only', default: false }),
+    quiet: Flags.boolean({ char: 'q', description: 'Print only errors', default: false }),
   };
 
   override async run(): Promise<{ errors: readonly string[]; warnings: readonly string[] }> {

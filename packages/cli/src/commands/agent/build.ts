@@ -5,18 +5,22 @@ import { HoldfastCommand } from '../../command/holdfast-command.ts';
 
 /** `holdfast agent build [FILE]`. */
 export class AgentBuild extends HoldfastCommand {
-  static override summary = 'Make one executable file of an agent written with the SDK.';
+  static override summary = 'Bundle an agent written with the SDK into one executable file.';
   static override description =
-    'It runs on every machine with Node 22 or later, under Holdfast, Pacemaker and any other manager of OCF agents.';
+    'The file runs on any host with Node.js 22 or later, under Holdfast, Pacemaker or any other OCF resource ' +
+    'manager.';
   static override examples = [
     '<%= config.bin %> agent build',
     '<%= config.bin %> agent build src/web.ts --out web',
   ];
   static override args = {
-    file: Args.string({ description: 'its source, which calls runAgent()', default: 'agent.ts' }),
+    file: Args.string({
+      description: 'Source file of the agent, which calls runAgent()',
+      default: 'agent.ts',
+    }),
   };
   static override flags = {
-    out: Flags.string({ char: 'o', description: 'file to write [default: dist/NAME beside the source]' }),
+    out: Flags.string({ char: 'o', description: 'Output file (default: dist/NAME next to the source file)' }),
   };
 
   override async run(): Promise<{ file: string }> {

@@ -10,16 +10,22 @@ import { type ConnectionFlags, HoldfastCommand } from '../../command/holdfast-co
 
 /** `holdfast agent docs AGENT|FILE`. */
 export class AgentDocs extends HoldfastCommand {
-  static override summary = 'Write a page in Markdown about an agent, from what it says about itself.';
+  static override summary = 'Generate Markdown documentation from the metadata of an agent.';
   static override examples = [
     '<%= config.bin %> agent docs dist/counter --provider acme > README.md',
     '<%= config.bin %> agent docs ocf:heartbeat:IPaddr2',
   ];
   static override args = {
-    agent: Args.string({ description: 'an installed agent, or the file of one', required: true }),
+    agent: Args.string({
+      description: 'Name of an installed agent, or path of an agent file',
+      required: true,
+    }),
   };
   static override flags = {
-    provider: Flags.string({ description: 'folder that a file will be installed in', default: 'PROVIDER' }),
+    provider: Flags.string({
+      description: 'OCF provider under which the agent file will be installed',
+      default: 'PROVIDER',
+    }),
   };
 
   override async run(): Promise<{ page: string }> {
@@ -39,7 +45,7 @@ export class AgentDocs extends HoldfastCommand {
       if (problem !== undefined) throw new HoldfastError('USAGE', { problem });
       const read = parseAgentMetadata(await program.metadata());
       if (read.ok) return read.metadata;
-      throw new HoldfastError('USAGE', { problem: `${agent} prints no meta-data: ${read.problem}` });
+      throw new HoldfastError('USAGE', { problem: `cannot read the metadata of ${agent}: ${read.problem}` });
     } finally {
       program.close();
     }

@@ -12,7 +12,7 @@ interface AgentAvailability {
 
 /** `holdfast agent list [WORDS]`. */
 export class AgentList extends HoldfastCommand {
-  static override summary = 'List the agents of this machine that can be configured.';
+  static override summary = 'List the agents installed on this host.';
   static override examples = [
     '<%= config.bin %> agent list',
     '<%= config.bin %> agent list ocf:heartbeat',
@@ -20,10 +20,10 @@ export class AgentList extends HoldfastCommand {
     '<%= config.bin %> agent list ocf:acme:counter --members',
   ];
   static override args = {
-    part: Args.string({ description: 'a class, CLASS:PROVIDER, or a name; without it, all' }),
+    part: Args.string({ description: 'Filter by CLASS, CLASS:PROVIDER or agent name (default: all agents)' }),
   };
   static override flags = {
-    members: Flags.boolean({ description: 'say of each on which members it is', default: false }),
+    members: Flags.boolean({ description: 'Show which nodes have each agent installed', default: false }),
   };
 
   override async run(): Promise<readonly string[] | readonly AgentAvailability[]> {
@@ -69,7 +69,7 @@ export class AgentList extends HoldfastCommand {
         missing.length === 0 ? '' : `${on.length === 0 ? '' : '; '}missing on ${missing.join(' ')}`;
       this.printLines(`${agent.padEnd(width)}  ${on.join(' ')}${lack}`);
     }
-    if (unheard.length > 0) this.logToStderr(`no answer from ${unheard.join(', ')}`);
+    if (unheard.length > 0) this.logToStderr(`no response from ${unheard.join(', ')}`);
     if (unheard.length > 0 || availability.some(({ missing }) => missing.length > 0))
       process.exitCode = EXIT.error;
     return availability;

@@ -11,18 +11,22 @@ const NAME = /^[a-z][\w-]*$/i;
 
 /** `holdfast agent new FOLDER`. */
 export class AgentNew extends HoldfastCommand {
-  static override summary = 'Make a project for a resource agent of your own, in TypeScript.';
+  static override summary = 'Create a TypeScript project for a new resource agent.';
   static override description =
-    'The project needs Node and npm, and neither a cluster nor this machine: the SDK comes along as an archive.';
+    'The project requires only Node.js and npm. It includes the SDK as an archive, so you can develop it on any ' +
+    'host, without a cluster.';
   static override examples = [
     '<%= config.bin %> agent new counter',
     '<%= config.bin %> agent new counter --promotable',
   ];
   static override args = {
-    folder: Args.string({ description: 'folder to make; its name is that of the agent', required: true }),
+    folder: Args.string({
+      description: 'Directory to create; its name becomes the name of the agent',
+      required: true,
+    }),
   };
   static override flags = {
-    promotable: Flags.boolean({ description: 'with promote and demote', default: false }),
+    promotable: Flags.boolean({ description: 'Include the promote and demote actions', default: false }),
   };
 
   override async run(): Promise<{ folder: string; name: string }> {
@@ -31,11 +35,11 @@ export class AgentNew extends HoldfastCommand {
     const name = basename(folder);
     if (!NAME.test(name))
       throw new HoldfastError('USAGE', {
-        problem: `"${name}" is no name for an agent: letters, digits, - and _`,
+        problem: `invalid agent name "${name}": start with a letter, and use only letters, digits, - and _`,
       });
     makeProject({ folder, name, promotable: flags.promotable, sdk: sdkDirectory() });
     this.printLines(
-      `${join(args.folder, 'agent.ts')} is an agent that works. Next:`,
+      `Created a working agent in ${join(args.folder, 'agent.ts')}. Next steps:`,
       `  cd ${args.folder}`,
       '  npm install',
       '  npm run build',

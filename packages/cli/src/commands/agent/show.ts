@@ -6,10 +6,10 @@ import { HoldfastCommand } from '../../command/holdfast-command.ts';
 
 /** `holdfast agent show AGENT`. */
 export class AgentShow extends HoldfastCommand {
-  static override summary = 'Show what an agent is for, its parameters, and the times it advises.';
+  static override summary = 'Show the description, parameters and recommended timeouts of an agent.';
   static override examples = ['<%= config.bin %> agent show ocf:heartbeat:IPaddr2'];
   static override args = {
-    agent: Args.string({ description: 'the agent; ocf:heartbeat: may be left out', required: true }),
+    agent: Args.string({ description: 'Agent name; the prefix ocf:heartbeat: is optional', required: true }),
   };
 
   override async run(): Promise<AgentMetadata> {
@@ -20,7 +20,7 @@ export class AgentShow extends HoldfastCommand {
     this.printLines(`${shortText || name} (${args.agent})`, '', ...paragraph(longText, ''));
     this.printLines('', 'Parameters (*: required, []: default):');
     for (const each of parameters) this.printLines('', `${headOf(each)}`, ...paragraph(textOf(each), '    '));
-    this.printLines('', "Operations' defaults (advised minimum):", '');
+    this.printLines('', 'Operation defaults (recommended minimum):', '');
     for (const { name: action, timeoutMs, intervalMs, role } of actions) {
       const times = [
         timeoutMs === undefined ? '' : ` timeout=${seconds(timeoutMs)}`,

@@ -7,21 +7,22 @@ import { HoldfastCommand } from '../../command/holdfast-command.ts';
 
 /** `holdfast agent test FILE [NAME=VALUE...]`. */
 export class AgentTest extends HoldfastCommand {
-  static override summary = 'Try a resource agent on this machine, by the rules of OCF.';
+  static override summary = 'Test a resource agent on this host for OCF compliance.';
   static override description =
-    'Starts and stops the real thing, with the parameters given, in whatever language the agent is written; refuses if ' +
-    'it runs here already. No cluster is needed, and none hears of it.';
+    'The test starts and stops the real resource with the given parameters, and refuses to run if the resource is ' +
+    'already running on this host. The agent can be written in any language. No cluster is required, and no cluster ' +
+    'is notified.';
   static override examples = [
     '<%= config.bin %> agent test dist/counter path=/tmp/counter',
     '<%= config.bin %> agent test /usr/lib/ocf/resource.d/heartbeat/Dummy',
   ];
   static override strict = false;
   static override args = {
-    file: Args.string({ description: 'executable file of the agent', required: true }),
-    parameters: Args.string({ description: 'parameters, NAME=VALUE each' }),
+    file: Args.string({ description: 'Path of the agent executable', required: true }),
+    parameters: Args.string({ description: 'Resource parameters, each as NAME=VALUE' }),
   };
   static override flags = {
-    quiet: Flags.boolean({ char: 'q', description: 'tell broken rules only', default: false }),
+    quiet: Flags.boolean({ char: 'q', description: 'Print only failed checks', default: false }),
   };
 
   override async run(): Promise<{ file: string; results: readonly RuleResult[] }> {
@@ -48,7 +49,7 @@ export class AgentTest extends HoldfastCommand {
     const broken = results.filter(({ problem }) => problem !== undefined).length;
     if (broken > 0) process.exitCode = EXIT.error;
     if (broken > 0 || !flags.quiet)
-      this.printLines('', `${results.length - broken} rules kept, ${broken} broken`);
+      this.printLines('', `${results.length - broken} passed, ${broken} failed`);
     return { file: agent.file, results };
   }
 }
@@ -56,7 +57,7 @@ export class AgentTest extends HoldfastCommand {
 function readParameters(words: readonly string[]): Record<string, string> {
   const pairs = words.map((word) => {
     const at = word.indexOf('=');
-    if (at < 1) throw new HoldfastError('USAGE', { problem: `"${word}" is no parameter: NAME=VALUE` });
+    if (at < 1) throw new HoldfastError('USAGE', { problem: `invalid parameter "${word}": expected NAME=VALUE` });
     return [word.slice(0, at), word.slice(at + 1)];
   });
   return Object.fromEntries(pairs);

@@ -5,12 +5,12 @@ import { HoldfastCommand } from '../../command/holdfast-command.ts';
 
 /** `holdfast alert test`: sends a test alert and reports the delivery to each recipient. */
 export class AlertTestCommand extends HoldfastCommand {
-  static override summary = 'Tell the recipients of alerts that this is a test, and show whom it reached.';
+  static override summary = 'Send a test alert and report delivery for each recipient.';
   static override description =
-    'The member that is asked runs each alert for each recipient once, as for an event of a node. Exits with 1 when one ' +
-    'was not reached.';
+    'The node that receives the command runs each alert once for each recipient, as it would for a node event. ' +
+    'Exits with 1 if any delivery fails.';
   static override examples = ['<%= config.bin %> alert test', '<%= config.bin %> alert test mail-admins'];
-  static override args = { alert: Args.string({ description: 'only this alert' }) };
+  static override args = { alert: Args.string({ description: 'Test only this alert' }) };
 
   override async run(): Promise<readonly AlertTest[]> {
     const { args, flags } = await this.parse(AlertTestCommand);
@@ -20,7 +20,7 @@ export class AlertTestCommand extends HoldfastCommand {
     if (results.length === 0) this.printLines('No alerts are configured: see docs/monitoring.md.');
     for (const { alert, recipient, problem, tookMs } of results) {
       const who = recipient === null ? alert : `${alert} to ${recipient}`;
-      this.printLines(`${who}: ${problem === null ? `told within ${tookMs} ms` : `NOT reached: ${problem}`}`);
+      this.printLines(`${who}: ${problem === null ? `delivered in ${tookMs} ms` : `delivery FAILED: ${problem}`}`);
     }
     if (results.some(({ problem }) => problem !== null)) process.exitCode = EXIT.error;
     return results;

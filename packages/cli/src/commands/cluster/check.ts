@@ -18,13 +18,12 @@ interface CheckResult {
 
 /** `holdfast cluster check`. */
 export class ClusterCheck extends PreviewableCommand {
-  static override summary =
-    'Look at members, links, clocks, versions, agents, fencing, watchdogs and alerts.';
+  static override summary = 'Check nodes, links, clocks, versions, agents, fencing, watchdogs and alerts.';
   static override description =
-    'Says what to do about each problem. The exit code is 1 when there is one, and 0 when there is only advice.';
+    'Prints how to fix each problem. Exits with 1 if there is a problem, and with 0 if there is only advice.';
   static override flags = {
     fence: Flags.string({
-      description: 'first have this machine reset, to see that fencing works; what runs there moves',
+      description: 'First test fencing by resetting NODE; its resources move to other nodes',
       helpValue: 'NODE',
     }),
   };
@@ -39,7 +38,7 @@ export class ClusterCheck extends PreviewableCommand {
       if (!(await this.previewOrConfirm(flags, (now) => withoutNode(now, node), [reboots]))) return undefined;
       trial = await testFencing(client, node, (line) => this.printLines(line));
       this.printLines(
-        `fencing of ${node} works: it was back after ${Math.round(trial.backAfterMs / 1000)} s`,
+        `fencing of ${node} works: the node rejoined after ${Math.round(trial.backAfterMs / 1000)} s`,
         '',
       );
     }

@@ -8,34 +8,35 @@ import { HoldfastCommand } from '../../command/holdfast-command.ts';
 
 /** `holdfast cluster init`. */
 export class ClusterInit extends HoldfastCommand {
-  static override summary = 'Make this machine the first member of a new cluster.';
+  static override summary = 'Create a cluster with this host as its first node.';
   static override description =
-    'On a machine that was only installed it writes the local configuration and starts the daemon. It prints the line ' +
-    'that further machines join with.';
+    'On a newly installed host, the command also writes the node settings and starts the daemon. It prints the join ' +
+    'command for the other hosts, which contains a join token.';
   static override flags = {
-    name: Flags.string({ char: 'n', description: 'name of the cluster', default: 'holdfast' }),
-    node: Flags.string({ description: 'name of this machine in the cluster; without it that of the host' }),
+    name: Flags.string({ char: 'n', description: 'Cluster name', default: 'holdfast' }),
+    node: Flags.string({ description: 'Name of this node (default: the host name)' }),
     address: Flags.string({
       description:
-        'own address towards the other machines, once for each network; without it that of the default route',
+        'IP address of this node for cluster traffic; repeat for each network (default: the address on the default ' +
+        'route)',
       multiple: true,
       multipleNonGreedy: true,
     }),
     machines: Flags.integer({
-      description: 'so many further machines may join with the line that is printed',
+      description: 'Number of nodes that can join with the printed token',
       default: 8,
       min: 0,
       max: TOKEN_LIMITS.machines,
     }),
     'valid-for': Flags.integer({
-      description: 'minutes the line can be used',
+      description: 'Minutes until the join token expires',
       default: 60,
       min: 1,
       max: TOKEN_LIMITS.minutes,
     }),
     defaults: Flags.boolean({
       description:
-        'write the defaults of new clusters (stickiness, starts tried again, monitors asked twice)',
+        'Write the resource defaults resource-stickiness=1, start-retry-interval=10s and monitor-retries=1',
       default: true,
       allowNo: true,
     }),
@@ -55,11 +56,11 @@ export class ClusterInit extends HoldfastCommand {
     // Wait until the first node is online, because anything done earlier would not be recorded.
     await waitForStatus(client, condition.isMet, {
       timeoutMs: 20_000,
-      operation: `the first member, ${report.name}`,
+      operation: `the first start of ${report.name}`,
       problem: condition.problem,
     });
     if (flags.defaults) await writeInitialDefaults(client);
-    this.printLines(`cluster ${flags.name} is created; its first member is ${report.name}`);
+    this.printLines(`created cluster ${flags.name} with ${report.name} as its first node`);
     if (flags.machines > 0 && !this.jsonEnabled())
       await this.#printJoinCommand(client, flags.machines, flags['valid-for']);
     return report;
@@ -68,11 +69,12 @@ export class ClusterInit extends HoldfastCommand {
   async #printJoinCommand(client: ControlClient, machines: number, minutes: number): Promise<void> {
     const { token } = await client.token({ machines, validMs: minutes * 60_000 });
     this.printLines(
-      `on each further machine, up to ${machines}, within ${minutes} minutes (as secret as a password until then):`,
+      `to add nodes (at most ${machines}), run this on each new host within ` +
+        `${minutes} minute${minutes === 1 ? '' : 's'}; keep the token secret until then:`,
       '',
       `holdfast cluster join ${token}`,
       '',
-      'then, on any of them: holdfast cluster check',
+      'then run on any node: holdfast cluster check',
     );
   }
 }
@@ -82,6 +84,6 @@ function addressOfDefaultRoute(): string {
   const [first] = localAddresses();
   if (first) return first.address;
   throw new HoldfastError('USAGE', {
-    problem: 'this machine has no address yet: set one up, or use --address IP',
+    problem: 'this host has no IP address: configure one, or use --address IP',
   });
 }

@@ -9,29 +9,30 @@ import { readToken } from '../../command/read-token.ts';
 
 /** `holdfast cluster join [TOKEN]`. */
 export class ClusterJoin extends HoldfastCommand {
-  static override summary = 'Make this machine a member of the cluster that gave the token.';
+  static override summary = 'Join this host to a cluster with a join token.';
   static override description =
-    'On a machine that was only installed it writes the local configuration and starts the daemon. Without a token, or ' +
-    'with "-", it is read from standard input. Others on this machine can read the words of a command, until it has ' +
-    'hidden them, and a shell remembers them.';
+    'On a newly installed host, the command also writes the node settings and starts the daemon. If TOKEN is ' +
+    'omitted or is "-", the token is read from standard input. This is safer: a token on the command line is saved ' +
+    'in the shell history, and is briefly visible to other users of this host.';
   static override examples = [
     'ssh n1 holdfast cluster token | <%= config.bin %> cluster join',
     '<%= config.bin %> cluster join --token-file FILE',
   ];
   static override args = {
     token: Args.string({
-      description: 'what "cluster token" printed',
+      description: 'Join token printed by "cluster init" or "cluster token"',
       required: false,
       // Otherwise oclif would treat all of standard input as the token.
       ignoreStdin: true,
     }),
   };
   static override flags = {
-    'token-file': Flags.string({ description: 'file that holds the token', exclusive: ['token'] }),
-    node: Flags.string({ description: 'name of this machine in the cluster; without it that of the host' }),
+    'token-file': Flags.string({ description: 'Read the join token from this file', exclusive: ['token'] }),
+    node: Flags.string({ description: 'Name of this node (default: the host name)' }),
     address: Flags.string({
       description:
-        'own address towards the other machines, once for each network; without it those of the routes there',
+        'IP address of this node for cluster traffic; repeat for each network (default: the addresses on the routes ' +
+        'to the cluster)',
       multiple: true,
       multipleNonGreedy: true,
     }),
@@ -51,9 +52,9 @@ export class ClusterJoin extends HoldfastCommand {
       log: (...lines) => this.printLines(...lines),
     });
     const report = await client.join(token);
-    this.printLines(`${report.name} is a member of cluster ${report.clusterName ?? ''}`);
+    this.printLines(`${report.name} joined cluster ${report.clusterName ?? ''}`);
     const problem = await waitUntilOnline(client, report.name);
-    this.printLines(problem === undefined ? 'see: holdfast status' : `it does not take part yet: ${problem}`);
+    this.printLines(problem === undefined ? 'see: holdfast status' : `the node is not online yet: ${problem}`);
     return report;
   }
 }
@@ -64,7 +65,9 @@ async function addressesTowards(targets: readonly string[]): Promise<string[]> {
   return addresses.map((address, link) => {
     // Reject a duplicate: a route through a gateway may yield another link's address, which cannot be bound twice.
     if (address !== undefined && addresses.indexOf(address) === link) return address;
-    const problem = `this machine is not in the network of ${targets[link]}: connect it, or use --address IP for each network`;
+    const problem =
+      `this host is not on the network of ${targets[link]}: ` +
+      'connect it, or use --address IP for each network';
     throw new HoldfastError('JOIN_FAILED', { problem, addresses: targets.join(', ') });
   });
 }

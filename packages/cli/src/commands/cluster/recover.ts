@@ -7,19 +7,27 @@ import { HoldfastCommand } from '../../command/holdfast-command.ts';
 
 /** `holdfast cluster recover`: lets an operator override the loss of a majority (rule 10). */
 export class ClusterRecover extends HoldfastCommand {
-  static override summary = 'Go on with one member alone when a majority is gone for good.';
+  static override summary = 'Force one node to continue alone after quorum is permanently lost.';
   static override description =
-    `Run this on the machine that survives; choose the one that was in the majority last. Changes that
-were acknowledged but had not reached it are lost. All other members are left behind: they may come back only with an
-emptied state directory and a new token. If a majority is in fact alive, you get two clusters, and what they both run
-is damaged. The decision is recorded with your name. Resources of lost nodes are recovered once they are fenced, or
-confirmed with "node confirm".`;
+    'Run this on the surviving node. If there are several, choose the one that was most recently in the majority. ' +
+    'Acknowledged changes that had not reached this node are lost. All other nodes are excluded, and can rejoin ' +
+    'only with an empty state directory and a new join token.\n\n' +
+    'If a majority is in fact still running, this causes split brain: two clusters run the same resources and ' +
+    'corrupt their data.\n\n' +
+    'The recovery is recorded with your user name. The resources of lost nodes are recovered after those nodes are ' +
+    'fenced, or confirmed off with "node confirm".';
   static override flags = {
-    survivor: Flags.string({ description: 'name of this member, the one that goes on', required: true }),
-    reason: Flags.string({ description: 'why, and how you know that the others are gone', required: true }),
-    yes: Flags.boolean({ description: 'confirm that the other members will not come back', default: false }),
+    survivor: Flags.string({
+      description: 'Name of this node, which becomes the only voter',
+      required: true,
+    }),
+    reason: Flags.string({
+      description: 'Why you force the recovery, and how you know that the other nodes are down',
+      required: true,
+    }),
+    yes: Flags.boolean({ description: 'Confirm that the other nodes will not return', default: false }),
     force: Flags.boolean({
-      description: 'also where something still takes connections at the addresses of the others',
+      description: 'Recover even if something accepts connections at the address of another node',
       default: false,
     }),
   };
@@ -29,7 +37,7 @@ confirmed with "node confirm".`;
     const { survivor, reason } = flags;
     if (!flags.yes) {
       throw new HoldfastError('USAGE', {
-        problem: 'give --yes when you know that the other members are gone for good; changes may be lost',
+        problem: 'forced recovery can lose changes: pass --yes to confirm that the other nodes are permanently down',
       });
     }
     const operator = userInfo().username;
@@ -38,10 +46,10 @@ confirmed with "node confirm".`;
     const report = await client.recover({ survivor, operator, reason });
     this.printLines(
       `recorded: ${operator} made ${survivor} the only voter of ${report.clusterName ?? ''} (${report.clusterUuid ?? ''})`,
-      'next:',
-      '  holdfast status                                    what runs, and what is blocked',
+      'next steps:',
+      '  holdfast status                                    shows running and blocked resources',
       '  holdfast node confirm NODE --powered-off --reason  for each lost node that no device can fence',
-      '  holdfast cluster token                             for each machine that comes back, wiped',
+      '  holdfast cluster token                             for each node that rejoins, with an empty state directory',
     );
     return report;
   }
@@ -62,7 +70,8 @@ async function refuseIfOthersLive(client: ControlClient): Promise<void> {
   const reachable = (await Promise.all(probes)).flat();
   if (reachable.length === 0) return;
   const problem =
-    `${listed(reachable)} still take${reachable.length === 1 ? 's' : ''} connections; this member may have been removed ` +
-    `from the cluster, or replaced: see holdfast status there (--force, if that is no member any more)`;
+    `${listed(reachable)} still accept${reachable.length === 1 ? 's' : ''} connections; ` +
+    'this node may have been replaced or removed from the cluster: run holdfast status there ' +
+    '(use --force if that host is no longer a cluster node)';
   throw new HoldfastError('RECOVERY_REFUSED', { problem });
 }

@@ -7,12 +7,16 @@ const POLL_MS = 500;
 
 /** `holdfast cluster remove NODE`. */
 export class ClusterRemove extends HoldfastCommand {
-  static override summary = 'Take a member off the list for good; its resources move away first.';
+  static override summary = 'Move resources off a node and remove it from the cluster permanently.';
   static override description =
-    'A member that is lost has to be fenced first, or confirmed to be off with holdfast node confirm.';
-  static override args = { node: Args.string({ description: 'the member', required: true }) };
+    'A lost node must first be fenced, or confirmed off with "holdfast node confirm".';
+  static override args = { node: Args.string({ description: 'Node to remove', required: true }) };
   static override flags = {
-    within: Flags.integer({ description: 'seconds resources have to move away', default: 600, min: 1 }),
+    within: Flags.integer({
+      description: 'Seconds to wait for resources to move off the node',
+      default: 600,
+      min: 1,
+    }),
   };
 
   override async run(): Promise<unknown> {
@@ -27,22 +31,22 @@ export class ClusterRemove extends HoldfastCommand {
       const answer = await client.removeMember(args.node).catch((error: unknown) => {
         const isGone = isAnnounced && error instanceof HoldfastError && error.code === 'NOT_CONNECTED';
         if (!isGone) throw error;
-        this.error(`${args.node} is this machine, and has left: run the same command on another member`, {
+        this.error(`${args.node} is this node and has left the cluster: repeat the command on another node`, {
           exit: 1,
         });
       });
       if (answer.state === 'removed') {
         this.printLines(
-          `${args.node} is no member any more`,
-          `on that machine: apt purge holdfast, or empty /var/lib/holdfast and join it anew`,
+          `${args.node} was removed from the cluster`,
+          'on that host, run apt purge holdfast, or empty /var/lib/holdfast and join it again',
         );
         return answer;
       }
-      if (!isAnnounced) this.printLines(`resources move away from ${args.node}, then its daemon ends`);
+      if (!isAnnounced) this.printLines(`moving resources off ${args.node}; its daemon will then exit`);
       isAnnounced = true;
       await sleep(POLL_MS);
     }
-    const problem = 'its resources have not moved away';
-    throw new HoldfastError('TIMEOUT', { operation: 'remove', timeoutMs: flags.within * 1000, problem });
+    const problem = `resources have not moved off ${args.node}`;
+    throw new HoldfastError('TIMEOUT', { operation: 'node removal', timeoutMs: flags.within * 1000, problem });
   }
 }

@@ -9,12 +9,16 @@ const SHUTDOWN_TIMEOUT_MS = 3_600_000;
 /** `holdfast cluster stop`. */
 export class ClusterStop extends PreviewableCommand {
   static override summary =
-    'Move resources away from this machine and end its daemon; with --all, stop the cluster.';
+    'Move resources off this node and stop its daemon, or stop the whole cluster with --all.';
   static override flags = {
-    all: Flags.boolean({ description: 'stop every resource and every member', default: false }),
-    within: Flags.integer({ description: 'seconds resources have to move away', default: 60, min: 1 }),
+    all: Flags.boolean({ description: 'Stop all resources and the daemons of all nodes', default: false }),
+    within: Flags.integer({
+      description: 'Seconds to allow for resources to move off this node',
+      default: 60,
+      min: 1,
+    }),
     wait: Flags.boolean({
-      description: 'with --all: wait until the daemon of this machine has ended',
+      description: 'With --all, wait until the daemon on this node has exited',
       default: true,
       allowNo: true,
     }),
@@ -34,7 +38,7 @@ export class ClusterStop extends PreviewableCommand {
     if (!proceeds) return undefined;
     if (flags.all) {
       const answer = await client.stopAll();
-      this.printLines('every resource stops, then every member ends');
+      this.printLines('stopping all resources; all daemons will then exit');
       if (!flags.wait) return answer;
       const outcome = await waitForShutdown(client, {
         withinMs: SHUTDOWN_TIMEOUT_MS,
@@ -42,20 +46,20 @@ export class ClusterStop extends PreviewableCommand {
       });
       const leftRunning = unmanaged.map(({ id }) => id).join(', ');
       if (outcome.cutOff)
-        this.error('this node lost contact with the cluster before it had stopped: check the other nodes', {
+        this.error('this node lost contact with the cluster before the shutdown finished: check the other nodes', {
           exit: 1,
         });
       if (outcome.ended)
         this.printLines(
           leftRunning
-            ? `the cluster has stopped; not managed, and running on: ${leftRunning}`
+            ? `the cluster has stopped; unmanaged resources are still running: ${leftRunning}`
             : 'the cluster has stopped',
         );
-      else this.error(`still there: ${[...outcome.members, ...outcome.active].join(', ')}`, { exit: 1 });
+      else this.error(`still running: ${[...outcome.members, ...outcome.active].join(', ')}`, { exit: 1 });
       return outcome;
     }
     const answer = await client.leave({ timeoutMs: flags.within * 1000 });
-    this.printLines('resources move away, then the daemon ends');
+    this.printLines('moving resources off this node; the daemon will then exit');
     return answer;
   }
 }

@@ -4,22 +4,25 @@ import { HoldfastCommand } from '../../command/holdfast-command.ts';
 
 /** `holdfast cluster token`. */
 export class ClusterToken extends HoldfastCommand {
-  static override summary = 'Print the line with which further machines join.';
+  static override summary = 'Create a join token and print the join command for new nodes.';
   static override flags = {
-    for: Flags.string({ description: 'only a machine of this name may use it' }),
+    for: Flags.string({ description: 'Accept the token only from a node with this name' }),
     machines: Flags.integer({
-      description: 'so many machines may join with it',
+      description: 'Number of nodes that can join with the token',
       default: 1,
       min: 1,
       max: TOKEN_LIMITS.machines,
     }),
-    witness: Flags.boolean({ description: 'the machine votes, but hosts nothing', default: false }),
+    witness: Flags.boolean({
+      description: 'Add a witness, which votes but runs no resources',
+      default: false,
+    }),
     'no-vote': Flags.boolean({
-      description: 'the machine hosts resources, but does not vote',
+      description: 'Add a non-voting node, which runs resources but does not vote',
       default: false,
     }),
     'valid-for': Flags.integer({
-      description: 'minutes the token can be used',
+      description: 'Minutes until the join token expires',
       default: 60,
       min: 1,
       max: TOKEN_LIMITS.minutes,
@@ -36,8 +39,9 @@ export class ClusterToken extends HoldfastCommand {
       validMs: flags['valid-for'] * 60_000,
     });
     // Only the join command goes to standard output, so that scripts can capture it.
-    const where = flags.machines === 1 ? 'the machine that is to join' : `up to ${flags.machines} machines`;
-    this.logToStderr(`run this on ${where}, within ${flags['valid-for']} minutes:`);
+    const where = flags.machines === 1 ? 'the new host' : `up to ${flags.machines} new hosts`;
+    const minutes = flags['valid-for'];
+    this.logToStderr(`run this on ${where} within ${minutes} minute${minutes === 1 ? '' : 's'}:`);
     this.printLines(`holdfast cluster join ${answer.token}`);
     return answer;
   }

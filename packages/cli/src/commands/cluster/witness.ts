@@ -25,11 +25,13 @@ interface WitnessResult extends Partial<StoreTrialsReport> {
 
 /** `holdfast cluster witness [STORE]`. */
 export class ClusterWitness extends EditCommand {
-  static override summary = 'Let an object in a store decide when two machines lose each other.';
+  static override summary = 'Set, test or remove the S3 tiebreaker of a two-node cluster.';
   static override description =
-    'Both machines try the store before it is set: it has to answer, to take the key, and to refuse to create what ' +
-    'exists. With --dry-run nothing is set. Without a store it shows the one that is set, and tries it; the exit code is ' +
-    '1 when a machine cannot use it.';
+    'The S3 tiebreaker decides which node continues when the two nodes lose contact. Before it is set, both nodes ' +
+    'test the object store: it must respond, accept the access key, and refuse to create an object that already ' +
+    'exists. With --dry-run, nothing is set.\n\n' +
+    'Without STORE, the command shows and tests the configured object store, and exits with 1 if a node cannot use ' +
+    'it. To add a witness node instead, use "cluster token --witness".';
   static override examples = [
     '<%= config.bin %> cluster witness "s3://BUCKET/FOLDER?region=REGION" --key-file FILE',
     '<%= config.bin %> cluster witness https://HOST/BUCKET/FOLDER --key-file -',
@@ -37,35 +39,44 @@ export class ClusterWitness extends EditCommand {
     '<%= config.bin %> cluster witness --remove',
   ];
   static override args = {
-    store: Args.string({ description: 'folder in an object store', ignoreStdin: true }),
+    store: Args.string({
+      description: 'URL of a bucket and key prefix (FOLDER) in an S3-compatible object store',
+      ignoreStdin: true,
+    }),
   };
   static override flags = {
     'key-file': Flags.string({
       description:
-        'file with the id of the access key and its secret; "-": standard input. Without it the key that is set stays',
+        'File with the access key ID and its secret, or "-" for standard input (default: keep the current key)',
     }),
-    remove: Flags.boolean({ description: 'do without the object, and forget its key', default: false }),
+    remove: Flags.boolean({
+      description: 'Remove the S3 tiebreaker and its access key from the configuration',
+      default: false,
+    }),
   };
 
   override async run(): Promise<WitnessResult> {
     const { args, flags } = await this.parse(ClusterWitness);
     const path = this.fileOf(flags);
-    if (path !== undefined) throw new HoldfastError('NEEDS_CLUSTER', { problem: 'a witness object', path });
+    if (path !== undefined) throw new HoldfastError('NEEDS_CLUSTER', { problem: 'an S3 tiebreaker', path });
     const { 'key-file': source, remove } = flags;
     if (remove && (args.store !== undefined || source !== undefined))
-      throw new HoldfastError('USAGE', { problem: '--remove goes with neither a store nor a key' });
+      throw new HoldfastError('USAGE', { problem: '--remove cannot be used with STORE or --key-file' });
     const client = this.client(flags);
     const known = configuredObjectStore((await fetchConfiguration(client)).configuration);
     if (remove) return this.#remove(flags);
     if (args.store === undefined && source === undefined) return this.#show(client, known);
     const store = args.store?.trim() ?? known?.store;
-    if (store === undefined) throw new HoldfastError('USAGE', { problem: 'there is no store for this key' });
+    if (store === undefined) throw new HoldfastError('USAGE', {
+      problem: '--key-file requires STORE, because no S3 tiebreaker is configured',
+    });
     return this.#set(flags, { ...known, store, ...(source === undefined ? {} : await readKey(source)) });
   }
 
   async #remove(flags: ChangeFlags): Promise<WitnessResult> {
     const done =
-      'there is no witness object: of two machines neither goes on without a proof that the other is off';
+      'removed the S3 tiebreaker: if two nodes lose contact, ' +
+      'neither continues until the other is fenced or confirmed off';
     await this.change(flags, (draft) => setObjectStore(draft, undefined), done);
     return { store: null, decides: false };
   }
@@ -73,12 +84,12 @@ export class ClusterWitness extends EditCommand {
   async #show(client: ControlClient, known: StoreTrialRequest | undefined): Promise<WitnessResult> {
     if (known === undefined) {
       this.printLines(
-        'There is no witness object. To set one: holdfast cluster witness STORE --key-file FILE',
+        'No S3 tiebreaker is configured. To set one: holdfast cluster witness STORE --key-file FILE',
       );
       return { store: null, decides: false };
     }
     const { store, keyId } = known;
-    this.printLines(`${store}${keyId === undefined ? ', without a key' : `, key ${keyId}`}`);
+    this.printLines(`${store}${keyId === undefined ? ', no access key' : `, access key ${keyId}`}`);
     const report = await client.tryWitnessStore(known);
     this.#printHealthChecks(report);
     if (report.trials.some(({ problem }) => problem !== null)) process.exitCode = EXIT.error;
@@ -98,7 +109,7 @@ export class ClusterWitness extends EditCommand {
       throw new HoldfastError('WITNESS_REFUSED', { store, problem });
     }
     this.#printHealthChecks(report);
-    await this.change(flags, (draft) => setObjectStore(draft, wanted), 'the store is set');
+    await this.change(flags, (draft) => setObjectStore(draft, wanted), 'configured the S3 tiebreaker');
     const status = flags['dry-run'] ? await client.status() : await waitForTiebreaker(client, store);
     if (!flags['dry-run']) this.printLines(describeTiebreaker(status, store, report));
     return { store, decides: status.votes.object === store, ...report };
@@ -107,9 +118,11 @@ export class ClusterWitness extends EditCommand {
   #printHealthChecks({ trials, unheard }: StoreTrialsReport): void {
     for (const { node, problem, tookMs } of trials)
       this.printLines(
-        problem === null ? `${node}: can use it (${tookMs} ms)` : `${node}: can NOT use it: ${problem}`,
+        problem === null
+          ? `${node}: can use the object store (${tookMs} ms)`
+          : `${node}: CANNOT use the object store: ${problem}`,
       );
-    for (const node of unheard) this.printLines(`${node}: has not answered, so that nobody knows`);
+    for (const node of unheard) this.printLines(`${node}: unknown (the node did not respond)`);
   }
 }
 
@@ -117,7 +130,7 @@ export class ClusterWitness extends EditCommand {
 async function waitForTiebreaker(client: ControlClient, store: string): Promise<StatusReport> {
   const isOver = ({ votes, nodes }: StatusReport) =>
     votes.object === store || votersOf({ nodes }).length !== 2;
-  const options = { timeoutMs: ACTIVATION_TIMEOUT_MS, operation: 'the witness object', problem: () => '' };
+  const options = { timeoutMs: ACTIVATION_TIMEOUT_MS, operation: 'S3 tiebreaker activation', problem: () => '' };
   try {
     return await waitForStatus(client, isOver, options);
   } catch (error) {
@@ -135,13 +148,13 @@ function describeTiebreaker(status: StatusReport, store: string, { trials }: Sto
   const able = trials.filter(({ problem }) => problem === null).map(({ node }) => node);
   if (status.votes.object === store) {
     if (able.length === 0)
-      return 'It decides nothing now: if the machines lose each other, neither takes over.';
+      return 'The S3 tiebreaker is unusable: if the nodes lose contact, neither takes over.';
     if (able.length < trials.length)
-      return `If the machines lose each other now, only ${listed(able)} can go on.`;
-    return `It decides when ${listed(voters)} lose each other.`;
+      return `If the nodes lose contact now, only ${listed(able)} can continue.`;
+    return `The S3 tiebreaker decides which node continues if ${listed(voters)} lose contact.`;
   }
   if (voters.length !== 2)
-    return `It decides nothing now: it counts with two votes, and there are ${voters.length}.`;
+    return `The S3 tiebreaker is inactive: it requires exactly two voters, and the cluster has ${voters.length}.`;
   const warning = warningsOf(status).find(({ code }) => code.startsWith('WITNESS_OBJECT_'))?.text;
-  return warning ?? 'It does not count yet: see holdfast status.';
+  return warning ?? 'The S3 tiebreaker is not active yet: see holdfast status.';
 }

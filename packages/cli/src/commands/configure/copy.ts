@@ -11,10 +11,13 @@ const ACTIONS = ['list', 'new', 'reset', 'diff', 'delete', 'commit'];
 
 /** `holdfast configure copy list|new|reset|diff|commit|delete [NAME]`: manages shadow CIBs. */
 export class ConfigureCopy extends HoldfastCommand {
-  static override summary = 'Work on a copy of the configuration, which no cluster follows.';
+  static override summary = 'Manage shadow CIBs, which are drafts of the configuration.';
   static override description =
-    '"new" makes a copy and tells its file; commands work on it with --file FILE, or as "crm -c NAME ...". "diff" tells ' +
-    'what it has that the cluster has not, "commit" gives it to the cluster, "reset" makes it anew.';
+    'A shadow CIB does not affect the cluster until you commit it. To edit one, pass its path to other commands ' +
+    'with --file FILE, or use "crm -c NAME ...".\n\n' +
+    '"new" copies the cluster configuration to a shadow CIB and prints its path. "diff" compares it with the ' +
+    'cluster configuration. "commit" replaces the cluster configuration with it. "reset" overwrites it with the ' +
+    'cluster configuration. "delete" deletes it. "list" lists all shadow CIBs.';
   static override examples = [
     '<%= config.bin %> configure copy new sandbox',
     'crm -c sandbox configure primitive web Dummy',
@@ -22,8 +25,12 @@ export class ConfigureCopy extends HoldfastCommand {
     '<%= config.bin %> configure copy commit sandbox',
   ];
   static override args = {
-    action: Args.string({ description: 'what to do', required: true, options: ACTIONS }),
-    name: Args.string({ description: 'name of the copy' }),
+    action: Args.string({
+      description: 'Action to perform: list, new, reset, diff, delete or commit',
+      required: true,
+      options: ACTIONS,
+    }),
+    name: Args.string({ description: 'Name of the shadow CIB' }),
   };
 
   override async run(): Promise<unknown> {
@@ -33,21 +40,21 @@ export class ConfigureCopy extends HoldfastCommand {
       this.printLines(...shadowNames());
       return shadowNames();
     }
-    if (name === undefined) throw new HoldfastError('USAGE', { problem: 'the name of the copy is missing' });
+    if (name === undefined) throw new HoldfastError('USAGE', { problem: 'missing shadow CIB name' });
     // Shadow CIBs are created from and committed to the live cluster, whichever shadow is selected.
     delete process.env.CIB_shadow;
     const client = this.client(flags);
     switch (action) {
       case 'delete':
         deleteShadow(name);
-        this.printLines(`the copy ${name} is deleted`);
+        this.printLines(`deleted shadow CIB ${name}`);
         return undefined;
       case 'diff': {
         const { configuration } = await fetchConfiguration(client);
         const shadow = readShadow(name);
         const isSecret = await secretParameters(client, configuration, shadow);
         const lines = configurationDifference(configuration, shadow, isSecret);
-        this.printLines(...(lines.length > 0 ? lines : ['they are the same']));
+        this.printLines(...(lines.length > 0 ? lines : ['no differences']));
         return lines;
       }
       case 'commit': {
@@ -61,7 +68,7 @@ export class ConfigureCopy extends HoldfastCommand {
       default: {
         // The shadow is stored as crmsh statements, because CIB XML would lose the comments.
         const text = printConfiguration((await fetchConfiguration(client)).configuration);
-        this.printLines(`${name} is a copy: ${writeShadow(name, text, { isNew: action === 'new' })}`);
+        this.printLines(`wrote shadow CIB ${name}: ${writeShadow(name, text, { isNew: action === 'new' })}`);
         return undefined;
       }
     }
@@ -74,6 +81,6 @@ function readShadow(name: string): Configuration {
     return readConfiguration(readFileSync(path, 'utf8'), { source: path });
   } catch (error) {
     if (error instanceof HoldfastError) throw error;
-    throw new HoldfastError('NO_SUCH_OBJECT', { kind: 'copy', id: name });
+    throw new HoldfastError('NO_SUCH_OBJECT', { kind: 'shadow CIB', id: name });
   }
 }

@@ -4,7 +4,8 @@ import { EditCommand } from '../../command/edit-command.ts';
 
 /** `holdfast configure delete ID...`: deletes objects and the references to them. */
 export class ConfigureDelete extends EditCommand {
-  static override summary = 'Delete objects, and constraints and tags that would name nothing afterwards.';
+  static override summary =
+    'Delete configuration objects, and any constraints and tags that this leaves empty.';
   static override aliases = ['configure:remove', 'configure:rm'];
   static override strict = false;
   static override usage = 'configure delete ID...';
@@ -12,7 +13,7 @@ export class ConfigureDelete extends EditCommand {
   override async run(): Promise<EditResult> {
     const { argv, flags } = await this.parse(ConfigureDelete);
     const ids = argv.map(String);
-    if (ids.length === 0) throw new HoldfastError('USAGE', { problem: 'an id is missing' });
+    if (ids.length === 0) throw new HoldfastError('USAGE', { problem: 'missing object ID' });
     return this.change(flags, (draft) => draft.delete(ids), `deleted ${ids.join(' ')}`);
   }
 }

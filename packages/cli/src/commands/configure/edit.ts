@@ -10,11 +10,10 @@ import { EditCommand } from '../../command/edit-command.ts';
 
 /** `holdfast configure edit`: opens the configuration in an editor. */
 export class ConfigureEdit extends EditCommand {
-  static override summary =
-    'Edit the configuration, or the objects named, in $EDITOR; committed when it is saved.';
+  static override summary = 'Edit the configuration or selected objects in $EDITOR, and commit the result.';
   static override description =
-    'Objects removed from the text are deleted, new ones are created. If the text cannot be read or the result is not ' +
-    'valid, nothing is changed and the text is kept in a file.';
+    'Objects that you remove from the text are deleted, and objects that you add are created. If the text cannot be ' +
+    'parsed or the result is invalid, nothing is changed and your edits are saved in a file.';
   static override strict = false;
   static override usage = 'configure edit [ID|type:TYPE]...';
 
@@ -40,7 +39,7 @@ export class ConfigureEdit extends EditCommand {
       edited.remove();
       return result;
     } catch (error) {
-      this.logToStderr(`your text is kept in ${edited.file}`);
+      this.logToStderr(`your edits are saved in ${edited.file}`);
       throw error;
     }
   }

@@ -6,11 +6,12 @@ import { EditCommand } from '../../command/edit-command.ts';
 
 /** `holdfast configure STATEMENT`: commits one statement immediately. */
 export class Configure extends EditCommand {
-  static override summary = 'Add one object to the configuration, or set options; committed at once.';
+  static override summary = 'Add a configuration object or set options, and commit immediately.';
   static override description =
-    'The statement is written as crmsh has it: node, primitive, rsc_template, group, clone, bundle, monitor, location, ' +
-    'colocation, order, rsc_ticket, property, rsc_defaults, op_defaults, fencing_topology, tag, alert, role, acl_target, ' +
-    'xml. Without words, statements are read from standard input and committed as one transaction.';
+    'Statements use crmsh syntax: node, primitive, rsc_template, group, clone, bundle, monitor, location, ' +
+    'colocation, order, rsc_ticket, property, rsc_defaults, op_defaults, fencing_topology, tag, alert, role, ' +
+    'acl_target, xml. Without arguments, statements are read from standard input and committed as one transaction. ' +
+    'See docs/configuration.md for a guide.';
   static override examples = [
     '<%= config.bin %> configure primitive web ocf:heartbeat:nginx op monitor interval=10s',
     '<%= config.bin %> configure location web-on-n1 web 100: n1',
@@ -26,7 +27,7 @@ export class Configure extends EditCommand {
     const fromInput = words.length === 0 && process.stdin.isTTY !== true;
     refuseDraftCommand(words[0] ?? '');
     const text = fromInput ? await readInput('-') : statementText(words);
-    if (text.trim() === '') throw new HoldfastError('USAGE', { problem: 'a statement is missing' });
+    if (text.trim() === '') throw new HoldfastError('USAGE', { problem: 'missing configuration statement' });
     this.sourceText = text;
     const statements = readStatements(text);
     return this.change(flags, (draft) => draft.update(statements, 'create'), 'done');
@@ -37,5 +38,5 @@ export class Configure extends EditCommand {
 function refuseDraftCommand(word: string): void {
   if (!DRAFT_COMMANDS.has(word)) return;
   const instead = word === 'save' ? 'holdfast configure show > FILE' : `holdfast crm configure ${word}`;
-  throw new HoldfastError('USAGE', { problem: `"${word}" is no statement; instead: ${instead}` });
+  throw new HoldfastError('USAGE', { problem: `"${word}" is not a configuration statement; use: ${instead}` });
 }

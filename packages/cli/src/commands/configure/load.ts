@@ -17,10 +17,12 @@ const NULL_DEVICE = '/dev/null';
 
 /** `holdfast configure load FILE`: loads statements or a CIB from a file in one transaction. */
 export class ConfigureLoad extends EditCommand {
-  static override summary = 'Load statements or a CIB from a file, as one transaction.';
+  static override summary = 'Load crmsh statements or CIB XML from a file, as one transaction.';
   static override description =
-    'update (the default) adds new objects and replaces those that exist; replace makes the configuration exactly what ' +
-    'the file says. The text may be UTF-8 or UTF-16, statements or XML; lines that only steer a shell are passed over. Runtime records, such as the primary of a replicated database, stay as they are.';
+    '"update" (the default) adds new objects and replaces existing ones. "replace" replaces the whole configuration ' +
+    'with the file. "push" is like "replace", but keeps options that the file does not set.\n\n' +
+    'The file can be UTF-8 or UTF-16. Lines that only control the crm shell are ignored. Runtime records, such as ' +
+    'the primary of a replicated database, are not changed.';
   static override examples = [
     '<%= config.bin %> configure load web.crm',
     '<%= config.bin %> configure load replace cib.xml',
@@ -28,20 +30,25 @@ export class ConfigureLoad extends EditCommand {
   static override usage = 'configure load [update|replace] FILE';
   static override flags = {
     'keep-nodes': Flags.boolean({
-      description: 'replace everything but the nodes that the file does not name',
+      description: 'When replacing the configuration, keep nodes that are not in the file',
       default: false,
     }),
   };
   static override args = {
-    method: Args.string({ description: 'update, replace, or the file', required: true }),
-    file: Args.string({ description: 'file to load; - is standard input' }),
+    method: Args.string({
+      description: 'Load method: update, replace or push; a single argument is treated as FILE',
+      required: true,
+    }),
+    file: Args.string({ description: 'File to load, or "-" for standard input' }),
   };
 
   override async run(): Promise<EditResult> {
     const { args, flags } = await this.parse(ConfigureLoad);
     const [method, file] = args.file === undefined ? ['update', args.method] : [args.method, args.file];
     if (!METHODS.includes(method))
-      throw new HoldfastError('USAGE', { problem: `"${method}" is no way to load (${METHODS.join(', ')})` });
+      throw new HoldfastError('USAGE', {
+        problem: `invalid load method "${method}": expected one of ${METHODS.join(', ')}`,
+      });
     const text = await readInput(file);
     this.sourceText = text;
     const statements = readStatements(text, { source: file });
@@ -55,7 +62,7 @@ export class ConfigureLoad extends EditCommand {
           if (isReplace) draft.replaceSelection(ids, statements, { keepsOptions: method === 'push' });
           else draft.update(statements);
         }),
-      `${file} is loaded`,
+      `loaded ${file}`,
     );
   }
 
@@ -65,8 +72,8 @@ export class ConfigureLoad extends EditCommand {
     const count = configuration.resources.length;
     if (count === 0 || flags.yes || flags['dry-run']) return;
     const all = `${count} ${count === 1 ? 'resource' : 'resources'}`;
-    const problem = `${file} holds no statements, and would delete the whole configuration with ${all}`;
-    if (!isTerminal() || !(await confirm(`${problem}. Go on?`)))
+    const problem = `${file} contains no statements, and would delete the whole configuration, including ${all}`;
+    if (!isTerminal() || !(await confirm(`${problem}. Continue?`)))
       throw new HoldfastError('NOT_CONFIRMED', { problem });
   }
 }

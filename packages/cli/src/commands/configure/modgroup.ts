@@ -5,14 +5,21 @@ import { EditCommand } from '../../command/edit-command.ts';
 
 /** `holdfast configure modgroup GROUP add|remove MEMBER`: changes the members of a group. */
 export class ConfigureModgroup extends EditCommand {
-  static override summary = 'Add a primitive to a group, or take it out.';
+  static override summary = 'Add a primitive to a group, or remove one from it.';
   static override usage = 'configure modgroup GROUP add|remove MEMBER [before|after MEMBER]';
   static override args = {
-    group: Args.string({ description: 'the group', required: true }),
-    action: Args.string({ description: 'what to do', required: true, options: ['add', 'remove'] }),
-    member: Args.string({ description: 'the primitive', required: true }),
-    where: Args.string({ description: 'where to put it', options: ['before', 'after'] }),
-    place: Args.string({ description: 'the member beside it' }),
+    group: Args.string({ description: 'Group ID', required: true }),
+    action: Args.string({
+      description: 'Whether to add or remove the primitive',
+      required: true,
+      options: ['add', 'remove'],
+    }),
+    member: Args.string({ description: 'Primitive ID', required: true }),
+    where: Args.string({
+      description: 'Whether to insert the primitive before or after PLACE',
+      options: ['before', 'after'],
+    }),
+    place: Args.string({ description: 'Existing member of the group' }),
   };
 
   override async run(): Promise<EditResult> {

@@ -5,17 +5,18 @@ import { type ChangeFlags, EditCommand } from '../../command/edit-command.ts';
 
 /** `holdfast configure rename ID NEW`: renames an object and all references to it. */
 export class ConfigureRename extends EditCommand {
-  static override summary =
-    'Give an object another id, everywhere it is named. A resource must not run, or restarts with --force.';
+  static override summary = 'Rename a configuration object and update all references to it.';
+  static override description =
+    'A running primitive can be renamed only with --force, which restarts it.';
   static override args = {
-    id: Args.string({ description: 'the object', required: true }),
-    to: Args.string({ description: 'its new id', required: true }),
+    id: Args.string({ description: 'Current ID of the object', required: true }),
+    to: Args.string({ description: 'New ID', required: true }),
   };
 
   override async run(): Promise<EditResult> {
     const { args, flags } = await this.parse(ConfigureRename);
     if (!flags.force && !flags['dry-run']) await this.#refuseRunning(flags, args);
-    return this.change(flags, (draft) => draft.rename(args.id, args.to), `${args.id} is now ${args.to}`);
+    return this.change(flags, (draft) => draft.rename(args.id, args.to), `renamed ${args.id} to ${args.to}`);
   }
 
   /** Refuses to rename a running primitive. A group or clone may be renamed, as instances use the primitive's id. */

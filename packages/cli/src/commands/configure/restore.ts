@@ -13,16 +13,17 @@ import { EditCommand } from '../../command/edit-command.ts';
 
 /** `holdfast configure restore N`: restores a configuration version in one transaction. */
 export class ConfigureRestore extends EditCommand {
-  static override summary = 'Make the configuration what it was in a version, as one transaction.';
+  static override summary = 'Restore an earlier version of the configuration, as one transaction.';
   static override description =
-    'What would differ and what would stop, start or move is told first; with --dry-run that is all. The result is a ' +
-    'version of its own, so that this can be undone, too. Runtime records, and nodes that came or went since, stay as they are.';
+    'The command first shows the differences, and which resources would stop, start or move. With --dry-run, it ' +
+    'changes nothing. A restore creates a new version, so you can undo it too. It does not affect runtime records, ' +
+    'or nodes that were added or removed since that version.';
   static override examples = [
     '<%= config.bin %> configure restore 17 --dry-run',
     '<%= config.bin %> configure restore 17',
   ];
   static override args = {
-    version: Args.string({ description: 'a number of "configure versions"', required: true }),
+    version: Args.string({ description: 'Version number from "configure versions"', required: true }),
   };
 
   override async run(): Promise<EditResult> {
@@ -38,7 +39,7 @@ export class ConfigureRestore extends EditCommand {
     const change = diffConfigurations(now, wanted);
     if (!flags['dry-run'] && change.operations.length > 0)
       this.printPreview(await planChange(client, changeToJson(change)));
-    const done = `the configuration is that of version ${args.version}`;
+    const done = `restored configuration version ${args.version}`;
     return this.change(flags, (draft) => draft.resetTo(wanted), { done, base });
   }
 }

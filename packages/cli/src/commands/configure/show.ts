@@ -5,10 +5,11 @@ import { HoldfastCommand } from '../../command/holdfast-command.ts';
 
 /** `holdfast configure show`: prints the configuration as statements, XML or JSON. */
 export class ConfigureShow extends HoldfastCommand {
-  static override summary = 'Show the configuration, or the objects named.';
+  static override summary = 'Show the configuration or selected objects.';
   static override description =
-    'Objects are named by id, type:TYPE, tag:TAG or related:ID; "and" narrows the selection. Values of passwords are ' +
-    'hidden on a terminal; what goes into a file or a pipe is complete, so that it can be loaded again.';
+    'Select objects by ID, type:TYPE, tag:TAG or related:ID, and combine selectors with "and" to narrow the ' +
+    'selection. Passwords are hidden on a terminal. Output to a file or pipe includes them, so that it can be ' +
+    'loaded again.';
   static override examples = [
     '<%= config.bin %> configure show',
     '<%= config.bin %> configure show type:order',
@@ -17,7 +18,7 @@ export class ConfigureShow extends HoldfastCommand {
   static override strict = false;
   static override usage = 'configure show [xml] [ID|type:TYPE|tag:TAG|related:ID]...';
   static override flags = {
-    secrets: Flags.boolean({ description: 'show passwords also on a terminal', default: false }),
+    secrets: Flags.boolean({ description: 'Show passwords even on a terminal', default: false }),
   };
 
   override async run(): Promise<unknown> {

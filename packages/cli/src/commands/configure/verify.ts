@@ -2,5 +2,5 @@ import { Verify } from '../verify.ts';
 
 /** `holdfast configure verify`: an alias of `holdfast verify`. */
 export class ConfigureVerify extends Verify {
-  static override summary = 'Check the configuration; the same as "verify".';
+  static override summary = 'Validate the configuration (same as "verify").';
 }

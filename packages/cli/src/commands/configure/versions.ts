@@ -4,14 +4,17 @@ import { HoldfastCommand } from '../../command/holdfast-command.ts';
 
 /** `holdfast configure versions`: lists the committed configuration versions. */
 export class ConfigureVersions extends HoldfastCommand {
-  static override summary = 'List the versions of the configuration: each change made one.';
+  static override summary = 'List the versions of the configuration, with their changes and authors.';
   static override examples = [
     '<%= config.bin %> configure versions',
     '<%= config.bin %> configure versions --since yesterday',
   ];
   static override flags = {
-    since: Flags.string({ description: 'from this time on, as in "history"; all that are kept without it' }),
-    last: Flags.integer({ description: 'only that many, the newest', min: 1, default: 50 }),
+    since: Flags.string({
+      description:
+        'Show versions since this time, such as 2h (ago), yesterday or "2026-03-01 22:30" (default: all retained)',
+    }),
+    last: Flags.integer({ description: 'Show only this many of the latest versions', min: 1, default: 50 }),
   };
 
   override async run(): Promise<readonly Version[]> {
@@ -22,7 +25,7 @@ export class ConfigureVersions extends HoldfastCommand {
       this.printLines(`${String(version).padStart(5)}  ${timeText(atMs)}  ${who}${reason && `: ${reason}`}`);
       this.printLines(...difference.map((line) => `         ${line}`));
     }
-    if (versions.length === 0) this.printLines('no change is kept');
+    if (versions.length === 0) this.printLines('no configuration versions found');
     return versions;
   }
 }

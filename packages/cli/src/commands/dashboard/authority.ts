@@ -3,20 +3,25 @@ import type { PageAuthorityReport } from '@holdfast/client';
 import { Args } from '@oclif/core';
 import { HoldfastCommand } from '../../command/holdfast-command.ts';
 
-const NONE = 'there is none yet: the cluster makes one with the first visitor of a page on the network';
+const NONE = 'no dashboard CA exists yet: it is created when the dashboard is first opened over the network';
 
 /** `holdfast dashboard authority show|replace`. */
 export class DashboardAuthority extends HoldfastCommand {
-  static override summary = 'Show or replace the authority that signs the certificates of the page.';
+  static override summary = 'Show or replace the CA that signs the TLS certificates of the dashboard.';
   static override description =
-    'show prints its certificate, for browsers to trust. replace has the cluster make another one: when its key may be ' +
-    'in wrong hands, or when members have moved to networks that the old one may not sign for.';
+    '"show" prints the CA certificate, which you can import into browsers. "replace" makes the cluster create a new ' +
+    'CA. Replace the CA if its key may be compromised, or if nodes have moved to networks that it cannot sign ' +
+    'certificates for.';
   static override examples = [
-    '<%= config.bin %> dashboard authority show > pages.pem',
+    '<%= config.bin %> dashboard authority show > dashboard-ca.pem',
     '<%= config.bin %> dashboard authority replace',
   ];
   static override args = {
-    action: Args.string({ description: 'show or replace', options: ['show', 'replace'], default: 'show' }),
+    action: Args.string({
+      description: 'Whether to show or replace the CA',
+      options: ['show', 'replace'],
+      default: 'show',
+    }),
   };
 
   override async run(): Promise<unknown> {
@@ -34,8 +39,8 @@ export class DashboardAuthority extends HoldfastCommand {
     }
     await client.endPageAuthority();
     this.printLines(
-      'Open pages get a certificate of another authority within a minute, the others with their next visitor.',
-      `Then have browsers trust that one: ${this.config.bin} dashboard authority show`,
+      'Dashboards that are open get a certificate from a new CA within a minute, the others when next opened.',
+      `Then import the new CA certificate into your browsers: ${this.config.bin} dashboard authority show`,
     );
     return { replaced: known.certificate };
   }
@@ -44,5 +49,5 @@ export class DashboardAuthority extends HoldfastCommand {
 function describe({ certificate, names }: PageAuthorityReport): string {
   const { subject, fingerprint256, validTo } = new X509Certificate(certificate);
   const until = new Date(validTo).toISOString().slice(0, 10);
-  return `${subject.replace('CN=', '')}, until ${until}, for ${names.join(', ')}; SHA-256 ${fingerprint256}`;
+  return `${subject.replace('CN=', '')}, valid until ${until} for ${names.join(', ')}; SHA-256 ${fingerprint256}`;
 }

@@ -6,15 +6,16 @@ import { HoldfastCommand } from '../../command/holdfast-command.ts';
 
 /** `holdfast dashboard`: serves the dashboard on loopback with this user's permissions. */
 export class Dashboard extends HoldfastCommand {
-  static override summary = 'Show the cluster in a browser: one page, with what each action would lead to.';
+  static override summary = 'Serve the web dashboard on this host.';
   static override description =
-    'Serves the page on a port of this machine alone until Ctrl-C, with the rights that you have here. The address opens ' +
-    'it once; the next one is printed when it was used. From another machine: ssh -L PORT:127.0.0.1:PORT, with --port.';
+    'Serves the dashboard on the loopback interface, with your permissions, until you press Ctrl-C. Each URL can be ' +
+    'opened once; the command then prints the next one. To connect from another host, set --port and forward it ' +
+    'with ssh -L PORT:127.0.0.1:PORT.';
   static override examples = ['<%= config.bin %> dashboard', '<%= config.bin %> dashboard --port 7430'];
   static override enableJsonFlag = false;
   static override flags = {
     port: Flags.integer({
-      description: 'port to serve it on [any free one]',
+      description: 'Port to listen on; 0 selects any free port',
       min: 0,
       max: 65_535,
       default: 0,
@@ -24,7 +25,7 @@ export class Dashboard extends HoldfastCommand {
   override async run(): Promise<void> {
     const { flags } = await this.parse(Dashboard);
     if (this.fileOf(flags) !== undefined)
-      throw new HoldfastError('USAGE', { problem: 'the page shows a running cluster, and no file' });
+      throw new HoldfastError('USAGE', { problem: 'the dashboard requires a running cluster and cannot show a file' });
     const { socketPath } = this.client(flags);
     let opened = 0;
     const server = spawnDashboard({
@@ -33,7 +34,7 @@ export class Dashboard extends HoldfastCommand {
       onAddress: (address) => {
         opened += 1;
         if (opened === 1) this.#printFirstUrl(address);
-        else this.printLines(`It was opened. For another window: ${address}`);
+        else this.printLines(`Dashboard opened. URL for another window: ${address}`);
       },
     });
     const code = await new Promise<number | null>((resolve) => server.once('exit', resolve));
@@ -41,10 +42,10 @@ export class Dashboard extends HoldfastCommand {
   }
 
   #printFirstUrl(address: string): void {
-    this.printLines(`The page: ${address}`);
+    this.printLines(`Dashboard: ${address}`);
     const { port } = new URL(address);
     if (process.env.SSH_CONNECTION)
-      this.printLines(`On your own machine, first: ssh -N -L ${port}:127.0.0.1:${port} ${hostname()}`);
-    this.printLines('Ctrl-C ends it.');
+      this.printLines(`First run this on your workstation: ssh -N -L ${port}:127.0.0.1:${port} ${hostname()}`);
+    this.printLines('Press Ctrl-C to stop.');
   }
 }

@@ -7,11 +7,10 @@ const DAY_MS = 86_400_000;
 
 /** `holdfast dashboard token create|list|revoke`. */
 export class DashboardToken extends HoldfastCommand {
-  static override summary = 'Let people use the page over the network, and take that back.';
+  static override summary = 'Create, list or revoke tokens for network access to the dashboard.';
   static override description =
-    'create NAME prints a token, which nobody can be shown again; list; revoke ID. A role is "operator" (everything), ' +
-    '"viewer" (sees everything, changes nothing) or one of the configuration ("configure role"). Without one the rights ' +
-    'are those of acl_target NAME.';
+    '"create NAME" creates a token for a user and prints it only once. "list" shows the tokens and their IDs. ' +
+    '"revoke ID" revokes a token.';
   static override examples = [
     '<%= config.bin %> dashboard token create alice --role viewer --days 7',
     '<%= config.bin %> dashboard token list',
@@ -19,18 +18,20 @@ export class DashboardToken extends HoldfastCommand {
   ];
   static override args = {
     action: Args.string({
-      description: 'create, list or revoke',
+      description: 'Action to perform: create, list or revoke',
       options: ['create', 'list', 'revoke'],
       required: true,
     }),
-    subject: Args.string({ description: 'create: the name of the person; revoke: the ID of the token' }),
+    subject: Args.string({ description: 'User name for create, or token ID for revoke' }),
   };
   static override flags = {
     role: Flags.string({
-      description: 'rights of the person; may be given again',
+      description:
+        'Role of the user: operator (full access), viewer (read-only) or a role defined with "configure role"; can ' +
+        'be repeated (default: the permissions of acl_target NAME)',
       multiple: true,
     }),
-    days: Flags.integer({ description: 'days until it ends', default: 30, min: 1, max: 366 }),
+    days: Flags.integer({ description: 'Days until the token expires', default: 30, min: 1, max: 366 }),
   };
 
   override async run(): Promise<unknown> {
@@ -39,16 +40,16 @@ export class DashboardToken extends HoldfastCommand {
     const client = this.client(flags);
     if (action === 'list') {
       const tokens = await client.pageTokens();
-      this.printLines(...(tokens.length === 0 ? ['nobody has a token'] : tokens.map(lineOf)));
+      this.printLines(...(tokens.length === 0 ? ['no dashboard tokens exist'] : tokens.map(lineOf)));
       return tokens;
     }
     if (subject === undefined) {
-      const missing = action === 'create' ? 'the name of the person' : 'the ID of the token (see: list)';
-      throw new HoldfastError('USAGE', { problem: `${missing} is missing` });
+      const missing = action === 'create' ? 'user name' : 'token ID (see: holdfast dashboard token list)';
+      throw new HoldfastError('USAGE', { problem: `missing ${missing}` });
     }
     if (action === 'revoke') {
       await client.revokePageToken(subject);
-      this.printLines(`${subject} opens nothing any more`);
+      this.printLines(`revoked token ${subject}`);
       return { revoked: subject };
     }
     const made = await client.addPageToken({
@@ -58,7 +59,7 @@ export class DashboardToken extends HoldfastCommand {
     });
     this.printLines(made.token);
     this.logToStderr(
-      `for ${subject}, until ${dayOf(made.expiresAtMs)}; to take it back: ${this.#revokeCommand(made.id)}`,
+      `token for ${subject}, valid until ${dayOf(made.expiresAtMs)}; to revoke it: ${this.#revokeCommand(made.id)}`,
     );
     this.logToStderr(await describeDashboardUrls(client));
     return made;
@@ -75,14 +76,15 @@ async function describeDashboardUrls(client: ControlClient): Promise<string> {
     dashboard === undefined ? [] : [`https://${dashboard}/`],
   );
   return urls.length > 0
-    ? `to be used at ${urls.join(' ')}`
-    : 'no member serves the page on the network yet: that takes "dashboard" in its local configuration';
+    ? `sign in at ${urls.join(' ')}`
+    : 'no node serves the dashboard on the network yet: set "dashboard" in the node settings';
 }
 
 function lineOf({ id, name, roles, expiresAtMs, madeBy }: PageTokenReport): string {
   const rights = roles.length > 0 ? roles.join(', ') : `as acl_target ${name}`;
   const isExpired = expiresAtMs < Date.now();
-  return `${id}  ${name}  ${rights}  ${isExpired ? 'ended' : 'until'} ${dayOf(expiresAtMs)}  made by ${madeBy}`;
+  const expiry = `${isExpired ? 'expired' : 'expires'} ${dayOf(expiresAtMs)}`;
+  return `${id}  ${name}  ${rights}  ${expiry}  created by ${madeBy}`;
 }
 
 function dayOf(atMs: number): string {

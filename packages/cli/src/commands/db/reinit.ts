@@ -4,12 +4,12 @@ import { DATABASE_ARGUMENT, DatabaseCommand, databaseFlags } from '../../command
 
 /** `holdfast db reinit NODE [ID]`. */
 export class DbReinit extends DatabaseCommand {
-  static override summary = 'Build the replica on a node again from the primary.';
+  static override summary = 'Rebuild the replica on a node from the primary.';
   static override description =
-    'The old data directory is renamed to DIRECTORY.aside-TIME and never deleted, so its disk needs room for both. If ' +
-    'the command is interrupted or times out after the copy has begun, the copy goes on.';
+    'The old data directory is renamed to DIRECTORY.aside-TIME and never deleted, so the disk needs space for both. ' +
+    'If the command is interrupted or times out after copying has begun, copying continues.';
   static override args = {
-    node: Args.string({ description: 'the node of the replica', required: true }),
+    node: Args.string({ description: 'Node of the replica', required: true }),
     id: DATABASE_ARGUMENT,
   };
   static override flags = databaseFlags(3600);
@@ -26,10 +26,10 @@ export class DbReinit extends DatabaseCommand {
           const hasFailed = now.failuresOn(node).length > 0;
           return (
             now.nodeProblem(node) ??
-            (hasFailed || now.nodes.includes(node) ? undefined : `it does not run on ${node}`)
+            (hasFailed || now.nodes.includes(node) ? undefined : `it is not running on ${node}`)
           );
         });
-        if (flags['dry-run']) return this.printLines(`it would copy the data of ${state.primary} to ${node}`);
+        if (flags['dry-run']) return this.printLines(`would copy the data of ${state.primary} to ${node}`);
         await reinitReplica(procedure, state, node);
       },
     );

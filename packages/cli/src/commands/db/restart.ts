@@ -5,8 +5,8 @@ import { DATABASE_ARGUMENT, DatabaseCommand, databaseFlags } from '../../command
 export class DbRestart extends DatabaseCommand {
   static override summary = 'Restart the servers of a database one at a time, with at most one switchover.';
   static override description =
-    'The replicas restart first, unless a changed setting requires that the primary does. The command stops at the ' +
-    'first server that does not return, and exits with status 0 only if no restart is pending afterwards.';
+    'The replicas restart first, unless a changed setting requires the primary to restart first. The command stops ' +
+    'at the first server that does not come back. It exits with 0 only if no restart is pending afterwards.';
   static override args = { id: DATABASE_ARGUMENT };
   static override flags = databaseFlags(300);
 
@@ -18,7 +18,7 @@ export class DbRestart extends DatabaseCommand {
       this.printLines(...steps.map((step, index) => `${index + 1}. ${describeStep(step)}`));
       if (flags['dry-run']) return this.printLines('nothing was done');
       const primary = await runRollingRestart(procedure, steps);
-      this.printLines(`${procedure.id} is restarted; ${primary} is the primary`);
+      this.printLines(`restarted ${procedure.id}; ${primary} is the primary`);
     });
     return { steps };
   }

@@ -15,8 +15,8 @@ import { HoldfastCommand } from '../../command/holdfast-command.ts';
 /** `holdfast db status`. */
 export class DbStatus extends HoldfastCommand {
   static override summary =
-    'Show replicated databases: roles, positions, lag, and which machine is safe to lose.';
-  static override args = { id: Args.string({ description: 'only this resource' }) };
+    'Show the roles, positions and lag of replicated databases, and which node failures are safe.';
+  static override args = { id: Args.string({ description: 'Show only this resource' }) };
 
   override async run(): Promise<readonly unknown[]> {
     const { args, flags } = await this.parse(DbStatus);
@@ -29,7 +29,7 @@ export class DbStatus extends HoldfastCommand {
     const databases = all.filter(({ id }) => args.id === undefined || id === args.id);
     if (args.id !== undefined && databases.length === 0)
       throw new HoldfastError('NO_SUCH_OBJECT', { kind: 'replicated database', id: args.id });
-    if (databases.length === 0) this.printLines('no agent of a replicated database has said anything');
+    if (databases.length === 0) this.printLines('no replicated database has reported its status');
     const colours = paint(wantsColour(process.stdout, process.env));
     for (const each of databases)
       this.printColoured(...formatDatabase(escapeControlCharactersDeep(each), nowMs, colours));

@@ -4,13 +4,13 @@ import { DATABASE_ARGUMENT, DatabaseCommand, databaseFlags } from '../../command
 
 /** `holdfast db switchover [ID] [--to NODE]`. */
 export class DbSwitchover extends DatabaseCommand {
-  static override summary = 'Make a replica the primary, without losing a commit.';
+  static override summary = 'Promote a replica to primary without losing a commit.';
   static override description =
-    'The old primary becomes a replica, and the other resources of its node stay. The command exits with status 0 when ' +
-    'the new primary and the resources that follow it run.';
+    'The old primary becomes a replica, and the other resources on its node do not move. Exits with 0 once the new ' +
+    'primary and the resources that follow it are running.';
   static override args = { id: DATABASE_ARGUMENT };
   static override flags = {
-    to: Flags.string({ description: 'the node of the next primary; default: the best replica' }),
+    to: Flags.string({ description: 'Node of the new primary (default: the best replica)' }),
     ...databaseFlags(120),
   };
 
@@ -29,7 +29,7 @@ export class DbSwitchover extends DatabaseCommand {
           procedure,
           flags.to,
         );
-        if (flags['dry-run']) return this.printLines(`it would switch over from ${plan.from} to ${plan.to}`);
+        if (flags['dry-run']) return this.printLines(`would switch over from ${plan.from} to ${plan.to}`);
         await switchOver(procedure, state, plan);
         primary = plan.to;
       },

@@ -9,37 +9,46 @@ import { followDrill } from '../../drill/follow-drill.ts';
 /** `holdfast drill RESOURCE`: runs a failover test and compares the result with the forecast. */
 export class Drill extends PreviewableCommand {
   static override summary =
-    'Disturb a service on purpose, measure how long it does not answer, put everything back.';
+    'Run a failover test: disrupt a resource, measure the outage and restore the previous state.';
   static override description =
-    'Refused unless the forecast says that all comes back. Another member asks the service ten times a second, by its own ' +
-    'monitor unless you say what a client would do. Ctrl-C ends the drill and puts everything back; so does the cluster when ' +
-    'the member that carries it out is lost. Exits with 1 when something differed from the forecast.';
+    'The drill is refused unless the forecast shows that every affected resource will recover. Another node checks ' +
+    'the resource ten times a second, using --address, --url or --command, or by default the monitor of the ' +
+    'resource.\n\n' +
+    'Ctrl-C stops the drill and restores the previous state. If the node that runs the drill is lost, the cluster ' +
+    'undoes the drill. Exits with 1 if the result differs from the forecast.';
   static override examples = [
     '<%= config.bin %> drill web --address 10.0.0.20:80',
     '<%= config.bin %> drill db --kind node --address 10.0.0.30:5432 --yes',
     '<%= config.bin %> drill web --url http://10.0.0.20/health --when "first Sun 03:00" --zone Europe/Berlin',
   ];
-  static override args = { resource: Args.string({ description: 'the service', required: true }) };
+  static override args = { resource: Args.string({ description: 'Resource to test', required: true }) };
   static override flags = {
     kind: Flags.string({
       description:
-        'move: to another node; kill: its processes crash; node: its machine is reset by the fence device',
+        'Disruption: move (move the resource to another node and back), kill (kill its processes, as in a crash) or ' +
+        'node (reset its node through the fence device)',
       options: [...DRILL_KINDS],
       default: 'move',
     }),
-    address: Flags.string({ description: 'HOST:PORT that takes connections', exclusive: ['url', 'command'] }),
+    address: Flags.string({
+      description: 'Check that this HOST:PORT accepts connections',
+      exclusive: ['url', 'command'],
+    }),
     url: Flags.string({
-      description: 'http or https address that answers',
+      description: 'Check that this HTTP or HTTPS URL responds with a status below 500',
       exclusive: ['address', 'command'],
     }),
     command: Flags.string({
-      description: 'shell command that ends with 0 within a second; runs as root on another member',
+      description:
+        'Check that this shell command exits with 0 within a second; it runs as root on another node',
       exclusive: ['address', 'url'],
     }),
     when: Flags.string({
-      description: 'by calendar: "first Sun 03:00", "daily 03:00", or five fields of cron',
+      description:
+        'Schedule the drill: "first Sun 03:00" (monthly), "Sun 03:00" (weekly), "daily 03:00", "2026-12-24 03:00" ' +
+        '(once) or five cron fields',
     }),
-    zone: Flags.string({ description: 'time zone of --when, such as Europe/Berlin', dependsOn: ['when'] }),
+    zone: Flags.string({ description: 'Time zone for --when, such as Europe/Berlin', dependsOn: ['when'] }),
   };
 
   override async run(): Promise<DrillReport | DrillAnswer | undefined> {
@@ -50,7 +59,7 @@ export class Drill extends PreviewableCommand {
     if (kind === 'node' && flags.when === undefined) {
       const [node] = nodesOf(await client.status(), resource);
       if (node === undefined)
-        throw new HoldfastError('DRILL_REFUSED', { problem: `${resource} runs nowhere` });
+        throw new HoldfastError('DRILL_REFUSED', { problem: `${resource} is not running` });
       const reset = { kind: 'fence', subject: node, to: 'reboot', hurts: true } as const;
       const confirmFlags = { ...flags, ask: true };
       if (!(await this.previewOrConfirm(confirmFlags, (now) => withoutNode(now, node), [reset])))
@@ -66,18 +75,20 @@ export class Drill extends PreviewableCommand {
     });
     if ('planned' in answer) {
       const { name, zone, when, nextMs } = answer.planned;
-      this.printLines(`${name} runs ${when} (${zone}), next ${clockText(nextMs)} by the clock here`);
+      this.printLines(`scheduled ${name}: ${when} (${zone}), next run ${clockText(nextMs)} local time`);
       return answer;
     }
     this.printLines(
       'forecast:',
       ...answer.forecast.map((line) => `  ${line}`),
-      `watched from ${answer.runner}`,
+      `checking availability from ${answer.runner}`,
     );
     const report = await followDrill(client, answer.id, {
       onPhase: (phase) => this.printLines(`  ${phase}`),
       onStop: () =>
-        this.logToStderr('ends early, and puts everything back; Ctrl-C again leaves that to the cluster'),
+        this.logToStderr(
+          'stopping the drill and restoring the previous state; press Ctrl-C again to leave this to the cluster',
+        ),
     });
     this.printLines(...reportLines(report));
     if (report.outcome !== 'done' || report.differences.length > 0) process.exitCode = EXIT.error;

@@ -4,22 +4,22 @@ import { clockText, downtimeText, fetchReports } from '../../drill/drill-reports
 
 /** `holdfast drill list`. */
 export class DrillList extends HoldfastCommand {
-  static override summary = 'List drills: under way, by calendar, and those that have ended.';
+  static override summary = 'List running, scheduled and finished drills.';
 
   override async run(): Promise<DrillsReport & { readonly ended: readonly DrillReport[] }> {
     const { flags } = await this.parse(DrillList);
     const client = this.client(flags);
     const { running, planned } = await client.drills();
     const ended = await fetchReports(client);
-    if (running) this.printLines(`${running.id}: ${running.phase} (from ${running.runner})`);
+    if (running) this.printLines(`${running.id}: ${running.phase} (run by ${running.runner})`);
     for (const { name, when, zone, nextMs, by } of planned)
-      this.printLines(`${name}: ${when} (${zone}), next ${clockText(nextMs)}, asked for by ${by}`);
+      this.printLines(`${name}: ${when} (${zone}), next run ${clockText(nextMs)}, requested by ${by}`);
     for (const report of ended) {
-      const differs = report.differences.length > 0 ? ', not as forecast' : '';
+      const differs = report.differences.length > 0 ? ', differed from the forecast' : '';
       this.printLines(`${report.id}: ${report.outcome}, ${downtimeText(report)}${differs}`);
     }
     if (!running && planned.length + ended.length === 0)
-      this.printLines('There was no drill yet: holdfast drill --help');
+      this.printLines('No drills found. See: holdfast drill --help');
     return { running, planned, ended };
   }
 }

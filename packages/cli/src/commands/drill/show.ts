@@ -6,10 +6,11 @@ import { fetchReports, reportLines } from '../../drill/drill-reports.ts';
 
 /** `holdfast drill show ID`. */
 export class DrillShow extends HoldfastCommand {
-  static override summary = 'Show the report of a drill: forecast, time without answer, what differed.';
+  static override summary =
+    'Show the report of a drill: the forecast, each outage and the differences from the forecast.';
   static override args = {
     id: Args.string({
-      description: 'as in "drill list"; the newest of a resource by its name',
+      description: 'Drill ID from "drill list", or a resource ID for its latest drill',
       required: true,
     }),
   };

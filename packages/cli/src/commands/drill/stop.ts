@@ -3,9 +3,15 @@ import { HoldfastCommand } from '../../command/holdfast-command.ts';
 
 /** `holdfast drill stop NAME`. */
 export class DrillStop extends HoldfastCommand {
-  static override summary = 'End a drill and put everything back, or take one from the calendar.';
+  static override summary =
+    'Stop a running drill and restore the previous state, or delete a scheduled drill.';
   static override aliases = ['drill:delete'];
-  static override args = { name: Args.string({ description: 'as in "drill list"', required: true }) };
+  static override args = {
+    name: Args.string({
+      description: 'Drill name from "drill list"',
+      required: true,
+    }),
+  };
 
   override async run(): Promise<{ stopped: string }> {
     const { args, flags } = await this.parse(DrillStop);

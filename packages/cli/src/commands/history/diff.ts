@@ -10,18 +10,20 @@ import { HoldfastCommand } from '../../command/holdfast-command.ts';
 
 /** `holdfast history diff A B`: shows the differences between the inputs of two transitions. */
 export class HistoryDiff extends HoldfastCommand {
-  static override summary =
-    'Show what differed between two moments: configuration, nodes, and where resources were.';
+  static override summary = 'Compare the configuration, nodes and resource placement at two points in time.';
   static override description =
-    'A moment is a transition as "history" names it, whose input is kept, or now. A version (v17) has a configuration ' +
-    'only.';
+    'Each point is a transition ID from "history" whose input is still retained, a configuration version such as ' +
+    'v17, or "now". With a version, only the configuration is compared.';
   static override examples = [
     '<%= config.bin %> history diff 3.12 3.14',
     '<%= config.bin %> history diff 3.12',
   ];
   static override args = {
-    from: Args.string({ description: 'the earlier moment', required: true }),
-    to: Args.string({ description: 'the later moment', default: 'now' }),
+    from: Args.string({ description: 'Earlier transition or version', required: true }),
+    to: Args.string({
+      description: 'Later transition or version, or "now" for the current state',
+      default: 'now',
+    }),
   };
 
   override async run(): Promise<readonly string[]> {
@@ -40,7 +42,7 @@ export class HistoryDiff extends HoldfastCommand {
         : []),
       ...configurationDifference(shown(before), shown(after), isSecret),
     ];
-    this.printLines(...(lines.length > 0 ? lines : ['they are the same']));
+    this.printLines(...(lines.length > 0 ? lines : ['no differences']));
     return lines;
   }
 }

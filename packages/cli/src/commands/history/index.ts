@@ -4,22 +4,25 @@ import { HoldfastCommand } from '../../command/holdfast-command.ts';
 
 /** `holdfast history`: summarizes recent incidents on one screen. */
 export class History extends HoldfastCommand {
-  static override summary = 'Show what happened: causes, and what the cluster did about them.';
+  static override summary = 'Show recent incidents: their causes and how the cluster responded.';
   static override description =
-    'Without a time: the last 24 hours. Times are 2h (ago), 22:30, yesterday, "yesterday 22:30" or "2026-03-01 22:30". ' +
-    'Every member keeps the history, so it is whole although one of them is gone. What is in brackets names a story for ' +
-    '"history show".';
+    'Shows the last 24 hours by default. Specify times as 2h (ago), 22:30, yesterday, "yesterday 22:30" or ' +
+    '"2026-03-01 22:30". Every node keeps the history, so it is complete even if one node is down. To examine an ' +
+    'incident, pass the ID in brackets to "history show".';
   static override examples = [
     '<%= config.bin %> history',
     '<%= config.bin %> history --since "yesterday 18:00" --until 8:00 --node n2',
     '<%= config.bin %> history --resource web --since 7d',
   ];
   static override flags = {
-    resource: Flags.string({ description: 'only what is about this resource', multiple: true }),
-    node: Flags.string({ description: 'only what is about this node', multiple: true }),
-    since: Flags.string({ description: 'from this time on' }),
-    until: Flags.string({ description: 'up to this time' }),
-    all: Flags.boolean({ description: 'also more than a screen holds', default: false }),
+    resource: Flags.string({ description: 'Show only incidents that involve this resource', multiple: true }),
+    node: Flags.string({ description: 'Show only incidents that involve the named node', multiple: true }),
+    since: Flags.string({ description: 'Start of the time range' }),
+    until: Flags.string({ description: 'End of the time range' }),
+    all: Flags.boolean({
+      description: 'Show everything, even if it does not fit on one screen',
+      default: false,
+    }),
   };
 
   override async run(): Promise<FetchedHistory> {

@@ -5,17 +5,22 @@ import { HoldfastCommand } from '../../command/holdfast-command.ts';
 
 /** `holdfast history show ID`: shows one incident in full. */
 export class HistoryShow extends HoldfastCommand {
-  static override summary = 'Show all of one story: plan, operations with their times, what agents said.';
-  static override description =
-    'ID is what "history" has in brackets: a transition, a version (v17) or an event. Without one: the last story.';
+  static override summary =
+    'Show an incident in detail: the transition, operations with their durations, and agent output.';
+  static override description = '"history" shows the ID of each incident in brackets.';
   static override examples = ['<%= config.bin %> history show 3.12'];
-  static override args = { id: Args.string({ description: 'transition, version or event' }) };
+  static override args = {
+    id: Args.string({
+      description:
+        'ID of a transition (3.12), a configuration version (v17) or an event (default: the latest incident)',
+    }),
+  };
 
   override async run(): Promise<Story | undefined> {
     const { args, flags } = await this.parse(HistoryShow);
     const client = this.client(flags);
     const story = args.id === undefined ? await lastStory(client) : await findStory(client, args.id);
-    this.printLines(...(story ? storyDetails(story) : ['nothing happened in the last 24 hours']));
+    this.printLines(...(story ? storyDetails(story) : ['no incidents in the last 24 hours']));
     return story;
   }
 }

@@ -12,11 +12,12 @@ import { ImportCommand } from '../../import/import-command.ts';
 
 /** `holdfast import keepalived n1=FILE n2=FILE`. */
 export class ImportKeepalived extends ImportCommand {
-  static override summary = 'Say what keepalived does on some machines as one configuration.';
+  static override summary =
+    'Convert the keepalived configurations of several hosts to one Holdfast configuration.';
   static override description =
-    'Each machine is named as it is, or will be, in the cluster, with its own keepalived.conf; a file that all share is ' +
-    'given to each. Addresses become resources with the priorities as scores, and it is told of each line what became ' +
-    'of it. Nothing is changed anywhere.';
+    'Pass NODE=FILE for each host, with its current or future node name and its keepalived.conf. If the hosts share ' +
+    'one file, pass it for each of them. Virtual IPs become resources, and priorities become scores. The command ' +
+    'reports how each line was converted. It changes neither keepalived nor the cluster.';
   static override examples = [
     '<%= config.bin %> import keepalived n1=n1/keepalived.conf n2=n2/keepalived.conf --out moved',
   ];
@@ -26,15 +27,15 @@ export class ImportKeepalived extends ImportCommand {
   override async run(): Promise<ImportResult> {
     const { argv, flags } = await this.parse(ImportKeepalived);
     const hosts = await Promise.all(argv.map((word) => this.#host(String(word))));
-    if (hosts.length === 0) refuse('name each machine with its file: n1=/etc/keepalived/keepalived.conf');
+    if (hosts.length === 0) refuse('expected NODE=FILE for each host, such as n1=/etc/keepalived/keepalived.conf');
     const twice = hosts.find(({ name }, at) => hosts.findIndex((each) => each.name === name) !== at);
-    if (twice) refuse(`${twice.name} is named twice`);
+    if (twice) refuse(`node ${twice.name} is specified more than once`);
     return this.outputResult(importKeepalived(hosts), flags.out);
   }
 
   async #host(word: string): Promise<KeepalivedHost> {
     const [, name = '', path = ''] = /^([^=]+)=(.+)$/s.exec(word) ?? [];
-    if (name === '') refuse(`"${word}" does not name a machine: NODE=FILE`);
+    if (name === '') refuse(`invalid argument "${word}": expected NODE=FILE`);
     return { name, main: await this.read(path), include: (pattern, from) => included(pattern, from) };
   }
 }

@@ -5,23 +5,28 @@ import { addressesOf, localClusterFiles, readLocalCib } from '../../import/pacem
 
 /** `holdfast import pacemaker [CIB]`. */
 export class ImportPacemaker extends ImportCommand {
-  static override summary = 'Say a cluster of Pacemaker and Corosync in our terms.';
+  static override summary = 'Convert a Pacemaker/Corosync configuration to Holdfast.';
   static override description =
-    'It reads the CIB of the Pacemaker on this machine and the files of Corosync, sbd and booth, or those that are named, ' +
-    'and tells of each thing whether it is kept, changed or dropped, and why. Nothing is changed anywhere: the ' +
-    'configuration it writes has maintenance-mode on. docs/moving-from-pacemaker.md goes on from there.';
+    'Reads the CIB and the Corosync, sbd and booth files of this host, or the files that you specify. The command ' +
+    'reports whether each item is kept, changed or dropped, and why. It changes neither Pacemaker nor Holdfast, and ' +
+    'the generated configuration has maintenance-mode on. See docs/moving-from-pacemaker.md for the next steps.';
   static override examples = [
     '<%= config.bin %> import pacemaker --out moved',
     '<%= config.bin %> import pacemaker cib.xml --corosync corosync.conf --out moved',
   ];
   static override args = {
-    cib: Args.string({ description: 'saved CIB; - is standard input; without it that of this machine' }),
+    cib: Args.string({
+      description: 'Saved CIB file, or "-" for standard input (default: the CIB of this host)',
+    }),
   };
   static override flags = {
-    corosync: Flags.string({ description: 'corosync.conf that belongs to the CIB', helpValue: 'FILE' }),
-    sbd: Flags.string({ description: 'settings of sbd (/etc/default/sbd)', helpValue: 'FILE' }),
+    corosync: Flags.string({
+      description: 'Path of the corosync.conf that belongs to the CIB',
+      helpValue: 'FILE',
+    }),
+    sbd: Flags.string({ description: 'Path of the sbd settings (/etc/default/sbd)', helpValue: 'FILE' }),
     booth: Flags.string({
-      description: 'configuration of booth',
+      description: 'Path of a booth configuration file; can be repeated',
       helpValue: 'FILE',
       multiple: true,
       multipleNonGreedy: true,
@@ -52,7 +57,7 @@ export class ImportPacemaker extends ImportCommand {
   #ownCib(timeoutSeconds: number): ForeignFile {
     const { text, isLive } = readLocalCib(timeoutSeconds * 1000);
     if (!isLive)
-      this.logToStderr('Pacemaker does not answer here: this is what it has saved, without promotion scores');
+      this.logToStderr('Pacemaker is not responding on this host: using its saved CIB, which has no promotion scores');
     return { name: 'cib.xml', text };
   }
 }

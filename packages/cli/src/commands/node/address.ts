@@ -5,15 +5,15 @@ import { HoldfastCommand } from '../../command/holdfast-command.ts';
 
 /** `holdfast node address NODE ADDRESS...`. */
 export class NodeAddress extends HoldfastCommand {
-  static override summary = 'Tell all members at which addresses a member listens from now on.';
+  static override summary = 'Change the addresses at which the cluster contacts a node.';
   static override description =
-    'Change links in the local configuration of that machine and restart its daemon, before or afterwards; nobody else ' +
-    'needs a restart.';
+    'Before or after this command, change "links" in the settings of that node and restart its daemon. The other ' +
+    'nodes need no restart.';
   static override strict = false;
   static override args = {
-    node: Args.string({ description: 'the member', required: true }),
+    node: Args.string({ description: 'Node name', required: true }),
     addresses: Args.string({
-      description: 'IP or IP:PORT (7420), one for each link in their order',
+      description: 'IP or IP:PORT for each link, in link order (default port: 7420)',
       required: true,
     }),
   };
@@ -24,11 +24,12 @@ export class NodeAddress extends HoldfastCommand {
     const client = this.client(flags);
     const isListening = (await Promise.all(addresses.map(acceptsConnections))).includes(true);
     const answer = await client.memberAddresses(args.node, addresses);
-    this.printLines(`${args.node} is expected at ${addresses.join(', ')}`);
+    this.printLines(`the cluster now contacts ${args.node} at ${addresses.join(', ')}`);
     if (!isListening)
       this.logToStderr(
-        `nobody listens there yet: change "links" in /etc/holdfast/holdfast.json on ${args.node} and restart its daemon. ` +
-          'The links that there are go on until then, but are not made anew.',
+        'nothing is listening there yet: change "links" in /etc/holdfast/holdfast.json ' +
+          `on ${args.node} and restart its daemon. ` +
+          'Until then, existing connections stay open, but are not reestablished if they drop.',
       );
     return answer;
   }

@@ -7,20 +7,24 @@ import { PreviewableCommand } from '../../command/previewable-command.ts';
 /** `holdfast node confirm NODE`: manually confirms that a node is fenced. */
 export class NodeConfirm extends PreviewableCommand {
   static override summary =
-    'State that you have seen a node powered off, so that its resources are recovered.';
+    'Confirm manually that a node is powered off, so that its resources can fail over.';
   static override description =
-    'If the node is in fact alive, its resources run twice and data is lost. The statement is recorded with your name.';
-  static override args = { node: Args.string({ description: 'the node', required: true }) };
+    'If the node is in fact still running, this causes split brain: its resources run twice and data is lost. The ' +
+    'confirmation is recorded with your user name.';
+  static override args = { node: Args.string({ description: 'Node name', required: true }) };
   static override flags = {
-    reason: Flags.string({ description: 'how you know', required: true }),
-    'powered-off': Flags.boolean({ description: 'confirm that the machine has no power', default: false }),
+    reason: Flags.string({ description: 'How you know that the node is off', required: true }),
+    'powered-off': Flags.boolean({
+      description: 'Confirm that you have seen that the host is powered off',
+      default: false,
+    }),
   };
 
   override async run(): Promise<unknown> {
     const { args, flags } = await this.parse(NodeConfirm);
     if (!flags['powered-off'])
       throw new HoldfastError('USAGE', {
-        problem: 'give --powered-off when you have seen that the machine is off',
+        problem: '--powered-off is required: pass it only after you have seen that the host is powered off',
       });
     const { leader } = await this.client(flags).status();
     // Skip the preview without a leader. The survivor of a two-node cluster has none until this confirmation.
@@ -33,7 +37,7 @@ export class NodeConfirm extends PreviewableCommand {
       operator,
       reason: flags.reason,
     });
-    this.printLines(`recorded: ${operator} saw ${args.node} powered off`);
+    this.printLines(`recorded: ${operator} confirmed that ${args.node} is powered off`);
     return answer;
   }
 }

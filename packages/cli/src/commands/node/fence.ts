@@ -5,12 +5,13 @@ import { PreviewableCommand } from '../../command/previewable-command.ts';
 
 /** `holdfast node fence NODE`. */
 export class NodeFence extends PreviewableCommand {
-  static override summary = 'Have a node powered off or reset by its fence devices.';
+  static override summary = 'Fence a node: reset it or power it off through its fence devices.';
   static override description =
-    'Waits until a device has confirmed it, however slow that is. With --timeout the wait ends sooner, not the fencing.';
-  static override args = { node: Args.string({ description: 'the node', required: true }) };
+    'Waits until a fence device confirms the fencing, however long that takes. --timeout limits the wait, but does ' +
+    'not cancel the fencing.';
+  static override args = { node: Args.string({ description: 'Node to fence', required: true }) };
   static override flags = {
-    off: Flags.boolean({ description: 'leave it off instead of resetting it', default: false }),
+    off: Flags.boolean({ description: 'Power the node off instead of resetting it', default: false }),
   };
 
   override async run(): Promise<unknown> {
@@ -30,7 +31,7 @@ export class NodeFence extends PreviewableCommand {
         ...(isLimited ? { timeoutMs: flags.timeout * 1000 } : {}),
       },
     );
-    const verb = flags.off ? 'switched off' : 'reset';
+    const verb = flags.off ? 'powered off' : 'reset';
     this.printLines(
       `${node} was ${verb}${device === null ? '' : ` by ${device}`} after ${(tookMs / 1000).toFixed(1)} s`,
     );

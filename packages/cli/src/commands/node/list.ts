@@ -6,9 +6,9 @@ import { HoldfastCommand } from '../../command/holdfast-command.ts';
 
 /** `holdfast node list`. */
 export class NodeList extends HoldfastCommand {
-  static override summary = 'Show all nodes and their state.';
+  static override summary = 'List the nodes and their states.';
   static override aliases = ['node:status', 'node:show'];
-  static override args = { node: Args.string({ description: 'only this node' }) };
+  static override args = { node: Args.string({ description: 'Show only the named node' }) };
 
   override async run(): Promise<readonly NodeReport[]> {
     const { args, flags } = await this.parse(NodeList);

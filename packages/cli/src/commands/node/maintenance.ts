@@ -4,7 +4,9 @@ import { NODE_ARGS, NodeEditCommand } from '../../command/node-edit-command.ts';
 
 /** `holdfast node maintenance [NODE]`. */
 export class NodeMaintenance extends NodeEditCommand {
-  static override summary = 'Leave everything on a node alone, also its monitors.';
+  static override summary = 'Put a node in maintenance mode.';
+  static override description =
+    'The cluster does not start, stop or monitor resources on the node until you run "node ready".';
   static override args = NODE_ARGS;
 
   override async run(): Promise<EditResult> {
@@ -13,7 +15,7 @@ export class NodeMaintenance extends NodeEditCommand {
     return this.change(
       flags,
       (draft) => setNodeSwitch(draft, node, 'maintenance', true),
-      `${node}: maintenance`,
+      `${node}: maintenance mode on`,
     );
   }
 }

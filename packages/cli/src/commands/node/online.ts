@@ -5,7 +5,7 @@ import { NODE_ARGS, NODES_FLAGS, NodeEditCommand } from '../../command/node-edit
 
 /** `holdfast node online [NODE]...`. */
 export class NodeOnline extends NodeEditCommand {
-  static override summary = 'Let a node in standby host resources again.';
+  static override summary = 'Take a node out of standby, so that it can run resources again.';
   static override args = NODE_ARGS;
   static override strict = false;
   static override usage = 'node online [NODE]...';
@@ -16,7 +16,7 @@ export class NodeOnline extends NodeEditCommand {
     const nodes = await this.nodesNamed(flags, argv);
     for (const node of nodes)
       if (await this.#clearTransientStandby(flags, node))
-        this.printLines(`the standby of ${node} until its next start has ended`);
+        this.printLines(`${node}: cleared the standby set with --until-reboot`);
     const edit = (draft: ConfigurationDraft): void => {
       for (const node of nodes) setNodeSwitch(draft, node, 'standby', false);
     };

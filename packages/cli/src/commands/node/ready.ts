@@ -4,12 +4,16 @@ import { NODE_ARGS, NodeEditCommand } from '../../command/node-edit-command.ts';
 
 /** `holdfast node ready [NODE]`. */
 export class NodeReady extends NodeEditCommand {
-  static override summary = 'Take care of a node in maintenance again.';
+  static override summary = 'Take a node out of maintenance mode.';
   static override args = NODE_ARGS;
 
   override async run(): Promise<EditResult> {
     const { args, flags } = await this.parse(NodeReady);
     const node = await this.nodeNamed(flags, args.node);
-    return this.change(flags, (draft) => setNodeSwitch(draft, node, 'maintenance', false), `${node}: ready`);
+    return this.change(
+      flags,
+      (draft) => setNodeSwitch(draft, node, 'maintenance', false),
+      `${node}: maintenance mode off`,
+    );
   }
 }

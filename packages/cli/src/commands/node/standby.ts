@@ -6,7 +6,7 @@ import { NODE_ARGS, NODES_FLAGS, NodeEditCommand } from '../../command/node-edit
 
 /** `holdfast node standby [NODE]...`. */
 export class NodeStandby extends NodeEditCommand {
-  static override summary = 'Move resources away from a node and host nothing there.';
+  static override summary = 'Put a node in standby and move its resources away.';
   static override args = NODE_ARGS;
   static override strict = false;
   static override usage = 'node standby [NODE]...';
@@ -14,7 +14,7 @@ export class NodeStandby extends NodeEditCommand {
   static override flags = {
     ...NODES_FLAGS,
     'until-reboot': Flags.boolean({
-      description: 'only until the next start of the node',
+      description: 'Keep the node in standby only until it restarts',
       default: false,
     }),
   };
@@ -25,7 +25,7 @@ export class NodeStandby extends NodeEditCommand {
     if (flags['until-reboot'] && !flags['dry-run']) {
       for (const node of nodes) {
         await this.client(flags).attribute({ node, name: 'standby', value: 'on', lifetime: 'reboot' });
-        this.printLines(`${node}: standby until its next start`);
+        this.printLines(`${node}: standby until it restarts`);
       }
       const { configuration } = await fetchConfiguration(this.client(flags));
       const permanent = configuration.nodes.filter(
@@ -39,7 +39,7 @@ export class NodeStandby extends NodeEditCommand {
       return this.change(
         flags,
         edit,
-        `${permanent.map(({ name }) => name).join(' ')}: its standby for good has ended`,
+        `${permanent.map(({ name }) => name).join(' ')}: cleared the permanent standby`,
       );
     }
     // Change all nodes in one transaction, so that no resource moves to a node that is about to be drained.

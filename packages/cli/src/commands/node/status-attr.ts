@@ -6,7 +6,8 @@ import { NODE_VALUE_ARGS, wantedValue } from '../../command/node-value.ts';
 
 /** `holdfast node status-attr NODE set|show|delete NAME [VALUE]`. */
 export class NodeStatusAttribute extends HoldfastCommand {
-  static override summary = 'Set, show or delete an attribute of a node that lasts until its next start.';
+  static override summary =
+    'Set, show or delete a transient node attribute, which lasts until the node restarts.';
   static override usage = 'node status-attr NODE set|show|delete NAME [VALUE]';
   static override args = NODE_VALUE_ARGS;
 

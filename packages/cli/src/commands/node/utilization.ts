@@ -6,7 +6,7 @@ import { NODE_VALUE_ARGS, wantedValue } from '../../command/node-value.ts';
 
 /** `holdfast node utilization NODE set|show|delete NAME [VALUE]`. */
 export class NodeUtilization extends EditCommand {
-  static override summary = 'Set, show or delete a capacity of a node, which resources take from.';
+  static override summary = 'Set, show or delete a utilization attribute (capacity) of a node.';
   static override usage = 'node utilization NODE set|show|delete NAME [VALUE]';
   static override args = NODE_VALUE_ARGS;
 

@@ -6,8 +6,8 @@ import { HoldfastCommand } from '../../command/holdfast-command.ts';
 /** `holdfast pool status`. */
 export class PoolStatus extends HoldfastCommand {
   static override summary =
-    'Show pools of servers: which ones get clients, since when, and why others do not.';
-  static override args = { id: Args.string({ description: 'only this pool' }) };
+    'Show which servers of a pool receive traffic, since when, and why the others do not.';
+  static override args = { id: Args.string({ description: 'Show only this pool' }) };
 
   override async run(): Promise<readonly PoolView[]> {
     const { args, flags } = await this.parse(PoolStatus);
@@ -19,7 +19,7 @@ export class PoolStatus extends HoldfastCommand {
     const pools = all.filter(({ id }) => args.id === undefined || ids.has(id));
     if (args.id !== undefined && pools.length === 0)
       throw new HoldfastError('NO_SUCH_OBJECT', { kind: 'running pool', id: args.id });
-    if (pools.length === 0) this.printLines('no pool of servers runs');
+    if (pools.length === 0) this.printLines('no server pool is running');
     const colours = paint(wantsColour(process.stdout, process.env));
     for (const each of pools)
       this.printColoured(...formatPool(escapeControlCharactersDeep(each), Date.now(), colours));

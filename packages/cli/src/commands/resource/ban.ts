@@ -14,10 +14,10 @@ import { ResourceCommand } from '../../command/resource-command.ts';
 
 /** `holdfast resource ban ID [NODE]`. */
 export class ResourceBan extends ResourceCommand {
-  static override summary = 'Keep a resource away from a node, until it is cleared.';
+  static override summary = 'Ban a resource from a node until you run "resource clear".';
   static override args = {
-    id: Args.string({ description: 'the resource', required: true }),
-    node: Args.string({ description: 'the node; without it, where the resource runs' }),
+    id: Args.string({ description: 'Resource ID', required: true }),
+    node: Args.string({ description: 'Node to ban the resource from (default: its current node)' }),
   };
 
   static override flags = LIFETIME_FLAGS;
@@ -29,12 +29,12 @@ export class ResourceBan extends ResourceCommand {
     if (args.node !== undefined) requireKnownNode(status, args.node);
     const node = args.node ?? nodesOf(status, args.id)[0];
     if (node === undefined)
-      throw new HoldfastError('USAGE', { problem: `${args.id} runs nowhere, so a node must be named` });
+      throw new HoldfastError('USAGE', { problem: `${args.id} is not running: specify a node` });
     const expiry = expiryOf(flags.for);
     const edit = await this.change(
       flags,
       (draft) => banNode(draft, args.id, { node, ...expiry }),
-      `${args.id} is kept from ${node}`,
+      `${args.id} is banned from ${node}`,
     );
     if (edit.applied && this.waitOf(flags) > 0)
       await this.waitFor(

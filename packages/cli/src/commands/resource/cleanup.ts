@@ -4,10 +4,10 @@ import { PreviewableCommand } from '../../command/previewable-command.ts';
 
 /** `holdfast resource cleanup [ID] [NODE]`. */
 export class ResourceCleanup extends PreviewableCommand {
-  static override summary = 'Forget failures, and try again what failed.';
+  static override summary = 'Clear the failures of resources and retry failed operations.';
   static override args = {
-    id: Args.string({ description: 'the resource; without it, all' }),
-    node: Args.string({ description: 'the node; without it, all' }),
+    id: Args.string({ description: 'Resource ID (default: all resources)' }),
+    node: Args.string({ description: 'Node name (default: all nodes)' }),
   };
 
   /** Whether to also probe on nodes where the resource is not known to run. */
@@ -24,7 +24,7 @@ export class ResourceCleanup extends PreviewableCommand {
       ...(node === undefined ? {} : { node }),
       ...(this.refresh ? { refresh: true } : {}),
     });
-    this.printLines(`failures of ${id ?? 'all resources'} on ${node ?? 'all nodes'} are forgotten`);
+    this.printLines(`cleared the failures of ${id ?? 'all resources'} on ${node ?? 'all nodes'}`);
     return answer;
   }
 }

@@ -5,11 +5,11 @@ import { EditCommand } from '../../command/edit-command.ts';
 
 /** `holdfast resource clear ID [NODE]`. */
 export class ResourceClear extends EditCommand {
-  static override summary = 'Remove the constraints that moves and bans of a resource left behind.';
+  static override summary = 'Remove the constraints created by "resource move" and "resource ban".';
   static override aliases = ['resource:unmove', 'resource:unban', 'resource:unmigrate'];
   static override args = {
-    id: Args.string({ description: 'the resource', required: true }),
-    node: Args.string({ description: 'only constraints about this node' }),
+    id: Args.string({ description: 'Resource ID', required: true }),
+    node: Args.string({ description: 'Remove only the constraints for the named node' }),
   };
 
   override async run(): Promise<EditResult> {
@@ -21,6 +21,7 @@ export class ResourceClear extends EditCommand {
       const cleared = clearMoves(draft, args.id, node);
       if (cleared.length === 0 && status && node !== undefined) requireKnownNode(status, node);
     };
-    return this.change(flags, edit, `${args.id} is free to move`);
+    const where = node === undefined ? '' : ` on ${node}`;
+    return this.change(flags, edit, `cleared the move and ban constraints of ${args.id}${where}`);
   }
 }

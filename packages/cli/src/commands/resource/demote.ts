@@ -5,9 +5,9 @@ import { EditCommand } from '../../command/edit-command.ts';
 
 /** `holdfast resource demote ID`. */
 export class ResourceDemote extends EditCommand {
-  static override summary = 'Let no instance of a promotable clone be promoted.';
+  static override summary = 'Demote a promotable clone and keep all its instances unpromoted.';
   static override args = {
-    id: Args.string({ description: 'the clone, or what it multiplies', required: true }),
+    id: Args.string({ description: 'ID of the clone or of the cloned resource', required: true }),
   };
 
   override async run(): Promise<EditResult> {
@@ -15,7 +15,7 @@ export class ResourceDemote extends EditCommand {
     return this.change(
       flags,
       (draft) => setPromotion(draft, args.id, 'Unpromoted'),
-      `${args.id}: asked to be Unpromoted`,
+      `${args.id}: target role set to Unpromoted`,
     );
   }
 }

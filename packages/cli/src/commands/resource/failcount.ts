@@ -6,13 +6,19 @@ import { HoldfastCommand } from '../../command/holdfast-command.ts';
 
 /** `holdfast resource failcount ID show|delete|set NODE [COUNT]`. */
 export class ResourceFailcount extends HoldfastCommand {
-  static override summary = 'Show how often a resource has failed on a node, or forget it.';
+  static override summary = 'Show, clear or set the fail count of a resource on a node.';
   static override usage = 'resource failcount ID show|delete|set [NODE] [COUNT]';
   static override args = {
-    id: Args.string({ description: 'the resource', required: true }),
-    action: Args.string({ description: 'what to do', required: true, options: ['show', 'delete', 'set'] }),
-    node: Args.string({ description: 'the node; without it, show tells those of all' }),
-    value: Args.string({ description: 'for set: the count, or INFINITY; 0 forgets the failures' }),
+    id: Args.string({ description: 'Resource ID', required: true }),
+    action: Args.string({
+      description: 'Action to perform: show the fail count, delete the failures, or set the fail count',
+      required: true,
+      options: ['show', 'delete', 'set'],
+    }),
+    node: Args.string({ description: 'Node name; optional for show, which then lists all nodes' }),
+    value: Args.string({
+      description: 'New fail count for set: a number or INFINITY; 0 clears the failures',
+    }),
   };
 
   override async run(): Promise<{ failcount: string }> {
@@ -28,7 +34,7 @@ export class ResourceFailcount extends HoldfastCommand {
     const counts = countsOf(state, id);
     if (action === 'set' && wanted !== '0') {
       const failcount = sumOf(await setCounts(client, { id, node, counts, wanted }));
-      this.printLines(`failures of ${id} on ${node}: ${failcount}`);
+      this.printLines(`fail count of ${id} on ${node}: ${failcount}`);
       return { failcount };
     }
     if (action !== 'show') {
@@ -36,7 +42,7 @@ export class ResourceFailcount extends HoldfastCommand {
         await client.attribute({ node, name, value: null, lifetime: 'reboot' });
       // Without a cleanup, the failed operation would remain in the history and in the status.
       if (!this.fileOf(flags)) await client.cleanup({ resource: id, node });
-      this.printLines(`failures of ${id} on ${node} are forgotten`);
+      this.printLines(`cleared the failures of ${id} on ${node}`);
       return { failcount: '0' };
     }
     const failcount = sumOf(counts);
@@ -45,7 +51,7 @@ export class ResourceFailcount extends HoldfastCommand {
   }
 
   #showAllNodes(action: string, id: string, nodes: readonly NodeState[]): { failcount: string } {
-    if (action !== 'show') throw new HoldfastError('USAGE', { problem: 'the node is missing' });
+    if (action !== 'show') throw new HoldfastError('USAGE', { problem: 'missing node name' });
     for (const each of nodes) this.printLines(`${each.name}: ${sumOf(countsOf(each, id))}`);
     return { failcount: sumOf(nodes.flatMap((each) => countsOf(each, id))) };
   }
@@ -54,7 +60,9 @@ export class ResourceFailcount extends HoldfastCommand {
 function parseFailCount(text = ''): string {
   const count = parseScore(text);
   if (count !== undefined && count >= 0) return formatScore(count);
-  throw new HoldfastError('USAGE', { problem: `"${text}" is no count: a whole number, or INFINITY` });
+  throw new HoldfastError('USAGE', {
+    problem: `invalid fail count "${text}": expected a non-negative integer or INFINITY`,
+  });
 }
 
 /** Sets the fail count of every failed operation, as crmsh does. @throws HoldfastError USAGE if none failed */
@@ -63,7 +71,7 @@ async function setCounts(
   { id, node, counts, wanted }: { id: string; node: string; counts: readonly NameValue[]; wanted: string },
 ): Promise<NameValue[]> {
   if (counts.length === 0) {
-    const instead = `"holdfast tool crm_resource --fail -r ${id} -N ${node}" declares it failed`;
+    const instead = `to mark it as failed, run "holdfast tool crm_resource --fail -r ${id} -N ${node}"`;
     throw new HoldfastError('USAGE', { problem: `${id} has not failed on ${node}; ${instead}` });
   }
   for (const { name = '' } of counts)

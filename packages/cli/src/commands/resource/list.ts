@@ -6,10 +6,13 @@ import { HoldfastCommand } from '../../command/holdfast-command.ts';
 
 /** `holdfast resource list`. */
 export class ResourceList extends HoldfastCommand {
-  static override summary = 'Show all resources, where they run, and why they do not.';
+  static override summary = 'List resources and show where each is running, or why it is not.';
   static override aliases = ['resource:status', 'resource:show'];
   static override flags = {
-    only: Flags.string({ description: 'fence devices, or all others', options: ['fencing', 'services'] }),
+    only: Flags.string({
+      description: 'Show only one kind: fencing (fence devices) or services (all other resources)',
+      options: ['fencing', 'services'],
+    }),
   };
 
   override async run(): Promise<readonly ResourceReport[]> {

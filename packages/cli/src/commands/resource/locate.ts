@@ -5,8 +5,8 @@ import { HoldfastCommand } from '../../command/holdfast-command.ts';
 
 /** `holdfast resource locate ID`. */
 export class ResourceLocate extends HoldfastCommand {
-  static override summary = 'Say where a resource runs, or why it does not.';
-  static override args = { id: Args.string({ description: 'the resource', required: true }) };
+  static override summary = 'Show where a resource is running, or why it is not.';
+  static override args = { id: Args.string({ description: 'Resource ID', required: true }) };
 
   override async run(): Promise<{ id: string; nodes: readonly string[] }> {
     const { args, flags } = await this.parse(ResourceLocate);

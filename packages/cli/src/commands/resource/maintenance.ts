@@ -5,10 +5,15 @@ import { EditCommand } from '../../command/edit-command.ts';
 
 /** `holdfast resource maintenance ID [on|off]`. */
 export class ResourceMaintenance extends EditCommand {
-  static override summary = 'Leave a resource alone, also its monitors, or take care of it again.';
+  static override summary = 'Turn maintenance mode on or off for a resource.';
+  static override description = 'In maintenance mode, the cluster does not start, stop or monitor the resource.';
   static override args = {
-    id: Args.string({ description: 'the resource', required: true }),
-    state: Args.string({ description: 'on or off', options: ['on', 'off'], default: 'on' }),
+    id: Args.string({ description: 'Resource ID', required: true }),
+    state: Args.string({
+      description: 'Whether to turn maintenance mode on or off',
+      options: ['on', 'off'],
+      default: 'on',
+    }),
   };
 
   override async run(): Promise<EditResult> {
@@ -17,7 +22,7 @@ export class ResourceMaintenance extends EditCommand {
     return this.change(
       flags,
       (draft) => setResourceMaintenance(draft, args.id, on),
-      `${args.id}: maintenance ${on ? 'on' : 'off'}`,
+      `${args.id}: maintenance mode ${on ? 'on' : 'off'}`,
     );
   }
 }

@@ -5,8 +5,9 @@ import { EditCommand } from '../../command/edit-command.ts';
 
 /** `holdfast resource manage ID`. */
 export class ResourceManage extends EditCommand {
-  static override summary = 'Let the cluster start and stop a resource again.';
-  static override args = { id: Args.string({ description: 'the resource', required: true }) };
+  static override summary =
+    'Make an unmanaged resource managed again, so that the cluster can start and stop it.';
+  static override args = { id: Args.string({ description: 'Resource ID', required: true }) };
 
   override async run(): Promise<EditResult> {
     const { args, flags } = await this.parse(ResourceManage);

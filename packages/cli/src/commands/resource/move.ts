@@ -29,19 +29,22 @@ import { ResourceCommand } from '../../command/resource-command.ts';
 
 /** `holdfast resource move ID [NODE]`. */
 export class ResourceMove extends ResourceCommand {
-  static override summary =
-    'Move a resource to a node, or away from where it is, and wait until it runs there.';
+  static override summary = 'Move a resource to another node and wait until it is running there.';
   static override description =
-    'A move to where the resource cannot run is refused at once. The constraint that moves it is removed once the ' +
-    'resource runs there, unless the policy engine would then move it again; "resource clear" removes a constraint ' +
-    'that stays. A move that does not come about takes its constraint back. A failed live migration exits with status 1.';
+    'The move is refused immediately if the resource cannot run on the target node. The command adds a location ' +
+    'constraint and removes it once the resource has moved, unless the policy engine would then move the resource ' +
+    'again. Use "resource clear" to remove a remaining constraint. If the resource does not move, the constraint is ' +
+    'rolled back. Exits with 1 if a live migration fails.';
   static override aliases = ['resource:migrate'];
   static override args = {
-    id: Args.string({ description: 'the resource', required: true }),
-    node: Args.string({ description: 'where to; without it, away from where it runs' }),
+    id: Args.string({ description: 'Resource ID', required: true }),
+    node: Args.string({ description: 'Target node (default: any node other than the current one)' }),
   };
   static override flags = {
-    keep: Flags.boolean({ description: 'leave the constraint in any case', default: false }),
+    keep: Flags.boolean({
+      description: 'Always keep the location constraint after the move',
+      default: false,
+    }),
     ...LIFETIME_FLAGS,
   };
 
@@ -54,7 +57,7 @@ export class ResourceMove extends ResourceCommand {
     const from = nodesOf(status, id);
     const [source] = from;
     if (args.node === undefined && source === undefined)
-      throw new HoldfastError('USAGE', { problem: `${id} runs nowhere, so a node must be named` });
+      throw new HoldfastError('USAGE', { problem: `${id} is not running: specify a node` });
     const target = {
       id,
       ...(args.node === undefined ? {} : { node: args.node }),
@@ -69,22 +72,22 @@ export class ResourceMove extends ResourceCommand {
       else banNode(draft, id, { node: source ?? '', ...expiry });
     };
     if (!flags.force && !this.fileOf(flags)) await refuseImpossibleMove(client, place, target);
-    const edit = await this.change(flags, place, `${id}: asked to move`);
+    const edit = await this.change(flags, place, `${id}: move requested`);
     if (!edit.applied || this.waitOf(flags) === 0)
       return { moved: id, nodes: from, constraintKept: edit.applied };
     const nodes = await this.#waitForMove(flags, target, {
       before,
       migration: new MigrationWatch(id, status),
     });
-    this.printLines(`${id} runs on ${nodes.join(' ')}`);
+    this.printLines(`${id} is running on ${nodes.join(' ')}`);
     if (expiry.until !== undefined) {
-      this.printLines(`the constraint ends at ${expiry.until}`);
+      this.printLines(`the constraint expires at ${expiry.until}`);
       return { moved: id, nodes, constraintKept: true };
     }
     const need = flags.keep ? undefined : await whyConstraintStays(client, id);
     if (need !== undefined) this.printLines(need);
     if (flags.keep || need !== undefined) {
-      this.printLines(`the constraint stays; remove it with: holdfast resource clear ${id}`);
+      this.printLines(`the constraint remains; remove it with: holdfast resource clear ${id}`);
       return { moved: id, nodes, constraintKept: true };
     }
     await editConfiguration(client, (draft) => void clearMoves(draft, id));
@@ -131,19 +134,19 @@ export class ResourceMove extends ResourceCommand {
       isAtTarget,
     }: { before: readonly Statement[]; isAtTarget: (nodes: readonly string[]) => boolean },
   ): Promise<void> {
-    const stays = `the constraint stays; remove it with: holdfast resource clear ${id}`;
+    const stays = `the constraint remains; remove it with: holdfast resource clear ${id}`;
     try {
       // If the resource has reached the target node, removing the constraint would only move it back.
       const status = await client.status();
       if (isAtTarget(nodesOf(status, id))) {
-        this.logToStderr(isRunning(status, id) ? stays : `${id} is still on its way; ${stays}`);
+        this.logToStderr(isRunning(status, id) ? stays : `${id} is still moving; ${stays}`);
         return;
       }
       await editConfiguration(client, (draft) => {
         clearMoves(draft, id);
         for (const each of before) draft.replace(each);
       });
-      this.logToStderr(`the constraint that should have moved ${id} is taken back`);
+      this.logToStderr(`rolled back the constraint for the move of ${id}`);
     } catch {
       this.logToStderr(stays);
     }
@@ -159,7 +162,7 @@ async function whyConstraintStays(client: ControlClient, id: string): Promise<st
     client,
     changeToJson(diffConfigurations(configuration, draft.configuration())),
   );
-  if (preview === undefined) return `the cluster cannot tell whether ${id} would stay without the constraint`;
+  if (preview === undefined) return `cannot determine whether ${id} would stay without the constraint`;
   const { eventualAction } = await import('@holdfast/simulate');
   const action = eventualAction(preview.after, id);
   return action && `without the constraint the cluster would ${action}`;

@@ -5,16 +5,16 @@ import { HoldfastCommand } from '../../command/holdfast-command.ts';
 
 /** `holdfast resource operations [ID] [NODE]`. */
 export class ResourceOperations extends HoldfastCommand {
-  static override summary = 'Show the last operations of a resource on each node, with their results.';
+  static override summary = 'Show the latest operations of a resource on each node, with their results.';
   static override args = {
-    id: Args.string({ description: 'the resource; without it, all' }),
-    node: Args.string({ description: 'the node; without it, all' }),
+    id: Args.string({ description: 'Resource ID (default: all resources)' }),
+    node: Args.string({ description: 'Node name (default: all nodes)' }),
   };
 
   override async run(): Promise<readonly OperationRecord[]> {
     const { args, flags } = await this.parse(ResourceOperations);
     const preview = await previewChange(this.client(flags));
-    if (!preview) throw new HoldfastError('USAGE', { problem: 'the cluster does not tell its operations' });
+    if (!preview) throw new HoldfastError('USAGE', { problem: 'the cluster did not return its operation history' });
     const { configuration, status } = preview.now;
     const ids = args.id === undefined ? undefined : primitivesIn(configuration, args.id);
     const found: OperationRecord[] = [];

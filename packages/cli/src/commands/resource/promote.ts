@@ -5,9 +5,9 @@ import { EditCommand } from '../../command/edit-command.ts';
 
 /** `holdfast resource promote ID`. */
 export class ResourcePromote extends EditCommand {
-  static override summary = 'Let a promotable clone have promoted instances.';
+  static override summary = 'Allow the cluster to promote instances of a promotable clone.';
   static override args = {
-    id: Args.string({ description: 'the clone, or what it multiplies', required: true }),
+    id: Args.string({ description: 'ID of the clone or of the cloned resource', required: true }),
   };
 
   override async run(): Promise<EditResult> {
@@ -15,7 +15,7 @@ export class ResourcePromote extends EditCommand {
     return this.change(
       flags,
       (draft) => setPromotion(draft, args.id, 'Promoted'),
-      `${args.id}: asked to be Promoted`,
+      `${args.id}: target role set to Promoted`,
     );
   }
 }

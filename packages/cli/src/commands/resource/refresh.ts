@@ -3,7 +3,7 @@ import { ResourceCleanup } from './cleanup.ts';
 /** `holdfast resource refresh [ID] [NODE]`. */
 export class ResourceRefresh extends ResourceCleanup {
   static override summary =
-    'Forget failures, and find out anew what runs where, also after somebody started it by hand.';
+    'Clear failures and probe resources again, for example after one was started by hand.';
   static override aliases = ['resource:reprobe'];
   protected override readonly refresh = true;
 }

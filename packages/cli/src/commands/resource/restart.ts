@@ -19,11 +19,12 @@ const MARGIN_MS = 30_000;
 
 /** `holdfast resource restart ID`. */
 export class ResourceRestart extends ResourceCommand {
-  static override summary = 'Stop a resource, wait, and start it again.';
+  static override summary = 'Stop a resource and start it again.';
   static override description =
-    'What is interrupted starts again, at the latest half a minute after the longest wait (--wait): the cluster itself ' +
-    'sees to that. A resource that had a promoted instance counts as restarted once it has one again.';
-  static override args = { id: Args.string({ description: 'the resource', required: true }) };
+    'If the command is interrupted, the cluster starts the resource again, at most 30 seconds after the --wait ' +
+    'timeout. For a resource that had a promoted instance, the restart is complete once an instance is promoted ' +
+    'again.';
+  static override args = { id: Args.string({ description: 'Resource ID', required: true }) };
 
   override async run(): Promise<{ restarted: string }> {
     const { args, flags } = await this.parse(ResourceRestart);
@@ -52,7 +53,7 @@ export class ResourceRestart extends ResourceCommand {
       }),
     );
     if (signal !== undefined) {
-      this.logToStderr(`interrupted: ${args.id} starts again`);
+      this.logToStderr(`interrupted: ${args.id} will start again`);
       exitFor(signal);
     }
     await this.waitFor(
@@ -62,7 +63,7 @@ export class ResourceRestart extends ResourceCommand {
       `starting ${args.id}`,
       (status) => isRunning(status, args.id) && (!wasPromoted || isPromoted(status, args.id)),
     );
-    this.printLines(`${args.id} runs`);
+    this.printLines(`${args.id} is running`);
     return { restarted: args.id };
   }
 

@@ -6,9 +6,12 @@ import { ResourceCommand } from '../../command/resource-command.ts';
 
 /** `holdfast resource start ID...`. */
 export class ResourceStart extends ResourceCommand {
-  static override summary = 'Let resources run, and wait until they do.';
+  static override summary = 'Start resources and wait until they are running.';
   static override flags = {
-    'keep-members': Flags.boolean({ description: 'leave what was asked of single members', default: false }),
+    'keep-members': Flags.boolean({
+      description: 'Keep any target-role set on individual members of a group or clone',
+      default: false,
+    }),
   };
   static override strict = false;
   static override usage = 'resource start ID...';
@@ -16,7 +19,7 @@ export class ResourceStart extends ResourceCommand {
   override async run(): Promise<EditResult> {
     const { argv, flags } = await this.parse(ResourceStart);
     const ids = argv.map(String);
-    if (ids.length === 0) throw new HoldfastError('USAGE', { problem: 'a resource is missing' });
+    if (ids.length === 0) throw new HoldfastError('USAGE', { problem: 'missing resource ID' });
     let named = ids;
     const edit = await this.change(
       flags,
@@ -24,7 +27,7 @@ export class ResourceStart extends ResourceCommand {
         named = ids.flatMap((id) => resourcesNamed(draft, id));
         for (const id of ids) setTargetRole(draft, id, 'Started', { keepMembers: flags['keep-members'] });
       },
-      `${ids.join(' ')}: asked to start`,
+      `${ids.join(' ')}: start requested`,
     );
     if (edit.applied && this.waitOf(flags) > 0)
       for (const id of named) {
@@ -32,7 +35,7 @@ export class ResourceStart extends ResourceCommand {
           isRunning(status, id),
         );
         const isUnpromoted = reportsOf(reached, id).some(({ lacksPromoted }) => lacksPromoted);
-        this.printLines(isUnpromoted ? `${id} is started, but no instance is promoted yet` : `${id} runs`);
+        this.printLines(isUnpromoted ? `${id} is started, but no instance is promoted yet` : `${id} is running`);
       }
     return edit;
   }

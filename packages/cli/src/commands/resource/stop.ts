@@ -6,9 +6,12 @@ import { ResourceCommand } from '../../command/resource-command.ts';
 
 /** `holdfast resource stop ID...`. */
 export class ResourceStop extends ResourceCommand {
-  static override summary = 'Stop resources, and wait until they are stopped.';
+  static override summary = 'Stop resources and wait until they are stopped.';
   static override flags = {
-    'keep-members': Flags.boolean({ description: 'leave what was asked of single members', default: false }),
+    'keep-members': Flags.boolean({
+      description: 'Keep any target-role set on individual members of a group or clone',
+      default: false,
+    }),
   };
   static override strict = false;
   static override usage = 'resource stop ID...';
@@ -16,7 +19,7 @@ export class ResourceStop extends ResourceCommand {
   override async run(): Promise<EditResult> {
     const { argv, flags } = await this.parse(ResourceStop);
     const ids = argv.map(String);
-    if (ids.length === 0) throw new HoldfastError('USAGE', { problem: 'a resource is missing' });
+    if (ids.length === 0) throw new HoldfastError('USAGE', { problem: 'missing resource ID' });
     let named = ids;
     const edit = await this.change(
       flags,
@@ -25,7 +28,7 @@ export class ResourceStop extends ResourceCommand {
         for (const id of ids) setTargetRole(draft, id, 'Stopped', { keepMembers: flags['keep-members'] });
       },
       {
-        done: `${ids.join(' ')}: asked to stop`,
+        done: `${ids.join(' ')}: stop requested`,
         isIntended: ({ subject }) => named.includes(subject),
       },
     );

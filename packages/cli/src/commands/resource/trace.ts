@@ -5,16 +5,19 @@ import { EditCommand } from '../../command/edit-command.ts';
 
 /** `holdfast resource trace ID [OPERATION [INTERVAL]]`. */
 export class ResourceTrace extends EditCommand {
-  static override summary =
-    'Have an agent of the shell library write what it does, into /var/lib/heartbeat/trace_ra.';
+  static override summary = 'Turn on tracing for the operations of a resource.';
+  static override description =
+    'Tracing requires a shell agent that uses the OCF library. Traces are written to /var/lib/heartbeat/trace_ra.';
   static override args = {
-    id: Args.string({ description: 'the resource', required: true }),
-    operation: Args.string({ description: 'the operation, or probe; without it, all that are configured' }),
-    interval: Args.string({ description: 'the interval, to choose one of several monitors' }),
+    id: Args.string({ description: 'Resource ID', required: true }),
+    operation: Args.string({
+      description: 'Operation name, or "probe" (default: all configured operations)',
+    }),
+    interval: Args.string({ description: 'Interval that selects one of several monitors' }),
   };
 
   static override flags = {
-    folder: Flags.string({ description: 'where it writes, in place of that folder' }),
+    folder: Flags.string({ description: 'Write traces to this directory instead' }),
   };
 
   override async run(): Promise<EditResult> {

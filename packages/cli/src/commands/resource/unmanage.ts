@@ -5,8 +5,9 @@ import { EditCommand } from '../../command/edit-command.ts';
 
 /** `holdfast resource unmanage ID`. */
 export class ResourceUnmanage extends EditCommand {
-  static override summary = 'Keep the cluster from starting and stopping a resource; its monitors go on.';
-  static override args = { id: Args.string({ description: 'the resource', required: true }) };
+  static override summary =
+    'Make a resource unmanaged: the cluster still monitors it, but does not start or stop it.';
+  static override args = { id: Args.string({ description: 'Resource ID', required: true }) };
 
   override async run(): Promise<EditResult> {
     const { args, flags } = await this.parse(ResourceUnmanage);

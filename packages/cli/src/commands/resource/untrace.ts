@@ -5,11 +5,13 @@ import { EditCommand } from '../../command/edit-command.ts';
 
 /** `holdfast resource untrace ID [OPERATION [INTERVAL]]`. */
 export class ResourceUntrace extends EditCommand {
-  static override summary = 'End what "trace" began.';
+  static override summary = 'Turn off tracing for the operations of a resource.';
   static override args = {
-    id: Args.string({ description: 'the resource', required: true }),
-    operation: Args.string({ description: 'the operation, or probe; without it, all that are configured' }),
-    interval: Args.string({ description: 'the interval, to choose one of several monitors' }),
+    id: Args.string({ description: 'Resource ID', required: true }),
+    operation: Args.string({
+      description: 'Operation name, or "probe" (default: all configured operations)',
+    }),
+    interval: Args.string({ description: 'Interval that selects one of several monitors' }),
   };
 
   override async run(): Promise<EditResult> {

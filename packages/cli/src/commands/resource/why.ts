@@ -17,10 +17,10 @@ interface Explained {
 /** `holdfast resource why ID`. */
 export class ResourceWhy extends HoldfastCommand {
   static override summary =
-    'Explain why a resource runs where it runs, why not elsewhere, and what lets it start.';
-  static override args = { id: Args.string({ description: 'the resource', required: true }) };
+    'Explain the placement of a resource, or why it is not running and how to start it.';
+  static override args = { id: Args.string({ description: 'Resource ID', required: true }) };
   static override flags = {
-    scores: Flags.boolean({ description: 'show the last plan with every score', default: false }),
+    scores: Flags.boolean({ description: 'Show all scores of the last transition', default: false }),
   };
 
   override async run(): Promise<unknown> {
