@@ -391,7 +391,7 @@ export class ControlClient {
     }
     const onAbort = (): void => void incoming.destroy();
     signal?.addEventListener('abort', onAbort, { once: true });
-    incoming.socket.setTimeout(15_000, () => incoming.destroy(new Error('silent for 15 s')));
+    incoming.socket.setTimeout(15_000, () => incoming.destroy(new Error('the daemon sent nothing for 15 s')));
     try {
       for await (const { event, data } of readEvents(incoming)) {
         if (event === 'status') yield { kind: 'status', status: JSON.parse(data) as StatusReport };
@@ -405,7 +405,7 @@ export class ControlClient {
       signal?.removeEventListener('abort', onAbort);
       incoming.destroy();
     }
-    if (!signal?.aborted) throw this.#streamEnded('the daemon has ended');
+    if (!signal?.aborted) throw this.#streamEnded('the daemon closed the connection');
   }
 
   /** Uploads one part of a change, with retries. Resending is safe because staging is idempotent. */
@@ -460,7 +460,7 @@ function unwrap(text: string): unknown {
   try {
     response = JSON.parse(text) as ApiResponse;
   } catch {
-    throw new HoldfastError('REQUEST_INVALID', { problem: 'the answer is not JSON' });
+    throw new HoldfastError('REQUEST_INVALID', { problem: 'the response is not valid JSON' });
   }
   if (response.ok) return response.value;
   throw toHoldfastError(response.error);

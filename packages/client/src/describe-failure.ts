@@ -7,15 +7,14 @@ export function describeFailed(failure: FailureReport): string {
   // Compare with `promoted`, because "running" counts as a failure only if a promoted instance was expected.
   const found = unexpectedCodeText(rcCode, OCF.promoted) ?? `exit code ${rcCode}`;
   const code = rcCode === OCF.unknown ? undefined : found;
-  const what = operation === 'monitor' ? 'check' : operation;
   const words = [code, exitReason ?? undefined].filter((each) => each !== undefined && each !== '');
   const times =
     retryInMs !== undefined
-      ? `, tried again there in ${Math.ceil(retryInMs / 1000)} s`
+      ? ` (next retry on ${node} in ${Math.ceil(retryInMs / 1000)} s)`
       : failCount >= INFINITY_SCORE
-        ? ', not tried again there'
+        ? ` (no retry on ${node})`
         : failCount > 1
-          ? `, ${failCount} times`
+          ? ` (fail count ${failCount})`
           : '';
-  return `${what} on ${node}: ${words.length > 0 ? words.join(', ') : 'failed'}${times}`;
+  return `${operation} failed on ${node}${words.length > 0 ? `: ${words.join(', ')}` : ''}${times}`;
 }

@@ -18,7 +18,7 @@ export async function* readEvents(chunks: AsyncIterable<Buffer>): AsyncGenerator
   for await (const chunk of chunks) {
     rest += decoder.decode(chunk, { stream: true });
     if (rest.length > EVENT_LIMIT_BYTES) {
-      throw new HoldfastError('REQUEST_INVALID', { problem: `an event is above ${EVENT_LIMIT_BYTES} bytes` });
+      throw new HoldfastError('REQUEST_INVALID', { problem: `an event exceeds ${EVENT_LIMIT_BYTES} bytes` });
     }
     const lines = rest.split('\n');
     rest = lines.pop() ?? '';

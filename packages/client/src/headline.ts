@@ -65,29 +65,30 @@ function stateSentence(status: StatusReport): string {
     });
     const running = here.wanted + here.disabled;
     const left =
-      running === 0 ? 'nothing runs' : `${count(running, 'service')} still run${running > 1 ? '' : 's'}`;
-    return `${answeredBy} has NO QUORUM and starts nothing; ${left} there.`;
+      running === 0 ? 'no resources are' : `${count(running, 'resource')} ${running > 1 ? 'are' : 'is'} still`;
+    return `NO QUORUM: ${answeredBy} cannot start resources; ${left} running on it.`;
   }
   if (isUnheard(status) && ageMs !== null)
-    return `${answeredBy} has heard nothing from the leader for a while, and knows only how it was then.`;
+    return `This status is out of date: ${answeredBy} has received no recent update from the leader.`;
   if (isUnheard(status) && leader === answeredBy)
-    return `${answeredBy} leads since a moment ago, and has not heard all members yet.`;
-  if (isUnheard(status)) return `${answeredBy} has not heard from the leader yet.`;
+    return `${answeredBy} has just become the leader and is waiting for all nodes to report.`;
+  if (isUnheard(status)) return `${answeredBy} has not received a status from the leader yet.`;
   const { wanted, well, unwatched } = countServices(status);
   const missing = wanted - well;
-  if (wanted === 0) return 'No services are to run.';
+  if (wanted === 0) return 'No resources are configured to run.';
   if (missing > 0) {
     const stopped = servicesOf(status).filter(
       (each) => each.nodes.length === 0 && !isStoppedOnPurpose(each),
     ).length;
     const [one, many] =
-      stopped === missing ? ['does not run', 'do not run'] : ['has a problem', 'have problems'];
-    return `${missing} of ${count(wanted, 'service')} ${missing === 1 ? one : many}.`;
+      stopped === missing ? ['is not running', 'are not running'] : ['has a problem', 'have problems'];
+    return `${missing} of ${count(wanted, 'resource')} ${missing === 1 ? one : many}.`;
   }
-  const all = wanted === 1 ? 'The one service runs' : `All ${wanted} services run`;
+  const all = wanted === 1 ? 'The only resource is running' : `All ${wanted} resources are running`;
   if (unwatched === 0) return `${all}.`;
-  const them = wanted === 1 ? 'it' : unwatched === wanted ? 'them' : `${unwatched} of them`;
-  return `${all}, as far as is known: nobody watches ${them}.`;
+  const some = `${unwatched} of them ${unwatched === 1 ? 'is' : 'are'}`;
+  const subject = wanted === 1 ? 'it is' : unwatched === wanted ? 'they are' : some;
+  return `${all}, as far as is known: ${subject} in maintenance mode and not monitored.`;
 }
 
 function count(number: number, noun: string): string {

@@ -9,23 +9,29 @@ export function lossSentence(forecast: readonly LossForecast[], isWhole = true):
   const bad = forecast.filter(isHarmful).sort((a, b) => weight(b) - weight(a));
   const [worst] = bad;
   const machines = forecast.length;
-  if (machines === 1) return 'Only one machine is there: losing it stops everything.';
-  if (worst === undefined && !isWhole) return `Losing any 1 of ${machines} machines stops nothing more.`;
-  if (worst === undefined) return `You can lose any 1 of ${machines} machines.`;
+  if (machines === 1) return 'No redundancy: a failure of the only online node would stop all resources.';
+  if (worst === undefined && !isWhole)
+    return `The other resources would survive the failure of any 1 of ${machines} nodes.`;
+  if (worst === undefined) return `The cluster can survive the failure of any 1 of ${machines} nodes.`;
   if (bad.length === machines && bad.every(({ quorum }) => !quorum))
-    return `You can lose none of ${machines} machines: the others would have no quorum.`;
-  const more =
-    bad.length > 1 ? ` Losing ${listed(bad.slice(1).map(({ member }) => member))} stops something, too.` : '';
+    return 'No redundancy: one more node failure loses quorum.';
+  const others = `${bad.length > 2 ? 'any of ' : ''}${listed(bad.slice(1).map(({ member }) => member))}`;
+  const more = bad.length > 1 ? ` A failure of ${others} would also cause an outage.` : '';
   return `${lossOf(worst)}${more}`;
 }
 
 /** Describes in one sentence the consequences of losing one node. */
 export function lossOf({ member, quorum, proof, stops }: LossForecast): string {
-  if (!quorum) return `Losing ${member} leaves the others without quorum.`;
-  if (stops.length === 0) return `Losing ${member} stops nothing.`;
-  const names = stops.map(({ resource, unpromoted }) => (unpromoted ? `${resource} (promoted)` : resource));
-  const reason = proof ? firstStopReason(stops, member) : 'nobody could prove that it is off';
-  return `Losing ${member} stops ${listed(names)}${reason === '' ? '' : `: ${reason}`}.`;
+  if (!quorum) return `A failure of ${member} would leave the other nodes without quorum.`;
+  if (stops.length === 0) return `All running resources would survive a failure of ${member}.`;
+  const stopped = stops.filter(({ unpromoted }) => !unpromoted).map(({ resource }) => resource);
+  const demoted = stops.filter(({ unpromoted }) => unpromoted).map(({ resource }) => resource);
+  const effects = [
+    ...(stopped.length > 0 ? [`stop ${listed(stopped)}`] : []),
+    ...(demoted.length > 0 ? [`leave ${listed(demoted)} without a promoted instance`] : []),
+  ];
+  const reason = proof ? firstStopReason(stops, member) : `${member} cannot be fenced`;
+  return `A failure of ${member} would ${effects.join(' and ')}${reason === '' ? '' : `: ${reason}`}.`;
 }
 
 /** Returns the reason that the first resource stops. The others depend on it or have their own reasons. */
@@ -35,7 +41,7 @@ function firstStopReason(stops: LossForecast['stops'], member: string): string {
   const isShared = others.every((each) => each.reason === first?.reason);
   return isShared || reason === '' || first?.unpromoted
     ? reason
-    : `${first?.resource} has no other place (${reason})`;
+    : `${first?.resource} cannot run on any other node (${reason})`;
 }
 
 /** Removes the lost node's own entry from a list of per-node reasons. */

@@ -11,7 +11,7 @@ export interface Problem {
   readonly level: ProblemLevel;
   /** The affected resources or nodes. If empty, `text` is a complete sentence. */
   readonly subjects: readonly string[];
-  /** The predicate for a single subject, such as `does not run`. `manyText` is the plural. */
+  /** The predicate for a single subject, such as `is not running`. `manyText` is the plural. */
   readonly text: string;
   readonly manyText?: string;
   /** When an ongoing problem started. Epoch milliseconds. */

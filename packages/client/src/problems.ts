@@ -24,7 +24,7 @@ const WORKS_WITHOUT_QUORUM = /holdfast (cluster recover|node confirm \S+ --power
 function withoutQuorum(problem: Problem): Problem {
   const { help } = problem;
   if (help === undefined || WORKS_WITHOUT_QUORUM.test(help)) return problem;
-  return { ...problem, help: `once there is quorum: ${help}`, needsQuorum: true };
+  return { ...problem, help: `after quorum is restored: ${help}`, needsQuorum: true };
 }
 
 /** Returns the level of the worst problem, or `well` if there are only notes. */
@@ -40,12 +40,14 @@ function quorumProblems(status: StatusReport): Problem[] {
     const missing = nodes
       .filter(({ name, voter, state }) => voter && name !== answeredBy && state !== 'online')
       .map(({ name }) => name);
-    const counted = `${votes.present} of ${votes.total} votes, ${votes.needed} needed`;
+    const counted = `${votes.present} of ${votes.total} votes present, ${votes.needed} needed`;
     found.push({
       level: 'critical',
       subjects: [],
       text: missing.length === 0 ? `${counted}.` : `${counted}: no contact with ${listed(missing)}.`,
-      ...(isElecting ? {} : { cause: 'if they are gone for good', help: 'holdfast cluster recover --help' }),
+      ...(isElecting
+        ? {}
+        : { cause: 'if the missing nodes are permanently lost', help: 'holdfast cluster recover --help' }),
     });
   }
   const { recovery } = cluster;
@@ -53,9 +55,9 @@ function quorumProblems(status: StatusReport): Problem[] {
     found.push({
       level: 'note',
       subjects: [],
-      text: `Recovered by force from ${recovery.survivor} alone`,
+      text: `Forced recovery made ${recovery.survivor} the only voter`,
       atMs: recovery.atMs,
-      cause: `changes from before may be lost. ${recovery.operator}: ${recovery.reason}`,
+      cause: `earlier changes may be lost. Requested by ${recovery.operator}: ${recovery.reason}`,
     });
   return found;
 }
@@ -69,24 +71,24 @@ function nodeProblems(node: NodeReport, { fencing, quorate }: StatusReport): Pro
     found.push({
       level: 'warning',
       ...about,
-      text: 'is lost: a witness, which runs nothing',
-      manyText: 'are lost: witnesses, which run nothing',
+      text: 'is lost (witness, runs no resources)',
+      manyText: 'are lost (witnesses, run no resources)',
     });
   else if (state === 'unclean')
     found.push({
       level: 'critical',
       ...about,
-      text: 'is lost and not proven to be off',
-      manyText: 'are lost and not proven to be off',
-      cause: last?.error ?? 'what it ran may still run there, and stays blocked',
+      text: 'is lost and not fenced',
+      manyText: 'are lost and not fenced',
+      cause: last?.error ?? 'resources may still be running there, and stay blocked until fencing is confirmed',
       help: `holdfast node confirm ${name} --help`,
     });
   else if (state === 'fenced')
     found.push({
       level: 'warning',
       ...about,
-      text: 'is off (fenced)',
-      manyText: 'are off (fenced)',
+      text: 'is offline (fenced)',
+      manyText: 'are offline (fenced)',
       ...(last ? { cause: last.reason } : {}),
     });
   else if (state === 'offline')
@@ -97,8 +99,8 @@ function nodeProblems(node: NodeReport, { fencing, quorate }: StatusReport): Pro
     found.push({
       level: 'warning',
       subjects: [name],
-      text: 'hosts nothing after a failure there',
-      manyText: 'host nothing after failures there',
+      text: 'is in standby after a resource failure',
+      manyText: 'are in standby after resource failures',
       help: 'holdfast resource cleanup',
     });
   else if (standby)
@@ -113,13 +115,18 @@ function nodeProblems(node: NodeReport, { fencing, quorate }: StatusReport): Pro
     found.push({
       level: 'note',
       subjects: [name],
-      text: 'is in maintenance: nobody watches what runs there',
-      manyText: 'are in maintenance: nobody watches what runs there',
+      text: 'is in maintenance mode: its resources are not monitored',
+      manyText: 'are in maintenance mode: their resources are not monitored',
       help: `holdfast node ready ${name}`,
     });
   const down = links.filter(({ up }) => !up).map(({ link }) => link);
   if (state === 'online' && quorate && down.length > 0)
-    found.push({ level: 'warning', subjects: [name], text: `is not heard on link ${down.join(', ')}` });
+    found.push({
+      level: 'warning',
+      subjects: [name],
+      text: `is unreachable on link ${down.join(', ')}`,
+      manyText: `are unreachable on link ${down.join(', ')}`,
+    });
   return found;
 }
 

@@ -10,7 +10,7 @@ import { describeFailed } from './describe-failure.ts';
 import { listed } from './listed.ts';
 import type { Problem, ProblemLevel } from './problem.ts';
 
-const NOT_RUNNING = { text: 'does not run', manyText: 'do not run' } as const;
+const NOT_RUNNING = { text: 'is not running', manyText: 'are not running' } as const;
 
 /** Returns the problems of stopped, failed and unmanaged resources. Requires a status from a leader. */
 export function resourceProblems(status: StatusReport): Problem[] {
@@ -45,8 +45,8 @@ function unreachedDevices({ fencing: { unreached = [] } }: StatusReport): Proble
   return unreached.map(({ member, device, problem }) => ({
     level: 'note',
     subjects: [member],
-    text: `does not reach the fence device ${device}`,
-    manyText: `do not reach the fence device ${device}`,
+    text: `cannot reach fence device ${device}`,
+    manyText: `cannot reach fence device ${device}`,
     cause: problem,
     help: `holdfast resource cleanup ${device}`,
   }));
@@ -58,7 +58,7 @@ function currentProblems(status: StatusReport): Problem[] {
   const found: Problem[] = [];
   const lost = nodes.filter(({ state }) => state === 'unclean').map(({ name }) => name);
   // A stopped resource with no reason of its own is waiting for the lost nodes to be fenced.
-  const unproven = lost.length === 0 ? undefined : `waits for a proof that ${listed(lost)} is off`;
+  const unproven = lost.length === 0 ? undefined : `waiting for ${listed(lost)} to be fenced`;
   const reported = new Set<string>();
   const isFencing = fencing.pending.length > 0;
   const isAllStopped = warnings.some(({ code }) => code === 'ALL_RESOURCES_STOPPED');
@@ -135,8 +135,8 @@ function unattendedResources({ resources, nodes }: StatusReport): Problem[] {
           subjects: [id],
           text: `was left running on ${name} and is not monitored`,
           manyText: `were left running on ${name} and are not monitored`,
-          cause: `the daemon of ${name} was stopped in maintenance`,
-          help: `start the daemon on ${name}; if the machine is off: holdfast node confirm ${name} --help`,
+          cause: `the daemon on ${name} was stopped in maintenance mode`,
+          help: `start the daemon on ${name}; if the host is powered off: holdfast node confirm ${name} --help`,
         })),
     );
 }
@@ -154,10 +154,12 @@ function unmanagedResources(status: StatusReport): Problem[] {
     .map(({ id, maintenance }) => ({
       level: 'note',
       subjects: [id],
-      text: maintenance ? 'is in maintenance: nobody watches it' : 'is not managed: nobody restarts it',
+      text: maintenance
+        ? 'is in maintenance mode and is not monitored'
+        : 'is unmanaged and will not be restarted if it fails',
       manyText: maintenance
-        ? 'are in maintenance: nobody watches them'
-        : 'are not managed: nobody restarts them',
+        ? 'are in maintenance mode and are not monitored'
+        : 'are unmanaged and will not be restarted if they fail',
       help: maintenance ? `holdfast resource maintenance ${id} off` : `holdfast resource manage ${id}`,
     }));
 }
@@ -176,7 +178,7 @@ function describeProblem(resource: ResourceReport): Pick<Problem, 'text' | 'many
   if (removed) return undefined;
   if (blocked) return { text: `is blocked${places}`, manyText: `are blocked${places}` };
   if (failed) return { text: `has failed${places}`, manyText: `have failed${places}` };
-  if (lacksPromoted && !disabled) return { text: 'has no promoted copy', manyText: 'have no promoted copy' };
+  if (lacksPromoted && !disabled) return { text: 'has no promoted instance', manyText: 'have no promoted instance' };
   if (isStoppedOnPurpose(resource) || (nodes.length > 0 && role !== 'Starting')) return undefined;
   const starting = copies.filter((instance) => instance.role === 'Starting').map(({ node }) => node);
   if (role === 'Starting') {

@@ -38,7 +38,7 @@ export function socketRequest(options: SocketRequestOptions): Promise<IncomingMe
     });
     const timer = setTimeout(() => {
       const operation = `${options.method} ${options.path}`;
-      const problem = 'the daemon took the request and has not answered';
+      const problem = 'the daemon accepted the connection but did not respond';
       outgoing.destroy(new HoldfastError('TIMEOUT', { operation, timeoutMs, problem }));
     }, timeoutMs);
     const onAbort = (): void => void outgoing.destroy(asError(signal?.reason));
@@ -69,10 +69,10 @@ export function readBody(
     const chunks: Buffer[] = [];
     let size = 0;
     const timer = setTimeout(() => {
-      const problem = 'the answer stopped in the middle';
+      const problem = 'the response is incomplete';
       fail(
         new HoldfastError('TIMEOUT', {
-          operation: 'reading the answer',
+          operation: 'reading the response',
           timeoutMs: options.timeoutMs,
           problem,
         }),
@@ -92,7 +92,7 @@ export function readBody(
     incoming.on('data', (chunk: Buffer) => {
       size += chunk.length;
       if (size > limitBytes)
-        fail(new HoldfastError('REQUEST_INVALID', { problem: `answer above ${limitBytes} bytes` }));
+        fail(new HoldfastError('REQUEST_INVALID', { problem: `the response exceeds ${limitBytes} bytes` }));
       else chunks.push(chunk);
     });
     incoming.on('end', () => {
@@ -112,13 +112,13 @@ function describeFailure(error: Error, options: SocketRequestOptions, outgoing: 
   const code = (error as NodeJS.ErrnoException).code ?? error.message;
   const socket = options.socketPath;
   const known: Record<string, string> = {
-    ENOENT: 'the socket does not exist: no daemon has started with it yet',
-    ECONNREFUSED: 'nobody listens on the socket: the daemon has ended',
-    EACCES: 'this user may not open the socket: become root or a member of its group',
-    EPERM: 'this user may not open the socket: become root or a member of its group',
+    ENOENT: 'the socket does not exist: the daemon has not been started, or uses another socket',
+    ECONNREFUSED: 'connection refused: the daemon is not running',
+    EACCES: 'permission denied: run as root or as a member of the group that owns the socket',
+    EPERM: 'permission denied: run as root or as a member of the group that owns the socket',
     ENOTSOCK: 'the path is not a socket',
   };
   const lost = outgoing.reusedSocket || code === 'ECONNRESET' || code === 'EPIPE';
-  const problem = known[code] ?? (lost ? 'the daemon ended while it worked on the request' : code);
+  const problem = known[code] ?? (lost ? 'the daemon closed the connection while processing the request' : code);
   return new HoldfastError('NOT_CONNECTED', { socket, problem });
 }

@@ -27,9 +27,9 @@ function typedText(typed: TypedEvent): string {
     case 'attributes': {
       const { node, changes } = typed.fields;
       const all = Object.entries(changes).map(([name, value]) =>
-        value === null ? `${name} gone` : `${name}=${value}`,
+        value === null ? `${name} (deleted)` : `${name}=${value}`,
       );
-      return `${node} tells ${all.join(', ')}`;
+      return `node attributes of ${node} changed: ${all.join(', ')}`;
     }
     case 'transition': {
       const { transition, actions, causes } = typed.fields;
@@ -44,23 +44,26 @@ function typedText(typed: TypedEvent): string {
       return operationText(typed.fields);
     case 'fence-run-ended': {
       const { device, action, target, node, ok, tookMs } = typed.fields;
-      return `${device} on ${node}: ${action} of ${target} ${ok ? 'done' : 'FAILED'} after ${durationText(tookMs)}`;
+      const result = ok ? 'succeeded' : 'FAILED';
+      return `${device} on ${node}: ${action} of ${target} ${result} after ${durationText(tookMs)}`;
     }
     case 'fencing': {
       const { target, action, reason, requestedBy } = typed.fields;
-      return `${requestedBy} has ${target} fenced (${action}): ${reason}`;
+      return `${requestedBy} requested fencing of ${target} (${action}): ${reason}`;
     }
     case 'fenced':
       return `${typed.fields.target} was fenced by ${typed.fields.device ?? 'its watchdog'}`;
     case 'member-lost': {
       const { node, unsafe } = typed.fields;
-      return `${node} was lost${unsafe ? ', and is replaced without a proof of its end' : ''}`;
+      return `${node} was lost${unsafe ? '; its resources are recovered without fencing confirmation' : ''}`;
     }
-    case 'member-admitted':
-      return `${typed.fields.node} is there (life ${typed.fields.incarnation})`;
+    case 'member-admitted': {
+      const { node, incarnation } = typed.fields;
+      return `${node} ${incarnation > 1 ? 'rejoined' : 'joined'} the cluster (incarnation ${incarnation})`;
+    }
     case 'leader-changed': {
       const { leader, term } = typed.fields;
-      return leader === null ? 'no leader is known' : `${leader} leads since term ${term}`;
+      return leader === null ? 'no leader is known' : `${leader} became the leader (term ${term})`;
     }
     default:
       return typed.message;
@@ -68,9 +71,9 @@ function typedText(typed: TypedEvent): string {
 }
 
 const PHASES: Readonly<Record<string, string>> = {
-  complete: 'is complete',
-  stopped: 'was stopped by a failure',
-  superseded: 'gave way to a newer one',
+  complete: 'completed',
+  stopped: 'was aborted by a failure',
+  superseded: 'was superseded',
 };
 
 function auditText({ who, host, action, reason, version, difference = [] }: EventFields['audit']): string {
@@ -83,15 +86,14 @@ function auditText({ who, host, action, reason, version, difference = [] }: Even
 /** Describes a finished operation and its duration, including the agent's exit reason if it failed. */
 export function operationText(fields: EventFields['operation-ended']): string {
   const { resource, operation, node, failed, tookMs, rcCode, targetRc = OCF.ok, opStatus, reason } = fields;
-  if (!failed) return `${resource}: ${operation} on ${node} done after ${durationText(tookMs)}`;
-  const what = operation === 'monitor' ? 'check' : operation;
+  if (!failed) return `${resource}: ${operation} on ${node} succeeded after ${durationText(tookMs)}`;
   if (operation === 'monitor' && rcCode === OCF.notRunning)
     return `${resource} was found stopped on ${node}${reason === null ? '' : `: ${reason}`}`;
   if (isFoundRunning(fields))
     return `${resource} was found ${rcCode === OCF.promoted ? 'promoted' : 'running'} on ${node}`;
   const found = unexpectedCodeText(rcCode, targetRc) ?? `exit code ${rcCode}`;
   const code = opStatus === OP_STATUS.timeout ? 'timed out' : found;
-  return `${resource}: ${what} on ${node} FAILED after ${durationText(tookMs)}: ${reason ?? code}`;
+  return `${resource}: ${operation} on ${node} FAILED after ${durationText(tookMs)}: ${reason ?? code}`;
 }
 
 /** Returns whether a monitor found a resource running that should be stopped, which is not an outage. */

@@ -156,22 +156,22 @@ function effectsOf(typed: readonly TypedEvent[], startMs: number): string[] {
     const moves = resourceMoves(operations.map(({ fields }) => fields));
     const lastMs = operations.at(-1)?.atMs ?? startMs;
     if (moves.length > 0)
-      effects.push(`${moves.join('; ')}, ${durationText(lastMs - startMs)} after it began`);
+      effects.push(`${moves.join('; ')} (${durationText(lastMs - startMs)} into the incident)`);
   }
   const more = effects.length - MAX_EFFECTS;
-  return more > 0 ? [...effects.slice(0, MAX_EFFECTS), `and ${more} steps more`] : effects;
+  return more > 0 ? [...effects.slice(0, MAX_EFFECTS), `and ${more} more step${more === 1 ? '' : 's'}`] : effects;
 }
 
 function effectOf(event: TypedEvent): string[] {
   if (event.event === 'leader-changed') return [eventText(event)];
   if (event.event === 'fencing-failed')
-    return [`${event.fields.target} is NOT proven off: ${event.fields.reason}`];
+    return [`fencing of ${event.fields.target} FAILED: ${event.fields.reason}`];
   if (event.event !== 'fence-run-ended') return [];
   const { target, device, ok, tookMs, output } = event.fields;
   const after = durationText(tookMs);
   if (ok) return [`${target} was fenced by ${device} in ${after}`];
   const lastOutput = output === '' ? '' : `: ${output.split('\n').at(-1)}`;
-  return [`${device} could NOT fence ${target} (${after})${lastOutput}`];
+  return [`${device} FAILED to fence ${target} after ${after}${lastOutput}`];
 }
 
 /** Returns whether an event mentions one of the resources (or its instances) and one of the nodes. */
