@@ -35,7 +35,7 @@ export async function agentFindings(
   return { errors: problems('error'), warnings: problems('warning') };
 }
 
-const NOT_CHECKED = 'the agents did not say in time what they take, so parameters are not checked';
+const NOT_CHECKED = 'timed out reading agent metadata; parameters were not validated';
 
 async function fetchAgentsReport(
   client: AgentSource,
@@ -78,15 +78,15 @@ function missingAgents(report: AgentsReport, configuration: Configuration, befor
   return report.missing
     .filter((name) => !old.has(name) && !described.has(name))
     .map((name): Missing => {
-      const about = `${users.get(name)}: the agent ${name} is not installed`;
+      const about = `${users.get(name)}: agent ${name} is not installed`;
       if (descriptions === undefined || !/^(ocf|stonith):/.test(name))
         return { level: 'warning', problem: `${about} on ${node}` };
       const suggestion = suggestAgent(name, installed);
       const hint = suggestion === undefined ? '' : `, did you mean ${suggestion}?`;
-      if (unheard.length === 0) return { level: 'error', problem: `${about} on any member${hint}` };
+      if (unheard.length === 0) return { level: 'error', problem: `${about} on any node${hint}` };
       return {
         level: 'warning',
-        problem: `${about} on ${node}, and ${unheard.join(', ')} did not say${hint}`,
+        problem: `${about} on ${node}, and ${unheard.join(', ')} did not respond${hint}`,
       };
     });
 }

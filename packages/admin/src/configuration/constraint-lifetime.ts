@@ -5,7 +5,7 @@ import { ruleDate } from './timed-edit.ts';
 /** The `--for` flag of commands that can create an expiring constraint. */
 export const LIFETIME_FLAGS = {
   for: Flags.string({
-    description: 'only for this time, such as 2h or PT5M; without it, until it is cleared',
+    description: 'Lifetime of the constraint, such as 2h or PT5M (default: until it is cleared)',
   }),
 };
 
@@ -14,6 +14,6 @@ export function expiryOf(lifetime: string | undefined): { until?: string } {
   if (lifetime === undefined) return {};
   const ms = parseDurationMs(lifetime);
   if (ms === undefined || ms <= 0)
-    throw new HoldfastError('USAGE', { problem: `"${lifetime}" is no time (2h, 30min, PT5M)` });
+    throw new HoldfastError('USAGE', { problem: `invalid duration "${lifetime}": use e.g. 2h, 30min or PT5M` });
   return { until: ruleDate(Date.now() + ms) };
 }

@@ -23,7 +23,7 @@ export function editText(text: string, editor: string): EditedText {
   if (error || status !== 0)
     throw new HoldfastError('EDITOR_FAILED', {
       editor,
-      problem: error?.message ?? `it ended with ${status}`,
+      problem: error?.message ?? `exit status ${status}`,
     });
   return {
     text: readTextFile(file),

@@ -27,7 +27,7 @@ export async function describeAgent(client: AgentSource, name: string): Promise<
     const found = known.get(each);
     if (found) return found.metadata;
   }
-  throw new HoldfastError('NO_SUCH_OBJECT', { kind: 'description of the agent', id: name });
+  throw new HoldfastError('NO_SUCH_OBJECT', { kind: 'metadata for agent', id: name });
 }
 
 /** Fetches the timeouts and intervals that an agent recommends. @throws HoldfastError as `describeAgent` */

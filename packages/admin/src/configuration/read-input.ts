@@ -26,7 +26,7 @@ export async function readSecretInput(file: string, what: 'token' | 'key'): Prom
   try {
     return (await (file === '-' ? readStandardInput() : readFile(file))).toString('utf8');
   } catch (error) {
-    throw new HoldfastError('USAGE', { problem: `the ${what} cannot be read: ${(error as Error).message}` });
+    throw new HoldfastError('USAGE', { problem: `cannot read the ${what}: ${(error as Error).message}` });
   }
 }
 

@@ -30,7 +30,8 @@ export async function redundancyWarnings(
     if (!online.has(loss.member) || performance.now() - startMs > BUDGET_MS) continue;
     const known = new Set(loss.stops.map(({ resource }) => resource));
     const stops = losses(loss.member).filter(({ resource }) => !known.has(resource));
-    if (stops.length > 0) found.push(`after this: ${lossOf({ ...loss, proof: true, stops })}`);
+    if (stops.length > 0)
+      found.push(`after this change, ${lossOf({ ...loss, proof: true, stops }).replace(/^A /, 'a ')}`);
   }
   return found;
 }

@@ -35,6 +35,6 @@ export async function refuseImpossibleMove(
     ...(source === undefined ? {} : { notOn: source }),
   });
   if (problem === undefined) return;
-  const where = node === undefined ? 'anywhere else' : `on ${node}`;
+  const where = node === undefined ? 'on any other node' : `on ${node}`;
   throw new HoldfastError('MOVE_REFUSED', { id, where, problem });
 }

@@ -24,8 +24,8 @@ export class TemporaryStop {
   /** Describes what happens to the resource if `release` fails. */
   get unreleasedOutcome(): string {
     return this.#previousRole === undefined
-      ? `starts again by itself, at ${new Date(this.#expiresAtMs).toISOString()} at the latest`
-      : `stays stopped until somebody types: holdfast resource start ${this.#target}`;
+      ? `will start again automatically, no later than ${new Date(this.#expiresAtMs).toISOString()}`
+      : `will stay stopped until you run: holdfast resource start ${this.#target}`;
   }
 
   /** Stops the resource. Call `release` even on error, as the stop may be in effect. @throws HoldfastError */

@@ -69,23 +69,23 @@ export class DatabaseState {
   get obstacle(): string | undefined {
     const resources = reportsOf(this.status, this.id);
     if (resources.some(({ managed, maintenance }) => !managed || maintenance))
-      return 'it is in maintenance or unmanaged';
+      return 'the database is in maintenance mode or unmanaged';
     const unmanaged = resources.flatMap(instancesOf).find((each) => each.unmanaged || each.blocked);
-    if (unmanaged) return `its instance on ${unmanaged.node} is in maintenance or blocked`;
-    return this.primary === undefined ? 'it has no primary' : undefined;
+    if (unmanaged) return `the instance on ${unmanaged.node} is in maintenance mode or blocked`;
+    return this.primary === undefined ? 'the database has no primary' : undefined;
   }
 
   /** Returns why a node has no healthy, caught-up replica of the primary, or undefined if it has one. */
   replicaProblem(node: string): string | undefined {
     const report = this.reportOf(node);
-    if (!this.nodes.includes(node)) return `${this.id} does not run on ${node}`;
+    if (!this.nodes.includes(node)) return `${this.id} is not running on ${node}`;
     if (report === undefined || this.#roleOn(node) !== 'Unpromoted')
       return `the replica on ${node} is not ready`;
     const problem = replicaProblem(report, Date.now());
     if (problem !== undefined) return `the replica on ${node} is not ready: ${problem}`;
     if (report.role === 'building') return `the replica on ${node} is being built`;
     if (report.role !== 'replica' || report.upstream !== this.record?.primary)
-      return `the replica on ${node} does not follow the primary`;
+      return `the replica on ${node} is not replicating from the primary`;
     const { lagMs = 0 } = report;
     return lagMs > MAX_LAG_MS ? `the replica on ${node} is ${Math.round(lagMs / 1000)} s behind` : undefined;
   }
@@ -106,8 +106,8 @@ export class DatabaseState {
   /** Returns why a node cannot run resources, or undefined if it can. */
   nodeProblem(node: string): string | undefined {
     const found = this.status.nodes.find(({ name }) => name === node);
-    if (found?.state !== 'online') return `node ${node} is ${found?.state ?? 'not a member'}`;
-    if (found.maintenance) return `node ${node} is in maintenance`;
+    if (found?.state !== 'online') return `node ${node} is ${found?.state ?? 'not in the cluster'}`;
+    if (found.maintenance) return `node ${node} is in maintenance mode`;
     return found.standby ? `node ${node} is in standby` : undefined;
   }
 
@@ -116,7 +116,7 @@ export class DatabaseState {
     const known = new Set(before.failuresOn(node).map(({ atMs }) => atMs));
     const failure = this.failuresOn(node).find(({ atMs }) => !known.has(atMs));
     if (failure === undefined) return this.nodeProblem(node);
-    return `the ${failure.operation} on ${node} failed: ${failure.exitReason ?? `exit code ${failure.rcCode}`}`;
+    return `${failure.operation} failed on ${node}: ${failure.exitReason ?? `exit code ${failure.rcCode}`}`;
   }
 
   #roleOn(node: string): string | undefined {

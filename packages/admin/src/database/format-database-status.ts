@@ -19,7 +19,7 @@ export function formatDatabase(database: DatabaseView, nowMs: number, paint: Pai
   const safe = database.safeToLose;
   const { count = 0, among = [] } = record?.acknowledgement ?? {};
   const demand = database.blocked
-    ? paint.bad('commits wait until more replicas are healthy')
+    ? paint.bad('commits are blocked until more replicas are healthy')
     : syncRequirementText(count, among);
   return [
     `${paint.bold(id)}:${record ? ` ${demand}` : ''}${replicaSet ? ` ${votesText(replicaSet)}` : ''}`,
@@ -27,14 +27,14 @@ export function formatDatabase(database: DatabaseView, nowMs: number, paint: Pai
       `  ${row.map((cell, column) => cell.padEnd(widths[column] ?? 0)).join('  ')}`.trimEnd(),
     ),
     ...(replicaSet?.problems ?? []).map((problem) => `  ${paint.bad(problem)}`),
-    ...(unmonitored ? [`  in maintenance on ${unmonitored.join(', ')}: these lines may be out of date`] : []),
+    ...(unmonitored ? [`  in maintenance mode on ${unmonitored.join(', ')}: this status may be out of date`] : []),
     `  safe to lose: ${safe.length > 1 ? 'any one of ' : ''}${safe.join(', ') || paint.bad('none')}`,
     ...(record?.promotions ?? []).map((note) => `  ${promotionText(note, copies, nowMs)}`),
   ];
 }
 
 function syncRequirementText(count: number, among: readonly string[]): string {
-  if (count === 0) return 'commits wait for no standby';
+  if (count === 0) return 'commits do not wait for any replica';
   return `commits wait for ${count === among.length ? '' : `${count} of `}${among.join(', ')}`;
 }
 
@@ -49,13 +49,13 @@ function rowOf(report: CopyReport, nowMs: number): string[] {
   const delayAlone = report.replicaSet && lagMs !== undefined ? delay : '';
   const behind = lag === undefined ? delayAlone : `${amountText(lag, unit)}, ${delay}`;
   const notes = [
-    upstream && role !== 'building' ? `follows ${upstream}` : '',
-    role === 'building' && upstream ? `gets its data from ${upstream}` : '',
+    upstream && role !== 'building' ? `replicating from ${upstream}` : '',
+    role === 'building' && upstream ? `copying data from ${upstream}` : '',
     sync === 'waits' ? 'synchronous' : '',
     report.pendingRestart ? `restart pending (${report.pendingRestart.join(', ')})` : '',
     // The report is evaluated as of its own timestamp, because its age is shown separately.
     replicaProblem(report, atMs) ?? '',
-    isStaleReport(report, nowMs) ? `said so ${formatAge(nowMs - atMs)} ago` : '',
+    isStaleReport(report, nowMs) ? `last reported ${formatAge(nowMs - atMs)} ago` : '',
   ];
   return [
     node,
@@ -74,9 +74,10 @@ function promotionText(
   const unit = copies.find((each) => each.unit !== undefined)?.unit;
   const cost =
     lost === undefined
-      ? 'what was lost is known once the primary before is back'
+      ? 'data loss unknown until the previous primary returns'
       : `${amountText(lost, unit)} lost`;
-  return `${node} promoted ${formatAge(nowMs - atMs)} ago: ${cost}${keptIn === undefined ? '' : `, kept in ${keptIn}`}`;
+  const saved = keptIn === undefined ? '' : `, saved in ${keptIn}`;
+  return `${node} promoted ${formatAge(nowMs - atMs)} ago: ${cost}${saved}`;
 }
 
 function amountText(amount: bigint, unit: CopyReport['unit'] = 'bytes'): string {

@@ -141,7 +141,7 @@ function databaseOfPgsql(
         atMs: 0,
         ...(shown === undefined ? {} : { shown }),
         ...(isPrimary ? {} : { sync: data === 'STREAMING|SYNC' ? 'waits' : 'follows' }),
-        ...(isAlone && !isPrimary ? { trouble: 'it follows nobody' } : {}),
+        ...(isAlone && !isPrimary ? { trouble: 'it is not connected to a primary' } : {}),
       },
     ];
   });

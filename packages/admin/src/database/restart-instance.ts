@@ -36,16 +36,16 @@ export async function reinitReplica(
   await procedure.step(operation, {
     failure: (now) =>
       now.attribute(node, name) === REINIT_RESPONSE.declined
-        ? 'the agent found no primary, and kept its data'
+        ? 'the agent found no primary and kept the existing data'
         : now.failureSince(stopped, node),
     missing: (now) =>
       now.attribute(node, name) === REINIT_RESPONSE.accepted
         ? undefined
-        : `the agent on ${node} has not answered`,
+        : `the agent on ${node} has not responded`,
   });
   procedure.log(`building a new replica on ${node}`);
   await awaitReplica(procedure, stopped, { operation, node });
-  procedure.log(`the new replica on ${node} follows ${before.primary}`);
+  procedure.log(`the new replica on ${node} is replicating from ${before.primary}`);
 }
 
 /** Restarts the primary while no other node may be promoted. If the restart fails, that ban is lifted. */
@@ -57,7 +57,7 @@ export async function restartPrimary(
   const node = before.primary ?? '';
   const operation = `the restart of the primary on ${node}`;
   const failure = (now: DatabaseState) => now.failureSince(before, node);
-  procedure.log(`restarting the primary on ${node}; writes wait`);
+  procedure.log(`restarting the primary on ${node}; writes are unavailable until it is back`);
   await procedure.step(operation, {
     placement: { nodes: before.replicas, onlyPrimary: node },
     failure,
@@ -87,7 +87,7 @@ function stoppedSince(before: DatabaseState, { status }: DatabaseState): string 
     ({ id, nodes, role, disabled }) =>
       ran.has(id) && !disabled && (nodes.length === 0 || role === 'Starting'),
   );
-  return stopped && `${stopped.id} does not run yet`;
+  return stopped && `${stopped.id} is not running yet`;
 }
 
 interface ReplicaStep {
@@ -116,7 +116,7 @@ async function startReplica(
   await procedure.step(operation, {
     placement: { nodes: [...new Set([...before.nodes, node])] },
     failure: (now) => primaryChanged(before, now) ?? now.failureSince(before, node),
-    missing: (now) => (now.nodes.includes(node) ? undefined : `${now.id} does not run on ${node} yet`),
+    missing: (now) => (now.nodes.includes(node) ? undefined : `${now.id} is not running on ${node} yet`),
   });
   await procedure.hold.release();
 }
@@ -134,18 +134,18 @@ function awaitReplica(
       // A replica cannot take over until it is synchronous, so wait for that too.
       const uncounted = now.isCounted(node)
         ? undefined
-        : `commits do not wait for the replica on ${node} yet`;
+        : `the replica on ${node} is not synchronous yet`;
       return now.replicaProblem(node) ?? uncounted;
     },
   });
 }
 
 function stillRuns(now: DatabaseState, node: string): string | undefined {
-  return now.nodes.includes(node) ? `${now.id} still runs on ${node}` : undefined;
+  return now.nodes.includes(node) ? `${now.id} is still running on ${node}` : undefined;
 }
 
 /** Reports a changed or failed primary. The command then aborts, as a failover may need the stopped replica. */
 function primaryChanged(before: DatabaseState, now: DatabaseState): string | undefined {
-  if (now.record?.term !== before.record?.term) return `${now.record?.primary} was promoted meanwhile`;
+  if (now.record?.term !== before.record?.term) return `${now.record?.primary} was promoted in the meantime`;
   return now.failureSince(before, before.primary ?? '');
 }

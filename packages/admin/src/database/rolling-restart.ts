@@ -24,7 +24,7 @@ export async function planRestart(procedure: DatabaseProcedure): Promise<Restart
   const replicas = state.replicas.map((each): RestartStep => ({ kind: 'replica', node: each }));
   if (primaryFirst)
     return [
-      { kind: 'primary', node, reason: 'it must take a lower setting before its replicas' },
+      { kind: 'primary', node, reason: 'a lowered setting must be applied on the primary first' },
       ...replicas,
     ];
   // A candidate needs all of the primary's pending settings, or the switchover would lose them.
@@ -56,13 +56,13 @@ export async function runRollingRestart(
   const waitUntilHealthy = (operation: string) =>
     procedure.step(operation, {
       failure: ({ record }) =>
-        record?.primary === primary ? undefined : `${record?.primary} was promoted meanwhile`,
+        record?.primary === primary ? undefined : `${record?.primary} was promoted in the meantime`,
       missing: (now) =>
         now.obstacle ??
         nodes.map((node) => (node === primary ? undefined : now.replicaProblem(node))).find(Boolean),
     });
   for (const step of steps) {
-    const operation = `the wait to ${describeStep(step)}`;
+    const operation = `waiting to ${describeStep(step)}`;
     const state = await waitUntilHealthy(operation);
     if (step.kind === 'replica') await restartReplica(procedure, state, step.node);
     else if (step.kind === 'primary') await restartPrimary(procedure, state);
@@ -82,7 +82,7 @@ export async function runRollingRestart(
   if (pending)
     throw procedure.failure(
       'the restart',
-      `${pending.node} has not taken ${pending.pendingRestart?.join(', ')}`,
+      `${pending.node} has not applied ${pending.pendingRestart?.join(', ')}`,
     );
   return primary;
 }

@@ -25,11 +25,14 @@ export function standbyRisks(now: ClusterInformation, after: ClusterInformation,
     };
     const absent = copies.map(({ node }) => node).filter((node) => !canHostResources(after, node));
     if (blocksCommits(parametersOf(now, id), copies, nowMs, absent))
-      return `after this ${id} has too few replicas, and with synchronous=strict its commits wait: see holdfast db status`;
+      return (
+        `after this change, ${id} has too few replicas, and synchronous=strict blocks its commits: ` +
+        'see holdfast db status'
+      );
     if (staying.some(canTakeOver)) return [];
     return leaves(record.primary)
       ? `no replica of ${id} can take over from ${record.primary}: see holdfast db status`
-      : `after this only ${record.primary} has the newest commits of ${id}: see holdfast db status`;
+      : `after this change, only ${record.primary} has the latest commits of ${id}: see holdfast db status`;
   });
 }
 
@@ -49,7 +52,7 @@ function majorityRisk(
   );
   if (!nodes.some(leaves) || !after || after.voters === 0 || after.hasMajority) return [];
   const votes = `${after.available} of ${after.voters} voting members`;
-  return [`after this ${id} has no majority for writes, with ${votes}: see holdfast db status`];
+  return [`after this change, ${id} has no majority for writes (${votes}): see holdfast db status`];
 }
 
 function canHostResources(information: ClusterInformation, node: string): boolean {

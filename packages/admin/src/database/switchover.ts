@@ -28,7 +28,7 @@ export async function planSwitchover(
     if (typeof plan !== 'string') return plan;
     reasons.push(plan);
   }
-  return reasons.join('; ') || 'it has no replica';
+  return reasons.join('; ') || 'the database has no replica';
 }
 
 /**
@@ -102,7 +102,7 @@ export async function switchOver(
 
 function stoppedDependent({ status }: DatabaseState, dependents: readonly string[]): string | undefined {
   const stopped = status.resources.find(({ id, nodes }) => dependents.includes(id) && nodes.length === 0);
-  return stopped && `${stopped.id} does not run${stopped.reason === null ? '' : `: ${stopped.reason}`}`;
+  return stopped && `${stopped.id} is not running${stopped.reason === null ? '' : `: ${stopped.reason}`}`;
 }
 
 async function predict(
@@ -117,7 +117,7 @@ async function predict(
   const during = settle((await hold.preview({ preferredPrimary: to })) ?? information, nowSeconds);
   const advice = `see holdfast resource why ${id}`;
   if (!during.active.get(id)?.promoted.includes(to))
-    return `constraints keep the primary away from ${to}: ${advice}`;
+    return `constraints prevent promotion on ${to}: ${advice}`;
   const { configuration } = information;
   const later = settle(
     { ...withScoresSwapped(during.information, state, from, to), configuration },

@@ -62,7 +62,9 @@ export function refuseSecondCluster(directory: string): void {
   if (!existsSync(join(directory, 'cluster.json'))) return;
   const record = readDevRecord(directory);
   if (record.supervisorPid === process.pid || !isSupervised(record)) return;
-  const problem = `a cluster runs in ${directory} already: end it (holdfast dev stop), or name another folder (--dir DIR)`;
+  const problem =
+    `a development cluster is already running in ${directory}: ` +
+    'stop it (holdfast dev stop) or use another directory (--dir DIR)';
   throw new HoldfastError('USAGE', { problem });
 }
 
@@ -76,12 +78,14 @@ export function clearDirectory(directory: string): void {
     entries = readdirSync(directory);
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code === 'ENOENT') return;
-    throw new HoldfastError('USAGE', { problem: `${directory} is no directory that can be read` });
+    throw new HoldfastError('USAGE', { problem: `${directory} is not a readable directory` });
   }
   const foreign =
     entries.find((name) => !ENTRY.test(name)) ?? (entries.includes('n1') ? undefined : entries[0]);
   if (foreign !== undefined) {
-    const problem = `${directory} would be emptied, and ${foreign} in it is of no development cluster: name another one`;
+    const problem =
+      `refusing to empty ${directory}: ${foreign} does not belong to a development cluster; ` +
+      'use another directory';
     throw new HoldfastError('USAGE', { problem });
   }
   rmSync(directory, { recursive: true, force: true });
@@ -156,7 +160,7 @@ export function writeDevRecord(directory: string, record: DevRecord): void {
 export function readDevRecord(directory: string): DevRecord {
   const path = join(directory, 'cluster.json');
   if (!existsSync(path)) {
-    const problem = 'no development cluster was started here: run npm start, or holdfast dev';
+    const problem = 'no development cluster has been started in this directory: run npm start or holdfast dev';
     throw new HoldfastError('NOT_CONNECTED', { socket: path, problem });
   }
   return JSON.parse(readFileSync(path, 'utf8')) as DevRecord;

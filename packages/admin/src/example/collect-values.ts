@@ -25,11 +25,11 @@ const MACHINE = /^[A-Za-z0-9][\w.-]*$/;
 export function readMachines(example: Example, text: string): string[] {
   const names = listOf(text);
   const wrong = names.find((each) => !MACHINE.test(each));
-  if (wrong !== undefined) refuse(`"${wrong}" is no name of a machine`);
+  if (wrong !== undefined) refuse(`invalid node name "${wrong}"`);
   const twice = names.find((each, at) => names.indexOf(each) !== at);
-  if (twice !== undefined) refuse(`${twice} is named twice`);
+  if (twice !== undefined) refuse(`node ${twice} is listed twice`);
   if (!supportsNodeCount(example, names.length))
-    refuse(`${example.name} is for ${machinesText(example)}, not ${names.length}`);
+    refuse(`example ${example.name} requires ${machinesText(example)}, not ${names.length}`);
   return names;
 }
 
@@ -38,10 +38,10 @@ export function supportsNodeCount({ machines: { least, most } }: Example, count:
   return count >= least && count <= most;
 }
 
-/** Formats an example's supported node count, such as `2 machines` or `3 to 5 machines`. */
+/** Formats an example's supported node count, such as `2 nodes` or `3 to 5 nodes`. */
 export function machinesText({ machines: { least, most } }: Pick<Example, 'machines'>): string {
-  if (most === Number.POSITIVE_INFINITY) return `${least} or more machines`;
-  return `${least === most ? least : `${least} to ${most}`} machines`;
+  if (most === Number.POSITIVE_INFINITY) return `${least} or more nodes`;
+  return `${least === most ? least : `${least} to ${most}`} nodes`;
 }
 
 /**
@@ -52,7 +52,8 @@ export async function collectValues(example: Example, options: CollectOptions): 
   const { machines, given, ask } = options;
   const names = example.placeholders.map(({ name }) => name);
   const unknown = [...given.keys()].find((name) => !names.includes(name));
-  if (unknown !== undefined) refuse(`${example.name} has no value ${unknown} (${names.join(', ')})`);
+  if (unknown !== undefined)
+    refuse(`unknown setting ${unknown} for example ${example.name} (available: ${names.join(', ')})`);
   const values = new Map<string, ExampleValue>();
   const problems = invalidValueErrors(example, options);
   const claims = new UniqueValues();
@@ -70,12 +71,12 @@ export async function collectValues(example: Example, options: CollectOptions): 
       for (const [at, each] of (typeof value === 'object' ? value : [value]).entries()) {
         const label = labelOf(placeholder, machines[at]);
         const other = claims.claim(placeholder, each, label);
-        if (other !== undefined) problems.push(`${String(each)} is given for ${other} and for ${label}`);
+        if (other !== undefined) problems.push(`${String(each)} is used for both ${other} and ${label}`);
       }
     } else if (ask) values.set(name, await promptFor(placeholder, { ...options, ask }, claims));
     else problems.push(`${name} is missing (${describe(placeholder)})`);
   }
-  if (problems.length > 0) refuse(`${problems.join('; ')}. Give values with --set NAME=VALUE`);
+  if (problems.length > 0) refuse(`${problems.join('; ')}. Set values with --set NAME=VALUE`);
   return values;
 }
 
@@ -83,7 +84,7 @@ function invalidValueErrors({ placeholders }: Example, { machines, given }: Coll
   return placeholders.flatMap((placeholder) => {
     const text = given.get(placeholder.name);
     if (text === undefined || readValue(placeholder, text, machines.length) !== undefined) return [];
-    return [`${placeholder.name} is not ${expectedFormat(placeholder, machines.length)}`];
+    return [`invalid value for ${placeholder.name}: expected ${expectedFormat(placeholder, machines.length)}`];
   });
 }
 
@@ -123,10 +124,10 @@ async function promptFor(
       if (typeof value === 'string' || value === NONE) {
         const other = claims.claim(placeholder, value, label);
         if (other === undefined) return value;
-        log(`  that is ${other} already`);
+        log(`  this value is already used for ${other}`);
         continue;
       }
-      log(`  that is not ${expectedFormat({ ...placeholder, isEach: false }, 1)}`);
+      log(`  invalid value: expected ${expectedFormat({ ...placeholder, isEach: false }, 1)}`);
     }
   };
   if (!isEach) return one(name);
@@ -157,7 +158,7 @@ function describe({ text, isOptional }: Placeholder): string {
 }
 
 function expectedFormat({ kind, isEach, isOptional }: Placeholder, machines: number): string {
-  const each = isEach ? `, one for each of ${machines} machines` : '';
+  const each = isEach ? `, one for each of the ${machines} nodes` : '';
   return `${kind.text}${each}${isOptional ? `, or ${NONE_KEYWORD}` : ''}`;
 }
 

@@ -31,7 +31,7 @@ export function exampleDirectory(name: string): string {
 }
 
 function refuseUnknown(name: string, names: readonly string[]): never {
-  throw new HoldfastError('USAGE', { problem: `there is no example "${name}" (${names.join(', ')})` });
+  throw new HoldfastError('USAGE', { problem: `unknown example "${name}" (available: ${names.join(', ')})` });
 }
 
 /** Finds the `examples` directory by searching upwards from this file, which works in every installation. */

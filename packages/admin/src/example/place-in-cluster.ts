@@ -5,7 +5,7 @@ import { type Configuration, findSharedAddresses, HoldfastError } from '@holdfas
 export function requireMembers(machines: readonly string[], members: readonly string[]): void {
   const unknownNode = machines.find((each) => !members.includes(each));
   if (unknownNode !== undefined)
-    refuse(`${unknownNode} is no member of this cluster (${members.join(', ')})`);
+    refuse(`${unknownNode} is not a node of this cluster (nodes: ${members.join(', ')})`);
 }
 
 /**
@@ -25,7 +25,7 @@ export function restrictToNodes(
     .map(({ id }) => id);
   const others = machines.map((each) => `#uname ne ${each}`).join(' and ');
   const place = `{ ${services.join(' ')} } resource-discovery=never rule -inf: ${others}`;
-  return `\n# It is for ${machines.join(', ')} alone.\nlocation ${name}-machines ${place}\n`;
+  return `\n# Run these resources only on ${machines.join(', ')}.\nlocation ${name}-machines ${place}\n`;
 }
 
 /** Applies an edit. @throws HoldfastError USAGE if the edit reuses the IP address of another resource */

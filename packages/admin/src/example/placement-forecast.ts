@@ -4,7 +4,7 @@ import { INITIAL_RESOURCE_DEFAULTS } from '../configuration/initial-defaults.ts'
 
 /** The forecast resource placement after an event. */
 export interface PlacementForecast {
-  /** Label of the event, such as `all there` or `n1 lost`. */
+  /** Label of the event, such as `all online` or `n1 lost`. */
   readonly event: string;
   /** The services on each node, in configuration order; undefined for a node that is offline. */
   readonly places: ReadonlyMap<string, readonly string[] | undefined>;
@@ -26,7 +26,7 @@ export function forecastPlacement(
   events: SimulatedEvents = {},
 ): PlacementForecast[] {
   const all = newCluster(configuration, machines);
-  const found = [placementIn(all, 'all there', machines)];
+  const found = [placementIn(all, 'all online', machines)];
   for (const machine of machines) {
     const without = after(all, { nodesDown: [machine] });
     found.push(placementIn(without, `${machine} lost`, machines));

@@ -50,14 +50,14 @@ export function readExample(name: string, text: string): Example {
   };
   const count = rows.find(({ word }) => word === 'machine');
   const [, least, most = least, more] = COUNT.exec(count?.kind ?? '') ?? [];
-  if (least === undefined) fail(count?.line ?? 1, 'the number of machines is missing');
+  if (least === undefined) fail(count?.line ?? 1, 'the number of nodes is missing');
   const placeholders = rows
     .filter((row) => row !== count)
     .map(({ line, word, kind, about }): Placeholder => {
       const [, type = '', each, none, value] = KIND.exec(kind) ?? [];
       return {
         name: word,
-        kind: valueKind(type) ?? fail(line, `"${kind}" is no kind of value`),
+        kind: valueKind(type) ?? fail(line, `unknown value type "${kind}"`),
         isEach: each !== undefined,
         isOptional: none !== undefined,
         ...(value === undefined ? {} : { default: value }),

@@ -49,7 +49,7 @@ export class TerminalPrompter {
     this.#isSilent = false;
     // No newline was echoed, because the input was hidden or cancelled.
     if (isSecret || done) this.#output.write('\n');
-    if (done) throw new HoldfastError('USAGE', { problem: 'the question was not answered' });
+    if (done) throw new HoldfastError('USAGE', { problem: 'input was cancelled' });
     return value;
   };
 

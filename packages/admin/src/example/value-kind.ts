@@ -14,16 +14,16 @@ export interface ValueKind {
 const KINDS: Readonly<Record<string, Omit<ValueKind, 'isSecret' | 'isDistinct'>>> = {
   address: { text: 'an IPv4 or IPv6 address', fits: (value) => isIP(value) !== 0 },
   network: { text: 'a network such as 192.0.2.0/24', fits: isNetwork },
-  port: { text: 'a port, 1 to 65535', fits: (value) => isNumberUpTo(value, 65_535) && value !== '0' },
+  port: { text: 'a port from 1 to 65535', fits: (value) => isNumberUpTo(value, 65_535) && value !== '0' },
   path: { text: 'an absolute path', fits: (value) => value.startsWith('/') },
   device: {
-    text: 'a device (/dev/..., -U UUID, -L LABEL) or an exported folder (HOST:/PATH)',
+    text: 'a device (/dev/..., -U UUID, -L LABEL) or an NFS export (HOST:/PATH)',
     fits: (value) => /^(?:\/|-[UL] ?\S|[^/\s]+:\/)/.test(value),
   },
   unit: { text: 'the name of a systemd unit', fits: (value) => /^[\w@.-]+$/.test(value) },
-  word: { text: 'a word of letters, digits, . _ and -', fits: (value) => /^[\w.-]+$/.test(value) },
+  word: { text: 'a name consisting of letters, digits, ".", "_" and "-"', fits: (value) => /^[\w.-]+$/.test(value) },
   servers: {
-    text: 'addresses of servers, each with :PORT and *WEIGHT if wanted',
+    text: 'server addresses, each with an optional :PORT and *WEIGHT',
     fits: (value) =>
       value.trim() !== '' &&
       value

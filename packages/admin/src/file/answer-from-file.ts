@@ -13,10 +13,10 @@ import { CibFile } from './cib-file.ts';
 
 /** Descriptions, for error messages, of requests that need a running cluster. */
 const CLUSTER_ONLY_REQUESTS: Readonly<Record<string, string>> = {
-  watch: 'watching',
+  watch: 'watching the status',
   cleanup: 'a cleanup',
   fence: 'fencing',
-  daemon: 'a question to the daemon',
+  daemon: 'querying the daemon',
 };
 
 /**
@@ -49,7 +49,7 @@ export async function answerFromFile(path: string, route: string, body: unknown)
       return clearNodeState(file, (body as { readonly node: string }).node);
     case 'POST agents':
       // A file has no agents. Respond like an older daemon that does not support the request.
-      throw new HoldfastError('REQUEST_INVALID', { problem: 'a file has no agents' });
+      throw new HoldfastError('REQUEST_INVALID', { problem: 'agent metadata is not available from a file' });
     default:
       throw new HoldfastError('NEEDS_CLUSTER', { problem: CLUSTER_ONLY_REQUESTS[name] ?? `"${name}"`, path });
   }
@@ -80,7 +80,7 @@ interface TicketBody {
 function changeTicketIn(file: CibFile, { id, change }: TicketBody): null {
   const { information } = file.read();
   const { status } = information;
-  if (!file.holdsState) throw new HoldfastError('NEEDS_CLUSTER', { problem: 'a ticket', path: file.path });
+  if (!file.holdsState) throw new HoldfastError('NEEDS_CLUSTER', { problem: 'changing a ticket', path: file.path });
   const before = status.tickets.find((each) => each.id === id);
   const after = change && changeTicket(before ?? { id }, change, Math.floor(Date.now() / 1000));
   const tickets = status.tickets.flatMap((each) => (each === before ? (after ?? []) : each));
@@ -111,7 +111,7 @@ function setAttribute(file: CibFile, { node, name, value, lifetime }: AttributeB
   if (!isKnown && !configured) throw new HoldfastError('NO_SUCH_OBJECT', { kind: 'node', id: node });
   if (!isKnown && value === null) return null;
   if (!file.holdsState)
-    throw new HoldfastError('NEEDS_CLUSTER', { problem: 'what lasts until the next start', path: file.path });
+    throw new HoldfastError('NEEDS_CLUSTER', { problem: 'setting a transient node attribute', path: file.path });
   const added = isKnown
     ? []
     : [{ id: configured?.id ?? node, name: node, transientAttributes: [], resources: [] }];

@@ -118,7 +118,7 @@ function whyStopped(
   const { nodes } = explanation;
   const chosen = nodes.find((each) => each.chosen);
   if (chosen) return { reason: `a cluster would start it on ${chosen.node} next` };
-  if (nodes.length === 0) return { reason: 'there is no node' };
+  if (nodes.length === 0) return { reason: 'no nodes are available' };
   const reason = nodes.map(({ node, whyNot }) => `${node}: ${whyNot ?? 'not allowed'}`).join('; ');
   return { reason, reasonParts: { byNode: reasonsByNode(nodes) } };
 }

@@ -18,7 +18,7 @@ export function configurationDifference(
   for (const key of new Set([...old.keys(), ...next.keys()])) {
     const [was, is] = [old.get(key), next.get(key)];
     if (was?.whole === is?.whole) continue;
-    if (was?.shown === is?.shown) lines.push(`  ${is?.shown}`, '  (a value that is not shown differs)');
+    if (was?.shown === is?.shown) lines.push(`  ${is?.shown}`, '  (a hidden value differs)');
     else {
       if (was) lines.push(...was.shown.split('\n').map((line) => `- ${line}`));
       if (is) lines.push(...is.shown.split('\n').map((line) => `+ ${line}`));

@@ -59,7 +59,7 @@ export async function fetchVersion(client: ControlClient, name: string): Promise
   const version = versionNumber(name);
   if (!Number.isSafeInteger(version))
     throw new HoldfastError('USAGE', {
-      problem: `"${name}" is no version: a number of "configure versions", or now`,
+      problem: `invalid version "${name}": expected a number from "holdfast configure versions", or "now"`,
     });
   if (version === state.counter) return state.configuration;
   const { base, changes } = await client.historyVersion(version);

@@ -55,13 +55,13 @@ export function historyLines(history: FetchedHistory, rows: number | undefined, 
   const { stories, heard, unheard, copied = [], isCut, sinceMs } = history;
   const missing = unheard.filter((name) => !copied.includes(name));
   const head = [
-    `since ${timeText(sinceMs)}, as ${heard.join(', ')} ${heard.length === 1 ? 'has' : 'have'} it`,
-    ...(copied.length > 0 ? [`no answer from ${copied.join(', ')}: told from copies that others keep`] : []),
-    ...(missing.length > 0 ? [`no answer from ${missing.join(', ')}: what only they know is missing`] : []),
-    ...(isCut ? ['there is too much for one answer, and the oldest is left out: choose a shorter time'] : []),
+    `history since ${timeText(sinceMs)}, reported by ${heard.join(', ')}`,
+    ...(copied.length > 0 ? [`no response from ${copied.join(', ')}: using copies kept by other nodes`] : []),
+    ...(missing.length > 0 ? [`no response from ${missing.join(', ')}: events stored only there are missing`] : []),
+    ...(isCut ? ['too many events, so the oldest are omitted: choose a shorter time range'] : []),
   ];
   const all = collapseRepeats(stories).map(({ story, times, sinceMs: firstMs }) => {
-    const more = times > 1 ? [`${' '.repeat(TIME_WIDTH)}   ${times} times since ${timeText(firstMs)}`] : [];
+    const more = times > 1 ? [`${' '.repeat(TIME_WIDTH)}   occurred ${times} times since ${timeText(firstMs)}`] : [];
     return { story, lines: [...storyLines(story, whole), ...more] };
   });
   const availableRows = rows === undefined ? Number.POSITIVE_INFINITY : Math.max(10, rows - head.length - 2);
@@ -70,10 +70,10 @@ export function historyLines(history: FetchedHistory, rows: number | undefined, 
   if (size(shown) > availableRows) shown = shown.filter(({ story }) => story.level !== 'note');
   while (shown.length > 1 && size(shown) > availableRows) shown = shown.slice(1);
   const left = all.length - shown.length;
-  if (all.length === 0) return [...head, 'nothing happened'];
+  if (all.length === 0) return [...head, 'no incidents'];
   return [
     ...head,
-    ...(left > 0 ? [`${left} more, older or of less weight: --all`] : []),
+    ...(left > 0 ? [`${left} older or minor incident${left === 1 ? '' : 's'} not shown: use --all`] : []),
     ...shown.flatMap(({ lines }) => lines),
   ];
 }

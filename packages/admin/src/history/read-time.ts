@@ -25,7 +25,7 @@ export function readTime(text: string, nowMs: number): number {
   const written = word.replaceAll('/', '-').replace(/^(\d{4}-\d{2}-\d{2})$/, '$1 00:00');
   const atMs = /^\d{4}-\d{1,2}-\d{1,2}/.test(written) ? Date.parse(written) : Number.NaN;
   if (Number.isFinite(atMs)) return atMs;
-  const problem = `"${text}" is no time: try 2h, 22:30, yesterday 22:30 or 2026-03-01 22:30`;
+  const problem = `invalid time "${text}": use e.g. 2h, 22:30, yesterday 22:30 or 2026-03-01 22:30`;
   throw new HoldfastError('USAGE', { problem });
 }
 

@@ -7,7 +7,7 @@ export function statusDifference(before: ClusterInformation, after: ClusterInfor
   return [...new Set([...old.keys(), ...next.keys()])]
     .sort()
     .filter((name) => old.get(name) !== next.get(name))
-    .map((name) => `${name}: ${old.get(name) ?? 'not there'} -> ${next.get(name) ?? 'not there'}`);
+    .map((name) => `${name}: ${old.get(name) ?? 'absent'} -> ${next.get(name) ?? 'absent'}`);
 }
 
 function describeStates(information: ClusterInformation): ReadonlyMap<string, string> {

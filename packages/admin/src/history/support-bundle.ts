@@ -24,11 +24,11 @@ export async function collectSupportBundle(
       missing.push(`${what}: ${error.message}`);
     }
   };
-  await add('facts and logs', async () => {
+  await add('node information and logs', async () => {
     const { members } = await client.support(window, { timeoutMs: LOGS_TIMEOUT_MS });
     for (const [name, facts] of Object.entries(members)) {
       if (facts === null) {
-        missing.push(`${name}: no answer`);
+        missing.push(`${name}: no response`);
         continue;
       }
       const { log, logProblem, ...others } = facts;
@@ -56,8 +56,8 @@ export async function collectSupportBundle(
     const report = await client.history(window);
     const { events, heard, unheard, isCut } = report;
     if (unheard.length > 0)
-      missing.push(`history of ${unheard.join(', ')}: no answer; ${heard.join(', ')} told theirs`);
-    if (isCut) missing.push('history: the oldest part is too much');
+      missing.push(`history of ${unheard.join(', ')}: no response; collected from ${heard.join(', ')}`);
+    if (isCut) missing.push('history: too many events, so the oldest are omitted');
     files.set(
       'history.txt',
       `${storiesOf(events)
@@ -67,7 +67,7 @@ export async function collectSupportBundle(
     files.set('events.txt', events.map((event) => `${timeText(event.atMs)} ${eventText(event)}\n`).join(''));
     files.set('events.json', `${JSON.stringify(events, null, 1)}\n`);
   });
-  const about = `From ${timeText(window.sinceMs)} to ${timeText(window.untilMs)}. Values of secrets are left out.\n`;
+  const about = `From ${timeText(window.sinceMs)} to ${timeText(window.untilMs)}. Secret values are omitted.\n`;
   files.set('README.txt', [about, ...(missing.length > 0 ? ['Missing:', ...missing, ''] : [])].join('\n'));
   return files;
 }

@@ -59,7 +59,7 @@ async function readLive(client: ControlClient): Promise<ClusterInformation> {
 /** Reads the input of the last transition, which is all that an older leader provides. */
 async function readLastTransition(client: ControlClient): Promise<ClusterInformation> {
   const answer = (await client.transition()) as { readonly input?: ClusterInformation } | null;
-  if (!answer?.input) throw new HoldfastError('NO_SUCH_OBJECT', { kind: 'transition', id: 'yet' });
+  if (!answer?.input) throw new HoldfastError('NO_SUCH_OBJECT', { kind: 'transition', id: 'input' });
   const { configuration } = await fetchConfiguration(client);
   // Keep the transition's node list, which also has the cluster members that are not configured as nodes.
   return { ...answer.input, configuration: { ...configuration, nodes: answer.input.configuration.nodes } };

@@ -40,17 +40,17 @@ export function explainPlacement({ id, status, now }: PlacementQuery): string[] 
 /** Describes the resource's state. Omits the reason if the per-node lines will give it. */
 function stateLines(status: StatusReport, id: string): string[] {
   const here = nodesOf(status, id);
-  if (isRunning(status, id)) return [`${id} runs on ${listed(here, 12)}`];
+  if (isRunning(status, id)) return [`${id} is running on ${listed(here, 12)}`];
   const hasOwn = reportsOf(status, id).some(
     ({ reason, reasonParts }) => reason !== null && !reasonParts?.byNode,
   );
   if (hasOwn) return [explainState(status, id)];
-  return [here.length > 0 ? `${id} runs on ${listed(here, 12)} only in part` : `${id} does not run`];
+  return [here.length > 0 ? `${id} is only partly running, on ${listed(here, 12)}` : `${id} is not running`];
 }
 
 function retries(status: StatusReport, id: string): string[] {
   return reportsOf(status, id).flatMap(({ id: resource, reasonParts }) =>
-    reasonParts?.retry === undefined ? [] : [`  ${resource} is ${reasonParts.retry}`],
+    reasonParts?.retry === undefined ? [] : [`  ${resource}: ${reasonParts.retry}`],
   );
 }
 
@@ -64,7 +64,7 @@ function reasonsFor(parts: readonly ResourceExplanation[], here: readonly string
     }
   }
   return [
-    `  there because: ${found.size > 0 ? [...found].join('; ') : 'it has to be somewhere, and nothing speaks against it'}`,
+    `  reason: ${found.size > 0 ? [...found].join('; ') : 'it is allowed to run there (no node preference applies)'}`,
   ];
 }
 
@@ -110,14 +110,14 @@ function firstOfGroup(
 function missingInstances(status: StatusReport, id: string): string[] {
   return reportsOf(status, id)
     .flatMap(({ missing = [] }) => missing)
-    .map(({ resource, reason }) => `  ${resource} does not run${reason === undefined ? '' : `: ${reason}`}`);
+    .map(({ resource, reason }) => `  ${resource} is not running${reason === undefined ? '' : `: ${reason}`}`);
 }
 
 /** Warns that a resource in maintenance is not monitored, so its state may be stale. */
 function unmonitoredWarning(status: StatusReport, id: string): string[] {
   if (!reportsOf(status, id).some(({ maintenance }) => maintenance)) return [];
   return [
-    `  in maintenance: nobody looks whether it still runs. To end that: ${leaveMaintenanceCommand(status, id)}`,
+    `  not monitored in maintenance mode, so it may have stopped. To resume: ${leaveMaintenanceCommand(status, id)}`,
   ];
 }
 
@@ -154,15 +154,15 @@ function remedies(status: StatusReport, id: string, parts: readonly ResourceExpl
       : '',
     reports.some(({ maintenance }) => maintenance) ? leaveMaintenanceCommand(status, id) : '',
     [...bans].some((source) => FAILURE_SOURCES.has(source))
-      ? `put right what failed, then: holdfast resource cleanup ${id}`
+      ? `fix the cause of the failure, then: holdfast resource cleanup ${id}`
       : '',
     manual.length > 0 ? `holdfast resource clear ${id}` : '',
     others.length > 0
       ? `change ${listed(others)}: holdfast configure show ${others.slice(0, 3).join(' ')}`
       : '',
     ...status.nodes.filter(({ standby }) => standby).map(({ name }) => `holdfast node online ${name}`),
-    ...lost.map(({ name }) => `make sure that ${name} is off, then: holdfast node confirm ${name} --help`),
+    ...lost.map(({ name }) => `make sure that ${name} is powered off, then: holdfast node confirm ${name} --help`),
   ].filter(Boolean);
   if (found.length === 0) return [];
-  return ['  what can let it start:', ...found.map((each) => `    ${each}`)];
+  return ['  to allow it to start:', ...found.map((each) => `    ${each}`)];
 }

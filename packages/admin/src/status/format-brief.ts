@@ -73,21 +73,22 @@ function formatRest(status: StatusReport, { paint, width }: BriefFormat): string
   const online = nodes.filter(({ state }) => state === 'online').map(({ name }) => name);
   const { well, disabled, copies } = countServices(status);
   const names = online.length === 0 ? '' : `: ${listed(online, 12)}`;
-  const members = `${online.length} of ${nodes.length} members online${names}${leader === null ? '' : `; ${leader} leads`}`;
+  const leaderNote = leader === null ? '' : `; leader: ${leader}`;
+  const members = `${online.length} of ${nodes.length} nodes online${names}${leaderNote}`;
   const waiting = status.resources.filter((each) => each.awaitsTicket !== undefined && !each.disabled).length;
   const facts = [
-    quorate && well > 0 && copies > well ? `${copies} copies run` : '',
+    quorate && well > 0 && copies > well ? `${copies} instances running` : '',
     disabled > waiting ? `${disabled - waiting} disabled` : '',
     waiting > 0 ? `${waiting} waiting for a ticket` : '',
     transition?.state === 'running'
-      ? `under way: ${transition.done} of ${transition.done + transition.pending} steps done`
+      ? `transition in progress: ${transition.done} of ${transition.done + transition.pending} actions done`
       : '',
-    ageMs !== null && ageMs >= 5000 ? `last word of a leader ${formatAge(ageMs)} ago` : '',
+    ageMs !== null && ageMs >= 5000 ? `last update from a leader ${formatAge(ageMs)} ago` : '',
   ].filter(Boolean);
   return [
     ...wrapText(members, width, '  '),
     ...(facts.length > 0 ? wrapText(facts.join('; '), width, '  ') : []),
-    paint.dim('Each of them: holdfast status --all'),
+    paint.dim('Details: holdfast status --all'),
   ];
 }
 

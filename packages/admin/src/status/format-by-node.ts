@@ -22,10 +22,10 @@ export function formatByNode(status: StatusReport, paint: Paint, width: number):
     ...formatNodes([node], leader, paint),
     ...(!isAlone || node.name === answeredBy ? listOf(resourcesByNode.get(node.name) ?? [], width) : []),
   ]);
-  const title = isAlone ? `  * Not on ${answeredBy}:` : '  * Nowhere:';
+  const title = isAlone ? `  * Not running on ${answeredBy}:` : '  * Not running:';
   return nowhere.length === 0 ? lines : [...lines, title, ...listOf(nowhere, width)];
 }
 
 function listOf(names: readonly string[], width: number): string[] {
-  return wrapText(names.join(', ') || 'nothing', width - 6).map((line) => `      ${line}`);
+  return wrapText(names.join(', ') || 'no resources', width - 6).map((line) => `      ${line}`);
 }

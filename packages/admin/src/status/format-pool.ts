@@ -16,7 +16,7 @@ export interface PoolView extends PoolState {
   readonly node: string;
 }
 
-const TOO_FEW = 'healthy servers have less than minimum_weight';
+const TOO_FEW = 'the total weight of the healthy servers is below minimum_weight';
 
 /** Returns all pools for which a load balancer has published state. */
 export function readPools({ status }: ClusterInformation): PoolView[] {
@@ -59,7 +59,7 @@ export function formatPool(pool: PoolView, nowMs: number, paint: Paint): string[
   });
   const serving = servers.filter(({ state }) => state === 'up').length;
   const own = servers.filter(({ state }) => state !== 'sorry').length;
-  const by = backend === undefined ? '' : ` by ${backend}`;
-  const head = `${paint.bold(id)} on ${node}: ${service}, ${serving} of ${own} servers get clients${by}`;
-  return [isSorry ? `${head}: the sorry server has them` : head, ...lines];
+  const by = backend === undefined ? '' : ` via ${backend}`;
+  const head = `${paint.bold(id)} on ${node}: ${service}, ${serving} of ${own} servers receiving traffic${by}`;
+  return [isSorry ? `${head}: traffic goes to the sorry server` : head, ...lines];
 }

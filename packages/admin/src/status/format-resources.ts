@@ -46,7 +46,7 @@ function formatResource(resource: ResourceReport, indent: string, paint: Paint):
   ].filter(Boolean);
   const about = flags.length > 0 ? ` (${flags.join(', ')})` : '';
   const line = `${indent}* ${id}\t(${agent}):\t ${statesOf(resource, paint)}${about}`;
-  return reason === null ? [line] : [line, `${indent}    ${paint.dim('because')} ${reason}`];
+  return reason === null ? [line] : [line, `${indent}    ${paint.dim('reason:')} ${reason}`];
 }
 
 /** Formats the roles of a resource's instances with their nodes: `Promoted n1, Unpromoted n2 n3`. */

@@ -26,7 +26,8 @@ export function formatStatus(report: StatusReport, format: StatusFormat): string
     format.paint.bold(isAlone ? `Resources on ${status.answeredBy}:` : 'Full List of Resources:'),
     ...(status.ageMs === null
       ? [
-          `  * ${format.paint.warn('not known')}: ${status.answeredBy} has heard nothing from a leader of term ${status.term} yet`,
+          `  * ${format.paint.warn('unknown')}: ${status.answeredBy} has no status ` +
+            `from a leader of term ${status.term} yet`,
         ]
       : formatResources(known, format.paint)),
     ...section(
@@ -69,7 +70,7 @@ function formatSummary(status: StatusReport, { paint }: StatusFormat): string[] 
     `  * Cluster: ${status.cluster.name} ${paint.dim(status.cluster.uuid)}`,
     ...formatRecovery(status, paint),
     `  * Leader: ${leader} (term ${status.term}) - ${quorum} (${votes.present} of ${votes.total} votes, ${votes.needed} needed)`,
-    `  * Answered by ${status.answeredBy}, ${freshness(status, paint)}`,
+    `  * Reported by ${status.answeredBy}, ${freshness(status, paint)}`,
     `  * ${count(status.nodes.length, 'node')} configured`,
     ...(status.ageMs === null
       ? []
@@ -79,7 +80,8 @@ function formatSummary(status: StatusReport, { paint }: StatusFormat): string[] 
         ]),
     ...(transition && transition.state !== 'idle'
       ? [
-          `  * Transition ${transition.id}: ${transition.state}, ${transition.done} done, ${transition.pending} to do`,
+          `  * Transition ${transition.id}: ${transition.state}, ` +
+            `${transition.done} done, ${transition.pending} pending`,
         ]
       : []),
   ];
@@ -91,14 +93,14 @@ function formatRecovery({ cluster }: StatusReport, paint: Paint): string[] {
   const { epoch, survivor, operator, reason, atMs } = cluster.recovery;
   const when = new Date(atMs).toISOString();
   return [
-    `  * ${paint.warn('Recovered by force')} from ${survivor} alone (epoch ${epoch}) by ${operator} at ${when}: ${reason}`,
-    '    changes acknowledged before that may be lost',
+    `  * ${paint.warn('Forced recovery')} from ${survivor} (epoch ${epoch}) by ${operator} at ${when}: ${reason}`,
+    '    changes acknowledged before the recovery may be lost',
   ];
 }
 
 function freshness({ ageMs }: StatusReport, paint: Paint): string {
-  if (ageMs === null) return paint.bad('which has heard nothing from a leader of this term yet');
-  return ageMs < 5000 ? 'current' : paint.warn(`as of ${formatAge(ageMs)} ago`);
+  if (ageMs === null) return paint.bad('which has no status from a leader of this term yet');
+  return ageMs < 5000 ? 'up to date' : paint.warn(`as of ${formatAge(ageMs)} ago`);
 }
 
 /** Formats one line per node with its state, flags and failed links. */
@@ -108,7 +110,7 @@ export function formatNodes(nodes: readonly NodeReport[], leader: string | null,
     const down = node.links.filter((link) => !link.up).map((link) => `link ${link.link} down`);
     const facts = [
       node.name === leader ? 'leader' : '',
-      node.witness ? 'witness' : node.voter ? '' : 'no vote',
+      node.witness ? 'witness' : node.voter ? '' : 'non-voting',
       node.standby ? 'standby' : node.standbyOnFail ? 'standby after a failure' : '',
       node.maintenance ? 'maintenance' : '',
       ...(node.state === 'online' ? down : []),
@@ -131,7 +133,7 @@ function nodeState({ state }: NodeReport, paint: Paint): string {
     case 'offline':
       return 'OFFLINE';
     case 'unknown':
-      return paint.bad('UNKNOWN (not heard from here)');
+      return paint.bad('UNKNOWN (unreachable from this node)');
   }
 }
 
@@ -141,11 +143,11 @@ function formatFailure(failure: FailureReport, { paint, nowMs }: StatusFormat): 
   const why = text ? ` (${text})` : '';
   const times =
     retryInMs !== undefined
-      ? `, tried again there in ${Math.ceil(retryInMs / 1000)} s`
+      ? `, next retry on ${node} in ${Math.ceil(retryInMs / 1000)} s`
       : failCount >= INFINITY_SCORE
-        ? ', not tried again there'
+        ? `, no retry on ${node}`
         : failCount > 1
-          ? `, failed ${failCount} times`
+          ? `, fail count ${failCount}`
           : '';
   return `  * ${paint.bad(resource)} ${operation} on ${node} returned ${rcCode}${why} ${formatAge(nowMs - atMs)} ago${times}`;
 }
@@ -156,7 +158,7 @@ function formatFencing(status: StatusReport, format: StatusFormat): string[] {
   const { paint } = format;
   const { fencing } = status;
   const state = fencing.unsafe
-    ? paint.bad('UNSAFE: lost nodes are taken as dead without proof')
+    ? paint.bad('UNSAFE: lost nodes are assumed to be down without fencing')
     : fencing.configured
       ? 'configured'
       : paint.warn('NOT CONFIGURED: resources of a lost node are not recovered');
@@ -169,11 +171,11 @@ function formatFencing(status: StatusReport, format: StatusFormat): string[] {
 
 function formatFence(fence: FenceReport, { paint, nowMs }: StatusFormat): string {
   const { target, action, device, state, requestedBy, reason, error, atMs } = fence;
-  const why = error === undefined ? reason : `${error} (it was asked for because: ${reason})`;
+  const why = error === undefined ? reason : `${error} (reason for fencing: ${reason})`;
   const shown =
     state === 'done' ? paint.good(state) : state === 'failed' ? paint.bad(state) : paint.warn(state);
   const by = device === null ? '' : ` by ${device}`;
-  return `  * ${action} of ${target} ${shown}${by} for ${requestedBy} ${formatAge(nowMs - atMs)} ago: ${why}`;
+  return `  * ${action} of ${target} ${shown}${by} ${formatAge(nowMs - atMs)} ago, requested by ${requestedBy}: ${why}`;
 }
 
 function count(number: number, noun: string): string {

@@ -4,7 +4,7 @@ import { previewChange } from '../configuration/change-preview.ts';
 /** Formats the cluster's current placement and promotion scores, one per line. @throws HoldfastError */
 export async function liveScores(client: ControlClient): Promise<string> {
   const preview = await previewChange(client);
-  if (!preview) return 'the cluster does not tell its scores';
+  if (!preview) return 'scores are not available from the cluster';
   const [{ computeTransition }, { formatScores }] = await Promise.all([
     import('@holdfast/policy-engine'),
     import('@holdfast/simulate'),

@@ -54,7 +54,8 @@ function isUp(report: ResourceReport): boolean {
 export function explainState(status: StatusReport | undefined, id: string): string {
   const report =
     status && reportsOf(status, id).find((each) => each.reason !== null || !isUp(each) || each.lacksPromoted);
-  if (!report) return status ? `${id} runs on ${nodesOf(status, id).join(' ')}` : 'the cluster said nothing';
+  if (!report)
+    return status ? `${id} is running on ${nodesOf(status, id).join(' ')}` : 'no status was received';
   const why = report.reason ? `: ${report.reason}` : '';
   const state = report.failed ? `FAILED (${report.role})` : report.role;
   return `${report.id} is ${state}${report.nodes.length > 0 ? ` on ${report.nodes.join(' ')}` : ''}${why}`;

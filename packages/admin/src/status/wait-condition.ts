@@ -15,14 +15,15 @@ export interface WaitCondition {
 const CLUSTER_CONDITIONS: Readonly<Record<string, WaitCondition>> = {
   quorum: {
     isMet: ({ quorate }) => quorate,
-    problem: (status) => `there is no quorum${status ? ` at ${status.answeredBy}` : ''}`,
+    problem: (status) => `no quorum${status ? ` on ${status.answeredBy}` : ''}`,
   },
   idle: {
     isMet: (status) =>
       status.quorate &&
       !isUnheard(status) &&
       (status.transition === null || status.transition.state === 'idle'),
-    problem: (status) => `the cluster is ${status?.transition?.state ?? 'not heard'}`,
+    problem: (status) =>
+      status?.transition ? `the cluster is ${status.transition.state}` : 'no status was received from a leader',
   },
   well: {
     isMet: (status) => {
@@ -35,7 +36,7 @@ const CLUSTER_CONDITIONS: Readonly<Record<string, WaitCondition>> = {
       const [first] = status ? problemsOf(status) : [];
       return first
         ? `${listed(first.subjects)} ${stripSentenceEnd(first.text)}`.trim()
-        : 'the cluster said nothing';
+        : 'no status was received';
     },
   },
 };
@@ -71,7 +72,9 @@ export function readCondition(text: string): WaitCondition {
   const isMet = RESOURCE_STATES[state];
   if (isMet) return { isMet: (status) => isMet(status, id), problem: (status) => problemOf(status, id) };
   if (state === 'online' || state === 'offline') return member(id, state);
-  const problem = `"${text}" is no condition: quorum, idle, well, RESOURCE=running, RESOURCE=stopped, RESOURCE=promoted, RESOURCE@NODE, NODE=online or NODE=offline`;
+  const problem =
+    `invalid condition "${text}": expected quorum, idle, well, RESOURCE=running, RESOURCE=stopped, ` +
+    'RESOURCE=promoted, RESOURCE@NODE, NODE=online or NODE=offline';
   throw new HoldfastError('USAGE', { problem });
 }
 
@@ -103,7 +106,7 @@ function placed(id: string, node: string): WaitCondition {
 }
 
 function problemOf(status: StatusReport | undefined, id: string): string {
-  if (status && reportsOf(status, id).length === 0) return `there is no resource ${id}`;
+  if (status && reportsOf(status, id).length === 0) return `unknown resource ${id}`;
   return explainState(status, id);
 }
 
@@ -117,7 +120,7 @@ function member(name: string, state: 'online' | 'offline'): WaitCondition {
     },
     problem: (status) => {
       const present = stateOf(status);
-      return present === undefined ? `there is no member ${name}` : `${name} is ${present}`;
+      return present === undefined ? `unknown node ${name}` : `${name} is ${present}`;
     },
   };
 }

@@ -33,8 +33,8 @@ export function waitForTicketRelease(
 
 function whyNotReleased(status: StatusReport | undefined, ticket: string): string {
   if (status === undefined || !status.quorate || isUnheard(status))
-    return 'no leader reports what is running';
-  if (status.tickets === undefined) return 'the leader has an older version that does not report tickets';
+    return 'no current status is available from a leader';
+  if (status.tickets === undefined) return 'the leader runs an older version that does not report tickets';
   const users = ticketUsers(status, ticket);
   if (users.length > 0) return users.map((id) => describeUser(status, id)).join('; ');
   const pending = status.nodes.filter(({ state }) => state === 'pending').map(({ name }) => name);
@@ -46,7 +46,7 @@ function whyNotReleased(status: StatusReport | undefined, ticket: string): strin
 function describeUser(status: StatusReport, id: string): string {
   const isUnmanaged = reportsOf(status, id).some(({ managed }) => !managed);
   const note = isUnmanaged
-    ? ' (it is in maintenance, unmanaged or frozen, so the cluster does not stop it)'
+    ? ' (it is in maintenance mode, unmanaged or frozen, so the cluster does not stop it)'
     : '';
   return `${explainState(status, id)}${note}`;
 }
