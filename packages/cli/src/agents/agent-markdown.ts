@@ -18,7 +18,7 @@ export function agentMarkdown(
     }
     lines.push('');
   }
-  lines.push('| action | advised timeout | interval |', '|---|---|---|');
+  lines.push('| action | recommended timeout | interval |', '|---|---|---|');
   for (const { name, role, timeoutMs, intervalMs } of actions)
     lines.push(`| ${name}${role ? ` (${role})` : ''} | ${duration(timeoutMs)} | ${duration(intervalMs)} |`);
   const required = parameters.filter((each) => each.required).map(({ name }) => ` ${name}=...`);

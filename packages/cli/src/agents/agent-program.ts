@@ -67,9 +67,9 @@ export class AgentProgram {
   fileProblem(): string | undefined {
     try {
       accessSync(this.file, constants.X_OK);
-      return statSync(this.file).isFile() ? undefined : `${this.file} is no file`;
+      return statSync(this.file).isFile() ? undefined : `${this.file} is not a regular file`;
     } catch {
-      return `${this.file} is missing, or not executable: chmod +x`;
+      return `${this.file} does not exist or is not executable (chmod +x)`;
     }
   }
 

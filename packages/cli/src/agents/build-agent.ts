@@ -21,7 +21,7 @@ const BANNER =
  */
 export function buildAgent(entry: string, out: string | undefined): string {
   const source = resolve(entry);
-  if (!existsSync(source)) throw new HoldfastError('USAGE', { problem: `there is no ${entry} here` });
+  if (!existsSync(source)) throw new HoldfastError('USAGE', { problem: `${entry} does not exist` });
   const directory = join(dirname(source), 'dist');
   const bundle = join(directory, 'agent.mjs');
   mkdirSync(directory, { recursive: true });
@@ -42,7 +42,7 @@ export function buildAgent(entry: string, out: string | undefined): string {
     const metadata = metadataOf(bundle);
     const read = parseAgentMetadata(metadata);
     if (!read.ok)
-      throw new HoldfastError('USAGE', { problem: `its meta-data is not valid: ${read.problem}` });
+      throw new HoldfastError('USAGE', { problem: `invalid agent metadata: ${read.problem}` });
     const file = resolve(out ?? join(directory, read.metadata.name));
     mkdirSync(dirname(file), { recursive: true });
     writeFileSync(file, programText(metadata, readFileSync(bundle, 'utf8')));
@@ -60,8 +60,8 @@ function bundlerOf(source: string): Bundler {
   } catch {
     throw new HoldfastError('USAGE', {
       problem:
-        'esbuild is not installed in this project: npm install, or npm install --save-dev esbuild ' +
-        'where package.json does not name it',
+        'esbuild is not installed in this project: run npm install, or npm install --save-dev esbuild ' +
+        'if package.json does not list it',
     });
   }
 }
@@ -75,7 +75,7 @@ function metadataOf(bundle: string): string {
     });
   } catch {
     throw new HoldfastError('USAGE', {
-      problem: 'the agent does not print its meta-data: does it call runAgent()?',
+      problem: 'the meta-data action of the agent failed: check that it calls runAgent()',
     });
   }
 }
@@ -91,11 +91,11 @@ if [ "$1" = meta-data ]; then cat <<'END-OF-META-DATA'
 ${metadata.trimEnd().replaceAll('*/', '*&#47;')}
 END-OF-META-DATA
 exit 0; fi
-# On the Node of the manager, else on any.
+# Prefer the Node.js of the resource manager, then any other.
 for node in "$HOLDFAST_NODE_BINARY" node /usr/lib/holdfast/node_modules/node/bin/node; do
   [ -n "$node" ] && command -v "$node" >/dev/null && exec "$node" --no-warnings --max-semi-space-size=1 "$0" "$@"
 done
-echo "ocf-exit-reason:there is no Node.js on this machine" >&2
+echo "ocf-exit-reason:Node.js is not installed on this node" >&2
 exit 5
 */;
 ${code}`;

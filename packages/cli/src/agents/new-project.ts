@@ -24,7 +24,7 @@ export interface NewProject {
  */
 export function makeProject({ folder, name, promotable, sdk }: NewProject): void {
   if (existsSync(folder) && readdirSync(folder).length > 0)
-    throw new HoldfastError('USAGE', { problem: `there is something in ${folder} already` });
+    throw new HoldfastError('USAGE', { problem: `directory ${folder} is not empty` });
   mkdirSync(folder, { recursive: true });
   const manifest = {
     name,
@@ -74,7 +74,7 @@ function packSdk(sdk: string, directory: string): string {
   } catch (error) {
     const isMissing = (error as NodeJS.ErrnoException).code === 'ENOENT';
     throw new HoldfastError('USAGE', {
-      problem: isMissing ? 'npm is missing here' : 'npm could not pack the SDK',
+      problem: isMissing ? 'npm is not installed' : 'npm could not pack the SDK',
     });
   }
   return readdirSync(directory).find((name) => name.endsWith('.tgz'))!;
@@ -99,24 +99,24 @@ function agentText(name: string, promotable: boolean): string {
   return `import { ${files.join(', ')} } from 'node:fs';
 import { defineAgent, parameter, runAgent } from ${SDK};
 
-// A file that is there while the resource runs: put your service in its place.
+// This example manages a file that exists while the resource is running. Replace it with your service.
 await runAgent(
   defineAgent({
     name: '${name}',
     version: '1.0',
     shortText: 'A file',
-    longText: 'A file that is there while the resource runs.',
+    longText: 'Manages a file that exists while the resource is running.',
     parameters: {
       path: parameter.string({ text: 'Path of the file', required: true, uniqueGroup: 'path' }),
     },
 
-    // Finds out, and changes nothing.
+    // Reports the current state. Must not change anything.
     async monitor({ parameters }) {
       if (!existsSync(parameters.path)) return 'stopped';
       ${running}
     },
 
-    // Only called while it is stopped.
+    // Called only while the resource is stopped.
     async start({ parameters }) {
       writeFileSync(parameters.path, 'started');
     },

@@ -41,12 +41,12 @@ export class OcfTester {
   async check(): Promise<void> {
     if (!this.#checkFile() || !(await this.#checkMetadata())) return;
     this.#checkNames();
-    await this.#expect('an action that does not exist is not implemented', 'no-such-action', [
+    await this.#expect('an unknown action returns "not implemented"', 'no-such-action', [
       OCF.unimplemented,
     ]);
     await this.#checkRequired();
     if (this.#offers('validate-all'))
-      await this.#expect('its parameters are valid', 'validate-all', [OCF.ok]);
+      await this.#expect('validate-all accepts the parameters', 'validate-all', [OCF.ok]);
     const before = await this.#call('monitor');
     if (before.code === OCF.ok || before.code === OCF.promoted)
       throw new HoldfastError('AGENT_RUNS', { agent: this.#agent.file });
@@ -59,7 +59,7 @@ export class OcfTester {
 
   #checkFile(): boolean {
     const problem = this.#agent.fileProblem();
-    this.#report('it is an executable file', problem);
+    this.#report('the agent is an executable file', problem);
     return problem === undefined;
   }
 
@@ -69,25 +69,25 @@ export class OcfTester {
     const read = parseAgentMetadata(call.output);
     const problem =
       call.code === OCF.ok ? (read.ok ? undefined : read.problem) : unexpectedExit(call, [OCF.ok]);
-    this.#report('its meta-data can be read, without parameters', problem);
+    this.#report('meta-data returns valid metadata without parameters', problem);
     if (problem !== undefined || !read.ok) return false;
     const { metadata } = read;
     this.#metadata = metadata;
     const names = metadata.actions.map(({ name }) => name);
     const lacking = REQUIRED_ACTIONS.filter((name) => !names.includes(name));
     this.#report(
-      'it describes every action that a cluster needs',
+      'the metadata lists all required actions',
       lacking.length > 0 ? `${lacking} missing` : undefined,
     );
     const untimed = metadata.actions.filter(({ timeoutMs }) => timeoutMs === undefined);
     this.#report(
-      'it advises a timeout for each action',
-      untimed.length > 0 ? `none for ${untimed.map(({ name }) => name)}` : undefined,
+      'the metadata recommends a timeout for each action',
+      untimed.length > 0 ? `no timeout for ${untimed.map(({ name }) => name)}` : undefined,
     );
     const undocumented = metadata.parameters.filter(({ shortText, longText }) => !shortText && !longText);
     this.#report(
-      'it describes each parameter',
-      undocumented.length > 0 ? `no text for ${undocumented.map(({ name }) => name)}` : undefined,
+      'the metadata describes each parameter',
+      undocumented.length > 0 ? `no description for ${undocumented.map(({ name }) => name)}` : undefined,
     );
     return true;
   }
@@ -97,44 +97,44 @@ export class OcfTester {
     const known = this.#metadata?.parameters.map(({ name }) => name) ?? [];
     const unknown = Object.keys(this.#agent.parameters).filter((name) => !known.includes(name));
     if (unknown.length === 0) return;
-    const has = known.length === 0 ? 'has none' : `has ${known.join(', ')}`;
+    const has = known.length === 0 ? 'the agent has no parameters' : `available: ${known.join(', ')}`;
     throw new HoldfastError('USAGE', {
-      problem: `the agent has no parameter ${unknown.join(', ')}; it ${has}`,
+      problem: `unknown parameter ${unknown.join(', ')} (${has})`,
     });
   }
 
   async #checkRequired(): Promise<void> {
     if (!this.#metadata?.parameters.some(({ required }) => required)) return;
     const allowed = [OCF.notConfigured, OCF.invalidParameter];
-    const rule = 'a start without its required parameters is refused as not configured';
+    const rule = 'start without the required parameters returns "not configured"';
     const call = await this.#agent.call('start', { parameters: {}, timeoutMs: this.#timeoutOf('start') });
     this.#report(rule, unexpectedExit(call, allowed));
   }
 
   async #checkLifecycle(): Promise<void> {
     const { ok, notRunning, promoted, unimplemented } = OCF;
-    const stopped = 'a resource that is stopped is not running';
-    await this.#expect('a stop of what is stopped is done', 'stop', [ok]);
+    const stopped = 'monitor reports a stopped resource as not running';
+    await this.#expect('stop succeeds when already stopped', 'stop', [ok]);
     await this.#expect(stopped, 'monitor', [notRunning]);
-    await this.#expect(`${stopped}, also when asked again and again`, 'monitor', [notRunning], INTERVAL_MS);
-    if (!(await this.#expect('a start is done', 'start', [ok]))) return;
-    await this.#expect('it runs when the start has ended', 'monitor', [ok], INTERVAL_MS);
-    await this.#expect('a start of what runs is done', 'start', [ok]);
-    await this.#expect('it runs after that, too', 'monitor', [ok]);
-    if (this.#offers('notify')) await this.#expect('it takes notifications', 'notify', [ok]);
-    if (this.#offers('reload-agent')) await this.#expect('it takes changed parameters', 'reload-agent', [ok]);
+    await this.#expect(`recurring ${stopped}`, 'monitor', [notRunning], INTERVAL_MS);
+    if (!(await this.#expect('start succeeds', 'start', [ok]))) return;
+    await this.#expect('monitor reports running after start', 'monitor', [ok], INTERVAL_MS);
+    await this.#expect('start succeeds when already running', 'start', [ok]);
+    await this.#expect('monitor reports running after the second start', 'monitor', [ok]);
+    if (this.#offers('notify')) await this.#expect('notify succeeds', 'notify', [ok]);
+    if (this.#offers('reload-agent')) await this.#expect('reload-agent succeeds', 'reload-agent', [ok]);
     if (this.#offers('promote')) {
-      await this.#expect('a promotion is done', 'promote', [ok]);
-      await this.#expect('it runs promoted after that', 'monitor', [promoted]);
-      await this.#expect('a promotion of what is promoted is done', 'promote', [ok]);
-      await this.#expect('a demotion is done', 'demote', [ok]);
-      await this.#expect('it runs unpromoted after that', 'monitor', [ok]);
-      await this.#expect('a demotion of what is not promoted is done', 'demote', [ok]);
-    } else await this.#expect('a promotion is not implemented', 'promote', [unimplemented]);
-    await this.#expect('a stop is done', 'stop', [ok]);
-    await this.#expect('it is stopped after that', 'monitor', [notRunning]);
-    await this.#expect('it can be started again', 'start', [ok]);
-    await this.#expect('and stopped again', 'stop', [ok]);
+      await this.#expect('promote succeeds', 'promote', [ok]);
+      await this.#expect('monitor reports promoted after promote', 'monitor', [promoted]);
+      await this.#expect('promote succeeds when already promoted', 'promote', [ok]);
+      await this.#expect('demote succeeds', 'demote', [ok]);
+      await this.#expect('monitor reports unpromoted after demote', 'monitor', [ok]);
+      await this.#expect('demote succeeds when already unpromoted', 'demote', [ok]);
+    } else await this.#expect('promote returns "not implemented"', 'promote', [unimplemented]);
+    await this.#expect('stop succeeds', 'stop', [ok]);
+    await this.#expect('monitor reports not running after stop', 'monitor', [notRunning]);
+    await this.#expect('start succeeds after stop', 'start', [ok]);
+    await this.#expect('the final stop succeeds', 'stop', [ok]);
   }
 
   #offers(action: string): boolean {
@@ -168,7 +168,7 @@ function unexpectedExit(call: AgentCall, allowed: readonly number[]): string | u
   const wanted = allowed.map((each) => `${each} (${ocfCodeText(each)})`).join(' or ');
   const reason = reasonOf(call);
   const detail = reason === undefined ? '' : `: ${reason}`;
-  if (timedOut) return `did not end within ${tookMs} ms${detail}`;
-  if (code === undefined) return `was ended by a signal${detail}`;
-  return `ended with ${code} (${ocfCodeText(code) ?? 'no code of OCF'}), not ${wanted}${detail}`;
+  if (timedOut) return `timed out after ${tookMs} ms${detail}`;
+  if (code === undefined) return `was killed by a signal${detail}`;
+  return `exited with ${code} (${ocfCodeText(code) ?? 'not an OCF exit code'}), expected ${wanted}${detail}`;
 }

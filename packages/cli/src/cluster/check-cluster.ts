@@ -45,7 +45,7 @@ function checkMembers({ status, machines }: CheckInput): Finding[] {
         level: 'problem',
         subject,
         text: `${name} is ${state}`,
-        action: `look at it: systemctl status holdfastd; start it: systemctl start holdfastd`,
+        action: `on ${name}, check the daemon (systemctl status holdfastd) or start it (systemctl start holdfastd)`,
       }),
     );
   // A node whose links are all down is reported by the link check instead.
@@ -56,13 +56,13 @@ function checkMembers({ status, machines }: CheckInput): Finding[] {
       (name): Finding => ({
         level: 'advice',
         subject,
-        text: `${name} does not tell about its machine: its version is 0.2.0 or older, or it is very busy`,
-        action: 'upgrade it, one machine after the other',
+        text: `${name} did not report its host details: it runs version 0.2.0 or older, or is overloaded`,
+        action: 'upgrade the nodes, one at a time',
       }),
     );
   if (!quorate) {
-    const text = `there is no quorum: ${votes.present} of ${votes.total} votes are present, ${votes.needed} needed`;
-    return [{ level: 'problem', subject, text, action: 'start the other members' }, ...notOnline, ...unheard];
+    const text = `no quorum: ${votes.present} of ${votes.total} votes present, ${votes.needed} needed`;
+    return [{ level: 'problem', subject, text, action: 'start the other nodes' }, ...notOnline, ...unheard];
   }
   if (notOnline.length > 0) return [...notOnline, ...unheard];
   const text = `${listOf(nodes.map(({ name }) => name).sort())}: all online, with ${votes.total} vote${votes.total === 1 ? '' : 's'}`;
@@ -81,20 +81,22 @@ function checkLinks({ status, machines }: CheckInput): Finding[] {
     // If this link is down to every peer, the fault is in the observing node's own connection.
     const isOwn = observer !== undefined && names.length > 1 && names.length === others.length;
     const texts = isOwn
-      ? [`${observer} hears nobody on link ${link}`]
-      : names.map((name) => `nothing comes from ${name} on link ${link}`);
-    const where = isOwn ? 'everywhere' : `there and on ${observer ?? 'the leader'}`;
-    const action = `check its cable and address, and that TCP port 7420 is open ${where}${firewallAdvice(machines.machines)}`;
+      ? [`${observer} cannot reach any other node on link ${link}`]
+      : names.map((name) => `${name} is unreachable on link ${link}`);
+    const where = isOwn ? 'on all nodes' : `on that node and on ${observer ?? 'the leader'}`;
+    const action =
+      `check the cable and the address, and that TCP port 7420 is open ${where}` +
+      firewallAdvice(machines.machines);
     return texts.map((text) => ({ level: 'problem', subject, text, action }));
   });
   if (linkProblems.length > 0) return linkProblems;
   const least = Math.min(...others.map(({ links }) => links.length));
   if (others.length === 0) return [];
-  if (least > 1) return [{ level: 'good', subject, text: `${least} to every member, all in use` }];
-  const text = 'one network only: a failed switch or cable parts the members';
+  if (least > 1) return [{ level: 'good', subject, text: `${least} links to every node, all up` }];
+  const text = 'only one link: a failed switch or cable partitions the cluster';
   const action =
-    'a second one: two "links" in /etc/holdfast/holdfast.json and a restart of the daemon, on one member after ' +
-    'the other; then for each of them: holdfast node address NODE IP IP';
+    'add a second link: on one node at a time, list two "links" in /etc/holdfast/holdfast.json and restart ' +
+    'the daemon; then run for each node: holdfast node address NODE IP IP';
   return [{ level: 'advice', subject, text, action }];
 }
 
@@ -111,17 +113,17 @@ function firewallAdvice(machines: readonly MachineReport[]): string {
 
 /** Returns a passing finding, noting the nodes that did not respond. */
 function good(subject: string, text: string, unheard: readonly string[]): Finding {
-  const rest = unheard.length === 0 ? '' : ` (not known of ${listOf(unheard)})`;
+  const rest = unheard.length === 0 ? '' : ` (unknown for ${listOf(unheard)})`;
   return { level: 'good', subject, text: `${text}${rest}` };
 }
 
 function checkVersions({ machines: { machines, unheard } }: CheckInput): Finding[] {
   const subject = 'versions';
   const versions = [...new Set(machines.map(({ version }) => version))];
-  if (versions.length === 1) return [good(subject, `${versions[0]} everywhere`, unheard)];
-  const text = machines.map(({ node, version }) => `${node} has ${version}`).join(', ');
+  if (versions.length === 1) return [good(subject, `${versions[0]} on all nodes`, unheard)];
+  const text = machines.map(({ node, version }) => `${node} runs ${version}`).join(', ');
   return [
-    { level: 'advice', subject, text, action: 'upgrade the others too; they work together until then' },
+    { level: 'advice', subject, text, action: 'upgrade the remaining nodes; the versions interoperate until then' },
   ];
 }
 
@@ -136,15 +138,15 @@ function checkClocks({ machines: { machines, unheard } }: CheckInput): Finding[]
       ({ clockAheadMs, clockErrorMs }) => Math.abs(clockAheadMs) + clockErrorMs > MAX_CLOCK_SKEW_MS,
     );
     if (unsure.length === 0) return [good(subject, 'within a second of each other', unheard)];
-    const text = `${listOf(unsure.map(({ node }) => node))} answered too slowly to compare`;
-    return [{ level: 'advice', subject, text, action: 'repeat this command when there is less to do' }];
+    const text = `${listOf(unsure.map(({ node }) => node))} responded too slowly to compare clocks`;
+    return [{ level: 'advice', subject, text, action: 'run this command again when the load is lower' }];
   }
-  const localNode = machines.find(({ clockErrorMs }) => clockErrorMs === 0)?.node ?? 'this machine';
+  const localNode = machines.find(({ clockErrorMs }) => clockErrorMs === 0)?.node ?? 'this node';
   return wrong.map(({ node, clockAheadMs }) => ({
     level: 'problem',
     subject,
     text: `${node} is ${secondsOf(clockAheadMs)} ${clockAheadMs > 0 ? 'ahead of' : 'behind'} ${localNode}`,
-    action: 'run chrony or systemd-timesyncd on every machine',
+    action: 'run chrony or systemd-timesyncd on every node',
   }));
 }
 
@@ -153,9 +155,9 @@ function checkTiming({ machines: { machines } }: CheckInput): Finding[] {
   return (['detectionTimeoutMs', 'heartbeatIntervalMs'] as const).flatMap((name): Finding[] => {
     const reported = machines.flatMap(({ node, timing }) => (timing ? [{ node, ms: timing[name] }] : []));
     if (new Set(reported.map(({ ms }) => ms)).size < 2) return [];
-    const text = `${name} is not the same everywhere: ${reported.map(({ node, ms }) => `${ms} on ${node}`).join(', ')}`;
+    const text = `${name} differs between nodes: ${reported.map(({ node, ms }) => `${ms} on ${node}`).join(', ')}`;
     const action =
-      'write one value into /etc/holdfast/holdfast.json on every machine, and restart their daemons';
+      'set the same value in /etc/holdfast/holdfast.json on every node, and restart the daemons';
     return [{ level: 'problem', subject: 'timing', text, action }];
   });
 }
@@ -171,12 +173,12 @@ function checkAgents({ status, machines: { machines, unheard } }: CheckInput): F
   const missing = new Map<string, string[]>();
   for (const { node, missing: agents } of machines)
     for (const agent of agents) missing.set(agent, [...(missing.get(agent) ?? []), node]);
-  if (missing.size === 0) return [good(subject, 'all that the configuration names are installed', unheard)];
+  if (missing.size === 0) return [good(subject, 'all configured agents are installed', unheard)];
   return [...missing].map(([agent, nodes]) => ({
     level: nodes.length === machines.length ? 'problem' : 'advice',
     subject,
     text: `${agent} is not installed on ${listOf(nodes)}`,
-    action: `install it there (Debian: resource-agents, fence-agents), or its resources never run there`,
+    action: `install the agent (Debian: resource-agents, fence-agents); its resources cannot run there without it`,
   }));
 }
 
@@ -186,18 +188,18 @@ function checkFencing({ status }: CheckInput): Finding[] {
   const devices = status.resources.filter(({ agent }) => agent.startsWith('stonith:'));
   if (!configured && !unsafe && hasWatchdogFencing(status)) {
     const text =
-      'none, and every machine has an armed watchdog: what a lost one ran starts elsewhere after its time';
+      'by watchdog only (armed on every node): the resources of a lost node fail over after the watchdog timeout';
     return [{ level: 'good', subject, text }];
   }
   if (!configured) {
-    const what = devices.length > 0 ? 'switched off (fencing-enabled)' : 'none';
+    const what = devices.length > 0 ? 'disabled (fencing-enabled)' : 'not configured';
     const text = unsafe
-      ? `${what}, and "unsafe-recovery" is on: a cut network can run a service twice`
-      : `${what}: what runs on a machine that is lost stays away until a person says that it is off`;
+      ? `${what}, and "unsafe-recovery" is on: a network partition can run a resource twice (split brain)`
+      : `${what}: the resources of a lost node do not fail over until an operator confirms that it is powered off`;
     const action =
       devices.length > 0
         ? 'holdfast configure property fencing-enabled=true'
-        : 'a fence device: /usr/share/doc/holdfast/first-cluster.md has one in full';
+        : 'configure a fence device: see the example in /usr/share/doc/holdfast/first-cluster.md';
     return [{ level: 'problem', subject, text, action }];
   }
   const down = devices.filter(({ role }) => role !== 'Started');
@@ -205,7 +207,7 @@ function checkFencing({ status }: CheckInput): Finding[] {
     ({ id, reason }): Finding => ({
       level: 'problem',
       subject,
-      text: `${id} does not work: ${reason ?? 'it is not started'}`,
+      text: `device ${id} is not working: ${reason ?? 'it is not started'}`,
       action: `holdfast resource why ${id}`,
     }),
   );
@@ -213,8 +215,8 @@ function checkFencing({ status }: CheckInput): Finding[] {
     ({ member, device, problem }): Finding => ({
       level: 'advice',
       subject,
-      text: `${member} does not reach ${device}: ${problem}`,
-      action: `check the way from there to the device, or keep it off ${member} by a location constraint`,
+      text: `${member} cannot reach ${device}: ${problem}`,
+      action: `check the network path to the device, or ban it from ${member} with a location constraint`,
     }),
   );
   // A witness runs no resources, so it never needs to be fenced.
@@ -238,27 +240,29 @@ function fencingOf(
   const subject = 'fencing';
   // Skip this check in a single-node cluster, where there is no other node to do the fencing.
   if (forecast.length > 1 && forecast.some(({ member, proof }) => member === name && !proof)) {
-    const text = `of ${name}: no device that the others reach can reset it, so what it runs would stay away`;
-    const device = `a device with ${name} in its pcmk_host_list`;
-    return { level: 'problem', subject, text, action: isBroken ? `one that works, or ${device}` : device };
+    const text =
+      `of ${name} is not possible with any device reachable from the other nodes, ` +
+      'so its resources would not fail over';
+    const device = `add a fence device with ${name} in its pcmk_host_list`;
+    return { level: 'problem', subject, text, action: isBroken ? `repair the failed device, or ${device}` : device };
   }
   const [last] = fencing.history
     .filter(({ target, state }) => target === name && state !== 'pending')
     .sort((a, b) => b.atMs - a.atMs);
-  const action = `try it while nothing runs there: holdfast cluster check --fence ${name}`;
+  const action = `test it while no resources are running on ${name}: holdfast cluster check --fence ${name}`;
   if (last === undefined)
-    return { level: 'advice', subject, text: `of ${name}: no try is on record`, action };
+    return { level: 'advice', subject, text: `of ${name} has never been tested`, action };
   const when = new Date(last.atMs).toISOString().slice(0, 16).replace('T', ' ');
   if (last.state === 'done')
     return {
       level: 'good',
       subject,
-      text: `of ${name} worked on ${when} UTC (${last.device ?? 'by a person'})`,
+      text: `of ${name} succeeded on ${when} UTC (${last.device ?? 'confirmed by an operator'})`,
     };
   return {
     level: 'problem',
     subject,
-    text: `of ${name} failed on ${when} UTC: ${last.error ?? 'no reason'}`,
+    text: `of ${name} failed on ${when} UTC: ${last.error ?? 'reason unknown'}`,
     action,
   };
 }
@@ -270,16 +274,16 @@ function checkWatchdogs({ status, machines: { machines, unheard } }: CheckInput)
     return absent.map(({ node, watchdog }) => ({
       level: 'problem',
       subject,
-      text: `${node} has no ${watchdog?.device}`,
-      action: 'load the driver of its hardware, or softdog: modprobe softdog',
+      text: `${watchdog?.device} does not exist on ${node}`,
+      action: 'load the driver for the hardware watchdog, or use softdog: modprobe softdog',
     }));
   const without = machines.filter(({ watchdog }) => !watchdog).map(({ node }) => node);
-  if (without.length === 0) return [good(subject, 'every machine has its device', unheard)];
+  if (without.length === 0) return [good(subject, 'device present on every node', unheard)];
   // With fence devices, a watchdog matters only when a device is unreachable, so having none is acceptable.
   if (status.fencing.configured && without.length === machines.length) return [];
-  const text = `none on ${listOf(without)}`;
+  const text = `not configured on ${listOf(without)}`;
   const action =
-    '"watchdog": "/dev/watchdog" in /etc/holdfast/holdfast.json resets a machine whose daemon hangs';
+    'set "watchdog": "/dev/watchdog" in /etc/holdfast/holdfast.json to reset a node whose daemon hangs';
   return [{ level: 'advice', subject, text, action }];
 }
 
@@ -290,5 +294,5 @@ function listOf(names: readonly string[]): string {
 function checkAlerts({ alerts }: CheckInput): Finding[] {
   if (alerts !== 0) return [];
   const action = `holdfast configure 'alert admins mail attributes server=MAILSERVER to YOU@EXAMPLE.COM', then holdfast alert test`;
-  return [{ level: 'advice', subject: 'alerts', text: 'none: nobody is told when something fails', action }];
+  return [{ level: 'advice', subject: 'alerts', text: 'not configured: failures send no notification', action }];
 }

@@ -29,7 +29,7 @@ export function isConfigured(): boolean {
  */
 export function writeLocalConfiguration({ name, addresses, timing }: LocalNodeSettings): void {
   if (name !== undefined && !isMemberName(name))
-    refuse(`"${name}" is no name: 1 to 63 letters, digits, dots, dashes or underscores`);
+    refuse(`invalid node name "${name}": expected 1 to 63 letters, digits, dots, dashes or underscores`);
   for (const address of addresses ?? []) requireLocalAddress(address);
   const settings = {
     ...readSettings(),
@@ -52,7 +52,7 @@ export function writeLocalConfiguration({ name, addresses, timing }: LocalNodeSe
 export function shortHostname(): string {
   const [name = ''] = hostname().split('.');
   if (name !== '' && name !== 'localhost') return name;
-  return refuse(`this machine has no name of its own ("${hostname()}"): use --node NAME`);
+  return refuse(`cannot use the host name "${hostname()}" as the node name: use --node NAME`);
 }
 
 function readSettings(): object {
@@ -70,13 +70,13 @@ function readSettings(): object {
 /** Checks that an address belongs to this host, so that the daemon can bind to it. @throws HoldfastError USAGE */
 export function requireLocalAddress(text: string): void {
   const host = isIP(text) ? text : text.replace(/:\d+$/, '').replace(/^\[|\]$/g, '');
-  if (!isIP(host)) refuse(`"${text}" is no IP address`);
+  if (!isIP(host)) refuse(`invalid IP address "${text}"`);
   const own = Object.values(networkInterfaces()).flatMap((addresses = []) =>
     addresses.map(({ address }) => address),
   );
   // Normalize the address before comparing: fd00:0::1 is fd00::1.
   const { address } = new SocketAddress({ address: host, family: isIP(host) === 6 ? 'ipv6' : 'ipv4' });
-  if (!own.includes(address)) refuse(`${host} is not an address of this machine; it has ${own.join(', ')}`);
+  if (!own.includes(address)) refuse(`${host} is not an address of this host (available: ${own.join(', ')})`);
 }
 
 function refuse(problem: string): never {

@@ -69,11 +69,11 @@ export async function followFencing(
       if (provenMs === undefined && tracker.end(isLost) === 'proven') return { device, tookMs };
       if (tookMs > (timeoutMs ?? Number.POSITIVE_INFINITY)) {
         const operation = `the fencing of ${node}`;
-        throw new HoldfastError('TIMEOUT', { operation, timeoutMs: tookMs, problem: 'it goes on' });
+        throw new HoldfastError('TIMEOUT', { operation, timeoutMs: tookMs, problem: 'fencing is still in progress' });
       }
       if (provenMs === undefined && tookMs - lastProgressMs >= PROGRESS_MS.next) {
         lastProgressMs = tookMs;
-        log(`fencing ${node} for ${Math.round(tookMs / 1000)} s; ${tracker.leaderSummary}`);
+        log(`still fencing ${node} after ${Math.round(tookMs / 1000)} s; ${tracker.leaderSummary}`);
       }
       if (response !== undefined) await setTimeout(POLL_MS);
     }
@@ -108,8 +108,8 @@ class FencingTracker {
   }
 
   get leaderSummary(): string {
-    if (!this.#last) return 'the daemon does not answer';
-    return this.#last.quorate ? `${this.#last.leader} leads` : 'nobody leads at the moment';
+    if (!this.#last) return 'the daemon is not responding';
+    return this.#last.quorate ? `${this.#last.leader} is the leader` : 'there is currently no leader';
   }
 
   get #result() {
@@ -133,7 +133,7 @@ class FencingTracker {
     const node = this.#node;
     const nowMs = performance.now();
     if (nowMs - this.#lastQuorateMs > LEADERLESS_MS) {
-      const problem = 'nobody leads who could tell how it went';
+      const problem = 'the result is unknown because there is no leader';
       const operation = `the fencing of ${node}`;
       throw new HoldfastError('TIMEOUT', { operation, timeoutMs: this.tookMs, problem });
     }
@@ -145,10 +145,10 @@ class FencingTracker {
     const isRetried = nodes.some(({ name, state }) => name === node && state === 'unclean');
     const isOver = nowMs - this.#busyMs >= NEW_LEADER_MS;
     if (result?.state === 'failed' && (isOver || !isRetried))
-      throw failure(node, result.error ?? 'no reason is known');
+      throw failure(node, result.error ?? 'reason unknown');
     if (!isOver) return undefined;
-    const cause = leader === this.#before.leader ? '' : `${this.#before.leader} was lost, which led; `;
-    throw failure(node, `${cause}no device has confirmed it, and nobody is at work on it any more`);
+    const cause = leader === this.#before.leader ? '' : `the leader ${this.#before.leader} was lost; `;
+    throw failure(node, `${cause}no fence device confirmed the fencing, and no attempt is in progress`);
   }
 }
 

@@ -41,11 +41,11 @@ export async function prepareMachine(options: PrepareOptions): Promise<void> {
   // A daemon on a non-default socket was started manually and has its configuration elsewhere.
   if (client.socketPath !== DEFAULT_SOCKET) {
     if (found instanceof HoldfastError) throw found;
-    throw new HoldfastError('USAGE', { problem: '--node and --address are for the installed daemon' });
+    throw new HoldfastError('USAGE', { problem: '--node and --address apply only to the installed daemon' });
   }
   if (found instanceof HoldfastError && found.code !== 'NOT_CONNECTED') throw found;
   if (process.getuid?.() !== 0)
-    throw notStartedError('only root can configure this machine and start its daemon');
+    throw notStartedError('only root can configure this host and start its daemon');
   const isNew = !isConfigured();
   const isGiven = given.name !== undefined || given.addresses !== undefined;
   if (found instanceof HoldfastError && !isNew) {
@@ -59,13 +59,14 @@ export async function prepareMachine(options: PrepareOptions): Promise<void> {
   writeLocalConfiguration({ name, addresses, timing: isNew ? timing : undefined });
   const facts = [name, addresses && `at ${addresses.join(' and ')}`].filter(Boolean).join(', ');
   log(
-    `this machine is ${facts}; others: --node, and --address once for each network (${LOCAL_CONFIGURATION})`,
+    `this node is ${facts} (saved in ${LOCAL_CONFIGURATION}); ` +
+      'to override, use --node, and --address once per network',
   );
   if (!(await startDaemon(client))) throw noResponseError();
   log(STARTED);
 }
 
-const STARTED = 'its daemon runs, now and whenever the machine boots';
+const STARTED = 'the daemon is running and enabled at boot';
 
 /** Returns true if the node is already a member, or is waiting to join with the given name and addresses. */
 export function isSettled(
@@ -94,7 +95,7 @@ async function queryDaemon(client: ControlClient): Promise<DaemonReport | Holdfa
 async function startDaemon(client: ControlClient): Promise<DaemonReport | undefined> {
   if (!existsSync('/run/systemd/system')) {
     throw notStartedError(
-      'no systemd runs here that could start it: start "holdfastd" as services are started here, then repeat this command',
+      'systemd is not running: start "holdfastd" with the init system of this host, then run this command again',
     );
   }
   for (const systemctlArgs of [
@@ -127,7 +128,7 @@ function lastJournalLines(): string {
 }
 
 function noResponseError(): HoldfastError {
-  return notStartedError(`it was started, and does not answer: ${lastJournalLines()}`);
+  return notStartedError(`the daemon was started but is not responding: ${lastJournalLines()}`);
 }
 
 function notStartedError(problem: string): HoldfastError {

@@ -30,7 +30,7 @@ export async function testFencing(
   const oldIncarnation = before.find(({ name }) => name === node)?.incarnation ?? 0;
   const { device } = await followFencing(client, { node, action: 'reboot' }, { log });
   const fencedAfterMs = elapsedMs();
-  log(`${node} was reset after ${(fencedAfterMs / 1000).toFixed(1)} s; waiting until it is back`);
+  log(`${node} was reset after ${(fencedAfterMs / 1000).toFixed(1)} s; waiting for it to rejoin`);
   await waitForStatus(
     client,
     // Require a new incarnation, because the fenced one appears online until the confirmation is committed.
@@ -40,8 +40,8 @@ export async function testFencing(
       ),
     {
       timeoutMs: REJOIN_TIMEOUT_MS,
-      operation: `the return of ${node}`,
-      problem: () => 'it has not booted, or its daemon does not start with it: systemctl enable holdfastd',
+      operation: `waiting for ${node} to rejoin`,
+      problem: () => 'the node has not booted, or its daemon is not enabled at boot: systemctl enable holdfastd',
     },
   );
   return { node, device, fencedAfterMs, backAfterMs: elapsedMs() };

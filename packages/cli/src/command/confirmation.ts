@@ -46,9 +46,9 @@ export function consentFor({
     const { previewLines: planLines } = await import('@holdfast/simulate');
     // If a node will be fenced, show all steps, including those that only move its services.
     const isFencing = hurts.some(({ kind }) => kind === 'fence');
-    const lines = plan ? planLines({ steps: hurts }) : ['the cluster cannot tell what would happen'];
+    const lines = plan ? planLines({ steps: hurts }) : ['the effects of this change cannot be predicted'];
     const shown = plan && isFencing ? planLines(plan) : lines;
-    if (!isTerminal() || !(await prompt(`${shown.join('\n')}\nGo on?`)))
+    if (!isTerminal() || !(await prompt(`${shown.join('\n')}\nContinue?`)))
       throw new HoldfastError('NOT_CONFIRMED', { problem: lines.join('; ') });
   };
 }

@@ -6,15 +6,15 @@ import { exitFor, orInterrupted } from './interruption.ts';
 
 /** The argument that names the database. */
 export const DATABASE_ARGUMENT = Args.string({
-  description: 'the resource or its clone; needed if there are several',
+  description: 'Database resource or its clone (required if there are several databases)',
 });
 
 /** Returns the flags of a command that acts on a database. */
 export function databaseFlags(waitSeconds: number) {
   return {
-    wait: Flags.integer({ description: 'seconds to wait for each step', default: waitSeconds, min: 1 }),
+    wait: Flags.integer({ description: 'Seconds to wait for each step', default: waitSeconds, min: 1 }),
     'dry-run': Flags.boolean({
-      description: 'check and print the steps, but change nothing',
+      description: 'Check the preconditions and print the steps without changing anything',
       default: false,
     }),
   };
@@ -44,14 +44,14 @@ export abstract class DatabaseCommand extends HoldfastCommand {
     const [database, ...others] = named.filter(({ record }) => record !== undefined);
     if (others.length > 0) {
       const ids = [database, ...others].map((each) => each?.id).join(', ');
-      throw new HoldfastError('USAGE', { problem: `name one of the databases: ${ids}` });
+      throw new HoldfastError('USAGE', { problem: `specify one of these databases: ${ids}` });
     }
     if (!database && named[0]) {
-      const problem = 'it needs ocf:holdfast:postgres or ocf:holdfast:mariadb, with a primary';
+      const problem = 'this command requires an ocf:holdfast:postgres or ocf:holdfast:mariadb resource with a primary';
       throw new HoldfastError('DATABASE_NOT_READY', { operation: name, id: named[0].id, problem });
     }
     if (!database)
-      throw new HoldfastError('NO_SUCH_OBJECT', { kind: 'replicated database', id: id ?? 'in the cluster' });
+      throw new HoldfastError('NO_SUCH_OBJECT', { kind: 'replicated database', id: id ?? 'resource' });
     const procedure = new DatabaseProcedure(client, {
       name,
       id: database.id,

@@ -26,7 +26,7 @@ export abstract class EditCommand extends PreviewableCommand {
   static override baseFlags = {
     ...PreviewableCommand.baseFlags,
     force: Flags.boolean({
-      description: 'apply it although agents say that it cannot work; each point is told',
+      description: 'Apply the change even if agent validation fails, and report the errors as warnings',
       default: false,
       helpGroup: 'CHANGE',
     }),

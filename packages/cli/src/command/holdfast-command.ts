@@ -20,15 +20,15 @@ export abstract class HoldfastCommand extends Command {
   static override enableJsonFlag = true;
   static override baseFlags = {
     socket: Flags.string({
-      description: 'socket of the daemon to ask (also HOLDFAST_SOCKET)',
+      description: 'Path of the control socket of the daemon (env: HOLDFAST_SOCKET)',
       helpGroup: 'GLOBAL',
     }),
     file: Flags.string({
-      description: 'work on this CIB, or text of statements, and not on a cluster (also CIB_file)',
+      description: 'Operate on a CIB XML or crmsh configuration file instead of a cluster (env: CIB_file)',
       helpGroup: 'GLOBAL',
     }),
     timeout: Flags.integer({
-      description: 'seconds to wait for an answer',
+      description: 'Seconds to wait for a response',
       default: 10,
       min: 1,
       helpGroup: 'GLOBAL',
@@ -110,14 +110,14 @@ function unknownFlagError(error: Error & { readonly flags?: readonly string[] },
     typed,
     names.filter((name) => name.startsWith('--')),
   );
-  const hint = suggestion === undefined ? `there are ${names.join(', ')}` : `did you mean ${suggestion}?`;
-  return new HoldfastError('USAGE', { problem: `there is no flag ${typed}; ${hint}` });
+  const hint = suggestion === undefined ? `available flags: ${names.join(', ')}` : `did you mean ${suggestion}?`;
+  return new HoldfastError('USAGE', { problem: `unknown flag ${typed}; ${hint}` });
 }
 
 /** Converts oclif's invalid-choice error into one that also shows the command's usage. */
 function invalidChoiceError(error: Error, usage: string | string[] | undefined): HoldfastError | undefined {
   const [, word, choices] = /^Expected (.*) to be one of: ([^\n]*)/s.exec(error.message) ?? [];
   if (word === undefined) return undefined;
-  const used = typeof usage === 'string' ? `; expected: ${usage}` : '';
-  return new HoldfastError('USAGE', { problem: `"${word}" is none of ${choices}${used}` });
+  const used = typeof usage === 'string' ? `; usage: ${usage}` : '';
+  return new HoldfastError('USAGE', { problem: `invalid value "${word}": expected one of ${choices}${used}` });
 }

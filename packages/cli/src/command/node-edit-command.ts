@@ -6,10 +6,10 @@ import { EditCommand } from './edit-command.ts';
 import type { ConnectionFlags } from './holdfast-command.ts';
 
 /** The arguments of a `NodeEditCommand`. oclif does not inherit arguments, so each subclass declares them. */
-export const NODE_ARGS = { node: Args.string({ description: 'the node; without it, this one' }) };
+export const NODE_ARGS = { node: Args.string({ description: 'Node name (default: the local node)' }) };
 
 /** Flags of commands that act on several nodes at once. */
-export const NODES_FLAGS = { all: Flags.boolean({ description: 'all nodes', default: false }) };
+export const NODES_FLAGS = { all: Flags.boolean({ description: 'Apply to all nodes', default: false }) };
 
 /** A command that changes a node's settings. The node defaults to the one that the daemon runs on. */
 export abstract class NodeEditCommand extends EditCommand {
@@ -33,7 +33,7 @@ export abstract class NodeEditCommand extends EditCommand {
   ): Promise<string[]> {
     if (!flags.all && names.length === 0) return [await this.nodeNamed(flags, undefined)];
     if (!flags.all) return Promise.all(names.map((each) => this.nodeNamed(flags, String(each))));
-    if (names.length > 0) throw new HoldfastError('USAGE', { problem: 'either --all or nodes are named' });
+    if (names.length > 0) throw new HoldfastError('USAGE', { problem: '--all and node names cannot be used together' });
     return (await this.client(flags).status()).nodes.map(({ name }) => name);
   }
 

@@ -18,22 +18,22 @@ export abstract class PreviewableCommand extends HoldfastCommand {
   static override baseFlags = {
     ...HoldfastCommand.baseFlags,
     'dry-run': Flags.boolean({
-      description: 'change nothing, but say what it would lead to',
+      description: 'Show what would happen without changing anything',
       default: false,
       helpGroup: 'CHANGE',
     }),
     ask: Flags.boolean({
-      description: 'refuse what stops something for longer than a restart, or fences, unless --yes is given',
+      description: 'Require confirmation or --yes to fence a node or to stop a resource for longer than a restart',
       default: false,
       helpGroup: 'CHANGE',
     }),
-    yes: Flags.boolean({ description: 'agree to that', default: false, helpGroup: 'CHANGE' }),
+    yes: Flags.boolean({ description: 'Do not ask for confirmation', default: false, helpGroup: 'CHANGE' }),
   };
 
   protected printPreview(plan: TransitionPreview | undefined): void {
-    if (plan === undefined) this.printLines('the cluster cannot tell what it would lead to');
-    else if (plan.steps.length === 0) this.printLines('nothing would stop, start or move');
-    else this.printLines('it would lead to this:', ...previewLines(plan).map((line) => `  ${line}`));
+    if (plan === undefined) this.printLines('the effects of this change cannot be predicted');
+    else if (plan.steps.length === 0) this.printLines('no resources would stop, start or move');
+    else this.printLines('expected effects:', ...previewLines(plan).map((line) => `  ${line}`));
   }
 
   /** Warns about the redundancy lost while a node is down. @param way whether the node leaves or is fenced */
@@ -46,10 +46,10 @@ export abstract class PreviewableCommand extends HoldfastCommand {
     const { forecast = [] } = await client.status();
     const bound = forecast.find(({ member }) => member === node)?.binds?.[way] ?? [];
     const isAll = bound.length === forecast.length - 1;
-    const who = isAll ? 'no other member can be lost' : `${listed(bound)} cannot be lost`;
+    const who = isAll ? 'any other node' : `${bound.length > 1 ? 'any of ' : ''}${listed(bound)}`;
     const warnings =
       bound.length > 0
-        ? [`until ${node} is back ${who}: the rest would have no quorum`]
+        ? [`until ${node} rejoins, a failure of ${who} would leave the cluster without quorum`]
         : await redundancyWarnings(client, async () => {
             const preview = await previewChange(client);
             return preview && { ...preview, after: await withoutNode(preview.now, node) };
@@ -77,7 +77,7 @@ export abstract class PreviewableCommand extends HoldfastCommand {
       await consent?.(plan);
       return true;
     }
-    this.printLines('nothing was done');
+    this.printLines('dry run: nothing was changed');
     this.printPreview(plan);
     return false;
   }

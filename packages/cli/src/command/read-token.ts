@@ -13,14 +13,14 @@ export async function readToken(source: string | undefined): Promise<string> {
   const text =
     path === '-' && process.stdin.isTTY ? await promptForToken() : await readSecretInput(path, 'token');
   const token = text.trim().split(/\s+/).at(-1) ?? '';
-  if (token === '') throw new HoldfastError('USAGE', { problem: 'there is no token to join with' });
+  if (token === '') throw new HoldfastError('USAGE', { problem: 'no join token was given' });
   return token;
 }
 
 async function promptForToken(): Promise<string> {
   const terminal = createInterface({ input: process.stdin, output: process.stderr });
   try {
-    return await terminal.question('token: ');
+    return await terminal.question('join token: ');
   } finally {
     terminal.close();
   }

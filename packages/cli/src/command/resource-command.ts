@@ -9,7 +9,7 @@ export abstract class ResourceCommand extends EditCommand {
   static override baseFlags = {
     ...EditCommand.baseFlags,
     wait: Flags.integer({
-      description: 'seconds to wait until it is done; 0 does not wait',
+      description: 'Seconds to wait for completion (0: do not wait)',
       default: 60,
       min: 0,
     }),

@@ -12,17 +12,17 @@ import { EditCommand } from './edit-command.ts';
 
 /** The arguments of a `ValueCommand`. oclif does not inherit arguments, so each subclass declares them. */
 export const VALUE_ARGS = {
-  id: Args.string({ description: 'the resource', required: true }),
-  action: Args.string({ description: 'what to do', required: true, options: ['set', 'show', 'delete'] }),
-  name: Args.string({ description: 'the name', required: true }),
-  value: Args.string({ description: 'the value, for set' }),
+  id: Args.string({ description: 'Resource ID', required: true }),
+  action: Args.string({ description: 'Action to perform', required: true, options: ['set', 'show', 'delete'] }),
+  name: Args.string({ description: 'Parameter or attribute name', required: true }),
+  value: Args.string({ description: 'Value to set' }),
 };
 
 /** A command that sets, shows or deletes one value of a resource. */
 export abstract class ValueCommand extends EditCommand {
   static override baseFlags = {
     ...EditCommand.baseFlags,
-    secrets: Flags.boolean({ description: 'show a password also on a terminal', default: false }),
+    secrets: Flags.boolean({ description: 'Show passwords even on a terminal', default: false }),
   };
   protected abstract readonly section: ResourceSection;
 
@@ -41,7 +41,7 @@ export abstract class ValueCommand extends EditCommand {
       return { value: shown };
     }
     if (action === 'set' && value === undefined)
-      throw new HoldfastError('USAGE', { problem: 'the value is missing' });
+      throw new HoldfastError('USAGE', { problem: 'set requires a value' });
     const wanted = action === 'set' ? (value ?? '') : null;
     const edit = (draft: ConfigurationDraft): void =>
       this.section === 'meta' && wanted !== null

@@ -14,10 +14,10 @@ export async function fetchReports(client: ControlClient): Promise<DrillReport[]
 
 /** Describes the total downtime of the service during a drill. */
 export function downtimeText({ silences, outcome }: DrillReport): string {
-  if (outcome === 'refused') return 'nothing was touched';
+  if (outcome === 'refused') return 'not disturbed';
   if (outcome === 'interrupted') return 'not measured';
   const all = silences.reduce((sum, { lastedMs }) => sum + lastedMs, 0);
-  return all === 0 ? 'answered all the time' : `${durationText(all)} without answer`;
+  return all === 0 ? 'no downtime' : `${durationText(all)} of downtime`;
 }
 
 /** Formats a timestamp in local time, such as `2026-12-23 03:00`. */
@@ -32,13 +32,13 @@ export function clockText(atMs: number): string {
 export function reportLines(report: DrillReport): string[] {
   const { id, by, runner, beganAtMs, tookMs, outcome, reason, probe, forecast, silences, differences } =
     report;
-  const during = { drill: 'while it was disturbed', return: 'when it went back' };
+  const during = { drill: 'during the disruption', return: 'while restoring the previous state' };
   return [
     `${id}: ${outcome}${reason === undefined ? '' : `: ${reason}`}`,
-    `  asked for by ${by}, began ${clockText(beganAtMs)}, took ${durationText(tookMs)}`,
+    `  requested by ${by}, started ${clockText(beganAtMs)}, took ${durationText(tookMs)}`,
     ...(outcome === 'refused' || outcome === 'interrupted'
       ? []
-      : [`  watched from ${runner} ten times a second by ${probe}`]),
+      : [`  checked from ${runner} 10 times per second using ${probe}`]),
     '  forecast:',
     ...(forecast.length === 0 ? ['    none'] : forecast.map((line) => `    ${line}`)),
     `  service: ${downtimeText(report)}`,
@@ -48,9 +48,9 @@ export function reportLines(report: DrillReport): string[] {
     ...(differences.length === 0
       ? [
           outcome === 'done'
-            ? '  all went as forecast, and is as it was before'
-            : '  nothing is known to differ',
+            ? '  the drill matched the forecast, and the previous state was restored'
+            : '  no known differences',
         ]
-      : ['  what differed:', ...differences.map((line) => `    ${line}`)]),
+      : ['  differences:', ...differences.map((line) => `    ${line}`)]),
   ];
 }

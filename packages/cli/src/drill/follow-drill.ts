@@ -6,7 +6,7 @@ import { fetchReports } from './drill-reports.ts';
 const POLL_MS = 1000;
 /** How long the queried node may be unreachable. It may be the node that the drill resets. */
 const MAX_SILENT_MS = 20 * 60_000;
-const UNKNOWN = 'the member that was asked does not answer; the drill goes on';
+const UNKNOWN = 'the queried node is not responding; the drill continues';
 
 export interface DrillCallbacks {
   /** Called whenever the drill enters a new phase. */

@@ -20,13 +20,13 @@ function problemOf(words: readonly string[], known: readonly string[]): string {
   const inTopic = known.filter((command) => command.startsWith(`${topic} `));
   if (inTopic.length === 0 || verb === undefined) {
     const topics = [...new Set(known.map((command) => command.split(' ')[0] ?? command))];
-    return `there is no command "${topic}"${didYouMean(closest(topic, topics))}`;
+    return `unknown command "${topic}"${didYouMean(closest(topic, topics))}`;
   }
   const verbs = inTopic.map((command) => command.slice(topic.length + 1));
   const close = closest(verb, verbs);
   const list =
-    verbs.length <= MAX_LISTED ? `; there are ${verbs.join(', ')}` : `; see holdfast ${topic} --help`;
-  return `there is no command "${topic} ${verb}"${close === undefined ? list : didYouMean(`${topic} ${close}`)}`;
+    verbs.length <= MAX_LISTED ? `; available commands: ${verbs.join(', ')}` : `; see holdfast ${topic} --help`;
+  return `unknown command "${topic} ${verb}"${close === undefined ? list : didYouMean(`${topic} ${close}`)}`;
 }
 
 function didYouMean(command: string | undefined): string {

@@ -22,7 +22,7 @@ export abstract class ImportCommand extends HoldfastCommand {
   static override baseFlags = {
     ...HoldfastCommand.baseFlags,
     out: Flags.string({
-      description: `write ${STATEMENTS}, list.txt and MACHINE/holdfast.json into this folder`,
+      description: `Write ${STATEMENTS}, list.txt and NODE/holdfast.json to this directory`,
       helpValue: 'DIR',
     }),
   };
@@ -58,7 +58,9 @@ export abstract class ImportCommand extends HoldfastCommand {
     const kept = isNotKept.filter((each) => !each).length;
     const files =
       machines.length > 0 ? `, ${machines.map(({ name }) => `${name}/holdfast.json`).join(', ')}` : '';
-    this.printLines(`${kept} kept, ${notes.length - kept} not: ${out} has list.txt, ${STATEMENTS}${files}`);
+    this.printLines(
+      `${kept} kept, ${notes.length - kept} changed or dropped; wrote list.txt, ${STATEMENTS}${files} to ${out}`,
+    );
     return withoutSecrets(result);
   }
 
@@ -74,7 +76,7 @@ export abstract class ImportCommand extends HoldfastCommand {
       writeFileSync(path, text, { mode: 0o600, flag });
     } catch (error) {
       const code = (error as NodeJS.ErrnoException).code ?? String(error);
-      const problem = code === 'EEXIST' ? 'it is there already, and may have been changed' : code;
+      const problem = code === 'EEXIST' ? 'the file already exists and may have been edited' : code;
       throw new HoldfastError('FILE_UNWRITABLE', { path, problem });
     }
   }

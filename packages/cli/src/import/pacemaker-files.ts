@@ -35,7 +35,9 @@ export function readLocalCib(timeoutMs: number): { readonly text: string; readon
   try {
     saved = readFileSync(SAVED_CIB);
   } catch {
-    const problem = `no Pacemaker answers here, and ${SAVED_CIB} cannot be read: name a saved CIB (cibadmin --query > FILE)`;
+    const problem =
+      `cannot query Pacemaker on this host or read ${SAVED_CIB}: ` +
+      'specify a saved CIB (cibadmin --query > FILE)';
     throw new HoldfastError('USAGE', { problem });
   }
   return { text: decodeText(saved, SAVED_CIB), isLive: false };

@@ -70,7 +70,7 @@ export class CibStatusLevel {
         return this.#host.run('simulate', [...this.#flags, ...shown]);
       }
       case 'show':
-        if (first !== 'changed') throw usageError('"cibadmin --query --scope status" shows the state of now');
+        if (first !== 'changed') throw usageError('to show the live status, run "cibadmin --query --scope status"');
         return this.#host.print(this.#flags.join(' ').replaceAll(' --', '\n--'));
       case 'origin':
         return this.#host.print('live');
@@ -80,15 +80,15 @@ export class CibStatusLevel {
           return;
         }
         throw usageError(
-          'only the state of now is changed here; "holdfast simulate FILE" begins with that of a file',
+          'only the live status can be loaded; to start from a file, run "holdfast simulate FILE"',
         );
       default:
-        throw usageError(`cibstatus takes ${EVENT_COMMANDS.join(', ')}, not "${command}"`);
+        throw usageError(`unknown cibstatus command "${command}": expected one of ${EVENT_COMMANDS.join(', ')}`);
     }
   }
 
   #add(value: string, flag: string | undefined, usage: string): void {
-    if (flag === undefined || value === '') throw usageError(usage);
+    if (flag === undefined || value === '') throw usageError(`usage: ${usage}`);
     this.#flags = [...this.#flags, flag, value];
   }
 

@@ -111,7 +111,8 @@ export class ConfigureLevel {
     }
     const next = await this.#host.fetch();
     if (printConfiguration(next.configuration) === printConfiguration(configuration)) this.#base = next;
-    else if (await this.#host.confirm('The draft is about another configuration. Drop it?')) this.close();
+    else if (await this.#host.confirm('The uncommitted changes are based on a different configuration. Discard them?'))
+      this.close();
     else return false;
     return true;
   }
@@ -141,7 +142,7 @@ export class ConfigureLevel {
       case 'commit': {
         const unknown = words.find((each) => !['force', 'replace'].includes(each));
         if (unknown !== undefined)
-          throw new HoldfastError('USAGE', { problem: `commit takes force, not "${unknown}"` });
+          throw new HoldfastError('USAGE', { problem: `invalid argument "${unknown}"; usage: commit [force]` });
         return this.commit(words.includes('force'));
       }
       case 'refresh':
@@ -199,24 +200,24 @@ export class ConfigureLevel {
         changeGroup(draft, words);
         break;
       case 'assist':
-        for (const id of assist(draft, words)) this.#host.print(`made: ${id}`);
+        for (const id of assist(draft, words)) this.#host.print(`created: ${id}`);
         break;
       case 'set':
         if (words.length < 2)
-          throw new HoldfastError('USAGE', { problem: 'set ID.NAME VALUE: the value is missing' });
+          throw new HoldfastError('USAGE', { problem: 'missing value; usage: set ID.NAME VALUE' });
         setObjectValue(draft, first, words.slice(1).join(' '));
         break;
       case 'erase':
         if (words.length > 0 && first !== 'nodes')
           throw new HoldfastError('USAGE', {
-            problem: 'erase takes everything but the nodes, erase nodes those',
+            problem: 'use "erase" to delete everything except the nodes, or "erase nodes" to delete the nodes',
           });
         preserveRuntimeRecords(draft, () => draft.erase(first === 'nodes' ? 'nodes' : 'others'));
         break;
       case 'filter':
         // An empty filter command would produce no output and so delete every selected object.
         if (first.trim() === '')
-          throw new HoldfastError('USAGE', { problem: 'filter PROGRAM [OBJECT]...: the program is missing' });
+          throw new HoldfastError('USAGE', { problem: 'missing program; usage: filter PROGRAM [OBJECT]...' });
         this.#replace(draft, words.slice(1), (each) => this.#host.filter(first, each));
         break;
       case 'edit':
@@ -225,7 +226,7 @@ export class ConfigureLevel {
       default: {
         const instead = replacementOf(['configure', command]);
         if (instead !== undefined)
-          throw new HoldfastError('USAGE', { problem: `there is no "${command}" here; instead: ${instead}` });
+          throw new HoldfastError('USAGE', { problem: `"${command}" is not supported; instead: ${instead}` });
         draft.update(readStatements(text), 'create');
       }
     }
@@ -240,7 +241,7 @@ export class ConfigureLevel {
         return edited.text;
       });
     } catch (error) {
-      if (edited) this.#host.print(`your text is kept in ${edited.file}`);
+      if (edited) this.#host.print(`your edits are saved in ${edited.file}`);
       throw error;
     }
     edited?.remove();
@@ -284,7 +285,7 @@ export class ConfigureLevel {
   async #save(whole: Configuration, words: readonly string[]): Promise<void> {
     const file = words.at(-1);
     if (file === undefined || file === 'xml')
-      throw new HoldfastError('USAGE', { problem: 'the name of the file is missing' });
+      throw new HoldfastError('USAGE', { problem: 'missing file name' });
     const configuration = file === '-' ? await this.#host.shown(whole) : whole;
     const chosen = words.slice(0, -1);
     const text =
@@ -299,14 +300,14 @@ export class ConfigureLevel {
     const given = words.filter((each) => each !== 'xml');
     const [method, file] = given.length === 1 ? ['update', given[0]] : given;
     if (file === undefined || !['update', 'replace', 'push'].includes(method ?? ''))
-      throw new HoldfastError('USAGE', { problem: 'load [xml] update|replace|push FILE' });
+      throw new HoldfastError('USAGE', { problem: 'usage: load [xml] update|replace|push FILE' });
     const statements = readStatements(await this.#host.read(file), { source: file });
     if (method === 'update') preserveRuntimeRecords(draft, () => draft.update(statements));
     else {
       const isPush = method === 'push';
       if (statements.length === 0 && file !== '/dev/null')
         throw new HoldfastError('USAGE', {
-          problem: `${file} holds no statements; "erase" deletes everything`,
+          problem: `${file} contains no statements; to delete everything, use "erase"`,
         });
       const replaced = draft.objects().filter(({ kind }) => kind !== 'node' || isPush);
       preserveRuntimeRecords(draft, () =>
@@ -332,7 +333,8 @@ export class ConfigureLevel {
   async #simulate(): Promise<void> {
     if (this.#changed)
       throw new HoldfastError('USAGE', {
-        problem: 'commit first; or "save FILE", then "holdfast configure load replace FILE --dry-run"',
+        problem: 'cannot simulate uncommitted changes: commit first, or run "save FILE" and then ' +
+          '"holdfast configure load replace FILE --dry-run"',
       });
     await this.#host.run('simulate', this.#events.flags);
   }
@@ -355,7 +357,7 @@ function assist(draft: ConfigurationDraft, [command, ...ids]: readonly string[])
   if (command === 'template') return [shareTemplate(draft, ids)];
   if (command === 'weak-bond' || command === 'weak_bond') return addWeakBond(draft, ids);
   throw new HoldfastError('USAGE', {
-    problem: 'assist template PRIMITIVE..., or assist weak-bond RESOURCE RESOURCE...',
+    problem: 'usage: assist template PRIMITIVE..., or assist weak-bond RESOURCE RESOURCE...',
   });
 }
 
@@ -371,7 +373,7 @@ function changeGroup(
     where === undefined || (beside !== undefined && others.length === 0 && action === 'add');
   if ((action !== 'add' && action !== 'remove') || !isWellFormed)
     throw new HoldfastError('USAGE', {
-      problem: 'modgroup GROUP add MEMBER [before|after MEMBER], or modgroup GROUP remove MEMBER',
+      problem: 'usage: modgroup GROUP add MEMBER [before|after MEMBER], or modgroup GROUP remove MEMBER',
     });
   modifyGroup(draft, group, action, member, beside);
 }

@@ -11,7 +11,7 @@ export async function setDefaultTimeouts(
   ids: readonly string[],
   advice: (agent: string) => Promise<readonly AdvisedAction[]>,
 ): Promise<void> {
-  if (ids.length === 0) throw new HoldfastError('USAGE', { problem: 'a resource is missing' });
+  if (ids.length === 0) throw new HoldfastError('USAGE', { problem: 'missing resource ID' });
   for (const id of ids) {
     const statement = draft.get(id);
     if (statement.kind !== 'primitive') throw new HoldfastError('NO_SUCH_OBJECT', { kind: 'primitive', id });

@@ -92,7 +92,7 @@ function filterText(command: string, text: string): string {
   });
   if (status === 0) return stdout;
   // If there is an exit status, `error` only means that the filter did not read all of its input.
-  const exitReason = status === null ? (error?.message ?? 'it was ended') : `it ended with ${status}`;
+  const exitReason = status === null ? (error?.message ?? 'killed by a signal') : `exit status ${status}`;
   const problem = stderr?.trim() || exitReason;
   throw new HoldfastError('USAGE', { problem: `the filter "${command}" failed: ${problem}` });
 }

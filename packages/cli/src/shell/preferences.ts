@@ -43,7 +43,7 @@ export class Preferences {
         for (const [name, value] of Object.entries(DEFAULTS)) this.#values.set(name, value);
         return [];
       case 'save':
-        throw new HoldfastError('USAGE', { problem: 'preferences are kept for one session only' });
+        throw new HoldfastError('USAGE', { problem: 'preferences cannot be saved: they last for one session only' });
       case 'set':
         return this.#set(words[0] ?? '', words.slice(1));
       default:
@@ -61,7 +61,7 @@ export class Preferences {
   #set(written: string, words: readonly string[]): string[] {
     const name = this.#known(written);
     const value = words.join(' ');
-    if (value === '') throw new HoldfastError('USAGE', { problem: `the value of ${name} is missing` });
+    if (value === '') throw new HoldfastError('USAGE', { problem: `missing value for ${name}` });
     this.#values.set(name, SWITCHES.includes(name) ? asSwitch(name, value) : value);
     return [];
   }
@@ -69,7 +69,7 @@ export class Preferences {
   #known(written: string): string {
     const name = written.replace(/^core\./, '').replaceAll('_', '-');
     if (!this.#values.has(name))
-      throw new HoldfastError('USAGE', { problem: `there is no option "${written}"` });
+      throw new HoldfastError('USAGE', { problem: `unknown option "${written}"` });
     return name;
   }
 }
@@ -77,5 +77,5 @@ export class Preferences {
 function asSwitch(name: string, value: string): string {
   if (/^(yes|true|on|1)$/i.test(value)) return 'yes';
   if (/^(no|false|off|0)$/i.test(value)) return 'no';
-  throw new HoldfastError('USAGE', { problem: `${name} is yes or no` });
+  throw new HoldfastError('USAGE', { problem: `invalid value "${value}" for ${name}: expected yes or no` });
 }

@@ -31,7 +31,9 @@ export class ShadowCibLevel {
   /** Rejects commands after a script has failed to select its shadow CIB. @throws HoldfastError USAGE */
   refuseAfterFailedSwitch(): void {
     if (this.#failedShadow === undefined) return;
-    const problem = `this was meant for the copy ${this.#failedShadow}, which is not in use; "cib use live" returns to the cluster`;
+    const problem =
+      `this command was meant for shadow CIB ${this.#failedShadow}, which could not be selected; ` +
+      'run "cib use live" to return to the cluster';
     throw new HoldfastError('USAGE', { problem });
   }
 
@@ -42,7 +44,7 @@ export class ShadowCibLevel {
   async execute([command = '', ...words]: readonly string[], rebase: () => Promise<boolean>): Promise<void> {
     const [name, ...others] = words.filter((each) => !KEYWORDS.includes(each));
     if (others.length > 0 && command !== 'import')
-      throw new HoldfastError('USAGE', { problem: `"${others.join(' ')}" is not expected here` });
+      throw new HoldfastError('USAGE', { problem: `unexpected argument "${others.join(' ')}"` });
     switch (command) {
       case 'use':
         return this.#trackSwitch(name, () => this.#use(name, rebase));
@@ -55,13 +57,13 @@ export class ShadowCibLevel {
         return this.#trackSwitch(others[0] ?? name, async () => {
           const shadow = others[0] ?? basename(name ?? '').replace(/^shadow\.|\.(bz2|xml|crm)$/g, '');
           if (name === undefined)
-            throw new HoldfastError('USAGE', { problem: 'the name of the file is missing' });
+            throw new HoldfastError('USAGE', { problem: 'missing file name' });
           this.#write(shadow, await this.#host.read(name), false);
           await this.#use(shadow, rebase);
         });
       case 'delete':
         if (name !== undefined && name === this.#name)
-          throw new HoldfastError('USAGE', { problem: `${name} is in use; "cib use live" leaves it` });
+          throw new HoldfastError('USAGE', { problem: `shadow CIB ${name} is in use; run "cib use live" first` });
         break;
       default:
     }
@@ -80,27 +82,27 @@ export class ShadowCibLevel {
   }
 
   async #create(name: string | undefined, words: readonly string[]): Promise<void> {
-    if (name === undefined) throw new HoldfastError('USAGE', { problem: 'the name of the copy is missing' });
+    if (name === undefined) throw new HoldfastError('USAGE', { problem: 'missing shadow CIB name' });
     const isNew = !words.some((each) => each.endsWith('force'));
     if (words.includes('empty')) this.#write(name, '', isNew);
     else await this.#host.run('configure:copy', [isNew ? 'new' : 'reset', name]);
   }
 
   #write(name: string, text: string, isNew: boolean): void {
-    this.#host.print(`${name} is a copy: ${writeShadow(name, text, { isNew })}`);
+    this.#host.print(`created shadow CIB ${name}: ${writeShadow(name, text, { isNew })}`);
   }
 
   async #use(name: string | undefined, rebase: () => Promise<boolean>): Promise<void> {
     const before = this.#name;
     const next = name === 'live' ? undefined : name;
     if (next !== undefined && !shadowNames().includes(next))
-      throw new HoldfastError('NO_SUCH_OBJECT', { kind: 'copy', id: next });
+      throw new HoldfastError('NO_SUCH_OBJECT', { kind: 'shadow CIB', id: next });
     this.#host.use(next);
     if (await rebase()) this.#name = next;
     else {
       this.#host.use(before);
       throw new HoldfastError('USAGE', {
-        problem: 'commit or refresh first: the draft is about another configuration',
+        problem: 'the uncommitted changes are based on a different configuration: commit or refresh first',
       });
     }
   }

@@ -174,7 +174,7 @@ export class ShellSession {
     const { isScript = false, warn } = this.#host;
     if (!isScript) return this.#host.confirm('There are uncommitted changes. Commit them?');
     // Applying only part of a script may be worse than applying nothing.
-    if (this.#hasFailedLine) warn?.('lines were refused: what is not committed is not applied');
+    if (this.#hasFailedLine) warn?.('some lines failed, so the uncommitted changes were not applied');
     return !this.#hasFailedLine;
   }
 

@@ -82,7 +82,7 @@ export async function handleFenceAgentQuery(
   if (!given.has('metadata')) return undefined;
   const name = given.get('agent');
   if (name === undefined)
-    return { code: 64, stdout: '', stderr: 'stonith_admin: name the agent: --agent NAME\n' };
+    return { code: 64, stdout: '', stderr: 'stonith_admin: --metadata requires --agent NAME\n' };
   const agent = `stonith:${name}`;
   const { descriptions = [] } = await client.describeAgents([agent]);
   const metadata = descriptions.find((each) => each.agent === agent)?.metadata;

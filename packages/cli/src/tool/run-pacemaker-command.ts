@@ -87,6 +87,6 @@ function spawnProgram(path: string, args: readonly string[]): ToolResult {
     env: { ...process.env, [BY_DAEMON]: '1' },
   });
   if (!error) return { code: status ?? 1, stdout, stderr };
-  const problem = `the daemon of this machine answers this to root alone: ${error.message}`;
+  const problem = `cannot run this command through the local daemon (requires root): ${error.message}`;
   throw new HoldfastError('USAGE', { problem });
 }

@@ -18,7 +18,8 @@ export async function readKey(source: string): Promise<AccessKey> {
   const key = parseAccessKey(await readSecretInput(source, 'key'));
   if (key === undefined) {
     const problem =
-      'the key is two words, its id and its secret, or has lines aws_access_key_id=... and aws_secret_access_key=...';
+      'invalid access key: expected the key ID and the secret separated by whitespace, ' +
+    'or the lines aws_access_key_id=... and aws_secret_access_key=...';
     throw new HoldfastError('USAGE', { problem });
   }
   return key;
@@ -37,9 +38,10 @@ export function parseAccessKey(text: string): AccessKey | undefined {
 async function promptForKey(): Promise<AccessKey> {
   const prompter = new TerminalPrompter();
   try {
-    const keyId = (await prompter.ask('id of the key: ')).trim();
-    const secret = (await prompter.ask('its secret: ', true)).trim();
-    if (keyId === '' || secret === '') throw new HoldfastError('USAGE', { problem: 'there is no key' });
+    const keyId = (await prompter.ask('access key ID: ')).trim();
+    const secret = (await prompter.ask('secret access key: ', true)).trim();
+    if (keyId === '' || secret === '')
+      throw new HoldfastError('USAGE', { problem: 'the access key ID and the secret are both required' });
     return { keyId, secret };
   } finally {
     prompter.close();
