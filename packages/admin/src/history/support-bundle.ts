@@ -4,6 +4,7 @@ import { fetchConfiguration } from '../configuration/edit-configuration.ts';
 import { secretParameters } from '../configuration/secret-parameters.ts';
 import { showConfiguration, showXml } from '../configuration/show-configuration.ts';
 import { formatStatus } from '../status/format-status.ts';
+import { withSortedNodes } from '../status/sort-nodes.ts';
 import { paint } from '../status/terminal-colours.ts';
 import { storyLines, timeText } from './format-history.ts';
 
@@ -42,7 +43,7 @@ export async function collectSupportBundle(
     files.set('status.json', `${JSON.stringify(status, null, 2)}\n`);
     files.set(
       'status.txt',
-      `${formatStatus(status, { paint: paint(false), nowMs: Date.now() }).join('\n')}\n`,
+      `${formatStatus(withSortedNodes(status), { paint: paint(false), nowMs: Date.now() }).join('\n')}\n`,
     );
   });
   await add('configuration', async () => {

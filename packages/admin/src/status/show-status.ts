@@ -4,6 +4,7 @@ import { formatBrief, formatHeadline } from './format-brief.ts';
 import { formatByNode } from './format-by-node.ts';
 import { formatStatus } from './format-status.ts';
 import { oneLineStatus } from './one-line-status.ts';
+import { withSortedNodes } from './sort-nodes.ts';
 import { paint, wantsColour } from './terminal-colours.ts';
 
 /** The level of detail and the grouping of the status output. */
@@ -24,7 +25,7 @@ const MAX_WIDTH = 100;
 /** Formats a status report for standard output. */
 export function showStatus(report: StatusReport, { all, by, simple }: StatusView): string[] {
   // Escape control characters in text from agents and users before adding colour codes.
-  const status = escapeControlCharactersDeep(report);
+  const status = withSortedNodes(escapeControlCharactersDeep(report));
   if (simple) return [oneLineStatus(status)];
   const width = Math.max(40, Math.min(process.stdout.columns ?? PLAIN_WIDTH, MAX_WIDTH));
   const format = { paint: paint(wantsColour(process.stdout, process.env)), nowMs: Date.now(), width };
