@@ -12,6 +12,8 @@ export function isUnheard({ quorate, ageMs }: Pick<StatusReport, 'quorate' | 'ag
 
 /** Counts of services by state. Fence devices are not counted. */
 export interface ServiceCount {
+  /** The services that are counted. Any other count shown beside these must be taken from this list. */
+  readonly services: readonly ResourceReport[];
   /** Services that should be running. */
   readonly wanted: number;
   readonly well: number;
@@ -28,6 +30,7 @@ export function countServices(status: StatusReport): ServiceCount {
   const services = servicesOf(status);
   const wanted = services.filter((each) => !isStoppedOnPurpose(each));
   return {
+    services,
     wanted: wanted.length,
     well: wanted.filter(isHealthy).length,
     unwatched: wanted.filter(({ maintenance }) => maintenance).length,

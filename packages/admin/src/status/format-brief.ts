@@ -71,11 +71,11 @@ function formatProblem(problem: Problem, { paint, nowMs, width }: BriefFormat): 
 function formatRest(status: StatusReport, { paint, width }: BriefFormat): string[] {
   const { nodes, leader, transition, ageMs, quorate } = status;
   const online = nodes.filter(({ state }) => state === 'online').map(({ name }) => name);
-  const { well, disabled, copies } = countServices(status);
+  const { services, well, disabled, copies } = countServices(status);
   const names = online.length === 0 ? '' : `: ${listed(online, 12)}`;
   const leaderNote = leader === null ? '' : `; leader: ${leader}`;
   const members = `${online.length} of ${nodes.length} nodes online${names}${leaderNote}`;
-  const waiting = status.resources.filter((each) => each.awaitsTicket !== undefined && !each.disabled).length;
+  const waiting = services.filter((each) => each.awaitsTicket !== undefined && !each.disabled).length;
   const facts = [
     quorate && well > 0 && copies > well ? `${copies} instances running` : '',
     disabled > waiting ? `${disabled - waiting} disabled` : '',

@@ -1,4 +1,11 @@
-import type { FailureReport, FenceReport, NodeReport, StatusReport, TicketReport } from '@holdfast/client';
+import {
+  countServices,
+  type FailureReport,
+  type FenceReport,
+  type NodeReport,
+  type StatusReport,
+  type TicketReport,
+} from '@holdfast/client';
 import { escapeControlCharactersDeep, INFINITY_SCORE, ocfCodeText } from '@holdfast/model';
 import { formatResources } from './format-resources.ts';
 import { isIsolated } from './resource-state.ts';
@@ -58,9 +65,13 @@ function formatSummary(status: StatusReport, { paint }: StatusFormat): string[] 
   const { votes, transition } = status;
   const leader = status.leader ?? paint.bad('NONE');
   const quorum = status.quorate ? 'partition with quorum' : paint.bad('partition WITHOUT quorum');
-  const running = status.resources.filter((each) => each.nodes.length > 0).length;
-  const disabled = status.resources.filter((each) => each.disabled).length;
-  const blocked = status.resources.filter((each) => each.blocked).length;
+  const { services } = countServices(status);
+  const devices = status.resources.filter((each) => !each.removed).length - services.length;
+  const running = services.filter(({ nodes }) =>
+    isIsolated(status) ? nodes.includes(status.answeredBy) : nodes.length > 0,
+  ).length;
+  const disabled = services.filter((each) => each.disabled).length;
+  const blocked = services.filter((each) => each.blocked).length;
   const special = [
     disabled > 0 ? `${disabled} DISABLED` : '',
     blocked > 0 ? `${blocked} BLOCKED` : '',
@@ -75,8 +86,9 @@ function formatSummary(status: StatusReport, { paint }: StatusFormat): string[] 
     ...(status.ageMs === null
       ? []
       : [
-          `  * ${count(status.resources.length, 'resource instance')} configured, ${running} running${isIsolated(status) ? ' here' : ''}` +
+          `  * ${count(services.length, 'resource')} configured, ${running} running${isIsolated(status) ? ' here' : ''}` +
             (special.length > 0 ? ` (${special.join(', ')})` : ''),
+          ...(devices > 0 ? [`  * ${count(devices, 'fence device')} configured`] : []),
         ]),
     ...(transition && transition.state !== 'idle'
       ? [
