@@ -1,6 +1,7 @@
 import {
   countServices,
   headlineOf,
+  isUnheard,
   levelOf,
   listed,
   type Problem,
@@ -8,6 +9,7 @@ import {
   type StatusReport,
 } from '@holdfast/client';
 import { formatAge } from './format-status.ts';
+import { instancesOf } from './resource-state.ts';
 import type { Paint } from './terminal-colours.ts';
 import { wrapText } from './wrap-text.ts';
 
@@ -21,8 +23,10 @@ export interface BriefFormat {
 
 /** Maximum number of problems listed. The rest are only counted, so that the status stays short. */
 const MAX_PROBLEMS = 8;
+/** Maximum number of running resources whose nodes are listed. */
+const MAX_PLACEMENTS = 20;
 
-/** Formats the brief status: overall health, problems and suggested fixes. Healthy resources are only counted. */
+/** Formats the brief status: overall health, problems and suggested fixes, and where resources run if they are few. */
 export function formatBrief(status: StatusReport, format: BriefFormat): string[] {
   const problems = problemsOf(status);
   const shown = problems.slice(0, MAX_PROBLEMS);
@@ -33,6 +37,7 @@ export function formatBrief(status: StatusReport, format: BriefFormat): string[]
     ...shown.flatMap((each) => formatProblem(each, format)),
     ...(left > 0 ? [`  and ${left} more: holdfast status --all`] : []),
     '',
+    ...formatPlacement(status, format),
     ...formatRest(status, format),
   ];
 }
@@ -66,6 +71,20 @@ function formatProblem(problem: Problem, { paint, nowMs, width }: BriefFormat): 
     ...(cause === undefined ? [] : wrapText(cause, width - 4).map((line) => `    ${line}`)),
     ...(help === undefined ? [] : [`    ${paint.dim('>')} ${help}`]),
   ];
+}
+
+/** Lists where each resource runs if all are healthy. Resources with the same placement share a line. */
+function formatPlacement(status: StatusReport, { width }: BriefFormat): string[] {
+  const { services, wanted, well } = countServices(status);
+  const running = services.filter(({ nodes }) => nodes.length > 0);
+  const isHealthy = status.quorate && !isUnheard(status) && well === wanted;
+  if (!isHealthy || running.length === 0 || running.length > MAX_PLACEMENTS) return [];
+  const byPlacement = Map.groupBy(running, (each) => {
+    const places = instancesOf(each).map(({ node, role }) => (role === 'Promoted' ? `${node} (promoted)` : node));
+    return [...new Set(places)].join(', ');
+  });
+  const lines = [...byPlacement].map(([places, all]) => `${all.map(({ id }) => id).join(', ')} on ${places}`);
+  return [...lines.flatMap((line) => wrapText(line, width, '  ')), ''];
 }
 
 function formatRest(status: StatusReport, { paint, width }: BriefFormat): string[] {
