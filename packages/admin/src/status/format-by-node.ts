@@ -22,7 +22,7 @@ export function formatByNode(status: StatusReport, paint: Paint, width: number):
     ...formatNodes([node], leader, paint),
     ...(!isAlone || node.name === answeredBy ? listOf(resourcesByNode.get(node.name) ?? [], width) : []),
   ]);
-  const title = isAlone ? `  * Not running on ${answeredBy}:` : '  * Not running:';
+  const title = isAlone ? `  * Not running on ${answeredBy}:` : '  * Not known to be running:';
   return nowhere.length === 0 ? lines : [...lines, title, ...listOf(nowhere, width)];
 }
 

@@ -86,7 +86,8 @@ function formatSummary(status: StatusReport, { paint }: StatusFormat): string[] 
     ...(status.ageMs === null
       ? []
       : [
-          `  * ${count(services.length, 'resource')} configured, ${running} running${isIsolated(status) ? ' here' : ''}` +
+          `  * ${count(services.length, 'resource')} configured, ${running} running` +
+            (isIsolated(status) ? ' here' : '') +
             (special.length > 0 ? ` (${special.join(', ')})` : ''),
           ...(devices > 0 ? [`  * ${count(devices, 'fence device')} configured`] : []),
         ]),
