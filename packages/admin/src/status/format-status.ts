@@ -1,4 +1,11 @@
-import type { FailureReport, FenceReport, NodeReport, StatusReport, TicketReport } from '@holdfast/client';
+import {
+  countServices,
+  type FailureReport,
+  type FenceReport,
+  type NodeReport,
+  type StatusReport,
+  type TicketReport,
+} from '@holdfast/client';
 import { escapeControlCharactersDeep, INFINITY_SCORE, ocfCodeText } from '@holdfast/model';
 import { formatResources } from './format-resources.ts';
 import { isIsolated } from './resource-state.ts';
@@ -26,7 +33,8 @@ export function formatStatus(report: StatusReport, format: StatusFormat): string
     format.paint.bold(isAlone ? `Resources on ${status.answeredBy}:` : 'Full List of Resources:'),
     ...(status.ageMs === null
       ? [
-          `  * ${format.paint.warn('not known')}: ${status.answeredBy} has heard nothing from a leader of term ${status.term} yet`,
+          `  * ${format.paint.warn('unknown')}: ${status.answeredBy} has no status ` +
+            `from a leader of term ${status.term} yet`,
         ]
       : formatResources(known, format.paint)),
     ...section(
@@ -57,9 +65,13 @@ function formatSummary(status: StatusReport, { paint }: StatusFormat): string[] 
   const { votes, transition } = status;
   const leader = status.leader ?? paint.bad('NONE');
   const quorum = status.quorate ? 'partition with quorum' : paint.bad('partition WITHOUT quorum');
-  const running = status.resources.filter((each) => each.nodes.length > 0).length;
-  const disabled = status.resources.filter((each) => each.disabled).length;
-  const blocked = status.resources.filter((each) => each.blocked).length;
+  const { services } = countServices(status);
+  const devices = status.resources.filter((each) => !each.removed).length - services.length;
+  const running = services.filter(({ nodes }) =>
+    isIsolated(status) ? nodes.includes(status.answeredBy) : nodes.length > 0,
+  ).length;
+  const disabled = services.filter((each) => each.disabled).length;
+  const blocked = services.filter((each) => each.blocked).length;
   const special = [
     disabled > 0 ? `${disabled} DISABLED` : '',
     blocked > 0 ? `${blocked} BLOCKED` : '',
@@ -69,17 +81,20 @@ function formatSummary(status: StatusReport, { paint }: StatusFormat): string[] 
     `  * Cluster: ${status.cluster.name} ${paint.dim(status.cluster.uuid)}`,
     ...formatRecovery(status, paint),
     `  * Leader: ${leader} (term ${status.term}) - ${quorum} (${votes.present} of ${votes.total} votes, ${votes.needed} needed)`,
-    `  * Answered by ${status.answeredBy}, ${freshness(status, paint)}`,
+    `  * Reported by ${status.answeredBy}, ${freshness(status, paint)}`,
     `  * ${count(status.nodes.length, 'node')} configured`,
     ...(status.ageMs === null
       ? []
       : [
-          `  * ${count(status.resources.length, 'resource instance')} configured, ${running} running${isIsolated(status) ? ' here' : ''}` +
+          `  * ${count(services.length, 'resource')} configured, ${running} running` +
+            (isIsolated(status) ? ' here' : '') +
             (special.length > 0 ? ` (${special.join(', ')})` : ''),
+          ...(devices > 0 ? [`  * ${count(devices, 'fence device')} configured`] : []),
         ]),
     ...(transition && transition.state !== 'idle'
       ? [
-          `  * Transition ${transition.id}: ${transition.state}, ${transition.done} done, ${transition.pending} to do`,
+          `  * Transition ${transition.id}: ${transition.state}, ` +
+            `${transition.done} done, ${transition.pending} pending`,
         ]
       : []),
   ];
@@ -91,14 +106,14 @@ function formatRecovery({ cluster }: StatusReport, paint: Paint): string[] {
   const { epoch, survivor, operator, reason, atMs } = cluster.recovery;
   const when = new Date(atMs).toISOString();
   return [
-    `  * ${paint.warn('Recovered by force')} from ${survivor} alone (epoch ${epoch}) by ${operator} at ${when}: ${reason}`,
-    '    changes acknowledged before that may be lost',
+    `  * ${paint.warn('Forced recovery')} from ${survivor} (epoch ${epoch}) by ${operator} at ${when}: ${reason}`,
+    '    changes acknowledged before the recovery may be lost',
   ];
 }
 
 function freshness({ ageMs }: StatusReport, paint: Paint): string {
-  if (ageMs === null) return paint.bad('which has heard nothing from a leader of this term yet');
-  return ageMs < 5000 ? 'current' : paint.warn(`as of ${formatAge(ageMs)} ago`);
+  if (ageMs === null) return paint.bad('which has no status from a leader of this term yet');
+  return ageMs < 5000 ? 'up to date' : paint.warn(`as of ${formatAge(ageMs)} ago`);
 }
 
 /** Formats one line per node with its state, flags and failed links. */
@@ -108,7 +123,7 @@ export function formatNodes(nodes: readonly NodeReport[], leader: string | null,
     const down = node.links.filter((link) => !link.up).map((link) => `link ${link.link} down`);
     const facts = [
       node.name === leader ? 'leader' : '',
-      node.witness ? 'witness' : node.voter ? '' : 'no vote',
+      node.witness ? 'witness' : node.voter ? '' : 'non-voting',
       node.standby ? 'standby' : node.standbyOnFail ? 'standby after a failure' : '',
       node.maintenance ? 'maintenance' : '',
       ...(node.state === 'online' ? down : []),
@@ -131,7 +146,7 @@ function nodeState({ state }: NodeReport, paint: Paint): string {
     case 'offline':
       return 'OFFLINE';
     case 'unknown':
-      return paint.bad('UNKNOWN (not heard from here)');
+      return paint.bad('UNKNOWN (unreachable from this node)');
   }
 }
 
@@ -141,11 +156,11 @@ function formatFailure(failure: FailureReport, { paint, nowMs }: StatusFormat): 
   const why = text ? ` (${text})` : '';
   const times =
     retryInMs !== undefined
-      ? `, tried again there in ${Math.ceil(retryInMs / 1000)} s`
+      ? `, next retry on ${node} in ${Math.ceil(retryInMs / 1000)} s`
       : failCount >= INFINITY_SCORE
-        ? ', not tried again there'
+        ? `, no retry on ${node}`
         : failCount > 1
-          ? `, failed ${failCount} times`
+          ? `, fail count ${failCount}`
           : '';
   return `  * ${paint.bad(resource)} ${operation} on ${node} returned ${rcCode}${why} ${formatAge(nowMs - atMs)} ago${times}`;
 }
@@ -156,7 +171,7 @@ function formatFencing(status: StatusReport, format: StatusFormat): string[] {
   const { paint } = format;
   const { fencing } = status;
   const state = fencing.unsafe
-    ? paint.bad('UNSAFE: lost nodes are taken as dead without proof')
+    ? paint.bad('UNSAFE: lost nodes are assumed to be down without fencing')
     : fencing.configured
       ? 'configured'
       : paint.warn('NOT CONFIGURED: resources of a lost node are not recovered');
@@ -169,11 +184,11 @@ function formatFencing(status: StatusReport, format: StatusFormat): string[] {
 
 function formatFence(fence: FenceReport, { paint, nowMs }: StatusFormat): string {
   const { target, action, device, state, requestedBy, reason, error, atMs } = fence;
-  const why = error === undefined ? reason : `${error} (it was asked for because: ${reason})`;
+  const why = error === undefined ? reason : `${error} (reason for fencing: ${reason})`;
   const shown =
     state === 'done' ? paint.good(state) : state === 'failed' ? paint.bad(state) : paint.warn(state);
   const by = device === null ? '' : ` by ${device}`;
-  return `  * ${action} of ${target} ${shown}${by} for ${requestedBy} ${formatAge(nowMs - atMs)} ago: ${why}`;
+  return `  * ${action} of ${target} ${shown}${by} ${formatAge(nowMs - atMs)} ago, requested by ${requestedBy}: ${why}`;
 }
 
 function count(number: number, noun: string): string {
