@@ -135,11 +135,11 @@ export class ClusterNode {
   }
 
   #start(stored: StoredState): void {
-    assert(!this.#started, 'a node is started once');
+    assert(!this.#started, 'a node must be started only once');
     this.#started = true;
     const first = stored.records.get(FIRST_RECORD_KEY) as FirstRecord | undefined;
-    assert(first !== undefined, 'the store belongs to a member');
-    assert(first.clusterUuid === this.#options.clusterUuid, 'the store belongs to this cluster (rule 1)', {
+    assert(first !== undefined, 'the store must belong to a cluster node');
+    assert(first.clusterUuid === this.#options.clusterUuid, 'the store must belong to this cluster (rule 1)', {
       store: first.clusterUuid,
       options: this.#options.clusterUuid,
     });
@@ -211,7 +211,7 @@ export class ClusterNode {
       },
       raiseIncarnation: (to) => {
         this.#persist([{ op: 'put', key: INCARNATION_KEY, value: to }], () =>
-          this.#exit(false, 'the name had newer lives than this one', true),
+          this.#exit(false, 'a previous node of this name had a higher incarnation number', true),
         );
       },
     });

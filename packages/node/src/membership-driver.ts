@@ -58,7 +58,7 @@ export class MembershipDriver {
     dirtyFlags.dirty = true;
     const { type } = event;
     if (type === 'own-health-changed') {
-      outbox.log('info', type, `this member is ${event.health}`, {
+      outbox.log('info', type, `the health of this node changed to "${event.health}"`, {
         health: event.health,
         lateMs: event.lateMs,
       });

@@ -29,8 +29,8 @@ export class OneWayPeers {
   problem(name: string, nowMs: number): string | undefined {
     if (nowMs >= (this.#untilMs.get(name) ?? Number.NEGATIVE_INFINITY)) return undefined;
     return (
-      `${name} is heard by ${this.#self} and does not hear it, so the network between them loses packets: ` +
-      'large ones, where something on the way has a smaller MTU than the machines, or all in that direction'
+      `${this.#self} receives heartbeats from ${name}, but not the reverse: the network between them drops ` +
+      'either large packets (the path MTU is smaller than the MTU of the nodes) or all packets in one direction'
     );
   }
 }

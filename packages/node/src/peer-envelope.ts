@@ -15,7 +15,7 @@ export function decodePeerEnvelope(bytes: Uint8Array, cluster: string): Envelope
     const wrong =
       (part.kind === 'consensus' && !isConsensusMessage(part.body)) ||
       (part.kind === 'membership' && !isMembershipMessage(part.body));
-    if (wrong) throw new HoldfastError('FRAME_MALFORMED', { problem: `a ${part.kind} message is not valid` });
+    if (wrong) throw new HoldfastError('FRAME_MALFORMED', { problem: `invalid ${part.kind} message` });
   }
   return envelope;
 }

@@ -232,7 +232,7 @@ export class RunningNode {
       new PolicyEngineWarmup(context, member.operations),
     ];
     lifecycle.send('booted');
-    outbox.log('info', 'booted', `${self} begins life ${incarnation}`, { node: self, incarnation });
+    outbox.log('info', 'booted', `${self} started (incarnation ${incarnation})`, { node: self, incarnation });
   }
 
   handle(input: NodeInput, nowMs: number, wallMs: number): void {
@@ -397,13 +397,13 @@ export class RunningNode {
           outbox.log(
             'error',
             event.type,
-            'the disk of the store confirms nothing: another member is to lead',
+            'disk writes to the store have stalled: stepping down as leader',
             {
               term: event.term,
             },
           );
         if (event.type !== 'member-regressed') continue;
-        const problem = `it had acknowledged entry ${event.acknowledged}`;
+        const problem = `the node had acknowledged log entry ${event.acknowledged}, but no longer has it`;
         const peerId = this.#members.peerIdOf(event.member) ?? '';
         this.#leaderRole.leadership?.admissions.outdated(event.member, peerId, problem);
       }
@@ -412,7 +412,7 @@ export class RunningNode {
     if (consensus.leader !== this.#leader) {
       this.#leader = consensus.leader;
       this.#forwarder.leaderChanged(this.#leader);
-      outbox.log('info', 'leader-changed', `the leader is ${this.#leader ?? 'not known'}`, {
+      outbox.log('info', 'leader-changed', `the leader is ${this.#leader ?? 'unknown'}`, {
         leader: this.#leader ?? null,
         term: consensus.term,
       });

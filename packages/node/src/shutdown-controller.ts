@@ -33,7 +33,7 @@ export class ShutdownController {
     if (!this.#context.lifecycle.send('leave')) return;
     // A node that may be running services waits to be admitted, because only a leader can stop them in order.
     if (this.#member.admitted || this.#member.mayRunServices) this.#leaveWithin(timeoutMs);
-    else this.exit(true, 'it was no active member');
+    else this.exit(true, 'the node was not active in the cluster');
   }
 
   #leaveWithin(timeoutMs: number): void {
@@ -66,10 +66,10 @@ export class ShutdownController {
   #reactToFencing(): void {
     const { outbox, replica, lifecycle } = this.#context;
     if (lifecycle.state !== 'fenced' && lifecycle.send('fenced'))
-      outbox.log('error', 'fenced-alive', 'the others have fenced this member, and it still runs', {});
+      outbox.log('error', 'fenced-alive', 'this node was fenced but is still running', {});
     const reset = replica.facts.option('fence-reaction') === 'panic';
     if (this.#member.mayExitAfterFencing(reset))
-      this.exit(false, 'this life of the member was proven fenced');
+      this.exit(false, 'this incarnation of the node was fenced');
   }
 
   advance(): void {
@@ -89,7 +89,7 @@ export class ShutdownController {
       return;
     }
     if (lifecycle.isShuttingDown && this.#member.totalStopTimeoutMs === 0) this.#member.releaseIdleWatchdog();
-    this.exit(false, 'it could not leave cleanly in time');
+    this.exit(false, 'timed out waiting to leave the cluster cleanly');
   }
 
   /** Returns the sum of the stop timeouts of the resources that may be active on any node, in milliseconds. */

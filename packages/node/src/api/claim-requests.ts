@@ -16,10 +16,10 @@ export function claimProblem(
 ): ApiResponse | undefined {
   const refuse = (problem: string) => refusal('REQUEST_INVALID', { problem });
   if (featureLevel < CLAIMS_LEVEL)
-    return refuse('some members have an older version, which knows no claims: upgrade them first');
-  if (request.name === '') return refuse('a claim has a name');
+    return refuse('some nodes run an older version that does not support claims: upgrade them first');
+  if (request.name === '') return refuse('a claim requires a name');
   const longest = Math.max(request.name.length, request.value?.length ?? 0);
-  if (longest > MAX_CHARS) return refuse(`a claim's name and value have at most ${MAX_CHARS} characters`);
+  if (longest > MAX_CHARS) return refuse(`a claim's name and value are limited to ${MAX_CHARS} characters each`);
   return undefined;
 }
 
@@ -41,9 +41,9 @@ export function claimCommand(
   { claims }: ReplicatedState,
   { name, copy, value = null, life }: ClaimRequest,
 ): ReplicatedCommand | ApiResponse {
-  if (!life) return refusal('REQUEST_INVALID', { problem: 'a claim is made by a member' });
+  if (!life) return refusal('REQUEST_INVALID', { problem: 'a claim must come from a cluster node' });
   if (value !== null && claims.size >= MAX_CLAIMS && !claims.get(name)) {
-    const problem = `${MAX_CLAIMS} claims are in force, and no more are kept`;
+    const problem = `the limit of ${MAX_CLAIMS} claims has been reached`;
     return refusal('REQUEST_INVALID', { problem });
   }
   return { kind: 'claim', name, copy, value, ...life };

@@ -26,12 +26,12 @@ export function dashboardTokenCommand(
 ): ReplicatedCommand | ApiResponse {
   const { featureLevel, pageTokens } = replica.state;
   if (featureLevel < LEVELS[request.kind]) {
-    const problem = 'some members have an older version, which cannot keep that: upgrade them first';
+    const problem = 'some nodes run an older version that does not support this request: upgrade them first';
     return refusal('REQUEST_INVALID', { problem });
   }
   if (request.kind === 'addPageToken') {
     if (pageTokens.isFull(author.atMs)) {
-      const problem = `${MAX_TOKENS} tokens are in use, and no more are kept: revoke one that nobody needs`;
+      const problem = `the limit of ${MAX_TOKENS} dashboard tokens has been reached: revoke an unused one`;
       return refusal('REQUEST_INVALID', { problem });
     }
     const token = { ...request.token, madeBy: author.by?.user ?? request.origin };
@@ -45,7 +45,7 @@ export function dashboardTokenCommand(
   if (request.kind === 'endPageAuthority')
     return pageTokens.authority
       ? { kind: 'pageAuthorityEnd', ...author }
-      : refusal('NO_SUCH_OBJECT', { kind: 'authority', id: 'of the pages' });
+      : refusal('NO_SUCH_OBJECT', { kind: 'dashboard', id: 'CA' });
   const { id } = request;
   const known = pageTokens.list.find((each) => each.id === id);
   return known

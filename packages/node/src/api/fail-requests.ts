@@ -15,13 +15,13 @@ const FAIL_ORDER_LEVEL = 4;
 /** Returns an error if the feature level is too low to send a `fail` order to another node. */
 export function failOrderProblem({ replica }: NodeContext, { node }: FailRequest): ApiResponse | undefined {
   if (replica.state.featureLevel >= FAIL_ORDER_LEVEL) return undefined;
-  const problem = `some members have an older version: say it on ${node} itself, or upgrade them first`;
+  const problem = `some nodes run an older version: run the command on ${node}, or upgrade them first`;
   return refusal('REQUEST_INVALID', { problem });
 }
 
 /** Returns the error response for a `fail` request about a resource that is not running on the node. */
 export function notRunning({ resource, node }: FailRequest): ApiResponse {
-  return refusal('NO_SUCH_OBJECT', { kind: 'running copy on', id: `${node} of ${resource}` });
+  return refusal('NO_SUCH_OBJECT', { kind: 'running instance', id: `of ${resource} on ${node}` });
 }
 
 /** Orders a node to mark its instance as failed, if the leader's records show that it may run there. */

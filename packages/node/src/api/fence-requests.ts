@@ -15,12 +15,12 @@ export function fenceOnRequest(
 ): void {
   const { node, action, origin } = request;
   if (!context.replica.state.members.has(node)) {
-    respond(refusal('NO_SUCH_OBJECT', { kind: 'member', id: node }));
+    respond(refusal('NO_SUCH_OBJECT', { kind: 'node', id: node }));
     return;
   }
   leadership.fencing.queue.clearFailures(node);
   recordRequest(context, `fence ${node} (${action})`, request);
-  leadership.fencing.order(node, action, origin, 'an operator asked for it', (proven, reason) => {
+  leadership.fencing.order(node, action, origin, 'requested by an operator', (proven, reason) => {
     leadership.schedule.invalidateAndRetry(`${node} was fenced on request`);
     if (proven) respond({ ok: true, value: { node, action } });
     else respond(refusal('FENCING_FAILED', { node, problem: reason }));
@@ -38,16 +38,16 @@ export function confirmFenced(
   const { node, operator, reason } = request;
   const record = replica.state.members.get(node);
   if (!record) {
-    respond(refusal('NO_SUCH_OBJECT', { kind: 'member', id: node }));
+    respond(refusal('NO_SUCH_OBJECT', { kind: 'node', id: node }));
     return;
   }
   const state = membership.stateOf(node);
   if (node === replica.consensus.self || state === 'alive' || state === 'suspected') {
-    respond(refusal('FENCING_REFUSED', { node, problem: 'it is in contact with the cluster' }));
+    respond(refusal('FENCING_REFUSED', { node, problem: 'it is still reachable' }));
     return;
   }
   if (request.incarnation !== record.incarnation) {
-    respond(refusal('FENCING_REFUSED', { node, problem: 'it has come back since, or is not the one meant' }));
+    respond(refusal('FENCING_REFUSED', { node, problem: 'it has rejoined, or the incarnation does not match' }));
     return;
   }
   const commands: ReplicatedCommand[] = [

@@ -83,7 +83,7 @@ export class JoinHandler {
     // The node left in maintenance, so its resources count as running, and its name as taken, until it restarts or is
     // fenced.
     if (known.status === 'left' && replica.state.holdings.mayHold(request.name)) {
-      respond(refusal('NAME_TAKEN', { name: request.name, status: 'away with services that go on' }));
+      respond(refusal('NAME_TAKEN', { name: request.name, status: 'offline with resources left running' }));
       return;
     }
     this.#replaceMember(leadership, request, respond);
@@ -94,7 +94,11 @@ export class JoinHandler {
       if (removed) this.#addMember(request, respond);
       else
         respond(
-          refusal('TIMEOUT', { operation: 'join', timeoutMs: 0, problem: 'its old vote is not removed' }),
+          refusal('TIMEOUT', {
+            operation: 'join',
+            timeoutMs: 0,
+            problem: 'the previous node of that name has not been removed yet',
+          }),
         );
     });
   }

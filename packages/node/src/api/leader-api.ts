@@ -67,7 +67,7 @@ export class LeaderApi {
       case 'changeStaged': {
         const command = stagedCommand(request, authorshipOf(this.#context, request));
         if (command) this.#write(command, respond);
-        else respond(refusal('REQUEST_INVALID', { problem: 'a staged change has an id and numbered parts' }));
+        else respond(refusal('REQUEST_INVALID', { problem: 'a staged change requires an ID and numbered parts' }));
         return;
       }
       case 'cleanup':
@@ -129,7 +129,7 @@ export class LeaderApi {
         return;
       default:
         respond(
-          refusal('REQUEST_INVALID', { problem: `unknown kind ${String((request as ApiRequest).kind)}` }),
+          refusal('REQUEST_INVALID', { problem: `unknown request kind ${String((request as ApiRequest).kind)}` }),
         );
     }
   }
@@ -172,7 +172,7 @@ export class LeaderApi {
   ): void {
     const { replica } = this.#context;
     if (request.node !== undefined && !replica.state.members.has(request.node)) {
-      respond(refusal('NO_SUCH_OBJECT', { kind: 'member', id: request.node }));
+      respond(refusal('NO_SUCH_OBJECT', { kind: 'node', id: request.node }));
       return;
     }
     const { resource: wanted, operation, node } = request;
@@ -185,7 +185,7 @@ export class LeaderApi {
     leadership.hosts.health.retryFailed();
     recordRequest(
       this.#context,
-      `cleanup of ${request.resource ?? 'everything'} on ${node ?? 'every member'}`,
+      `cleanup of ${request.resource ?? 'all resources'} on ${node ?? 'all nodes'}`,
       request,
     );
     leadership.schedule.invalidateAndRetry('failures were cleaned up');
@@ -218,7 +218,7 @@ export class LeaderApi {
       return;
     }
     if (!replica.state.members.has(node)) {
-      respond(refusal('NO_SUCH_OBJECT', { kind: 'member', id: node }));
+      respond(refusal('NO_SUCH_OBJECT', { kind: 'node', id: node }));
       return;
     }
     const { term } = replica.consensus;

@@ -38,7 +38,7 @@ export class LocalReads {
         const value = new StreamableConfiguration(replica.state.configuration);
         this.#respond(read.requestId, { ok: true, value });
       } else if (nowMs >= read.deadlineMs) {
-        const problem = 'this member has not come so far in the log; ask another one';
+        const problem = 'this node is behind on the replicated log; try another node';
         const details = { operation: 'the read', timeoutMs: timing.requestMs, problem };
         this.#respond(read.requestId, refusal('TIMEOUT', details));
       } else this.#waiting.push(read);

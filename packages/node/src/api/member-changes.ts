@@ -29,11 +29,11 @@ export class MemberChanges {
     const { replica } = this.#context;
     const member = replica.state.members.get(node);
     if (!member) {
-      respond(refusal('NO_SUCH_OBJECT', { kind: 'member', id: node }));
+      respond(refusal('NO_SUCH_OBJECT', { kind: 'node', id: node }));
       return;
     }
     if (replica.state.featureLevel < MEMBER_CHANGES_LEVEL) {
-      respond(refusal('MEMBER_STAYS', { node, problem: 'other members have an older version' }));
+      respond(refusal('MEMBER_STAYS', { node, problem: 'some nodes run an older version' }));
       return;
     }
     const { incarnation, status } = member;
@@ -49,7 +49,7 @@ export class MemberChanges {
       respond({ ok: true, value: answer });
     } else if (status === 'lost' || replica.state.holdings.mayHold(node)) {
       const problem =
-        status === 'lost' ? 'it is lost, and nothing proves that it is off' : 'its services go on without it';
+        status === 'lost' ? 'it is lost and has not been fenced' : 'resources may still be running on it';
       respond(refusal('MEMBER_STAYS', { node, problem }));
     } else {
       const answer: RemoveMemberAnswer = { state: 'removed' };
@@ -68,7 +68,7 @@ export class MemberChanges {
       if (outcome === undefined) respond(refusal('NO_LEADER'));
       else if (!outcome.ok) respond(outcome);
       else if (outcome.value === 'void')
-        respond(refusal('MEMBER_STAYS', { node, problem: 'it has come back meanwhile' }));
+        respond(refusal('MEMBER_STAYS', { node, problem: 'it has rejoined the cluster' }));
       else respond({ ok: true, value });
     });
   }

@@ -101,7 +101,7 @@ export class RequestForwarder {
         continue;
       }
       const timeoutMs = Math.ceil(this.#context.nowMs - sinceMs);
-      const problem = 'the leader changed before it answered; it may or may not have been done';
+      const problem = 'the leader changed before responding; the request may or may not have taken effect';
       this.responded(id, refusal('TIMEOUT', { operation: 'the request', timeoutMs, problem }));
     }
   }
@@ -129,7 +129,7 @@ export class RequestForwarder {
         this.#unsent--;
         this.responded(id, refusal('NO_LEADER'));
       } else if (nowMs >= deadlineMs) {
-        const problem = 'the leader did not answer; it may or may not have been done';
+        const problem = 'the leader did not respond; the request may or may not have taken effect';
         this.responded(
           id,
           refusal('TIMEOUT', { operation: 'the request', timeoutMs: timing.requestMs, problem }),

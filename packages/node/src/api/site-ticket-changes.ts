@@ -31,16 +31,16 @@ export function siteTicketCommand(
 ): ReplicatedCommand | ApiResponse {
   const { featureLevel, siteTickets } = replica.state;
   if (featureLevel < TICKETS_LEVEL) {
-    const problem = 'some members have an older version, which cannot keep tickets: upgrade them first';
+    const problem = 'some nodes run an older version that does not support tickets: upgrade them first';
     return refusal('REQUEST_INVALID', { problem });
   }
   const known = siteTickets.list.find((each) => each.id === id);
   const problem = problemOf(id, change);
   if (problem !== undefined) return refusal('REQUEST_INVALID', { problem });
   if (!known && change && siteTickets.list.length >= MAX_TICKETS)
-    return refusal('REQUEST_INVALID', { problem: `${MAX_TICKETS} tickets are kept, and no more` });
+    return refusal('REQUEST_INVALID', { problem: `the limit of ${MAX_TICKETS} tickets has been reached` });
   if (known && change && Object.keys({ ...known.extra, ...change }).length > MAX_ATTRIBUTES)
-    return refusal('REQUEST_INVALID', { problem: `a ticket has at most ${MAX_ATTRIBUTES} attributes` });
+    return refusal('REQUEST_INVALID', { problem: `a ticket is limited to ${MAX_ATTRIBUTES} attributes` });
   if (change?.granted === undefined) return { kind: 'siteTicket', id, change, ...author };
   const decision = withoutStaleAttributes(known ?? { id }, change, author.atMs);
   if (isTrue(change.granted ?? undefined) && hasExpired(changeTicket({ id }, change, 0), author.atMs))
@@ -63,16 +63,17 @@ function hasExpired(ticket: TicketState, nowMs: number): boolean {
 
 /** Validates a ticket change, which may come from a node of another version or from any client of the socket. */
 function problemOf(id: unknown, change: unknown): string | undefined {
-  if (typeof id !== 'string' || id === '' || id.length > LIMITS.idLength) return 'a ticket has a name';
+  if (typeof id !== 'string' || id === '' || id.length > LIMITS.idLength)
+    return `a ticket requires a name of 1 to ${LIMITS.idLength} characters`;
   if (change === null) return undefined;
-  if (typeof change !== 'object') return 'attributes of a ticket have names and texts';
+  if (typeof change !== 'object') return 'ticket attributes must be name-value pairs';
   const entries = Object.entries(change as object);
-  if (entries.length > MAX_ATTRIBUTES) return `a ticket has at most ${MAX_ATTRIBUTES} attributes`;
+  if (entries.length > MAX_ATTRIBUTES) return `a ticket is limited to ${MAX_ATTRIBUTES} attributes`;
   for (const [name, value] of entries) {
     if (name.length > MAX_CHARS || !ATTRIBUTE_NAME.test(name))
-      return `"${name.slice(0, 80)}" is no name for an attribute of a ticket`;
+      return `invalid ticket attribute name "${name.slice(0, 80)}"`;
     if (value !== null && (typeof value !== 'string' || value.length > MAX_CHARS))
-      return `"${name}" is to be a text of at most ${MAX_CHARS} characters`;
+      return `"${name}" must be a string of at most ${MAX_CHARS} characters`;
     if (name === 'expires' && value !== null && !/^\d+$/.test(value))
       return '"expires" must be a time in seconds since the epoch, or 0 for no expiry';
   }

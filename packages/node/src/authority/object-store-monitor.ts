@@ -10,7 +10,7 @@ import { DEGRADED_POLL_MS, POLL_MS } from './witness-objects.ts';
 /** Node attribute in which a voter reports whether it reaches the object store: `REACHED`, or the error. */
 const STORE_ATTRIBUTE = privateAttribute('witness-object');
 const REACHED = 'reached';
-const VANISHED = 'it was deleted from the store, and is being replaced';
+const VANISHED = 'the tiebreaker object was deleted from the object store and is being replaced';
 
 /**
  * Polls the witness object on each of two voters and publishes whether the object store responds, so that a problem is

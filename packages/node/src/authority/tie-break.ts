@@ -132,7 +132,7 @@ export class TieBreak {
     tie.listensSinceMs = this.#wasSeen(other) ? undefined : this.#startedAtMs;
     this.#claim.abandon();
     this.#jointAuthority = undefined;
-    const text = `${other} is not heard, and the witness object is this member's: going on alone`;
+    const text = `${other} is unreachable and this node won the S3 tiebreaker: continuing as the only voter`;
     outbox.log('warn', 'sole-voter', text, { target: other });
   }
 
@@ -176,7 +176,7 @@ export class TieBreak {
       action: fenceSetup.action,
       delayMs: tieDelayMs(this.#context, joint, timeoutMs, attributes),
       requestedBy: options.name,
-      reason: 'the other one of two voters is lost (rule 9)',
+      reason: 'the other voter of a two-node cluster is lost',
     };
   }
 
@@ -206,10 +206,10 @@ export class TieBreak {
     const joint = this.#jointAuthority;
     const { options, outbox } = this.#context;
     if (joint?.peer !== node || !this.#isVoterListCurrent(joint)) {
-      return `${node} may have gone on after ${options.name} ended, with newer data`;
+      return `${node} may have continued alone after ${options.name} stopped, and may have newer data`;
     }
     if (!this.#ownsObjects()) {
-      return `${node} may have created the witness object and gone on, with newer data`;
+      return `${node} may have won the S3 tiebreaker and continued alone, and may have newer data`;
     }
     const problem = this.#becomeSoleVoter(joint, {
       target: node,
@@ -218,7 +218,7 @@ export class TieBreak {
       device: operator,
     });
     if (problem !== undefined) return problem;
-    outbox.log('warn', 'sole-voter', `${operator} says that ${node} is off: going on alone`, {
+    outbox.log('warn', 'sole-voter', `${operator} confirmed that ${node} is off: continuing as the only voter`, {
       target: node,
     });
     return undefined;
@@ -315,7 +315,7 @@ export class TieBreak {
       this.#proven(joint, { target, targetIncarnation, method, device }, tookMs);
       return;
     }
-    this.#context.outbox.log('error', 'tie-unbroken', `${target} is not proven off: ${reason}`, {
+    this.#context.outbox.log('error', 'tie-unbroken', `fencing of ${target} is not confirmed: ${reason}`, {
       target,
       method,
     });
@@ -326,10 +326,10 @@ export class TieBreak {
     const { target, device } = proof;
     const problem = this.#becomeSoleVoter(joint, proof);
     if (problem !== undefined) {
-      outbox.log('error', 'tie-unbroken', `this member may not go on alone: ${problem}`, { target });
+      outbox.log('error', 'tie-unbroken', `this node cannot continue as the only voter: ${problem}`, { target });
       return;
     }
-    outbox.log('warn', 'sole-voter', `${target} is proven off: going on alone`, { target, device });
+    outbox.log('warn', 'sole-voter', `${target} was fenced: continuing as the only voter`, { target, device });
     this.#proof = { kind: 'proof', ...proof, atMs: wallMs, ...(tookMs === undefined ? {} : { tookMs }) };
   }
 

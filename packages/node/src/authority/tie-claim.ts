@@ -24,7 +24,7 @@ export class TieClaim {
     if (this.#turnAtMs === undefined) {
       const delayMs = TURN_MS * tieTurn(this.#context, peer, attributes);
       this.#turnAtMs = nowMs + delayMs;
-      const text = `${peer.peer} is not heard: who creates the witness object goes on`;
+      const text = `${peer.peer} is unreachable: the S3 tiebreaker decides which node continues`;
       outbox.log('warn', 'tie', text, { target: peer.peer, delayMs });
     }
     this.#nextAttemptMs = this.#turnAtMs;

@@ -65,7 +65,7 @@ function* claim(object: WitnessObject, client: WitnessClient): WitnessExchange {
   const body = claimOf(client);
   yield* send([{ method: 'create', name, body }]);
   const [stored] = yield* read([name]);
-  if (stored === undefined) return { problem: 'it does not keep what it has created' };
+  if (stored === undefined) return { problem: 'the object store did not return the object that was just created' };
   const owner = ownerIn(stored, name);
   if (owner !== client.self) return { owner };
   const other = voters?.find((voter) => voter !== client.self);
@@ -78,7 +78,7 @@ function* claim(object: WitnessObject, client: WitnessClient): WitnessExchange {
   const [marker] = yield* read([markerOf(object, other)]);
   if (marker === undefined)
     return {
-      problem: `it was deleted from the store, so ${other} may have won this tie already`,
+      problem: `the tiebreaker object was deleted from the object store, so ${other} may already have won the tie`,
       vanished: true,
     };
   return { owner: marker === OPEN ? owner : other };
@@ -101,7 +101,7 @@ function* keep(object: WitnessObject, client: WitnessClient): WitnessExchange {
   return { owner: client.self, vanished: true };
 }
 
-const IGNORES_CONDITION = 'it creates what exists: it does not keep to If-None-Match';
+const IGNORES_CONDITION = 'the object store ignores If-None-Match and overwrites existing objects';
 
 /** Tests, with temporary objects, that the object store gives the guarantees needed to break a tie. */
 function* testStore({ name }: WitnessObject, { nonce }: WitnessClient): WitnessExchange {
@@ -114,7 +114,7 @@ function* testStore({ name }: WitnessObject, { nonce }: WitnessClient): WitnessE
     if (again?.status !== 'exists') return { problem: IGNORES_CONDITION, unsafe: true };
     for (const each of names.slice(1)) {
       if (yield* hasOneWinner(each)) continue;
-      const problem = 'its conditional PUT is not atomic: several concurrent creates of one object succeeded';
+      const problem = 'conditional PUT is not atomic: several concurrent creates of one object succeeded';
       return { problem, unsafe: true };
     }
     yield* send([{ method: 'put', name: first, body: `"${nonce}"` }]);
@@ -161,6 +161,6 @@ function claimOf({ self, at }: WitnessClient): string {
 
 function ownerIn(body: string, name: string): string {
   const [, member] = /^\{"member":"([^"]+)"/.exec(body) ?? [];
-  if (member === undefined) throw new StoreProblem(`${name} is not an object of this cluster`);
+  if (member === undefined) throw new StoreProblem(`object ${name} was not written by this cluster`);
   return member;
 }

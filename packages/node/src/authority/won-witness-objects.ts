@@ -56,7 +56,7 @@ export class WonWitnessObjects {
       if (!witnessObjects.query('keep', object, nowMs, DEGRADED_POLL_MS)?.vanished || this.#vanished)
         continue;
       this.#vanished = true;
-      const text = `the witness object ${object.name} vanished from its store, and was written again`;
+      const text = `S3 tiebreaker object ${object.name} disappeared from the object store and was recreated`;
       outbox.log('warn', 'witness-object-vanished', text, { object: object.name });
     }
   }

@@ -21,9 +21,9 @@ export class IncarnationHistory {
   /** Checks an incarnation that peers have seen. Returns why this store lacks it, unless it is too old to check. */
   lacks(incarnation: number, id: string): string | undefined {
     if (incarnation > this.#newest)
-      return `others have seen life ${incarnation} of this member, its store knows of ${this.#newest}`;
+      return `other nodes have seen incarnation ${incarnation}, but the store is at incarnation ${this.#newest}`;
     if (incarnation < this.#oldest || this.#ids.get(incarnation) === id) return undefined;
-    return `others have seen another life ${incarnation} of this member than its store had`;
+    return `incarnation ${incarnation} in the store differs from the one that other nodes have seen`;
   }
 }
 

@@ -165,7 +165,7 @@ export class RollbackDetector {
     const { replica, options } = this.#context;
     const record = replica.state.members.get(options.name);
     if (record?.peerId !== options.peerId) return;
-    if (record.outdated) this.#markOutdated('the cluster has found that it forgot what it had acknowledged');
+    if (record.outdated) this.#markOutdated('the cluster detected that the store lacks acknowledged data');
     if (record.life === null) return;
     const problem = this.#parts.lineage.lacks(record.incarnation, record.life);
     if (problem) this.#markOutdated(problem);
@@ -276,7 +276,7 @@ export class RollbackDetector {
     this.#problem = problem;
     const { options, outbox } = this.#context;
     const node = options.name;
-    const text = `the store is older than what ${node} has promised: ${problem}`;
+    const text = `the store of ${node} is outdated: ${problem}`;
     outbox.log('error', 'store-outdated', text, { node, code: 'STORE_OUTDATED' });
     this.#parts.persist([{ op: 'put', key: OUTDATED_KEY, value: problem }], () => {
       this.#announceAtMs = this.#context.nowMs;

@@ -172,13 +172,14 @@ export class Leadership {
       isLate ||= walk === undefined;
     }
     if (first || (report.full && verdict === 'new')) {
-      if (known) outbox.log('info', 'records-differed', `${from} has records unknown here`, { node: from });
-      this.schedule.invalidateAndRetry(`${from} reported`);
+      if (known)
+        outbox.log('info', 'records-differed', `resource history of ${from} was resynchronized`, { node: from });
+      this.schedule.invalidateAndRetry(`${from} reported its state`);
     } else if (report.unsolicited) {
       const declared = report.histories.flatMap((each) => declaredFailureIn(each, from) ?? []);
-      this.schedule.invalidateAndRetry(declared[0] ?? `news from ${from}`);
+      this.schedule.invalidateAndRetry(declared[0] ?? `${from} reported a state change`);
     } else if (isLate && report.histories.length + report.removed.length > 0)
-      this.schedule.invalidate(`${from} has ended what no plan waits for`);
+      this.schedule.invalidate(`${from} finished an operation outside the current transition`);
     else if (attributesChanged) {
       // Attributes often arrive with a result, e.g. promotion scores or a failure's fail count. Those must not reset
       // the backoff.
@@ -230,7 +231,7 @@ export class Leadership {
   /** Asserts, also in production, that a node has the same state as this one at the same log index (S5). */
   #compareHash(from: string, report: MemberReport): void {
     const own = this.#context.replica.hashAt(report.appliedIndex);
-    assert(own === undefined || own === report.stateHash, 'members agree on the replicated state (S5)', {
+    assert(own === undefined || own === report.stateHash, 'nodes must agree on the replicated state (S5)', {
       member: from,
       index: report.appliedIndex,
       own,

@@ -66,7 +66,7 @@ export class AgentMetadataCache {
     if (result.opStatus !== OP_STATUS.done || result.rcCode !== 0) return name;
     const read = parseAgentMetadata(result.output ?? '');
     if (!read.ok) {
-      this.#outbox.log('debug', 'metadata-unreadable', `meta-data of ${name}: ${read.problem}`, {});
+      this.#outbox.log('debug', 'metadata-unreadable', `invalid meta-data of ${name}: ${read.problem}`, {});
       // Cache empty metadata, because a retry would give the same output.
       this.#known.set(name, { restartNames: undefined, privateNames: [] });
       return name;

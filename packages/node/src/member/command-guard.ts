@@ -8,9 +8,9 @@ export class CommandGuard {
 
   /** Returns why a command with this token must be refused, or null. */
   refuse(token: FencingToken, incarnation: number): string | null {
-    if (token.incarnation !== incarnation) return 'it was meant for another life of this member';
-    if (this.#isOlder(token.term, token.transition)) return 'a newer leader or transition was obeyed already';
-    if (token.configIndex < this.#configIndex) return 'a newer configuration was obeyed already';
+    if (token.incarnation !== incarnation) return 'the command is for another incarnation of this node';
+    if (this.#isOlder(token.term, token.transition)) return 'superseded by a newer leader or transition';
+    if (token.configIndex < this.#configIndex) return 'superseded by a newer configuration';
     return null;
   }
 

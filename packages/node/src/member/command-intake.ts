@@ -71,7 +71,7 @@ export class CommandIntake {
       const { command, expiresAtMs } = entry;
       if (command.afterIndex <= this.#facts.appliedIndex) ready.push(command);
       else if (nowMs < expiresAtMs) this.#waiting.push(entry);
-      else this.refuse(command, 'this member lags behind the log');
+      else this.refuse(command, 'this node is behind on the replicated log');
     }
     return ready.filter((command) => this.#isStillValid(command, nowMs));
   }
@@ -92,7 +92,7 @@ export class CommandIntake {
    */
   refusalAfterWait(command: Pick<Command, 'token' | 'action'>, nowMs: number): string | null {
     if (STARTING.has(command.action.operation)) return this.refusal(command, nowMs);
-    return this.guard.isOfOldLeader(command.token) ? 'a newer leader was obeyed already' : null;
+    return this.guard.isOfOldLeader(command.token) ? 'superseded by a newer leader' : null;
   }
 
   /** Refuses all waiting starts, because this node has lost its authority (rule 15). */
@@ -149,7 +149,7 @@ export class CommandIntake {
   }
 
   #isStillValid(command: Command, nowMs: number): boolean {
-    const reason = this.refusal(command, nowMs) ?? (command.action.resource ? null : 'it names no resource');
+    const reason = this.refusal(command, nowMs) ?? (command.action.resource ? null : 'the command names no resource');
     if (reason !== null) this.refuse(command, reason);
     return reason === null;
   }

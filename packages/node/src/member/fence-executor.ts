@@ -50,7 +50,7 @@ export class FenceExecutor {
         ? 'a newer leader exists'
         : this.#hasAuthority()
           ? null
-          : 'this member has no authority';
+          : 'this node does not hold a lease';
     if (problem !== null) {
       this.#respond(leader, command, false, problem);
       return;
@@ -77,7 +77,7 @@ export class FenceExecutor {
     this.#context.fenceRuns.finished(result.runId, ended, result.execTimeMs);
     const problem = result.timedOut
       ? 'the fence agent timed out'
-      : `the fence agent gave ${result.rcCode ?? 'no'}`;
+      : `the fence agent failed (exit code ${result.rcCode ?? 'unknown'})`;
     this.#respond(running.leader, command, ok, ok ? '' : (result.reason ?? problem));
     return true;
   }

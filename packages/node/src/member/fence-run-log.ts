@@ -20,7 +20,7 @@ export function logFenceRun(context: NodeContext, run: FenceAgentRun, result: Fe
   context.outbox.log(
     'debug',
     'fence-run-ended',
-    `${device}: ${action} of ${target} ${ok ? 'done' : 'failed'}`,
+    `${device}: ${action} of ${target} ${ok ? 'succeeded' : 'failed'}`,
     {
       target,
       device,

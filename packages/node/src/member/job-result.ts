@@ -6,7 +6,7 @@ import type { Job, Recurring, ResourceSlot } from './resource-slot.ts';
 const STUCK_START_RESULT = {
   opStatus: OP_STATUS.error,
   rcCode: OCF.error,
-  exitReason: 'a start could not be ended and may still take effect',
+  exitReason: 'a start operation could not be killed and may still take effect',
 };
 
 /** Returns true for a one-time monitor. */

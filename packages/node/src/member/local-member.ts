@@ -115,7 +115,7 @@ export class LocalMember implements MemberFacts {
     const granted = (state.holders.get(instance) ?? []).some(
       ({ node, incarnation }) => node === owner && (owner !== this.name || incarnation === this.incarnation),
     );
-    return granted ? null : `by the log ${owner} may not have it`;
+    return granted ? null : `the replicated log does not assign the resource to ${owner}`;
   }
 
   mayHold(resource: string): boolean {
@@ -135,9 +135,9 @@ export class LocalMember implements MemberFacts {
 
   /** Returns why this node may not start resources now, or null (rules 5 and 6). */
   startsRefused(nowMs: number): string | null {
-    if (!this.admitted) return 'this life of the member is not acknowledged';
-    if (!this.record?.probed) return 'probes of this life are not recorded';
-    return this.lease.holds(nowMs) ? null : 'this member has lost its authority';
+    if (!this.admitted) return 'the leader has not admitted this incarnation of the node';
+    if (!this.record?.probed) return 'the probes of this incarnation are not recorded yet';
+    return this.lease.holds(nowMs) ? null : 'the lease of this node has expired';
   }
 
   /** Applies a lease grant and returns whether it extended the lease. */

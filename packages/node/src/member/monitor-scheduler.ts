@@ -114,7 +114,7 @@ export class MonitorScheduler {
     }
     recurring.timeouts++;
     if (recurring.timeouts > this.#parts.facts.monitorRetries(slot.id)) return false;
-    this.#parts.outbox.log('warn', 'monitor-slow', `a monitor of ${slot.id} timed out and is asked again`, {
+    this.#parts.outbox.log('warn', 'monitor-slow', `monitor of ${slot.id} timed out; retrying`, {
       resource: slot.id,
       timeouts: recurring.timeouts,
     });
@@ -153,7 +153,7 @@ export class MonitorScheduler {
 
   #logUnmonitoredExit(resource: string): void {
     const node = this.#parts.facts.name;
-    const message = `a process of ${resource} has ended on ${node}, where nothing monitors it now`;
+    const message = `a process of ${resource} exited on ${node}, where the resource is not being monitored`;
     this.#parts.outbox.log('warn', 'process-ended', message, { resource, node });
   }
 

@@ -66,8 +66,8 @@ export function operationEventMessage({
   opStatus,
   rcCode,
 }: EventFields['operation-ended']): string {
-  if (!failed) return `${operation} of ${resource} is done`;
+  if (!failed) return `${operation} of ${resource} succeeded`;
   if (opStatus === OP_STATUS.timeout) return `${operation} of ${resource} timed out`;
-  if (operation === 'monitor' && rcCode === OCF.notRunning) return `${resource} does not run`;
+  if (operation === 'monitor' && rcCode === OCF.notRunning) return `${resource} is not running`;
   return `${operation} of ${resource} failed`;
 }

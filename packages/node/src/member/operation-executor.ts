@@ -35,7 +35,11 @@ const PROBE_TIMEOUT_MS = 20_000;
 type CancelReason = 'authority' | 'target' | 'newer';
 
 /** The result of a live migration whose target is gone, as if the agent had detected that. */
-const TARGET_GONE = { opStatus: OP_STATUS.error, rcCode: OCF.unknown, exitReason: 'its target has ended' };
+const TARGET_GONE = {
+  opStatus: OP_STATUS.error,
+  rcCode: OCF.unknown,
+  exitReason: 'the migration target is no longer available',
+};
 
 /** Executes commands on this node, one job at a time per resource, and records the results in its history (rule 7). */
 export class OperationExecutor {
@@ -240,7 +244,7 @@ export class OperationExecutor {
         if (job.intervalMs > 0 && job.targetRc !== OCF.notRunning && !this.slots.get(resource.id)) {
           // Refuse the monitor: the instance may have belonged to another resource name and stopped, which is not a
           // failure.
-          this.intake.refuse(command, 'it has no record here any more');
+          this.intake.refuse(command, 'the resource no longer has a history on this node');
           // Report the history as removed, or a leader that relies on a stale one would repeat this command forever.
           this.changes.dropped(resource.id);
         } else this.#enqueue(this.slots.open(action, resource), job, wallMs);
@@ -347,7 +351,7 @@ export class OperationExecutor {
     }
     if (this.slots.isStopOfOtherName(slot, job, reported)) {
       if (job.token)
-        this.intake.reportJobResult(job, 'failed', reported.rcCode, 'it ends under another name');
+        this.intake.reportJobResult(job, 'failed', reported.rcCode, 'stopped under another name');
       this.slots.forgetAndNotify(slot.id);
       return;
     }
@@ -386,7 +390,7 @@ export class OperationExecutor {
       // This node cancelled the operation, so it has not failed. The following stop settles whether it took effect.
       slot.history.record(this.#executed(slot, running, result.opStatus), result, wallSeconds);
       this.changes.changed(slot.id);
-      this.intake.reportJobResult(job, 'failed', result.rcCode, 'ended because authority was lost');
+      this.intake.reportJobResult(job, 'failed', result.rcCode, 'cancelled because the lease was lost');
       // A cancelled probe must leave no history, so that the resource is probed again.
       if (job.operation === 'monitor') this.slots.forgetAndNotify(slot.id);
       return;
@@ -429,7 +433,7 @@ export class OperationExecutor {
     if (hasFailed(opStatus, rcCode, OCF.ok) && rcCode !== OCF.unimplemented) {
       const reason = exitReason ?? null;
       const fields = { resource: slot.id, rcCode, opStatus, reason };
-      this.#outbox.log('info', 'notification-failed', `${slot.id} did not take a notification`, fields);
+      this.#outbox.log('info', 'notification-failed', `notify of ${slot.id} failed`, fields);
     }
     this.intake.reportJobResult(job, 'done', rcCode, null);
   }

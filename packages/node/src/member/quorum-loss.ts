@@ -56,7 +56,7 @@ export class QuorumLoss {
     }
     if (!this.#lapsed) {
       this.#lapsed = true;
-      this.#operations.refuseStarts('this member has lost its authority');
+      this.#operations.refuseStarts('the lease of this node has expired');
     }
     const policy = mustStopAll ? 'stop' : this.#policy();
     if ((nowMs < this.#stopAtMs() && !mustStopAll) || policy === 'leave') return;
@@ -73,7 +73,7 @@ export class QuorumLoss {
       const operation = this.#nextStep(id, policy);
       if (!operation) continue;
       this.#tried.add(`${operation} ${id}`);
-      const text = `${operation} of ${id}: this member has lost quorum`;
+      const text = `${operation === 'stop' ? 'stopping' : 'demoting'} ${id}: this node has lost quorum`;
       outbox.log('warn', `quorum-loss-${operation}`, text, { resource: id });
       this.#operations.runLocally(id, operation, stopOrDemoteTimeoutMs(this.#context, id, operation), wallMs);
       return;

@@ -37,7 +37,7 @@ function preparedChange(
   prepared: AppliedChange | HoldfastError,
 ): CommandOutcome {
   if (prepared instanceof HoldfastError) return failed(prepared);
-  assert(prepared.before === state.configuration, 'a change is applied to what it was prepared for');
+  assert(prepared.before === state.configuration, 'a change must be applied to its base configuration');
   return configured(state, index, prepared.outcome);
 }
 
@@ -58,7 +58,7 @@ export function configureStaged(
   prepared: PreparedChange,
 ): CommandOutcome {
   state.staged.drop(command.id);
-  assert(prepared !== undefined, 'a staged change is prepared before it is applied');
+  assert(prepared !== undefined, 'a staged change must be prepared before it is applied');
   const next = prepared instanceof HoldfastError ? prepared : prepared.outcome;
   if (!command.dryRun || next instanceof HoldfastError) return preparedChange(state, index, prepared);
   return { ok: true, value: { revision: next.counter, dryRun: true } };

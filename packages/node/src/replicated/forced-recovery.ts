@@ -32,7 +32,7 @@ export function forcedRecovery(
   const isListed =
     members?.learners.includes(survivor) || members?.voters.some(({ name }) => name === survivor);
   if (!before || !isListed)
-    throw new HoldfastError('RECOVERY_REFUSED', { problem: `${survivor} is not on the member list` });
+    throw new HoldfastError('RECOVERY_REFUSED', { problem: `${survivor} is not in the node list` });
   const cluster = raiseEpoch(first.clusterUuid);
   const epoch = epochOf(cluster);
   const { operator, reason, atMs } = decision;

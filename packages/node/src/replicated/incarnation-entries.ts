@@ -12,7 +12,7 @@ export function applyIncarnationEntry(
   >,
 ): CommandOutcome {
   const member = state.members.get(command.node);
-  if (!member) return refuse('NO_SUCH_OBJECT', { kind: 'member', id: command.node });
+  if (!member) return refuse('NO_SUCH_OBJECT', { kind: 'node', id: command.node });
   const { incarnation } = command;
   if (command.kind === 'admit') return admit(state, member, command);
   if (incarnation !== member.incarnation) return DONE;
@@ -38,7 +38,7 @@ export function applyIncarnationEntry(
         state.audits.add({
           action: 'unsafe-recovery',
           who: 'unsafe-recovery property',
-          reason: `member ${member.name} lost`,
+          reason: `node ${member.name} was lost`,
           atMs: command.atMs,
         });
       }
@@ -110,7 +110,7 @@ export function applyProof(
 ): CommandOutcome {
   const { target, targetIncarnation } = command;
   const member = state.members.get(target);
-  if (!member) return refuse('NO_SUCH_OBJECT', { kind: 'member', id: target });
+  if (!member) return refuse('NO_SUCH_OBJECT', { kind: 'node', id: target });
   // Rule 8: the confirmation is void if the target has since joined with a newer incarnation.
   if (member.incarnation > targetIncarnation) return VOID;
   // Rule 11: a watchdog timeout confirms nothing unless the log records an armed watchdog.
@@ -149,7 +149,7 @@ export function recover(
   }
   state.stopAll = false;
   state.recovery = { ...decision, barred };
-  const loss = `writes acknowledged after log index ${lastIndex} are lost; left behind: ${barred.join(', ')}`;
+  const loss = `writes acknowledged after log index ${lastIndex} are lost; excluded nodes: ${barred.join(', ')}`;
   const action = `forced-recovery of ${survivor}, epoch ${epoch}: ${loss}`;
   state.audits.add({ action, who: operator, reason, atMs });
   return DONE;

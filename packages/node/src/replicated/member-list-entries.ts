@@ -27,16 +27,16 @@ export function addMember(
   if (known?.peerId === peerId) return DONE;
   if (ticketPeerId !== null) {
     const invitation = state.invitations.get(ticketPeerId);
-    if (!invitation) return refuse('TOKEN_INVALID', { problem: 'it was used before or never given out' });
+    if (!invitation) return refuse('TOKEN_INVALID', { problem: 'it has already been used or was never issued' });
     if (invitation.expiresAtMs < atMs)
       return refuse('TOKEN_EXPIRED', { expiredAt: new Date(invitation.expiresAtMs).toISOString() });
     if (invitation.name !== null && invitation.name !== name) {
-      return refuse('TOKEN_INVALID', { problem: `it is for ${invitation.name}` });
+      return refuse('TOKEN_INVALID', { problem: `it was issued for node ${invitation.name}` });
     }
   }
   // A node that left in maintenance cannot be replaced: its services count as running until it restarts or is fenced.
   if (known && (!mayBeReplaced(known) || (known.status === 'left' && state.holdings.mayHold(name)))) {
-    return refuse('TOKEN_INVALID', { problem: `a member named ${name} exists` });
+    return refuse('TOKEN_INVALID', { problem: `a node named ${name} already exists` });
   }
   if (ticketPeerId !== null) state.invitations.delete(ticketPeerId);
   if (known) state.replaced.add({ peerId: known.peerId, name, atMs });
@@ -54,9 +54,9 @@ export function moveMember(
 ): CommandOutcome {
   const { node, addresses } = command;
   const member = state.members.get(node);
-  if (!member) return refuse('NO_SUCH_OBJECT', { kind: 'member', id: node });
+  if (!member) return refuse('NO_SUCH_OBJECT', { kind: 'node', id: node });
   state.updateMember(member, { addresses });
-  state.audits.add({ ...authorOf(command), action: `member ${node} moved to ${addresses.join(', ')}` });
+  state.audits.add({ ...authorOf(command), action: `node ${node} moved to ${addresses.join(', ')}` });
   return DONE;
 }
 
@@ -79,6 +79,6 @@ export function removeMember(
   const author = authorOf(command);
   const removedBy = author.host === undefined ? author.who : `${author.who} on ${author.host}`;
   state.replaced.add({ peerId: member.peerId, name: node, atMs: author.atMs, removedBy });
-  state.audits.add({ ...author, action: `member ${node} removed` });
+  state.audits.add({ ...author, action: `node ${node} removed` });
   return DONE;
 }

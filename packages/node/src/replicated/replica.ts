@@ -294,7 +294,7 @@ export class Replica {
       const visible = Object.entries(command.changes).filter(([name]) => !isPrivateAttribute(name));
       const changes = Object.fromEntries(visible);
       if (visible.length > 0)
-        outbox.log('debug', 'attributes', `${node} tells attributes`, { node, changes });
+        outbox.log('debug', 'attributes', `attributes of ${node} changed`, { node, changes });
     }
   }
 

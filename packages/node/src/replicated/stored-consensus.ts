@@ -36,7 +36,7 @@ function readSnapshotRecords(stored: StoredState): Snapshot | null {
   const texts = Array.from({ length: records }, (_, at) => stored.records.get(textKey(at)));
   assert(
     texts.every((text) => typeof text === 'string'),
-    'a snapshot has all its records',
+    'a snapshot must have all its records',
     { records },
   );
   return { ...position, data: texts.join('') };

@@ -32,8 +32,8 @@ export function missingPromotions(
     const cause =
       scores.length === 0
         ? 'its agent has set no promotion score on any node'
-        : `its agent allows it nowhere (promotion scores: ${list})`;
-    const text = `No copy of ${resource} is promoted: ${cause}.`;
+        : `its agent does not allow promotion on any node (promotion scores: ${list})`;
+    const text = `No instance of ${resource} is promoted: ${cause}.`;
     return [statusWarning('NO_PROMOTION_SCORE', text, { resources: [resource], cause })];
   });
 }

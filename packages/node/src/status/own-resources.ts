@@ -37,7 +37,7 @@ export function ownResources(context: StatusView, operations: OwnRecords): Resou
     postponed: new Map(),
   });
   return reports.map((each) =>
-    each.nodes.length > 0 ? each : { ...each, role: 'Unknown', reason: 'this member has no quorum' },
+    each.nodes.length > 0 ? each : { ...each, role: 'Unknown', reason: 'this node has no quorum' },
   );
 }
 

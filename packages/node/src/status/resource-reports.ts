@@ -158,7 +158,7 @@ function missingOf(
 
 function whyStillThere({ managed }: ResourceReport): string {
   if (managed) return 'it was deleted and is being stopped';
-  return 'it was deleted, and is stopped once the cluster manages it again';
+  return 'it was deleted, and will be stopped once it is managed again';
 }
 
 function explained(report: ResourceReport, facts: ResourceFacts): ResourceReport {
@@ -170,7 +170,7 @@ function explained(report: ResourceReport, facts: ResourceFacts): ResourceReport
   const unusable = role === 'Stopped' ? facts.unusable.get(id) : undefined;
   const blocked = report.blocked || isHeld || refused.has(id) || unusable !== undefined;
   const absent = isHeld
-    ? 'a lost member may still run it and there is no proof that it does not'
+    ? 'it may still be running on a lost node that has not been fenced'
     : isAway
       ? 'it keeps running, unmanaged, on a node whose daemon was stopped in maintenance'
       : undefined;
@@ -201,8 +201,8 @@ function plannedReason(id: string, { reasons, unplaced }: ResourceFacts, next?: 
   if (next === undefined) return unplaced?.[id] ? { reason, reasonParts: parts } : { reason };
   const retry =
     next.obstacle === undefined
-      ? `tried again by itself in ${Math.ceil(next.inMs / 1000)} s on ${next.nodes.join(', ')}`
-      : `not tried again by itself while ${next.obstacle}`;
+      ? `next retry in ${Math.ceil(next.inMs / 1000)} s on ${next.nodes.join(', ')}`
+      : `not retried automatically while ${next.obstacle}`;
   const cause = reason.slice(0, reason.length - remedy.length);
   return { reason: `${cause} (${retry})${remedy}`, reasonParts: { ...parts, retry } };
 }

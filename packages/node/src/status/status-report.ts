@@ -151,7 +151,7 @@ function warnings(context: StatusView, leadership: LeaderView | undefined): Stat
   if (facts.value('maintenance-mode'))
     warn(
       'CLUSTER_MAINTENANCE',
-      'The whole cluster is in maintenance: resources are neither managed nor watched. To end that: ' +
+      'The whole cluster is in maintenance mode: resources are not managed or monitored. To turn it off: ' +
         'holdfast maintenance off',
     );
   if (facts.value('stop-all-resources'))
@@ -164,19 +164,20 @@ function warnings(context: StatusView, leadership: LeaderView | undefined): Stat
   if (problem !== undefined)
     warn(
       'POLICY_ENGINE_FAILED',
-      `Nothing is started, moved or recovered, since the policy engine has no answer (${problem}). ` +
-        'To see what was changed last: holdfast history',
+      `The policy engine failed (${problem}): no resources are started, moved or recovered. ` +
+        'To see recent changes: holdfast history',
     );
   found.push(...fencingWarnings(context, context.fenceSetup.enabled), ...witnessObjectWarnings(context));
   for (const { name, status, outdated, witness } of state.members.values()) {
     if (outdated)
       warn(
         'STORE_OUTDATED',
-        `The store of ${name} is older than what it has promised: it does not count. Wipe it and join it anew.`,
+        `The store of ${name} is outdated: it lacks acknowledged data, so the node is excluded. ` +
+          'Wipe its state directory and join it to the cluster again.',
         { nodes: [name] },
       );
     if (status === 'lost' && !witness)
-      warn('NODE_LOST', `${name} is lost and not proven to be off; what it held stays blocked.`, {
+      warn('NODE_LOST', `${name} is lost and has not been fenced: its resources stay blocked.`, {
         nodes: [name],
       });
   }
@@ -188,15 +189,16 @@ function warnings(context: StatusView, leadership: LeaderView | undefined): Stat
   if (undecidedMs >= HUNG_DETECTIONS * timing.detectionMs)
     warn(
       'COMMITS_STALLED',
-      `Nothing could be decided since ${new Date(wallMs - undecidedMs).toISOString()}: fewer disks than a majority take ` +
-        'anything in. Nothing is taken over, and what is told of machines and services may be from before.',
+      `Nothing has been committed to the replicated log since ${new Date(wallMs - undecidedMs).toISOString()}: ` +
+        'too few voters can write to disk to form a majority. No failover is possible, ' +
+        'and the status of nodes and resources may be stale.',
     );
   for (const { name, status } of state.members.values()) {
     if (status !== 'admitted' && leadership?.admissions.resets.isFlapping(name))
       warn(
         'REPEATED_RESETS',
-        `${name} was reset again and again: it is let in once it was heard for 45 s without a break. ` +
-          'Look at its network, and at the machine.',
+        `${name} was reset repeatedly: it may rejoin once it has been reachable for 45 s without interruption. ` +
+          'Check the host and its network.',
         { nodes: [name] },
       );
     const isHere = name === options.name || membership.stateOf(name) === 'alive';
@@ -204,15 +206,15 @@ function warnings(context: StatusView, leadership: LeaderView | undefined): Stat
     if (!isHere || hungMs < HUNG_DETECTIONS * timing.detectionMs) continue;
     warn(
       'DISK_STALLED',
-      `The disk of ${name} has taken nothing since ${new Date(wallMs - hungMs).toISOString()}: what runs there goes on, but the cluster can change ` +
-        'nothing there. Look at that disk.',
+      `The disk of ${name} has not completed a write since ${new Date(wallMs - hungMs).toISOString()}: ` +
+        'resources on that node keep running, but the cluster cannot change anything there. Check the disk.',
       { nodes: [name] },
     );
   }
   for (const name of neverJoined(state))
     warn(
       'NODE_NEVER_JOINED',
-      `${name} is configured as a node but has never joined: let it join, or delete it.`,
+      `${name} is configured as a node but has never joined: join it, or delete it from the configuration.`,
       { nodes: [name] },
     );
   for (const [instance, reason] of leadership?.current.refused ?? [])
@@ -224,13 +226,13 @@ function warnings(context: StatusView, leadership: LeaderView | undefined): Stat
   for (const { action, reason, atMs } of state.audits.records) {
     if (!action.startsWith(RUNNING_TWICE) || wallMs - atMs > TWICE_SHOWN_MS) continue;
     const instance = action.slice(RUNNING_TWICE.length + 1);
-    const what = `${instance} ran twice at ${new Date(atMs).toISOString()}: ${reason}`;
-    warn('RAN_TWICE', `${what}. Let nothing but the cluster start it.`, { resources: [instance] });
+    const what = `${instance} was active on more than one node at ${new Date(atMs).toISOString()}: ${reason}`;
+    warn('RAN_TWICE', `${what}. Make sure that only the cluster starts it.`, { resources: [instance] });
   }
   for (const { problem } of findSharedAddresses(state.configuration.configuration))
     warn('SHARED_ADDRESS', `${problem}.`);
   for (const { problem } of findUnsupported(state.configuration.configuration))
-    warn('CONFIGURATION_IGNORED', `The cluster ignores a part of its configuration. ${problem}.`);
+    warn('CONFIGURATION_IGNORED', `The cluster ignores part of its configuration. ${problem}.`);
   if (isStoppingAll(context)) warn('CLUSTER_STOPPING', 'The whole cluster is being stopped.');
   for (const text of leadership?.planner.kept[0]?.answer.warnings ?? []) warn('CONFIGURATION_IGNORED', text);
   return found;
@@ -242,14 +244,18 @@ function adviceOf({ replica }: StatusView, leadership: LeaderView | undefined): 
   const { voters, object } = replica.consensus.members.members;
   if (voters.length === 2 && object === undefined)
     found.push(
-      statusWarning('TWO_VOTERS', 'There are two voters: losing one needs proof of its end. Add a witness.'),
+      statusWarning(
+        'TWO_VOTERS',
+        'The cluster has only two voters: if one is lost, the other must fence it to continue. Add a witness.',
+      ),
     );
   const laggards = FeatureLevels.laggards(replica);
   if (leadership && laggards.length > 0)
     found.push(
       statusWarning(
         'UPGRADE_INCOMPLETE',
-        `The cluster stays at feature level ${replica.state.featureLevel} until these are upgraded: ${laggards.join(', ')}.`,
+        `The cluster stays at feature level ${replica.state.featureLevel} ` +
+          `until these nodes are upgraded: ${laggards.join(', ')}.`,
         { nodes: laggards },
       ),
     );

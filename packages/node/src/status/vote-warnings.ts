@@ -48,9 +48,11 @@ export function voteWarnings(context: StatusView): StatusWarning[] {
     if (consensus.leader === undefined) return leaderlessWarnings(context, votes);
     if (present > needed) return [];
     return [
-      statusWarning('QUORUM_AT_RISK', `${votes}, without ${names}: one more loss stops the cluster.`, {
-        nodes: missing,
-      }),
+      statusWarning(
+        'QUORUM_AT_RISK',
+        `${votes}, without ${names}. No redundancy: one more node failure loses quorum.`,
+        { nodes: missing },
+      ),
     ];
   }
   const since = sinceText(context);
@@ -58,30 +60,36 @@ export function voteWarnings(context: StatusView): StatusWarning[] {
   if (voters.length > 2)
     return [
       noQuorum(
-        `${votes}, ${needed} needed${since}: ${keepsText(context)} until one more of ${names} is back. ` +
-          `If they are gone for good${recoveryAdvice(context, '--help')}`,
+        `${votes}, ${needed} needed: no contact with ${names}. No quorum${since}: ${keepsText(context)}. ` +
+          `If those nodes are permanently lost${recoveryAdvice(context, '--help')}`,
       ),
     ];
   const claimed = claimText(context, names);
   if (claimed !== undefined)
     return [
       noQuorum(
-        `${votes}${since}: ${keepsText(context)}. ${claimed} Start ${names}, or repair the link to it. ` +
+        `${votes}, no quorum${since}: ${keepsText(context)}. ${claimed} ` +
+          `Start ${names}, or repair the link to it. ` +
           `Only if it is destroyed: holdfast cluster recover --survivor ${options.name} --reason TEXT --yes`,
       ),
     ];
   return context.tie.mayGoOn
     ? [
         noQuorum(
-          `${votes}${since}: ${keepsText(context)} until ${names} is back or proven off.${turnText(context, names)}`,
+          `${votes}, no quorum${since}: ${keepsText(context)} ` +
+            `until ${names} rejoins or is fenced.${turnText(context, names)}`,
         ),
         statusWarning('FENCING_UNCONFIRMED', proofAdvice(context, names), { nodes: missing }),
       ]
     : [
         noQuorum(
-          `${votes}${since}: ${options.name} waits for ${names}, ` +
-            `${state.stopAll ? 'as both were stopped together' : 'which may have gone on alone with newer data'}. Start ${names}, or repair the link to it. ` +
-            `Only if it is gone for good${recoveryAdvice(context, `--survivor ${options.name} --reason TEXT --yes`)}`,
+          `${votes}, no quorum${since}: ${options.name} is waiting for ${names}, ` +
+            (state.stopAll
+              ? 'because both were stopped together. '
+              : 'which may have continued alone and may have newer data. ') +
+            `Start ${names}, or repair the link to it. ` +
+            'Only if it is permanently lost' +
+            recoveryAdvice(context, `--survivor ${options.name} --reason TEXT --yes`),
         ),
       ];
 }
@@ -104,9 +112,9 @@ function leaderlessWarnings(context: StatusView, votes: string): StatusWarning[]
   return [
     statusWarning(
       'NO_LEADER',
-      `${votes} are here, and no leader could be elected since ${new Date(wallMs - lastsMs).toISOString()}: ` +
-        `${keepsText(context)}. A member that is heard may have a disk that hangs, or hear only some of the others: ` +
-        'look at holdfast status on each.',
+      `${votes} are present, but no leader has been elected since ${new Date(wallMs - lastsMs).toISOString()}: ` +
+        `${keepsText(context)}. A reachable node may have a stalled disk, or may reach only some of the others. ` +
+        'Run holdfast status on each node.',
     ),
   ];
 }
@@ -122,13 +130,15 @@ export function fencingWarnings(context: StatusView, isConfigured: boolean): Sta
       ? [
           statusWarning(
             'NO_FENCING',
-            'No fencing is configured, and unsafe-recovery has no effect with two votes: nothing is recovered. Add a witness.',
+            'No fencing is configured, and unsafe-recovery has no effect with two voters: ' +
+              'no failover is possible. Add a witness.',
           ),
         ]
       : [
           statusWarning(
             'UNSAFE_RECOVERY',
-            'No fencing is configured and unsafe-recovery is set: after a loss a resource may run twice.',
+            'No fencing is configured and unsafe-recovery is set: ' +
+              'if a node is lost, a resource may run on two nodes at once (split brain).',
           ),
         ];
   }
@@ -138,8 +148,8 @@ export function fencingWarnings(context: StatusView, isConfigured: boolean): Sta
   return untimed.map(({ name }) =>
     statusWarning(
       'FENCING_UNTESTED',
-      `Power control has not been used on ${name} yet: a takeover by ${name} may wait up to a minute for it. ` +
-        `Test it while nothing runs there: holdfast node fence ${name}`,
+      `Fencing of ${name} has never been tested: a failover to ${name} may be delayed by up to a minute. ` +
+        `Test it while the node runs no resources: holdfast node fence ${name}`,
       { nodes: [name] },
     ),
   );
@@ -166,7 +176,7 @@ function watchdogWarnings({ replica, maintenanceScope }: StatusView): StatusWarn
     return [
       statusWarning(
         'NO_FENCING',
-        'No fencing is configured: exclusive resources are not recovered from a lost member.',
+        'No fencing is configured: exclusive resources are not recovered from a lost node.',
       ),
     ];
   if (unarmed.length === 0) return [];
@@ -174,7 +184,8 @@ function watchdogWarnings({ replica, maintenanceScope }: StatusView): StatusWarn
   return [
     statusWarning(
       'NO_FENCING',
-      `No fencing is configured, and no watchdog armed on ${names}: nothing exclusive is recovered from there.`,
+      `No fencing is configured, and no watchdog is armed on ${names}: ` +
+        'exclusive resources there are not recovered after a node failure.',
       { nodes: unarmed },
     ),
   ];
@@ -193,7 +204,7 @@ export function tieFencings({ tie, options, replica, fenceSetup }: StatusView): 
       device: null,
       state: 'failed',
       requestedBy: options.name,
-      reason: `it is lost, and without a proof that it is off nothing is taken over; tried ${failures} times`,
+      reason: `the node is lost, and failover requires a fencing confirmation; failed attempts: ${failures}`,
       error: reason,
       atMs,
     },
@@ -208,20 +219,23 @@ function sinceText({ tie }: StatusView): string {
 function turnText({ tie: { fencesAtMs }, options, wallMs }: StatusView, name: string): string {
   if (fencesAtMs === undefined || fencesAtMs <= wallMs) return '';
   const at = new Date(fencesAtMs).toISOString();
-  return ` If ${name} is not heard before, ${options.name} has it fenced at ${at}.`;
+  return ` Unless ${name} responds first, ${options.name} will fence it at ${at}.`;
 }
 
 function keepsText({ replica, maintenanceScope, options }: StatusView): string {
   const policy = replica.facts.option('no-quorum-policy');
   const keeps = policy === undefined || policy === 'ignore' || policy === 'freeze';
   return keeps || maintenanceScope.coversNode(options.name)
-    ? 'services stay where they are, and nothing is taken over'
-    : `services end here (no-quorum-policy=${policy}), and nothing is taken over`;
+    ? 'resources stay where they are, and no failover is possible'
+    : `this node stops its resources (no-quorum-policy=${policy}), and no failover is possible`;
 }
 
 function proofAdvice({ tie, autonomy }: StatusView, name: string): string {
   const { problem } = tie;
-  const tried = problem ? `Power control does not confirm that ${name} is off: ${problem.reason}. ` : '';
-  const suspended = autonomy.isFencingSuspended ? `${name} is not fenced during maintenance. ` : '';
-  return `${suspended}${tried}If you have seen that ${name} has no power: holdfast node confirm ${name} --powered-off --reason TEXT`;
+  const tried = problem ? `Fencing of ${name} failed: ${problem.reason}. ` : '';
+  const suspended = autonomy.isFencingSuspended ? `${name} is not fenced in maintenance mode. ` : '';
+  return (
+    `${suspended}${tried}If you have verified that ${name} is powered off: ` +
+    `holdfast node confirm ${name} --powered-off --reason TEXT`
+  );
 }

@@ -6,9 +6,9 @@ import type { StatusView } from './status-view.ts';
 /** Describes a tie that a witness object decides. Returns undefined if there is none or no claim was made yet. */
 export function claimText({ tie: { claim }, options }: StatusView, other: string): string | undefined {
   if (claim?.problem !== undefined)
-    return `The witness object cannot be created: ${asSentence(claim.problem)}`;
+    return `The S3 tiebreaker cannot decide the tie: ${asSentence(claim.problem)}`;
   if (claim?.owner === undefined || claim.owner === options.name) return undefined;
-  return `${claim.owner} has created the witness object and goes on alone: ${options.name} waits for ${other}.`;
+  return `${claim.owner} won the S3 tiebreaker and continues alone: ${options.name} is waiting for ${other}.`;
 }
 
 /** Returns warnings about a configured witness object that could not decide a tie. */
@@ -18,8 +18,9 @@ export function witnessObjectWarnings(context: StatusView): StatusWarning[] {
     return [
       statusWarning(
         'WITNESS_OBJECT_VANISHED',
-        `The witness object vanished from its store while ${wonObjects.vanishedAgainst} is away, and was written again. ` +
-          'Exempt its folder from lifecycle rules, and do not restore the store from a backup.',
+        'The S3 tiebreaker object disappeared from the object store ' +
+          `while ${wonObjects.vanishedAgainst} was unavailable, and was recreated. ` +
+          'Exempt its key prefix from lifecycle rules, and do not restore the bucket from a backup.',
       ),
     ];
   const { members } = replica.consensus.members;
@@ -27,7 +28,7 @@ export function witnessObjectWarnings(context: StatusView): StatusWarning[] {
   if (!store || members.voters.length !== 2 || replica.consensus.leader === undefined) return [];
   if (replica.state.featureLevel < WITNESS_OBJECT_LEVEL)
     return [
-      statusWarning('WITNESS_OBJECT_UNUSABLE', 'The witness object counts once all members are upgraded.'),
+      statusWarning('WITNESS_OBJECT_UNUSABLE', 'The S3 tiebreaker is inactive until all nodes are upgraded.'),
     ];
   if (members.object?.store !== store) {
     const problem = witnessObjects.problemOf(store);
@@ -36,7 +37,7 @@ export function witnessObjectWarnings(context: StatusView): StatusWarning[] {
       : [
           statusWarning(
             'WITNESS_OBJECT_UNUSABLE',
-            `The witness object does not count: ${asSentence(problem)}`,
+            `The S3 tiebreaker is inactive: ${asSentence(problem)}`,
           ),
         ];
   }
@@ -47,7 +48,7 @@ export function witnessObjectWarnings(context: StatusView): StatusWarning[] {
       : [
           statusWarning(
             'WITNESS_OBJECT_UNUSABLE',
-            `${name} does not reach the witness object: ${asSentence(problem)}`,
+            `${name} cannot use the S3 tiebreaker: ${asSentence(problem)}`,
             { nodes: [name] },
           ),
         ];

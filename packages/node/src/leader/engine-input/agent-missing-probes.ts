@@ -3,7 +3,7 @@ import { isNotInstalled } from '../../member/operation-history.ts';
 import type { ReplicatedState } from '../../replicated/replicated-state.ts';
 import type { ReportedState } from '../members/report-registry.ts';
 
-const REASON = 'not installed any more, and it may still run here';
+const REASON = 'no longer installed, but the resource may still be running on this node';
 
 /**
  * Turns "not installed" probe results into failures where the resource may still be running. An agent that is missing,

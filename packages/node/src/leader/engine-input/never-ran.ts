@@ -75,5 +75,5 @@ export function whyUnusable(
   const failure = history.triedWith === undefined ? undefined : unusableAgentFailure(history);
   if (failure === undefined || !neverRan(state, member, entry, history)) return undefined;
   const { operation, rcCode, exitReason } = failure;
-  return `${member.name}: ${exitReason ?? `its agent ends ${operation} with exit code ${rcCode}`}`;
+  return `${member.name}: ${exitReason ?? `${operation} failed with exit code ${rcCode}`}`;
 }

@@ -114,7 +114,7 @@ export class DeviceHealthChecks implements TimedPart {
     const { nowMs } = this.#context;
     const { health } = this.#sources.hosts;
     const { attempt, member, device, about, deadlineMs, round, overdueAtMs = NEVER } = check;
-    if (deadlineMs <= nowMs) this.handleResult(attempt, false, 'no answer in time');
+    if (deadlineMs <= nowMs) this.handleResult(attempt, false, 'timed out');
     else if (round !== health.round) this.#cancel(check);
     else if (overdueAtMs <= nowMs) {
       check.overdueAtMs = undefined;

@@ -80,7 +80,7 @@ export class DeviceHealth {
   /** Marks a device as unreachable because its check is overdue. A result that arrives later replaces this. */
   markUnresponsive(device: string, member: string, about: string): void {
     const tookMs = this.#results.get(keyOf(device, member))?.tookMs ?? 0;
-    const problem = 'it does not answer';
+    const problem = 'the fence device is not responding';
     this.#keep({ device, member, problem, about, reaches: false, againAtMs: 0, tookMs });
   }
 

@@ -110,12 +110,12 @@ export class FenceCoordinator {
     if (known) {
       // Unfencing and fencing cannot share a result, so only requests of the same kind are merged.
       if ((known.order.action === 'on') === (action === 'on')) known.done.push(done);
-      else done(false, 'another request about it is under way');
+      else done(false, 'another fencing request for the node is in progress');
       return;
     }
     const isRetry = this.#isRetry({ target, action, requestedBy: who });
     if (isRetry && this.#returning.isReturning(target)) {
-      done(false, 'it is heard again');
+      done(false, 'the node is reachable again');
       return;
     }
     const targetIncarnation = replica.state.members.get(target)?.incarnation ?? 0;
@@ -168,7 +168,7 @@ export class FenceCoordinator {
     const { target, targetIncarnation, action, requestedBy, reason } = order;
     if (!this.#context.fenceSetup.request(this.queue, order, this.#context.nowMs, lifecycle)) {
       this.#work.delete(target);
-      for (const each of done) each(false, 'it failed lately and is tried again after a wait');
+      for (const each of done) each(false, 'a recent attempt failed; waiting before the next one');
       return;
     }
     this.#work.set(target, work);
@@ -206,7 +206,7 @@ export class FenceCoordinator {
   /** Finishes the fencing of a target because an operator has confirmed that it is off. */
   confirmed(target: string): void {
     this.queue.cancel(target);
-    this.#finish(target, true, 'an operator confirmed it');
+    this.#finish(target, true, 'confirmed by an operator');
   }
 
   pendingReports(): FenceReport[] {
@@ -234,9 +234,9 @@ export class FenceCoordinator {
       const incarnation = replica.state.members.get(target)?.incarnation ?? 0;
       const isRetry = lifecycle.state === 'probingDevices' || this.#isRetry(order);
       if (incarnation > order.targetIncarnation && lifecycle.can('targetRestarted')) {
-        this.#withdraw(work, 'targetRestarted', 'it has come back with a new life');
+        this.#withdraw(work, 'targetRestarted', 'the node restarted and rejoined the cluster');
       } else if (isRetry && lifecycle.can('targetReachable') && this.#returning.isReturning(target)) {
-        this.#withdraw(work, 'targetReachable', 'it is heard again');
+        this.#withdraw(work, 'targetReachable', 'the node is reachable again');
       } else if (lifecycle.state === 'probingDevices' && this.#preRetryChecks.mayRetry(target)) {
         this.#preRetryChecks.cancel(target);
         this.#start(work);
@@ -248,7 +248,7 @@ export class FenceCoordinator {
       const work = this.#work.get(target);
       // A request adopts an earlier leader's fencing confirmation only if it has not reached the devices yet.
       if (method === null || (work && !work.lifecycle.can('begin'))) continue;
-      const reason = 'an agent confirmed it to the leader before';
+      const reason = 'confirmed by a fence agent under the previous leader';
       const order = work?.order ?? this.#orderFor({ target, targetIncarnation, method }, reason);
       this.#handleOutcome({ order, ok: true, method, device, reason });
     }
@@ -288,7 +288,7 @@ export class FenceCoordinator {
     this.#addToHistory(ok ? report : { ...report, error: reason });
     const { target, targetIncarnation, action } = order;
     if (!ok) {
-      outbox.log('error', 'fencing-failed', `fencing ${target} failed: ${reason}`, {
+      outbox.log('error', 'fencing-failed', `fencing of ${target} failed: ${reason}`, {
         target,
         targetIncarnation,
         action,
@@ -298,7 +298,7 @@ export class FenceCoordinator {
       return;
     }
     const done = { target, targetIncarnation, device, action };
-    outbox.log('warn', 'fenced', `${target} is fenced by ${device}`, done);
+    outbox.log('warn', 'fenced', `${target} was ${action === 'on' ? 'unfenced' : 'fenced'} by ${device}`, done);
     if (action === 'on') {
       this.#finish(target, true, reason);
       return;
@@ -321,7 +321,7 @@ export class FenceCoordinator {
 
   /** Commits the fencing confirmation with which this node won a tie of two voters, before it was the leader. */
   record(proof: Proof): void {
-    const order = this.#orderFor(proof, `proven by ${proof.device}`);
+    const order = this.#orderFor(proof, `confirmed by ${proof.device}`);
     this.#addToHistory(this.#report(order, 'done', proof.device));
     this.#commitProof(order, proof);
   }
@@ -334,7 +334,7 @@ export class FenceCoordinator {
     const lifecycle = known?.lifecycle.can('propose') ? known.lifecycle : new FenceLifecycle();
     this.#work.set(target, { order, done: known?.done ?? [], lifecycle: lifecycle.send('propose') });
     this.#context.replica.propose([proof], (outcomes) => {
-      if (outcomes !== null) this.#finish(target, true, 'proof is committed');
+      if (outcomes !== null) this.#finish(target, true, 'the fencing confirmation was committed');
       // The commit outcome is unknown. The requester watches the log for the confirmation (`RequestForwarder`).
       else this.#work.delete(target);
     });

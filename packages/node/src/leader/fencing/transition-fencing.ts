@@ -46,7 +46,7 @@ export class TransitionFencing {
     const { replica, oneWayPeers, outbox, nowMs } = this.#context;
     // Refuse a non-member: the log cannot record its fencing, so every transition would fence it again.
     if (!replica.state.members.has(target)) {
-      outbox.log('error', 'fencing-refused', `${target} is not a member and is not fenced`, { target });
+      outbox.log('error', 'fencing-refused', `cannot fence ${target}: not a cluster node`, { target });
       complete(false);
       return;
     }
@@ -57,23 +57,23 @@ export class TransitionFencing {
     const wanted = fenceActionOf(action);
     if (this.#reports.admitting.has(target)) {
       complete(false);
-      this.#schedule.invalidate(`${target} is coming back`);
+      this.#schedule.invalidate(`${target} is rejoining the cluster`);
       return;
     }
     if (wanted !== 'on' && target === replica.consensus.self && this.#transferLeadership()) {
       complete(false);
-      this.#schedule.invalidate('the leader is to be fenced, and hands over first');
+      this.#schedule.invalidate('the leader is transferring leadership before it is fenced');
       return;
     }
     const causes = [
-      this.#reasons[target] ?? 'the member is lost or failed to stop',
+      this.#reasons[target] ?? 'the node is lost, or a resource failed to stop on it',
       oneWayPeers.problem(target, nowMs) ?? [],
     ].flat();
-    const reason = wanted === 'on' ? 'it has to be let in again' : causes.join('; ');
+    const reason = wanted === 'on' ? 'the node requires unfencing' : causes.join('; ');
     this.#fencing.order(target, wanted, replica.consensus.self, reason, (ok, why) => {
       if (ok && wanted === 'on') this.#noteUnfenced(target, action);
       complete(ok);
-      if (!ok) this.#schedule.invalidate(`fencing ${target}: ${why}`);
+      if (!ok) this.#schedule.invalidate(`fencing of ${target}: ${why}`);
     });
   }
 
@@ -129,7 +129,7 @@ export class TransitionFencing {
       if (this.#seen.get(target) !== states.get(target)) this.#schedule.scheduleLookahead();
       else {
         any = true;
-        this.execute(action, (ok) => ok && this.#schedule.invalidate(`${target} is fenced`));
+        this.execute(action, (ok) => ok && this.#schedule.invalidate(`${target} was fenced`));
       }
     }
     return any;

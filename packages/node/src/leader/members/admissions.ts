@@ -72,7 +72,7 @@ export class Admissions {
     this.#marking.add(peerId);
     replica.propose([{ kind: 'outdated', node: name, peerId, problem, atMs: wallMs }], () => {
       this.#marking.delete(peerId);
-      outbox.log('error', 'member-outdated', `the store of ${name} is older than what it has promised`, {
+      outbox.log('error', 'member-outdated', `the store of ${name} is outdated: it lacks acknowledged data`, {
         node: name,
         problem,
       });
@@ -89,7 +89,7 @@ export class Admissions {
     }
     if (record.leaving || this.#busy.has(from)) return;
     this.#commit(from, { kind: 'leaving', node: from, incarnation, demote }, () => {
-      this.#schedule.invalidateAndRetry(`${from} wants to leave`);
+      this.#schedule.invalidateAndRetry(`${from} is leaving the cluster`);
     });
   }
 
@@ -159,11 +159,11 @@ export class Admissions {
     const admission = { node: record.name, incarnation, life, featureLevel, atMs: this.#context.wallMs };
     this.#commit(record.name, { kind: 'admit', ...admission }, () => {
       const { outbox } = this.#context;
-      outbox.log('info', 'member-admitted', `${record.name} is acknowledged`, {
+      outbox.log('info', 'member-admitted', `${record.name} joined the cluster`, {
         node: record.name,
         incarnation,
       });
-      this.#schedule.invalidateAndRetry(`${record.name} joined`);
+      this.#schedule.invalidateAndRetry(`${record.name} joined the cluster`);
     });
   }
 
@@ -245,9 +245,9 @@ export class Admissions {
     } as const;
     this.#commit(name, { kind: 'proof', ...proof, atMs: wallMs }, () => {
       const { target, targetIncarnation, device } = proof;
-      const text = `${name} has been reset by its watchdog`;
+      const text = `${name} was reset by its watchdog`;
       outbox.log('warn', 'fenced', text, { target, targetIncarnation, device, action: 'reboot' });
-      this.#schedule.invalidateAndRetry(`the watchdog of ${name} has ended it`);
+      this.#schedule.invalidateAndRetry(`${name} was fenced by its watchdog`);
     });
   }
 
@@ -315,9 +315,9 @@ export class Admissions {
         for (const { node, incarnation } of commands) {
           this.#busy.delete(node);
           if (outcomes === null || replica.state.members.get(node)?.status !== 'left') continue;
-          outbox.log('info', 'member-left', `${node} left`, { node, incarnation });
+          outbox.log('info', 'member-left', `${node} left the cluster`, { node, incarnation });
           this.#reports.drop(node);
-          this.#schedule.invalidateAndRetry(`${node} left`);
+          this.#schedule.invalidateAndRetry(`${node} left the cluster`);
           outbox.send(node, { kind: 'released', incarnation });
         }
         this.#recheckIn(0);

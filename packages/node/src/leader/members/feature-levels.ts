@@ -26,7 +26,7 @@ export class FeatureLevels {
     outbox.log(
       'warn',
       'member-refused',
-      `${node} speaks feature level ${featureLevel}, not ${needed}`,
+      `${node} supports feature level ${featureLevel}, but the cluster requires ${needed}`,
       fields,
     );
     return true;
@@ -45,7 +45,7 @@ export class FeatureLevels {
     replica.propose([{ kind: 'featureLevel', level }], () => {
       this.#proposed = 0;
       if (state.featureLevel === level)
-        outbox.log('info', 'feature-level', `the cluster works at level ${level}`, { level });
+        outbox.log('info', 'feature-level', `the cluster is now at feature level ${level}`, { level });
     });
   }
 

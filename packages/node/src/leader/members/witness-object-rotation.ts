@@ -53,7 +53,7 @@ export class WitnessObjectRotation implements TimedPart {
     this.#recheckAtMs = nowMs + (answer === undefined || answer.problem !== undefined ? RECHECK_MS : POLL_MS);
     if (answer?.vanished && this.#vanished !== object.name) {
       this.#vanished = object.name;
-      const text = `the witness object ${object.name} vanished from its store, and is being replaced`;
+      const text = `S3 tiebreaker object ${object.name} disappeared from the object store and is being replaced`;
       outbox.log('warn', 'witness-object-vanished', text, { object: object.name });
     }
     return answer?.owner !== undefined || answer?.vanished === true;

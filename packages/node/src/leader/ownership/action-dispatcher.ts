@@ -79,12 +79,12 @@ export class ActionDispatcher {
         continue;
       }
       if (this.#overtaken.has(action.id)) {
-        this.#fail(walker, action, 'an earlier transition has executed it');
+        this.#fail(walker, action, 'already executed by an earlier transition');
         continue;
       }
       const prepared = this.#prepare(walker, action);
       if (prepared === 'wait') deferred.push(action.id);
-      else if (prepared === 'impossible') this.#fail(walker, action, 'its member is not there');
+      else if (prepared === 'impossible') this.#fail(walker, action, 'the node is unavailable');
       else ready.push(prepared);
     }
     for (const id of deferred) walker.requeue(id);
@@ -150,7 +150,7 @@ export class ActionDispatcher {
     this.#context.replica.propose(commands, (outcomes) => {
       if (this.#current.find(this.#transition) === undefined) return;
       for (const each of free) {
-        if (outcomes === null) this.#fail(walker, each.action, 'the grant was not committed');
+        if (outcomes === null) this.#fail(walker, each.action, 'the ownership record was not committed');
         else this.#resume(walker, each);
       }
     });
@@ -170,7 +170,7 @@ export class ActionDispatcher {
     const { action, holding } = each;
     const waits = action.operation === 'migrate_to' && holding;
     const announced = waits ? this.#ownership.arrivals.isAnnounced(holding) : true;
-    if (announced === undefined) this.#fail(walker, action, 'its target is not there any more');
+    if (announced === undefined) this.#fail(walker, action, 'the migration target is no longer available');
     else if (announced) this.#send(walker, each);
     else this.#unannounced.push(each);
   }
@@ -180,7 +180,7 @@ export class ActionDispatcher {
     const { action, node, incarnation } = each;
     const record = this.#context.replica.state.members.get(node);
     if (record?.status !== 'admitted' || record.incarnation !== incarnation) {
-      this.#fail(walker, action, 'its member is not there any more');
+      this.#fail(walker, action, 'the node is no longer available');
       return;
     }
     this.commands.send(node, incarnation, this.#transition, action);

@@ -95,7 +95,7 @@ export class DiscoveredInstances {
     const key = `${instance} ${member}`;
     if (active.length === 0 || this.#audited.has(key)) return;
     this.#audited.add(key);
-    const where = `found on ${member} while it ran on ${active.map(({ node }) => node).join(', ')}`;
+    const where = `found active on ${member} while it was running on ${active.map(({ node }) => node).join(', ')}`;
     outbox.log('error', 'running-twice', `${instance} was ${where}`, { resource: instance, node: member });
     const who = replica.consensus.self;
     replica.propose([

@@ -123,7 +123,7 @@ export class TransitionSchedule {
     if (this.#context.nowMs < this.#recheckAtMs) return;
     // Fire only once. The next transition sets the timer again.
     this.#recheckAtMs = NEVER;
-    this.invalidate('it is time to check again');
+    this.invalidate('the recheck timer expired');
   }
 
   get isTransitionDue(): boolean {

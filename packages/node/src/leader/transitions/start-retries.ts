@@ -163,16 +163,16 @@ export class StartRetries {
       retry.obstacle =
         disrupted.size > 0
           ? `it would stop or move ${[...disrupted].join(', ')}`
-          : 'something else prevents its start';
+          : 'another condition prevents it from starting';
       retry.pauseMs = this.#doubled(resource, retry);
       retry.dueAtMs = nowMs + retry.pauseMs;
-      outbox.log('info', 'start-not-retried', `${resource} is not tried again: ${retry.obstacle}`, {
+      outbox.log('info', 'start-not-retried', `the start of ${resource} was not retried: ${retry.obstacle}`, {
         resource,
       });
       return false;
     }
     Object.assign(retry, { dueAtMs: undefined, tried: true, obstacle: undefined });
-    const text = `${resource} has failed everywhere and is tried again on ${harmless.join(', ')}`;
+    const text = `${resource} failed on all eligible nodes; retrying on ${harmless.join(', ')}`;
     outbox.log('info', 'start-retried', text, { resource });
     for (const node of new Set(harmless.flatMap((each) => nodesToClear(input, resource, each))))
       clearFailures(this.#context, { resource, node });

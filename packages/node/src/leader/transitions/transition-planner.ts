@@ -149,7 +149,7 @@ export class TransitionPlanner {
 
   computed(token: number, answer: PolicyAnswer): void {
     if (this.retries.computed(token, answer, this.#isQuiet))
-      this.#parts.schedule.invalidateAndRetry('what failed everywhere is tried again');
+      this.#parts.schedule.invalidateAndRetry('retrying a resource that failed on all eligible nodes');
     const computing = this.#computing;
     if (computing?.token !== token) return;
     this.#computing = undefined;
@@ -190,7 +190,7 @@ export class TransitionPlanner {
     const probed = this.#beingProbed.filter((name) => members.get(name)?.probed !== false);
     if (probed.length === 0) return;
     this.#beingProbed = this.#beingProbed.filter((name) => !probed.includes(name));
-    this.#parts.schedule.invalidate(`${probed.join(', ')} can take services now`);
+    this.#parts.schedule.invalidate(`${probed.join(', ')} can now run resources`);
   }
 
   #noteFencedSources(): void {
@@ -234,7 +234,7 @@ export class TransitionPlanner {
     if (graph.synapses.length === 0) return;
     const { token } = computing;
     this.#context.outbox.emit({ kind: 'keepInput', token, transition: current.id });
-    this.#context.outbox.log('info', 'transition', answer.summary.join('; ') || 'transition begins', {
+    this.#context.outbox.log('info', 'transition', answer.summary.join('; ') || 'transition started', {
       transition: current.id,
       actions: graph.synapses.length,
       causes: schedule.causes.newest,
@@ -248,7 +248,7 @@ export class TransitionPlanner {
     this.#parts.schedule.finished(conclusion, this.#isRemoving);
     // The log is about to record these nodes as probed, so another transition is needed.
     if (this.#walks.length === 0 && this.#beingProbed.length > 0)
-      this.#parts.schedule.invalidate('members were probed');
+      this.#parts.schedule.invalidate('nodes were probed');
   }
 
   readonly #isNonBlocking = (action: GraphAction): boolean =>

@@ -132,7 +132,7 @@ export class TransitionWalk implements ActiveTransition {
     for (const action of this.walker.expire(this.#context.nowMs)) {
       const node = executingNode(action);
       this.#dispatcher.commands.settle(action.id);
-      schedule.invalidate(`${action.operationKey} on ${node} gave no answer in time`);
+      schedule.invalidate(`timed out waiting for ${action.operationKey} on ${node}`);
       // A command that was delayed in transit must not take effect later.
       current.barrier(node);
     }
