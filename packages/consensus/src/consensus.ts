@@ -110,7 +110,7 @@ export class Consensus extends ConsensusView {
   propose(proposals: readonly Proposal[], nowMs: number): Proposed | Refused {
     const { core } = this;
     this.#advance(nowMs);
-    assert(proposals.length > 0, 'a proposal has at least one command');
+    assert(proposals.length > 0, 'a proposal must have at least one command');
     if (core.role !== 'leader') return { ok: false, reason: 'not-leader', leader: core.leader };
     if (isTransferringLeadership(core)) return { ok: false, reason: 'transferring' };
     let bytes = 0;
@@ -219,7 +219,7 @@ export class Consensus extends ConsensusView {
   compact(index: number, data: string, retainEntries = 1000, retainBytes = 4 * 1024 * 1024): void {
     const { core } = this;
     const { log } = core;
-    assert(index <= core.deliveredIndex, 'only applied entries are compacted', { index });
+    assert(index <= core.deliveredIndex, 'only applied entries may be compacted', { index });
     const term = log.termAt(index);
     if (term === undefined || index <= (log.snapshot?.index ?? 0)) return;
     const snapshot: Snapshot = { index, term, members: log.membersAt(index).members, data };

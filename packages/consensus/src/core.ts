@@ -143,7 +143,7 @@ export function resetElectionDeadline(core: Core): void {
 
 /** Becomes a follower in `term`, which must not be older than the current term. */
 export function becomeFollower(core: Core, term: number, leader: string | undefined): void {
-  assert(term >= core.term, 'terms never go back', { term, current: core.term });
+  assert(term >= core.term, 'the term must not decrease', { term, current: core.term });
   // A new term clears the vote. Both are persisted before any message is sent (Raft thesis §3.8).
   if (term > core.term) {
     core.term = term;
@@ -187,7 +187,7 @@ export function announceMembers(core: Core): void {
 /** Advances the commit index to `index`, which must be within this member's log. */
 export function advanceCommit(core: Core, index: number): void {
   if (index <= core.commitIndex) return;
-  assert(index <= core.log.lastIndex, 'only entries of the own log are committed here', {
+  assert(index <= core.log.lastIndex, 'the commit index must not exceed the last log index', {
     index,
     lastIndex: core.log.lastIndex,
   });

@@ -16,7 +16,7 @@ export function createCore(
   const log = new ReplicatedLog(state.snapshot ?? undefined, state.entries.map(toEntry));
   const snapshotIndex = state.snapshot?.index ?? 0;
   const commitIndex = Math.max(snapshotIndex, Math.min(state.commitIndex, log.lastIndex));
-  assert(state.term >= log.lastTerm, 'the term on disk covers the log', {
+  assert(state.term >= log.lastTerm, 'the stored term must not be lower than the last log term', {
     term: state.term,
     lastTerm: log.lastTerm,
   });

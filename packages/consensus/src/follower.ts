@@ -38,7 +38,7 @@ export function onAppendRequest(core: Core, from: string, message: AppendRequest
 }
 
 function truncate(core: Core, index: number): void {
-  assert(index > core.commitIndex, 'a committed entry is never dropped', {
+  assert(index > core.commitIndex, 'a committed entry must not be truncated', {
     index,
     commitIndex: core.commitIndex,
   });

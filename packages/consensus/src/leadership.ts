@@ -20,7 +20,7 @@ import { resumeSnapshot } from './snapshot-sending.ts';
 
 /** Becomes the leader after winning an election. */
 export function becomeLeader(core: Core): void {
-  assert(core.persist.hardStateStored, 'a leader has its own vote on disk (rule 3)');
+  assert(core.persist.hardStateStored, 'a leader must have persisted its own vote (rule 3)');
   const supporters = [...core.votes].filter(([, granted]) => granted);
   core.votes.clear();
   setRole(core, 'leader');

@@ -75,17 +75,17 @@ export function resolveOptions(options: ConsensusOptions): ResolvedConsensusOpti
     ...options,
   };
   const { heartbeatIntervalMs, electionTimeoutMinMs, electionTimeoutMaxMs } = resolved;
-  assert(resolved.self !== '', 'a member has a name');
+  assert(resolved.self !== '', 'the node name must not be empty');
   assert(
     resolved.maxSnapshotPartChars > 0 && resolved.maxSnapshotPartChars <= 256 * 1024,
-    'parts others take',
+    'maxSnapshotPartChars must be between 1 and 262144',
   );
-  assert(heartbeatIntervalMs > 0, 'heartbeats have an interval', { heartbeatIntervalMs });
+  assert(heartbeatIntervalMs > 0, 'the heartbeat interval must be positive', { heartbeatIntervalMs });
   assert(electionTimeoutMinMs >= 2 * heartbeatIntervalMs, 'a lost heartbeat must not cause an election', {
     electionTimeoutMinMs,
     heartbeatIntervalMs,
   });
-  assert(electionTimeoutMaxMs > electionTimeoutMinMs, 'election timeouts need a spread', {
+  assert(electionTimeoutMaxMs > electionTimeoutMinMs, 'the maximum election timeout must exceed the minimum', {
     electionTimeoutMinMs,
     electionTimeoutMaxMs,
   });

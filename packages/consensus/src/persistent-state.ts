@@ -84,7 +84,7 @@ export function forceRecovery(state: PersistentState, decision: ForcedRecovery):
   const before = newestMembers(state);
   const { survivor } = decision;
   const isMember = findVoter(before, survivor) !== undefined || before.learners.includes(survivor);
-  assert(isMember, 'the survivor is a member', { survivor });
+  assert(isMember, 'the survivor must be a voter or learner', { survivor });
   const barred = [...before.voters.map(({ name }) => name), ...before.learners].filter(
     (name) => name !== survivor,
   );
@@ -112,7 +112,7 @@ export function toEntry(stored: StoredEntry): Entry {
   const { index, term } = stored;
   assert(
     Number.isSafeInteger(index) && index >= 1 && Number.isSafeInteger(term) && term >= 1,
-    'entry position',
+    'the index and term of an entry must be positive integers',
     {
       index,
       term,
@@ -121,7 +121,7 @@ export function toEntry(stored: StoredEntry): Entry {
   if (stored.kind === 'noop') return { index, term, bytes, kind: 'noop', payload: null };
   if (stored.kind === 'command') return { index, term, bytes, kind: 'command', payload: stored.payload };
   const payload = stored.payload as Partial<VotersPayload> | null;
-  assert(payload?.members !== undefined && payload.note !== undefined, 'a voters entry carries members', {
+  assert(payload?.members !== undefined && payload.note !== undefined, 'a voters entry must have a node list', {
     index,
   });
   const { voters, learners, object } = payload.members;

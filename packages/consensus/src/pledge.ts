@@ -59,15 +59,15 @@ export function startPosition({ term, votedFor }: PersistentState, log: Replicat
 export function findRollback(position: StartPosition, pledge: Pledge): string | undefined {
   if (pledge.term < position.term) return undefined;
   if (pledge.term > position.term)
-    return `it had entered term ${pledge.term}, the store says ${position.term}`;
+    return `the node had reached term ${pledge.term}, but its store is at term ${position.term}`;
   if (pledge.votedFor !== null && pledge.votedFor !== position.votedFor)
-    return `it had voted for ${pledge.votedFor} in term ${pledge.term}`;
+    return `the node had voted for ${pledge.votedFor} in term ${pledge.term}, but its store lacks that vote`;
   if (pledge.index > position.lastIndex)
-    return `it had acknowledged entry ${pledge.index}, the store ends at ${position.lastIndex}`;
+    return `the node had acknowledged log entry ${pledge.index}, but its store ends at entry ${position.lastIndex}`;
   // Entries in a snapshot are committed, so no different entry can have been acknowledged at that index.
   if (pledge.index <= position.baseIndex || pledge.entryTerm === 0) return undefined;
   let entryTerm = 0;
   for (const [first, term] of position.runs) if (first <= pledge.index) entryTerm = term;
   if (entryTerm === pledge.entryTerm) return undefined;
-  return `it had acknowledged another entry ${pledge.index}`;
+  return `the node had acknowledged a different log entry at index ${pledge.index}`;
 }

@@ -31,12 +31,12 @@ export class ReplicatedLog {
     this.snapshot = snapshot;
     if (snapshot !== undefined) {
       this.#lists.push({ index: snapshot.index, members: snapshot.members, reason: 'snapshot' });
-      assert(first === undefined || first.index <= snapshot.index + 1, 'the log continues its snapshot', {
+      assert(first === undefined || first.index <= snapshot.index + 1, 'the log must continue its snapshot', {
         snapshotIndex: snapshot.index,
         firstIndex: first?.index,
       });
     } else {
-      assert(first === undefined || first.index === 1, 'a log without a snapshot begins at 1', {
+      assert(first === undefined || first.index === 1, 'a log without a snapshot must start at index 1', {
         firstIndex: first?.index,
       });
     }
@@ -50,8 +50,8 @@ export class ReplicatedLog {
       entries = entries.slice(1);
     }
     for (const entry of entries) this.append(entry);
-    assert(this.lastIndex >= (snapshot?.index ?? 0), 'the log reaches its snapshot');
-    assert(snapshot === undefined || this.termAt(snapshot.index) === snapshot.term, 'log and snapshot agree');
+    assert(this.lastIndex >= (snapshot?.index ?? 0), 'the log must not end before its snapshot');
+    assert(snapshot === undefined || this.termAt(snapshot.index) === snapshot.term, 'log and snapshot must agree');
     this.stableIndex = this.lastIndex;
   }
 
@@ -103,7 +103,7 @@ export class ReplicatedLog {
 
   /** Returns the entries from `from` to `to` inclusive, within the limits but always at least one. */
   slice(from: number, to: number, maxEntries: number, maxBytes: number): Entry[] {
-    assert(from > this.#baseIndex, 'entries before the kept log were asked for', {
+    assert(from > this.#baseIndex, 'compacted entries must not be read', {
       from,
       base: this.#baseIndex,
     });
@@ -120,11 +120,11 @@ export class ReplicatedLog {
   }
 
   append(entry: Entry): void {
-    assert(entry.index === this.lastIndex + 1, 'the log has no holes', {
+    assert(entry.index === this.lastIndex + 1, 'the log must have no gaps', {
       index: entry.index,
       lastIndex: this.lastIndex,
     });
-    assert(entry.term >= this.lastTerm, 'terms never go back', { term: entry.term, lastTerm: this.lastTerm });
+    assert(entry.term >= this.lastTerm, 'the term must not decrease', { term: entry.term, lastTerm: this.lastTerm });
     this.#entries.push(entry);
     if (entry.kind === 'voters' && entry.index > this.members.index) {
       const { members, note } = entry.payload;
@@ -134,7 +134,7 @@ export class ReplicatedLog {
 
   /** Deletes all entries with an index >= `index`, and reverts any membership changes among them. */
   truncateFrom(index: number): void {
-    assert(index > this.#baseIndex, 'only the tail is dropped', { index, base: this.#baseIndex });
+    assert(index > this.#baseIndex, 'compacted entries must not be truncated', { index, base: this.#baseIndex });
     this.#entries.length = Math.min(this.#entries.length, index - this.#baseIndex - 1);
     while (this.members.index >= index && this.#lists.length > 0) this.#lists.pop();
     this.stableIndex = Math.min(this.stableIndex, index - 1);
@@ -143,7 +143,7 @@ export class ReplicatedLog {
   /** Adopts `snapshot` and discards entries up to `keepAfter`, which must not exceed the snapshot's index. */
   compact(snapshot: Snapshot, keepAfter: number): void {
     const term = this.termAt(keepAfter);
-    assert(term !== undefined && keepAfter <= snapshot.index, 'compaction stays inside the log', {
+    assert(term !== undefined && keepAfter <= snapshot.index, 'compaction must stay within the log', {
       keepAfter,
     });
     this.#entries.splice(0, keepAfter - this.#baseIndex);

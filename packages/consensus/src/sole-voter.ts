@@ -76,7 +76,7 @@ export function soleVoterNeeds(core: Core): SoleVoterNeeds | Refused {
     return { ok: false, reason: 'list-not-committed' };
   }
   const other = members.voters.find(({ name }) => name !== self);
-  assert(other !== undefined, 'two voters, one of them this member');
+  assert(other !== undefined, 'there must be one other voter');
   const objects = new Map<string, WitnessObject>();
   let proof = false;
   for (const { members: candidateList } of core.log.listsFrom(core.commitIndex)) {
@@ -107,7 +107,7 @@ export function commitSoleVoter(core: Core, facts: SoleVoterFacts): SoleVoterSta
   core.electedEarly = core.nowMs < core.maxLeaseExpiryMs;
   becomeCandidate(core);
   const own = findVoter(core.log.membersAt(core.commitIndex).members, core.options.self);
-  assert(own !== undefined, 'this member has a vote');
+  assert(own !== undefined, 'this node must be a voter');
   const learners = latest.learners.filter((name) => name !== other);
   const next = makeMembers([{ ...own, weight: 1 }], [...learners, other]);
   const index = core.log.lastIndex + 1;
@@ -124,19 +124,19 @@ export function commitSoleVoter(core: Core, facts: SoleVoterFacts): SoleVoterSta
 function checkProof(core: Core, other: string, facts: SoleVoterFacts): void {
   const { index: membersIndex } = core.log.membersAt(core.commitIndex);
   const { authority, proof, incarnation } = facts;
-  assert(authority !== undefined && proof !== undefined, 'the other voter is proven dead (rule 9)', {
+  assert(authority !== undefined && proof !== undefined, 'the other voter must be fenced (rule 9)', {
     facts,
   });
-  assert(authority.incarnation === incarnation, 'authority was held in this incarnation (rule 9 i)', {
+  assert(authority.incarnation === incarnation, 'this incarnation must have held the lease (rule 9 i)', {
     facts,
   });
-  assert(authority.membersIndex === membersIndex, 'authority was held under this list (rule 9 i)', {
+  assert(authority.membersIndex === membersIndex, 'the voter list must be unchanged since the lease (rule 9 i)', {
     facts,
     membersIndex,
   });
-  assert(proof.target === other, 'the proof names the other voter (rule 9 ii)', { facts });
+  assert(proof.target === other, 'the fenced node must be the other voter (rule 9 ii)', { facts });
   const isAboutPower = ['off', 'reset', 'operator'].includes(proof.method);
-  assert(isAboutPower, 'the proof is about power (rule 9 ii)', { facts });
+  assert(isAboutPower, 'the fencing must be power fencing (rule 9 ii)', { facts });
   const isNewEnough = proof.targetIncarnation >= authority.peerIncarnation;
-  assert(isNewEnough, 'the proof is not older than the last joining', { facts });
+  assert(isNewEnough, 'the fencing confirmation must cover the latest incarnation', { facts });
 }

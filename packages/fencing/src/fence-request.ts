@@ -53,7 +53,7 @@ export class FenceRequest {
     this.#hostsOf = hostsOf;
     this.notBeforeMs = notBeforeMs;
     if (this.#levels.length === 0) {
-      this.problem = 'no fence device can act on this target';
+      this.problem = 'no fence device can fence this node';
       this.lifecycle.send('exhausted');
     } else {
       this.#enterLevel();
@@ -116,7 +116,7 @@ export class FenceRequest {
 
   /** Abandons the current step because no node can run it. */
   unrunnable(): void {
-    if (this.problem === '') this.problem = 'no member can run the fence agent';
+    if (this.problem === '') this.problem = 'no node can run the fence agent';
     this.#giveUpStep();
   }
 

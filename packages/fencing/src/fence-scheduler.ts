@@ -203,7 +203,7 @@ export class FenceScheduler {
     const { request, host, timeoutAtMs } = running;
     // A node that was to fence itself but still responds has not been fenced.
     const alive = ok && host === request.order.target && request.order.action !== 'on';
-    request.recordResult(ok && !alive, alive ? `${host} still answers` : problem, nowMs >= timeoutAtMs);
+    request.recordResult(ok && !alive, alive ? `${host} is still responding` : problem, nowMs >= timeoutAtMs);
     this.#finishIfDone(request, nowMs);
   }
 
@@ -222,7 +222,7 @@ export class FenceScheduler {
   /** Fails the attempts whose results are overdue. */
   tick(nowMs: number): void {
     for (const [id, { deadlineMs }] of [...this.#running]) {
-      if (deadlineMs <= nowMs) this.handleResult(id, false, 'the fence agent gave no answer in time', nowMs);
+      if (deadlineMs <= nowMs) this.handleResult(id, false, 'timed out waiting for the fence agent', nowMs);
     }
   }
 
@@ -263,7 +263,7 @@ export class FenceScheduler {
     this.#requests.delete(order.target);
     if (ok) this.backOff.forget(order.target);
     else this.backOff.failed(order.target, nowMs);
-    const reason = ok ? 'the device confirmed it' : request.problem;
+    const reason = ok ? 'confirmed by the fence device' : request.problem;
     const tookMs = Math.round(nowMs - request.startedAtMs);
     this.#outcomes.push({ order, ok, method: request.method, device: request.devices, reason, tookMs });
   }

@@ -56,12 +56,12 @@ export function resolveOptions(options: MembershipOptions): ResolvedMembershipOp
     intervalMs,
     timeoutMs,
   };
-  assert(resolved.self !== '', 'a member has a name');
-  assert(intervalMs > 0 && timeoutMs >= 4 * intervalMs, 'a few lost heartbeats are not a loss', {
+  assert(resolved.self !== '', 'the node name must not be empty');
+  assert(intervalMs > 0 && timeoutMs >= 4 * intervalMs, 'the timeout must be at least 4 heartbeat intervals', {
     intervalMs,
     timeoutMs,
   });
   const { suspicionPart } = resolved;
-  assert(suspicionPart > 0 && suspicionPart < 1, 'suspicion comes before loss', { suspicionPart });
+  assert(suspicionPart > 0 && suspicionPart < 1, 'suspicionPart must be between 0 and 1', { suspicionPart });
   return resolved;
 }

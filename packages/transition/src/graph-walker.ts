@@ -69,7 +69,7 @@ export class GraphWalker {
     this.#throttle = new Throttle(options.limits, options.counts);
     for (const synapse of options.graph.synapses) {
       const { id } = synapse.action;
-      assert(!this.#entries.has(id), 'an action is in a graph once', { id });
+      assert(!this.#entries.has(id), 'an action must appear only once in a graph', { id });
       this.#entries.set(id, {
         synapse,
         missing: 0,
@@ -229,7 +229,7 @@ export class GraphWalker {
 
   #link(entry: Entry): void {
     for (const input of entry.synapse.inputs) {
-      assert(this.#entries.has(input), 'every input of a graph has a synapse', { input });
+      assert(this.#entries.has(input), 'every input of a graph must have a synapse', { input });
       const list = this.#successors.get(input) ?? [];
       list.push(entry);
       this.#successors.set(input, list);

@@ -49,15 +49,15 @@ export function makeMembers(
 ): Members {
   const names = new Set<string>();
   for (const { name, weight } of voters) {
-    assert(Number.isSafeInteger(weight) && weight >= 1, 'a voter weighs a whole number above 0', {
+    assert(Number.isSafeInteger(weight) && weight >= 1, 'a voter weight must be a positive integer', {
       name,
       weight,
     });
-    assert(!names.has(name), 'a member is listed once', { name });
+    assert(!names.has(name), 'a node must be listed only once', { name });
     names.add(name);
   }
   for (const name of learners) {
-    assert(!names.has(name), 'a member is listed once', { name });
+    assert(!names.has(name), 'a node must be listed only once', { name });
     names.add(name);
   }
   return {
