@@ -46,7 +46,7 @@ export function readTokenBody(body: string): JoinToken {
   } catch {
     throw invalidToken('its content is not JSON');
   }
-  if (!isJoinToken(value)) throw invalidToken('its content has not the expected shape');
+  if (!isJoinToken(value)) throw invalidToken('its content is malformed');
   return value;
 }
 

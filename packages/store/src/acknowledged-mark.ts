@@ -40,7 +40,7 @@ export class AcknowledgedMark {
         throw error;
       }
     }
-    if (storeExists) throw new StoreDamage('the file that counts acknowledged batches is missing');
+    if (storeExists) throw new StoreDamage('the file that records the last acknowledged batch is missing');
     const file = await open(path, 'wx+', 0o600);
     const mark = new AcknowledgedMark(file, path, 0);
     await mark.write(0);
@@ -60,7 +60,7 @@ export class AcknowledgedMark {
         if (error) reject(error);
         else if (written < MARK_BYTES) reject(new Error(`only ${written} bytes could be written`));
         else if (!this.#isInPlace())
-          reject(new Error(`${dirname(this.#path)} was removed or replaced meanwhile`));
+          reject(new Error(`${dirname(this.#path)} was removed or replaced while in use`));
         else resolve();
       });
     });
@@ -85,7 +85,7 @@ async function read(file: FileHandle): Promise<number> {
   const bytes = Buffer.alloc(MARK_BYTES + 1);
   const { bytesRead } = await file.read(bytes, 0, bytes.length, 0);
   if (bytesRead !== MARK_BYTES || crc32(bytes.subarray(0, 8)) !== bytes.readUInt32BE(8)) {
-    throw new StoreDamage('the file that counts acknowledged batches is damaged');
+    throw new StoreDamage('the file that records the last acknowledged batch is corrupt');
   }
   return Number(bytes.readBigUInt64BE(0));
 }

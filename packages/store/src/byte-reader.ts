@@ -38,7 +38,7 @@ export class ByteReader {
       value += (byte & 0x7f) * factor;
       if (byte < 0x80) return value;
     }
-    throw new StoreDamage('a number in a file of LevelDB is too long');
+    throw new StoreDamage('a LevelDB file contains a varint that is too long');
   }
 
   /** Reads a length-prefixed byte string. */
@@ -47,7 +47,7 @@ export class ByteReader {
   }
 
   take(count: number): Buffer {
-    if (count > this.#bytes.length - this.#at) throw new StoreDamage('a file of LevelDB ends too early');
+    if (count > this.#bytes.length - this.#at) throw new StoreDamage('a LevelDB file is truncated');
     this.#at += count;
     return this.#bytes.subarray(this.#at - count, this.#at);
   }

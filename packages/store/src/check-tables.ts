@@ -28,7 +28,7 @@ export async function checkTables(directory: string): Promise<void> {
   for (const number of liveTables(manifest)) {
     const digits = String(number).padStart(6, '0');
     const table = await readFile(join(directory, `${digits}.ldb`)).catch(ignoreMissing);
-    if (table === undefined) throw new StoreDamage(`the table ${digits} is missing`);
+    if (table === undefined) throw new StoreDamage(`table ${digits} is missing`);
     checkTable(table, digits);
   }
 }
@@ -36,7 +36,7 @@ export async function checkTables(directory: string): Promise<void> {
 function checkTable(table: Buffer, name: string): void {
   const footer = table.subarray(Math.max(0, table.length - FOOTER_BYTES));
   if (footer.length < FOOTER_BYTES || !footer.subarray(FOOTER_BYTES - MAGIC.length).equals(MAGIC)) {
-    throw new StoreDamage(`the table ${name} has no end`);
+    throw new StoreDamage(`table ${name} has no valid footer`);
   }
   const reader = new ByteReader(footer);
   for (const handle of [readHandle(reader), readHandle(reader)]) {
@@ -48,9 +48,9 @@ function checkTable(table: Buffer, name: string): void {
 /** Verifies a block and returns it without its trailer. @throws StoreDamage on a checksum mismatch */
 function checkBlock(table: Buffer, { offset, size }: BlockHandle, name: string): Buffer {
   const end = offset + size;
-  if (end + TRAILER_BYTES > table.length) throw new StoreDamage(`a block of the table ${name} is cut off`);
+  if (end + TRAILER_BYTES > table.length) throw new StoreDamage(`a block of table ${name} is truncated`);
   if (maskedCrc32c(table.subarray(offset, end + 1)) !== table.readUInt32LE(end + 1)) {
-    throw new StoreDamage(`a block of the table ${name} does not match its checksum`);
+    throw new StoreDamage(`checksum mismatch in a block of table ${name}`);
   }
   return table.subarray(offset, end);
 }
@@ -78,7 +78,7 @@ function readHandle(reader: ByteReader): BlockHandle {
 
 function manifestName(current: string): string {
   const name = current.trim();
-  if (!/^MANIFEST-\d+$/.test(name)) throw new StoreDamage('the file CURRENT is damaged');
+  if (!/^MANIFEST-\d+$/.test(name)) throw new StoreDamage('the file CURRENT is corrupt');
   return name;
 }
 

@@ -54,14 +54,14 @@ export class LevelStore implements Store {
 
   async load(): Promise<StoredState> {
     const state = this.#state;
-    assert(state, 'a store is loaded once, before the first write');
+    assert(state, 'a store must be loaded only once, before the first write');
     // Drop the reference so that the configuration is not held in memory twice.
     this.#state = undefined;
     return state;
   }
 
   write(batch: readonly StoreOperation[]): Promise<void> {
-    assert(!this.#closed, 'a closed store takes no writes');
+    assert(!this.#closed, 'a closed store must not be written to');
     this.#state = undefined;
     if (this.#failure) return Promise.reject(this.#failure);
     if (!this.#encoding && !isLarge(batch)) return this.#enqueue(this.#encode(batch));
@@ -77,7 +77,7 @@ export class LevelStore implements Store {
   #enqueue(operations: readonly LevelOperation[]): Promise<void> {
     const bytes = operations.reduce(addSize, 0);
     if (this.#queuedBytes + bytes > this.#parts.maxQueuedBytes) {
-      return Promise.reject(this.#fail(`more than ${this.#parts.maxQueuedBytes} bytes wait for the disk`));
+      return Promise.reject(this.#fail(`more than ${this.#parts.maxQueuedBytes} bytes are queued for writing`));
     }
     this.#queuedBytes += bytes;
     this.#sequence += 1;

@@ -56,6 +56,6 @@ function applyEdit(edit: ByteReader, live: Set<number>): void {
       edit.varint();
       edit.slice();
       edit.slice();
-    } else throw new StoreDamage(`the manifest holds an unknown field ${tag}`);
+    } else throw new StoreDamage(`the manifest contains an unknown field ${tag}`);
   }
 }

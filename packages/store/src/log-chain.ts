@@ -18,10 +18,10 @@ export function encodeEntry(entry: StoredEntry): string {
 /** Decodes a log entry. @throws StoreDamage if the body is not a valid entry */
 export function decodeEntry(index: number, body: string): StoredEntry {
   const fields: unknown = JSON.parse(body);
-  if (!Array.isArray(fields) || fields.length !== 3) throw new StoreDamage(`entry ${index} cannot be read`);
+  if (!Array.isArray(fields) || fields.length !== 3) throw new StoreDamage(`log entry ${index} is malformed`);
   const [term, kind, payload] = fields as [unknown, unknown, unknown];
   if (typeof term !== 'number' || (kind !== 'noop' && kind !== 'voters' && kind !== 'command')) {
-    throw new StoreDamage(`entry ${index} cannot be read`);
+    throw new StoreDamage(`log entry ${index} is malformed`);
   }
   return { index, term, kind, payload };
 }

@@ -39,7 +39,7 @@ export async function readStore(level: Level<string, string>, acknowledged: numb
   const head = found.head ?? emptyHead(found);
   if (head.sequence < acknowledged) {
     throw new StoreDamage(
-      `batch ${acknowledged} was acknowledged but the newest one found is ${head.sequence}: the tail is lost`,
+      `batch ${acknowledged} was acknowledged but the newest one found is ${head.sequence}: recent writes are lost`,
     );
   }
   checkRecords(head, found);
@@ -81,7 +81,7 @@ function checkRecords(head: StoreHead, found: Collected): void {
     throw new StoreDamage(`there are ${found.records.size} records instead of ${head.recordCount}`);
   }
   if (head.recordDigest !== found.digest.toString(16)) {
-    throw new StoreDamage('a record is older or newer than the head record says');
+    throw new StoreDamage('the records do not match the digest in the head record');
   }
 }
 
@@ -91,11 +91,11 @@ function checkEntries(head: StoreHead, found: Collected): void {
   for (const link of found.links) {
     index += 1;
     if (link.index !== index) {
-      throw new StoreDamage(`the log has entry ${link.index} where entry ${index} belongs`);
+      throw new StoreDamage(`expected log entry ${index}, found entry ${link.index}`);
     }
     chain = nextChain(chain, index, link.body);
     if (chain !== link.chain)
-      throw new StoreDamage(`log entry ${index} does not follow from the one before it`);
+      throw new StoreDamage(`hash chain mismatch at log entry ${index}`);
   }
   if (index !== head.lastIndex || chain !== head.lastChain) {
     throw new StoreDamage(`the log ends at entry ${index} instead of ${head.lastIndex}`);

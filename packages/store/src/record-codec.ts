@@ -35,7 +35,7 @@ export function parseKey(key: string): ParsedKey {
     ? Number.parseInt(key.slice(ENTRY_PREFIX.length), 16)
     : Number.NaN;
   if (!Number.isSafeInteger(index) || entryKey(index) !== key) {
-    throw new StoreDamage(`the key ${JSON.stringify(key.slice(0, 80))} does not belong to a store`);
+    throw new StoreDamage(`unexpected key ${JSON.stringify(key.slice(0, 80))}`);
   }
   return { kind: 'entry', index };
 }

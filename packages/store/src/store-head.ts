@@ -36,7 +36,7 @@ export function encodeHead(head: StoreHead): string {
 export function decodeHead(value: string): StoreHead {
   const head = JSON.parse(unseal(HEAD_KEY, value)) as StoreHead;
   if (head.format !== STORE_FORMAT) {
-    throw new StoreDamage(`format ${head.format} is not known here, only ${STORE_FORMAT}`);
+    throw new StoreDamage(`unsupported store format ${head.format}: expected ${STORE_FORMAT}`);
   }
   return head;
 }

@@ -62,7 +62,7 @@ export async function loadIdentity(path: string): Promise<Identity> {
   const derived = await generateKeyPairFromSeed('Ed25519', identity.privateKey.raw.subarray(0, SEED_BYTES));
   const isIntact =
     derived.publicKey.equals(identity.privateKey.publicKey) && identityToText(identity) === text.trim();
-  if (!isIntact) throw new Error('the key is damaged');
+  if (!isIntact) throw new Error('the key is corrupt');
   return identity;
 }
 

@@ -90,7 +90,7 @@ export class Libp2pTransport implements Transport {
   }
 
   async start(handlers: TransportHandlers): Promise<void> {
-    assert(!this.#handlers, 'a transport is started once');
+    assert(!this.#handlers, 'a transport must be started only once');
     this.#handlers = handlers;
     const node = await makeLibp2pNode(this.#options, {
       gater: this.#gater(),
@@ -121,7 +121,7 @@ export class Libp2pTransport implements Transport {
     this.#table.update();
     for (const connection of this.#node.libp2p.getConnections()) {
       if (!this.#directory.byId(connection.remotePeer.toString()))
-        abortConnection(connection, new Error('no longer a member'));
+        abortConnection(connection, new Error('no longer a cluster node'));
     }
   }
 
@@ -178,7 +178,7 @@ export class Libp2pTransport implements Transport {
       denyInboundEncryptedConnection: (peerId: PeerId, socket) => {
         const peer = this.#directory.byId(peerId.toString());
         if (!peer) {
-          this.#log('warn', 'peer-refused', 'a connection of an unknown peer was refused', {
+          this.#log('warn', 'peer-refused', 'refused a connection from an unknown peer', {
             code: 'UNKNOWN_PEER',
             peer: peerId.toString(),
             address: socket.remoteAddr.toString(),
@@ -208,7 +208,7 @@ export class Libp2pTransport implements Transport {
       (stream, connection) => {
         const peer = this.#directory.byId(connection.remotePeer.toString());
         if (peer) void serveRequest(stream, peer, server);
-        else abortConnection(connection, new Error('not in the member list'));
+        else abortConnection(connection, new Error('not a cluster node'));
       },
       { maxInboundStreams: this.#limits.maxRequests, maxOutboundStreams: this.#limits.maxRequests },
     );
@@ -249,7 +249,7 @@ export class Libp2pTransport implements Transport {
     for (const connection of this.#node?.libp2p.getConnections() ?? []) {
       const ageMs = Date.now() - connection.timeline.open;
       if (!links.has(connection) && ageMs > this.#timing.helloTimeoutMs)
-        abortConnection(connection, new Error('no hello in time'));
+        abortConnection(connection, new Error('link handshake timed out'));
     }
   }
 

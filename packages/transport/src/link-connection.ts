@@ -170,7 +170,7 @@ export class LinkConnection {
   #onHello(payload: Uint8Array): void {
     const link = parseHello(payload);
     if (link === undefined) {
-      this.close(frameMalformed('the first frame of a link is not its hello'));
+      this.close(frameMalformed('the first frame of a link is not a valid handshake'));
       return;
     }
     this.#helloSeen = true;
@@ -181,7 +181,7 @@ export class LinkConnection {
     if (this.#closed) return;
     this.#closed = true;
     // The connection is useless without its stream, so it is closed too.
-    abortConnection(this.connection, error ?? new Error('the link stream ended'));
+    abortConnection(this.connection, error ?? new Error('the link stream was closed'));
     this.#events.onClosed(this, this.#closedBy ?? error);
   }
 }

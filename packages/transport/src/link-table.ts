@@ -56,16 +56,16 @@ export class LinkTable {
     let link: PeerLink | undefined;
     const peer = this.#directory.byId(connection.remotePeer.toString());
     if (!peer) {
-      abortConnection(connection, new Error('not in the member list'));
+      abortConnection(connection, new Error('not a cluster node'));
       return;
     }
     if (peer.role === 'asker') {
-      abortConnection(connection, new Error('it has no link here'));
+      abortConnection(connection, new Error('the peer is not allowed to open a link'));
       return;
     }
     if (this.#owner.dials(peer)) {
       this.handleKnock(peer.name);
-      abortConnection(connection, new Error('the other side makes the connections'));
+      abortConnection(connection, new Error('links to this peer must be outbound'));
       return;
     }
     new LinkConnection(connection, stream, this.#owner.limits, {

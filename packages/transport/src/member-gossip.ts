@@ -85,7 +85,7 @@ export class MemberGossip {
               protocol,
               (stream, connection) => {
                 if (isMember(connection.remotePeer.toString())) return handler(stream, connection);
-                stream.abort(new Error('gossip is open to members only'));
+                stream.abort(new Error('gossip is restricted to cluster nodes'));
               },
               options,
             );

@@ -31,7 +31,7 @@ export async function requestOutOfBand(request: OutOfBandRequest): Promise<reado
   const { libp2p, dialer } = await makeLibp2pNode({ identity, listen: [] }, parts);
   await libp2p.start();
   const abort = new AbortController();
-  const timer = setTimeout(() => abort.abort(new Error('no answer in time')), timeoutMs);
+  const timer = setTimeout(() => abort.abort(new Error('timed out waiting for a response')), timeoutMs);
   try {
     const results = await Promise.allSettled(
       peers.map(({ peerId, addresses }) =>

@@ -6,7 +6,7 @@ export function parseHostPort(text: string): { host: string; port: number } {
   const match = /^(?:\[([0-9a-fA-F:.]+)\]|([^:[\]/\s]+)):(\d{1,5})$/.exec(text);
   const host = match?.[1] ?? match?.[2];
   const port = Number(match?.[3]);
-  if (!host || port > 65535) throw new Error(`${JSON.stringify(text)} is not of the form host:port`);
+  if (!host || port > 65535) throw new Error(`invalid address ${JSON.stringify(text)}: expected host:port`);
   return { host, port };
 }
 

@@ -121,8 +121,8 @@ export class PeerLink {
     this.#penaltyMs = isAgain ? Math.min(this.#penaltyMs * 2, PENALTY_MAX_MS) : PENALTY_MIN_MS;
     this.#penalizedUntilMs = nowMs + this.#penaltyMs;
     const text = isReceiving
-      ? 'the other side is heard and does not hear: is the MTU too large?'
-      : 'nothing arrives';
+      ? 'data arrives from the peer but does not reach it: the MTU may be too large'
+      : 'no data received from the peer';
     this.#current?.close(new Error(text));
   }
 
@@ -227,11 +227,11 @@ export class PeerLink {
           onFrame: (_ready, payload) => this.#owner.onFrame(this, payload),
           onClosed: (closed, reason) => {
             this.handleClosed(closed, reason);
-            reject(reason ?? new Error('closed before the hello'));
+            reject(reason ?? new Error('closed before the link handshake'));
           },
         };
         new LinkConnection(connection, stream, this.#owner.limits, events).sendHello(this.link);
-        signal.addEventListener('abort', () => reject(new Error('no hello in time')), { once: true });
+        signal.addEventListener('abort', () => reject(new Error('link handshake timed out')), { once: true });
       });
     } catch (error) {
       abortConnection(connection, error as Error);

@@ -48,7 +48,7 @@ export class RequestClient {
       timedOut = true;
       abort.abort(new Error('timed out'));
     }, request.timeoutMs);
-    const giveUp = (): void => abort.abort(new Error('given up'));
+    const giveUp = (): void => abort.abort(new Error('cancelled'));
     this.#active.add(abort);
     request.signal?.addEventListener('abort', giveUp);
     if (request.signal?.aborted) giveUp();
@@ -70,7 +70,7 @@ export class RequestClient {
 
   async #connection(name: string, signal: AbortSignal): Promise<Connection> {
     for (;;) {
-      if (!this.#owner.isKnown(name)) throw new RequestFailed('not-connected', `there is no peer ${name}`);
+      if (!this.#owner.isKnown(name)) throw new RequestFailed('not-connected', `unknown peer ${name}`);
       const connection = this.#owner.connectionTo(name);
       if (connection) return connection;
       await this.#nextLink(signal).catch(() => {
@@ -100,8 +100,8 @@ function failureOf(
 ): RequestFailed {
   if (error instanceof RequestFailed) return error;
   if (ended.timedOut)
-    return new RequestFailed('timeout', `${protocol} to ${to} took more than ${timeoutMs} ms`);
-  if (ended.aborted) return new RequestFailed('aborted', `${protocol} to ${to} was given up`);
+    return new RequestFailed('timeout', `${protocol} request to ${to} timed out after ${timeoutMs} ms`);
+  if (ended.aborted) return new RequestFailed('aborted', `${protocol} request to ${to} was cancelled`);
   if (error.code === 'FRAME_TOO_LARGE') return new RequestFailed('too-large', error.message);
-  return new RequestFailed('closed', `${protocol} to ${to} failed: ${error.message}`);
+  return new RequestFailed('closed', `${protocol} request to ${to} failed: ${error.message}`);
 }

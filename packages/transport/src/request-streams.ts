@@ -19,7 +19,7 @@ export async function sendRequest(
     stream.send(encodeFrame(Buffer.from(request.protocol), MAX_PROTOCOL_BYTES));
     stream.send(encodeFrame(request.bytes, limits.maxFrameBytes));
     const [response] = await frames;
-    void stream.close().catch(() => stream.abort(new Error('not closed in time')));
+    void stream.close().catch(() => stream.abort(new Error('timed out closing the stream')));
     return response!;
   } catch (error) {
     stream.abort(error as Error);
@@ -47,14 +47,14 @@ export async function serveRequest(
   server: RequestServer,
 ): Promise<void> {
   const ended = new AbortController();
-  const timer = setTimeout(() => ended.abort(new Error('too slow')), server.timing.handlerTimeoutMs);
+  const timer = setTimeout(() => ended.abort(new Error('request timed out')), server.timing.handlerTimeoutMs);
   stream.addEventListener('close', () => ended.abort(new Error('the stream was closed')), { once: true });
   try {
     const joins = peer.role !== 'member';
     const maxBytes = joins ? server.limits.maxJoinerBytes : server.limits.maxFrameBytes;
     const [name, bytes] = await readFrames(stream, { count: 2, maxBytes, signal: ended.signal });
     const protocol = Buffer.from(name!).toString();
-    if (joins && !server.joinerProtocols.has(protocol)) throw new Error('not open to a joiner');
+    if (joins && !server.joinerProtocols.has(protocol)) throw new Error('the protocol is restricted to cluster nodes');
     const response = await server.handle(peer.name, protocol, bytes!, ended.signal);
     stream.send(encodeFrame(response, server.limits.maxFrameBytes));
     await stream.close({ signal: ended.signal });
@@ -79,7 +79,7 @@ function readFrames(
     stream.addEventListener('message', (event) => {
       try {
         frames.push(...decoder.push(event.data instanceof Uint8Array ? event.data : event.data.subarray()));
-        if (frames.length > options.count) throw frameMalformed('more frames than one request has');
+        if (frames.length > options.count) throw frameMalformed('too many frames in one request');
         if (frames.length === options.count) resolve(frames);
       } catch (error) {
         reject(error);

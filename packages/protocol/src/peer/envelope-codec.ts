@@ -60,17 +60,17 @@ export function decodeEnvelope(bytes: Uint8Array, cluster: string): Envelope {
 
 /** Validates an envelope that is already parsed. @throws HoldfastError FRAME_MALFORMED or WRONG_CLUSTER */
 export function checkEnvelope(value: unknown, cluster: string): Envelope {
-  if (!accepts(anyObject, value)) throw malformed('it is no object');
+  if (!accepts(anyObject, value)) throw malformed('the envelope is not an object');
   const { cluster: theirs, incarnation, life, parts } = value as Record<string, unknown>;
-  if (!accepts(name, theirs)) throw malformed('it names no cluster');
+  if (!accepts(name, theirs)) throw malformed('the cluster ID is missing or invalid');
   if (theirs !== cluster) throw new HoldfastError('WRONG_CLUSTER', { theirs: String(theirs), ours: cluster });
-  if (!accepts(count, incarnation)) throw malformed('it names no incarnation');
-  if (!accepts(name, life)) throw malformed('it names no life');
-  if (!Array.isArray(parts) || parts.length > MAX_PARTS) throw malformed('it holds no list of messages');
+  if (!accepts(count, incarnation)) throw malformed('the incarnation number is missing or invalid');
+  if (!accepts(name, life)) throw malformed('the incarnation ID is missing or invalid');
+  if (!Array.isArray(parts) || parts.length > MAX_PARTS) throw malformed('the message list is missing or too long');
   for (const part of parts) {
     if (isPeerMessage(part)) continue;
-    const problem = `a message is not valid: ${String(part?.kind).slice(0, 40)}`;
-    throw malformed(accepts(anyObject, part) ? problem : 'a message is no object');
+    const problem = `invalid message of kind ${String(part?.kind).slice(0, 40)}`;
+    throw malformed(accepts(anyObject, part) ? problem : 'a message is not an object');
   }
   return value as unknown as Envelope;
 }
@@ -79,7 +79,7 @@ function parse(bytes: Uint8Array): unknown {
   try {
     return JSON.parse(DECODER.decode(bytes)) as unknown;
   } catch (error) {
-    throw malformed(error instanceof Error ? error.message.slice(0, 100) : 'it is no JSON');
+    throw malformed(error instanceof Error ? error.message.slice(0, 100) : 'invalid JSON');
   }
 }
 
