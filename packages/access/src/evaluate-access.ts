@@ -33,12 +33,12 @@ export function evaluateAccess(
         if (query.operations.some(isAboutDrills)) {
           const rights = new EffectivePermissions(cibTree(configuration), permissions);
           if (checkGlobalRight(rights, { kind: 'all', right: 'write' }).kind !== 'answer')
-            return refused('write down drills');
+            return refused('create or change drills');
         }
         return permittedOperations(configuration, query.operations, permissions);
       case 'status': {
         const rights = new EffectivePermissions(cibTree(configuration, query.status), permissions);
-        if (rights.visible() === undefined) return refused('see anything');
+        if (rights.visible() === undefined) return refused('read the cluster status');
         return { kind: 'answer', value: visibleStatus(query.status, rights) };
       }
       case 'all':
@@ -52,7 +52,8 @@ export function evaluateAccess(
   } catch (error) {
     if (error instanceof HoldfastError) return { kind: 'error', error: error.toJSON() };
     // Fail closed, because a rule that cannot be evaluated might be a deny rule.
-    return refused(`do anything: ${error instanceof Error ? error.message : String(error)}`);
+    const cause = error instanceof Error ? error.message : String(error);
+    return refused(`access the cluster: cannot evaluate the ACLs: ${cause}`);
   }
 }
 
@@ -68,7 +69,7 @@ function refused(problem: string): AccessVerdict {
 function visibleConfiguration(rights: EffectivePermissions, query: Query<'configuration'>): AccessVerdict {
   if (isFullyReadable(rights, rights.root)) return { kind: 'answer', value: null };
   const visible = rights.visible();
-  if (visible === undefined) return refused('see the configuration');
+  if (visible === undefined) return refused('read the configuration');
   const configuration = configurationIn(visible);
   const known = new Map(query.revisions);
   const revisions = entitiesOf(configuration).map((each) => {

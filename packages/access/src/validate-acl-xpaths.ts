@@ -16,7 +16,7 @@ export function validateAclXpaths(operations: unknown): void {
       try {
         parseXpath(xpath);
       } catch (error) {
-        const problem = `the XPath of access rule ${id} cannot be read: ${(error as Error).message}`;
+        const problem = `invalid XPath in ACL rule ${id}: ${(error as Error).message}`;
         throw new HoldfastError('CONFIG_INVALID', { problem, id });
       }
     }
