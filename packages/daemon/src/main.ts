@@ -13,10 +13,10 @@ import { DAEMON_VERSION } from './lifecycle/version.ts';
 
 const USAGE = `usage: holdfastd [--config FILE]
 
-Runs the cluster daemon of this machine in the foreground.
-  --config FILE  local configuration [${DEFAULT_CONFIGURATION_PATH}]
-  --version      print the version
-  --help         print this
+Run the cluster daemon of this node in the foreground.
+  --config FILE  Read the node settings from FILE (default: ${DEFAULT_CONFIGURATION_PATH})
+  --version      Show the version
+  --help         Show this help
 `;
 
 /** Locates the helper programs: sibling bundles when bundled, or their source files when run from source. */

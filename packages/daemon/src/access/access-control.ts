@@ -76,15 +76,15 @@ export class AccessControl {
         await this.#check(
           bound,
           { kind: 'all', right: 'read', section: 'resources' },
-          'see decisions about all resources',
+          'view placement decisions (requires read access to all resources)',
         );
         return send(request);
       case 'transition':
       case 'preview':
-        await this.#check(bound, { kind: 'all', right: 'read' }, 'see plans, which show everything');
+        await this.#check(bound, { kind: 'all', right: 'read' }, 'view transitions (requires full read access)');
         return send(request);
       default:
-        await this.#check(bound, { kind: 'all', right: 'write' }, `ask for "${request.kind}"`);
+        await this.#check(bound, { kind: 'all', right: 'write' }, `send "${request.kind}" requests`);
         return send(request);
     }
   }
@@ -102,14 +102,14 @@ export class AccessControl {
       await this.#check(
         bound,
         { kind: 'all', right: 'follow' },
-        'follow all that happens; ask for the status',
+        'watch cluster events; request the status instead',
       );
   }
 
   /** Requires read access to the whole CIB, for data from any part. @throws HoldfastError ACCESS_DENIED */
   async requireFullRead(
     peer: PeerIdentity | null,
-    what = 'see who changed what, values included',
+    what = 'read the history or the audit trail',
   ): Promise<void> {
     const bound = await this.#restrictedUser(peer);
     if (bound) await this.#check(bound, { kind: 'all', right: 'read' }, what);
@@ -133,9 +133,9 @@ export class AccessControl {
     const configuration = this.#options.configuration()?.configuration;
     if (peer?.visitor) return restrictDashboardUser(configuration, peer.visitor);
     if (!configuration || !isAclEnabled(configuration) || (await this.#isExempt(peer))) return undefined;
-    if (peer === null) return { user: 'of unknown name', permissions: [] };
+    if (peer === null) return { user: '(unidentified)', permissions: [] };
     const user = await this.#options.users.find(peer.uid);
-    if (user === null) return { user: `with the id ${peer.uid}`, permissions: [] };
+    if (user === null) return { user: `with UID ${peer.uid}`, permissions: [] };
     return { user: user.name, permissions: permissionsOf(configuration, { ...user, user: user.name }) };
   }
 
@@ -232,7 +232,7 @@ export class AccessControl {
     await this.#check(
       bound,
       question,
-      about === 'lrm_resource' ? 'clean this up' : `set attributes of ${node}`,
+      about === 'lrm_resource' ? 'clean up the selected resources' : `set attributes of node ${node}`,
     );
   }
 }

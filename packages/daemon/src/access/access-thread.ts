@@ -74,7 +74,7 @@ export class AccessThread {
     }
     this.#current = next;
     this.#worker ??= this.#spawn();
-    this.#timer = setTimeout(() => this.#fail('it takes too long'), CHECK_TIMEOUT_MS);
+    this.#timer = setTimeout(() => this.#fail('evaluating the ACLs took too long'), CHECK_TIMEOUT_MS);
     const { configuration, bound, question } = next;
     const lists = this.#sender.lists(configuration);
     this.#worker.postMessage({ id: ++this.#lastId, bound, lists, question } satisfies AccessTask);
@@ -95,7 +95,7 @@ export class AccessThread {
       if (worker === this.#worker) this.#fail(error instanceof Error ? error.message : String(error));
     });
     worker.on('exit', (code) => {
-      if (worker === this.#worker) this.#fail(`its thread ended with code ${code}`);
+      if (worker === this.#worker) this.#fail(`the ACL worker thread exited with code ${code}`);
     });
     return worker;
   }
@@ -105,7 +105,7 @@ export class AccessThread {
     const worker = this.#worker;
     this.#worker = undefined;
     void worker?.terminate();
-    const details = { operation: 'the check of access rules', timeoutMs: CHECK_TIMEOUT_MS, problem };
+    const details = { operation: 'the ACL check', timeoutMs: CHECK_TIMEOUT_MS, problem };
     this.#current?.reject(new HoldfastError('TIMEOUT', details));
     this.#current = undefined;
     this.#next();

@@ -7,7 +7,7 @@ import { ConfigurationReceiver } from '../policy/configuration-transfer.ts';
 import type { AccessTask, AccessTaskDone } from './access-thread.ts';
 
 const port = parentPort;
-assert(port, 'the access worker runs as a thread');
+assert(port, 'the ACL worker must run in a worker thread');
 restorePriority();
 const configurations = new ConfigurationReceiver();
 port.on('message', ({ id, bound, lists, question }: AccessTask) => {

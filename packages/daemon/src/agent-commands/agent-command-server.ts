@@ -13,12 +13,12 @@ const PIPE_BYTES = 65_536;
 const DAEMON_STOPPED: ToolResult = {
   code: EXIT.notConnected,
   stdout: '',
-  stderr: 'Could not connect to the cluster: its daemon has ended\n',
+  stderr: 'Could not connect to the cluster: the daemon has exited\n',
 };
 const UNKNOWN: ToolResult = {
   code: EXIT.error,
   stdout: '',
-  stderr: 'It cannot be told which command this is: call it by its name or path alone\n',
+  stderr: 'Cannot determine which command was called: run it directly by its name or path\n',
 };
 
 /** Serves the Pacemaker commands, such as `crm_attribute`, that agents on this host call. */

@@ -41,13 +41,13 @@ case $name:\${OCF_RESOURCE_INSTANCE:+\${CIB_file-}} in crm_mon:/dev/fd/*) unset 
 [ -z "\${CIB_file-}\${CIB_shadow-}" ] || apart "$@"
 if ! [ -e "$folder/${DAEMON}" ]; then
   case $name in ${STANDALONE.join(' | ')}) apart "$@" ;; esac
-  echo "$name: Could not connect to the cluster: it does not run on this machine" >&2
+  echo "$name: Could not connect to the cluster: the cluster is not running on this node" >&2
   exit 102
 elif ! { [ -w "$folder/${CALLS}" ] && read -r daemon <"$folder/${DAEMON}"; } 2>/dev/null; then
   echo "$name: Could not connect to the cluster: Permission denied" >&2
   exit 4
 elif ! kill -0 "$daemon" 2>/dev/null; then
-  echo "$name: Could not connect to the cluster: its daemon has ended" >&2
+  echo "$name: Could not connect to the cluster: the daemon has exited" >&2
   exit 102
 fi
 exec 3<<END
@@ -65,7 +65,7 @@ exec 4<>"$folder/${CALLS}"
 echo "$$" >&4
 # What is written after the daemon has stopped reading is never answered.
 if ! [ -e "$folder/${DAEMON}" ]; then
-  echo "$name: Could not connect to the cluster: its daemon has ended" >&2
+  echo "$name: Could not connect to the cluster: the daemon has exited" >&2
   exit 102
 fi
 read -r code errors lines bytes seconds <&3

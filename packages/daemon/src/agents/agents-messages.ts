@@ -7,14 +7,14 @@ const MAX_AGENTS = 1000;
 export function decodeAgentsRequest(bytes: Uint8Array): AgentsRequest {
   const { agents, describe } = readPeerObject(bytes);
   if (!isStringArray(agents) || agents.length > MAX_AGENTS)
-    throw malformed('the agents are no list of names');
+    throw malformed('expected a list of agent names');
   return { agents, describe: describe === true };
 }
 
 /** Decodes a peer's response. @throws HoldfastError FRAME_MALFORMED, also if an older version rejects the request */
 export function decodeAgentsReport(bytes: Uint8Array): AgentsReport {
   const { node, missing, descriptions } = readPeerObject(bytes);
-  if (typeof node !== 'string' || !isStringArray(missing)) throw malformed('not a report about agents');
+  if (typeof node !== 'string' || !isStringArray(missing)) throw malformed('not an agent report');
   if (!Array.isArray(descriptions)) return { node, missing };
   return { node, missing, descriptions: descriptions.filter(isDescription) };
 }

@@ -126,7 +126,7 @@ export function loadLocalConfiguration(path: string): LocalConfiguration {
     text = readFileSync(path, 'utf8');
   } catch (error) {
     const code = (error as NodeJS.ErrnoException).code ?? String(error);
-    throw new HoldfastError('LOCAL_CONFIG_INVALID', { path, problem: `cannot be read (${code})` });
+    throw new HoldfastError('LOCAL_CONFIG_INVALID', { path, problem: `cannot read the file (${code})` });
   }
   return parseLocalConfiguration(text, path);
 }
@@ -139,7 +139,7 @@ export function parseLocalConfiguration(text: string, path: string): LocalConfig
   }
   const name = fields.text('name');
   if (!isMemberName(name)) {
-    fields.refuse('"name" must have 1 to 63 letters, digits, dots, dashes or underscores');
+    fields.refuse('"name" must consist of 1 to 63 letters, digits, dots, dashes or underscores');
   }
   const heartbeatIntervalMs = fields.count('heartbeatIntervalMs', DEFAULTS.heartbeatIntervalMs, 20, 10_000);
   const detectionTimeoutMs = fields.count('detectionTimeoutMs', DEFAULTS.detectionTimeoutMs, 100, 60_000);
@@ -182,11 +182,11 @@ function readLinks(fields: FieldReader): LinkSettings[] {
     const record: Readonly<Record<string, unknown>> =
       typeof link === 'string' ? { listen: link } : isRecord(link) ? link : {};
     const { listen, advertise = listen } = record;
-    if (typeof listen !== 'string') fields.refuse(`link ${index} needs "listen": "ADDRESS:PORT"`);
+    if (typeof listen !== 'string') fields.refuse(`link ${index} requires "listen": "ADDRESS:PORT"`);
     if (typeof advertise !== 'string') fields.refuse(`"advertise" of link ${index} must be "HOST:PORT"`);
     const full = withPort(listen);
     if (!isIP(hostOf(full)))
-      fields.refuse(`"listen" of link ${index} must name an IP address, not a host name`);
+      fields.refuse(`"listen" of link ${index} must be an IP address, not a host name`);
     return { listen: full, advertise: withPort(advertise) };
   });
 }
@@ -198,14 +198,14 @@ function readDashboard(fields: FieldReader): DashboardSettings {
   const own = fields.inside(record);
   const unknown = own.keys().find((key) => !DASHBOARD_SETTINGS.includes(key));
   if (unknown !== undefined)
-    fields.refuse(`unknown setting "${unknown}" of "dashboard" (known: ${DASHBOARD_SETTINGS.join(', ')})`);
+    fields.refuse(`unknown setting "${unknown}" in "dashboard" (known: ${DASHBOARD_SETTINGS.join(', ')})`);
   const listen = readListenAddress(own, 'listen', DASHBOARD_PORT, 'dashboard');
   const at = `${isIP(listen.host) === 6 ? `[${listen.host}]` : listen.host}:${listen.port}`;
   if (own.has('certificate') !== own.has('key'))
-    fields.refuse('"dashboard" needs both "certificate" and "key", or neither');
+    fields.refuse('"dashboard" requires both "certificate" and "key", or neither');
   const address = own.has('address') ? withPort(own.text('address'), listen.port) : at;
   if (!isHostAndPort(address))
-    fields.refuse('"address" of "dashboard" must be "HOST:PORT", as it stands behind https:// in a browser');
+    fields.refuse('"address" of "dashboard" must be "HOST:PORT", as it appears after https:// in the URL');
   return {
     listen,
     address,
@@ -223,7 +223,7 @@ function readListenAddress(
   const host = hostOf(full);
   const port = Number(full.slice(full.lastIndexOf(':') + 1));
   if (isIP(host) && port > 0 && port < 65_536) return { host, port };
-  return fields.refuse(`"${named}" must be "ADDRESS:PORT" with an IP address of this machine`);
+  return fields.refuse(`"${named}" must be "ADDRESS:PORT" with an IP address of this host`);
 }
 
 function readDevelopment(fields: FieldReader): DevelopmentSettings {
@@ -232,7 +232,7 @@ function readDevelopment(fields: FieldReader): DevelopmentSettings {
   if (!isRecord(value)) fields.refuse('"development" must be an object');
   const { control = false, marker = null } = value;
   if (typeof control !== 'boolean') fields.refuse('"development.control" must be true or false');
-  if (marker !== null && typeof marker !== 'string') fields.refuse('"development.marker" must be text');
+  if (marker !== null && typeof marker !== 'string') fields.refuse('"development.marker" must be a string');
   return { control, marker };
 }
 
@@ -262,11 +262,11 @@ function parseObject(text: string, path: string): Readonly<Record<string, unknow
   } catch (error) {
     throw new HoldfastError('LOCAL_CONFIG_INVALID', {
       path,
-      problem: `is not JSON: ${(error as Error).message}`,
+      problem: `invalid JSON: ${(error as Error).message}`,
     });
   }
   if (!isRecord(value))
-    throw new HoldfastError('LOCAL_CONFIG_INVALID', { path, problem: 'is not an object' });
+    throw new HoldfastError('LOCAL_CONFIG_INVALID', { path, problem: 'expected a JSON object' });
   return value;
 }
 
@@ -301,7 +301,7 @@ class FieldReader {
 
   text(key: string, fallback?: string): string {
     const value = this.#record[key] ?? fallback;
-    if (typeof value !== 'string' || value === '') this.refuse(`"${key}" must be text`);
+    if (typeof value !== 'string' || value === '') this.refuse(`"${key}" must be a non-empty string`);
     return value;
   }
 
@@ -322,7 +322,7 @@ class FieldReader {
   count(key: string, fallback: number, least: number, most: number): number {
     const value = this.#record[key] ?? fallback;
     if (typeof value !== 'number' || !Number.isInteger(value) || value < least || value > most) {
-      this.refuse(`"${key}" must be a whole number from ${least} to ${most}`);
+      this.refuse(`"${key}" must be an integer from ${least} to ${most}`);
     }
     return value;
   }

@@ -107,5 +107,5 @@ export const API_REQUESTS: Readonly<Record<string, Reader>> = {
 function readAddress(text: string): string {
   const port = /^(?:\[[0-9a-f:.]+\]|[^:[\]/\s]+):(\d{1,5})$/i.exec(text)?.[1];
   if (Number(port) > 0 && Number(port) <= 65_535) return text;
-  throw new HoldfastError('REQUEST_INVALID', { problem: `"${text}" is not an address with a port` });
+  throw new HoldfastError('REQUEST_INVALID', { problem: `invalid address "${text}": expected HOST:PORT` });
 }

@@ -96,7 +96,7 @@ export class ControlServer {
       );
     });
     this.#server.on('clientError', (error, socket) => {
-      const problem = `it did not come whole, or is no HTTP (${(error as NodeJS.ErrnoException).code})`;
+      const problem = `incomplete or malformed HTTP request (${(error as NodeJS.ErrnoException).code})`;
       rejectConnection(socket, '400 Bad Request', new HoldfastError('REQUEST_INVALID', { problem }));
     });
   }
@@ -104,7 +104,7 @@ export class ControlServer {
   /** Starts listening. The caller holds the state directory's lock, so any existing socket file is stale. */
   async start(): Promise<void> {
     if (!prepareToIdentify()) {
-      const message = 'clients cannot be identified here: access rules would bind everybody';
+      const message = 'cannot identify control socket clients: if ACLs are enabled, they deny all users';
       this.#options.logger.log({ level: 'warn', event: 'peers-unknown', message, fields: {} });
     }
     rmSync(this.#options.socketPath, { force: true });
@@ -146,7 +146,7 @@ export class ControlServer {
       }
       const handler = this.#options.handlers[route];
       if (!handler)
-        throw new HoldfastError('REQUEST_INVALID', { problem: `there is no ${route.slice(0, 200)}` });
+        throw new HoldfastError('REQUEST_INVALID', { problem: `unknown route ${route.slice(0, 200)}` });
       const body =
         request.method === 'POST'
           ? await this.#bodies.readJson(request, peer?.uid ?? null, () => this.#options.maySendLarge?.(peer))
@@ -194,7 +194,7 @@ export class ControlServer {
     const timeoutMs = this.#answerTimeoutMs;
     return new Promise((resolve, reject) => {
       const timer = setTimeout(() => {
-        reject(new HoldfastError('TIMEOUT', { operation, timeoutMs, problem: 'the cluster did not answer' }));
+        reject(new HoldfastError('TIMEOUT', { operation, timeoutMs, problem: 'the cluster did not respond' }));
       }, timeoutMs);
       answer.then(resolve, reject).finally(() => clearTimeout(timer));
     });

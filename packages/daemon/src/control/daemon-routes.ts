@@ -61,12 +61,12 @@ export function daemonRoutes(parts: DaemonParts): Readonly<Record<string, Contro
       return { ok: true, value: report() };
     },
     [CONTROL_PATHS.recover]: async (body, { peer }) => {
-      await access.requireFullWrite(peer, 'recover the cluster by force');
+      await access.requireFullWrite(peer, 'force a recovery of the cluster');
       await membership.recover(new RequestFields(body), () => authorFor(parts, peer, 'cluster recover'));
       return { ok: true, value: report() };
     },
     [CONTROL_PATHS.token]: async (body, { peer }) => {
-      await access.requireFullWrite(peer, 'admit new members');
+      await access.requireFullWrite(peer, 'create join tokens');
       const fields = new RequestFields(body);
       const inviter = { member: membership.running, adapters, configuration };
       return createJoinToken(inviter, fields, await authorFor(parts, peer, fields.text('origin')));
@@ -80,7 +80,7 @@ export function daemonRoutes(parts: DaemonParts): Readonly<Record<string, Contro
       value: await membership.running.machines(new RequestFields(body).texts('agents')),
     }),
     [CONTROL_PATHS.witnessStore]: async (body, { peer }) => {
-      await access.requireFullWrite(peer, 'have a store tried');
+      await access.requireFullWrite(peer, 'test an object store');
       const fields = new RequestFields(body);
       const key = { ...fields.optionalText('keyId'), ...fields.optionalText('secret') };
       return {
@@ -93,11 +93,11 @@ export function daemonRoutes(parts: DaemonParts): Readonly<Record<string, Contro
       return { ok: true, value: membership.running.audits };
     },
     [CONTROL_PATHS.metrics]: async (_, { peer }) => {
-      await access.requireFullRead(peer, 'see numbers of everything');
+      await access.requireFullRead(peer, 'read the metrics');
       return { ok: true, value: chunkedString(await metrics.text(membership.member)) };
     },
     [CONTROL_PATHS.alertTest]: async (body, { peer }) => {
-      await access.requireFullWrite(peer, 'send a test to everybody who gets alerts');
+      await access.requireFullWrite(peer, 'send test alerts');
       const { alert } = new RequestFields(body).optionalText('alert');
       return { ok: true, value: await membership.running.alerts.test(alert) };
     },

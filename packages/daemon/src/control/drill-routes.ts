@@ -13,7 +13,7 @@ export function drillRoutes(
 ): Readonly<Record<string, ControlHandler>> {
   return {
     [CONTROL_PATHS.drill]: async (body, { peer, signal }) => {
-      await access.requireFullWrite(peer, 'disturb services for a drill');
+      await access.requireFullWrite(peer, 'start or schedule drills');
       const fields = new RequestFields(body);
       const spec = parseDrillSpec({
         resource: fields.text('resource'),
@@ -29,13 +29,13 @@ export function drillRoutes(
       return { ok: true, value };
     },
     [CONTROL_PATHS.drillStop]: async (body, { peer }) => {
-      await access.requireFullWrite(peer, 'end drills');
+      await access.requireFullWrite(peer, 'stop drills');
       const fields = new RequestFields(body);
       await drills().cancel(fields.text('name'), await authorOf(peer, fields.text('origin')));
       return { ok: true, value: null };
     },
     [CONTROL_PATHS.drills]: async (_, { peer }) => {
-      await access.requireFullRead(peer, 'see drills');
+      await access.requireFullRead(peer, 'list drills');
       return { ok: true, value: await drills().report() };
     },
   };

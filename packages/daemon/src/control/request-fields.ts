@@ -16,7 +16,7 @@ export class RequestFields {
   }
 
   text(name: string): string {
-    return this.#read(name, string(1, 4096), 'text');
+    return this.#read(name, string(1, 4096), 'a string of 1 to 4096 characters');
   }
 
   /** Reads an optional string as an object to spread, which is empty if the field is absent. */
@@ -39,11 +39,11 @@ export class RequestFields {
   }
 
   list(name: string, most: number): readonly unknown[] {
-    return this.#read(name, list(codec.anything, most), `a list of at most ${most}`);
+    return this.#read(name, list(codec.anything, most), `a list of at most ${most} items`);
   }
 
   texts(name: string): readonly string[] {
-    return this.#read(name, list(string(0, Infinity), 1000), 'a list of texts');
+    return this.#read(name, list(string(0, Infinity), 1000), 'a list of strings');
   }
 
   #read<T>(name: string, shape: codec.Codec<T>, expected: string, fallback?: T): T {

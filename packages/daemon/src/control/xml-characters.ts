@@ -25,7 +25,7 @@ function checkValue(value: unknown, path: string[]): void {
       .filter((part) => !STRUCTURAL_KEYS.has(part) && !/^\d+$/.test(part))
       .map((part) => escapeControlCharacters(part))
       .join(' ');
-    const problem = `${location} has the character ${character} at position ${at + 1}, which XML cannot hold`;
+    const problem = `${location} contains the character ${character} at position ${at + 1}, which XML does not allow`;
     throw new HoldfastError('CONFIG_INVALID', { problem });
   }
   if (typeof value !== 'object' || value === null) return;

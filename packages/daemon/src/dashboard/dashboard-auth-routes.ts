@@ -36,12 +36,12 @@ export function dashboardAuthRoutes(
   const { member, access, send } = options;
   return {
     [CONTROL_PATHS.pageTokens]: async (_, { peer }) => {
-      await access.requireFullRead(peer, 'see who may use the page');
+      await access.requireFullRead(peer, 'list dashboard tokens');
       const value = member().pageTokens.map(({ hash: _hash, ...report }): PageTokenReport => report);
       return { ok: true, value };
     },
     [CONTROL_PATHS.addPageToken]: async (body, { peer }) => {
-      await access.requireFullWrite(peer, 'let people use the page');
+      await access.requireFullWrite(peer, 'create dashboard tokens');
       const fields = new RequestFields(body);
       const name = fields.text('name');
       const roles = fields.texts('roles');
@@ -57,12 +57,12 @@ export function dashboardAuthRoutes(
       return answer.ok ? { ok: true, value } : answer;
     },
     [CONTROL_PATHS.revokePageToken]: async (body, { peer }) => {
-      await access.requireFullWrite(peer, 'take back a token');
+      await access.requireFullWrite(peer, 'revoke dashboard tokens');
       const fields = new RequestFields(body);
       return send({ kind: 'revokePageToken', id: fields.text('id'), origin: fields.text('origin') }, peer);
     },
     [CONTROL_PATHS.pageAuthority]: async (body, { peer }) => {
-      const problem = 'have the key for the certificates of pages';
+      const problem = 'read the private key of the dashboard CA';
       await access.requireFullWrite(peer, problem);
       // Dashboard users never get the CA's private key, whatever their role.
       if (peer?.visitor) throw new HoldfastError('ACCESS_DENIED', { user: peer.visitor.name, problem });
@@ -78,14 +78,14 @@ export function dashboardAuthRoutes(
       return send({ kind: 'pageAuthority', authority, origin: fields.text('origin') }, peer);
     },
     [CONTROL_PATHS.pageAuthorityReport]: async (_, { peer }) => {
-      await access.requireFullRead(peer, 'see the authority for the certificates of pages');
+      await access.requireFullRead(peer, 'view the dashboard CA');
       const { pageAuthority: known } = member();
       if (!known) return { ok: true, value: null };
       const { key: _key, ...value } = known;
       return { ok: true, value: value satisfies PageAuthorityReport };
     },
     [CONTROL_PATHS.endPageAuthority]: async (body, { peer }) => {
-      await access.requireFullWrite(peer, 'replace the authority for the certificates of pages');
+      await access.requireFullWrite(peer, 'replace the dashboard CA');
       return send({ kind: 'endPageAuthority', origin: new RequestFields(body).text('origin') }, peer);
     },
     [CONTROL_PATHS.pageVisitor]: async (_, { peer }) => {
@@ -123,7 +123,7 @@ export function validateUserAndRoles(
   const refuse = (problem: string): never => {
     throw new HoldfastError('REQUEST_INVALID', { problem });
   };
-  if (!/^[\w.@+-]{1,64}$/.test(name)) refuse('a name has 1 to 64 letters, digits and . @ + - _');
+  if (!/^[\w.@+-]{1,64}$/.test(name)) refuse('the name must consist of 1 to 64 letters, digits or . @ + - _');
   if (!configuration) throw new HoldfastError('NO_LEADER');
   const idsOf = (kind: string): string[] =>
     configuration.acls
@@ -136,11 +136,11 @@ export function validateUserAndRoles(
   const ambiguous = roles.find((role) => known.indexOf(role) !== known.lastIndexOf(role));
   if (ambiguous !== undefined)
     refuse(
-      `the configuration has a role "${ambiguous}" of its own, which may mean something else: give that another name, or ` +
-        `${name} an acl_target with it, and name no role here`,
+      `role "${ambiguous}" is ambiguous because the configuration defines an ACL role of that name: ` +
+        `rename the ACL role, or assign it to ${name} in an acl_target and specify no role here`,
     );
   const unknown = roles.find((role) => !known.includes(role));
-  if (unknown !== undefined) refuse(`there is no role "${unknown}"; there are ${known.join(', ')}`);
+  if (unknown !== undefined) refuse(`unknown role "${unknown}" (known: ${known.join(', ')})`);
   if (roles.length === 0 && !idsOf('acl_target').includes(name))
-    refuse(`the access rules do not know ${name} (acl_target): name a role, such as ${known.join(', ')}`);
+    refuse(`the ACLs have no acl_target for ${name}: specify one of the roles ${known.join(', ')}`);
 }

@@ -90,7 +90,7 @@ export class DashboardListener {
     } catch (error) {
       // Spawning fails if the host is out of memory or file descriptors, which must not crash the daemon.
       this.#program = undefined;
-      this.#log('error', 'dashboard-failed', `the page cannot be served: ${(error as Error).message}`);
+      this.#log('error', 'dashboard-failed', `cannot serve the dashboard: ${(error as Error).message}`);
       socket.destroy();
     }
   }
@@ -115,7 +115,7 @@ export class DashboardListener {
       if (taken === this.#sent) this.#release(child);
     });
     child.once('error', (error) => {
-      this.#log('error', 'dashboard-failed', `the page cannot be served: ${error.message}`);
+      this.#log('error', 'dashboard-failed', `cannot serve the dashboard: ${error.message}`);
       this.#release(child);
     });
     child.once('exit', () => this.#release(child));

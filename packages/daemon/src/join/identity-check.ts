@@ -61,7 +61,7 @@ function refuseReplaced(
   const removal = replaced.find((response) => response.removal)?.removal;
   const problem = removal
     ? `${removal.by} removed it at ${new Date(removal.atMs).toISOString()}`
-    : 'another machine has taken its place';
+    : 'another host has replaced it';
   throw new HoldfastError('MEMBER_REPLACED', { ...facts, problem });
 }
 

@@ -24,7 +24,7 @@ export async function joinByToken(attempt: JoinAttempt): Promise<JoinGrant> {
       onMessage: () => undefined,
       onGossip: () => undefined,
       onLinkChange: () => undefined,
-      onRequest: () => Promise.reject(new Error('a joiner answers nothing')),
+      onRequest: () => Promise.reject(new Error('a joining host does not accept requests')),
     });
     const limit = timeoutMs === undefined ? {} : { timeoutMs };
     return await joinCluster({

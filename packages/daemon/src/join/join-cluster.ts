@@ -43,7 +43,7 @@ export async function joinCluster(options: JoinClusterOptions): Promise<JoinGran
   const timeout = AbortSignal.timeout(options.timeoutMs ?? 20_000);
   const signal = options.signal ? AbortSignal.any([timeout, options.signal]) : timeout;
   transport.setPeers(token.members.map((member) => ({ ...member, role: 'member' as const })));
-  let problem = 'no member answered';
+  let problem = 'no node responded';
   while (!signal.aborted) {
     for (const member of token.members) {
       if (signal.aborted) break;

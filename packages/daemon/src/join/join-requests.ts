@@ -17,7 +17,7 @@ function decodeJoinRequest(bytes: Uint8Array): JoinRequest {
 export function decodeJoinResponse(bytes: Uint8Array): ApiResponse {
   const value = parse(bytes) as Partial<ApiResponse> | null;
   if (typeof value?.ok !== 'boolean')
-    throw new HoldfastError('FRAME_MALFORMED', { problem: 'not a join answer' });
+    throw new HoldfastError('FRAME_MALFORMED', { problem: 'not a join response' });
   return value as ApiResponse;
 }
 

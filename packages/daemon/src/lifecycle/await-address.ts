@@ -27,7 +27,7 @@ export async function awaitAddress(links: readonly LinkSettings[], wait: Address
     const problem = await problemWith(links);
     if (problem === undefined) return;
     if (performance.now() >= untilMs) throw unusableLinks(links, problem);
-    if (isFirst) wait.onWait(`waits up to ${timeoutMs / 1000} s for its address: ${problem}`);
+    if (isFirst) wait.onWait(`waiting up to ${timeoutMs / 1000} s for the listen address: ${problem}`);
     await setTimeout(POLL_INTERVAL_MS);
   }
 }

@@ -110,7 +110,7 @@ export class DaemonMetrics {
       {
         name: 'holdfast_resource_down_seconds_total',
         type: 'counter',
-        help: 'Time in which a resource did not run as it should, as far as leaders told since this daemon started',
+        help: 'Downtime of a resource since this daemon started, as reported by the leader',
         samples: this.#downtime.samples(performance.now()),
       },
       ...this.#failovers.families(),
@@ -118,31 +118,31 @@ export class DaemonMetrics {
       {
         name: 'holdfast_store_write_duration_seconds',
         type: 'histogram',
-        help: 'Time until the disk of this member had what was written',
+        help: 'Latency of durable writes to the store on this node',
         samples: this.#writes.samples(),
       },
       {
         name: 'holdfast_alerts_total',
         type: 'counter',
-        help: 'Events that recipients were told by this member, or that were given up',
+        help: 'Alert events that this node delivered or dropped as undeliverable',
         samples: this.alerts.samples(),
       },
       {
         name: 'holdfast_leader_changes_total',
         type: 'counter',
-        help: 'Leaders that this member has followed, or been',
+        help: 'Leader changes seen by this node',
         samples: this.#leaders.samples(),
       },
       {
         name: 'holdfast_process_cpu_seconds_total',
         type: 'counter',
-        help: 'Processor time of this daemon, without its agents',
+        help: 'CPU time of this daemon, excluding agents',
         samples: one((user + system) / 1e6),
       },
       {
         name: 'holdfast_process_resident_memory_bytes',
         type: 'gauge',
-        help: 'Memory of this daemon, without its agents',
+        help: 'Resident memory of this daemon, excluding agents',
         samples: one(process.memoryUsage.rss()),
       },
     ];

@@ -180,7 +180,7 @@ export class Daemon {
     this.#log(
       'info',
       'daemon-started',
-      first ? `member of ${first.clusterName}` : 'waiting for init or join',
+      first ? `running as a node of cluster ${first.clusterName}` : 'waiting for init or join',
     );
   }
 
@@ -189,7 +189,7 @@ export class Daemon {
     if (this.#stopping) return;
     this.#stopping = true;
     const { stopTimeoutMs } = this.#options.configuration;
-    this.#log('info', 'daemon-stopping', `leaving, within ${stopTimeoutMs} ms`);
+    this.#log('info', 'daemon-stopping', `shutting down (timeout ${stopTimeoutMs} ms)`);
     const { member } = this.#membership;
     if (member) member.shutdown(stopTimeoutMs);
     else void this.#closeUnlessMember();
@@ -222,7 +222,7 @@ export class Daemon {
     const { problem } = this.#options.logger;
     if (problem !== undefined)
       warnings.push(
-        statusWarning('LOG_UNWRITABLE', `${status.answeredBy} goes on without a log: ${problem}`, {
+        statusWarning('LOG_UNWRITABLE', `${status.answeredBy} is running but cannot write its log: ${problem}`, {
           nodes: [status.answeredBy],
         }),
       );

@@ -27,6 +27,6 @@ export function decodeGossip(bytes: Uint8Array): unknown {
         : bytes;
     return JSON.parse(new TextDecoder('utf-8', { fatal: true }).decode(plain));
   } catch {
-    throw new HoldfastError('FRAME_MALFORMED', { problem: 'gossip that is not JSON' });
+    throw new HoldfastError('FRAME_MALFORMED', { problem: 'the gossip payload is not JSON' });
   }
 }

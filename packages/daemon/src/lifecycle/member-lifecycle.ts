@@ -102,7 +102,7 @@ export class MemberLifecycle {
     const first = stored.records.get(FIRST_RECORD_KEY) as FirstRecord | undefined;
     if (!first) return undefined;
     this.#identity = await loadOwnIdentity(adapters, paths, first);
-    this.#starting = { cluster: first.clusterName, problem: 'its store was read' };
+    this.#starting = { cluster: first.clusterName, problem: 'the store has been loaded' };
     return first;
   }
 
@@ -153,7 +153,7 @@ export class MemberLifecycle {
     const { name } = this.#options.configuration;
     refuseNeedlessRecovery(name, fields.text('survivor'), await member.request({ kind: 'status' }));
     if (this.#changing || this.#options.isStopping())
-      throw new HoldfastError('RECOVERY_REFUSED', { problem: 'it is busy' });
+      throw new HoldfastError('RECOVERY_REFUSED', { problem: 'the daemon is busy or shutting down' });
     this.#changing = true;
     try {
       await member.stop();
@@ -163,7 +163,7 @@ export class MemberLifecycle {
       const after = await this.openStore();
       const renamed = after.records.get(FIRST_RECORD_KEY) as FirstRecord;
       await this.#startMember(renamed, after);
-      const text = `${decision.operator} recovered the cluster by force: ${decision.reason}`;
+      const text = `${decision.operator} forced a recovery of the cluster: ${decision.reason}`;
       this.#options.log('warn', 'cluster-recovered', text);
     } catch (error) {
       // A partial recovery leaves an unknown state, so exit and let the next start load it from the store.
@@ -179,7 +179,7 @@ export class MemberLifecycle {
     obtain: (self: { name: string; peerId: string; addresses: string[] }) => Promise<MembershipFacts>,
   ): Promise<void> {
     if (this.#member || this.#changing || this.#starting) {
-      const cluster = this.clusterName ?? '(being joined)';
+      const cluster = this.clusterName ?? '(init or join in progress)';
       throw new HoldfastError('ALREADY_A_MEMBER', { cluster, stateDir: this.#options.paths.root });
     }
     this.#changing = true;
@@ -193,7 +193,8 @@ export class MemberLifecycle {
       const first: FirstRecord = { ...facts, name: configuration.name, peerId };
       await this.#store!.write([{ op: 'put', key: FIRST_RECORD_KEY, value: first }]);
       await this.#startMember(first, { records: new Map([[FIRST_RECORD_KEY, first]]), entries: [] });
-      this.#options.log('info', 'member-made', `${facts.origin} of ${facts.clusterName}`);
+      const verb = facts.origin === 'founder' ? 'created' : 'joined';
+      this.#options.log('info', 'member-made', `${verb} cluster ${facts.clusterName}`);
     } finally {
       this.#changing = false;
     }
@@ -212,7 +213,7 @@ export class MemberLifecycle {
         notifyStatus?.(problem);
       },
     });
-    if (waited && !isStopping()) notifyStatus?.(`member of ${cluster}`);
+    if (waited && !isStopping()) notifyStatus?.(`running as a node of cluster ${cluster}`);
     return waited;
   }
 
@@ -245,7 +246,7 @@ export class MemberLifecycle {
 
   /** Restarts the node. A replacement node needs this once it learns its predecessor's incarnation from the log. */
   async #restart(reason: string): Promise<void> {
-    this.#options.log('info', 'member-again', `the next life begins: ${reason}`);
+    this.#options.log('info', 'member-again', `restarting as a new incarnation: ${reason}`);
     try {
       await this.#member?.stop();
       const stored = await this.openStore();

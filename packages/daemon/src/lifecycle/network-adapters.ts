@@ -53,7 +53,7 @@ export function networkAdapters(gossipTopics: readonly string[]): NetworkAdapter
       try {
         return new Libp2pIdentity(identityFromText(text));
       } catch {
-        throw new HoldfastError('TOKEN_INVALID', { problem: 'it holds no key' });
+        throw new HoldfastError('TOKEN_INVALID', { problem: 'it contains no valid key' });
       }
     },
     createTransport: async ({ identity, listen, logger }) =>

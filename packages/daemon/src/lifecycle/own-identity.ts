@@ -22,8 +22,8 @@ export async function loadOwnIdentity(
   const identity = await adapters.loadIdentity(paths.identity).catch((error: NodeJS.ErrnoException) => {
     if (error.code === 'ENOENT') throw damaged('is missing');
     if (error.syscall !== undefined) throw unusable('stateDir', paths.root, error);
-    throw damaged(`holds no key: ${error.message}`);
+    throw damaged(`contains no valid key: ${error.message}`);
   });
   if (identity.peerId === first.peerId) return identity;
-  throw damaged(`is not that of this member (${first.peerId})`);
+  throw damaged(`does not match the identity of this node (${first.peerId})`);
 }

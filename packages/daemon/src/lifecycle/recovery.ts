@@ -18,18 +18,18 @@ export function refuseBarred(stored: StoredState, stateDir: string): void {
 export function refuseNeedlessRecovery(self: string, survivor: string, status: ApiResponse): void {
   if (survivor !== self) {
     throw new HoldfastError('RECOVERY_REFUSED', {
-      problem: `this is ${self}; ask the daemon of ${survivor}`,
+      problem: `this node is ${self}; run the command on ${survivor}`,
     });
   }
   if (!status.ok) return;
   const { leader, quorate, nodes } = status.value as StatusReport;
   if (leader !== null || quorate) {
-    throw new HoldfastError('RECOVERY_REFUSED', { problem: 'it has a majority, or a leader is known' });
+    throw new HoldfastError('RECOVERY_REFUSED', { problem: 'the cluster has quorum or a known leader' });
   }
   if (!nodes.some(({ name }) => name === self))
-    throw new HoldfastError('RECOVERY_REFUSED', { problem: `${self} is not on the member list` });
+    throw new HoldfastError('RECOVERY_REFUSED', { problem: `${self} is not in the node list` });
   const reachable = nodes.filter(({ name, links }) => name !== self && links.some(({ up }) => up));
   if (reachable.length === 0) return;
   const names = reachable.map(({ name }) => name).join(', ');
-  throw new HoldfastError('RECOVERY_REFUSED', { problem: `${names} can be heard, so is not gone` });
+  throw new HoldfastError('RECOVERY_REFUSED', { problem: `${self} can still reach ${names}` });
 }

@@ -78,7 +78,8 @@ function stopOnSignals(daemon: Daemon, logger: DaemonLogger): void {
         daemon.shutdown();
         return;
       }
-      logger.log({ level: 'warn', event: 'daemon-interrupted', message: `second ${signal}`, fields: {} });
+      const message = `received ${signal} during shutdown: exiting immediately`;
+      logger.log({ level: 'warn', event: 'daemon-interrupted', message, fields: {} });
       logger.flush();
       process.exit(128 + number);
     });
@@ -95,7 +96,12 @@ function exitCodeOf(error: unknown): number {
 }
 
 function describe(error: unknown): string {
-  if (error instanceof HoldfastError) return `${error.message}\n${error.why}\n${error.action}`;
+  if (error instanceof HoldfastError) return joinLines(error.message, error.why, error.action);
   const problem = error instanceof Error ? (error.stack ?? error.message) : String(error);
-  return `${CATALOGUE.ASSERTION.what.replace('{problem}', problem)}\n${CATALOGUE.ASSERTION.action}`;
+  return joinLines(CATALOGUE.ASSERTION.what.replace('{problem}', problem), CATALOGUE.ASSERTION.action);
+}
+
+/** Joins the parts of an error message. An error may have no `why` or `action`, so empty parts are omitted. */
+function joinLines(...parts: readonly string[]): string {
+  return parts.filter((part) => part !== '').join('\n');
 }

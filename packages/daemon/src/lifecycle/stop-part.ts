@@ -7,7 +7,7 @@ const PART_STOP_TIMEOUT_MS = 5_000;
 export async function stopPart(logger: Logger, name: string, stop: () => Promise<void>): Promise<void> {
   let timer: NodeJS.Timeout | undefined;
   const late = new Promise<string>((resolve) => {
-    timer = setTimeout(() => resolve(`not within ${PART_STOP_TIMEOUT_MS} ms`), PART_STOP_TIMEOUT_MS);
+    timer = setTimeout(() => resolve(`timed out after ${PART_STOP_TIMEOUT_MS} ms`), PART_STOP_TIMEOUT_MS);
   });
   const problem = await Promise.race([stop().then(() => undefined, String), late]);
   clearTimeout(timer);

@@ -83,7 +83,7 @@ async function newestLines(log: Readable, { sinceMs, untilMs, maxChars }: Wanted
   take(rest);
   if (chars > maxChars) isTruncated = true;
   dropOldest(lines, chars, maxChars);
-  return { lines, problem: isTruncated ? 'it is long: only its newest part is here' : null, firstMs };
+  return { lines, problem: isTruncated ? 'the log is too long: only the most recent part is included' : null, firstMs };
 }
 
 /** Drops the oldest lines until the limit is met. Returns the number of characters left. */
@@ -104,7 +104,7 @@ async function readLogFile(path: string, window: WantedLog): Promise<LogReading>
   const lacksPart =
     firstMs !== undefined && firstMs > window.sinceMs && (start > 0 || (await isRotated(path)));
   const gapNotice = lacksPart
-    ? `${path} begins at ${new Date(firstMs).toISOString()}: what was before is not here`
+    ? `${path} begins at ${new Date(firstMs).toISOString()}: earlier records are not included`
     : null;
   return { lines, problem: problem ?? gapNotice };
 }
@@ -119,7 +119,7 @@ async function isRotated(path: string): Promise<boolean> {
 async function journalCommand({ sinceMs, untilMs }: TimeWindow): Promise<readonly string[]> {
   const unit = /([^/\n]+\.service)$/m.exec(await readFile('/proc/self/cgroup', 'utf8'))?.[1];
   if (unit === undefined)
-    throw new Error('the log goes to standard output, and nobody here knows who keeps that');
+    throw new Error('cannot locate the log: the daemon writes to standard output and is not a systemd service');
   const window = [`--since=@${Math.floor(sinceMs / 1000)}`, `--until=@${Math.ceil(untilMs / 1000)}`];
   return ['journalctl', `--unit=${unit}`, '--output=cat', '--no-pager', ...window];
 }
@@ -146,8 +146,8 @@ export async function readProgram(
     child.once('close', (code) => {
       if (code === 0) resolve(null);
       else if (code === null)
-        resolve(`${program} took longer than ${timeoutMs / 1000} s: the rest is missing`);
-      else resolve(`${program} ended with exit code ${code}${stderr === '' ? '' : `: ${stderr.trim()}`}`);
+        resolve(`${program} timed out after ${timeoutMs / 1000} s: the log is incomplete`);
+      else resolve(`${program} exited with code ${code}${stderr === '' ? '' : `: ${stderr.trim()}`}`);
     });
   });
   const { lines, problem } = await newestLines(child.stdout, window);

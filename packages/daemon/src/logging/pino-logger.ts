@@ -26,13 +26,13 @@ export interface DaemonLoggerOptions {
 export function createDaemonLogger({ level, file, base, notifyStatus }: DaemonLoggerOptions): DaemonLogger {
   const destination = new LogFile({
     path: file,
-    onProblem: (problem) => notifyStatus(`goes on without a log: ${problem}`),
+    onProblem: (problem) => notifyStatus(`running, but cannot write the log: ${problem}`),
     onRepaired: (lost) => {
-      notifyStatus('the log is written again');
+      notifyStatus('logging has resumed');
       log({
         level: 'warn',
         event: 'log-gap',
-        message: `${lost} records were lost before this one`,
+        message: `${lost} log records were lost before this one`,
         fields: { lost },
       });
     },

@@ -26,7 +26,7 @@ export class MachineDirectory {
   handleRequest(bytes: Uint8Array): Uint8Array {
     const { agents } = readPeerObject(bytes);
     if (!isStringArray(agents) || agents.length > MAX_AGENTS)
-      throw malformed('the agents are no list of names');
+      throw malformed('expected a list of agent names');
     return encodeJson(this.#options.facts(agents));
   }
 
@@ -60,7 +60,7 @@ export class MachineDirectory {
 function readFacts(bytes: Uint8Array): MachineFacts {
   const { node, version, wallMs, missing, watchdog, firewall, dashboard, timing } = readPeerObject(bytes);
   if (typeof node !== 'string' || typeof version !== 'string' || typeof wallMs !== 'number')
-    throw malformed('no facts of a machine');
+    throw malformed('not a host information report');
   const { device, present } = (watchdog ?? {}) as Partial<NonNullable<MachineFacts['watchdog']>>;
   return {
     node,

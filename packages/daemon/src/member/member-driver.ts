@@ -135,7 +135,7 @@ export class MemberDriver {
 
   /** Sends an API request to the node core, which responds to every request in bounded time. */
   request(request: ApiRequest): Promise<ApiResponse> {
-    assert(this.#resolvers.size < PENDING_REQUEST_LIMIT, 'too many requests wait');
+    assert(this.#resolvers.size < PENDING_REQUEST_LIMIT, 'too many pending requests');
     const requestId = this.#nextRequestId++;
     return new Promise((resolve) => {
       this.#resolvers.set(requestId, resolve);
@@ -322,7 +322,7 @@ export class MemberDriver {
 
   #respond(requestId: number, response: ApiResponse): void {
     const resolve = this.#resolvers.get(requestId);
-    assert(resolve, 'an answer to no request', { requestId });
+    assert(resolve, 'received a response to an unknown request', { requestId });
     this.#resolvers.delete(requestId);
     resolve(response);
   }

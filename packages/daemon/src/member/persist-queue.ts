@@ -85,6 +85,6 @@ export class PersistQueue {
 }
 
 function writeTimeoutError(): HoldfastError {
-  const problem = `the disk has confirmed nothing for ${WRITE_TIMEOUT_MS / 1000} s`;
+  const problem = `timed out after ${WRITE_TIMEOUT_MS / 1000} s waiting for the disk`;
   return new HoldfastError('STORE_WRITE_FAILED', { problem });
 }

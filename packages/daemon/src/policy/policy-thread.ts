@@ -58,7 +58,7 @@ export class PolicyThread {
   }
 
   compute(token: number, input: ClusterInformation): void {
-    assert(this.#waiting.length < 64, 'too many computations wait', { token });
+    assert(this.#waiting.length < 64, 'too many pending computations', { token });
     this.#waiting.push({ token, input });
     this.#next();
   }
@@ -98,7 +98,7 @@ export class PolicyThread {
     this.#worker ??= this.#spawn(next.input);
     this.#current = this.#waiting.shift()!;
     this.#timer = setTimeout(() => {
-      this.#fail(`no result within ${this.#options.timeoutMs} ms`);
+      this.#fail(`timed out after ${this.#options.timeoutMs} ms`);
     }, this.#options.timeoutMs);
     this.#send(this.#current.token, this.#current.input);
   }
@@ -137,7 +137,7 @@ export class PolicyThread {
       if (worker === this.#worker) this.#fail(error instanceof Error ? error.message : String(error));
     });
     worker.on('exit', (code) => {
-      if (worker === this.#worker) this.#fail(`the thread ended with code ${code}`);
+      if (worker === this.#worker) this.#fail(`the worker thread exited with code ${code}`);
     });
     return worker;
   }
@@ -158,7 +158,7 @@ export class PolicyThread {
 
   #complete(result: PolicyAnswer): void {
     const job = this.#current;
-    assert(job, 'a result without a computation');
+    assert(job, 'received a result with no computation in progress');
     this.#current = undefined;
     clearTimeout(this.#timer);
     this.#options.onDone(job.token, result);

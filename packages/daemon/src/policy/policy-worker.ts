@@ -19,7 +19,7 @@ import type { PolicyReply, PolicyRequest } from './policy-messages.ts';
 import { StatusReceiver } from './status-transfer.ts';
 
 const port = parentPort;
-assert(port, 'the policy worker runs as a thread');
+assert(port, 'the policy worker must run in a worker thread');
 restorePriority();
 const configurations = new ConfigurationReceiver();
 const statuses = new StatusReceiver();

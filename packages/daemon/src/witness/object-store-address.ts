@@ -22,7 +22,7 @@ export function readStoreAddress(text: string): StoreAddress {
     return { folder, region: awsRegion };
   }
   if (url === undefined || !/^https?:$/.test(url.protocol) || url.username !== '' || url.search !== '')
-    throw new Error(`"${text}" is neither s3://BUCKET/FOLDER nor the https:// address of a folder`);
+    throw new Error(`invalid address "${text}": expected s3://BUCKET/PREFIX or the https:// URL of a key prefix`);
   return { folder: `${url.origin}${withSlash(url.pathname)}`, region };
 }
 

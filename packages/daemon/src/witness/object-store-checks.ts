@@ -22,7 +22,7 @@ export class ObjectStoreChecks {
   /** Handles a peer's request to test an object store from this node. @throws HoldfastError FRAME_MALFORMED */
   async handleRequest(bytes: Uint8Array): Promise<Uint8Array> {
     const { store, keyId, secret } = readPeerObject(bytes);
-    if (typeof store !== 'string') throw malformed('no store is named');
+    if (typeof store !== 'string') throw malformed('no object store is specified');
     const key = typeof keyId === 'string' && typeof secret === 'string' ? { keyId, secret } : {};
     return encodeJson(await this.#checkLocally({ store, ...key }));
   }
@@ -61,6 +61,6 @@ export class ObjectStoreChecks {
 function readCheckResult(node: string, bytes: Uint8Array): StoreTrial {
   const { problem, tookMs } = readPeerObject(bytes);
   if ((problem !== null && typeof problem !== 'string') || typeof tookMs !== 'number')
-    throw malformed('no trial of a store');
+    throw malformed('not an object store test result');
   return { node, problem, tookMs };
 }

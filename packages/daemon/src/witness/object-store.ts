@@ -162,7 +162,7 @@ async function describeErrorResponse(response: Response): Promise<string> {
   const [, code] = /<Code>([^<]*)</.exec(text) ?? [];
   const [, sentence] = /<Message>([^<]*)</.exec(text) ?? [];
   const reason = [code, sentence].filter(Boolean).join(': ') || text.trim();
-  return `it answers ${response.status} ${reason.slice(0, MAX_ERROR_CHARS)}`.trim();
+  return `the server returned HTTP ${response.status} ${reason.slice(0, MAX_ERROR_CHARS)}`.trim();
 }
 
 /** Matches the error codes for a certificate that is not signed by a trusted CA. */
@@ -171,10 +171,10 @@ const UNTRUSTED = /^(UNABLE_TO_(VERIFY_LEAF_SIGNATURE|GET_ISSUER_CERT.*)|.*SELF_
 /** Returns a readable reason for an error, since `fetch` hides the cause behind "fetch failed". */
 function reasonOf(error: unknown): string {
   if (!(error instanceof Error)) return String(error);
-  if (error.name === 'TimeoutError') return `no answer in ${TIMEOUT_MS / 1000} s`;
+  if (error.name === 'TimeoutError') return `timed out after ${TIMEOUT_MS / 1000} s`;
   if (!(error.cause instanceof Error)) return error.message;
   const { message, code = '', reason } = error.cause as NodeJS.ErrnoException & { readonly reason?: string };
-  if (UNTRUSTED.test(code)) return 'this machine does not trust who has signed its certificate';
+  if (UNTRUSTED.test(code)) return 'the TLS certificate is not signed by a CA that this node trusts';
   // Use the short reason for TLS protocol errors, whose messages quote OpenSSL source files. Other messages are clear.
-  return code.startsWith('ERR_SSL_') && reason ? `it speaks no TLS here (${reason})` : message;
+  return code.startsWith('ERR_SSL_') && reason ? `the TLS connection failed (${reason})` : message;
 }
