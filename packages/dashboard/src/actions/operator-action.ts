@@ -71,10 +71,10 @@ export function parseAction(value: unknown): OperatorAction {
   const { about, kind, name, to } = (value ?? {}) as Readonly<Record<string, unknown>>;
   const known = about === 'resource' ? RESOURCE_ACTIONS : about === 'member' ? NODE_ACTIONS : {};
   if (typeof kind !== 'string' || !Object.hasOwn(known, kind))
-    throw new HoldfastError('REQUEST_INVALID', { problem: 'there is no such deed' });
+    throw new HoldfastError('REQUEST_INVALID', { problem: 'unknown action' });
   const isMove = to !== undefined;
   if (!isName(name) || (isMove && !isName(to)))
-    throw new HoldfastError('REQUEST_INVALID', { problem: 'the name is none that something can have' });
+    throw new HoldfastError('REQUEST_INVALID', { problem: 'invalid resource or node name' });
   return { about, kind, name, ...(isMove ? { to } : {}) } as OperatorAction;
 }
 

@@ -73,7 +73,7 @@ export function ActionDialog({ subject, view, cluster, onClose }: ActionDialogPr
 function About({ subject: { about, name }, view }: Pick<ActionDialogProps, 'subject' | 'view'>) {
   if (about === 'member') {
     const member = view.members.find((each) => each.name === name);
-    if (!member) return <p>It is no member any more.</p>;
+    if (!member) return <p>This node is no longer in the cluster.</p>;
     return (
       <p>
         {[member.state, ...member.marks].join(', ')}. {member.loss}
@@ -83,7 +83,7 @@ function About({ subject: { about, name }, view }: Pick<ActionDialogProps, 'subj
   const resource = view.resources.find(({ id }) => id === name);
   if (!resource) {
     const parts = view.resources.filter(({ parents }) => parents.includes(name)).map(({ id }) => id);
-    return <p>{parts.length > 0 ? `Holds ${parts.join(', ')}.` : 'It is not configured any more.'}</p>;
+    return <p>{parts.length > 0 ? `Contains ${parts.join(', ')}.` : 'This resource is no longer configured.'}</p>;
   }
   const nodes = Object.keys(resource.copies);
   return (
@@ -125,7 +125,7 @@ function Choices({ subject, view, chosen, onChoose }: ChoicesProps) {
               value={to}
               onChange={({ currentTarget }) => setTo(currentTarget.value)}
             >
-              <option value="">away</option>
+              <option value="">to any other node</option>
               {destinations.map((name) => (
                 <option key={name} value={name}>
                   to {name}
@@ -144,15 +144,15 @@ function Choices({ subject, view, chosen, onChoose }: ChoicesProps) {
 function Outcome({ step, onDo }: { readonly step: Step; readonly onDo: (action: OperatorAction) => void }) {
   if (step.kind === 'choosing')
     return (
-      <p class="quiet">Each action first shows what it would lead to. Nothing is done before you agree.</p>
+      <p class="quiet">Each action shows a preview first. Nothing changes until you confirm it.</p>
     );
   const { deed: action } = step;
   const command = <Command text={commandText(actionArguments(action))} />;
-  if (step.kind === 'forecasting') return <p class="busy">Working out what this would lead to …</p>;
+  if (step.kind === 'forecasting') return <p class="busy">Computing the preview …</p>;
   if (step.kind === 'doing')
     return (
       <>
-        <p class="busy">Asked for. Waiting until it is done …</p>
+        <p class="busy">Waiting for the action to complete …</p>
         {command}
       </>
     );
@@ -170,11 +170,11 @@ function Outcome({ step, onDo }: { readonly step: Step; readonly onDo: (action: 
       <h3>
         {ok
           ? isForecast
-            ? 'This would happen'
+            ? 'Preview'
             : 'Done'
           : isForecast
-            ? 'This cannot be done'
-            : 'It did not work'}
+            ? 'This action is not possible'
+            : 'The action failed'}
       </h3>
       <Lines lines={lines} />
       {complaints.map((line) => (

@@ -38,7 +38,7 @@ function readBlock(block: string): StreamEvent {
 
 function within<Value>(promise: Promise<Value>, ms: number): Promise<Value> {
   return new Promise((resolve, reject) => {
-    const timer = setTimeout(() => reject(new Error('silence')), ms);
+    const timer = setTimeout(() => reject(new Error('timed out waiting for the dashboard server')), ms);
     promise.then(resolve, reject).finally(() => clearTimeout(timer));
   });
 }

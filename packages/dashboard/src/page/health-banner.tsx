@@ -18,24 +18,24 @@ export function HealthBanner({ state, cluster }: HealthBannerProps) {
     <section class={`stand ${level}`} aria-live="polite">
       {trust === 'lost' && (
         <p class="notice" role="alert">
-          <b>Not live.</b> No member answers. This is how it was at {clockText(heardMs)}.{' '}
+          <b>Not live.</b> No node is responding. Showing the status as of {clockText(heardMs)}.{' '}
           <OtherDashboards state={state} cluster={cluster} />
         </p>
       )}
       {trust === 'minority' && (
         <p class="notice" role="alert">
-          <b>A minority answers.</b> {view.answeredBy} is cut off from most of the cluster: the others may
-          know better. <OtherDashboards state={state} cluster={cluster} />
+          <b>No quorum.</b> {view.answeredBy} is cut off from most of the cluster: this status may
+          be out of date. <OtherDashboards state={state} cluster={cluster} />
         </p>
       )}
       {trust === 'old' && (
         <p class="notice" role="alert">
-          <b>Old.</b> {view.answeredBy} has not heard the leader since{' '}
+          <b>Out of date.</b> {view.answeredBy} has had no update from the leader since{' '}
           {clockText(heardMs - (view.ageMs ?? 0))}.
         </p>
       )}
       <h1>{view.sentence}</h1>
-      {view.underWay !== undefined && <p class="quiet">Under way: {view.underWay}</p>}
+      {view.underWay !== undefined && <p class="quiet">In progress: {view.underWay}</p>}
     </section>
   );
 }
@@ -44,7 +44,7 @@ export function HealthBanner({ state, cluster }: HealthBannerProps) {
 function OtherDashboards({ state: { others = [] }, cluster }: HealthBannerProps) {
   return others.map((origin) => (
     <button type="button" class="small" key={origin} onClick={() => cluster.switchTo(origin)}>
-      Go on at {origin.replace('https://', '')}
+      Switch to {origin.replace('https://', '')}
     </button>
   ));
 }
@@ -52,8 +52,8 @@ function OtherDashboards({ state: { others = [] }, cluster }: HealthBannerProps)
 function Waiting({ problem }: { readonly problem: string | undefined }) {
   return (
     <section class="stand old" aria-live="polite">
-      <h1>{problem === undefined ? 'Asking the cluster …' : 'No member answers.'}</h1>
-      {problem !== undefined && <p>{problem}. It is tried again every second.</p>}
+      <h1>{problem === undefined ? 'Connecting to the cluster …' : 'No node is responding.'}</h1>
+      {problem !== undefined && <p>{problem}. Retrying every second.</p>}
     </section>
   );
 }
@@ -66,7 +66,7 @@ export function Freshness({ state }: { readonly state: LiveState }) {
   const isLive = freshnessOf(state, now) !== 'lost';
   return (
     <span class={isLive ? 'live' : 'live lost'}>
-      {isLive ? `live from ${view.answeredBy}` : `last heard ${spanText(now - heardMs)} ago`}
+      {isLive ? `live from ${view.answeredBy}` : `last updated ${spanText(now - heardMs)} ago`}
     </span>
   );
 }

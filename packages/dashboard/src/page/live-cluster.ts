@@ -116,7 +116,7 @@ export class LiveCluster {
           if (this.#state.key !== key) return;
           this.#handleEvent(event, data);
         }
-        throw new Error('the member has ended');
+        throw new Error('the node closed the connection');
       } catch (error) {
         const problem = error instanceof Error ? error.message : String(error);
         this.#set({ problem });
@@ -171,6 +171,6 @@ export class LiveCluster {
   }
 }
 
-function refusalText({ message = 'It did not work', why }: ErrorBody): string {
-  return `${message.charAt(0).toUpperCase()}${message.slice(1)}${why === undefined ? '' : `: ${why}`}.`;
+function refusalText({ message = 'The request failed', why }: ErrorBody): string {
+  return `${message.charAt(0).toUpperCase()}${message.slice(1)}${why ? `: ${why}` : ''}.`;
 }

@@ -11,14 +11,14 @@ export interface MembersProps {
 /** Shows a tile for each node with its state and its number of services. */
 export function Members({ members, onChoose }: MembersProps) {
   const isNotable = ({ level, standby, maintenance, marks }: MemberView) =>
-    level !== 'well' || standby || maintenance || marks.includes('leads');
+    level !== 'well' || standby || maintenance || marks.includes('leader');
   const isLarge = members.length > MAX_SHOWN;
   const shown = isLarge ? members.filter(isNotable) : members;
   const rest = isLarge ? members.filter((each) => !isNotable(each)) : [];
   const tile = (member: MemberView) => <Member key={member.name} member={member} onChoose={onChoose} />;
   return (
-    <section aria-label="Members">
-      <h2>Members</h2>
+    <section aria-label="Nodes">
+      <h2>Nodes</h2>
       <ul class="members">{shown.map(tile)}</ul>
       {rest.length > 0 && (
         <details>
@@ -43,7 +43,7 @@ function Member({
       <button type="button" class={`member ${level}`} onClick={() => onChoose(name)}>
         <b>{name}</b>
         <span>{[state, ...marks].join(', ')}</span>
-        <span class="quiet">{runs === 1 ? '1 service' : `${runs} services`}</span>
+        <span class="quiet">{runs === 1 ? '1 resource' : `${runs} resources`}</span>
       </button>
     </li>
   );

@@ -9,7 +9,7 @@ const SEARCH_THRESHOLD = 12;
 const INSTANCE_LABELS: Readonly<Record<InstanceMark, string>> = {
   P: 'promoted',
   U: 'unpromoted',
-  S: 'runs',
+  S: 'running',
   '!': 'failed',
   '~': 'changing',
 };
@@ -33,15 +33,15 @@ export function Resources({ view, onChoose }: ResourcesProps) {
         {resources.length > SEARCH_THRESHOLD && (
           <input
             type="search"
-            placeholder="Find"
-            title="By name, state or member"
-            aria-label="Find resources"
+            placeholder="Search"
+            title="Search by name, state or node"
+            aria-label="Search resources"
             value={search}
             onInput={({ currentTarget }) => setSearch(currentTarget.value)}
           />
         )}
       </div>
-      {resources.length === 0 && <p class="quiet">{view.ageMs === null ? 'Not known here.' : 'None.'}</p>}
+      {resources.length === 0 && <p class="quiet">{view.ageMs === null ? 'Unknown on this node.' : 'No resources.'}</p>}
       {rows.length > 0 && (
         <table>
           <thead>
@@ -54,7 +54,7 @@ export function Resources({ view, onChoose }: ResourcesProps) {
                 </th>
               ))}
               <th scope="col" class="where">
-                Where
+                Nodes
               </th>
             </tr>
           </thead>
@@ -67,13 +67,14 @@ export function Resources({ view, onChoose }: ResourcesProps) {
       )}
       {folded > 0 && (
         <p class="folded">
-          {folded} {rows.length > 0 ? 'more ' : ''}run as they should.{' '}
+          {folded} {rows.length > 0 ? 'more ' : ''}
+          {folded === 1 ? 'resource is' : 'resources are'} running normally.{' '}
           <button type="button" class="small" onClick={() => setExpanded(true)}>
-            Show them
+            Show all
           </button>
         </p>
       )}
-      {search !== '' && rows.length === 0 && <p class="quiet">Nothing has these words.</p>}
+      {search !== '' && rows.length === 0 && <p class="quiet">No resources match the search.</p>}
     </section>
   );
 }

@@ -10,7 +10,7 @@ interface Panel {
 }
 
 const PANELS: readonly Panel[] = [
-  { title: 'Last events', content: ({ stories }) => stories && <Stories stories={stories} /> },
+  { title: 'Recent events', content: ({ stories }) => stories && <Stories stories={stories} /> },
   { title: 'Fencing', content: ({ view }) => view && <Fencing fencing={view.fencing} /> },
 ];
 
@@ -37,7 +37,8 @@ export function SidePanels({ state }: { readonly state: LiveState }) {
 const MAX_CAUSES = 3;
 
 function Stories({ stories }: { readonly stories: readonly StoryView[] }) {
-  if (stories.length === 0) return <p class="quiet">Nothing in the last 24 hours that you may see.</p>;
+  if (stories.length === 0)
+    return <p class="quiet">No events in the last 24 hours that you have permission to view.</p>;
   return (
     <ol class="stories">
       {stories.map(({ id, atMs, level, causes, effects }) => (

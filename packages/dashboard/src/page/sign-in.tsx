@@ -17,7 +17,7 @@ export function SignIn({ state, cluster }: { readonly state: LiveState; readonly
       )}
       {entrance === 'open' ? (
         <>
-          <p>Open the address that your terminal shows. Each one opens the page once; a new one is made by</p>
+          <p>Open the URL shown in your terminal. Each URL works only once. To get a new one, run:</p>
           <Command text="holdfast dashboard" />
         </>
       ) : (
@@ -41,7 +41,7 @@ export function SignIn({ state, cluster }: { readonly state: LiveState; readonly
           <button type="submit" class="go">
             Sign in
           </button>
-          <p class="quiet">An operator makes one on any member:</p>
+          <p class="quiet">An operator can create a token on any node:</p>
           <Command text="holdfast dashboard token create NAME --role viewer" />
         </form>
       )}

@@ -90,7 +90,8 @@ export class ClusterFeed {
       } catch (error) {
         if (stopped.aborted) return;
         if (error instanceof HoldfastError && REFUSALS.has(error.code)) {
-          this.#send({ kind: 'refused', value: { message: `${error.message}: ${error.why}` } });
+          const message = error.why === '' ? error.message : `${error.message}: ${error.why}`;
+          this.#send({ kind: 'refused', value: { message } });
           this.#stop();
           return;
         }

@@ -64,10 +64,11 @@ export class DashboardServer {
     const [path = '/'] = (request.url ?? '/').split('?', 1);
     this.#setSecurityHeaders(response);
     try {
-      if (!isOwnHost(request.headers.host ?? '')) return sendText(response, 421, 'This is not that host.');
+      if (!isOwnHost(request.headers.host ?? ''))
+        return sendText(response, 421, 'The Host header does not match the dashboard address.');
       const file = this.#options.files.get(path);
       if (file) return this.#sendFile(request, response, file);
-      if (!this.#isSameOrigin(request)) return sendText(response, 403, 'Only the page itself may ask this.');
+      if (!this.#isSameOrigin(request)) return sendText(response, 403, 'Cross-origin requests are not allowed.');
       await this.#handleApi(`${request.method} ${path}`, request, response);
     } catch (error) {
       sendError(response, error);
@@ -92,7 +93,7 @@ export class DashboardServer {
         );
       default:
         request.resume();
-        return sendJson(response, 404, { message: 'There is no such thing here.' });
+        return sendJson(response, 404, { message: 'Not found.' });
     }
   }
 
@@ -190,7 +191,7 @@ export class DashboardServer {
   #sendFile(request: IncomingMessage, response: ServerResponse, { type, body, tag }: StaticFile): void {
     request.resume();
     if (request.method !== 'GET' && request.method !== 'HEAD') {
-      sendText(response, 405, 'Only GET.');
+      sendText(response, 405, 'Only GET and HEAD are allowed.');
       return;
     }
     response.setHeader('cache-control', 'no-cache');
@@ -213,7 +214,7 @@ export class DashboardServer {
   }
 }
 
-const TOO_MANY_GUESSES = 'Too many wrong keys came from this address. Wait a minute.';
+const TOO_MANY_GUESSES = 'Too many failed sign-in attempts from this address. Try again in a minute.';
 const SECURITY_HEADERS = [
   ['cache-control', 'no-store'],
   ['x-content-type-options', 'nosniff'],

@@ -70,7 +70,7 @@ export function makeCertificate(options: CertificateOptions): ServerCertificate 
 function certificateBody(options: CertificateOptions, publicKey: KeyObject, algorithm: Buffer): Buffer {
   const { names, issuer, authority, notBeforeMs, notAfterMs } = options;
   // The subject must not look like a host name, or it would be checked against the CA's name constraints.
-  const subject = authority ?? `Holdfast page ${names[0] ?? ''}`;
+  const subject = authority ?? `Holdfast dashboard ${names[0] ?? ''}`;
   const signer = issuer && /^CN=(.*)$/m.exec(new X509Certificate(issuer.cert).subject)?.[1];
   const extensions = authority === undefined ? serverExtensions(names) : authorityExtensions(names);
   const serial = randomBytes(16);

@@ -42,7 +42,7 @@ process.on('message', (message: unknown, socket: Socket | undefined) => {
     server = serve(message as Settings);
     server.catch((error: Error) => {
       // The message goes to the daemon's log. The next connection starts the server again.
-      process.stderr.write(`the page cannot be served: ${error.message}\n`);
+      process.stderr.write(`cannot serve the dashboard: ${error.message}\n`);
       setTimeout(() => process.exit(1), EXIT_DELAY_MS);
     });
   } else {
@@ -112,7 +112,7 @@ async function serve(settings: Settings): Promise<Server> {
         },
       });
     },
-    onError: (problem) => process.stderr.write(`the new certificate cannot be served: ${problem}\n`),
+    onError: (problem) => process.stderr.write(`cannot load the new TLS certificate: ${problem}\n`),
   });
   const created = createServer(
     { ...(await served.first()), ...TLS, handshakeTimeout: 10_000, connectionsCheckingInterval: 5_000 },

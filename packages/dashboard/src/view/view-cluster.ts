@@ -23,10 +23,10 @@ import type {
 const MEMBER_STATES: Readonly<Record<NodeReport['state'], readonly [string, MemberView['level']]>> = {
   online: ['online', 'well'],
   pending: ['not ready yet', 'warning'],
-  unclean: ['lost, not proven off', 'critical'],
-  fenced: ['off (fenced)', 'warning'],
+  unclean: ['lost, not fenced', 'critical'],
+  fenced: ['fenced', 'warning'],
   offline: ['offline', 'warning'],
-  unknown: ['not heard from here', 'warning'],
+  unknown: ['unreachable from this node', 'warning'],
 };
 const LAST_FENCINGS = 4;
 
@@ -47,7 +47,7 @@ export function viewCluster(status: StatusReport): ClusterView {
     resources: status.resources.map((resource) => viewResource(resource, quorate, problems)),
     fencing: viewFencing(status),
     ...(transition?.state === 'running'
-      ? { underWay: `${transition.done} of ${transition.done + transition.pending} steps done` }
+      ? { underWay: `${transition.done} of ${transition.done + transition.pending} actions completed` }
       : {}),
   };
 }
@@ -72,8 +72,8 @@ function viewMember(node: NodeReport, { leader, resources, forecast, quorate }: 
   const down = node.state === 'online' ? links.filter(({ up }) => !up).map(({ link }) => link) : [];
   const loss = quorate ? forecast?.find(({ member }) => member === name) : undefined;
   const marks = [
-    name === leader ? 'leads' : '',
-    witness ? 'witness' : voter ? '' : 'no vote',
+    name === leader ? 'leader' : '',
+    witness ? 'witness' : voter ? '' : 'non-voting',
     standby || standbyOnFail ? 'standby' : '',
     maintenance ? 'maintenance' : '',
     down.length > 0 ? `link ${down.join(', ')} down` : '',
@@ -102,7 +102,7 @@ function viewResource(
   const { id, parents, agent, disabled, maintenance = false, reason } = resource;
   // Without quorum a node knows only its own resources. Any other resource may be running elsewhere.
   const isKnown = quorate || resource.nodes.length > 0;
-  const [state, level] = isKnown ? stateOf(resource, problems) : (['not here', 'note'] as const);
+  const [state, level] = isKnown ? stateOf(resource, problems) : (['not running here', 'note'] as const);
   return {
     id,
     parents,
@@ -126,16 +126,16 @@ function stateOf(
   if (blocked) return ['blocked', 'critical'];
   if (failed) return ['failed', 'critical'];
   if (role === 'Starting' || role === 'Stopping') return [role.toLowerCase(), 'warning'];
-  if (disabled) return [nodes.length > 0 ? 'to stop' : 'stopped on purpose', 'note'];
-  if (resource.awaitsTicket !== undefined) return [`waits for ticket ${resource.awaitsTicket}`, 'note'];
-  if (nodes.length === 0) return ['does not run', 'critical'];
+  if (disabled) return [nodes.length > 0 ? 'stop pending' : 'stopped (disabled)', 'note'];
+  if (resource.awaitsTicket !== undefined) return [`waiting for ticket ${resource.awaitsTicket}`, 'note'];
+  if (nodes.length === 0) return ['not running', 'critical'];
   if (lacksPromoted) return ['not promoted', 'critical'];
   if (missing.length > 0) {
     const about = problems.filter(({ subjects }) => subjects.some((each) => missing.includes(each)));
     return [`${missing.length} missing`, levelOf(about)];
   }
-  if (maintenance) return ['in maintenance', 'note'];
-  return managed ? ['runs', 'well'] : ['not managed', 'note'];
+  if (maintenance) return ['maintenance mode', 'note'];
+  return managed ? ['running', 'well'] : ['unmanaged', 'note'];
 }
 
 function instanceMarksOf({ nodes, copies, role }: ResourceReport): Record<string, InstanceMark> {
@@ -156,16 +156,16 @@ function viewFencing({ fencing }: StatusReport): FencingView {
   const { configured, unsafe, pending, history } = fencing;
   const last = [...history, ...pending].sort((a, b) => b.atMs - a.atMs).slice(0, LAST_FENCINGS);
   const [text, level]: [string, FencingView['level']] = unsafe
-    ? ['UNSAFE: a lost machine is taken for dead without a proof.', 'warning']
+    ? ['UNSAFE: a lost node is assumed to be off without fencing, which risks split brain.', 'warning']
     : configured
-      ? ['Configured: a lost machine is powered off before its services start elsewhere.', 'well']
-      : ['Not configured: services of a lost machine are not started elsewhere.', 'warning'];
+      ? ['Configured: a lost node is fenced before its resources start on another node.', 'well']
+      : ['Not configured: the resources of a lost node are not started on another node.', 'warning'];
   return { level, text, last: last.map(viewFence) };
 }
 
 function viewFence({ target, action, state, device, reason, error, atMs }: FenceReport) {
-  const by = device === null ? '' : ` by ${device}`;
-  const outcome = { pending: 'is under way', done: 'done', failed: 'FAILED' }[state];
+  const by = device === null ? '' : ` using ${device}`;
+  const outcome = { pending: 'in progress', done: 'succeeded', failed: 'FAILED' }[state];
   return {
     text: `${action} of ${target} ${outcome}${by}: ${error ?? reason}`,
     atMs,
