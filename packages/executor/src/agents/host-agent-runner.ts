@@ -71,7 +71,7 @@ export class HostAgentRunner implements AgentRunner {
       this.#options.logger.log({
         level: 'warn',
         event: 'run-folder-missing',
-        message: `agents that keep state will fail: ${error.message}`,
+        message: `cannot prepare the run directory, so agents that keep state will fail: ${error.message}`,
         fields: { runFolder: this.#options.runFolder },
       }),
     );
@@ -79,7 +79,7 @@ export class HostAgentRunner implements AgentRunner {
   }
 
   run(run: AgentRun): void {
-    assert(this.#onResult !== undefined, 'the agent runner is started before it runs agents');
+    assert(this.#onResult !== undefined, 'the agent runner must be started before it runs agents');
     const stateless = STATELESS.has(run.operation);
     const now = performance.now();
     this.#queue.push({
@@ -130,7 +130,7 @@ export class HostAgentRunner implements AgentRunner {
     if (exitedPid !== undefined && this.#exitMeansStopped(run)) {
       const outcome = { rcCode: OCF.notRunning, opStatus: OP_STATUS.done, execTimeMs: 0 };
       setImmediate(() =>
-        this.#finish(entry, { ...outcome, exitReason: `its process ${exitedPid} has ended` }),
+        this.#finish(entry, { ...outcome, exitReason: `process ${exitedPid} exited` }),
       );
       return;
     }
@@ -227,7 +227,7 @@ function outcomeOf(run: AgentRun, invocation: Invocation, report: SpawnReport): 
   if (report.cancelled) return { ...failed, opStatus: OP_STATUS.cancelled };
   if (report.error !== undefined) return { ...failed, ...spawnFailure(invocation, report) };
   if (report.code === undefined) {
-    const exitReason = `the agent was ended by ${report.signal}`;
+    const exitReason = `the agent was killed by ${report.signal}`;
     return { ...failed, opStatus: OP_STATUS.error, exitReason };
   }
   return {
@@ -265,7 +265,7 @@ function spawnFailure({ file, env }: Invocation, report: SpawnReport): SpawnFail
       return {
         rcCode: OCF.insufficientPrivileges,
         opStatus: OP_STATUS.error,
-        exitReason: `${file} may not be executed`,
+        exitReason: `cannot execute ${file}: permission denied`,
         notExecuted: true,
       };
     case 'E2BIG':
@@ -279,7 +279,7 @@ function spawnFailure({ file, env }: Invocation, report: SpawnReport): SpawnFail
       return {
         rcCode: OCF.error,
         opStatus: OP_STATUS.error,
-        exitReason: `${file} could not be run: ${report.error}`,
+        exitReason: `cannot execute ${file}: ${report.error}`,
       };
   }
 }

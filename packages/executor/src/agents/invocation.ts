@@ -44,7 +44,7 @@ export function invocationFor(run: AgentRun, host: InvocationHost): Invocation |
         ? systemdInvocation(run, host)
         : lsbInvocation(run, host.locator);
     default:
-      return { rcCode: OCF.notInstalled, reason: `agents of class ${run.class} cannot be run` };
+      return { rcCode: OCF.notInstalled, reason: `unsupported agent class ${run.class}` };
   }
 }
 
@@ -52,7 +52,7 @@ function ocfInvocation(run: AgentRun, locator: AgentLocator): Invocation | NoInv
   const provider = run.provider ?? 'heartbeat';
   const file = locator.ocf(provider, run.type);
   if (file === undefined) {
-    return { rcCode: OCF.notInstalled, reason: `there is no executable agent ocf:${provider}:${run.type}` };
+    return { rcCode: OCF.notInstalled, reason: `agent ocf:${provider}:${run.type} is not installed or not executable` };
   }
   return { file, args: [run.operation], env: ocfEnvironment({ ...run, provider }), exitCode: (code) => code };
 }
@@ -76,7 +76,7 @@ const LSB_ACTIONS: Readonly<Record<string, string>> = {
 
 function lsbInvocation(run: AgentRun, locator: AgentLocator): Invocation | NoInvocation {
   const file = locator.lsb(run.type);
-  if (file === undefined) return { rcCode: OCF.notInstalled, reason: `there is no init script ${run.type}` };
+  if (file === undefined) return { rcCode: OCF.notInstalled, reason: `init script ${run.type} not found` };
   const action = LSB_ACTIONS[run.operation];
   if (action === undefined) return unimplemented(run);
   return {
@@ -91,5 +91,5 @@ function lsbInvocation(run: AgentRun, locator: AgentLocator): Invocation | NoInv
 }
 
 function unimplemented(run: AgentRun): NoInvocation {
-  return { rcCode: OCF.unimplemented, reason: `${run.class} services have no action ${run.operation}` };
+  return { rcCode: OCF.unimplemented, reason: `${run.class} services do not support the action ${run.operation}` };
 }

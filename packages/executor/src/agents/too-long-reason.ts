@@ -8,7 +8,7 @@ export function tooLongReason(env: Readonly<Record<string, string>>): string {
     if (bytes <= LONGEST_VARIABLE_BYTES) continue;
     const parameter = name.replace(/^OCF_RESKEY_/, '');
     const longest = LONGEST_VARIABLE_BYTES - Buffer.byteLength(`${name}=`);
-    return `parameter ${parameter} is too long: ${Buffer.byteLength(value)} bytes, and no program can be given more than ${longest}`;
+    return `parameter ${parameter} is too long: ${Buffer.byteLength(value)} bytes (the system limit is ${longest})`;
   }
-  return 'the parameters are too long together: no program can be run with them';
+  return 'the total size of the parameters exceeds the system limit';
 }

@@ -62,11 +62,11 @@ function commandOf({ file, args = [], timestampFormat }: AlertRun): {
 function problemOf(report: SpawnReport, { timeoutMs, printsErrors }: AlertRun): string | undefined {
   const { code, signal, error, timedOut, cancelled, stderr, stdout } = report;
   if (code === 0 && !timedOut && !cancelled) return undefined;
-  if (timedOut) return `it did not finish within ${timeoutMs / 1000} s`;
+  if (timedOut) return `timed out after ${timeoutMs / 1000} s`;
   if (cancelled) return 'the daemon was stopped';
-  if (error !== undefined) return `it could not be run: ${report.exitReason ?? error}`;
+  if (error !== undefined) return `cannot execute the program: ${report.exitReason ?? error}`;
   const outputTail = (stderr.trim() || stdout.trim()).replace(/\s+/g, ' ').slice(-MAX_REASON_CHARS);
-  const how = code === undefined ? `ended by ${signal}` : `exit code ${code}`;
+  const how = code === undefined ? `killed by ${signal}` : `exit code ${code}`;
   if (outputTail === '') return how;
   return printsErrors && code === 1 ? outputTail : `${outputTail} (${how})`;
 }

@@ -66,7 +66,7 @@ export class HostFenceRunner implements FenceRunner {
   }
 
   run(run: FenceRun): void {
-    assert(this.#onResult !== undefined, 'the fence runner is started before it runs agents');
+    assert(this.#onResult !== undefined, 'the fence runner must be started before it runs agents');
     const entry: Entry = {
       run,
       startedAtMs: performance.now(),
@@ -78,7 +78,7 @@ export class HostFenceRunner implements FenceRunner {
     const file = this.#find(run.agent);
     if (file === undefined) {
       setImmediate(() =>
-        this.#finish(entry, { timedOut: false, output: '', reason: `there is no agent ${run.agent}` }),
+        this.#finish(entry, { timedOut: false, output: '', reason: `fence agent ${run.agent} is not installed` }),
       );
       return;
     }
@@ -165,7 +165,7 @@ export class HostFenceRunner implements FenceRunner {
     if (run.targetCheck === undefined) {
       this.#runAction(entry, file, targetArguments);
     } else if (run.targetCheck === 'list' && !facts.lists) {
-      const reason = `${run.agent} cannot list its targets and no pcmk_host_list names this one`;
+      const reason = `${run.agent} cannot list its targets and the target is not in pcmk_host_list`;
       setImmediate(() => this.#finish(entry, { timedOut: false, output: '', reason }));
     } else {
       const call = {
@@ -271,8 +271,8 @@ function targetProblem({ targetCheck, target = '' }: FenceRun, report: SpawnRepo
   const { code, timedOut, stdout } = report;
   if (timedOut || report.cancelled) return describe(report);
   if (targetCheck === 'status')
-    return code === STATUS_ON || code === STATUS_OFF ? undefined : `its status: ${describe(report)}`;
-  if (code !== 0) return `its list of targets: ${describe(report)}`;
+    return code === STATUS_ON || code === STATUS_OFF ? undefined : `the status action failed: ${describe(report)}`;
+  if (code !== 0) return `the list action failed: ${describe(report)}`;
   return listsTarget(stdout, target) ? undefined : `the agent does not list ${target} among its targets`;
 }
 
@@ -293,7 +293,7 @@ function describe(report: SpawnReport): string {
   if (report.timedOut) return report.unknown ? 'timed out and could not be killed' : 'timed out';
   if (report.cancelled) return 'cancelled';
   if (report.error !== undefined) return report.exitReason ?? report.error;
-  if (report.signal !== undefined) return `ended by ${report.signal}`;
+  if (report.signal !== undefined) return `killed by ${report.signal}`;
   // Some agents print errors to stderr, others to stdout.
   const lastLine = (report.stderr.trim() || report.stdout.trim()).split('\n').at(-1);
   return lastLine ? `exit code ${report.code}: ${lastLine}` : `exit code ${report.code}`;

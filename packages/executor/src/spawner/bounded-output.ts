@@ -41,7 +41,7 @@ export class BoundedOutput {
     const cut = Math.max(0, tail.length - half);
     const dropped = this.#droppedBytes + cut;
     const head = this.#head.length === 1 ? this.#head[0]! : Buffer.concat(this.#head);
-    const gap = dropped > 0 ? `\n[${dropped} bytes not kept]\n` : '';
+    const gap = dropped > 0 ? `\n[${dropped} bytes omitted]\n` : '';
     return head.toString('utf8') + gap + tail.subarray(cut).toString('utf8');
   }
 

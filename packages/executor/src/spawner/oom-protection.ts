@@ -11,6 +11,6 @@ export function dropOomProtection(scoreFile = '/proc/self/oom_score_adj'): strin
     if (Number(readFileSync(scoreFile, 'utf8')) < 0) writeFileSync(scoreFile, '0');
     return undefined;
   } catch (error) {
-    return `agents keep the daemon's out-of-memory score: ${String(error)}`;
+    return `cannot reset oom_score_adj, so agents inherit the daemon's OOM score: ${String(error)}`;
   }
 }

@@ -17,7 +17,7 @@ export class OperationJournal {
 
   constructor(directory: string) {
     this.#directory = directory;
-    tryOrWarn('no operation can be noted', () => mkdirSync(directory, { recursive: true, mode: 0o750 }));
+    tryOrWarn('cannot create the operation journal', () => mkdirSync(directory, { recursive: true, mode: 0o750 }));
   }
 
   /** Records an operation before it is spawned, since the spawner may be killed before it can write the pid. */
@@ -30,11 +30,11 @@ export class OperationJournal {
   }
 
   #write(mark: string, text: string): void {
-    tryOrWarn(`operation ${mark} is not noted`, () => writeFileSync(join(this.#directory, mark), text));
+    tryOrWarn(`cannot record operation ${mark}`, () => writeFileSync(join(this.#directory, mark), text));
   }
 
   remove(mark: string): void {
-    tryOrWarn(`the note of operation ${mark} stays`, () =>
+    tryOrWarn(`cannot remove the record of operation ${mark}`, () =>
       rmSync(join(this.#directory, mark), { force: true }),
     );
   }
@@ -47,10 +47,10 @@ export class OperationJournal {
     const all = listProcesses() ?? [];
     const processes = new Map(all.map((entry) => [entry.pid, entry]));
     const marks =
-      tryOrWarn('operations left running are not known', () => readdirSync(this.#directory)) ?? [];
+      tryOrWarn('cannot check for orphaned operations', () => readdirSync(this.#directory)) ?? [];
     return marks.filter((mark) => {
       const note = () => readFileSync(join(this.#directory, mark), 'utf8');
-      const pid = tryOrWarn(`the note of operation ${mark} is lost`, note) ?? '';
+      const pid = tryOrWarn(`cannot read the record of operation ${mark}`, note) ?? '';
       const entry = pid === '' ? all.find((each) => each.mark === mark) : processes.get(Number(pid));
       const runs =
         entry !== undefined &&

@@ -93,7 +93,7 @@ export class SpawnerClient {
 
   /** Adds a user of the spawner. The first one starts the process. */
   start(): void {
-    assert(!this.#stopping, 'a stopped spawner is not started again');
+    assert(!this.#stopping, 'a stopped spawner cannot be restarted');
     this.#users += 1;
     if (this.#users > 1) return;
     this.#launch();
@@ -154,8 +154,8 @@ export class SpawnerClient {
       clearTimeout(timer);
     }
     this.#child = undefined;
-    this.#reportLost([...this.#orphans, ...this.#inFlight.values()], 'the daemon stopped meanwhile', true);
-    this.#reportLost([...this.#waiting.values()], 'the daemon stopped meanwhile', false);
+    this.#reportLost([...this.#orphans, ...this.#inFlight.values()], 'interrupted by daemon shutdown', true);
+    this.#reportLost([...this.#waiting.values()], 'interrupted by daemon shutdown', false);
     this.#orphans = [];
     this.#inFlight.clear();
     this.#waiting.clear();
@@ -198,13 +198,13 @@ export class SpawnerClient {
     this.#ready = false;
     this.#orphans.push(...this.#inFlight.values());
     this.#inFlight.clear();
-    this.#log('error', `it ended (${how}) with ${this.#orphans.length} operations in flight`);
+    this.#log('error', `exited (${how}) with ${this.#orphans.length} operations in progress`);
     if (performance.now() - this.#startedAtMs > RESTART_DELAY_MS) {
       this.#launch();
       return;
     }
     // The spawner is crash-looping and may never kill its predecessor's operations, so report them as unknown.
-    this.#reportLost(this.#orphans, 'the process that runs agents cannot be kept running', true);
+    this.#reportLost(this.#orphans, 'the agent spawner process keeps crashing', true);
     this.#orphans = [];
     this.#restartTimer = setTimeout(() => this.#launch(), RESTART_DELAY_MS);
   }
@@ -226,7 +226,7 @@ export class SpawnerClient {
       this.#orphans = [];
       const allKilled = frame.survivors === 0;
       for (const { request, onDone } of orphans) {
-        const report = lostReport(request.id, 'the process that runs agents died meanwhile', !allKilled);
+        const report = lostReport(request.id, 'the agent spawner process died during the operation', !allKilled);
         onDone(allKilled ? { ...report, cutShort: true } : report);
       }
     }
@@ -261,11 +261,11 @@ export class SpawnerClient {
     for (const [id, entry] of this.#waiting) {
       if (now < entry.overdueAtMs) continue;
       this.#waiting.delete(id);
-      this.#reportLost([entry], 'the process that runs agents cannot be started', false);
+      this.#reportLost([entry], 'cannot start the agent spawner process', false);
     }
     for (const entry of this.#inFlight.values()) {
       if (now < entry.overdueAtMs) continue;
-      this.#log('error', `it does not answer for ${entry.request.file}; it is ended and started anew`);
+      this.#log('error', `timed out reporting the result of ${entry.request.file}; restarting the spawner`);
       this.#child?.kill('SIGKILL');
       return;
     }
@@ -275,7 +275,7 @@ export class SpawnerClient {
     this.#options.logger.log({
       level,
       event: 'spawner-lost',
-      message: `the process that runs agents: ${message}`,
+      message: `the agent spawner process ${message}`,
       fields: { pid: this.#child?.pid },
     });
   }

@@ -120,7 +120,7 @@ function notify(request: SpawnRequest, onDone: (report: SpawnReport) => void): R
 function killOrphans(rounds: number): void {
   const marks = journal?.findOrphans() ?? [];
   if (marks.length === 0 || rounds === 0) {
-    if (marks.length > 0) logWarning(`operations of before cannot be ended: ${marks.join(', ')}`);
+    if (marks.length > 0) logWarning(`cannot kill orphaned operations: ${marks.join(', ')}`);
     send({ type: 'ready' });
     return;
   }

@@ -36,34 +36,34 @@ export class LinuxWatchdog implements Watchdog {
 
   async arm(timeoutMs: number): Promise<number | undefined> {
     if (this.#feeder !== undefined) this.#close();
-    assert(this.#descriptor === undefined, 'the watchdog is armed once');
+    assert(this.#descriptor === undefined, 'the watchdog is already armed');
     const device = this.#options.device ?? '/dev/watchdog';
     await this.#setTimeout(device, timeoutMs);
     try {
       // Opening starts the timer.
       this.#descriptor = openSync(device, 'w');
     } catch (error) {
-      this.#log('warn', 'watchdog-unavailable', `${device} cannot be opened: ${(error as Error).message}`);
+      this.#log('warn', 'watchdog-unavailable', `cannot open ${device}: ${(error as Error).message}`);
       return undefined;
     }
     const { name, timeoutMs: inForceMs, problem, isNowayout } = watchdogDriver(device, this.#options);
     this.#unstoppableMs = isNowayout ? (inForceMs ?? timeoutMs) : undefined;
     if (inForceMs === undefined || problem !== undefined) {
       // Other nodes cannot rely on a watchdog that might not reset this host or whose timeout is unknown.
-      const reason = problem ?? 'does not say which timeout is in force';
-      this.#log('warn', 'watchdog-unavailable', `${device} cannot be used: ${name} ${reason}`);
+      const reason = problem ?? 'does not report its timeout';
+      this.#log('warn', 'watchdog-unavailable', `cannot use ${device}: ${name} ${reason}`);
       await this.disarm();
       return undefined;
     }
     if (isNowayout) {
-      const text = `${name} cannot be stopped (nowayout): this host resets when the daemon ends, also in good order`;
+      const text = `${name} cannot be stopped (nowayout): this host resets when the daemon exits, even cleanly`;
       this.#log('warn', 'watchdog-for-ever', text);
     }
     this.pet();
     this.#log(
       'info',
       'watchdog-armed',
-      `${device} resets this host after ${inForceMs} ms without a sign of life`,
+      `${device} is armed: it resets this host if it is not fed for ${inForceMs} ms`,
     );
     return inForceMs;
   }
@@ -106,7 +106,7 @@ export class LinuxWatchdog implements Watchdog {
       await promisify(execFile)(command, ['--settimeout', seconds, device], { timeout: WDCTL_TIMEOUT_MS });
     } catch (error) {
       const problem = (error as Error).message.split('\n')[0];
-      this.#log('warn', 'watchdog-timeout-kept', `the timeout of ${device} could not be set: ${problem}`);
+      this.#log('warn', 'watchdog-timeout-kept', `cannot set the timeout of ${device}: ${problem}`);
     }
   }
 

@@ -48,7 +48,7 @@ function classDriver(directory: string, moduleDirectory: string): WatchdogDriver
     identity === SOFTDOG && /^[1Y]/.test(read(moduleDirectory, 'softdog/parameters/soft_noboot') ?? '');
   const problem =
     (options & ALARM_ONLY) !== 0 || isSilent
-      ? 'only raises an alarm'
+      ? 'only raises an alarm and does not reset the host'
       : (options & MAGIC_CLOSE) === 0 && !isNowayout
         ? 'stops when the daemon is killed (no magic close)'
         : undefined;
@@ -61,7 +61,7 @@ function ipmiDriver(parameters: string): WatchdogDriver {
   return {
     name: 'ipmi_watchdog',
     timeoutMs: milliseconds(read(parameters, 'timeout')),
-    problem: action === 'none' ? 'does nothing (its parameter action is none)' : undefined,
+    problem: action === 'none' ? 'does not reset the host (module parameter action=none)' : undefined,
     isNowayout: /^[1Y]/.test(read(parameters, 'nowayout') ?? ''),
   };
 }
