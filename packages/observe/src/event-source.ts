@@ -41,7 +41,7 @@ export class EventSource {
         this.#options.logger.log({
           level: 'error',
           event: 'event-listener-failed',
-          message: `an event was not taken: ${error instanceof Error ? error.message : String(error)}`,
+          message: `an event listener failed: ${error instanceof Error ? error.message : String(error)}`,
           fields: { name: event.event },
         });
       }

@@ -109,7 +109,7 @@ export class AlertDispatcher {
     const event = {
       id: `${seen.self}-${this.#incarnationId}-test`,
       ...facts,
-      text: `Test of alerts by ${seen.self}`,
+      text: `Test alert from ${seen.self}`,
     };
     const targets = this.#currentTargets().filter((each) => alert === undefined || each.alert === alert);
     return Promise.all(
@@ -130,12 +130,12 @@ export class AlertDispatcher {
     for (const error of [...this.#deliveryErrors(), ...this.#peers.troubles((name) => online.has(name))]) {
       const { alert, recipient, givenUp, atMs, reason } = error;
       const label = `Alert ${alert}${recipient === null ? '' : ` to ${recipient}`}`;
-      if (atMs === null) messages.set(label, `${label} does not get through, and is tried again: ${reason}.`);
+      if (atMs === null) messages.set(label, `${label} cannot be delivered and is being retried: ${reason}.`);
       else if (Date.now() - atMs < SHOWN_MS) {
         const events = givenUp === 1 ? '1 event was' : `${givenUp} events were`;
         messages.set(
           label,
-          `${label}: ${events} given up, the last at ${new Date(atMs).toISOString()}: ${reason}.`,
+          `${label}: ${events} dropped as undeliverable, most recently at ${new Date(atMs).toISOString()}: ${reason}.`,
         );
       }
     }
@@ -200,7 +200,8 @@ export class AlertDispatcher {
       onError: () => this.#scheduleGossip(GOSSIP_INTERVAL_MS),
       onGivenUp: (reason) => {
         count(alert, 'given_up', 1);
-        const message = `alert ${alert}${recipient === null ? '' : ` to ${recipient}`} was given up: ${reason}`;
+        const to = recipient === null ? '' : ` to ${recipient}`;
+        const message = `alert ${alert}${to} was dropped as undeliverable: ${reason}`;
         logger.log({ level: 'error', event: 'alert-given-up', message, fields: { alert } });
         this.#scheduleGossip(GOSSIP_INTERVAL_MS);
       },

@@ -107,6 +107,6 @@ function attributeAlerts({ node, changes }: EventFields['attributes'], atMs: num
     atMs,
     node,
     fields: { attribute_name: name, attribute_value: value ?? '' },
-    text: value === null ? `${name} of ${node} is gone` : `${name} of ${node} is ${value}`,
+    text: value === null ? `Attribute ${name} on ${node} was deleted` : `Attribute ${name} on ${node} is now ${value}`,
   }));
 }

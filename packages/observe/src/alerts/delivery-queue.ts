@@ -65,7 +65,7 @@ export class DeliveryQueue {
   push(event: AlertEvent): void {
     if (this.#waiting.length >= MAX_WAITING) {
       const oldest = this.#waiting.shift();
-      if (oldest) this.#giveUp([oldest], this.#problem ?? 'more happened than could be told');
+      if (oldest) this.#giveUp([oldest], this.#problem ?? 'the delivery queue is full');
     }
     this.#waiting.push({ event, attempts: 0, dueMs: 0 });
     this.#next();

@@ -115,7 +115,7 @@ export class BalancerListener {
     request.resume();
     const result: HealthCheckResult = ['GET', 'HEAD', 'OPTIONS'].includes(request.method ?? '')
       ? await this.#evaluate(parseHealthCheck(request.url ?? '/'))
-      : ({ state: 'unclear', text: 'there is only GET, HEAD and OPTIONS' } as const);
+      : ({ state: 'unclear', text: 'only GET, HEAD and OPTIONS are supported' } as const);
     response.writeHead(HTTP_CODES[result.state], {
       'content-type': 'application/json',
       'cache-control': 'no-store',
@@ -124,13 +124,16 @@ export class BalancerListener {
   }
 
   async #evaluate(query: HealthCheckQuery | undefined): Promise<HealthCheckResult> {
-    if (!query) return { state: 'unclear', text: 'ask like /RESOURCE/primary or /RESOURCE/replica?lag=16MB' };
+    if (!query) {
+      const text = 'invalid query: expected a path such as /RESOURCE/primary or /RESOURCE/replica?lag=16MB';
+      return { state: 'unclear', text };
+    }
     try {
       const view = await this.#cachedView();
       if (view) return evaluateHealthCheck(view, query);
-      return query.probe === 'liveness' ? ALIVE : { state: 'down', text: 'this daemon is no member now' };
+      return query.probe === 'liveness' ? ALIVE : { state: 'down', text: 'this node is not currently in a cluster' };
     } catch (error) {
-      return { state: 'down', text: `this member cannot say: ${String(error)}` };
+      return { state: 'down', text: `cannot determine the status: ${String(error)}` };
     }
   }
 

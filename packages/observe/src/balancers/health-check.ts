@@ -36,7 +36,7 @@ export interface HealthCheckResult {
 }
 
 /** The result for `/liveness`, which checks only that the daemon responds. */
-export const ALIVE: HealthCheckResult = { state: 'up', text: 'the daemon responds' };
+export const ALIVE: HealthCheckResult = { state: 'up', text: 'the daemon is responding' };
 
 /** Roles in which an instance serves clients. An instance that is changing role does not. */
 const SERVING: ReadonlySet<string> = new Set(['Started', 'Promoted', 'Unpromoted']);
@@ -50,7 +50,7 @@ export function evaluateHealthCheck(view: ServiceView, question: HealthCheckQuer
     return evaluateHealthCheck(view, { ...rest, resource: probe });
   if (probe === 'liveness') return ALIVE;
   const node = status.nodes.find(({ name }) => name === status.answeredBy);
-  if (!node) return { state: 'down', text: 'this member does not know itself yet' };
+  if (!node) return { state: 'down', text: 'this node is not in the cluster status yet' };
   if (question.resource === undefined && question.role === undefined && !probe) return checkNode(node);
   const requested =
     question.resource === undefined ? solePromotable(status) : resourcesNamed(status, question.resource);
@@ -98,7 +98,7 @@ interface InstanceCheck {
 function checkInstance({ view, node, question, resource, copy }: InstanceCheck): HealthCheckResult {
   const { id: name } = resource;
   if (!copy || !SERVING.has(copy.role)) {
-    const text = copy ? `${name} is ${copy.role.toLowerCase()}` : `${name} does not run here`;
+    const text = copy ? `${name} is ${copy.role.toLowerCase()}` : `${name} is not running on this node`;
     return { state: 'down', text, resource: name, ...(copy && { role: copy.role }) };
   }
   const replication = view.replicationOf(name);
@@ -113,7 +113,7 @@ function checkInstance({ view, node, question, resource, copy }: InstanceCheck):
   // In maintenance the cluster moves nothing, so `target-role` and standby do not drain the instance.
   const isUnwanted = resource.disabled || resource.removed === true || copy.removed === true;
   const leaves = resource.managed && !resource.maintenance && (isUnwanted || isStandby(node));
-  if (leaves) return { ...known, state: 'drain', text: `${name} is about to stop here` };
+  if (leaves) return { ...known, state: 'drain', text: `${name} is about to stop on this node` };
   return { ...known, state: 'up', text: `${name} is ${copy.role.toLowerCase()}` };
 }
 
@@ -137,9 +137,9 @@ function mismatchReason(
   if (requested !== undefined && !fits[requested]) return `is ${role.toLowerCase()}`;
   const report = replication?.report;
   if (probe === 'readiness' && !promoted && report && !isStreaming(report))
-    return 'does not stream from a primary';
+    return 'is not streaming from a primary';
   if (maxLagBytes === undefined || promoted) return undefined;
-  if (replication === undefined || replication.lagBytes === null) return 'does not say how far it is behind';
+  if (replication === undefined || replication.lagBytes === null) return 'does not report its replication lag';
   return replication.lagBytes > maxLagBytes ? `is ${replication.lagBytes} bytes behind` : undefined;
 }
 
@@ -150,13 +150,13 @@ function solePromotable({ resources }: StatusReport): ResourceReport[] | string 
   );
   if (found.length === 1) return found;
   if (found.length === 0) return 'no resource has a promoted role';
-  return `name the resource: ${found.map(({ id }) => `/${id}/primary`).join(', ')}`;
+  return `specify the resource: ${found.map(({ id }) => `/${id}/primary`).join(', ')}`;
 }
 
 /** Returns the named resource or the members of the named group, clone or bundle, or an error message. */
 function resourcesNamed({ resources }: StatusReport, name: string): ResourceReport[] | string {
   const found = resources.filter(({ id, parents }) => id === name || parents.includes(name));
-  return found.length > 0 ? found : `there is no resource ${name}`;
+  return found.length > 0 ? found : `unknown resource ${name}`;
 }
 
 /** Returns the instance on a node, preferring a promoted and then a serving one if there are several. */

@@ -26,8 +26,8 @@ export function nextTime(when: string, zone: string, afterMs: number): number | 
   } catch (error) {
     const isZone = !isTimeZone(zone);
     const problem = isZone
-      ? `there is no time zone "${zone}"; one is called Europe/Berlin`
-      : `"${when}" is no time: ${error instanceof Error ? error.message : String(error)}`;
+      ? `unknown time zone "${zone}": expected a name such as Europe/Berlin`
+      : `invalid schedule "${when}": ${error instanceof Error ? error.message : String(error)}`;
     throw new HoldfastError('DRILL_REFUSED', { problem });
   }
 }
@@ -74,8 +74,8 @@ function patternOf(when: string): string {
   if (match && isDay && (ordinal === undefined || Object.hasOwn(ORDINALS, ordinal)))
     return `${minute} ${hour} * * ${weekday}${ordinal === undefined ? '' : ORDINALS[ordinal]}`;
   const known =
-    '"first Sun 03:00", "Sun 03:00", "daily 03:00", "2026-12-24 03:00" and cron\'s "0 3 * * 0" are';
-  throw new HoldfastError('DRILL_REFUSED', { problem: `"${when}" is no time that is understood; ${known}` });
+    '"first Sun 03:00", "Sun 03:00", "daily 03:00", "2026-12-24 03:00" or "0 3 * * 0" (cron)';
+  throw new HoldfastError('DRILL_REFUSED', { problem: `invalid schedule "${when}": expected a form such as ${known}` });
 }
 
 function isTimeZone(zone: string): boolean {

@@ -110,7 +110,7 @@ export class DrillCoordinator {
     const { id, resource, kind, probe, by, runner, beganAtMs } = running;
     const phase = await this.#request(runner, { kind: 'phase', id }).catch(() => null);
     const description =
-      typeof phase === 'string' ? phase : `${runner} does not answer: another member will put all back`;
+      typeof phase === 'string' ? phase : `${runner} is not responding: another node will restore the previous state`;
     const about = { id, resource, kind, probe, by: `${by.user}@${by.host}`, runner, beganAtMs };
     return { running: { ...about, phase: description }, planned };
   }
@@ -149,7 +149,7 @@ export class DrillCoordinator {
         return message.only === 'count' ? countProcesses(victim) : killService(victim, runner);
       }
       default:
-        throw new HoldfastError('REQUEST_INVALID', { problem: 'no drill has such a message' });
+        throw new HoldfastError('REQUEST_INVALID', { problem: 'unknown drill message' });
     }
   }
 
@@ -157,14 +157,14 @@ export class DrillCoordinator {
   async #startDrill(spec: DrillWish, by: DrillAuthor): Promise<DrillAnswer> {
     const { seen, policyWorker, featureLevel } = this.#options;
     if (featureLevel() < DRILLS_FEATURE_LEVEL)
-      throw new HoldfastError('DRILL_REFUSED', { problem: 'a member has a version before 0.4.0' });
+      throw new HoldfastError('DRILL_REFUSED', { problem: 'drills require version 0.4.0 or later on all nodes' });
     const prepared = await prepareDrill(spec, by, { actions: this.#actionsFor(by), policyWorker });
     const { source, targets, forecast, id } = prepared;
     const online = seen.nodes().flatMap(({ name, online: isOnline }) => (isOnline ? [name] : []));
     const others = online.filter((name) => name !== source);
     const weight = (name: string) => (targets.includes(name) ? 2 : 0) + (name === seen.self ? 0 : 1);
     others.sort((a, b) => weight(a) - weight(b));
-    let problem = 'there is no other member that could watch';
+    let problem = 'no other node is online to run the drill';
     for (const runner of others) {
       try {
         await this.#request(runner, { kind: 'begin', record: { ...prepared, runner } });
@@ -173,7 +173,7 @@ export class DrillCoordinator {
         if (error instanceof HoldfastError && error.code === 'DRILL_REFUSED') throw error;
         // Cancel the request, or a slow node could start the drill after another node has, or after the client left.
         void this.#request(runner, { kind: 'stop', id }).catch(() => undefined);
-        problem = `${runner} cannot carry it out: ${error instanceof Error ? error.message : String(error)}`;
+        problem = `${runner} cannot run the drill: ${error instanceof Error ? error.message : String(error)}`;
       }
     }
     throw new HoldfastError('DRILL_REFUSED', { problem });
@@ -181,7 +181,7 @@ export class DrillCoordinator {
 
   async #runLocally(record: DrillRecord): Promise<null> {
     if (this.#run)
-      throw new HoldfastError('DRILL_REFUSED', { problem: `${this.#run.record.id} is under way` });
+      throw new HoldfastError('DRILL_REFUSED', { problem: `drill ${this.#run.record.id} is already running` });
     const { source, resource } = record;
     const run = new DrillRun({
       record,
@@ -227,7 +227,7 @@ export class DrillCoordinator {
       // At most one drill starts per poll. Any other stays due until this one has finished.
       else for (const [name, entry] of calendar) if (await this.#startIfDue(name, entry)) break;
     } catch (error) {
-      const message = `drills wait: ${error instanceof Error ? error.message : String(error)}`;
+      const message = `drills are delayed: ${error instanceof Error ? error.message : String(error)}`;
       this.#options.logger.log({ level: 'warn', event: 'drill-waits', message, fields: {} });
     } finally {
       this.#polling = false;
@@ -252,7 +252,7 @@ export class DrillCoordinator {
       drillRecords(before).running?.id === record.id ? withRunning(before, own) : before,
     );
     const differences = await restorePlacement(actions, own);
-    const reason = `${record.runner} was lost, and ${self} put everything back`;
+    const reason = `${record.runner} was lost, and ${self} restored the previous state`;
     this.#log(reportOf(own, { outcome: 'interrupted', reason, differences }));
   }
 
@@ -272,7 +272,7 @@ export class DrillCoordinator {
     if (!isMine) return false;
     try {
       if (isMissed) {
-        const problem = `it was due at ${new Date(dueMs).toISOString()}, when nobody could begin it`;
+        const problem = `no node could start it at its scheduled time, ${new Date(dueMs).toISOString()}`;
         throw new HoldfastError('DRILL_REFUSED', { problem });
       }
       await this.#startDrill(entry, entry.by);
@@ -319,7 +319,7 @@ export class DrillCoordinator {
     const { resource, outcome, reason, silences } = report;
     const silentMs = silences.reduce((sum, { lastedMs }) => sum + lastedMs, 0);
     const description =
-      outcome === 'done' ? `${resource} did not answer for ${silentMs / 1000} s` : `${reason}`;
+      outcome === 'done' ? `${resource} was unavailable for ${silentMs / 1000} s` : `${reason}`;
     this.#options.logger.log({
       level: outcome === 'done' ? 'info' : 'warn',
       event: 'drill-ended',

@@ -51,10 +51,10 @@ export class DrillRun {
   /** The present step, as shown to the operator. */
   get phase(): string {
     const { state } = this.#lifecycle;
-    if (state === 'checking' || state === 'ready') return 'asks the service for the first time';
-    if (state === 'stopped' || state === 'restoring') return 'puts everything back';
+    if (state === 'checking' || state === 'ready') return 'checking that the resource responds';
+    if (state === 'stopped' || state === 'restoring') return 'restoring the previous state';
     return state === 'awaitingNode'
-      ? `waits for ${this.record.source} to come back`
+      ? `waiting for ${this.record.source} to rejoin the cluster`
       : PHASES[this.record.kind];
   }
 
@@ -63,17 +63,17 @@ export class DrillRun {
     const { actions, record, kill } = this.#options;
     if (record.kind === 'kill' && (await kill('count')) === 0)
       refuse(
-        `${record.resource} has no process of its own on ${record.source} that is known: --kind move tries it`,
+        `no process of ${record.resource} was found on ${record.source}: use --kind move instead`,
       );
     this.#watch.start();
     try {
       if (!(await this.#until(async () => this.#watch.isUpFor(STEADY_MS / 2), TIMEOUTS_MS.first)))
-        refuse(`${record.resource} does not answer now, asked by ${record.probe} from ${record.runner}`);
+        refuse(`${record.resource} is not responding to the probe ${record.probe} from ${record.runner}`);
       await actions.edit((before) => {
         const { running } = drillRecords(before);
         // This drill's own record is no conflict: it is present if the response to an earlier attempt was lost.
         if (running && (running.id !== record.id || running.runner !== record.runner))
-          refuse(`${running.id} is under way, on ${running.runner}`);
+          refuse(`drill ${running.id} is already running on ${running.runner}`);
         return withRunning(before, record);
       });
       this.#lifecycle.send('recorded');
@@ -157,7 +157,7 @@ export class DrillRun {
     const after = await actions.status();
     this.#compareWithForecast(after);
     if (ended) return { outcome: 'done' };
-    const reason = healthProblem(after) ?? `${record.resource} did not answer again`;
+    const reason = healthProblem(after) ?? `${record.resource} is still not responding`;
     return { outcome: 'failed', reason: `after ${TIMEOUTS_MS[kind] / 1000} s: ${reason}` };
   }
 
@@ -168,10 +168,10 @@ export class DrillRun {
     const expected = targets.length > 0 ? targets : [source];
     if (actual.length > 0 && !actual.some((each) => expected.includes(each)))
       this.#differences.push(
-        `${resource} was to run on ${expected.join(', ')}, and ran on ${actual.join(', ')}`,
+        `${resource} was expected to run on ${expected.join(', ')} but ran on ${actual.join(', ')}`,
       );
     const problem = healthProblem(status);
-    if (problem !== undefined) this.#differences.push(`not forecast: ${problem}`);
+    if (problem !== undefined) this.#differences.push(`unexpected: ${problem}`);
   }
 
   async #until(holds: () => Promise<boolean>, limitMs: number): Promise<boolean> {
@@ -186,12 +186,12 @@ export class DrillRun {
   }
 }
 
-const STOPPED: Outcome = { outcome: 'stopped', reason: 'somebody ended it early' };
+const STOPPED: Outcome = { outcome: 'stopped', reason: 'cancelled by an operator' };
 
 const PHASES = {
-  move: 'moves the service away',
-  kill: 'has killed the service, and waits for the cluster to notice',
-  node: 'has the machine reset',
+  move: 'moving the resource to another node',
+  kill: 'killed the resource, waiting for the cluster to detect the failure',
+  node: 'resetting the node',
 } as const;
 
 /**
@@ -212,7 +212,7 @@ export async function restorePlacement(actions: DrillActions, record: DrillRecor
   };
   await actions.edit((now) => {
     if (!isOwn(now))
-      throw new HoldfastError('DRILL_REFUSED', { problem: `another member has taken over ${id}` });
+      throw new HoldfastError('DRILL_REFUSED', { problem: `another node has taken over drill ${id}` });
     return edited(now, (draft) => {
       homes = clear(draft).filter(({ resource }) => movesOf(draft, resource).length === 0);
       for (const home of homes)
@@ -230,7 +230,7 @@ export async function restorePlacement(actions: DrillActions, record: DrillRecor
   // With the constraints gone, a resource without stickiness may move again, so wait before the final check.
   await setTimeout(STEADY_MS);
   const status = await waitForIdle(actions, () => true);
-  return displaced(status).map(({ resource, node }) => `${resource} ran on ${node} before, and does not now`);
+  return displaced(status).map(({ resource, node }) => `${resource} did not return to ${node}`);
 }
 
 /** Waits up to five minutes for the cluster to be idle and satisfy the predicate. */

@@ -40,12 +40,12 @@ export async function prepareDrill(
   const configuration = await actions.configuration();
   const status = await actions.status();
   const { running } = drillRecords(configuration);
-  if (running) refuse(`${running.id} is under way, on ${running.runner}`);
+  if (running) refuse(`drill ${running.id} is already running on ${running.runner}`);
   refuseUnhealthy(status);
   const home = homeOf(spec, status);
   const old = edited(configuration, (draft) => {
     if (movesOf(draft, home.resource).length > 0)
-      refuse(`${home.resource} was moved or banned by hand: see holdfast resource clear ${home.resource}`);
+      refuse(`${home.resource} was moved or banned manually: see holdfast resource clear ${home.resource}`);
   });
   const now = ((await actions.send({ kind: 'preview' })) as PreviewAnswer).now;
   const planned = await simulateDrill(spec, home, { old, now, actions, policyWorker });
@@ -53,7 +53,7 @@ export async function prepareDrill(
   const { node } = home;
   if (spec.kind === 'node') refuseUnsafeLoss(node, status);
   const harm = permanentStops(planned, spec.kind === 'node' ? node : undefined);
-  if (harm.length > 0) refuse(`not all would come back: ${harm.join('; ')}`);
+  if (harm.length > 0) refuse(`some resources would not recover: ${harm.join('; ')}`);
   const names = new Set(resourcesIn(home.resource, status).map(({ id }) => id));
   const own = plan.steps.filter(
     (step) => names.has(step.subject) && step.to !== undefined && step.to !== node,
@@ -73,7 +73,7 @@ export async function prepareDrill(
     id: `${spec.resource}-${spec.kind}-${new Date(beganAtMs).toISOString().slice(0, 19).replace(/[-:]/g, '')}`,
     by,
     beganAtMs,
-    forecast: lines.length === 0 ? ['nothing stops or moves'] : lines,
+    forecast: lines.length === 0 ? ['no resource stops or moves'] : lines,
     source: node,
     homes,
     targets: [...new Set(own.flatMap(({ to }) => (to === undefined ? [] : [to])))],
@@ -99,8 +99,8 @@ export function resourcesIn(resource: string, { resources }: StatusReport): Reso
 /** Describes the first problem with the cluster or its resources. Returns undefined if all is healthy. */
 export function healthProblem(status: StatusReport): string | undefined {
   const { quorate, ageMs, nodes, resources, fencing } = status;
-  if (!quorate) return 'there is no quorum';
-  if (ageMs === null) return 'no leader has told yet what runs';
+  if (!quorate) return 'the cluster has no quorum';
+  if (ageMs === null) return 'no leader has reported the resource status yet';
   const unclean = nodes.find(({ state }) => state === 'unclean');
   if (unclean) return `${unclean.name} is lost`;
   if (fencing.pending.length > 0) return `${fencing.pending[0]?.target} is being fenced`;
@@ -110,7 +110,7 @@ export function healthProblem(status: StatusReport): string | undefined {
       (!managed || failed || blocked || lacksPromoted || activeOn.length === 0 || missing.length > 0),
   );
   if (!unhealthy) return undefined;
-  return `${unhealthy.id} ${unhealthy.managed ? 'does not run as it should' : 'is not managed, or in maintenance'}`;
+  return `${unhealthy.id} ${unhealthy.managed ? 'is not healthy' : 'is unmanaged or in maintenance mode'}`;
 }
 
 function refuseUnhealthy(status: StatusReport): void {
@@ -122,20 +122,20 @@ function refuseUnhealthy(status: StatusReport): void {
 function homeOf({ resource, kind }: DrillWish, status: StatusReport): DrillHome {
   const inside = resourcesIn(resource, status);
   const [first] = inside;
-  if (!first) refuse(`there is no resource ${resource}`);
+  if (!first) refuse(`unknown resource ${resource}`);
   const active = inside.find(({ nodes }) => nodes.length > 0);
-  if (!active) refuse(`${resource} runs nowhere`);
+  if (!active) refuse(`${resource} is not running`);
   if (status.failures.some((each) => inside.some(({ id }) => id === each.resource.replace(/:\d+$/, ''))))
-    refuse(`${resource} has failures on record: see holdfast resource cleanup ${resource}`);
+    refuse(`${resource} has recorded failures: see holdfast resource cleanup ${resource}`);
   if (kind === 'kill' && inside.length > 1)
     refuse(
-      `${resource} holds several: name the one that is to be killed: ${inside.map(({ id }) => id).join(', ')}`,
+      `${resource} contains several resources; specify the one to kill: ${inside.map(({ id }) => id).join(', ')}`,
     );
   const promoted = active.copies?.find(({ role }) => role === 'Promoted');
   const top = topOf(first, status);
   if (promoted) return { resource: top, node: promoted.node, promoted: true };
   if (active.nodes.length > 1 && kind === 'move')
-    refuse(`${resource} runs on ${active.nodes.join(', ')}: there is nowhere to move it to`);
+    refuse(`${resource} cannot be moved because it is running on several nodes: ${active.nodes.join(', ')}`);
   return { resource: top, node: active.nodes[0] ?? '' };
 }
 
@@ -187,11 +187,11 @@ function monitorMs({ resources }: Configuration, name: string): number {
 /** Refuses the drill if the forecast in `holdfast status` shows that losing the node is unsafe. */
 function refuseUnsafeLoss(node: string, { forecast }: StatusReport): void {
   const loss = forecast?.find(({ member }) => member === node);
-  if (!loss) refuse(`it is not known yet what the loss of ${node} would stop; ask again in a few seconds`);
-  if (!loss.quorum) refuse(`without ${node} the others have no quorum`);
-  if (!loss.proof) refuse(`nobody could prove that ${node} is off`);
+  if (!loss) refuse(`the effect of losing ${node} has not been computed yet; try again in a few seconds`);
+  if (!loss.quorum) refuse(`the cluster would lose quorum without ${node}`);
+  if (!loss.proof) refuse(`${node} cannot be fenced`);
   if (loss.stops.length > 0)
-    refuse(`losing ${node} stops ${loss.stops.map(({ resource }) => resource).join(', ')}`);
+    refuse(`losing ${node} would stop ${loss.stops.map(({ resource }) => resource).join(', ')}`);
 }
 
 function refuse(problem: string): never {

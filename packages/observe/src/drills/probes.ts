@@ -26,13 +26,13 @@ export function probeOf(text: string, { runner, monitor }: ProbeRunners): Servic
     const { username, password } = new URL(text);
     // Credentials are refused, because the probe would not use them and every report would expose them.
     if (username + password !== '')
-      refuse('a URL with a password is not asked; a command can read it from a file');
+      refuse('a probe URL must not contain credentials; use a command that reads them from a file');
     return { question: (signal) => probeUrl(text, signal) };
   }
   const [, v6, name, port] = ADDRESS.exec(text) ?? [];
   const host = v6 ?? name;
   if (host === undefined || Number(port) < 1 || Number(port) > 65_535) {
-    refuse(`"${text}" is nothing that can be asked: an address with a port, a URL, or a command`);
+    refuse(`invalid probe "${text}": expected HOST:PORT, a URL or a command`);
   }
   return { question: (signal) => probePort(host, Number(port), signal) };
 }

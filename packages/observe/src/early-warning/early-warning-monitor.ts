@@ -121,13 +121,13 @@ export class EarlyWarningMonitor {
       {
         name: 'holdfast_early_warning_ratio',
         type: 'gauge',
-        help: 'What is on its way to a limit on this member, as a part of it',
+        help: 'Measurement on this node that is approaching its limit, as a fraction of the limit',
         samples: samples(({ outlook }) => outlook.ratio),
       },
       {
         name: 'holdfast_early_warning_left_seconds',
         type: 'gauge',
-        help: 'Time until that limit is reached, where a trend tells it',
+        help: 'Estimated time until a measurement reaches its limit, if it has a trend',
         samples: samples(({ outlook: { leftMs } }) => (leftMs === undefined ? undefined : leftMs / 1000)),
       },
     ];
@@ -145,7 +145,7 @@ export class EarlyWarningMonitor {
       .filter(
         ([name, value]) => name.startsWith('#health') && name !== HEALTH && /^(red|yellow)$/.test(value),
       )
-      .map(([name, value]) => `${seen.self}: its health agent says ${name}=${value}.`);
+      .map(([name, value]) => `${seen.self}: a health agent reports ${name}=${value}.`);
     const found = this.#findings.map((finding) => ({
       key: `${finding.kind} ${finding.subject}`,
       text: warningText(seen.self, finding),

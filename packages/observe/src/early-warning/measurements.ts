@@ -157,7 +157,7 @@ export class Measurements {
     this.#diskProbe ??= this.#writeProbeFile().finally(() => {
       this.#diskProbe = undefined;
     });
-    const hung = `no answer within ${DISK_TIMEOUT_MS / 1000} s`;
+    const hung = `timed out after ${DISK_TIMEOUT_MS / 1000} s`;
     return Promise.race([this.#diskProbe, setTimeout(DISK_TIMEOUT_MS, hung, { ref: false })]);
   }
 

@@ -8,20 +8,22 @@ const HOST_KINDS: ReadonlySet<MeasuredKind> = new Set(['write', 'late', 'memory'
 /** A node turns red at this fraction of the limit, or with this little time left. */
 const URGENT = { ratio: 0.97, leftMs: HOUR_MS };
 
-/** Formats a finding: `n2: the disk of the daemon's state is 91 % full, and full in about 5 hours.` */
+/** Formats a finding: `n2: the disk of the state directory is 91 % full and will be full in about 5 hours.` */
 export function warningText(node: string, { kind, subject, outlook }: Finding): string {
   const { ratio, leftMs } = outlook;
   const percent = Math.round(ratio * 100);
   const left = leftMs === undefined ? '' : ` in about ${roughly(leftMs)}`;
-  const reaches = left === '' ? '' : `, and reaches it${left}`;
+  const reaches = left === '' ? '' : ` and will reach it${left}`;
   const texts: Record<MeasuredKind, string> = {
     agent: `${subject} takes ${percent} % of its timeout${reaches}`,
-    write: `synced writes of the store take ${percent} % of the detection timeout${reaches}`,
-    late: `the daemon gets the processor late, by ${percent} % of the detection timeout${reaches}`,
-    loss: `${subject} has ${Math.round(percent / 2)} % of the heartbeats late or not at all${left === '' ? '' : `, half of them${left}`}`,
-    way: `${subject} answers late, by ${percent} % of the detection timeout${reaches}`,
-    memory: `${percent} % of the memory is in use${left === '' ? '' : `, all of it${left}`}`,
-    disk: `the disk of the daemon's state is ${percent} % full${left === '' ? '' : `, and full${left}`}`,
+    write: `synchronous writes to the store take ${percent} % of the detection timeout${reaches}`,
+    late: `the CPU scheduling delay of the daemon is ${percent} % of the detection timeout${reaches}`,
+    loss:
+      `${Math.round(percent / 2)} % of the heartbeats on ${subject} are late or lost` +
+      (left === '' ? '' : `, rising to 50 %${left}`),
+    way: `the latency of ${subject} is ${percent} % of the detection timeout${reaches}`,
+    memory: `${percent} % of the memory is in use${left === '' ? '' : `, rising to 100 %${left}`}`,
+    disk: `the disk of the state directory is ${percent} % full${left === '' ? '' : ` and will be full${left}`}`,
   };
   return `${node}: ${texts[kind]}.`;
 }
@@ -29,8 +31,8 @@ export function warningText(node: string, { kind, subject, outlook }: Finding): 
 /** Formats the warning for a state directory that is not writable. */
 export function diskErrorText(node: string, problem: string): string {
   return (
-    `${node}: the disk of the daemon's state refuses to be written (${problem}): ` +
-    'the next change of the cluster ends this daemon. Make room on that disk, or repair it.'
+    `${node}: cannot write to the state directory (${problem}): ` +
+    'the daemon will exit at the next cluster change. Free space on the disk or repair it.'
   );
 }
 

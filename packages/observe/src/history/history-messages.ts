@@ -29,10 +29,10 @@ export function decodeHistoryMessage(bytes: Uint8Array): HistoryMessage {
   try {
     fields = (JSON.parse(Buffer.from(bytes).toString('utf8')) ?? {}) as Fields;
   } catch {
-    throw refuse('it is no JSON');
+    throw refuse('not valid JSON');
   }
   const { kind } = fields;
-  if (typeof kind !== 'string' || !Object.hasOwn(READERS, kind)) throw refuse('its kind is not known');
+  if (typeof kind !== 'string' || !Object.hasOwn(READERS, kind)) throw refuse('unknown kind of history request');
   return READERS[kind as HistoryMessage['kind']](fields);
 }
 
@@ -41,17 +41,17 @@ export function readHistoryQuery({ sinceMs, untilMs, words }: Fields): HistoryQu
   const times = { sinceMs: count(sinceMs), untilMs: count(untilMs) };
   if (words === undefined) return times;
   if (!Array.isArray(words) || words.length > MAX_SEARCH_TERMS)
-    throw refuse('"words" must be a list of texts');
+    throw refuse('"words" must be a list of strings');
   return { ...times, words: words.map(text) };
 }
 
 function text(value: unknown): string {
-  if (typeof value !== 'string') throw refuse('a text is missing');
+  if (typeof value !== 'string') throw refuse('expected a string');
   return value;
 }
 
 function count(value: unknown): number {
-  if (typeof value !== 'number' || !Number.isFinite(value) || value < 0) throw refuse('a number is missing');
+  if (typeof value !== 'number' || !Number.isFinite(value) || value < 0) throw refuse('expected a non-negative number');
   return value;
 }
 

@@ -38,7 +38,8 @@ export async function requestHistory(
   const timeoutMs = message.kind === 'support' ? LOG_TIMEOUT_MS : REQUEST_TIMEOUT_MS;
   const response = await peers.request({ to, protocol: HISTORY_PROTOCOL, bytes, timeoutMs });
   const text = Buffer.from(response).toString('utf8');
-  if (!text.startsWith(RESPONSE_PREFIX)) throw new HistoryUnsupportedError(`${to} keeps no history`);
+  if (!text.startsWith(RESPONSE_PREFIX))
+    throw new HistoryUnsupportedError(`${to} runs a version without history support`);
   return text.slice(RESPONSE_PREFIX.length);
 }
 

@@ -228,7 +228,7 @@ export class History {
   }
 
   #logProblem(problem: string): void {
-    const message = `the history cannot be written: ${problem}`;
+    const message = `cannot write the history: ${problem}`;
     this.#options.logger.log({ level: 'warn', event: 'history-lost', message, fields: { problem } });
   }
 }

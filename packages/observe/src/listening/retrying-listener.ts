@@ -50,7 +50,7 @@ export class RetryingListener {
   }
 
   #failed(error: Error): void {
-    const text = `${this.#options.subject}: ${this.#address} cannot be used (${error.message}); it is tried again`;
+    const text = `${this.#options.subject}: cannot listen on ${this.#address} (${error.message}); retrying`;
     if (!this.#hasWarned) this.#log('warn', 'unavailable', text);
     this.#hasWarned = true;
     this.#retry = setTimeout(() => this.start(), this.#options.retryMs ?? 10_000);

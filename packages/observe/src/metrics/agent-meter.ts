@@ -62,25 +62,25 @@ export class AgentMeter {
       {
         name: 'holdfast_agent_duration_seconds',
         type: 'histogram',
-        help: 'Time that resource agents took on this machine',
+        help: 'Duration of resource agent operations on this node',
         samples: this.#durations.samples(),
       },
       {
         name: 'holdfast_agent_timeout_seconds',
         type: 'gauge',
-        help: 'Time that the last run of this action was allowed to take',
+        help: 'Timeout of the most recent run of this action',
         samples: this.#timeouts.values(),
       },
       {
         name: 'holdfast_agent_failures_total',
         type: 'counter',
-        help: 'Runs of resource agents on this machine that failed or timed out',
+        help: 'Resource agent operations on this node that failed or timed out',
         samples: this.#failures.samples(),
       },
       {
         name: 'holdfast_fence_agent_runs_total',
         type: 'counter',
-        help: 'Runs of fence agents on this machine, by how they ended',
+        help: 'Fence agent runs on this node, by result',
         samples: this.#fencings.samples(),
       },
     ];

@@ -98,7 +98,7 @@ export class FailoverMeter {
       {
         name: 'holdfast_failover_duration_seconds',
         type: 'histogram',
-        help: 'Phases of failovers that this member led; add up those of all members',
+        help: 'Duration of failover phases while this node was the leader; sum over all nodes',
         samples: this.#phases.samples(),
       },
     ];

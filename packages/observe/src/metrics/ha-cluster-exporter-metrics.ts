@@ -21,27 +21,27 @@ function pacemakerFamilies(view: ClusterView): MetricFamily[] {
   };
   return [
     gauge('nodes', 'Whether a node is in this status', nodes(view)),
-    gauge('node_attributes', 'Attributes of nodes; always 1', nodeAttributes(view)),
-    gauge('resources', 'Whether a copy of a resource is in this status', resources(view)),
-    gauge('fail_count', 'How often a resource has failed on a node', failCounts(view)),
-    gauge('migration_threshold', 'Failures after which a resource leaves a node', thresholds(view)),
+    gauge('node_attributes', 'Node attributes; always 1', nodeAttributes(view)),
+    gauge('resources', 'Whether a resource instance is in this status', resources(view)),
+    gauge('fail_count', 'Fail count of a resource on a node', failCounts(view)),
+    gauge('migration_threshold', 'Number of failures after which a resource moves off a node', thresholds(view)),
     gauge('location_constraints', 'Scores of location constraints', locations(view)),
     gauge('stonith_enabled', 'Whether fencing is enabled', one(facts.value('fencing-enabled'))),
     gauge(
       'maintenance_mode_enabled',
-      'Whether the whole cluster is in maintenance',
+      'Whether the whole cluster is in maintenance mode',
       one(facts.value('maintenance-mode')),
     ),
     {
       name: 'ha_cluster_pacemaker_config_last_change',
       type: 'counter',
-      help: 'When the configuration was changed last, in seconds since 1970',
+      help: 'Time of the last configuration change, in seconds since the Unix epoch',
       samples: changedAtMs === undefined ? [] : one(Math.floor(changedAtMs / 1000)),
     },
     {
       name: 'ha_cluster_scrape_success',
       type: 'gauge',
-      help: 'Whether this member knows what it tells',
+      help: 'Whether this node has valid data for the collector',
       samples: [
         { labels: { collector: 'pacemaker' }, value: Number(knowsResources(view)) },
         { labels: { collector: 'corosync' }, value: Number(status.votes.total > 0) },
@@ -63,15 +63,15 @@ function corosyncFamilies(view: ClusterView): MetricFamily[] {
     quorum: votes.needed,
   };
   return [
-    gauge('quorate', 'Whether this member is with a majority that has a leader', one(quorate)),
+    gauge('quorate', 'Whether this node is in a partition with quorum and a leader', one(quorate)),
     gauge(
       'quorum_votes',
       'Votes: configured, present, and needed',
       Object.entries(counts).map(([type, value]) => ({ labels: { type }, value })),
     ),
-    gauge('member_votes', 'Votes that each member contributes now', memberVotes(view)),
-    gauge('rings', 'Whether a link of this member works to all that are online', rings(view)),
-    gauge('ring_errors', 'Links of this member that do not work', one(faulty)),
+    gauge('member_votes', 'Votes that each node currently contributes', memberVotes(view)),
+    gauge('rings', 'Whether a link of this node is up to all online nodes', rings(view)),
+    gauge('ring_errors', 'Number of faulty links on this node', one(faulty)),
   ];
 }
 

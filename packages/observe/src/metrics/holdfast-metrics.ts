@@ -11,35 +11,35 @@ export function holdfastMetrics(view: ClusterView): MetricFamily[] {
     return { name: `holdfast_${name}`, type: 'gauge', help, samples };
   };
   return [
-    gauge('cluster_info', 'Name and identity of the cluster; always 1', [
+    gauge('cluster_info', 'Name and UUID of the cluster; always 1', [
       { labels: { name: cluster.name, uuid: cluster.uuid }, value: 1 },
     ]),
     gauge(
       'status_age_seconds',
-      'Time since the leader told this member how the cluster is; 0 on the leader',
+      'Time since this node last received the cluster status from the leader; 0 on the leader',
       ageMs === null ? [] : [{ labels: {}, value: ageMs / 1000 }],
     ),
     gauge(
       'tolerable_member_losses',
-      'Whether any one member may be lost without a service stopping for good: 1 or 0',
+      'Whether all resources would survive the failure of any one node: 1 or 0',
       forecast === undefined ? [] : [{ labels: {}, value: Number(!forecast.some(isHarmful)) }],
     ),
     gauge(
       'member_loss_stops_services',
-      'Services that would stop for good if this member were lost; all of them where the others had no quorum',
+      'Number of resources that could not be recovered if the node were lost; all of them if quorum would be lost',
       (forecast ?? []).map(({ member, quorum, stops }) => ({
         labels: { member },
         value: quorum ? stops.length : status.resources.filter(isService).length,
       })),
     ),
-    gauge('resource_up', 'Whether a resource that is to run does so as it should', resourcesUp(view)),
-    gauge('fencing_configured', 'Whether lost members can be fenced', [
+    gauge('resource_up', 'Whether a resource that should be running is running normally', resourcesUp(view)),
+    gauge('fencing_configured', 'Whether lost nodes can be fenced', [
       { labels: {}, value: Number(fencing.configured) },
     ]),
-    gauge('warnings', 'Warnings in the status, without those that are advice', [
+    gauge('warnings', 'Number of warnings in the status, excluding advice', [
       { labels: {}, value: warnings.length - advice.length },
     ]),
-    gauge('link_up', 'Whether this member hears another one on a link', links(view)),
+    gauge('link_up', 'Whether this node can reach a peer on a link', links(view)),
   ];
 }
 

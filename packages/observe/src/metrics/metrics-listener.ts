@@ -65,7 +65,7 @@ export class MetricsListener {
     request.resume();
     if (path !== '/metrics' || !['GET', 'HEAD'].includes(request.method ?? '')) {
       response.writeHead(404, { 'content-type': 'text/plain' });
-      response.end('There is only GET /metrics.\n');
+      response.end('Only GET /metrics is supported.\n');
       return;
     }
     try {
@@ -74,7 +74,7 @@ export class MetricsListener {
       response.write(body);
       response.end(new URLSearchParams(query).has('node_uname_info') ? this.#unameInfo() : '');
     } catch (error) {
-      const message = `metrics could not be told: ${String(error)}`;
+      const message = `cannot serve the metrics: ${String(error)}`;
       this.#options.logger.log({ level: 'error', event: 'metrics-failed', message, fields: {} });
       if (!response.headersSent) response.writeHead(500);
       response.end();
@@ -94,6 +94,6 @@ export class MetricsListener {
   /** Emulates the node_exporter metric that dashboards for ha_cluster_exporter use to find the leader. */
   #unameInfo(): string {
     const name = 'node_uname_info';
-    return `# HELP ${name} Name of this member\n# TYPE ${name} gauge\n${name}{nodename="${this.#options.name}"} 1\n`;
+    return `# HELP ${name} Name of this node\n# TYPE ${name} gauge\n${name}{nodename="${this.#options.name}"} 1\n`;
   }
 }

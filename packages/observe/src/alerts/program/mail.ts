@@ -21,12 +21,12 @@ export async function sendMail(message: AlertMessage): Promise<void> {
     from,
     to: recipient,
     subject: `[${cluster}] ${worst?.text ?? ''}${more}`,
-    text: `${linesOf(message).join('\n')}\n\nTold by ${member}. Ids: ${events.map(({ id }) => id).join(' ')}\n`,
+    text: `${linesOf(message).join('\n')}\n\nSent by ${member}. Event IDs: ${events.map(({ id }) => id).join(' ')}\n`,
   };
   await transport.sendMail(mail).catch((error: NodeJS.ErrnoException) => {
     const isMissing = server === undefined && error.code === 'ENOENT';
     throw isMissing
-      ? new Error('this machine has no sendmail: name a mail server in the attribute "server"')
+      ? new Error('sendmail is not installed on this node: set the attribute "server" to a mail server')
       : error;
   });
 }
