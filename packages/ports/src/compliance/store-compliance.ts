@@ -121,7 +121,7 @@ const STEPS: Readonly<Record<string, Step>> = {
       [entry(1), entry(2), entry(3, 'new', 2)],
     ),
 
-  'truncating behind the end changes nothing': (harness) =>
+  'truncating beyond the end changes nothing': (harness) =>
     writeAndExpect(harness, [[append(1)], [{ op: 'truncateFrom', index: 2 }]], {}, [entry(1)]),
 
   'entries are compacted away together with the snapshot record': (harness) =>
@@ -144,7 +144,7 @@ const STEPS: Readonly<Record<string, Step>> = {
       entry(11),
     ]),
 
-  'compacting twice to the same place changes nothing': (harness) =>
+  'compacting twice to the same index changes nothing': (harness) =>
     writeAndExpect(
       harness,
       [[append(1, 2, 3)], [{ op: 'compactTo', index: 2 }], [{ op: 'compactTo', index: 2 }], [append(4)]],
@@ -152,7 +152,7 @@ const STEPS: Readonly<Record<string, Step>> = {
       [entry(3), entry(4)],
     ),
 
-  'calls made at once are kept in their order': async (harness) => {
+  'concurrent writes are applied in call order': async (harness) => {
     const store = await harness.open();
     await store.load();
     const finished: number[] = [];
@@ -163,7 +163,7 @@ const STEPS: Readonly<Record<string, Step>> = {
     );
     await Promise.all(calls);
     const order = Array.from({ length: 40 }, (_unused, at) => at + 1);
-    expectSame(finished, order, 'order of the answers');
+    expectSame(finished, order, 'order of completion');
     await store.close();
     await expectContent(
       harness,
@@ -172,7 +172,7 @@ const STEPS: Readonly<Record<string, Step>> = {
     );
   },
 
-  'what was acknowledged survives a crash': async (harness) => {
+  'acknowledged writes survive a crash': async (harness) => {
     const store = await harness.open();
     await store.load();
     await store.write([append(1, 2), { op: 'put', key: 'term', value: 7 }]);
@@ -181,7 +181,7 @@ const STEPS: Readonly<Record<string, Step>> = {
     await expectContent(harness, { term: 7 }, [entry(1), entry(2), entry(3)]);
   },
 
-  'writes under way at a crash are there from the first one on without a hole, or not at all': async (
+  'a crash preserves a contiguous, possibly empty, prefix of the writes in progress': async (
     harness,
   ) => {
     const store = await harness.open();
@@ -201,7 +201,7 @@ const STEPS: Readonly<Record<string, Step>> = {
     );
   },
 
-  'a hole in the log is refused': async (harness) => {
+  'a gap in the log is rejected': async (harness) => {
     const store = await harness.open();
     await store.load();
     await store.write([append(1)]);

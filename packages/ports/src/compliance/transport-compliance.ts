@@ -90,7 +90,7 @@ function allConnected(member: Member, count: number): boolean {
 const STEPS: Readonly<Record<string, Step>> = {
   'every link of every peer comes up and is reported': async (harness) => {
     const [a] = await connect(harness, 'a', 'b', 'c');
-    assert(a, 'a member');
+    assert(a, 'expected a node');
     const up = a.changes
       .filter((change) => change.connected)
       .map((change) => `${change.peer} ${change.link}`);
@@ -99,7 +99,7 @@ const STEPS: Readonly<Record<string, Step>> = {
 
   'messages arrive once, in order per link, with the name of their sender': async (harness) => {
     const [a, b] = await connect(harness, 'a', 'b');
-    assert(a && b, 'two members');
+    assert(a && b, 'expected two nodes');
     for (let number = 0; number < 200; number += 1) {
       for (const link of [0, 1]) expectSame(a.transport.send('b', encode(`${number}`), link), true, 'sent');
     }
@@ -117,7 +117,7 @@ const STEPS: Readonly<Record<string, Step>> = {
 
   'an empty message and one of a megabyte arrive': async (harness) => {
     const [a, b] = await connect(harness, 'a', 'b');
-    assert(a && b, 'two members');
+    assert(a && b, 'expected two nodes');
     const large = 'x'.repeat(1024 * 1024);
     for (const text of ['', large, 'end']) expectSame(a.transport.send('b', encode(text), 0), true, 'sent');
     await harness.until(() => b.messages.length >= 3);
@@ -130,34 +130,34 @@ const STEPS: Readonly<Record<string, Step>> = {
 
   'a message without a link goes over one that is connected': async (harness) => {
     const [a, b] = await connect(harness, 'a', 'b');
-    assert(a && b, 'two members');
+    assert(a && b, 'expected two nodes');
     expectSame(a.transport.send('b', encode('any')), true, 'sent');
     await harness.until(() => b.messages.length === 1);
   },
 
-  'sending to a stranger, to oneself or over a link that is not there is refused': async (harness) => {
+  'sending to an unknown peer, to the local node or over a nonexistent link is refused': async (harness) => {
     const [a] = await connect(harness, 'a', 'b');
-    assert(a, 'a member');
-    expectSame(a.transport.send('stranger', encode('x')), false, 'to a stranger');
-    expectSame(a.transport.send('a', encode('x')), false, 'to oneself');
+    assert(a, 'expected a node');
+    expectSame(a.transport.send('stranger', encode('x')), false, 'to an unknown peer');
+    expectSame(a.transport.send('a', encode('x')), false, 'to the local node');
     expectSame(a.transport.send('b', encode('x'), 5), false, 'over link 5');
   },
 
-  'a request is answered, and its handler knows who asks what': async (harness) => {
+  'a request is answered, and its handler receives the sender, protocol and payload': async (harness) => {
     const [a] = await connect(harness, 'a', 'b');
-    assert(a, 'a member');
+    assert(a, 'expected a node');
     const sendRequest = (text: string) =>
       a.transport.request({ to: 'b', protocol: '/test/1', bytes: encode(text), timeoutMs: 5000 });
     const responses = await Promise.all(['one', 'two', 'three'].map(sendRequest));
-    expectSame(responses.map(decode), ['a /test/1 one', 'a /test/1 two', 'a /test/1 three'], 'answers');
+    expectSame(responses.map(decode), ['a /test/1 one', 'a /test/1 two', 'a /test/1 three'], 'responses');
   },
 
-  'a request rejects when it is refused, too slow, given up, or its peer is unknown': async (harness) => {
+  'a request rejects when it is refused, times out, is aborted, or its peer is unknown': async (harness) => {
     const [a] = await connect(harness, 'a', 'b');
-    assert(a, 'a member');
+    assert(a, 'expected a node');
     const given = { to: 'b', protocol: '/test/1', timeoutMs: 300 };
     await expectRejection(a.transport.request({ ...given, bytes: encode('refuse') }), 'refused');
-    await expectRejection(a.transport.request({ ...given, bytes: encode('hang') }), 'too slow');
+    await expectRejection(a.transport.request({ ...given, bytes: encode('hang') }), 'timed out');
     const abort = new AbortController();
     const request = a.transport.request({
       ...given,
@@ -166,15 +166,15 @@ const STEPS: Readonly<Record<string, Step>> = {
       signal: abort.signal,
     });
     abort.abort();
-    await expectRejection(request, 'given up');
+    await expectRejection(request, 'aborted');
     await expectRejection(a.transport.request({ ...given, to: 'stranger', bytes: encode('x') }), 'unknown');
     const after = await a.transport.request({ ...given, timeoutMs: 5000, bytes: encode('still works') });
     expectSame(decode(after), 'a /test/1 still works', 'afterwards');
   },
 
-  'gossip reaches every other member with the name of its author': async (harness) => {
+  'gossip reaches every other node with the name of its publisher': async (harness) => {
     const [a, b, c] = await connect(harness, 'a', 'b', 'c');
-    assert(a && b && c, 'three members');
+    assert(a && b && c, 'expected three nodes');
     // Publish repeatedly: subscriptions propagate asynchronously, so the first messages may not be delivered.
     let number = 0;
     await harness.until(() => {
@@ -183,14 +183,14 @@ const STEPS: Readonly<Record<string, Step>> = {
       return b.gossip.length > 0 && c.gossip.length > 0;
     });
     for (const { gossip } of [b, c]) {
-      expectSame([gossip[0]?.from, gossip[0]?.topic], ['a', 'compliance'], 'author and topic');
+      expectSame([gossip[0]?.from, gossip[0]?.topic], ['a', 'compliance'], 'publisher and topic');
     }
-    expectSame(a.gossip.length, 0, 'own gossip heard back');
+    expectSame(a.gossip.length, 0, 'own gossip received');
   },
 
-  'a peer taken off the list is cut off on every link': async (harness) => {
+  'a peer removed from the list is disconnected on every link': async (harness) => {
     const [a, b] = await connect(harness, 'a', 'b');
-    assert(a && b, 'two members');
+    assert(a && b, 'expected two nodes');
     a.transport.setPeers([a.peer]);
     await harness.until(() => b.transport.links().every((link) => !link.connected));
     expectSame(a.transport.links(), [], 'links of a');
@@ -199,9 +199,9 @@ const STEPS: Readonly<Record<string, Step>> = {
     await harness.until(() => allConnected(a, 2) && allConnected(b, 2));
   },
 
-  'a stopped member is seen as gone': async (harness) => {
+  'a stopped node is reported as disconnected': async (harness) => {
     const [a, b] = await connect(harness, 'a', 'b');
-    assert(a && b, 'two members');
+    assert(a && b, 'expected two nodes');
     await b.transport.stop();
     await harness.until(() => a.transport.links().every((link) => !link.connected));
     const last = a.changes.slice(-2).map((change) => change.connected);
