@@ -1,4 +1,4 @@
-# One job for each cluster, named like it, with all its members.
+# One job per cluster, named after the cluster, with all its nodes as targets.
 global:
   scrape_interval: 15s
 
@@ -8,5 +8,5 @@ scrape_configs:
   - job_name: shop
     static_configs:
       - targets: ["10.0.0.1:9664", "10.0.0.2:9664", "10.0.0.3:9664"]
-    # For dashboards made for ha_cluster_exporter, where no node_exporter is in the same job.
+    # Uncomment to use ha_cluster_exporter dashboards if this job has no node_exporter.
     # params: { node_uname_info: ["1"] }
