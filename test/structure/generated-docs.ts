@@ -9,16 +9,21 @@ export function errorsText(): string {
   const entries = Object.entries(CATALOGUE) as [string, CatalogueEntry][];
   const blocks = [...entries]
     .sort(([a], [b]) => (a < b ? -1 : 1))
-    .map(
-      ([code, { what, why, action, exitCode }]) =>
-        `## ${code}\n\n${what}\n\n- Why: ${why}\n- What to do: ${action}\n- Exit code: ${exitCode} (${names.get(exitCode) ?? ''})\n`,
-    );
+    .map(([code, { what, why, action, exitCode }]) => {
+      const detail = why === '' ? '' : `- Detail: ${why}\n`;
+      const hint = action === '' ? '' : `- Hint: ${action}\n`;
+      return `## ${code}\n\n${what}\n\n${detail}${hint}- Exit code: ${exitCode} (${names.get(exitCode) ?? ''})\n`;
+    });
   return `# Errors
 
-Every error a person or a program can be given, by its stable code. Words in braces are filled in. With \`--json\` a
-command prints \`{ "error": { "code": ..., "message": ..., "why": ..., "action": ..., "details": ... } }\`; the control
-API answers the same. Codes do not change; texts may. This file is checked against the catalogue in
-\`packages/model/src/errors\`.
+This page lists every error by its code. Codes are stable, but the wording of messages may change. Words in braces are
+placeholders. Some errors add a detail line or a hint line to the message.
+
+With \`--json\`, a command prints
+\`{ "error": { "code": ..., "message": ..., "why": ..., "action": ..., "details": ... } }\`, and the control API returns
+the same object. \`why\` holds the detail and \`action\` holds the hint; each is an empty string if the error has none.
+
+This page is generated from the catalogue in \`packages/model/src/errors\`.
 
 ${blocks.join('\n')}`;
 }

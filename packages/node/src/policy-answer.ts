@@ -29,10 +29,10 @@ export function policyAnswer(result: PolicyResult): PolicyAnswer {
     const hasFailed = nodes.some(({ contributions }) =>
       contributions.some(({ source, score }) => score < 0 && FAILURE_SOURCES.has(source)),
     );
-    const help = hasFailed ? `; when that is put right: holdfast resource cleanup ${resource}` : '';
+    const help = hasFailed ? `; fix the cause, then run: holdfast resource cleanup ${resource}` : '';
     if (why !== '' && reasons[resource] === undefined)
       unplaced[resource] = { byNode: reasonsByNode(nodes), remedy: help };
-    reasons[resource] ??= why === '' ? 'no node may run it' : `${why}${help}`;
+    reasons[resource] ??= why === '' ? 'no node is allowed to run it' : `${why}${help}`;
   }
   return {
     graph: result.graph,
@@ -106,8 +106,8 @@ export function emptyPolicyAnswer(error: string): PolicyAnswer {
 
 /** Returns the result for an input on which the policy engine threw: no actions, and the error for display. */
 export function failedPolicyAnswer(error: unknown): PolicyAnswer {
-  const text = error instanceof HoldfastError ? `${error.message}: ${error.why}` : String(error);
-  return emptyPolicyAnswer(text);
+  if (!(error instanceof HoldfastError)) return emptyPolicyAnswer(String(error));
+  return emptyPolicyAnswer(error.why === '' ? error.message : `${error.message}: ${error.why}`);
 }
 
 function describeDecision(decision: Decision): string {

@@ -13,10 +13,10 @@ export function explainError(error: HoldfastError, text?: string): string[] {
     const from = Math.max(0, position.column - 60);
     lines.push(`  ${line.slice(from, from + 100)}`, `  ${' '.repeat(position.column - 1 - from)}^`);
   }
-  if (error.why) lines.push(`  why:  ${error.why}`);
+  if (error.why) lines.push(`  Detail: ${error.why}`);
   const { meant } = error.details;
-  if (meant !== undefined) lines.push(`  do:   did you mean ${meant}?`);
-  else if (error.action) lines.push(`  do:   ${error.action}`);
+  if (meant !== undefined) lines.push(`  Hint: did you mean ${meant}?`);
+  else if (error.action) lines.push(`  Hint: ${error.action}`);
   return lines.map(escapeControlCharacters);
 }
 
