@@ -121,7 +121,7 @@ export function revisionedConfigurationFromJson(json: unknown): RevisionedConfig
   if (keys.length !== revisions.length)
     throw new HoldfastError('JSON_INVALID', {
       what: 'configuration',
-      problem: `there are ${keys.length} entities but ${revisions.length} revisions`,
+      problem: `found ${keys.length} entities but ${revisions.length} revisions`,
     });
   return revisionedConfiguration(
     configuration,

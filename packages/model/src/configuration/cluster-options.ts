@@ -17,8 +17,8 @@ type Definition = readonly [
  */
 const ORIGINAL = {
   'unsafe-recovery': ['boolean', 'false', 'Recover resources without fencing (safety rule 17)'],
-  'unsafe-stop-allowance': ['duration', '300ms', 'Time that the losing side is given to stop'],
-  'no-quorum-delay': ['duration', null, 'Wait before a node without quorum stops resources'],
+  'unsafe-stop-allowance': ['duration', '300ms', 'Time allowed for the minority side to stop resources'],
+  'no-quorum-delay': ['duration', null, 'Delay before a node without quorum stops resources'],
   'no-quorum-policy': [
     ['ignore', 'freeze', 'stop', 'demote', 'suicide', 'fence'],
     null,
@@ -31,13 +31,13 @@ const ORIGINAL = {
   'fencing-watchdog-timeout': ['duration', '0', 'Timeout of the watchdog', 'stonith-watchdog-timeout'],
   'startup-fencing': ['boolean', 'true', 'Fence nodes that were never seen'],
   'concurrent-fencing': ['boolean', 'true', 'Fence several nodes at once'],
-  'priority-fencing-delay': ['positive-duration', '0', 'Head start of the more important side in a tie'],
+  'priority-fencing-delay': ['positive-duration', '0', 'Delay before fencing the higher-priority node'],
   'fence-reaction': [['stop', 'panic'], 'stop', 'Reaction of a node to its own fencing', 'fencing-reaction'],
   'fence-remote-without-quorum': ['boolean', 'false', 'Fence remote nodes without quorum'],
   'have-watchdog': ['boolean', null, 'Set by the cluster when it has a watchdog'],
-  'enable-acl': ['boolean', 'false', 'Enforce the access rules'],
+  'enable-acl': ['boolean', 'false', 'Enforce ACLs'],
   'symmetric-cluster': ['boolean', 'true', 'Allow resources on every node unless they are banned'],
-  'placement-strategy': [['default', 'utilization', 'minimal', 'balanced'], 'default', 'Use of capacities'],
+  'placement-strategy': [['default', 'utilization', 'minimal', 'balanced'], 'default', 'Use of node utilization'],
   'maintenance-mode': ['boolean', 'false', 'Neither manage resources nor fence nodes'],
   'stop-all-resources': ['boolean', 'false', 'Stop every resource'],
   'start-failure-is-fatal': ['boolean', 'true', 'Ban a resource from a node after one failed start'],
@@ -56,12 +56,12 @@ const ORIGINAL = {
   'stop-removed-resources': ['boolean', 'true', 'Stop resources that were removed', 'stop-orphan-resources'],
   'cancel-removed-actions': ['boolean', 'true', 'Cancel monitors that were removed', 'stop-orphan-actions'],
   'remove-after-stop': ['boolean', 'false', 'Delete the history of a resource after its stop'],
-  'node-pending-timeout': ['duration', '0', 'Wait before a node that never finishes joining is fenced'],
+  'node-pending-timeout': ['duration', '0', 'Time before a node stuck in joining is fenced'],
   'batch-limit': ['integer', '0', 'Concurrent actions in the cluster'],
   'migration-limit': ['integer', '-1', 'Concurrent live migrations per node'],
   'node-action-limit': ['integer', null, 'Concurrent actions per node'],
   'cluster-delay': ['positive-duration', '60s', 'Network allowance added to the timeout of an action'],
-  'cluster-recheck-interval': ['duration', '15min', 'Longest time between two transitions'],
+  'cluster-recheck-interval': ['duration', '15min', 'Maximum time between two transitions'],
   'cluster-name': ['text', null, 'Value of #cluster-name in rules'],
   'dc-version': ['text', null, 'Recorded by Pacemaker'],
   'cluster-infrastructure': ['text', null, 'Recorded by Pacemaker'],
@@ -71,7 +71,7 @@ const ORIGINAL = {
 /** Options added after version 0.3.0. Nodes of that version accept any value for them: see `findProposalErrors`. */
 const LATER = {
   'early-warning-health': ['boolean', 'false', 'Count early warnings as node health'],
-  'witness-object': ['text', null, 'Location of the witness object (safety rule 19)'],
+  'witness-object': ['text', null, 'Location of the S3 tiebreaker (safety rule 19)'],
   'witness-object-key-id': ['text', null, 'Access key id for the object store'],
   'witness-object-secret': ['text', null, 'Secret access key for the object store'],
 } as const satisfies Record<string, Definition>;
@@ -79,12 +79,12 @@ const LATER = {
 /** Pacemaker's tuning options, which Holdfast stores and ignores. Their types are frozen like those of `ORIGINAL`. */
 const IGNORED = {
   'load-threshold': ['text', null, 'Load at which Pacemaker throttles'],
-  'dc-deadtime': ['duration', null, 'Wait for a leader at startup'],
+  'dc-deadtime': ['duration', null, 'Time to wait for a leader at startup'],
   'election-timeout': ['duration', null, 'Timeout of an election'],
   'shutdown-escalation': ['duration', null, 'Timeout of a shutdown'],
   'join-integration-timeout': ['duration', null, 'Timeout of a join', 'crmd-integration-timeout'],
   'join-finalization-timeout': ['duration', null, 'Timeout of a join', 'crmd-finalization-timeout'],
-  'transition-delay': ['duration', null, 'Wait before a transition', 'crmd-transition-delay'],
+  'transition-delay': ['duration', null, 'Delay before a transition', 'crmd-transition-delay'],
   'cluster-ipc-limit': ['integer', null, 'Length of IPC queues'],
   'pe-error-series-max': ['integer', null, 'Saved scheduler inputs with errors'],
   'pe-warn-series-max': ['integer', null, 'Saved scheduler inputs with warnings'],

@@ -67,7 +67,7 @@ export function string(min: number, max: number): Codec<string> {
   return {
     encode: identity,
     decode(json) {
-      if (typeof json !== 'string' || json.length < min) throw new DecodeError('must be text');
+      if (typeof json !== 'string' || json.length < min) throw new DecodeError('must be a string');
       if (json.length > max) throw new DecodeError(`is longer than ${max} characters`);
       return json;
     },
@@ -88,7 +88,7 @@ export const number = scalar<number>('must be a number', Number.isFinite);
 
 /** An integer from 0 to 2^53-1. */
 export const count = scalar<number>(
-  'must be a whole number, 0 or more',
+  'must be a non-negative integer',
   (json) => Number.isSafeInteger(json) && (json as number) >= 0,
 );
 
@@ -190,7 +190,7 @@ export function object<T extends object>(fields: Fields<T>): Codec<T> {
       if (depth > LIMITS.nesting * 3) throw new DecodeError('is nested too deeply');
       const source = plainObject(json);
       for (const name of Object.keys(source))
-        if (!known.has(name)) throw new DecodeError('is not known').within(name);
+        if (!known.has(name)) throw new DecodeError('is not a known field').within(name);
       const result: Record<string, unknown> = {};
       for (const name of names) {
         const codec = fields[name] as Codec<unknown> & { optional?: true };

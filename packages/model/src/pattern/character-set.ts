@@ -74,14 +74,14 @@ export function parseBracket(
   if (negated) at++;
   const ranges: (readonly [number, number])[] = [];
   for (let first = true; first || text[at] !== ']'; first = false) {
-    if (text[at] === undefined) throw new PatternError('a [ is not closed');
+    if (text[at] === undefined) throw new PatternError('unmatched [');
     if (text[at] === '[' && text[at + 1] === ':') {
       const { name, end } = parseDelimitedName(text, at, ':');
       const found = Object.hasOwn(CLASSES, name) ? CLASSES[name] : undefined;
-      if (found === undefined) throw new PatternError(`there is no class of characters ${name}`);
+      if (found === undefined) throw new PatternError(`unknown character class ${name}`);
       ranges.push(...found);
       at = end;
-      if (text[at] === '-' && text[at + 1] !== ']') throw new PatternError('a range is wrong');
+      if (text[at] === '-' && text[at + 1] !== ']') throw new PatternError('invalid character range');
       continue;
     }
     const low = parseElement(text, at);
@@ -91,7 +91,7 @@ export function parseBracket(
       continue;
     }
     const high = parseElement(text, at + 1);
-    if (low.isClass || high.isClass || high.code < low.code) throw new PatternError('a range is wrong');
+    if (low.isClass || high.isClass || high.code < low.code) throw new PatternError('invalid character range');
     ranges.push([low.code, high.code]);
     at = high.end;
   }
@@ -101,11 +101,11 @@ export function parseBracket(
 function parseElement(text: readonly string[], at: number): { code: number; end: number; isClass: boolean } {
   const mark = text[at + 1];
   if (text[at] !== '[' || (mark !== '.' && mark !== '=')) {
-    if (text[at] === '[' && mark === ':') throw new PatternError('a range is wrong');
+    if (text[at] === '[' && mark === ':') throw new PatternError('invalid character range');
     return { code: codeOf(text[at] as string), end: at + 1, isClass: false };
   }
   const { name, end } = parseDelimitedName(text, at, mark);
-  if ([...name].length !== 1) throw new PatternError(`there is no character ${name}`);
+  if ([...name].length !== 1) throw new PatternError(`invalid collating element ${name}`);
   return { code: codeOf(name), end, isClass: mark === '=' };
 }
 
@@ -116,6 +116,6 @@ function parseDelimitedName(
 ): { name: string; end: number } {
   let end = at + 2;
   while (end < text.length && !(text[end] === mark && text[end + 1] === ']')) end++;
-  if (end >= text.length) throw new PatternError('a [ is not closed');
+  if (end >= text.length) throw new PatternError('unmatched [');
   return { name: text.slice(at + 2, end).join(''), end: end + 2 };
 }

@@ -27,7 +27,7 @@ class ProgramWriter {
   readonly steps: Step[] = [];
 
   emit(step: Step): number {
-    if (this.steps.length >= MAX_STEPS) throw new PatternError('it is too large');
+    if (this.steps.length >= MAX_STEPS) throw new PatternError('pattern too large');
     return this.steps.push(step) - 1;
   }
 

@@ -39,7 +39,7 @@ class PatternParser {
 
   read(): PatternNode {
     const node = this.#choice();
-    if (this.#at < this.#text.length) throw new PatternError('there is more than a pattern');
+    if (this.#at < this.#text.length) throw new PatternError('unexpected text after the pattern');
     return node;
   }
 
@@ -68,7 +68,7 @@ class PatternParser {
     for (;;) {
       const bounds = this.#bounds();
       if (bounds === undefined) return inner;
-      if (inner.kind === 'assert') throw new PatternError('there is only a place to repeat');
+      if (inner.kind === 'assert') throw new PatternError('an anchor cannot be repeated');
       inner = { kind: 'repeat', inner, ...bounds };
     }
   }
@@ -98,11 +98,11 @@ class PatternParser {
     const match = /^(\d{0,5})(,?)(\d{0,5})$/.exec(inside);
     const [, low = '', comma = '', high = ''] = match ?? [];
     if (match === null || (low === '' && comma === ''))
-      throw new PatternError('a wrong number of repetitions');
+      throw new PatternError('invalid repetition count');
     const min = Number(low);
     const max = comma === '' ? min : high === '' ? Number.POSITIVE_INFINITY : Number(high);
     if (max < min || min > MAX_REPEAT || (high !== '' && max > MAX_REPEAT)) {
-      throw new PatternError('a wrong number of repetitions');
+      throw new PatternError('invalid repetition count');
     }
     this.#at = end + 1;
     return { min, max };
@@ -130,17 +130,17 @@ class PatternParser {
       case '+':
       case '?':
       case '{':
-        throw new PatternError(`there is nothing before ${char} to repeat`);
+        throw new PatternError(`nothing to repeat before ${char}`);
       default:
         return { kind: 'set', set: singleCharacter(char) };
     }
   }
 
   #group(): PatternNode {
-    if (++this.#nesting > MAX_NESTING) throw new PatternError('too many levels');
+    if (++this.#nesting > MAX_NESTING) throw new PatternError('groups are nested too deeply');
     const number = ++this.#groups;
     const inner = this.#choice();
-    if (this.#text[this.#at] !== ')') throw new PatternError('a ( is not closed');
+    if (this.#text[this.#at] !== ')') throw new PatternError('unmatched (');
     this.#at++;
     this.#nesting--;
     return { kind: 'group', number, inner };
@@ -150,7 +150,7 @@ class PatternParser {
     const char = this.#text[this.#at++];
     switch (char) {
       case undefined:
-        throw new PatternError('it ends with a \\');
+        throw new PatternError('trailing backslash');
       case 'w':
       case 'W':
         return { kind: 'set', set: { negated: char === 'W', ranges: WORD } };
@@ -170,7 +170,7 @@ class PatternParser {
       case "'":
         return { kind: 'assert', what: 'end' };
       default:
-        if (/[1-9]/.test(char)) throw new PatternError('back-references are not accepted');
+        if (/[1-9]/.test(char)) throw new PatternError('back-references are not supported');
         return { kind: 'set', set: singleCharacter(char) };
     }
   }

@@ -29,7 +29,7 @@ export function encodeCompactPoolState({ service, backend = '', servers }: PoolS
 /** Parses the compact pool state. @throws Error if the string is truncated or has invalid escapes */
 export function decodeCompactPoolState(text: string): PoolState {
   const [, service, backend = '', problems = '', rows] = text.split(';');
-  if (service === undefined || rows === undefined) throw new Error('the text ends too soon');
+  if (service === undefined || rows === undefined) throw new Error('the pool state is truncated');
   const reasons = problems.split('|').map(decodeURIComponent);
   const servers = rows === '' ? [] : rows.split('|').map((row) => serverOf(row.split(','), reasons));
   return {
@@ -41,9 +41,9 @@ export function decodeCompactPoolState(text: string): PoolState {
 
 function serverOf(fields: readonly string[], reasons: readonly string[]): PoolServerState {
   const [name = '', place = '', weight, state, since = '', connections = '', reason = ''] = fields;
-  const problem = reason === '' ? undefined : (reasons[Number(reason)] ?? 'a reason that is not told');
+  const problem = reason === '' ? undefined : (reasons[Number(reason)] ?? 'reason not reported');
   const known = STATES[Number(state)];
-  if (known === undefined) throw new Error('a server has no state');
+  if (known === undefined) throw new Error('invalid server state');
   return {
     name: decodeURIComponent(name || place),
     place: decodeURIComponent(place),

@@ -22,11 +22,11 @@ export function readServer(text: string): PoolServer | string {
   const [, bracketed, plain, port] = /^(?:\[([^\]]+)\]|([^[\]]*?))(?::(\d+))?$/.exec(endpoint) ?? [];
   // The colons in a bare IPv6 address must not be taken for a port separator.
   const address = ipVersion(endpoint) === 6 ? endpoint : (bracketed ?? plain ?? '');
-  if (!ipVersion(address)) return `"${text}" does not name an IP address, as in web1=10.0.0.1:8000*3`;
+  if (!ipVersion(address)) return `"${text}" has no valid IP address (example: web1=10.0.0.1:8000*3)`;
   const number = ipVersion(endpoint) === 6 ? undefined : port;
   if (number !== undefined && (Number(number) < 1 || Number(number) > 65_535))
-    return `"${text}" has no valid port`;
-  if (Number(weight) > MAX_WEIGHT) return `the weight of "${text}" is above ${MAX_WEIGHT}`;
+    return `"${text}" has an invalid port`;
+  if (Number(weight) > MAX_WEIGHT) return `the weight of "${text}" exceeds ${MAX_WEIGHT}`;
   return {
     name: name ?? endpoint,
     address,

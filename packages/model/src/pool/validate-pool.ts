@@ -68,7 +68,7 @@ export function poolProblem(parameter: PoolParameter): string | undefined {
     firstOf(Object.entries(POOL_COUNTS), ([name, { min, max }]) => {
       const text = parameter(name)?.trim() ?? `${min}`;
       const isValid = /^\+?\d+$/.test(text) && Number(text) >= min && Number(text) <= max;
-      return isValid ? undefined : `parameter ${name}: "${text}" is not a whole number from ${min} to ${max}`;
+      return isValid ? undefined : `parameter ${name}: "${text}" is not an integer from ${min} to ${max}`;
     })
   );
 }
@@ -81,7 +81,7 @@ export function addressProblem(ip: string | undefined): string | undefined {
 
 function portProblem(port: string): string | undefined {
   const isValid = readPoolPorts(port) !== undefined;
-  return isValid ? undefined : `parameter port: "${port}" is not a port, or several with commas`;
+  return isValid ? undefined : `parameter port: "${port}" is not a port or a comma-separated list of ports`;
 }
 
 function firstOf<T>(all: readonly T[], problemOf: (each: T) => string | undefined): string | undefined {
@@ -96,7 +96,7 @@ function serverProblem(name: string, text: string, ip: string): string | undefin
   const server = readServer(text);
   if (typeof server === 'string') return `parameter ${name}: ${server}`;
   if (ipVersion(server.address) === ipVersion(ip)) return undefined;
-  return `parameter ${name}: "${text}" and ${ip} are of different versions of IP`;
+  return `parameter ${name}: "${text}" and ${ip} use different IP versions`;
 }
 
 /** Rejects a server list whose state would be too large to report to the cluster. */
@@ -114,14 +114,14 @@ function serverCountProblem(texts: readonly string[]): string | undefined {
   const { length } = poolStateToText({ service: '', servers: sampleStates });
   if (length <= MAX_STATE_LENGTH) return undefined;
   const most = Math.floor((servers.length * MAX_STATE_LENGTH) / length / 100) * 100;
-  return `parameter servers: ${servers.length} servers are too many for one pool, which can have about ${most} like these`;
+  return `parameter servers: too many servers (${servers.length}); a pool can hold about ${most} such entries`;
 }
 
 /** Rejects options that the backend does not support and would otherwise silently handle differently. */
 function backendProblem(parameter: PoolParameter): string | undefined {
   const [backend = 'nftables', method, cookie] = ['backend', 'method', 'cookie'].map(parameter);
   const unsupported = (what: string, instead: string) =>
-    `${what} does not go with backend=${backend}: ${instead}`;
+    `${what} cannot be used with backend=${backend}: ${instead}`;
   if (backend === 'nftables' && method === 'least-connections')
     return unsupported('method=least-connections', 'use haproxy or ipvs');
   if (backend === 'haproxy' && method === 'flow-hash')
@@ -129,17 +129,17 @@ function backendProblem(parameter: PoolParameter): string | undefined {
   if (backend === 'haproxy' && parameter('protocol') === 'udp')
     return unsupported('protocol=udp', 'use nftables or ipvs');
   if (backend !== 'haproxy' && cookie !== undefined)
-    return unsupported('parameter cookie', 'use haproxy, or sticky');
+    return unsupported('parameter cookie', 'use haproxy, or the parameter sticky');
   if (backend !== 'haproxy' && parameter('mode') === 'http') return unsupported('mode=http', 'use haproxy');
   if (cookie !== undefined && parameter('mode') === 'tcp')
-    return 'parameter cookie needs mode=http: in mode=tcp nobody reads cookies';
+    return 'parameter cookie requires mode=http: cookies are not read in mode=tcp';
   return undefined;
 }
 
 /** Validates a name that is inserted into a configuration file or a command line. */
 function unsafeNameProblem(name: string, text: string | undefined): string | undefined {
   if (text === undefined || (/^[\w.:@-]+$/.test(text) && !text.startsWith('-'))) return undefined;
-  return `parameter ${name}: "${text}" is not one word of letters and digits`;
+  return `parameter ${name}: "${text}" must be a single word of letters and digits`;
 }
 
 function duplicateServerProblem(parameter: PoolParameter): string | undefined {
@@ -150,7 +150,7 @@ function duplicateServerProblem(parameter: PoolParameter): string | undefined {
     const address = shortestIpv6(server.address) ?? server.address;
     const place = formatEndpoint({ port: ports.join(','), ...server, address });
     if (found.has(place))
-      return `parameter servers: ${place} is there twice; *2 gives a server a double share`;
+      return `parameter servers: ${place} is listed twice; append *2 to give a server double weight`;
     found.add(place);
     return undefined;
   });
@@ -161,19 +161,19 @@ function healthCheckProblem(parameter: PoolParameter): string | undefined {
     parameter,
   );
   if (check === 'command' && checkRequest === '/')
-    return 'check=command needs the command: parameter check_ask';
+    return 'check=command requires a command in the parameter check_ask';
   if (check === 'dns' && checkRequest.startsWith('/'))
-    return 'check=dns needs a name to ask for: parameter check_ask';
+    return 'check=dns requires a name to query in the parameter check_ask';
   const isRange = (each: string) =>
     /^\d{3}(-\d{3})?$/.test(each) && isGoodStatus(each, Number(each.slice(0, 3)));
   if (!splitListItems(statuses).every(isRange) || splitListItems(statuses).length === 0)
-    return `parameter check_status: "${statuses}" is not like 200-299 401`;
+    return `parameter check_status: "${statuses}" is not a list of HTTP status codes (such as 200-299 401)`;
   return firstOf(['check_interval', 'check_timeout', 'sticky'], (name) => {
     const text = parameter(name) ?? '1s';
     // `sticky=0` deliberately disables stickiness, whereas `0.5h` is truncated to 0 by accident.
     const isIntentionalZero = name === 'sticky' && !/[1-9]/.test(text);
     return parseDurationMs(text) === 0 && !isIntentionalZero
-      ? `parameter ${name}: "${text}" counts as no time at all; half a second is 500ms, half an hour 30min`
+      ? `parameter ${name}: "${text}" is treated as 0; use an integer with a unit, such as 500ms or 30min`
       : undefined;
   });
 }

@@ -30,11 +30,11 @@ export function checkBlock(block: AttributeBlock, owner: string, report: Report,
   checkRules(block.rules, owner, report);
   const seen = new Set<string>();
   for (const { name, value, idRef } of block.pairs) {
-    if (name === undefined && idRef === undefined) report('error', owner, `${owner}: a pair has no name`);
+    if (name === undefined && idRef === undefined) report('error', owner, `${owner}: an attribute has no name`);
     if (name === undefined) continue;
-    if (name === '') report('error', owner, `${owner}: a name is empty`);
+    if (name === '') report('error', owner, `${owner}: an attribute name is empty`);
     if (seen.has(name))
-      report('warning', owner, `${owner}: ${name} is set twice in one block; the first wins`);
+      report('warning', owner, `${owner}: ${name} is set twice in one block; the first value is used`);
     seen.add(name);
     if (schema) checkNamed(name, value, owner, report, schema);
   }
@@ -72,7 +72,7 @@ export function expectValue(
 /** Validates rules and their nested expressions. */
 export function checkRules(rules: readonly Rule[], owner: string, report: Report, depth = 0): void {
   if (depth > LIMITS.nesting) {
-    report('error', owner, `${owner}: rules are nested more than ${LIMITS.nesting} deep`);
+    report('error', owner, `${owner}: rules are nested more than ${LIMITS.nesting} levels deep`);
     return;
   }
   for (const rule of rules) {

@@ -46,12 +46,12 @@ export function checkConstraint(constraint: Constraint, report: Report): void {
 function checkLocation(location: LocationConstraint, report: Report): void {
   const { id } = location;
   const named = [location.resource, location.pattern, location.sets[0]].filter((each) => each !== undefined);
-  if (named.length !== 1) report('error', id, `${id} must name one of: a resource, a pattern, sets`);
+  if (named.length !== 1) report('error', id, `${id} requires exactly one of: resource, pattern, sets`);
   const byNode = location.node !== undefined;
   if (byNode && location.rules.length > 0) report('error', id, `${id} has both a node and rules`);
   if (!byNode && location.rules.length === 0) report('error', id, `${id} has neither a node nor a rule`);
   if (byNode && location.score === undefined && location.sets.every(({ attributes }) => !attributes.score)) {
-    report('warning', id, `${id} has a node but no score, and so no effect on where anything runs`);
+    report('warning', id, `${id} has a node but no score, so it does not affect placement`);
   }
   if (location.pattern !== undefined) checkPattern(location.pattern, id, report);
   if (location.score !== undefined) expectValue(location.score, 'score', `${id}: the score`, id, report);
@@ -70,27 +70,27 @@ function checkLocation(location: LocationConstraint, report: Report): void {
 function checkPattern(pattern: string, id: string, report: Report): void {
   const parsed = Pattern.parse(pattern.replace(/^!/, ''));
   if ('problem' in parsed) {
-    report('error', id, `${id}: the pattern /${pattern}/ is no regular expression: ${parsed.problem}`);
+    report('error', id, `${id}: invalid regular expression /${pattern}/: ${parsed.problem}`);
   }
 }
 
 function checkColocation(colocation: ColocationConstraint, report: Report): void {
   const { id } = colocation;
   const simple = colocation.resource !== undefined && colocation.withResource !== undefined;
-  if (simple === colocation.sets.length > 0) report('error', id, `${id} must name two resources, or sets`);
+  if (simple === colocation.sets.length > 0) report('error', id, `${id} requires either two resources or sets`);
   if (colocation.score !== undefined) expectValue(colocation.score, 'score', `${id}: the score`, id, report);
   for (const role of [colocation.role, colocation.withRole])
     if (role !== undefined) expectValue(role, ROLE_VALUES, `${id}: the role`, id, report);
   if (colocation.influence !== undefined)
     expectValue(colocation.influence, 'boolean', `${id}: influence`, id, report);
   if (simple && colocation.resource === colocation.withResource)
-    report('warning', id, `${id}: ${colocation.resource} is placed with itself`);
+    report('warning', id, `${id}: ${colocation.resource} is colocated with itself`);
 }
 
 function checkOrder(order: OrderConstraint, report: Report): void {
   const { id } = order;
   const simple = order.first !== undefined && order.then !== undefined;
-  if (simple === order.sets.length > 0) report('error', id, `${id} must name two resources, or sets`);
+  if (simple === order.sets.length > 0) report('error', id, `${id} requires either two resources or sets`);
   if (order.score !== undefined) expectValue(order.score, 'score', `${id}: the score`, id, report);
   if (order.orderKind !== undefined)
     expectValue(order.orderKind, ['Optional', 'Mandatory', 'Serialize'], `${id}: the kind`, id, report);
@@ -104,9 +104,9 @@ function checkOrder(order: OrderConstraint, report: Report): void {
 
 function checkTicket(ticket: TicketConstraint, report: Report): void {
   const { id } = ticket;
-  if (ticket.ticket === '') report('error', id, `${id} names no ticket`);
+  if (ticket.ticket === '') report('error', id, `${id} does not specify a ticket`);
   if ((ticket.resource !== undefined) === ticket.sets.length > 0)
-    report('error', id, `${id} must name a resource, or sets`);
+    report('error', id, `${id} requires either a resource or resource sets`);
   if (ticket.role !== undefined) expectValue(ticket.role, ROLE_VALUES, `${id}: the role`, id, report);
   if (ticket.lossPolicy !== undefined)
     expectValue(ticket.lossPolicy, ['stop', 'demote', 'fence', 'freeze'], `${id}: loss-policy`, id, report);
@@ -115,10 +115,10 @@ function checkTicket(ticket: TicketConstraint, report: Report): void {
 function checkSets(sets: readonly ResourceSet[], owner: string, report: Report): void {
   for (const set of sets) {
     if (set.idRef !== undefined) continue;
-    if (set.members.length === 0) report('error', owner, `${owner}: a set has no members`);
+    if (set.members.length === 0) report('error', owner, `${owner}: a resource set is empty`);
     for (const [name, value] of Object.entries(set.attributes)) {
       const type = SET_ATTRIBUTES.get(name);
-      if (type === undefined) report('warning', owner, `${owner}: ${name} is not a known attribute of sets`);
+      if (type === undefined) report('warning', owner, `${owner}: ${name} is not a known resource set attribute`);
       else expectValue(value, type, `${owner}: ${name}`, owner, report);
     }
   }

@@ -15,7 +15,7 @@ import { BUILT_IN_ALERT_ATTRIBUTES, BUILT_IN_ALERTS, OPERATION_META, RESOURCE_ME
 export function checkEntity(entity: Entity, report: Report): void {
   for (const { id } of factsOf(entity).ids) checkId(id, report);
   if (isSet(entity) && entity.value.id === undefined && entity.value.idRef === undefined)
-    report('error', entity.kind, `a set of ${entity.kind} has no id`);
+    report('error', entity.kind, `an attribute set (${entity.kind}) has no id`);
   switch (entity.kind) {
     case 'resource':
       checkResource(entity.value, report);
@@ -97,7 +97,7 @@ function checkAlert(alert: RawElement, report: Report): void {
   const known = BUILT_IN_ALERT_ATTRIBUTES[path];
   if (known === undefined) {
     const paths = [...BUILT_IN_ALERTS].join(', ');
-    report('warning', id, `"${path}" is no path of a program, and none of ${paths}`);
+    report('warning', id, `"${path}" is neither an absolute path nor a built-in alert (${paths})`);
     return;
   }
   const owners = [alert, ...alert.children.filter(({ name }) => name === 'recipient')];
@@ -107,7 +107,7 @@ function checkAlert(alert: RawElement, report: Report): void {
   for (const { attributes } of blocks.flatMap(({ children }) => children)) {
     const { name } = attributes;
     if (name !== undefined && !known.includes(name))
-      report('warning', id, `${id}: ${path} has no attribute ${name}, but ${known.join(', ')}`);
+      report('warning', id, `${id}: ${path} has no attribute ${name} (valid attributes: ${known.join(', ')})`);
   }
 }
 
@@ -116,9 +116,9 @@ function checkLevel(level: Extract<Entity, { kind: 'fencing-level' }>['value'], 
   const index = Number(level.index);
   if (!Number.isInteger(index) || index < 1 || index > 9)
     report('error', owner, `${owner}: the level "${level.index}" is not a number from 1 to 9`);
-  if (level.devices.trim() === '') report('error', owner, `${owner}: a level has no devices`);
+  if (level.devices.trim() === '') report('error', owner, `${owner}: a fencing level has no devices`);
   if (level.target === undefined && level.targetPattern === undefined && level.targetAttribute === undefined)
-    report('error', owner, `${owner}: a level names no target`);
+    report('error', owner, `${owner}: a fencing level has no target`);
 }
 
 // An id with whitespace or control characters could not be written in crm syntax.
@@ -133,5 +133,5 @@ function checkId(id: string, report: Report): void {
       `the id ${id.slice(0, 40)}... is longer than ${LIMITS.idLength} characters`,
     );
   else if (BAD_ID.test(id))
-    report('error', id, `the id "${id}" holds a blank or a character not allowed in ids`);
+    report('error', id, `the id "${id}" contains whitespace or another invalid character`);
 }

@@ -34,7 +34,7 @@ export function checkResource(resource: Resource, report: Report): void {
       return;
     case 'bundle':
       if (!resource.container.attributes.image)
-        report('error', resource.id, `the bundle ${resource.id} names no image`);
+        report('error', resource.id, `the bundle ${resource.id} does not specify an image`);
       if (resource.child) checkAgent(resource.child, report);
       checkNetwork(resource, report);
   }
@@ -45,9 +45,9 @@ function checkNetwork({ id, child, container, network }: Bundle, report: Report)
   const { 'ip-range-start': address, 'control-port': port } = network?.attributes ?? {};
   if (child === undefined || address) return;
   if (!port)
-    report('error', id, `the bundle ${id} needs ip-range-start or control-port, as a resource runs in it`);
+    report('error', id, `the bundle ${id} has a primitive, so it requires ip-range-start or control-port`);
   else if (Number(container.attributes['replicas-per-host'] ?? 1) > 1)
-    report('error', id, `the bundle ${id} needs ip-range-start, as it has more than one replica per host`);
+    report('error', id, `the bundle ${id} requires ip-range-start for more than one replica per host`);
 }
 
 /** Checks a resource template. */
@@ -66,21 +66,21 @@ function checkAgent(primitive: Primitive | Template, report: Report): void {
   for (const block of primitive.utilization)
     for (const { name, value } of block.pairs)
       if (value !== undefined && !/^[+-]?\d+$/.test(value.trim()))
-        report('error', id, `${id}: the utilization ${name ?? ''} "${value}" is not a whole number`);
+        report('error', id, `${id}: the utilization ${name ?? ''} "${value}" is not an integer`);
   checkOperations(primitive, report);
 }
 
 function checkAgentName(primitive: Primitive | Template, report: Report): void {
   const { id, class: agentClass, provider, type } = primitive;
   if (!agentClass || !type) {
-    report('error', id, `${id} names no agent`);
+    report('error', id, `${id} does not specify an agent`);
     return;
   }
-  if (!CLASSES.has(agentClass)) report('error', id, `${id}: there is no agent class "${agentClass}"`);
+  if (!CLASSES.has(agentClass)) report('error', id, `${id}: unknown agent class "${agentClass}"`);
   else if (!RUNNABLE.has(agentClass))
     report('warning', id, `${id}: agents of class ${agentClass} cannot be run by this cluster`);
-  if (agentClass === 'ocf' && !provider) report('error', id, `${id}: an ocf agent needs a provider`);
-  if (agentClass !== 'ocf' && provider) report('error', id, `${id}: only ocf agents have a provider`);
+  if (agentClass === 'ocf' && !provider) report('error', id, `${id}: an OCF agent requires a provider`);
+  if (agentClass !== 'ocf' && provider) report('error', id, `${id}: only OCF agents have a provider`);
 }
 
 function checkOperations(primitive: Primitive | Template, report: Report): void {
@@ -95,7 +95,7 @@ function checkOperations(primitive: Primitive | Template, report: Report): void 
       report(
         intervalMs > 0 ? 'error' : 'warning',
         primitive.id,
-        `${primitive.id}: two operations ${operation.name} have the same interval`,
+        `${primitive.id}: two ${operation.name} operations have the same interval`,
       );
     seen.add(key);
   }
@@ -116,7 +116,7 @@ function checkOperation(operation: OperationDefinition, owner: string, report: R
     operation.attributes['interval-origin'] !== undefined &&
     operation.attributes['start-delay'] !== undefined
   )
-    report('error', owner, `${about}: interval-origin and start-delay exclude each other`);
+    report('error', owner, `${about}: interval-origin and start-delay cannot be used together`);
   checkBlocks(operation.params, owner, report);
   checkBlocks(operation.meta, owner, report, OPERATION);
 }

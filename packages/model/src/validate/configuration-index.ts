@@ -200,7 +200,7 @@ function checkSize(
     findings.push({ level: 'error', entity: last.key, id: last.key, problem });
   };
   if (index.objects > LIMITS.objects)
-    reportError(`there are ${index.objects} objects; the limit is ${LIMITS.objects}`);
+    reportError(`the configuration has ${index.objects} objects; the limit is ${LIMITS.objects}`);
   if (index.bytes > LIMITS.configurationBytes)
     reportError(`the configuration has ${index.bytes} bytes; the limit is ${LIMITS.configurationBytes}`);
 }

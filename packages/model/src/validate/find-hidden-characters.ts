@@ -35,8 +35,8 @@ function textProblem(text: string, name: string): string | undefined {
   const found = INVISIBLE.exec(text);
   if (found) {
     const code = (found[0].codePointAt(0) ?? 0).toString(16).toUpperCase().padStart(4, '0');
-    const what = /\p{Zs}/u.test(found[0]) ? 'a blank that is no plain blank' : 'an invisible character';
-    return `${name} has ${what} (U+${code}) at its place ${found.index + 1}`;
+    const what = /\p{Zs}/u.test(found[0]) ? 'a non-standard space character' : 'an invisible character';
+    return `${name} contains ${what} (U+${code}) at position ${found.index + 1}`;
   }
-  return WRAPPED.test(text) ? `${name} has typographic quotes around it: ${text.slice(0, 60)}` : undefined;
+  return WRAPPED.test(text) ? `${name} is enclosed in typographic quotes: ${text.slice(0, 60)}` : undefined;
 }

@@ -103,6 +103,6 @@ function loopFinding({ constraint }: Edge, loop: readonly string[], noun: string
     level: 'warning',
     entity: entityKey({ kind: 'constraint', value: constraint }),
     id: constraint.id,
-    problem: `${constraint.id} closes a loop of ${noun}s: ${shown.map((each) => each.trim()).join(' -> ')}`,
+    problem: `${constraint.id} creates a cycle of ${noun}s: ${shown.map((each) => each.trim()).join(' -> ')}`,
   };
 }

@@ -53,7 +53,7 @@ function scanConfiguration(configuration: Configuration): readonly Finding[] {
       const earlier = all.slice(0, at).find((each) => !exclude(each, later));
       if (earlier === undefined) return;
       const [first, { id }] = [earlier.primitive.id, later.primitive];
-      const problem = `${first} and ${id} have the same address, ${what}: only one of them can use it`;
+      const problem = `${first} and ${id} have the same IP address (${what}); only one of them can use it`;
       const entity = entityKey({ kind: 'resource', value: later.resource });
       // Report each pair only once, because two pools may share several ports.
       const pair = `${first} ${id}`;

@@ -17,8 +17,8 @@ export function findTooManyPairs(configuration: Configuration): Finding[] {
     pairs += pairsBetweenSets(constraint, tags);
     if (pairs <= LIMITS.constrainedPairs) continue;
     const problem =
-      `with ${constraint.id}, the constraints relate more than ${LIMITS.constrainedPairs} ` +
-      'pairs of resources: use groups or sequential sets, or smaller sets';
+      `with ${constraint.id}, the constraints expand to more than ${LIMITS.constrainedPairs} ` +
+      'pairs of resources: use groups, sequential sets or smaller sets';
     const entity = entityKey({ kind: 'constraint', value: constraint });
     return [{ level: 'error', entity, id: constraint.id, problem }];
   }

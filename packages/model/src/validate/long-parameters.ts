@@ -48,7 +48,7 @@ function problemsOf({ blocks }: ResourceParameters): string[] {
     if (text.length > (texts.get(name)?.length ?? 0)) texts.set(name, text);
   }
   if (problems.length === 0 && isLonger([...texts.values()].join('\0'), MAX_TOTAL_PARAMETER_BYTES))
-    problems.push(`its parameters are longer together than ${MAX_TOTAL_PARAMETER_BYTES} bytes`);
+    problems.push(`the total size of its parameters exceeds ${MAX_TOTAL_PARAMETER_BYTES} bytes`);
   return problems;
 }
 

@@ -16,7 +16,7 @@ export interface Unsupported {
 
 /** The alternative to remote nodes and guest nodes. */
 export const REMOTE_ALTERNATIVE =
-  'install Holdfast on that machine and join it as a non-voting node (holdfast cluster token --no-vote)';
+  'install Holdfast on that host and join it as a non-voting node (holdfast cluster token --no-vote)';
 
 const GUEST_ATTRIBUTE = 'remote-node';
 
@@ -64,7 +64,7 @@ export function findUnsupportedIn(part: Configuration, whole: Configuration): Un
     if (resource.kind === 'bundle' && resource.child) {
       const problem =
         `${id}: a primitive inside a bundle (${resource.child.id}) is not supported; let the image start the ` +
-        `service, or run it on a machine of its own: ${REMOTE_ALTERNATIVE}`;
+        `service, or run it on a separate host: ${REMOTE_ALTERNATIVE}`;
       found.push({ kind: 'bundled', id, problem });
     }
     return found;

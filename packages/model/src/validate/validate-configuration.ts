@@ -68,7 +68,7 @@ function nodeWarnings(configuration: Configuration, nodes: readonly string[] | u
       level: 'warning',
       entity: entityKey({ kind: 'constraint', value }),
       id: value.id,
-      problem: `${value.id}: there is no node ${value.node}`,
+      problem: `${value.id}: unknown node ${value.node}`,
     });
   }
   return findings;
@@ -84,7 +84,7 @@ function monitorWarnings(configuration: Configuration): Finding[] {
           level: 'warning',
           entity: entityKey({ kind: 'resource', value }),
           id,
-          problem: `${id} has no monitor operation: its failures are not noticed`,
+          problem: `${id} has no monitor operation, so its failures will not be detected`,
         }),
       ),
   );
@@ -109,7 +109,7 @@ function optionWarnings({ options }: Configuration): Finding[] {
           level: 'warning',
           entity: entityKey({ kind: 'options', value }),
           id: value.id ?? 'property',
-          problem: `${value.id ?? 'property'}: ${name} has no effect here (see docs/cluster-options.md)`,
+          problem: `${value.id ?? 'property'}: ${name} has no effect in Holdfast (see docs/cluster-options.md)`,
         }),
       ),
   );
@@ -129,7 +129,7 @@ function fencingWarnings(configuration: Configuration): Finding[] {
         value: resources[0] as Extract<Entity, { kind: 'resource' }>['value'],
       }),
       id: 'fencing',
-      problem: 'no fencing device is configured: resources of a lost node are not recovered',
+      problem: 'no fence device is configured: the resources of a lost node will not be recovered',
     },
   ];
 }

@@ -42,7 +42,7 @@ export function valueProblem(value: string, type: ValueType): string | undefined
         ? 'is not a score (a number, INFINITY or -INFINITY)'
         : undefined;
     case 'integer':
-      return /^[+-]?\d+$/.test(value.trim()) ? undefined : 'is not a whole number';
+      return /^[+-]?\d+$/.test(value.trim()) ? undefined : 'is not an integer';
     case 'positive-duration':
       return durationProblem(value);
     case 'duration':
