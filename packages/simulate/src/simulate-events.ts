@@ -63,6 +63,8 @@ export function simulateEvents(
 function readFailure(text: string): InjectedFailure {
   const spec = parseOperationSpec(text);
   if (!spec)
-    throw new HoldfastError('USAGE', { problem: `"${text}" is no operation (RSC_TASK_INTERVALMS@NODE=RC)` });
+    throw new HoldfastError('USAGE', {
+      problem: `invalid operation "${text}": expected RSC_TASK_INTERVALMS@NODE=RC`,
+    });
   return spec;
 }

@@ -99,7 +99,7 @@ function countFollowed(state: ClusterState, colocations: readonly Colocation[]):
   const before = state.colocationsFollowed;
   state.colocationsFollowed += colocations.length;
   if (before < MAX_FOLLOWED && state.colocationsFollowed >= MAX_FOLLOWED) {
-    state.warnings.push('Too many colocations depend on each other: not all are followed along their chains');
+    state.warnings.push('Too many colocations depend on each other: some indirect colocations are ignored');
   }
 }
 

@@ -152,7 +152,7 @@ function mandatorySet(state: ClusterState, resource: ResourceInstance): Readonly
       if (found.size >= MAX_COLOCATED) {
         warnOnce(
           state,
-          `More than ${MAX_COLOCATED} resources must be on one node: not all of them count for its capacity`,
+          `More than ${MAX_COLOCATED} resources are colocated: some are not counted in node utilization`,
         );
         return found;
       }

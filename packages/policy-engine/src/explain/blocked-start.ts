@@ -7,10 +7,10 @@ const UNRUNNABLE = /^unrunnable (\S+) (\S+)$/;
 export function describeBlockedStart(explanation: ResourceExplanation): string | undefined {
   const reason = blockedStartReason(explanation);
   const [, constraintId] = CLONE_MIN_UNMET.exec(reason) ?? [];
-  if (constraintId !== undefined) return `fewer copies run than it needs (clone-min, ${constraintId})`;
+  if (constraintId !== undefined) return `too few clone instances are running (clone-min, ${constraintId})`;
   const [, needed, task = ''] = UNRUNNABLE.exec(reason) ?? [];
   if (needed === undefined) return undefined;
-  return `it needs ${needed}, ${task.startsWith('promote') ? 'of which no copy is promoted' : 'which does not run'}`;
+  return `it depends on ${needed}, which ${task.startsWith('promote') ? 'is not promoted' : 'is not running'}`;
 }
 
 /** Returns the dependency that blocks an assigned resource's start. Undefined for other causes. */

@@ -73,10 +73,10 @@ function reasonAgainst({ state, resource, node, known, score, contributions }: N
   const chosen = resource.assignedTo;
   const later = describeFailback(state, { resource, node, lead: scoreMarginOver(resource, node) });
   if (later !== undefined) return later;
-  if (!resource.managed) return 'it is not managed, so it stays where it is';
-  if (chosen === undefined) return 'the resource is not to run';
+  if (!resource.managed) return 'the resource is unmanaged, so the cluster does not move it';
+  if (chosen === undefined) return 'the resource is not assigned to any node';
   const best = resource.allowed.score(chosen.index);
-  return best > score ? `${chosen.name} has the better score` : `${chosen.name} was preferred at equal score`;
+  return best > score ? `${chosen.name} has a higher score` : `${chosen.name} was chosen with an equal score`;
 }
 
 function scoreMarginOver({ assignedTo, allowed }: ResourceInstance, node: NodeInstance): number {
@@ -99,7 +99,7 @@ export function nodeProblem(node: NodeInstance): string | undefined {
   if (node.unclean) return 'the node is unclean';
   if (node.shutdown) return 'the node is shutting down';
   if (node.standby) return 'the node is in standby';
-  if (node.maintenance) return 'the node is in maintenance';
+  if (node.maintenance) return 'the node is in maintenance mode';
   return isAvailable(node) ? undefined : 'the node cannot run resources';
 }
 

@@ -29,6 +29,6 @@ export function formatExplanation(explanation: ResourceExplanation): string {
 function actionLine({ key, node, reason, runnable, blockedBy }: ActionExplanation): string {
   const place = node === undefined ? '' : ` on ${node}`;
   const why = reason === undefined ? '' : ` (${reason})`;
-  const after = blockedBy.length > 0 ? `, waits for ${blockedBy.join(', ')}` : '';
-  return `  ${runnable ? 'wanted' : 'blocked'}: ${key}${place}${why}${after}`;
+  const after = blockedBy.length > 0 ? `, waiting for ${blockedBy.join(', ')}` : '';
+  return `  ${runnable ? 'scheduled' : 'blocked'}: ${key}${place}${why}${after}`;
 }

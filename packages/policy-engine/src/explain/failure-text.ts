@@ -22,5 +22,5 @@ export function describeFailure(
   const last = own.sort((a, b) => a.record.callId - b.record.callId).at(-1)?.record;
   if (last === undefined) return undefined;
   const reason = last.exitReason?.trim() || ocfCodeText(last.rcCode) || `exit code ${last.rcCode}`;
-  return `its ${last.operation} failed there: ${reason}`;
+  return `${last.operation} operation failed: ${reason}`;
 }

@@ -2,33 +2,33 @@ import { TICKET_SOURCES } from '../unpack/tickets.ts';
 
 /** Descriptions of the score sources that are not configured constraints. */
 const SOURCES: Readonly<Record<string, string>> = {
-  '#group-members': 'stays with the other members of its group',
-  '#resource-with-container': 'stays with its container',
-  '#ip-with-container': 'the address is where the container is',
-  '#replica-remote-with-host-remote': 'the connection goes through the node that is connected to the host',
-  '#replica': 'runs inside its own replica only',
-  '#members-only': 'only full members can run it',
-  '#container': 'runs inside its container only',
-  '#instances': 'no more instances fit on the node',
-  '#capacity': 'the node has too little capacity left',
+  '#group-members': 'must run with the other members of its group',
+  '#resource-with-container': 'must run with its container',
+  '#ip-with-container': 'the IP address must run with its container',
+  '#replica-remote-with-host-remote': 'the connection must run with the connection to the container host',
+  '#replica': 'can run only inside its own bundle replica',
+  '#members-only': 'can run only on full cluster nodes',
+  '#container': 'can run only inside its container',
+  '#instances': 'the node cannot run any more instances',
+  '#capacity': 'the node has insufficient free capacity',
   '#not-allowed': 'no location constraint allows this node',
-  '#placement': 'follows from the placement so far',
-  'node-score': 'score of the node',
-  stickiness: 'stays where it is (stickiness)',
-  'move-back-after': 'stays until the other node was well for long enough (move-back-after)',
-  'promotion score': 'its promotion score',
-  'target-role': 'is to be stopped (target-role)',
-  'migration threshold': 'failed too often there (migration-threshold)',
-  'shutdown-lock': 'locked to the node that shuts down',
-  'hard-error': 'its agent said that it cannot run there',
-  'fatal-error': 'its agent said that it is configured wrongly',
-  'stop failed': 'its stop failed there',
-  'failed with on-fail=migrate': 'failed there (on-fail=migrate)',
-  'resource-discovery=exclusive': 'runs only where a constraint with resource-discovery=exclusive lets it',
-  'not managed': 'is not managed',
-  'symmetric default': 'may run anywhere',
-  'inside of a bundle': 'cannot run inside of a bundle',
-  'beside its container': 'runs beside its container',
+  '#placement': 'result of earlier placement decisions',
+  'node-score': 'node score',
+  stickiness: 'prefers its current node (stickiness)',
+  'move-back-after': 'failback is delayed until the other node has been healthy long enough (move-back-after)',
+  'promotion score': 'promotion score',
+  'target-role': 'configured to be stopped (target-role)',
+  'migration threshold': 'fail count has reached migration-threshold',
+  'shutdown-lock': 'locked to a node that was shut down (shutdown-lock)',
+  'hard-error': 'its agent reported that it cannot run on the node',
+  'fatal-error': 'its agent reported a configuration error',
+  'stop failed': 'failed to stop on the node',
+  'failed with on-fail=migrate': 'failed on the node (on-fail=migrate)',
+  'resource-discovery=exclusive': 'restricted to nodes with a resource-discovery=exclusive constraint',
+  'not managed': 'the resource is unmanaged',
+  'symmetric default': 'allowed on any node (symmetric-cluster)',
+  'inside of a bundle': 'cannot run inside a bundle',
+  'beside its container': 'runs on the same node as its container',
 };
 
 /** Describes a score source. A constraint is described by its id. */
@@ -39,7 +39,7 @@ export function describeSource(source: string): string {
 function builtInDescription(source: string): string | undefined {
   const nameAfter = (prefix: string) => source.slice(prefix.length);
   const { missing, standby } = TICKET_SOURCES;
-  if (source.startsWith(missing)) return `the ticket ${nameAfter(missing)} is not granted here`;
+  if (source.startsWith(missing)) return `the ticket ${nameAfter(missing)} is not granted to this site`;
   if (source.startsWith(standby)) return `the ticket ${nameAfter(standby)} is in standby`;
   return SOURCES[source];
 }

@@ -130,7 +130,7 @@ export function describeFailback(
   const [last] = waiting.sort((a, b) => b.atSeconds - a.atSeconds);
   return (
     last &&
-    `moves back to ${node.name} at ${formatLocalTime(state, last.atSeconds)} (move-back-after=${last.after})`
+    `will move back to ${node.name} at ${formatLocalTime(state, last.atSeconds)} (move-back-after=${last.after})`
   );
 }
 

@@ -23,7 +23,7 @@ export function orderProbes(state: ClusterState): readonly OptionalStop[] {
   const search = { leads: leadingToStops(state), left: MAX_STEPS };
   for (const resource of state.resources) orderStartsAndRestarts(state, resource, search);
   if (search.left <= 0) {
-    state.warnings.push('Too many possible restarts depend on probes: not all of them wait for the probes');
+    state.warnings.push('Too many possible restarts depend on probes: some will not wait for the probes');
   }
   const optionalStops: OptionalStop[] = [];
   state.orderings.forEach((order) => {

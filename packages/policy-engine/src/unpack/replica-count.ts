@@ -16,7 +16,7 @@ export function replicaCount(context: UnpackContext, bundle: Bundle): number {
   const count = Math.max(1, Math.min(wanted, left, LIMITS.replicas));
   context.replicaCounts.set(bundle.id, count);
   if (count < wanted) {
-    context.state.warnings.push(`${bundle.id}: of ${wanted} replicas only ${count} are considered`);
+    context.state.warnings.push(`${bundle.id}: only ${count} of ${wanted} replicas are considered`);
   }
   return count;
 }

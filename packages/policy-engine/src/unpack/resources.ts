@@ -210,7 +210,7 @@ function instanceCount(text: string | undefined, absent: number): number {
 export function addCloneInstance(context: UnpackContext, clone: ResourceInstance): ResourceInstance {
   const configured = clone.configured as Clone;
   const options = clone.clone;
-  if (options === undefined) throw new TypeError(`${clone.id} is no clone`);
+  if (options === undefined) throw new TypeError(`${clone.id} is not a clone`);
   const instance = unpackResource(context, configured.child, clone, options.nextNumber++);
   clone.children.push(instance);
   makeOneInstanceUnique(clone);
@@ -225,6 +225,6 @@ function boundedInstances(context: UnpackContext, clone: Clone, wanted: number):
   const most = Math.max(context.nodesSeen, Math.floor(LIMITS.instances / members));
   const made = Math.max(0, Math.min(wanted, most, left));
   context.instancesMade += made * members;
-  if (made < wanted) context.state.warnings.push(`${id}: of ${wanted} instances only ${made} are considered`);
+  if (made < wanted) context.state.warnings.push(`${id}: only ${made} of ${wanted} instances are considered`);
   return made;
 }

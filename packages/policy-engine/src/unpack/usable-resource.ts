@@ -37,7 +37,7 @@ function usableClone(context: UnpackContext, clone: Clone): Clone | undefined {
   if (!clone.legacyMaster && !isTrue(meta.get('promotable'))) return found;
   const parts = child.kind === 'group' ? child.members : [child];
   if (parts.every((part) => canPromote(context, part))) return found;
-  context.state.warnings.push(`${clone.id} cannot be promotable: only ocf agents can promote`);
+  context.state.warnings.push(`${clone.id} cannot be promotable: only OCF agents support promotion`);
   // Keep the members that cannot be promoted, because `globally-unique` depends on all. Instances omit them later.
   return parts.some((part) => canPromote(context, part)) ? found : undefined;
 }

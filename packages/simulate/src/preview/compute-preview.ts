@@ -21,7 +21,7 @@ import { whyUnpromoted } from './why-unpromoted.ts';
 /** Returns why a resource does not run on the nodes other than those in `active`. */
 type WhyNot = (subject: string, active: readonly string[]) => { readonly reason?: string };
 
-const REMOVED = 'it is removed';
+const REMOVED = 'it is removed from the configuration';
 const INACTIVE: Activity = { nodes: [], promoted: [], promotable: false, fences: false };
 const ORDER: readonly PreviewStep['kind'][] = [
   'fence',
@@ -79,7 +79,7 @@ function stepsOf(subject: string, baseline: Settled, then: Settled, whyNot: WhyN
     const fenced = awaitedFencing(then.first.graph, (instance) => matchesSubject(instance, subject));
     if (fenced.length === 0) return { hurts: false };
     return {
-      reason: `only once ${fenced.join(' and ')} ${fenced.length > 1 ? 'are' : 'is'} proven to be off`,
+      reason: `the start waits until ${fenced.join(' and ')} ${fenced.length > 1 ? 'are' : 'is'} fenced`,
       hurts: true,
     };
   };

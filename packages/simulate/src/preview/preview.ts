@@ -37,13 +37,13 @@ function sentence({ kind, subject, from, to, reason }: PreviewStep): string {
     case 'fence':
       return `${subject} is fenced (${to})${why}`;
     case 'stop':
-      return `${subject} stops on ${from} and is started nowhere else${why}`;
+      return `${subject} stops on ${from} and does not start on another node${why}`;
     case 'demote':
-      return `${subject} is no longer promoted on ${from}, nor elsewhere${why}`;
+      return `${subject} is demoted on ${from} and is not promoted on another node${why}`;
     case 'move':
       return `${subject} stops on ${from} and starts on ${to}${why}`;
     case 'migrate':
-      return `${subject} moves from ${from} to ${to} without a stop`;
+      return `${subject} is live-migrated from ${from} to ${to}`;
     case 'restart':
       return `${subject} restarts on ${to}${why}`;
     case 'reload':
@@ -55,6 +55,6 @@ function sentence({ kind, subject, from, to, reason }: PreviewStep): string {
     case 'start':
       return `${subject} starts on ${to}`;
     case 'no-place':
-      return `${subject} runs nowhere${why}`;
+      return `${subject} does not start on any node${why}`;
   }
 }

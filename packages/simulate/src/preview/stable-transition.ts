@@ -25,7 +25,7 @@ const DISRUPTIVE_VERBS: ReadonlySet<string> = new Set(['Move', 'Migrate', 'Stop'
 const MAX_PLANS = 6;
 /** Number of resources that the warning names. The rest are only counted. */
 const MAX_NAMED = 5;
-const REASON = 'the next plans would undo it';
+const REASON = 'later transitions would undo it';
 
 /**
  * Computes the next transition of a live cluster, suppressing oscillation. With contradictory constraints or scarce
@@ -163,8 +163,8 @@ function warningOf(decisions: readonly Decision[]): string {
   const more = subjects.length - MAX_NAMED;
   const named = [...subjects.slice(0, MAX_NAMED), ...(more > 0 ? [`${more} more`] : [])].join(', ');
   const help = `holdfast resource why ${subjects[0]?.replace(/:\d+$/, '')}`;
-  const cause = 'Their constraints or the capacity of the nodes contradict each other';
-  return `Left where they are, since each plan would undo the one before: ${named}. ${cause}: ${help}`;
+  const cause = 'Their constraints conflict with each other or with node capacity';
+  return `Resources left in place because each transition would undo the previous one: ${named}. ${cause}: ${help}`;
 }
 
 function withoutChanges(graph: ActionGraph): ActionGraph {

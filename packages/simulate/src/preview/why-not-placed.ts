@@ -19,10 +19,10 @@ export function whyNotPlaced(input: ClusterInformation, wanted: RequestedPlaceme
   if (resources.some((each) => settled.active.get(each)?.nodes.some(isRequestedNode))) return undefined;
   const reasons = resources.flatMap((each) => reasonsAgainst(each, settled));
   if (node !== undefined)
-    return reasons.find((each) => each.node === node)?.whyNot ?? `there is no node ${node}`;
+    return reasons.find((each) => each.node === node)?.whyNot ?? `unknown node ${node}`;
   const others = reasons.filter((each) => each.node !== notOn);
   const messages = [...new Set(others.map((each) => `${each.node}: ${each.whyNot}`))];
-  return messages.length > 0 ? messages.join('; ') : 'there is no other node';
+  return messages.length > 0 ? messages.join('; ') : 'the cluster has no other node';
 }
 
 function reasonsAgainst(name: string, { last }: Settled): { node: string; whyNot: string }[] {
@@ -30,6 +30,6 @@ function reasonsAgainst(name: string, { last }: Settled): { node: string; whyNot
     ({ resource }) => resource === name || resource.replace(/:\d+$/, '') === name,
   );
   return found.flatMap(({ nodes }) =>
-    nodes.map(({ node, whyNot }) => ({ node, whyNot: whyNot ?? 'it cannot be started there' })),
+    nodes.map(({ node, whyNot }) => ({ node, whyNot: whyNot ?? 'it cannot be started on that node' })),
   );
 }

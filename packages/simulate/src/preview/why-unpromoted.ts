@@ -12,10 +12,11 @@ export function whyUnpromoted(subject: string, { state }: PolicyResult): { reado
   );
   const isRefused = ({ priority }: ResourceInstance) => priority < 0 && priority > -INFINITY_SCORE;
   if (instances.length === 0) return {};
-  if (instances.every(isRefused)) return { reason: 'its agent lets no other copy be promoted now' };
+  if (instances.every(isRefused))
+    return { reason: 'its agent does not currently allow any other instance to be promoted' };
   const reasons = instances.map((instance) => {
     const why = isRefused(instance)
-      ? 'its agent does not let it be promoted'
+      ? 'its agent does not allow promotion'
       : bansOf(instance, state.locations);
     return why === undefined ? undefined : `${instance.assignedTo?.name}: ${why}`;
   });

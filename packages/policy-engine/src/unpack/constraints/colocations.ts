@@ -152,7 +152,7 @@ function connect(
     for (const other of primaries) {
       if (other.isGroup && !other.isCollocated && score >= INFINITY_SCORE) {
         state.warnings.push(
-          `Ignoring constraint '${constraint.id}' because the members of '${other.id}' need not be together`,
+          `Ignoring constraint '${constraint.id}' because the members of '${other.id}' are not colocated`,
         );
       }
       add(state, constraint, {

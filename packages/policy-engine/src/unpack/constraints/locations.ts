@@ -46,7 +46,8 @@ function unpackPattern(state: ClusterState, constraint: LocationConstraint, patt
   const parsed = Pattern.parse(negated ? pattern.slice(1) : pattern);
   if ('problem' in parsed) {
     state.warnings.push(
-      `Ignoring location constraint '${constraint.id}' because '${pattern}' is no regular expression: ${parsed.problem}`,
+      `Ignoring location constraint '${constraint.id}' because '${pattern}' ` +
+        `is not a valid regular expression: ${parsed.problem}`,
     );
     return;
   }

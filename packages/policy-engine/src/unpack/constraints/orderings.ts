@@ -65,7 +65,7 @@ function namesCloned(
   const cloned = resources.firstCloned(names);
   if (cloned === undefined) return false;
   state.warnings.push(
-    `Ignoring constraint '${id}' because '${cloned}' is cloned: constraints name the clone`,
+    `Ignoring constraint '${id}' because '${cloned}' is cloned: refer to the clone instead`,
   );
   return true;
 }
