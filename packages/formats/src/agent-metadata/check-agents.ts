@@ -111,7 +111,7 @@ function checkPoolName(
     .filter((each) => agentName(templatesById.get(each.template ?? '') ?? each) === 'ocf:holdfast:pool')
     .map(({ id }) => id);
   if (pools.includes(named)) return;
-  const others = pools.length > 0 ? `, only ${pools.join(', ')}` : '';
+  const others = pools.length > 0 ? ` (existing pools: ${pools.join(', ')})` : '';
   report('warning', `parameter pool: there is no ocf:holdfast:pool named ${named}${others}`);
 }
 
@@ -181,11 +181,11 @@ function reportUnknownParameter(
   report: ReportProblem,
 ): void {
   if (reads.has(name)) {
-    report('warning', `${name}: the agent reads this parameter, but does not describe it`);
+    report('warning', `${name}: the agent reads this parameter, but its metadata does not list it`);
     return;
   }
   if (RESOURCE_META.has(name.replaceAll('_', '-'))) {
-    report('error', `${name}: no such parameter; as a meta attribute it is written after meta`);
+    report('error', `${name}: no such parameter; it is a meta attribute, so put it after the keyword meta`);
     return;
   }
   const names = metadata.parameters.filter((each) => !each.deprecated);
@@ -252,7 +252,7 @@ function checkActions({ operations }: Agent, agent: Agent, known: KnownAgent, re
     const isKnown = [...ACTIONS, ...OTHER_ACTIONS].includes(name);
     const repeats = (parseDurationMs(attributes.interval ?? '0') ?? 0) > 0;
     const suggestion = isKnown ? undefined : suggestName(name, [...ACTIONS, ...names].map(withoutText));
-    const problem = `${agentName(agent)} has no operation ${name}`;
+    const problem = `${agentName(agent)} does not support the operation ${name}`;
     report(
       isKnown && !repeats ? 'warning' : 'error',
       suggestion ? `${problem}, did you mean ${suggestion}?` : problem,

@@ -37,9 +37,9 @@ export function checkTimeouts(
     const timeout = (operation && timeoutOf(operation)) ?? defaultTimeout;
     const timeoutMs = parseDurationMs(timeout);
     // A timeout of 0 means no limit.
-    if (timeoutMs && timeoutMs < advisedMs) short.push(`${name} ${advisedMs / 1000}s (now ${timeout})`);
+    if (timeoutMs && timeoutMs < advisedMs) short.push(`${name} ${advisedMs / 1000}s (currently ${timeout})`);
   }
-  if (short.length > 0) report('warning', `its agent advises longer timeouts: ${short.join(', ')}`);
+  if (short.length > 0) report('warning', `the agent recommends longer timeouts: ${short.join(', ')}`);
 }
 
 function timeoutOf({ attributes, meta }: OperationDefinition): string | undefined {

@@ -27,7 +27,7 @@ export function parseAgentMetadata(xml: string): AgentMetadataResult {
     throw error;
   }
   if (root.name !== 'resource-agent') {
-    return { ok: false, problem: `the element is ${root.name}, not resource-agent` };
+    return { ok: false, problem: `the root element is ${root.name}, not resource-agent` };
   }
   const name = root.attributes.name;
   if (!name) return { ok: false, problem: 'the agent has no name' };

@@ -5,7 +5,7 @@ interface ValueRule {
   readonly expected: string;
 }
 
-const INTEGER: ValueRule = { pattern: /^\s*[+-]?\d+\s*$/, expected: 'a whole number' };
+const INTEGER: ValueRule = { pattern: /^\s*[+-]?\d+\s*$/, expected: 'an integer' };
 const BOOLEAN: ValueRule = { pattern: /^\s*(true|false|0|1)\s*$/i, expected: 'true or false' };
 const PORT: ValueRule = { pattern: /^\s*\d+\s*$/, expected: 'a port number' };
 const CONTAINER = {
@@ -17,7 +17,7 @@ const CONTAINER = {
 
 /** Syntax rules for attributes of any element. `parseCib` itself accepts more spellings of scores. */
 const EVERYWHERE: Readonly<Record<string, ValueRule>> = {
-  score: { pattern: /^\s*[+-]?(\d+|INFINITY)\s*$/, expected: 'a whole number, INFINITY or -INFINITY' },
+  score: { pattern: /^\s*[+-]?(\d+|INFINITY)\s*$/, expected: 'an integer, INFINITY or -INFINITY' },
   'boolean-op': { pattern: /^(and|or)$/, expected: '"and" or "or"' },
 };
 
@@ -25,7 +25,7 @@ const EVERYWHERE: Readonly<Record<string, ValueRule>> = {
 const VALUES: Readonly<Record<string, Readonly<Record<string, ValueRule>>>> = {
   node: {
     // The node types of all schema versions.
-    type: { pattern: /^(member|normal|ping|pseudo|remote)$/, expected: 'a kind of nodes' },
+    type: { pattern: /^(member|normal|ping|pseudo|remote)$/, expected: 'a node type such as member or remote' },
   },
   docker: CONTAINER,
   rkt: CONTAINER,
@@ -64,16 +64,16 @@ export function checkValues(
   for (const [attribute, value] of Object.entries(attributes)) {
     const rule = VALUES[name]?.[attribute] ?? EVERYWHERE[attribute];
     if (rule === undefined || rule.pattern.test(value)) continue;
-    report(element, `the ${attribute} "${value}" of the ${name} is not ${rule.expected}`);
+    report(element, `invalid ${attribute} "${value}" in <${name}>: expected ${rule.expected}`);
   }
   const given = (names: readonly string[]): readonly string[] =>
     names.filter((each) => attributes[each] !== undefined);
   const alternatives = ONE_OF[name];
   if (alternatives !== undefined && given(alternatives).length !== 1) {
-    report(element, `the ${name} must have one of: ${alternatives.join(', ')}`);
+    report(element, `<${name}> requires exactly one of these attributes: ${alternatives.join(', ')}`);
   }
   const same = NOT_BOTH[name];
   if (same !== undefined && given(same).length === 2) {
-    report(element, `the ${name} cannot have both ${same.join(' and ')}`);
+    report(element, `<${name}> cannot have both ${same.join(' and ')}`);
   }
 }

@@ -32,7 +32,7 @@ export function checkStructure(root: XmlElement, configuration: XmlElement, onPr
     if (problemCount++ < LIMITS.reportedProblems) onProblem(element, problem);
   };
   const schema = root.attributes['validate-with'];
-  if (schema !== undefined && !KNOWN_SCHEMA.test(schema)) report(root, `there is no schema "${schema}"`);
+  if (schema !== undefined && !KNOWN_SCHEMA.test(schema)) report(root, `unknown schema "${schema}"`);
   const ids = new Set<string>();
   const pending = [configuration];
   for (let element = pending.pop(); element !== undefined; element = pending.pop()) {
@@ -46,7 +46,7 @@ export function checkStructure(root: XmlElement, configuration: XmlElement, onPr
     // Push the children in reverse so that they are visited in document order.
     for (let i = element.children.length - 1; i >= 0; i--) {
       const child = element.children[i] as XmlElement;
-      if (!rule.children.has(child.name)) report(child, `a ${element.name} cannot contain a ${child.name}`);
+      if (!rule.children.has(child.name)) report(child, `<${element.name}> cannot contain <${child.name}>`);
       else pending.push(child);
     }
   }
@@ -58,20 +58,20 @@ function checkAttributes(element: XmlElement, report: Report): void {
   if (rule === undefined) return;
   for (const attribute of Object.keys(attributes)) {
     if (!rule.attributes.has(attribute) && !attribute.includes(':')) {
-      report(element, `a ${name} has no attribute ${attribute}`);
+      report(element, `unknown attribute ${attribute} in <${name}>`);
     }
   }
   const refers = rule.allowsIdRef && attributes['id-ref'] !== undefined;
   for (const attribute of refers ? [] : rule.required) {
-    if (attributes[attribute] === undefined) report(element, `the ${name} has no ${attribute}`);
+    if (attributes[attribute] === undefined) report(element, `<${name}> requires the attribute ${attribute}`);
   }
   if (name === 'rsc_location' && attributes['node'] !== undefined && attributes['score'] === undefined) {
-    report(element, 'the rsc_location has a node but no score');
+    report(element, '<rsc_location> has a node but no score');
   }
   for (const child of name === 'rsc_location' ? element.children : []) {
     const { score, 'score-attribute': from, 'id-ref': reference } = child.attributes;
     if (child.name === 'rule' && (score ?? from ?? reference) === undefined)
-      report(child, 'the rule of the rsc_location has no score');
+      report(child, '<rule> in <rsc_location> requires a score');
   }
 }
 
@@ -80,8 +80,11 @@ function checkId(element: XmlElement, ids: Set<string>, report: Report): void {
   const { id } = element.attributes;
   if (id === undefined || OTHER_IDS.has(element.name)) return;
   if (!ID.test(id))
-    report(element, `the id "${id}" of the ${element.name} has a character that ids cannot have there`);
-  else if (ids.has(id)) report(element, `the id ${id} of the ${element.name} is used before`);
+    report(
+      element,
+      `invalid id "${id}" in <${element.name}>: expected a letter or "_", then letters, digits, ".", "_" or "-"`,
+    );
+  else if (ids.has(id)) report(element, `duplicate id ${id} in <${element.name}>`);
   ids.add(id);
 }
 
@@ -91,17 +94,17 @@ function checkContent(element: XmlElement, report: Report): void {
   if (rule === undefined || (rule.allowsIdRef && attributes['id-ref'] !== undefined)) return;
   const count = (names: readonly string[]): number =>
     children.filter((each) => names.includes(each.name)).length;
-  if (rule.mustHaveChildren && children.length === 0) report(element, `the ${name} is empty`);
+  if (rule.mustHaveChildren && children.length === 0) report(element, `<${name}> cannot be empty`);
   for (const each of rule.requiredChildren)
-    if (count([each]) === 0) report(element, `the ${name} has no ${each}`);
+    if (count([each]) === 0) report(element, `<${name}> requires the element <${each}>`);
   const seen = new Set<string>();
   for (const child of children) {
     if (rule.single.has(child.name) && seen.has(child.name))
-      report(child, `the ${name} has a second ${child.name}`);
+      report(child, `<${name}> can contain only one <${child.name}>`);
     seen.add(child.name);
   }
   const alternatives = ONE_CHILD[name];
   if (alternatives !== undefined && count(alternatives) > 1) {
-    report(element, `the ${name} has more than one of: ${alternatives.join(', ')}`);
+    report(element, `<${name}> can contain only one of these elements: ${alternatives.join(', ')}`);
   }
 }

@@ -48,7 +48,7 @@ export function without(element: XmlElement, ...names: string[]): Record<string,
 export function required(context: ReadContext, element: XmlElement, name: string): string {
   const value = element.attributes[name];
   if (value !== undefined) return value;
-  throw invalid(context, element, `${element.name} has no ${name}`);
+  throw invalid(context, element, `<${element.name}> requires the attribute ${name}`);
 }
 
 export function invalid(
@@ -73,6 +73,6 @@ export function childOf(element: XmlElement, name: string): XmlElement | undefin
 export function warnOfUnknown(context: ReadContext, element: XmlElement, known: ReadonlySet<string>): void {
   for (const child of element.children) {
     if (!known.has(child.name))
-      context.warn(child, `${child.name} is not known in ${element.name} and is left out`);
+      context.warn(child, `ignoring unknown element <${child.name}> in <${element.name}>`);
   }
 }

@@ -37,7 +37,7 @@ export function parseCib(input: string | Uint8Array, options: ParseCibOptions = 
   };
   const status = new StatusReader(context);
   const root = readXml(input, options.limits, source, status);
-  if (root.name !== 'cib') throw invalid(context, root, `the document is a ${root.name} and not a cib`);
+  if (root.name !== 'cib') throw invalid(context, root, `the root element is <${root.name}>, not <cib>`);
   const written = childOf(root, 'configuration');
   if (onStructure !== undefined && written !== undefined) {
     checkStructure(root, written, (element, problem) =>
@@ -50,7 +50,7 @@ export function parseCib(input: string | Uint8Array, options: ParseCibOptions = 
   if (configuration === undefined && section === undefined) {
     throw new HoldfastError(
       'CIB_INVALID',
-      { problem: 'there is no configuration' },
+      { problem: '<cib> requires the element <configuration>' },
       positionOf(root, source),
     );
   }

@@ -16,7 +16,7 @@ export function readConstraints(context: ReadContext, section: XmlElement): Cons
   const constraints: Constraint[] = [];
   for (const child of section.children) {
     const constraint = readConstraint(context, child);
-    if (constraint === undefined) context.warn(child, `${child.name} is not a constraint and is left out`);
+    if (constraint === undefined) context.warn(child, `ignoring <${child.name}>, which is not a constraint`);
     else constraints.push(constraint);
   }
   return constraints;

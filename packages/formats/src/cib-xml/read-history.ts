@@ -63,7 +63,7 @@ export class HistoryReader implements XmlEvents {
     const { values } = tag;
     const fieldMap = this.#resources.of(tag.shape);
     const { id, class: standard, type, provider, container } = fieldMap.places;
-    if (id < 0) throw invalid(this.#context, tag, 'lrm_resource has no id');
+    if (id < 0) throw invalid(this.#context, tag, '<lrm_resource> requires the attribute id');
     const history = new ParsedHistory(
       values[id] as string,
       standard < 0 ? '' : (values[standard] as string),
@@ -97,7 +97,8 @@ export class HistoryReader implements XmlEvents {
 
   #operation(tag: XmlTag): OperationRecord {
     const fieldMap = this.#operations.of(tag.shape);
-    if (fieldMap.places.operation < 0) throw invalid(this.#context, tag, 'lrm_rsc_op has no operation');
+    if (fieldMap.places.operation < 0)
+      throw invalid(this.#context, tag, '<lrm_rsc_op> requires the attribute operation');
     return readOperation(fieldMap, tag.values, (this.#history as ResourceHistory).id);
   }
 }

@@ -36,7 +36,7 @@ export function readResources(
     if (child.name === 'template') templates.push(readTemplate(context, child));
     else {
       const resource = readResource(context, child);
-      if (resource === undefined) context.warn(child, `${child.name} is not a resource and is left out`);
+      if (resource === undefined) context.warn(child, `ignoring <${child.name}>, which is not a resource`);
       else resources.push(resource);
     }
   }
@@ -105,7 +105,7 @@ function readPrimitive(context: ReadContext, element: XmlElement): Primitive {
     ...(template === undefined ? {} : { template }),
   };
   if (template === undefined && (primitive.class === undefined || primitive.type === undefined)) {
-    throw invalid(context, element, `primitive ${primitive.id} needs a class and a type, or a template`);
+    throw invalid(context, element, `primitive ${primitive.id} requires a class and a type, or a template`);
   }
   return primitive;
 }
@@ -144,7 +144,7 @@ function readClone(context: ReadContext, element: XmlElement): Clone {
   warnOfUnknown(context, element, new Set(['meta_attributes', 'instance_attributes', 'primitive', 'group']));
   const child = element.children.find(({ name }) => name === 'primitive' || name === 'group');
   if (child === undefined)
-    throw invalid(context, element, `${element.name} ${element.attributes['id']} holds no resource`);
+    throw invalid(context, element, `${element.name} ${element.attributes['id']} contains no resource`);
   return {
     kind: 'clone',
     ...readBase(context, element),
@@ -158,7 +158,7 @@ function readBundle(context: ReadContext, element: XmlElement): Bundle {
   const runtime = RUNTIMES.find((name) => childOf(element, name) !== undefined);
   const container = runtime && childOf(element, runtime);
   if (runtime === undefined || container === undefined) {
-    throw invalid(context, element, `bundle ${element.attributes['id']} has no container of a known kind`);
+    throw invalid(context, element, `bundle ${element.attributes['id']} requires a docker, podman or rkt element`);
   }
   const network = childOf(element, 'network');
   const storage = childOf(element, 'storage');

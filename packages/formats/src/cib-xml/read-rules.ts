@@ -24,7 +24,7 @@ function readBlock(context: ReadContext, element: XmlElement): AttributeBlock {
     // CIBs before 1.0 wrapped the pairs in an `attributes` element.
     else if (child.name === 'attributes')
       for (const pair of childrenOf(child, 'nvpair')) pairs.push(pick(pair, PAIR));
-    else context.warn(child, `${child.name} is not known in ${element.name} and is left out`);
+    else context.warn(child, `ignoring unknown element <${child.name}> in <${element.name}>`);
   }
   return { ...pick(element, { id: 'id', idRef: 'id-ref', score: 'score' }), rules, pairs };
 }
@@ -37,7 +37,7 @@ export function readRule(context: ReadContext, element: XmlElement): Rule {
   const expressions: RuleExpression[] = [];
   for (const child of element.children) {
     const expression = readExpression(context, child);
-    if (expression === undefined) context.warn(child, `${child.name} is not known in a rule and is left out`);
+    if (expression === undefined) context.warn(child, `ignoring unknown element <${child.name}> in <rule>`);
     else expressions.push(expression);
   }
   return {

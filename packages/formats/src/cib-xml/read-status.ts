@@ -13,7 +13,7 @@ export function readStatus(
   for (const child of element.children) {
     if (child.name === 'tickets') {
       for (const ticket of childrenOf(child, 'ticket_state')) tickets.push(readTicketState(context, ticket));
-    } else context.warn(child, `${child.name} is not known in the status and is left out`);
+    } else context.warn(child, `ignoring unknown element <${child.name}> in <status>`);
   }
   return { nodes, tickets };
 }

@@ -84,7 +84,7 @@ export class StringInterner {
     try {
       return this.#decoder.decode(this.#bytes.subarray(from, to));
     } catch {
-      return this.#document.fail('the text is not UTF-8', from);
+      return this.#document.fail('the text is not valid UTF-8', from);
     }
   }
 

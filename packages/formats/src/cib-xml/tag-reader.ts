@@ -152,7 +152,7 @@ export class TagReader {
           return this.#finish(tag, shape ?? last.shape.first(count), at);
         }
         if (byte === undefined) return INCOMPLETE;
-        if (from === at) this.#document.fail('there is no space before an attribute', at);
+        if (from === at) this.#document.fail('expected a space before the attribute', at);
         name = this.#name(tag, count, at);
       }
       if (name === undefined || !this.#value(tag, count, name)) return INCOMPLETE;
@@ -171,7 +171,7 @@ export class TagReader {
     const { repeated } = shape;
     if (repeated < 0) return at;
     const place = spaceEnd(this.#bytes, tag.endOf(repeated));
-    return this.#document.fail(`the attribute ${shape.names[repeated]} is there twice`, place);
+    return this.#document.fail(`duplicate attribute ${shape.names[repeated]}`, place);
   }
 
   /** Reads an attribute name and the `=` after it. Returns undefined if the document ends first. */
@@ -208,9 +208,9 @@ export class TagReader {
     let plain = true;
     for (let byte = bytes[at]; byte !== open; byte = bytes[++at]) {
       if (byte === undefined) return false;
-      if (byte === less) this.#document.fail(`the value of ${name} has a <`, at);
+      if (byte === less) this.#document.fail(`the value of ${name} contains an unescaped "<"`, at);
       if (byte === ampersand || byte < 32) {
-        if (isForbidden(byte)) this.#document.fail(`the value of ${name} has a control character`, at);
+        if (isForbidden(byte)) this.#document.fail(`the value of ${name} contains a control character`, at);
         plain = false;
       }
     }

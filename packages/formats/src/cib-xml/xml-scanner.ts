@@ -44,11 +44,11 @@ export class XmlScanner {
     let at = this.#document.start;
     while (at < length) {
       const next = this.#token(at);
-      if (next === INCOMPLETE) this.#document.fail('the document ends within a tag', at);
+      if (next === INCOMPLETE) this.#document.fail('unexpected end of document inside a tag', at);
       at = next;
     }
     const unclosed = this.#open.at(-1);
-    if (unclosed !== undefined) this.#document.fail(`${this.#nameOf(unclosed)} is not closed`, length);
+    if (unclosed !== undefined) this.#document.fail(`<${this.#nameOf(unclosed)}> is not closed`, length);
     if (!this.#rootSeen) this.#document.fail('the document is empty', length);
   }
 
@@ -77,10 +77,10 @@ export class XmlScanner {
     let plain = true;
     for (let byte = bytes[end]; byte !== undefined && byte !== less; byte = bytes[++end]) {
       if (byte !== ampersand && byte >= 32) continue;
-      if (isForbidden(byte)) this.#document.fail('the text has a control character', end);
+      if (isForbidden(byte)) this.#document.fail('the text contains a control character', end);
       plain = false;
     }
-    if (this.#open.length === 0) this.#document.fail('there is text outside of the root element', at);
+    if (this.#open.length === 0) this.#document.fail('unexpected text outside the root element', at);
     this.#events.text(
       plain && at === start ? this.#strings.intern(at, end) : this.#strings.resolve(at, end, false),
     );
@@ -92,7 +92,7 @@ export class XmlScanner {
     if (this.#startsWith('<![CDATA[', at)) {
       const end = this.#until(at + 9, CLOSING_BRACKET, 2);
       if (end === INCOMPLETE) return INCOMPLETE;
-      if (this.#open.length === 0) this.#document.fail('there is text outside of the root element', at);
+      if (this.#open.length === 0) this.#document.fail('unexpected text outside the root element', at);
       this.#events.text(this.#strings.decode(at + 9, end - 3));
       return end;
     }
@@ -130,11 +130,11 @@ export class XmlScanner {
     const end = nameEnd(bytes, start);
     const close = spaceEnd(bytes, end);
     if (close >= bytes.length) return INCOMPLETE;
-    if (bytes[close] !== greater) this.#document.fail('a closing tag has more than a name', close);
+    if (bytes[close] !== greater) this.#document.fail('expected ">" after the name in a closing tag', close);
     if (open === undefined || !this.#isSame(open, start, end)) {
       const found = this.#strings.intern(start, end);
-      const expected = open === undefined ? 'nothing' : this.#nameOf(open);
-      this.#document.fail(`unexpected closing tag of ${found}: ${expected} is open`, at);
+      const expected = open === undefined ? 'no element' : `<${this.#nameOf(open)}>`;
+      this.#document.fail(`unexpected closing tag </${found}>: ${expected} is open`, at);
     }
     this.#events.close();
     return close + 1;
@@ -158,10 +158,10 @@ export class XmlScanner {
     const empty = bytes[at] === slash;
     if (empty) {
       if (at + 1 >= bytes.length) return INCOMPLETE;
-      if (bytes[at + 1] !== greater) this.#document.fail('there is a lone / in a tag', at);
+      if (bytes[at + 1] !== greater) this.#document.fail('unexpected "/" in a tag', at);
     }
     if (this.#open.length === 0) {
-      if (this.#rootSeen) this.#document.fail('there is more than one root element', start);
+      if (this.#rootSeen) this.#document.fail('the document has more than one root element', start);
       this.#rootSeen = true;
     }
     const { tag } = this.#tags;

@@ -15,7 +15,7 @@ export function parseRole(cursor: TokenCursor): RawElement {
   while (!cursor.atEnd) {
     // If several permission kinds follow each other, the last one wins.
     for (let next = cursor.takeKeyword(...KINDS); next; next = cursor.takeKeyword(...KINDS)) kind = next;
-    if (!kind) throw cursor.error(`expected ${KINDS.join(', ')}`);
+    if (!kind) throw cursor.error(`expected one of ${KINDS.join(', ')}`);
     const own = cursor.takeNamed('$id') ?? cursor.takeWithColon()?.text;
     const about = cursor.takeNamed('description');
     const named = {
@@ -24,20 +24,20 @@ export function parseRole(cursor: TokenCursor): RawElement {
     };
     permissions.push(element('acl_permission', { kind, ...named, ...parseTarget(cursor) }));
   }
-  if (permissions.length === 0) throw cursor.error(`expected ${KINDS.join(', ')}`);
+  if (permissions.length === 0) throw cursor.error(`expected one of ${KINDS.join(', ')}`);
   return element('acl_role', { id, ...(description === undefined ? {} : { description }) }, permissions);
 }
 
 function parseTarget(cursor: TokenCursor): Readonly<Record<string, string>> {
   const early = parseAttribute(cursor);
-  const token = cursor.take('what the permission is about');
+  const token = cursor.take('the target of the permission');
   const colon = token.text.indexOf(':');
   const name = (colon < 0 ? token.text : token.text.slice(0, colon)).toLowerCase();
   const argument = colon < 0 ? '' : token.text.slice(colon + 1);
   const isType = (name === 'type' || name === 'tag') && argument !== '';
   // Reject an attribute without a type, because ignoring it would grant more access than was written.
   if (!isType && early.attribute !== undefined)
-    throw cursor.error('an attribute belongs to type:ELEMENT', token);
+    throw cursor.error('an attribute can be used only with type:ELEMENT', token);
   if (name === 'xpath' && argument) return { xpath: argument };
   if ((name === 'ref' || name === 'id') && argument) return { reference: argument };
   if (isType) return { 'object-type': argument, ...early, ...parseAttribute(cursor) };
@@ -55,7 +55,9 @@ function parseAttribute(cursor: TokenCursor): Readonly<Record<string, string>> {
 function expandShortcut(cursor: TokenCursor, token: Token, name: string, argument: string): string {
   const xpath = shortcutToXpath(name, argument);
   if (xpath !== undefined) return xpath;
-  throw cursor.error(`"${token.text}" is not expected here (xpath:, ref:, type:, meta:, ...)`, token);
+  throw cursor.error(
+    `invalid permission target "${token.text}": expected xpath:, ref:, type: or a shortcut such as meta:`, token,
+  );
 }
 
 /** Parses `acl_target`, `acl_group` or the deprecated `user`: an id followed by its roles. */
@@ -66,7 +68,7 @@ export function parseAclTarget(cursor: TokenCursor, keyword: string): RawElement
     const token = cursor.take('a role');
     const role = token.text.replace(/^role:/i, '');
     if (role === '' || /[:=]/.test(role) || KINDS.includes(role.toLowerCase()))
-      throw cursor.error('expected a role; permissions of a user must be put into one', token);
+      throw cursor.error('expected a role; define permissions in a role and assign that role to the user', token);
     roles.push(element('role', { id: role }));
   }
   if (roles.length === 0) throw cursor.error('a role is missing');

@@ -65,7 +65,7 @@ function parseSelected(cursor: TokenCursor): RawElement[] {
     if (!kind) break;
     children.push(element(`select_${kind}`, {}, kind === 'attributes' ? parseSelectedNames(cursor) : []));
   }
-  if (children.length === 0) throw cursor.error(`expected ${SELECTIONS.join(', ')}`);
+  if (children.length === 0) throw cursor.error(`expected one of ${SELECTIONS.join(', ')}`);
   return children;
 }
 

@@ -40,7 +40,7 @@ export function parseNamedValues(cursor: TokenCursor, keywords: readonly string[
     const equals = token.text.indexOf('=');
     if (equals <= 0) throw cursor.error(`expected name=value, but found "${token.text}"`, token);
     const name = token.text.slice(0, equals);
-    if (found.has(name)) throw cursor.error(`${name} is given twice`, token);
+    if (found.has(name)) throw cursor.error(`${name} is specified more than once`, token);
     found.set(name, token.text.slice(equals + 1));
   }
   return Object.fromEntries(found);
@@ -50,7 +50,7 @@ function readPair(cursor: TokenCursor, token: Token): NameValue {
   const { text } = token;
   if (text.startsWith('@')) {
     const [idRef = '', ...name] = text.slice(1).split(':');
-    if (idRef === '') throw cursor.error('the reference names nothing', token);
+    if (idRef === '') throw cursor.error('expected an id after "@"', token);
     return name.length === 0 ? { idRef } : { idRef, name: name.join(':') };
   }
   const equals = text.indexOf('=');
@@ -61,6 +61,6 @@ function readPair(cursor: TokenCursor, token: Token): NameValue {
     return { id, name: colon < 0 ? id : name.slice(colon + 1), value: text.slice(equals + 1) };
   }
   if (!/[\p{L}\p{N}_]/u.test(name) || (equals < 0 ? name.includes(':') : name.endsWith(':')))
-    throw cursor.error(`"${text}" is no parameter (expected name=value)`, token);
+    throw cursor.error(`invalid parameter "${text}": expected name=value`, token);
   return equals < 0 ? { name } : { name, value: text.slice(equals + 1) };
 }

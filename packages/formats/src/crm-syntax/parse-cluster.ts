@@ -23,7 +23,7 @@ export function parseNode(cursor: TokenCursor): WrittenNode {
   const type = colon < 0 ? undefined : written.slice(colon + 1).toLowerCase();
   if (name === '') throw cursor.error('the name of the node is missing', token);
   if (type !== undefined && !NODE_TYPES.includes(type))
-    throw cursor.error(`"${type}" is no type of node (member, remote)`, token);
+    throw cursor.error(`invalid node type "${type}": expected member or remote`, token);
   const description = cursor.takeNamed('description');
   const attributes: AttributeBlock[] = [];
   const utilization: AttributeBlock[] = [];
@@ -93,7 +93,8 @@ function parseDevices(cursor: TokenCursor, before = ''): string {
   const next = token.text.endsWith(',') ? (cursor.peek()?.text ?? '') : '';
   const near = [token.text.startsWith(',') ? before : '', ...devices, next];
   const [first = 'DEVICE', second = 'DEVICE'] = near.flatMap((each) => each.split(',')).filter(Boolean);
-  const problem = `a comma joins devices of one level: write ${first},${second} or ${first} ${second}`;
+  const problem = `misplaced comma: use ${first},${second} for one fencing level, ` +
+    `or ${first} ${second} for two levels`;
   throw cursor.error(problem, token);
 }
 
@@ -115,7 +116,7 @@ function parseTarget(cursor: TokenCursor): Omit<FencingLevel, 'index' | 'devices
 export function parseTag(cursor: TokenCursor): Tag {
   const token = cursor.take('the id');
   const id = token.text.replace(/^id=/, '').replace(/:$/, '');
-  if (id === '' || id.includes(':')) throw cursor.error(`"${token.text}" is no id of a tag`, token);
+  if (id === '' || id.includes(':')) throw cursor.error(`invalid tag id "${token.text}"`, token);
   const members: string[] = [];
   while (!cursor.atEnd) members.push(cursor.take('a member').text);
   if (members.length === 0) throw cursor.error('a member is missing');

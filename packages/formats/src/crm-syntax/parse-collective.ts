@@ -11,8 +11,8 @@ export function parseGroup(cursor: TokenCursor): WrittenGroup {
   const members: string[] = [];
   for (let token = cursor.peek(); token; token = cursor.peek()) {
     if (SECTIONS.includes(token.text.toLowerCase()) || token.text.includes('=')) break;
-    if (token.text.includes(',')) throw cursor.error('blanks separate members, not commas', token);
-    if (members.includes(token.text)) throw cursor.error(`${token.text} is named twice`, token);
+    if (token.text.includes(',')) throw cursor.error('separate group members with spaces, not commas', token);
+    if (members.includes(token.text)) throw cursor.error(`${token.text} is specified more than once`, token);
     members.push(cursor.take('a member').text);
   }
   if (members.length === 0 && cursor.atEnd) throw cursor.error('a member is missing');
@@ -23,7 +23,7 @@ export function parseGroup(cursor: TokenCursor): WrittenGroup {
 export function parseClone(cursor: TokenCursor, keyword: string): WrittenClone {
   const id = cursor.takeId();
   const child = cursor.take('the resource').text;
-  if (child.includes('=')) throw cursor.error(`"${child}" is no resource`);
+  if (child.includes('=')) throw cursor.error(`expected a resource id, but found "${child}"`);
   return {
     kind: 'clone',
     id,
@@ -51,7 +51,7 @@ function parseRest(cursor: TokenCursor): Rest {
   const next = cursor.peek();
   if (next && /^[\w.-]+$/.test(next.text) && !isKeyword(next, [...SECTIONS, 'rule']))
     throw cursor.error(
-      `"${next.text}" is not expected here: several resources are put into a group first`,
+      `"${next.text}" is not expected here: several resources must be put in a group first`,
       next,
     );
   // Parameters may be given without the keyword `params`.
@@ -76,7 +76,7 @@ export function parseBundle(cursor: TokenCursor): WrittenBundle {
   const id = cursor.takeId();
   const description = cursor.takeNamed('description');
   const runtime = cursor.takeKeyword(...RUNTIMES) as (typeof RUNTIMES)[number] | undefined;
-  if (!runtime) throw cursor.error(`expected ${RUNTIMES.join(', ')}`);
+  if (!runtime) throw cursor.error(`expected one of ${RUNTIMES.join(', ')}`);
   const container: Bundle['container'] = { runtime, attributes: parseNamedValues(cursor, BUNDLE_PARTS) };
   const blocks: Record<'params' | 'meta', AttributeBlock[]> = { params: [], meta: [] };
   let network: Bundle['network'];
@@ -94,7 +94,7 @@ export function parseBundle(cursor: TokenCursor): WrittenBundle {
       blocks[keyword].push(parseBlock(cursor, BUNDLE_PARTS));
     else if (keyword === 'primitive') {
       child = cursor.take('the resource').text;
-      if (!cursor.atEnd) throw cursor.error('nothing may follow the resource of a bundle');
+      if (!cursor.atEnd) throw cursor.error('the primitive must be the last part of a bundle');
     } else throw cursor.error(`"${cursor.peek()?.text ?? ''}" is not expected here`);
   }
   return {

@@ -49,7 +49,7 @@ function parseLocated(cursor: TokenCursor): Pick<LocationConstraint, 'resource' 
   const pattern = /^\/(.*)\/$/.exec(token.text);
   if (pattern?.[1] === '') throw cursor.error('the pattern is empty', token);
   if (pattern?.[1] !== undefined) return { pattern: pattern[1], sets: [] };
-  if (token.text.startsWith('/')) throw cursor.error('a pattern ends with "/", as it begins', token);
+  if (token.text.startsWith('/')) throw cursor.error('the pattern is missing its closing "/"', token);
   if (token.text.includes('=')) throw cursor.error('the resource is missing', token);
   return { resource: token.text, sets: [] };
 }
@@ -83,7 +83,7 @@ export function parseOrder(cursor: TokenCursor): OrderConstraint {
   const text = cursor.takeNamed('symmetrical');
   const symmetrical = text === undefined ? undefined : parseBoolean(text);
   if (text !== undefined && symmetrical === undefined)
-    throw cursor.error(`symmetrical is true or false, not "${text}"`, given);
+    throw cursor.error(`invalid value "${text}" for symmetrical: expected true or false`, given);
   return {
     kind: 'order',
     id,
@@ -103,7 +103,8 @@ function readKind(
   const kind = KINDS.find((each) => each.toLowerCase() === token.text.toLowerCase());
   if (kind) return { orderKind: kind };
   const score = readScore(token.text);
-  if (!('score' in score)) throw cursor.error(`"${token.text}" is no kind (${KINDS.join(', ')})`, token);
+  if (!('score' in score))
+    throw cursor.error(`invalid order kind "${token.text}": expected one of ${KINDS.join(', ')}`, token);
   return { orderKind: Number(score.score) === 0 ? 'Optional' : 'Mandatory' };
 }
 
@@ -118,7 +119,7 @@ export function parseTicket(cursor: TokenCursor): TicketConstraint {
   const policy = cursor.peek();
   const lossPolicy = cursor.takeNamed('loss-policy');
   if (lossPolicy !== undefined && !LOSS_POLICIES.includes(lossPolicy))
-    throw cursor.error(`"${lossPolicy}" is no loss-policy (${LOSS_POLICIES.join(', ')})`, policy);
+    throw cursor.error(`invalid loss-policy "${lossPolicy}": expected one of ${LOSS_POLICIES.join(', ')}`, policy);
   return {
     kind: 'ticket',
     id,

@@ -59,14 +59,14 @@ function parseAgentName(
   const token = cursor.take('the agent');
   if (token.text.startsWith('@')) {
     if (token.text === '@') throw cursor.error('the template is missing', token);
-    if (!templateAllowed) throw cursor.error('a template cannot be made from a template', token);
+    if (!templateAllowed) throw cursor.error('a template cannot be based on another template', token);
     return { template: token.text.slice(1) };
   }
   if (/[;,]/.test(token.text))
-    throw cursor.error(`"${token.text}" is no agent: each statement has a line of its own`, token);
+    throw cursor.error(`invalid agent "${token.text}": put each statement on its own line`, token);
   const words = token.text.split(':');
   if (words.some((each) => each === '') || words.length > 3 || token.text.includes('='))
-    throw cursor.error(`"${token.text}" is no agent (expected CLASS:PROVIDER:TYPE or CLASS:TYPE)`, token);
+    throw cursor.error(`invalid agent "${token.text}": expected CLASS:PROVIDER:TYPE or CLASS:TYPE`, token);
   const [first = '', second, third] = words;
   // The name of a systemd unit instance may contain colons: `systemd:backup@db:daily`.
   if (first === 'systemd' && second !== undefined) return { class: first, type: words.slice(1).join(':') };
@@ -146,7 +146,7 @@ class AgentParts {
     const id = this.#cursor.takeNamed('$id');
     const idRef = this.#cursor.takeNamed('$id-ref');
     if (id === undefined && idRef === undefined)
-      throw this.#cursor.error('operations needs $id= or $id-ref=');
+      throw this.#cursor.error('operations requires $id= or $id-ref=');
     this.#container = { ...(id === undefined ? {} : { id }), ...(idRef === undefined ? {} : { idRef }) };
   }
 
@@ -203,7 +203,7 @@ function operationFrom(
       // Reject a miscapitalized name. `Interval` would become an agent parameter, and the monitor would never recur.
       const lowercaseName = pair.name?.toLowerCase() ?? '';
       if (OPERATION_ATTRIBUTES.has(lowercaseName))
-        throw cursor.error(`operation ${name}: "${pair.name}" is written ${lowercaseName}`);
+        throw cursor.error(`operation ${name}: "${pair.name}" must be lowercase (${lowercaseName})`);
       params.push(pair);
     }
   }
@@ -226,7 +226,7 @@ export function parseMonitor(cursor: TokenCursor): { resource: string; operation
   const [resource = '', given] = token.text.split(':');
   const role = ROLES.find((each) => each.toLowerCase() === given?.toLowerCase());
   if (given !== undefined && role === undefined)
-    throw cursor.error(`"${given}" is no role (${ROLES.join(', ')})`, token);
+    throw cursor.error(`invalid role "${given}": expected one of ${ROLES.join(', ')}`, token);
   const [interval = '', timeout] = cursor.take('the interval').text.split(':');
   if (resource === '' || interval === '') throw cursor.error('expected RESOURCE[:ROLE] INTERVAL[:TIMEOUT]');
   const attributes = {

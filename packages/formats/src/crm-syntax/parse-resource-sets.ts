@@ -127,7 +127,7 @@ class SetParser {
     const opener = this.#open?.opener ?? '';
     const wanted = opener === '(' ? ')' : opener === '[' ? ']' : '';
     if (token.text !== wanted)
-      throw this.#cursor.error(wanted ? `expected "${wanted}"` : `"${token.text}" closes nothing`, token);
+      throw this.#cursor.error(wanted ? `expected "${wanted}"` : `unmatched "${token.text}"`, token);
     if (this.#open?.members.length === 0) throw this.#cursor.error('the set is empty', token);
     this.#cursor.take('the end of the set');
     this.#finish();
@@ -141,12 +141,13 @@ class SetParser {
     const [name, value] = [token.text.slice(0, equals).toLowerCase(), token.text.slice(equals + 1)];
     if (name === 'sequential' || name === 'require-all') {
       const is = parseBoolean(value);
-      if (is === undefined) throw this.#cursor.error(`${name} is true or false, not "${value}"`, token);
+      if (is === undefined)
+        throw this.#cursor.error(`invalid value "${value}" for ${name}: expected true or false`, token);
       this.#flags = { ...this.#flags, [name]: is };
       return;
     }
     const set = this.#open ?? this.#sets.at(-1);
-    if (!set) throw this.#cursor.error('a resource must come first', token);
+    if (!set) throw this.#cursor.error('expected a resource before the set attribute', token);
     set.attributes.set(name, value);
   }
 
@@ -165,7 +166,7 @@ class SetParser {
 
   #split(token: Token): SetMember {
     if (!token.quoted && /[()[\]{}]/.test(token.text))
-      throw this.#cursor.error(`"${token.text}" is no resource: brackets stand alone, between blanks`, token);
+      throw this.#cursor.error(`invalid resource "${token.text}": put spaces around brackets`, token);
     const colon = token.text.lastIndexOf(':');
     // A number after the colon is not a role or action: old configurations name clone instances that way.
     if (colon < 0 || /^\d+$/.test(token.text.slice(colon + 1))) return { id: token.text };
@@ -173,7 +174,9 @@ class SetParser {
     const allowed = this.#syntax.qualifier === 'role' ? ROLES : ACTIONS;
     const known = allowed.find((each) => each.toLowerCase() === given.toLowerCase());
     if (!known || id === '')
-      throw this.#cursor.error(`"${given}" is no ${this.#syntax.qualifier} (${allowed.join(', ')})`, token);
+      throw this.#cursor.error(
+        `invalid ${this.#syntax.qualifier} "${given}": expected one of ${allowed.join(', ')}`, token,
+      );
     return { id, qualifier: known };
   }
 
@@ -188,7 +191,7 @@ class SetParser {
     if (plain && !this.#forcesSets && members.length === this.#syntax.simpleCount)
       return { kind: 'simple', members };
     const instance = members.find(({ id }) => id.includes(':'));
-    if (instance) throw this.#cursor.error(`"${instance.id}" is no resource that a set can have`, begin);
+    if (instance) throw this.#cursor.error(`a resource set cannot contain the clone instance "${instance.id}"`, begin);
     return { kind: 'sets', sets: this.#sets.map((set) => this.#toResourceSet(set)) };
   }
 

@@ -94,7 +94,7 @@ const DATE_OPERATORS = ['lt', 'gt', 'in', 'in_range', 'spec', 'date_spec'];
 
 function parseDate(cursor: TokenCursor): DateExpression {
   const token = cursor.take('the kind of date condition');
-  if (!isKeyword(token, DATE_OPERATORS)) throw cursor.error('a date takes lt, gt, in or spec', token);
+  if (!isKeyword(token, DATE_OPERATORS)) throw cursor.error('date must be followed by lt, gt, in or spec', token);
   switch (token.text.toLowerCase()) {
     case 'lt':
       return { kind: 'date', operation: 'lt', end: cursor.take('the date').text };
@@ -106,7 +106,7 @@ function parseDate(cursor: TokenCursor): DateExpression {
     default: {
       const dateSpec = takePeriods(cursor);
       if (Object.keys(dateSpec).length === 0)
-        throw cursor.error('a date spec needs hours=, years= or the like');
+        throw cursor.error('a date spec requires a field such as hours= or years=');
       return { kind: 'date', operation: 'date_spec', dateSpec };
     }
   }
@@ -118,7 +118,7 @@ function parseRange(cursor: TokenCursor, at: Token): DateExpression {
   start ??= cursor.takeNamed('start');
   const duration = end === undefined ? takePeriods(cursor) : {};
   if (start === undefined && end === undefined)
-    throw cursor.error('a date range needs start= and end= or a duration', at);
+    throw cursor.error('a date range requires start= and end= or a duration', at);
   return {
     kind: 'date',
     operation: 'in_range',

@@ -61,7 +61,7 @@ export function parseStatement(text: string, options: ParseStatementsOptions = {
   if (first && !second) return first;
   throw new HoldfastError(
     'CONFIG_SYNTAX',
-    { problem: first ? 'only one statement is expected' : 'there is no statement' },
+    { problem: first ? 'expected only one statement' : 'expected a statement' },
     { line: second?.position.line ?? 1, column: 1 },
   );
 }
@@ -71,7 +71,7 @@ function parseOne(tokenized: TokenizedStatement, source: string | undefined): Pa
   const first = cursor.take('a statement');
   const keyword = first.text.toLowerCase();
   const parser = Object.hasOwn(PARSERS, keyword) ? PARSERS[keyword] : undefined;
-  if (!parser) throw cursor.error(`"${first.text}" is no statement`, first);
+  if (!parser) throw cursor.error(`unknown statement "${first.text}"`, first);
   const statement = parser(cursor, keyword);
   if (keyword !== 'xml' && !cursor.atEnd)
     throw cursor.error(`"${cursor.peek()?.text ?? ''}" is not expected here`);

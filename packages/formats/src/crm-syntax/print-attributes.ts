@@ -65,7 +65,7 @@ function printExpression(expression: RuleExpression): string {
     case 'attribute': {
       const { attribute, operation, value, type, valueSource } = expression;
       if (operation === 'defined' || operation === 'not_defined') return `${operation} ${quoteId(attribute)}`;
-      if (value === undefined) throw new NotPrintable('a comparison without value');
+      if (value === undefined) throw new NotPrintable('a comparison without a value');
       const operator =
         type === undefined || isAssumedType(type, operation, value) ? operation : `${type}:${operation}`;
       const sourced = valueSource === undefined ? quote(value) : `${valueSource}{${value}}`;

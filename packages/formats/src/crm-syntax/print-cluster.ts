@@ -130,7 +130,7 @@ function printSelected(selected: RawElement): string {
 export function printAcl(acl: RawElement): PrintedStatement {
   const id = quoteId(acl.attributes.id ?? '');
   if (acl.name !== 'acl_role') {
-    if (acl.children.length === 0) throw new NotPrintable('somebody without a role');
+    if (acl.children.length === 0) throw new NotPrintable('a user or group without a role');
     const keyword = acl.name === 'acl_group' ? 'acl_group' : 'acl_target';
     return {
       head: joined(keyword, id),
@@ -155,6 +155,6 @@ function printPermission({ attributes }: RawElement): string {
     return shortcut === undefined ? `${kind} xpath:${quote(xpath)}` : `${kind} ${shortcut}`;
   }
   if (reference !== undefined) return `${kind} ref:${quoteId(reference)}`;
-  if (type === undefined) throw new NotPrintable('a permission about nothing');
+  if (type === undefined) throw new NotPrintable('a permission without a target');
   return joined(kind, attribute === undefined ? '' : `attr:${quoteId(attribute)}`, `type:${quoteId(type)}`);
 }

@@ -44,7 +44,7 @@ function agentName(agent: Primitive | Template): string {
 
 function printOperation(operation: OperationDefinition, context: PrintContext): string[] {
   if (operation.idRef !== undefined) return [`op $id-ref=${quoteId(operation.idRef)}`];
-  if (operation.name === undefined) throw new NotPrintable('an operation without name');
+  if (operation.name === undefined) throw new NotPrintable('an operation without a name');
   const id =
     operation.id !== undefined && context.isReferenced(operation.id) ? `$id=${quoteId(operation.id)}` : '';
   return [

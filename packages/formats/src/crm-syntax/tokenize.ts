@@ -89,7 +89,7 @@ class Tokenizer {
       if (this.#at >= this.#source.length) break;
       const token = this.#token();
       if (token.text === '#' && !token.quoted)
-        throw this.#error('a comment stands in a line of its own, above the statement', token);
+        throw this.#error('a comment must be on its own line, above the statement', token);
       tokens.push(token);
       end = this.#position();
       if (tokens.length === 1 && tokens[0]?.text.toLowerCase() === 'xml') {

@@ -12,14 +12,14 @@ export function shareTemplate(draft: ConfigurationDraft, ids: readonly string[])
     const statement = draft.get(id);
     if (statement.kind === 'primitive' && statement.primitive.template === undefined)
       return statement.primitive;
-    const problem = `${id} is ${statement.kind === 'primitive' ? 'made from a template' : 'no primitive'}`;
+    const problem = `${id} is ${statement.kind === 'primitive' ? 'already based on a template' : 'not a primitive'}`;
     throw new HoldfastError('CONFIG_INVALID', { problem, id });
   });
   const agents = new Set(primitives.map((each) => [each.class, each.provider, each.type].join(':')));
   const [first] = primitives;
   if (!first || agents.size > 1)
     throw new HoldfastError('CONFIG_INVALID', {
-      problem: `a template is for primitives of one agent, not of ${[...agents].join(' and ') || 'none'}`,
+      problem: `a template requires primitives with the same agent, but found ${[...agents].join(' and ') || 'none'}`,
     });
   const { class: standard, provider, type } = first;
   const template = freeId(draft, `template-${type?.toLowerCase()}`);
@@ -37,10 +37,12 @@ export function shareTemplate(draft: ConfigurationDraft, ids: readonly string[])
  */
 export function addWeakBond(draft: ConfigurationDraft, ids: readonly string[]): readonly string[] {
   if (ids.length < 2)
-    throw new HoldfastError('USAGE', { problem: 'weak-bond RESOURCE RESOURCE...: two resources or more' });
+    throw new HoldfastError(
+      'USAGE', { problem: 'at least two resources are required: weak-bond RESOURCE RESOURCE...' },
+    );
   for (const id of ids)
     if (!isResource(draft.get(id)))
-      throw new HoldfastError('CONFIG_INVALID', { problem: `${id} is no resource`, id });
+      throw new HoldfastError('CONFIG_INVALID', { problem: `${id} is not a resource`, id });
   const [constraint, dummy] = [freeId(draft, 'place-constraint'), freeId(draft, 'place-dummy')];
   const statements = [
     `primitive ${dummy} ocf:heartbeat:Dummy`,

@@ -92,7 +92,7 @@ class ResourceBuilder {
       case 'clone': {
         const [child] = children;
         if (child?.kind !== 'primitive' && child?.kind !== 'group')
-          throw invalid(statement.clone.id, 'a clone needs a primitive or a group');
+          throw invalid(statement.clone.id, 'a clone requires a primitive or a group');
         return { ...statement.clone, child };
       }
       case 'bundle': {
@@ -110,7 +110,7 @@ class ResourceBuilder {
   }
 
   #primitive(resource: Resource): Primitive {
-    if (resource.kind !== 'primitive') throw invalid(resource.id, 'groups and bundles hold primitives only');
+    if (resource.kind !== 'primitive') throw invalid(resource.id, 'groups and bundles can contain only primitives');
     return resource;
   }
 }

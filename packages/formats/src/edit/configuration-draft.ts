@@ -170,7 +170,7 @@ export class ConfigurationDraft {
     const statement = this.get(from);
     if (statement.kind === 'node')
       throw new HoldfastError('CONFIG_INVALID', {
-        problem: `${from} has its name from its machine`,
+        problem: `cannot rename node ${from}: a node's name is set on its host`,
         id: from,
       });
     if (this.find(to)) throw new HoldfastError('CONFIG_EXISTS', { id: to });

@@ -68,7 +68,7 @@ function removeReferences(objects: DraftObjects, id: string, deletedTogether: Re
       else {
         objects.byKey.delete(key);
         if (!deletedTogether.has(each.constraint.id))
-          objects.notes.push(`${each.constraint.id} is removed with ${id}`);
+          objects.notes.push(`${each.constraint.id} is also removed, because it refers to ${id}`);
         for (const inner of idsIn(each)) objects.ids.delete(inner);
       }
     } else if (each.kind === 'tag' && each.tag.members.includes(id)) {
@@ -97,7 +97,7 @@ export function rejectDanglingTemplates(objects: DraftObjects): void {
     const template = each.kind === 'primitive' ? each.primitive.template : undefined;
     if (template === undefined || !objects.deletedTemplates.has(template) || objects.byKey.has(template))
       continue;
-    const problem = `${statementId(each) ?? ''} is made from ${template}`;
+    const problem = `template ${template} is still used by ${statementId(each) ?? ''}`;
     throw new HoldfastError('CONFIG_INVALID', { problem, id: template });
   }
 }

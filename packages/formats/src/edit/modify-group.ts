@@ -23,11 +23,11 @@ export function modifyGroup(
   const { group } = statement;
   const members = group.members.filter((each) => each !== member);
   if (action === 'remove' && members.length === group.members.length)
-    throw new HoldfastError('NO_SUCH_OBJECT', { kind: `member of ${groupId}`, id: member });
+    throw new HoldfastError('NO_SUCH_OBJECT', { kind: `member of ${groupId} named`, id: member });
   if (action === 'add') {
     if (members.length < group.members.length) throw new HoldfastError('CONFIG_EXISTS', { id: member });
     if (draft.get(member).kind !== 'primitive')
-      throw new HoldfastError('CONFIG_INVALID', { problem: `${member} is no primitive`, id: member });
+      throw new HoldfastError('CONFIG_INVALID', { problem: `${member} is not a primitive`, id: member });
     members.splice(indexOf(members, place), 0, member);
   }
   const position = { line: 1, column: 1 };
@@ -37,6 +37,6 @@ export function modifyGroup(
 function indexOf(members: readonly string[], place: GroupPosition | undefined): number {
   if (!place) return members.length;
   const index = members.indexOf(place.member);
-  if (index < 0) throw new HoldfastError('NO_SUCH_OBJECT', { kind: 'member', id: place.member });
+  if (index < 0) throw new HoldfastError('NO_SUCH_OBJECT', { kind: 'group member', id: place.member });
   return place.where === 'after' ? index + 1 : index;
 }

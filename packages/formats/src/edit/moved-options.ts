@@ -29,7 +29,7 @@ export function withoutMovedOptions(statement: SetStatement, notes: string[]): S
   const defaults = moved.flatMap(({ name = '', value = '' }): SetStatement[] => {
     const target = MOVED_OPTIONS[name];
     if (target === undefined) return [];
-    notes.push(`${name} is an old option: ${target.section} ${target.name}=${value} is set instead`);
+    notes.push(`${name} is deprecated: ${target.section} ${target.name}=${value} is set instead`);
     return [{ kind: KINDS[target.section], block: { rules: [], pairs: [{ name: target.name, value }] } }];
   });
   const pairs = block.pairs.filter((each) => !isMoved(each));

@@ -111,12 +111,12 @@ function redirectToClones(objects: DraftObjects, statement: ConstraintStatement)
   let { constraint } = statement;
   const named = resourcesOf(constraint);
   if (named.length === 1 && ['order', 'colocation'].includes(constraint.kind))
-    objects.notes.push(`${constraint.id} has no effect until it names a second resource`);
+    objects.notes.push(`${constraint.id} has no effect until it refers to a second resource`);
   for (const id of named) {
     const parent = objects.parentOf(id);
     if (parent?.kind !== 'clone') continue;
     constraint = withResourceReplaced(constraint, id, parent.clone.id);
-    objects.notes.push(`${constraint.id} applies to ${parent.clone.id}, which multiplies ${id}`);
+    objects.notes.push(`${constraint.id} applies to ${parent.clone.id}, the clone of ${id}`);
   }
   return { ...statement, constraint };
 }
@@ -215,7 +215,7 @@ function rejectNodeAttributeWithSets(statement: Statement, position: TextPositio
   if (statement.kind !== 'constraint' || statement.constraint.kind !== 'colocation') return;
   const { nodeAttribute, sets } = statement.constraint;
   if (nodeAttribute === undefined || sets.length === 0) return;
-  const problem = 'node-attribute is for two resources, not for sets';
+  const problem = 'node-attribute can be used only with two resources, not with resource sets';
   throw new HoldfastError('CONFIG_SYNTAX', { problem }, position);
 }
 

@@ -19,7 +19,7 @@ export function rejectDuplicates(statements: readonly ParsedStatement[]): void {
       const text = JSON.stringify(value);
       const first = seen.get(key);
       if (first && first.text !== text) {
-        const problem = `${key} stands in this text twice, first in line ${first.line}`;
+        const problem = `${key} is defined twice, first on line ${first.line}`;
         throw new HoldfastError('CONFIG_SYNTAX', { problem }, position);
       }
       seen.set(key, { text, line: position.line });

@@ -18,6 +18,6 @@ const UNCHECKED_KINDS: ReadonlySet<Statement['kind']> = new Set([
  */
 export function rejectInvalidId({ kind }: Statement, id: string, position?: TextPosition): void {
   if (UNCHECKED_KINDS.has(kind) || /^[\p{L}_][\p{L}\p{M}\p{N}_.-]*$/u.test(id)) return;
-  const problem = `"${id}" is no id: a letter comes first, then letters, digits, ".", "_" and "-"`;
+  const problem = `invalid id "${id}": expected a letter or "_", then letters, digits, ".", "_" or "-"`;
   throw new HoldfastError('CONFIG_SYNTAX', { problem }, position);
 }

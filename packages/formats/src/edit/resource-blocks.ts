@@ -71,7 +71,7 @@ function changed(
 ): Partial<Record<'meta' | 'params', readonly AttributeBlock[]>> {
   if (section === 'utilization')
     throw new HoldfastError('CONFIG_INVALID', {
-      problem: `${resource.id} has no utilization of its own`,
+      problem: `cannot set utilization on ${resource.id}: it is not a primitive`,
       id: resource.id,
     });
   return { [section]: change(resource[section]) };

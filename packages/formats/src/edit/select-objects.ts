@@ -135,7 +135,7 @@ function ofType(objects: readonly Statement[], name: string): Statement[] {
   const kind = Object.hasOwn(TYPES, name) ? TYPES[name] : undefined;
   const constraint = Object.hasOwn(CONSTRAINTS, name) ? CONSTRAINTS[name] : undefined;
   if (kind === undefined && constraint === undefined)
-    throw new HoldfastError('USAGE', { problem: `"${name}" is no type of object` });
+    throw new HoldfastError('USAGE', { problem: `unknown object type "${name}"` });
   return objects.filter((each) => {
     if (each.kind === 'constraint') return each.constraint.kind === constraint;
     return each.kind === kind && (each.kind !== 'acl' || each.acl.name === (ACL_ELEMENTS[name] ?? name));

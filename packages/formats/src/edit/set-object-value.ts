@@ -21,7 +21,7 @@ export function setObjectValue(draft: ConfigurationDraft, path: string, value: s
   const { id, steps } = splitPath(draft, path);
   const name = steps.join('.');
   if (steps.length === 0)
-    throw new HoldfastError('USAGE', { problem: 'a path is ID.NAME or ID.OPERATION.NAME' });
+    throw new HoldfastError('USAGE', { problem: `invalid path "${path}": expected ID.NAME or ID.OPERATION.NAME` });
   const found = draft.get(id);
   const set = (blocks: readonly AttributeBlock[]): readonly AttributeBlock[] | undefined =>
     findInBlocks(blocks, name) === undefined ? undefined : setInBlocks(blocks, name, value);
@@ -83,7 +83,7 @@ function withOperationValue(
   if (only === undefined) throw missing(path);
   if (matches.length > 1)
     throw new HoldfastError('USAGE', {
-      problem: `there are several: name the interval, as in ${id}.${operation}.10s.${name}`,
+      problem: `several operations match: specify the interval, as in ${id}.${operation}.10s.${name}`,
     });
   const changed = changedOperation(only, name, value);
   if (changed === undefined) throw missing(path);

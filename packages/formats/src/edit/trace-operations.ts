@@ -84,7 +84,7 @@ function primitiveOf(draft: ConfigurationDraft, id: string): Primitive {
 }
 
 function notConfigured(id: string, { operation = '', interval }: TraceOptions): HoldfastError {
-  const kind = `${operation}${interval === undefined ? '' : ` with interval ${interval}`} of`;
+  const kind = `${operation} operation${interval === undefined ? '' : ` with interval ${interval}`} for`;
   return new HoldfastError('NO_SUCH_OBJECT', { kind, id });
 }
 

@@ -39,12 +39,12 @@ function findInvisible(token: string): ConfusableCharacter | undefined {
   const code = `U+${(character.codePointAt(0) ?? 0).toString(16).toUpperCase().padStart(4, '0')}`;
   const other = /\p{Cc}/u.test(character) ? 'a control character' : 'an invisible character';
   const name = NAMES[character] ?? other;
-  return { at: found.index, problem: `${name} (${code}) stands here unseen: take it out` };
+  return { at: found.index, problem: `the text contains ${name} (${code}): remove it` };
 }
 
 function findTypographic(token: string): ConfusableCharacter | undefined {
   const quote = QUOTES.exec(token);
-  if (quote) return { at: quote.index, problem: `${quote[0]} is no quote here: write " or '` };
+  if (quote) return { at: quote.index, problem: `${quote[0]} is not an ASCII quote: use " or '` };
   const dash = DASHES.exec(token);
-  return dash ? { at: dash.index, problem: `${dash[0]} is no hyphen here: write -` } : undefined;
+  return dash ? { at: dash.index, problem: `${dash[0]} is not an ASCII hyphen: use -` } : undefined;
 }

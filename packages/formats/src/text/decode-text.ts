@@ -30,7 +30,7 @@ export function decodeText(bytes: Uint8Array, source?: string): string {
 
 function decode(bytes: Uint8Array, source: string | undefined): string {
   const packed = COMPRESSED_FORMATS.find(([first]) => first.every((byte, at) => bytes[at] === byte));
-  if (packed) throw unreadable(`it is packed: unpack it with ${packed[1]} first`, START, source);
+  if (packed) throw unreadable(`the input is compressed: decompress it with ${packed[1]} first`, START, source);
   const wide = utf16(bytes);
   if (wide !== undefined) return decodeAs(wide, bytes, source);
   const head = new TextDecoder('latin1').decode(bytes.subarray(0, DECLARATION_LENGTH));
@@ -59,12 +59,12 @@ function decodeAs(encoding: string, bytes: Uint8Array, source: string | undefine
   try {
     decoder = new TextDecoder(encoding, { fatal: true });
   } catch {
-    throw unreadable(`it is written in ${encoding}, which is not known here`, START, source);
+    throw unreadable(`unsupported encoding ${encoding}`, START, source);
   }
   try {
     return decoder.decode(bytes);
   } catch {
-    throw unreadable(`it is not written in ${encoding}, as it says`, START, source);
+    throw unreadable(`the input appears to be encoded in ${encoding}, but is not valid ${encoding}`, START, source);
   }
 }
 
@@ -78,8 +78,8 @@ function utf8(bytes: Uint8Array, source: string | undefined): string {
     const place = { line: before.split('\n').length, column: before.length - lineStart + 1 };
     const byte = (bytes[at] ?? 0).toString(16).toUpperCase().padStart(2, '0');
     const letter = new TextDecoder('windows-1252').decode(bytes.subarray(at, at + 1));
-    const guess = /\p{L}|\p{P}|\p{S}/u.test(letter) ? `, in Latin-1 the character ${letter}` : '';
-    throw unreadable(`the byte ${byte} is no UTF-8${guess}`, place, source);
+    const guess = /\p{L}|\p{P}|\p{S}/u.test(letter) ? ` (${letter} in Latin-1)` : '';
+    throw unreadable(`invalid UTF-8 byte 0x${byte}${guess}`, place, source);
   }
 }
 

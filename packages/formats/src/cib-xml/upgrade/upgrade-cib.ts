@@ -97,7 +97,7 @@ function dropDuplicatePairs(context: ReadContext, block: XmlElement): void {
     const { name } = child.attributes;
     if (child.name !== 'nvpair' || name === undefined) return true;
     if (seen.has(name)) {
-      context.warn(child, `${name} is set more than once in ${block.name}; the first value counts`);
+      context.warn(child, `${name} is set more than once in <${block.name}>; the first value is used`);
       return false;
     }
     seen.add(name);
