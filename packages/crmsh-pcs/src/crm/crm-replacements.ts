@@ -1,36 +1,39 @@
 const SITES =
-  'each site is a cluster of its own; "holdfast ticket grant TICKET --force" says which one runs what';
+  'run a separate cluster at each site, and grant tickets manually with "holdfast ticket grant TICKET --force"';
 
 /** Alternatives to suggest for unsupported crmsh commands, keyed by level or by level and command. */
 const REPLACEMENTS: Readonly<Record<string, string>> = {
-  cib: 'name the copy with each command: "crm -c NAME ...", or "holdfast --file FILE ..."',
+  cib: 'specify the shadow CIB with each command: "crm -c NAME ...", or "holdfast --file FILE ..."',
   assist: '"crm configure assist template|weak-bond ..."',
-  'configure graph': '"holdfast simulate --svg FILE" draws what the cluster would do',
+  'configure graph': '"holdfast simulate --svg FILE" draws the transition graph',
   'configure rsctest':
-    '"holdfast cluster check" tells which machines lack an agent, "holdfast resource why ID" why a resource does not run',
-  'cluster add': 'run "holdfast cluster token" here, and the line it prints on the new machine',
-  'cluster crash_test': '"holdfast drill" tries out failures and tells how long services were away',
+    '"holdfast cluster check" reports nodes that lack an agent; ' +
+    '"holdfast resource why ID" explains why a resource is not running',
+  'cluster add': 'run "holdfast cluster token" on this node, then run the printed join command on the new host',
+  'cluster crash_test': '"holdfast drill" runs a failover test and reports the downtime of resources',
   'cluster copy':
-    'nothing needs copying: the configuration is on every member; use scp for files of your services',
+    'use scp for application files; the cluster configuration is replicated to every node automatically',
   'cluster diff':
-    'nothing can differ: every member has the same configuration; "holdfast cluster check" compares the machines',
+    '"holdfast cluster check" compares the nodes; the cluster configuration is the same on every node',
   'cluster disable': '"systemctl disable holdfastd"',
   'cluster enable': '"systemctl enable holdfastd"',
-  'cluster restart': '"systemctl restart holdfastd" on each machine in turn',
+  'cluster restart': '"systemctl restart holdfastd" on one node at a time',
   'cluster geo_init': SITES,
   'cluster geo_init_arbitrator': SITES,
   'cluster geo_join': SITES,
-  'cluster rename': 'a cluster has its name from "holdfast cluster init --name"',
-  'cluster run': 'use ssh, or "holdfast report" to collect what all machines know',
-  'cluster start': '"systemctl start holdfastd" on each machine',
+  'cluster rename': 'set the name when you create the cluster, with "holdfast cluster init --name"',
+  'cluster run': 'use ssh, or "holdfast report" to collect diagnostics from all nodes',
+  'cluster start': '"systemctl start holdfastd" on each node',
   corosync:
-    'links are in /etc/holdfast/holdfast.json of each machine; "holdfast node address" changes them, "holdfast cluster check" tests them',
-  history: '"holdfast history" with --since, --until, --node and --resource; every member has all of it',
-  'ra validate': '"holdfast verify FILE" compares parameters with what the agents take',
+    'configure links in /etc/holdfast/holdfast.json on each node; ' +
+    '"holdfast node address" changes them and "holdfast cluster check" tests them',
+  history: '"holdfast history" with --since, --until, --node and --resource; every node has the full history',
+  'ra validate': '"holdfast verify FILE" validates parameters against the agent metadata',
   'resource secret':
-    'a password is a parameter: "holdfast resource param ID set NAME VALUE"; it is shown to nobody without --secrets',
-  script: 'load a file with statements: "holdfast configure load FILE"',
-  template: 'load a file with statements: "holdfast configure load FILE"',
+    'set the password as a parameter with "holdfast resource param ID set NAME VALUE"; ' +
+    'it is hidden unless --secrets is given',
+  script: 'load a file of configuration statements with "holdfast configure load FILE"',
+  template: 'load a file of configuration statements with "holdfast configure load FILE"',
 };
 
 /** Returns the alternative to suggest for an unsupported crmsh command, if there is one. */

@@ -14,7 +14,7 @@ function directory(): string {
 export function shadowFile(name: string): string {
   if (!/^[\w][\w.-]*$/.test(name))
     throw new HoldfastError('USAGE', {
-      problem: `"${name}" is no name for a copy: letters, digits, dots and dashes`,
+      problem: `invalid shadow CIB name "${name}": use letters, digits, dots and dashes`,
     });
   return join(directory(), PREFIX + name);
 }
@@ -53,6 +53,6 @@ export function deleteShadow(name: string): void {
     rmSync(shadowFile(name));
   } catch (error) {
     if (error instanceof HoldfastError) throw error;
-    throw new HoldfastError('NO_SUCH_OBJECT', { kind: 'copy', id: name });
+    throw new HoldfastError('NO_SUCH_OBJECT', { kind: 'shadow CIB', id: name });
   }
 }

@@ -105,7 +105,7 @@ function translateCommand([first, ...rest]: readonly string[]): TranslatedComman
   const known = name === undefined ? undefined : commands.get(name);
   if (known === '')
     throw new HoldfastError('USAGE', {
-      problem: `"${verb}" is not needed: each command is committed at once`,
+      problem: `"${verb}" is not needed: each command is committed immediately`,
     });
   if (known !== undefined) {
     const [id = '', ...before] = known.split(' ');
@@ -185,9 +185,9 @@ function unknown(words: readonly string[]): HoldfastError {
   const candidates = short === '' ? [] : names.filter((each) => each.startsWith(short));
   if (candidates.length > 1)
     return new HoldfastError('USAGE', {
-      problem: `"crm ${requested}" is short for several: ${candidates.join(', ')}`,
+      problem: `"crm ${requested}" is ambiguous: it matches ${candidates.join(', ')}`,
     });
   const instead = replacementOf(words);
-  const problem = `there is no counterpart of "crm ${requested}"${instead ? `; instead: ${instead}` : ''}`;
+  const problem = `"crm ${requested}" is not supported${instead ? `; instead: ${instead}` : ''}`;
   return new HoldfastError('USAGE', { problem });
 }

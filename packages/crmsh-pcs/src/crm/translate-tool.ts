@@ -10,6 +10,6 @@ export function translateTool([program = '', ...args]: readonly string[]): Trans
   if (program === 'crm_simulate') return { id: 'crm-simulate', argv: args };
   const { answeredBy } = routeOf({ program, args, environment: {} });
   if (typeof answeredBy === 'object') return answeredBy;
-  const problem = `${program} is answered by the daemon of this machine, for root: it does not run, or you are not root`;
+  const problem = `${program} requires the local daemon and root privileges: start holdfastd, or run it as root`;
   throw new HoldfastError('USAGE', { problem });
 }

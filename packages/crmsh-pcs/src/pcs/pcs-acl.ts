@@ -60,7 +60,7 @@ function role(action: string, [id, ...words]: readonly string[]): PcsEdit | unde
   const [kind, ...names] = words.filter((each, index) => index > 0 || !['to', 'from'].includes(each));
   const isKind = (kind === 'user' || kind === 'group') && names.length > 0;
   const name = isKind ? names[0] : kind;
-  if (name === undefined) throw usageError(`acl role ${action} ROLE [user|group] NAME`);
+  if (name === undefined) throw usageError(`usage: pcs acl role ${action} ROLE [user|group] NAME`);
   const among = isKind ? [HOLDERS[kind]] : Object.values(HOLDERS);
   return { edit: (draft) => assign(draft, action, id, elementOf(draft, name, among, 'user or group')) };
 }
@@ -78,7 +78,7 @@ function assign(
     return;
   }
   elementOf(draft, id, ['acl_role'], 'role');
-  if (hasRole(holder, id)) throw usageError(`${name} has the role ${id} already`);
+  if (hasRole(holder, id)) throw usageError(`${name} already has the role ${id}`);
   put(draft, { ...holder, children: [...holder.children, roleReference(id)] });
 }
 
@@ -96,11 +96,11 @@ function holder(kind: Holder, action: string, [id, ...roles]: readonly string[])
     edit: (draft) => {
       for (const each of roles) elementOf(draft, each, ['acl_role'], 'role');
       const doubled = roles.find((each, index) => roles.indexOf(each) < index);
-      if (doubled !== undefined) throw usageError(`the role ${doubled} is named twice`);
+      if (doubled !== undefined) throw usageError(`the role ${doubled} is specified more than once`);
       const { kind: known } = draft.find(id) ?? {};
       if (known !== undefined && known !== 'acl')
         throw usageError(
-          `something else is called ${id}; give the roles to a group of the system that it is in`,
+          `id ${id} is already used by another object; assign the roles to a system group that ${id} belongs to`,
         );
       const attributes = { id: freshId(draft, id) };
       put(draft, { name: HOLDERS[kind], attributes, children: roles.map(roleReference) });
@@ -112,7 +112,7 @@ function permission(action: string, [id, ...words]: readonly string[]): PcsEdit 
   if (id === undefined) throw usageError(`acl permission ${action}: an id is missing`);
   if (action === 'add') {
     const written = readPermissions(words);
-    if (written.length === 0) throw usageError('acl permission add ROLE read|write|deny xpath|id WHAT');
+    if (written.length === 0) throw usageError('usage: pcs acl permission add ROLE read|write|deny xpath|id WHAT');
     return {
       edit: (draft) => {
         const attributes = { id };
@@ -141,7 +141,7 @@ function readPermissions(words: readonly string[]): Readonly<Record<string, stri
     const what = words[at + 2];
     if (!['read', 'write', 'deny'].includes(kind) || !['xpath', 'id'].includes(by) || what === undefined)
       throw usageError(
-        `"${words.slice(at, at + 3).join(' ')}" is no permission: read|write|deny xpath|id WHAT`,
+        `invalid permission "${words.slice(at, at + 3).join(' ')}": expected read|write|deny xpath|id WHAT`,
       );
     found.push({ kind, [by === 'id' ? 'reference' : 'xpath']: what });
   }

@@ -19,7 +19,7 @@ export function pcsAlert({ words, options }: PcsArguments): PcsTranslation | und
   switch (command) {
     case 'create': {
       const given = readAlert(args, ['description', 'id', 'path']);
-      if (!given.own.some(([name]) => name === 'path')) throw usageError('alert create path=PATH');
+      if (!given.own.some(([name]) => name === 'path')) throw usageError('usage: pcs alert create path=PATH');
       return { edit: (draft) => createAlert(draft, given) };
     }
     case 'update': {
@@ -29,7 +29,7 @@ export function pcsAlert({ words, options }: PcsArguments): PcsTranslation | und
     }
     case 'delete':
     case 'remove':
-      if (args.length === 0) throw usageError('alert remove ID...');
+      if (args.length === 0) throw usageError('usage: pcs alert remove ID...');
       return { edit: (draft) => draft.delete(args.map((id) => alertOf(draft, id).attributes.id ?? id)) };
     case 'recipient':
       return recipient(args, options.has('force'));
@@ -78,13 +78,13 @@ function recipient(
     case 'add': {
       const given = readAlert(words, ['description', 'id', 'value']);
       const value = given.own.find(([name]) => name === 'value')?.[1];
-      if (!value) throw usageError('alert recipient add ALERT value=VALUE');
+      if (!value) throw usageError('usage: pcs alert recipient add ALERT value=VALUE');
       return { edit: (draft) => addRecipient(draft, alertOf(draft, id), given, force) };
     }
     case 'update': {
       const given = readAlert(words, ['description', 'value']);
       if (given.own.some(([name, value]) => name === 'value' && value === null))
-        throw usageError('a recipient has a value');
+        throw usageError('the value of a recipient cannot be empty');
       return {
         edit: (draft) => {
           if (!force) refuseSameRecipient(draft, id, given);
@@ -113,7 +113,7 @@ function addRecipient(
   const value = given.own.find(([name]) => name === 'value')?.[1] ?? '';
   const recipients = recipientsOf(alert);
   if (!force && recipients.some(({ attributes }) => attributes.value === value))
-    throw usageError(`${alert.attributes.id} has the recipient ${value} already; --force adds it again`);
+    throw usageError(`${alert.attributes.id} already has the recipient ${value}; use --force to add a duplicate`);
   const taken = alertsOf(draft).flatMap((each) => recipientsOf(each).map(({ attributes }) => attributes.id));
   const wanted = given.own.find(([name]) => name === 'id')?.[1];
   if (wanted && taken.includes(wanted)) throw new HoldfastError('CONFIG_EXISTS', { id: wanted });
@@ -131,7 +131,7 @@ function refuseSameRecipient(draft: ConfigurationDraft, id: string, given: Alert
     recipientsOf(each).some(({ attributes }) => attributes.id === id),
   );
   if (value && alert && recipientsOf(alert).some(isOther))
-    throw usageError(`${alert.attributes.id} has the recipient ${value} already; --force sets it again`);
+    throw usageError(`${alert.attributes.id} already has the recipient ${value}; use --force to allow a duplicate`);
 }
 
 function changeRecipient(

@@ -141,7 +141,7 @@ export function parsePcsArguments(argv: readonly string[]): PcsArguments {
     if (arg === '--') continue;
     if (name === undefined) words.push(arg);
     else if (!KNOWN.includes(name) && !WITHOUT_EFFECT.includes(name))
-      throw usageError(`there is no counterpart of the option --${name}`);
+      throw usageError(`option --${name} is not supported`);
     else if (value === undefined && WITH_VALUE.includes(name)) options.set(name, argv[++at] ?? '');
     else options.set(name, value ?? '');
   }
@@ -177,7 +177,12 @@ export function freshId(draft: ConfigurationDraft, id: string): string {
 /** Rejects an id that is not valid in a CIB. @throws HoldfastError USAGE */
 export function refuseMalformed(id: string): void {
   const [wrong] = /^[^A-Za-z_]|[^\w.-]/.exec(id) ?? (id === '' ? [''] : []);
-  if (wrong !== undefined) throw usageError(`"${id}" is no id: it has "${wrong}" in it`);
+  if (wrong !== undefined) throw usageError(`invalid id "${id}": ${idProblem(id, wrong)}`);
+}
+
+function idProblem(id: string, wrong: string): string {
+  if (id === '') return 'an id cannot be empty';
+  return `an id cannot ${id.startsWith(wrong) ? 'start with' : 'contain'} "${wrong}"`;
 }
 
 /** Creates a usage error. */

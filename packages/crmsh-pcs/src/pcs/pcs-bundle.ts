@@ -60,7 +60,7 @@ export function pcsBundle(
 function readBundle(words: readonly string[], options: PcsArguments['options']): BundleArguments {
   const { first, parts } = sections(words, ['container', 'network', 'port-map', 'storage-map', 'meta']);
   if (first.length > 0 || parts.length === 0)
-    throw usageError('bundle COMMAND ID container|network|port-map|... NAME=VALUE...');
+    throw usageError('usage: pcs resource bundle COMMAND ID container|network|port-map|... NAME=VALUE...');
   const ofPart = (name: string): Pair[] =>
     pairsOf(parts.flatMap(([key, ...rest]) => (key === name ? rest : [])));
   const [container, network] = [ofPart('container'), ofPart('network')];
@@ -82,15 +82,17 @@ function checkRange(name: string, value: string | null): void {
   if (least === undefined || most === undefined || value === null) return;
   if (!/^\d+$/.test(value) || Number(value) < least || Number(value) > most)
     throw usageError(
-      `${name} is a number from ${least}${most === Infinity ? ' on' : ` to ${most}`}, not "${value}"`,
+      `invalid ${name} "${value}": expected an integer ` +
+        (most === Infinity ? `of at least ${least}` : `from ${least} to ${most}`),
     );
 }
 
 function createBundle(id: string, words: readonly string[], options: PcsArguments['options']): PcsEdit {
   const [, type = ''] = words;
-  if (words[0] !== 'container') throw usageError('bundle create ID container TYPE image=IMAGE');
+  if (words[0] !== 'container') throw usageError('usage: pcs resource bundle create ID container TYPE image=IMAGE');
   const runtime = RUNTIMES.find((each) => each === type);
-  if (runtime === undefined) throw usageError(`"${type}" is no type of container (${RUNTIMES.join(', ')})`);
+  if (runtime === undefined)
+    throw usageError(`invalid container type "${type}": expected one of ${RUNTIMES.join(', ')}`);
   const written = readBundle(['container', ...words.slice(2)], options);
   const empty = {
     kind: 'bundle',
@@ -147,7 +149,7 @@ function changed(bundle: BundleText, { container, network, parts, force }: Bundl
   const attributes = assigned(bundle.container.attributes, container);
   if (attributes.image === undefined) throw usageError('container image=IMAGE is missing');
   if (!force && attributes.masters !== undefined && attributes['promoted-max'] !== undefined)
-    throw usageError('masters is the old name of promoted-max: one of them is possible');
+    throw usageError('promoted-max and its deprecated name masters cannot be used together');
   const before: NonNullable<Bundle['network']> = bundle.network ?? { attributes: {}, portMappings: [] };
   const next = {
     attributes: assigned(before.attributes, network),
@@ -184,11 +186,11 @@ function updateMappings(
   );
   const unknown = removed.find((id) => !before.some((each) => each.id === id));
   if (unknown !== undefined)
-    throw new HoldfastError('NO_SUCH_OBJECT', { kind: `${kind} of ${owner}`, id: unknown });
+    throw new HoldfastError('NO_SUCH_OBJECT', { kind: `${kind} of ${owner} named`, id: unknown });
   const found = before.filter(({ id = '' }) => !removed.includes(id));
   for (const [, action, ...words] of own) {
     if (action !== 'add' && !['remove', 'delete'].includes(action ?? ''))
-      throw usageError(`${kind} add|remove ...`);
+      throw usageError(`${kind} must be followed by add or remove`);
     if (action === 'add') found.push(newMapping(owner, kind, pairsOf(words), found));
   }
   return found;
@@ -204,14 +206,14 @@ function newMapping(
   refuseUnknownOptions(kind, namesToSet(pairs), known);
   const values = assigned({}, pairs);
   if (oneOf.filter((name) => values[name] !== undefined).length !== 1)
-    throw usageError(`${kind} needs ${oneOf.join(' or ')}`);
+    throw usageError(`${kind} requires exactly one of ${oneOf.join(' and ')}`);
   if (kind === 'storage-map' && values['target-dir'] === undefined)
-    throw usageError('storage-map needs target-dir');
+    throw usageError('storage-map requires target-dir');
   if (values['internal-port'] !== undefined && values.port === undefined)
-    throw usageError('internal-port needs port');
+    throw usageError('internal-port requires port');
   for (const [name, value] of pairs) checkRange(name, value);
   if (values.range !== undefined && !/^\d+-\d+$/.test(values.range))
-    throw usageError(`range is PORT-PORT, not "${values.range}"`);
+    throw usageError(`invalid range "${values.range}": expected PORT-PORT`);
   if (values.id !== undefined && others.some(({ id }) => id === values.id))
     throw new HoldfastError('CONFIG_EXISTS', { id: values.id });
   const plain = [owner, kind, ...(kind === 'port-map' ? [values.port ?? values.range] : [])].join('-');

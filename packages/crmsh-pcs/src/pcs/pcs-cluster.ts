@@ -24,7 +24,7 @@ export function pcsNode({ words, options }: PcsArguments): PcsTranslation | unde
   const switched = SWITCHES[command];
   if (switched) {
     const isAll = options.has('all');
-    if (isAll === args.length > 0) throw usageError(`node ${command} NODE...|--all`);
+    if (isAll === args.length > 0) throw usageError(`usage: pcs node ${command} NODE...|--all`);
     return {
       done: `${isAll ? 'all nodes' : args.join(' ')}: ${command}`,
       nodes: isAll ? 'all' : args,
@@ -35,7 +35,7 @@ export function pcsNode({ words, options }: PcsArguments): PcsTranslation | unde
   }
   if (command !== 'attribute' && command !== 'utilization') return undefined;
   if (options.has('output-format') && (pairs.length > 0 || options.has('name')))
-    throw usageError('--output-format is for everything that a node has');
+    throw usageError('--output-format cannot be used with --name or NAME=VALUE');
   if (pairs.length === 0) return { id: 'configure:show', argv: name === '' ? ['type:node'] : [name] };
   const given = pairsOf(pairs);
   if (command === 'attribute')
@@ -55,7 +55,7 @@ function refuseMissing(draft: ConfigurationDraft, name: string, pairs: readonly 
   const found = draft.find(name);
   const attributes = found?.kind === 'node' ? found.node.attributes : [];
   const missing = pairs.find(([key, value]) => value === null && findInBlocks(attributes, key) === undefined);
-  if (missing) throw new HoldfastError('NO_SUCH_OBJECT', { kind: `attribute of ${name}`, id: missing[0] });
+  if (missing) throw new HoldfastError('NO_SUCH_OBJECT', { kind: `attribute of ${name} named`, id: missing[0] });
 }
 
 /** Changes a node's attributes or utilization, adding the node to the configuration if necessary. */

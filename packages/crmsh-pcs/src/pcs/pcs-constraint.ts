@@ -23,7 +23,7 @@ export function pcsConstraint({ words, options }: PcsArguments): PcsTranslation 
   const force = options.has('force');
   if (SHOW_COMMANDS.includes(kind)) return { id: 'configure:show', argv: TYPES };
   if (REMOVES.includes(kind)) return removeById(rest);
-  if (kind === 'ref' && rest.length === 0) throw usageError('constraint ref RESOURCE...');
+  if (kind === 'ref' && rest.length === 0) throw usageError('usage: pcs constraint ref RESOURCE...');
   if (kind === 'ref') return { id: 'configure:show', argv: rest.map((each) => `related:${each}`) };
   if (kind === 'rule') return REMOVES.includes(command) ? removeById(args) : addRule(command, args);
   if (!KINDS.includes(kind)) return undefined;
@@ -70,7 +70,7 @@ function removeByResource(kind: string, ids: readonly string[]): PcsEdit {
     edit: (draft) => {
       const found = constraintsOf(draft).filter((each) => each.kind === kind && isAbout(each, ids));
       if (found.length === 0)
-        throw new HoldfastError('NO_SUCH_OBJECT', { kind: `${kind} constraint of`, id: ids.join(' ') });
+        throw new HoldfastError('NO_SUCH_OBJECT', { kind: `${kind} constraint for`, id: ids.join(' ') });
       for (const each of found) removeFromConstraint(draft, each, kind === 'ticket' ? ids.slice(1) : ids);
     },
   };

@@ -7,7 +7,7 @@ export function pcsCib({ words }: PcsArguments): PcsTranslation | undefined {
   const [element, what, id, text = '', ...others] = words;
   if (element !== 'element') return undefined;
   if (what !== 'description' || id === undefined || others.length > 0)
-    throw usageError('cib element description ID [TEXT]');
+    throw usageError('usage: pcs cib element description ID [TEXT]');
   return { edit: (draft) => draft.replace(withDescription(draft, id, text)) };
 }
 
@@ -28,6 +28,6 @@ function withDescription(draft: ConfigurationDraft, id: string, text: string): S
     case 'alert':
       return { ...found, alert: { ...found.alert, attributes: change(found.alert.attributes) } };
     default:
-      throw new HoldfastError('NO_SUCH_OBJECT', { kind: 'object with a description', id });
+      throw new HoldfastError('NO_SUCH_OBJECT', { kind: 'resource or alert', id });
   }
 }

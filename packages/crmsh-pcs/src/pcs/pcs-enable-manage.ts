@@ -19,7 +19,7 @@ import {
 export function disable({ words, options }: PcsArguments, isSafe = options.has('safe')): PcsEdit {
   const stop = ofResources(words, (draft, id) => setMeta(draft, [id], ['target-role', 'Stopped']));
   return {
-    done: `${words.join(' ')}: asked to stop`,
+    done: `${words.join(' ')}: stop requested`,
     waitFor: words.map((id) => `${id}=stopped`),
     stops: words,
     ...(isSafe ? { spares: options.has('no-strict') ? 'running' : 'all' } : {}),
@@ -37,7 +37,7 @@ export function keepingFencing(
   edit();
   if (before > 0 && devicesInUse(draft) === 0 && !options.has('force'))
     throw usageError(
-      'no fence device would be left, and a lost machine would keep its resources; --force does it',
+      'no fence device would be left, so the resources of a lost node could not fail over; use --force to override',
     );
 }
 
@@ -55,7 +55,7 @@ function devicesInUse(draft: ConfigurationDraft): number {
 /** Translates `enable ID...`, which also clears `target-role` on related resources that would override it. */
 export function enable({ words }: PcsArguments): PcsEdit {
   return {
-    done: `${words.join(' ')}: asked to start`,
+    done: `${words.join(' ')}: start requested`,
     waitFor: words.map((id) => `${id}=running`),
     edit: ofResources(words, (draft, id) => setMeta(draft, relatives(draft, id), ['target-role', null])),
   };

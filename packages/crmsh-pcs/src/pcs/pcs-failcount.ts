@@ -32,7 +32,7 @@ export function failuresView(
   const filter: FailureFilter = { resource, ...valuesOf(words.filter((each) => each.includes('='))) };
   refuseUnknownOptions('failcount', Object.keys(filter), ['resource', 'node', 'operation', 'interval']);
   if (others.length > 0 || (filter.interval !== undefined && filter.operation === undefined))
-    throw usageError('failcount show [ID] [node=NODE] [operation=NAME [interval=TIME]]');
+    throw usageError('usage: pcs resource failcount show [ID] [node=NODE] [operation=NAME [interval=TIME]]');
   return (nodes) => {
     const found = nodes.flatMap(failuresOn).filter((each) => isTranslatedTool(each, filter));
     if (found.length === 0) return [`No failcounts${filterText(filter)}`];

@@ -38,14 +38,14 @@ export function pcsLevel(
     case 'delete': {
       const [index, ...rest] = args;
       if (index === undefined)
-        throw usageError('stonith level remove LEVEL [target TARGET] [stonith DEVICE...]');
+        throw usageError('usage: pcs stonith level remove LEVEL [target TARGET] [stonith DEVICE...]');
       return { edit: (draft) => removeLevels(draft, { ...selectionOf(draft, rest), index, isLoose: false }) };
     }
     case 'verify':
       return { id: 'configure:show', argv: ['type:fencing_topology'] };
     case 'clear':
       if (args.length > 1 && !KEYWORDS.includes(args[0] ?? ''))
-        throw usageError('stonith level clear [target TARGET | stonith DEVICE...]');
+        throw usageError('usage: pcs stonith level clear [target TARGET | stonith DEVICE...]');
       return { edit: (draft) => removeLevels(draft, selectionOf(draft, args)) };
     default:
       return undefined;
@@ -60,7 +60,7 @@ function addLevel(
   const devices = devicesOf(words);
   const index = written.replace(/^0+/, '');
   if (!/^[1-9]\d*$/.test(index) || devices.length === 0)
-    throw usageError('stonith level add LEVEL TARGET DEVICE..., with a level from 1 on');
+    throw usageError('usage: pcs stonith level add LEVEL TARGET DEVICE... (LEVEL is 1 or higher)');
   const unknownDevice = devices.find((id) => !isFenceDevice(draft.find(id)));
   if (unknownDevice !== undefined && (!force || !/^[A-Za-z_][\w.-]*$/.test(unknownDevice)))
     throw new HoldfastError('NO_SUCH_OBJECT', { kind: 'fence device', id: unknownDevice });
@@ -77,7 +77,9 @@ function removeLevels(draft: ConfigurationDraft, selection: Selection): void {
   const levels = levelsOf(draft);
   const kept = levels.filter((each) => !isSelected(each, selection));
   if (kept.length === levels.length && Object.keys(selection).length > 0 && !selection.isLoose)
-    throw new HoldfastError('NO_SUCH_OBJECT', { kind: 'fencing level', id: selection.index ?? 'of these' });
+    throw new HoldfastError(
+      'NO_SUCH_OBJECT', { kind: 'fencing level', id: selection.index ?? 'with this target or device' },
+    );
   if (kept.length > 0) draft.replace({ kind: 'fencing-topology', levels: kept });
   else if (levels.length > 0) draft.delete([TOPOLOGY]);
 }
@@ -105,7 +107,7 @@ function selectionOf(draft: ConfigurationDraft, words: readonly string[]): Selec
   const devices = at < 0 ? [] : devicesOf(words.slice(at + 1));
   const [target] = ofTarget;
   if (ofTarget.length > 1 || (target === undefined && devices.length === 0))
-    throw usageError('levels are chosen by: target TARGET, stonith DEVICE...');
+    throw usageError('select fencing levels with "target TARGET" or "stonith DEVICE..."');
   return {
     ...(target === undefined ? {} : { target: targetFrom(target) }),
     ...(devices.length === 0 ? {} : { devices: devices.join(',') }),
@@ -121,9 +123,11 @@ function targetFrom(text: string): Target {
   const [, kind, rest = ''] = /^([a-z]+)%(.*)$/s.exec(text) ?? [];
   if (kind === 'regexp') return { targetPattern: rest };
   const [targetAttribute = '', targetValue = ''] = rest.split('=');
-  if (kind === 'attrib' && !/^[^=]+=/.test(rest)) throw usageError(`attrib%NAME=VALUE, not "${text}"`);
+  if (kind === 'attrib' && !/^[^=]+=/.test(rest))
+    throw usageError(`invalid target "${text}": expected attrib%NAME=VALUE`);
   if (kind === 'attrib') return { targetAttribute, targetValue };
-  if (kind !== undefined && kind !== 'node') throw usageError(`"${kind}" is none of node, regexp, attrib`);
+  if (kind !== undefined && kind !== 'node')
+    throw usageError(`invalid target type "${kind}": expected node, regexp or attrib`);
   return { target: kind === 'node' ? rest : text };
 }
 

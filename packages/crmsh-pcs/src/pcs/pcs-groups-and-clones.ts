@@ -17,7 +17,7 @@ export function cloneResource(
   const named = rest[0]?.includes('=') === false ? rest.shift() : undefined;
   const given = pairsOf(rest);
   if (kind === 'promotable' && given.some(([name]) => name === 'promotable'))
-    throw usageError('promotable is said by the keyword already');
+    throw usageError('the promotable option cannot be used with the promotable keyword');
   const promotable: Pair[] = kind === 'promotable' ? [['promotable', 'true']] : [];
   prepareForCloning(draft, id);
   const meta = newBlock(byName([...given, ...promotable]));
@@ -38,15 +38,16 @@ function cloneId(draft: ConfigurationDraft, id: string, named: string | undefine
 /** Checks that a resource can be cloned. A group member is first removed from its group. */
 function prepareForCloning(draft: ConfigurationDraft, id: string): void {
   const found = resourceOf(draft, id);
-  if (found.kind !== 'primitive' && found.kind !== 'group') throw usageError(`${id} is a ${found.kind}`);
+  if (found.kind !== 'primitive' && found.kind !== 'group')
+    throw usageError(`cannot clone ${id}: it is a ${found.kind}`);
   if (found.kind === 'primitive' && found.primitive.class === 'stonith')
-    throw usageError(`${id} is a fence device: it runs once`);
+    throw usageError(`cannot clone ${id}: it is a fence device`);
   const parent = draft.parentOf(id);
   if (parent?.kind === 'group') {
     if (draft.parentOf(parent.group.id))
-      throw usageError(`${id} is cloned with its group ${parent.group.id}`);
+      throw usageError(`${id} is already cloned as part of group ${parent.group.id}`);
     removeMembers(draft, parent, [id]);
-  } else if (parent) throw usageError(`${id} is in a ${parent.kind} already`);
+  } else if (parent) throw usageError(`${id} is already in a ${parent.kind}`);
 }
 
 /** Applies `unclone ID`, where the id is that of the clone or of a resource in it. */
@@ -74,14 +75,14 @@ export function addToGroup(
   draft: ConfigurationDraft,
   { group: id, members, before, after }: GroupChange,
 ): void {
-  if (members.length === 0) throw usageError('group add GROUP RESOURCE...');
+  if (members.length === 0) throw usageError('usage: pcs resource group add GROUP RESOURCE...');
   if (before !== undefined && after !== undefined)
-    throw usageError('one of --before and --after is possible');
+    throw usageError('--before and --after cannot be used together');
   const beside = before ?? after;
   const duplicate = members.find((each, index) => members.indexOf(each) < index || each === beside);
-  if (duplicate !== undefined) throw usageError(`${duplicate} is named twice`);
+  if (duplicate !== undefined) throw usageError(`${duplicate} is specified more than once`);
   const found = draft.find(id);
-  if (found && found.kind !== 'group') throw usageError(`${id} is no group`);
+  if (found && found.kind !== 'group') throw usageError(`${id} is not a group`);
   const existing = found?.kind === 'group' ? found.group.members : [];
   for (const each of members) {
     refuseUnlessGroupable(draft, each);
@@ -92,7 +93,7 @@ export function addToGroup(
   const kept = existing.filter((each) => !members.includes(each));
   const at = beside === undefined ? kept.length : kept.indexOf(beside) + (after === undefined ? 0 : 1);
   if (beside !== undefined && !kept.includes(beside))
-    throw new HoldfastError('NO_SUCH_OBJECT', { kind: `member of ${id}`, id: beside });
+    throw new HoldfastError('NO_SUCH_OBJECT', { kind: `member of ${id} named`, id: beside });
   for (const each of members) {
     const parent = draft.parentOf(each);
     if (parent?.kind === 'group' && parent.group.id !== id) removeMembers(draft, parent, [each]);
@@ -117,7 +118,7 @@ function refuseEmptied(draft: ConfigurationDraft, group: string, moved: readonly
     );
     if (isNamed && members.every((member) => moved.includes(member)))
       throw usageError(
-        `nothing would be left in ${id}, which constraints name: "pcs resource ungroup ${id}" first`,
+        `group ${id} would become empty, but constraints refer to it; run "pcs resource ungroup ${id}" first`,
       );
   }
 }
@@ -125,10 +126,10 @@ function refuseEmptied(draft: ConfigurationDraft, group: string, moved: readonly
 function refuseUnlessGroupable(draft: ConfigurationDraft, id: string): void {
   const found = resourceOf(draft, id);
   if (found.kind !== 'primitive')
-    throw usageError(`${id} is a ${found.kind}, and a group has single resources`);
-  if (found.primitive.class === 'stonith') throw usageError(`${id} is a fence device, which no group has`);
+    throw usageError(`${id} is a ${found.kind}; a group can contain only primitives`);
+  if (found.primitive.class === 'stonith') throw usageError(`${id} is a fence device and cannot be in a group`);
   const parent = draft.parentOf(id);
-  if (parent && parent.kind !== 'group') throw usageError(`${id} is in a ${parent.kind} already`);
+  if (parent && parent.kind !== 'group') throw usageError(`${id} is already in a ${parent.kind}`);
 }
 
 /** Applies `ungroup GROUP [RESOURCE]...`. Without resources, the whole group is dissolved. */
@@ -137,10 +138,10 @@ export function removeFromGroup(draft: ConfigurationDraft, id: string, members: 
   if (found?.kind !== 'group') throw new HoldfastError('NO_SUCH_OBJECT', { kind: 'group', id });
   const missing = members.find((each) => !found.group.members.includes(each));
   if (missing !== undefined)
-    throw new HoldfastError('NO_SUCH_OBJECT', { kind: `member of ${id}`, id: missing });
+    throw new HoldfastError('NO_SUCH_OBJECT', { kind: `member of ${id} named`, id: missing });
   const gone = members.length === 0 ? found.group.members : members;
   if (gone.length === found.group.members.length && gone.length > 1 && draft.parentOf(id))
-    throw usageError(`${id} is cloned: one member has to stay`);
+    throw usageError(`cannot remove all members of the cloned group ${id}`);
   removeMembers(draft, found, gone);
 }
 

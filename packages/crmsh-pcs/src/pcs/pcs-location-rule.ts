@@ -26,7 +26,8 @@ export function addLocationRule(subject: LocationSubject, words: readonly string
       if (draft.find(id)) throw new HoldfastError('CONFIG_EXISTS', { id });
       const rules = [ruleOf(options, conditions)];
       const same = constraintsOf(draft).find((each) => isDuplicate(each, subject, rules));
-      if (same && !force) throw usageError(`${same.id} says this already; --force adds another one`);
+      if (same && !force)
+        throw usageError(`${same.id} already defines this constraint; use --force to add a duplicate`);
       const other = discovery === undefined ? {} : { resourceDiscovery: discovery };
       draft.replace({
         kind: 'constraint',
@@ -85,10 +86,10 @@ function split(words: readonly string[]): {
 function ruleOf(options: Readonly<Record<string, string>>, conditions: readonly string[]): Rule {
   const { id, role, score = 'INFINITY', 'score-attribute': scoreAttribute } = options;
   if (options.score !== undefined && scoreAttribute !== undefined)
-    throw usageError('one of score and score-attribute is possible');
-  if (parseScore(score) === undefined) throw usageError(`"${score}" is no score (a number or INFINITY)`);
+    throw usageError('score and score-attribute cannot be used together');
+  if (parseScore(score) === undefined) throw usageError(`invalid score "${score}": expected a number or INFINITY`);
   if (role !== undefined && !/^(un)?promoted$|^master$|^slave$/i.test(role))
-    throw usageError(`"${role}" is no role of a rule (Promoted, Unpromoted)`);
+    throw usageError(`invalid rule role "${role}": expected Promoted or Unpromoted`);
   return {
     kind: 'rule',
     ...(id === undefined ? {} : { id }),

@@ -12,7 +12,7 @@ export function pcsLocation(words: readonly string[], force: boolean): PcsEdit {
   const [written = '', how, ...rest] = words;
   if (how === 'rule') return addLocationRule(subjectOf(written), rest, force);
   if ((how !== 'prefers' && how !== 'avoids') || rest.length === 0)
-    throw usageError('constraint location RESOURCE prefers|avoids NODE[=SCORE]...');
+    throw usageError('usage: pcs constraint location RESOURCE prefers|avoids NODE[=SCORE]...');
   const subject = subjectOf(written);
   const added = rest.map((each) => {
     const [node = '', given = 'INFINITY'] = each.split('=');
@@ -27,7 +27,7 @@ export function pcsLocation(words: readonly string[], force: boolean): PcsEdit {
 /** Translates `add ID RESOURCE NODE SCORE [NAME=VALUE]...`. The score may also be given as `score=`. */
 function addLocation(words: readonly string[], force: boolean): PcsEdit {
   const [id = '', written = '', node = '', ...rest] = words;
-  if (rest.length === 0) throw usageError('constraint location add ID RESOURCE NODE SCORE [NAME=VALUE]...');
+  if (rest.length === 0) throw usageError('usage: pcs constraint location add ID RESOURCE NODE SCORE [NAME=VALUE]...');
   const isFirst = !rest[0]?.includes('=');
   const given = valuesOf(isFirst ? rest.slice(1) : rest);
   const score = (isFirst ? rest[0] : given.score) ?? 'INFINITY';
@@ -42,7 +42,7 @@ function addLocation(words: readonly string[], force: boolean): PcsEdit {
 }
 
 function locationAt(id: string, subject: LocationSubject, node: string, score: string): LocationConstraint {
-  if (parseScore(score) === undefined) throw usageError(`"${score}" is no score (a number or INFINITY)`);
+  if (parseScore(score) === undefined) throw usageError(`invalid score "${score}": expected a number or INFINITY`);
   return { kind: 'location', id, ...subject, node, score, sets: [], rules: [] };
 }
 
@@ -64,7 +64,7 @@ function putLocations(
     return isReplaced ? [constraint.id] : [];
   });
   for (const { id } of added) {
-    if (draft.find(id) && !old.includes(id)) throw usageError(`${id} is there already`);
+    if (draft.find(id) && !old.includes(id)) throw usageError(`id ${id} is already in use`);
     refuseMalformed(id);
   }
   if (old.length > 0) draft.delete(old);

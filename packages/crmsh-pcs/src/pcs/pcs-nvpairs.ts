@@ -9,7 +9,7 @@ export function pairsOf(args: readonly string[]): Pair[] {
   const pairs = new Map<string, string | null>();
   for (const arg of args) {
     const at = arg.indexOf('=');
-    if (at <= 0) throw usageError(`"${arg}" is not NAME=VALUE`);
+    if (at <= 0) throw usageError(`invalid argument "${arg}": expected NAME=VALUE`);
     const [name, value] = [arg.slice(0, at), arg.slice(at + 1) || null];
     if (pairs.has(name) && pairs.get(name) !== value)
       throw usageError(
@@ -36,7 +36,7 @@ export function valuesOf(args: readonly string[]): Readonly<Record<string, strin
 export function refuseUnknownOptions(what: string, names: Iterable<string>, known: readonly string[]): void {
   for (const name of names)
     if (!known.includes(name))
-      throw usageError(`${what} has no option "${name}" (it has ${known.join(', ')})`);
+      throw usageError(`unknown option "${name}" for ${what}: expected one of ${known.join(', ')}`);
 }
 
 /** Creates an attribute set from the pairs, or none if no pair has a value. */
@@ -69,5 +69,5 @@ export function refuseEmpty(pairs: readonly Pair[]): readonly Pair[] {
 /** Rejects utilization values that are not integers. @throws HoldfastError USAGE */
 export function refuseNonIntegers(pairs: readonly Pair[]): void {
   const wrong = pairs.find(([, value]) => value !== null && !/^-?\d+$/.test(value));
-  if (wrong) throw usageError(`${wrong[0]} is a whole number, not "${wrong[1]}"`);
+  if (wrong) throw usageError(`invalid value "${wrong[1]}" for ${wrong[0]}: expected an integer`);
 }

@@ -60,7 +60,7 @@ export function parseOperations(words: readonly string[]): OperationArguments[] 
     else if (found.length === 0) throw usageError(`the operation is missing before "${word}"`);
     else found.at(-1)?.[1].push(word);
   }
-  if (found.length === 0) throw usageError('op NAME [NAME=VALUE]...');
+  if (found.length === 0) throw usageError('usage: op NAME [NAME=VALUE]...');
   return found.map(([name, options]) => [name, pairsOf(options)]);
 }
 
@@ -70,11 +70,11 @@ function operationOf(
   [name, options]: OperationArguments,
   known: readonly string[] = [],
 ): OperationDefinition {
-  if (![...KNOWN, ...known].includes(name)) throw usageError(`there is no operation "${name}"`);
+  if (![...KNOWN, ...known].includes(name)) throw usageError(`unknown operation "${name}"`);
   for (const [option, value] of options) {
-    if (!Object.hasOwn(ATTRIBUTES, option)) throw usageError(`an operation has no option "${option}"`);
+    if (!Object.hasOwn(ATTRIBUTES, option)) throw usageError(`unknown operation option "${option}"`);
     if (value !== null && ATTRIBUTES[option]?.(value) === false)
-      throw usageError(`"${value}" is no value of ${option}`);
+      throw usageError(`invalid value "${value}" for ${option}`);
   }
   const given = Object.fromEntries(options.flatMap(([key, value]) => (value === null ? [] : [[key, value]])));
   const { id, OCF_CHECK_LEVEL: level, name: _, ...others } = given;
@@ -142,7 +142,7 @@ function withUniqueIntervals(advised: readonly OperationDefinition[]): Operation
 function refuseSameInterval(operations: readonly OperationDefinition[]): void {
   operations.forEach((each, index) => {
     const other = operations.slice(0, index).find((before) => isSame(before, each));
-    if (other) throw usageError(`${each.name} with interval ${each.attributes.interval} is there twice`);
+    if (other) throw usageError(`duplicate operation ${each.name} with interval ${each.attributes.interval}`);
   });
 }
 
@@ -159,7 +159,7 @@ export function addOperation(
   force: boolean,
 ): void {
   const [written, another] = parseOperations(words);
-  if (written === undefined || another) throw usageError('op add ID NAME [NAME=VALUE]...');
+  if (written === undefined || another) throw usageError('usage: pcs resource op add ID NAME [NAME=VALUE]...');
   const added = operationOf(id, written, [written[0]]);
   changePrimitive(draft, id, (primitive) => {
     refuseSameInterval([...primitive.operations, added]);
@@ -170,7 +170,7 @@ export function addOperation(
         depthOf(each) === depthOf(added),
     );
     if (other && !force)
-      throw usageError(`${id} has the operation ${other.id} already; --force adds another one`);
+      throw usageError(`${id} already has the operation ${other.id}; use --force to add another`);
     return { ...primitive, operations: [...primitive.operations, added] };
   });
 }

@@ -21,9 +21,11 @@ export function addOrder(words: readonly string[], force: boolean): PcsEdit {
     parseQualifiedResource(behind, ACTIONS),
   ];
   if (at < 0 || !first || !then)
-    throw usageError('constraint order [ACTION] FIRST then [ACTION] THEN [NAME=VALUE]...');
+    throw usageError('usage: pcs constraint order [ACTION] FIRST then [ACTION] THEN [NAME=VALUE]...');
   const given = valuesOf(words.slice(at + 1).filter((each) => each.includes('=')));
-  refuseUnknownOptions('an order', Object.keys(given), ['id', 'kind', 'require-all', 'score', 'symmetrical']);
+  refuseUnknownOptions(
+    'an order constraint', Object.keys(given), ['id', 'kind', 'require-all', 'score', 'symmetrical'],
+  );
   const constraint = {
     kind: 'order',
     id: `order-${first.id}-${then.id}-${given.kind ?? given.score ?? 'mandatory'}`,
@@ -54,7 +56,7 @@ function refuseOneGroup(draft: ConfigurationDraft, ids: readonly string[]): void
     const parent = draft.parentOf(id);
     if (parent?.kind !== 'group') continue;
     const other = ids.find((each) => each !== id && parent.group.members.includes(each));
-    if (other) throw usageError(`${id} and ${other} are in one group, which has its own order`);
+    if (other) throw usageError(`${id} and ${other} are in the same group, which already defines their order`);
   }
 }
 
@@ -81,13 +83,14 @@ function orderOptions(given: Readonly<Record<string, string>>): {
 } {
   const { score, symmetrical, 'require-all': requireAll } = given;
   const kind = given.kind ?? (score !== undefined && parseScore(score) === 0 ? 'Optional' : undefined);
-  if (score !== undefined && given.kind !== undefined) throw usageError('one of kind and score is possible');
+  if (score !== undefined && given.kind !== undefined) throw usageError('kind and score cannot be used together');
   const orderKind = KINDS.find((each) => each.toLowerCase() === kind?.toLowerCase());
-  if (kind !== undefined && orderKind === undefined) throw usageError(`kind is one of ${KINDS.join(', ')}`);
+  if (kind !== undefined && orderKind === undefined)
+    throw usageError(`invalid kind "${kind}": expected one of ${KINDS.join(', ')}`);
   if (score !== undefined) scoreOf(score);
   for (const each of [symmetrical, requireAll])
     if (each !== undefined && parseBoolean(each) === undefined)
-      throw usageError(`"${each}" is neither true nor false`);
+      throw usageError(`invalid boolean "${each}": expected true or false`);
   return {
     ...(orderKind === undefined ? {} : { orderKind }),
     ...(symmetrical === undefined ? {} : { symmetrical }),
@@ -105,9 +108,9 @@ export function addColocation(words: readonly string[], force: boolean): PcsEdit
   const length = ROLES.includes(behind[0]?.toLowerCase() ?? '') && behind.length > 1 ? 2 : 1;
   const other = parseQualifiedResource(behind.slice(0, length), ROLES);
   if (at < 0 || !one || !other || behind.length > length + 1)
-    throw usageError('constraint colocation add [ROLE] RESOURCE with [ROLE] RESOURCE [SCORE]');
+    throw usageError('usage: pcs constraint colocation add [ROLE] RESOURCE with [ROLE] RESOURCE [SCORE]');
   const given = valuesOf(rest.slice(at + 1).filter((each) => each.includes('=')));
-  refuseUnknownOptions('a colocation', Object.keys(given), ['id', 'influence', 'node-attribute', 'score']);
+  refuseUnknownOptions('a colocation constraint', Object.keys(given), ['id', 'influence', 'node-attribute', 'score']);
   const score = scoreOf(given.score ?? behind[length]);
   const hasRole = one.word !== undefined || other.word !== undefined;
   const constraint = {
@@ -145,7 +148,7 @@ function colocationOfSets(words: readonly string[], force: boolean): PcsEdit {
 }
 
 function scoreOf(written = 'INFINITY'): string {
-  if (parseScore(written) === undefined) throw usageError(`"${written}" is no score (a number or INFINITY)`);
+  if (parseScore(written) === undefined) throw usageError(`invalid score "${written}": expected a number or INFINITY`);
   return written;
 }
 
@@ -158,9 +161,9 @@ export function addTicket([command, ...words]: readonly string[], force: boolean
     rest.filter((each) => !each.includes('=')),
     ROLES,
   );
-  if (!subject) throw usageError('constraint ticket add TICKET [ROLE] RESOURCE [NAME=VALUE]...');
+  if (!subject) throw usageError('usage: pcs constraint ticket add TICKET [ROLE] RESOURCE [NAME=VALUE]...');
   const given = valuesOf(rest.filter((each) => each.includes('=')));
-  refuseUnknownOptions('a ticket', Object.keys(given), ['id', 'loss-policy']);
+  refuseUnknownOptions('a ticket constraint', Object.keys(given), ['id', 'loss-policy']);
   const role = subject.word === undefined ? undefined : roleOf(subject.word);
   const constraint = {
     kind: 'ticket',
@@ -200,7 +203,8 @@ function lossPolicy({ 'loss-policy': lossPolicy }: Readonly<Record<string, strin
   lossPolicy?: string;
 } {
   if (lossPolicy === undefined) return {};
-  if (!POLICIES.includes(lossPolicy)) throw usageError(`loss-policy is one of ${POLICIES.join(', ')}`);
+  if (!POLICIES.includes(lossPolicy))
+    throw usageError(`invalid loss-policy "${lossPolicy}": expected one of ${POLICIES.join(', ')}`);
   return { lossPolicy };
 }
 
@@ -226,7 +230,7 @@ function putConstraint(
   for (const each of resources) refuseInner(draft, each, isSame === undefined);
   const found = draft.objects().find((each) => each.kind === 'constraint' && isSame?.(each.constraint));
   if (found?.kind === 'constraint')
-    throw usageError(`${found.constraint.id} says this already; --force adds another one`);
+    throw usageError(`${found.constraint.id} already defines this constraint; use --force to add a duplicate`);
   const { id = freeId(draft, constraint.id) } = given;
   if (draft.find(id)) throw new HoldfastError('CONFIG_EXISTS', { id });
   draft.replace({ kind: 'constraint', constraint: { ...constraint, id } });

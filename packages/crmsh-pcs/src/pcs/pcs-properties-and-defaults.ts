@@ -43,7 +43,7 @@ export function pcsProperty({ words, options }: PcsArguments): PcsTranslation | 
   if (args.length === 0) throw usageError(`property ${command}: a name is missing`);
   const pairs = pairsOf(command === 'set' ? args : args.map((each) => `${each}=`));
   const own = pairs.find(([name]) => READ_ONLY_PROPERTIES.includes(name));
-  if (own) throw usageError(`${own[0]} is a fact that the cluster tells`);
+  if (own) throw usageError(`${own[0]} is read-only: the cluster maintains it`);
   return { edit: (draft) => setProperties(draft, pairs, options.has('force')) };
 }
 
@@ -59,7 +59,7 @@ export function setProperties(draft: ConfigurationDraft, pairs: readonly Pair[],
   const objection = warnings.find(({ problem }) =>
     given.some((name) => problem.split(/[\s:,]+/).includes(name)),
   );
-  if (objection) throw usageError(`${objection.problem}; --force sets it all the same`);
+  if (objection) throw usageError(`${objection.problem}; use --force to set it anyway`);
 }
 
 /** Translates `resource defaults` and `resource op defaults`. Undefined for an unknown subcommand. */
@@ -90,7 +90,8 @@ function updateOnlySet(draft: ConfigurationDraft, keyword: Keyword, pairs: reado
   const sets = setsOf(draft, keyword);
   if (sets.length > 1)
     throw usageError(
-      `there are several sets: defaults set update ID, with one of ${sets.map(({ id }) => id).join(', ')}`,
+      `several sets of defaults exist (${sets.map(({ id }) => id).join(', ')}); ` +
+        'select one with "defaults set update ID"',
     );
   putPairs(draft, keyword, pairs);
 }
@@ -121,9 +122,11 @@ type Conditions = Pick<Rule, 'expressions'>;
 /** Only operation defaults may have rules about operations or node attributes. @throws HoldfastError USAGE */
 function checkDefaultsRule(keyword: Keyword, rule: Conditions, hasValues: boolean): void {
   if (keyword === 'rsc_defaults' && (isAbout(rule, 'attribute') || isAbout(rule, 'operation')))
-    throw usageError('a rule of defaults for resources is about resource or date, not about op or a node');
+    throw usageError(
+      'a rule for resource defaults can use resource and date expressions, but not op or node attributes',
+    );
   if (!hasValues && isAbout(rule, 'attribute'))
-    throw usageError('the rule is about nodes, and there is no value for them: meta NAME=VALUE');
+    throw usageError('a rule with a node attribute expression requires at least one value: add meta NAME=VALUE');
 }
 
 function isAbout({ expressions }: Conditions, kind: RuleExpression['kind']): boolean {

@@ -35,9 +35,9 @@ function translatePromotedMove(command: string, args: readonly string[]): PcsTra
   const [id, node] = args.filter((each) => lifetimeOf(each) === undefined);
   if (command === 'move')
     throw usageError(
-      'a promoted copy moves by "move-with-constraint ID NODE --promoted", and "clear ID" afterwards',
+      'to move a promoted instance, use "move-with-constraint ID NODE --promoted", then "clear ID"',
     );
-  if (id === undefined || node === undefined) throw usageError(`${command} ID NODE --promoted`);
+  if (id === undefined || node === undefined) throw usageError(`usage: pcs resource ${command} ID NODE --promoted`);
   const lifetime = args.flatMap((each) => lifetimeOf(each) ?? [])[0];
   return {
     nodes: [node],
@@ -56,7 +56,7 @@ function refuseUnlessPromotable(draft: ConfigurationDraft, id: string): void {
   const found = resourceOf(draft, id);
   const isPromotable = found.kind === 'clone' && isTrue(findInBlocks(found.clone.meta, 'promotable'));
   if (!isPromotable && found.kind !== 'bundle')
-    throw usageError(`--promoted needs a promotable clone, not ${id}`);
+    throw usageError(`--promoted requires a promotable clone, and ${id} is not one`);
 }
 
 function lifetimeOf(word: string): string | undefined {
@@ -65,7 +65,7 @@ function lifetimeOf(word: string): string | undefined {
 
 /** Translates `restart ID`. A single instance of a clone cannot be restarted. */
 export function translateRestart([id = '', node]: readonly string[]): TranslatedCommand {
-  if (node !== undefined) throw usageError(`a restart is one of all copies of ${id}: leave out "${node}"`);
+  if (node !== undefined) throw usageError(`a restart applies to all instances of ${id}: omit "${node}"`);
   return { id: 'resource:restart', argv: [id] };
 }
 
@@ -96,7 +96,7 @@ export function translateFailcount(
 function parseCleanupTarget(args: readonly string[]): { readonly id?: string; readonly node?: string } {
   const operation = args.find((each) => /^(operation|interval)=/.test(each));
   if (operation !== undefined)
-    throw usageError(`failures are those of all operations: leave out "${operation}"`);
+    throw usageError(`a cleanup applies to all operations: omit "${operation}"`);
   const named = args.find((each) => each.startsWith('node='))?.slice('node='.length);
   const [id, node = named] = args.filter((each) => !each.startsWith('node='));
   return { ...(id === undefined ? {} : { id }), ...(node === undefined ? {} : { node }) };
@@ -120,7 +120,7 @@ export function translateDebug(
   options: PcsArguments['options'],
 ): PcsTranslation {
   const [id, ...others] = args;
-  if (id === undefined || others.length > 0) throw usageError(`resource debug-${action} ID`);
+  if (id === undefined || others.length > 0) throw usageError(`usage: pcs resource debug-${action} ID`);
   const option = `--force-${action === 'monitor' ? 'check' : action}`;
   return {
     program: 'crm_resource',

@@ -29,17 +29,17 @@ export function readSets(words: readonly string[], known: readonly string[]): Se
 
 function readSet(words: readonly string[]): SetArguments['sets'][number] {
   const members = words.filter((each) => !each.includes('='));
-  if (members.length === 0) throw usageError('set RESOURCE... [NAME=VALUE]...');
+  if (members.length === 0) throw usageError('usage: set RESOURCE... [NAME=VALUE]...');
   const attributes = valuesOf(words.filter((each) => each.includes('=')));
-  refuseUnknownOptions('a set', Object.keys(attributes), SET_OPTIONS);
+  refuseUnknownOptions('a resource set', Object.keys(attributes), SET_OPTIONS);
   for (const name of ['sequential', 'require-all']) {
     const value = attributes[name];
     if (value !== undefined && parseBoolean(value) === undefined)
-      throw usageError(`${name} is true or false`);
+      throw usageError(`invalid value "${value}" for ${name}: expected true or false`);
   }
   const { action, role } = attributes;
   if (action !== undefined && !ACTIONS.includes(action))
-    throw usageError(`action is one of ${ACTIONS.join(', ')}`);
+    throw usageError(`invalid action "${action}": expected one of ${ACTIONS.join(', ')}`);
   return { members, attributes: role === undefined ? attributes : { ...attributes, role: roleOf(role) } };
 }
 
@@ -55,13 +55,13 @@ export function buildSets(
   const same = constraintsOf(draft).find(
     (each) => each.kind === kind && isTicket(each, options.ticket) && membersIn(each) === membersIn({ sets }),
   );
-  if (same && !force) throw usageError(`${same.id} says this already; --force adds another one`);
+  if (same && !force) throw usageError(`${same.id} already defines this constraint; use --force to add a duplicate`);
   const letters = members
     .slice(0, 3)
     .map((each) => `${each.charAt(0)}${each.slice(-1)}`)
     .join('');
   const id = options.id ?? freeId(draft, `${kind}_set_${letters}`);
-  if (options.id !== undefined && draft.find(id)) throw usageError(`${id} is there already`);
+  if (options.id !== undefined && draft.find(id)) throw usageError(`id ${id} is already in use`);
   return {
     id,
     sets: sets.map((set, index) => ({ id: `${id}_set${index === 0 ? '' : `-${index}`}`, ...set })),

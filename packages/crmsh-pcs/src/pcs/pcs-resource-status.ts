@@ -8,7 +8,7 @@ export function translateResourceStatus(
 ): PcsTranslation {
   const [node, ...nodes] = words.flatMap((each) => /^node=(.+)/.exec(each)?.[1] ?? []);
   const [id, ...others] = words.filter((each) => !/^node=./.test(each));
-  if (others.length + nodes.length > 0) throw usageError(`${kind} status [ID] [node=NODE]`);
+  if (others.length + nodes.length > 0) throw usageError(`usage: pcs ${kind} status [ID] [node=NODE]`);
   const isActive = options.has('hide-inactive');
   const section = `resources:${id === undefined ? kind : 'any'}`;
   const parts = ['--exclude', 'all', '--include', section, ...(isActive ? [] : ['--inactive'])];

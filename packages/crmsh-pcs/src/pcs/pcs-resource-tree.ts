@@ -24,7 +24,7 @@ export function resourceOf(draft: ConfigurationDraft, id: string): ResourceState
 /** Returns the primitive with the given id. @throws HoldfastError NO_SUCH_OBJECT, USAGE for other kinds */
 export function primitiveOf(draft: ConfigurationDraft, id: string): PrimitiveStatement {
   const found = resourceOf(draft, id);
-  if (found.kind !== 'primitive') throw usageError(`${id} is a ${found.kind}: name a resource in it`);
+  if (found.kind !== 'primitive') throw usageError(`${id} is a ${found.kind}: specify a primitive in it`);
   return found;
 }
 
@@ -36,7 +36,7 @@ export function refuseInner(draft: ConfigurationDraft, id: string, force: boolea
   resourceOf(draft, id);
   const outer = parentsOf(draft, id).find((each) => ['clone', 'bundle'].includes(draft.get(each).kind));
   if (outer !== undefined && !force)
-    throw usageError(`${id} is in ${outer}: constraints name that, unless --force is given`);
+    throw usageError(`${id} is part of ${outer}: use ${outer} in the constraint, or use --force to override`);
 }
 
 export function isFenceDevice(statement: Statement | undefined): boolean {

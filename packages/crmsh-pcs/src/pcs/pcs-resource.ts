@@ -16,12 +16,13 @@ const PARENT_KEYWORDS = ['clone', 'promotable', 'group', 'bundle'];
 export function createResource({ words, options }: PcsArguments, agentClass = ''): PcsEdit {
   const { first, parts } = sections(words, PARTS, options.has('future'));
   const [id, type, ...params] = first;
-  if (id === undefined || type === undefined) throw usageError('create ID AGENT [NAME=VALUE]...');
+  if (id === undefined || type === undefined)
+    throw usageError(`usage: pcs ${agentClass === '' ? 'resource' : 'stonith'} create ID AGENT [NAME=VALUE]...`);
   const parentClause = parentClauseOf(parts, options);
   const ofPart = (name: string): string[] => parts.flatMap(([key, ...rest]) => (key === name ? rest : []));
   const written = parts.filter(([key]) => key === 'op').flatMap(([, ...rest]) => parseOperations(rest));
   const bare = written.find(([, given]) => given.length === 0);
-  if (bare) throw usageError(`op ${bare[0]} NAME=VALUE...: the operation has no option`);
+  if (bare) throw usageError(`operation ${bare[0]} requires at least one option: op ${bare[0]} NAME=VALUE...`);
   const pairs = refuseEmpty(byName(pairsOf(params)));
   const isCloned = parentClause?.[0] === 'clone' || parentClause?.[0] === 'promotable';
   const stopped: Pair[] = options.has('disabled') ? [['target-role', 'Stopped']] : [];
@@ -35,9 +36,9 @@ export function createResource({ words, options }: PcsArguments, agentClass = ''
     edit: (draft, agent) => {
       const name = partsOf(agent.name);
       if (agentClass === '' && name.class === 'stonith')
-        throw usageError('fence devices: pcs stonith create');
+        throw usageError('use "pcs stonith create" to create a fence device');
       if (agentClass !== '' && type.includes(':'))
-        throw usageError('stonith create ID fence_TYPE, without a class');
+        throw usageError('specify the fence agent without a class: pcs stonith create ID fence_TYPE');
       if (agentClass !== '' && !options.has('force')) refuseAction(pairs);
       const onlyMonitor = options.has('no-default-ops') || name.class === 'stonith';
       const primitive: Primitive = {
@@ -69,7 +70,7 @@ const PROVIDES = ['provides', 'unfencing'] as const;
 /** Rejects the `action` parameter, because the cluster chooses the action. @throws HoldfastError USAGE */
 function refuseAction(pairs: readonly Pair[]): void {
   if (pairs.some(([name, value]) => name === 'action' && value !== null))
-    throw usageError('use pcmk_off_action or pcmk_reboot_action in place of action; --force sets it');
+    throw usageError('use pcmk_off_action or pcmk_reboot_action instead of action, or use --force to set it anyway');
 }
 
 /** Rejects remote and guest nodes, which are not supported. @throws HoldfastError USAGE */
@@ -96,7 +97,7 @@ function checkParameters(
       return value !== undefined && value === findInBlocks(primitive.params, name);
     });
     if (same !== undefined)
-      throw usageError(`${id} and ${primitive.id} may not have the same ${same}; --force sets it`);
+      throw usageError(`${id} and ${primitive.id} cannot have the same value for ${same}; use --force to override`);
   }
 }
 
@@ -116,11 +117,11 @@ function parentClauseOf(
   const clauses = parts.filter(([key = '']) => PARENT_KEYWORDS.includes(key));
   const group = options.get('group');
   if (group !== undefined) clauses.push(['group', group]);
-  if (clauses.length > 1) throw usageError('one of clone, promotable, bundle and group is possible');
+  if (clauses.length > 1) throw usageError('only one of clone, promotable, bundle and group can be specified');
   const [parentClause] = clauses;
   const isInGroup = parentClause?.[0] === 'group';
   if (!isInGroup && (options.has('before') || options.has('after')))
-    throw usageError('--before and --after are places in a group: --group ID');
+    throw usageError('--before and --after require --group ID');
   return parentClause;
 }
 
@@ -136,7 +137,7 @@ function addToParent(
     cloneResource(draft, id, parentClause ?? []);
     return;
   }
-  if (name === undefined) throw usageError(`${kind} ID`);
+  if (name === undefined) throw usageError(`${kind} requires an id`);
   if (kind === 'bundle') {
     putInBundle(draft, id, name, options.has('force'));
     return;
@@ -155,11 +156,11 @@ function putInBundle(draft: ConfigurationDraft, id: string, bundleId: string, fo
   const found = draft.find(bundleId);
   if (found?.kind !== 'bundle') throw new HoldfastError('NO_SUCH_OBJECT', { kind: 'bundle', id: bundleId });
   const { bundle } = found;
-  if (bundle.child !== undefined) throw usageError(`${bundleId} has ${bundle.child} in it already`);
+  if (bundle.child !== undefined) throw usageError(`${bundleId} already contains ${bundle.child}`);
   const network = bundle.network?.attributes ?? {};
   if (!force && !network['control-port'] && !network['ip-range-start'])
     throw usageError(
-      `the cluster cannot reach ${id} in ${bundleId}: network control-port= or ip-range-start= is needed`,
+      `the cluster cannot reach ${id} in ${bundleId}: the bundle requires network control-port= or ip-range-start=`,
     );
   draft.replace({ ...found, bundle: { ...bundle, child: id } });
 }
@@ -171,7 +172,7 @@ function putInBundle(draft: ConfigurationDraft, id: string, bundleId: string, fo
 export function updateResource({ words, options }: PcsArguments, kind: 'resource' | 'stonith'): PcsEdit {
   const { first, parts } = sections(words, ['op', 'meta']);
   const [id, ...params] = first;
-  if (id === undefined || words.length < 2) throw usageError('update ID NAME=VALUE...');
+  if (id === undefined || words.length < 2) throw usageError(`usage: pcs ${kind} update ID NAME=VALUE...`);
   const pairs = pairsOf(params);
   const meta = pairsOf(parts.flatMap(([keyword, ...rest]) => (keyword === 'meta' ? rest : [])));
   const operations = parts.flatMap(([keyword, ...rest]) =>
@@ -197,11 +198,11 @@ export function updateResource({ words, options }: PcsArguments, kind: 'resource
         for (const each of operations) updateOperation(draft, id, each);
         return;
       }
-      if (operations.length > 0) throw usageError(`${id} has no operations: name what is in it`);
+      if (operations.length > 0) throw usageError(`${id} cannot have operations: specify a primitive in it`);
       const all = [...pairs, ...meta];
       if (found.kind === 'clone')
         draft.replace({ ...found, clone: { ...found.clone, meta: assignPairs(found.clone.meta, all) } });
-      else throw usageError(`${id} is a ${found.kind}: pcs resource meta ${id} NAME=VALUE...`);
+      else throw usageError(`${id} is a ${found.kind}: use "pcs resource meta ${id} NAME=VALUE..."`);
     },
   };
 }

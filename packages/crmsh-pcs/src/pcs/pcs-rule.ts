@@ -70,7 +70,7 @@ class ConditionReader {
 
   end(): void {
     const rest = this.#tokens.slice(this.#at);
-    if (rest.length > 0) throw usageError(`"${rest.join(' ')}" was not expected in the rule`);
+    if (rest.length > 0) throw usageError(`unexpected "${rest.join(' ')}" in the rule`);
   }
 
   #operator(): 'and' | 'or' | undefined {
@@ -84,7 +84,7 @@ class ConditionReader {
 
   #take(what: string): string {
     const token = this.#tokens[this.#at++];
-    if (token === undefined) throw usageError(`the rule ends where ${what} is expected`);
+    if (token === undefined) throw usageError(`incomplete rule: expected ${what}`);
     return token;
   }
 
@@ -110,7 +110,7 @@ class ConditionReader {
     const operation = this.#take(`one of ${COMPARISONS.join(', ')}`).toLowerCase();
     if (!COMPARISONS.includes(operation))
       throw usageError(
-        `"${operation}" is no operator of a rule (${COMPARISONS.join(', ')}, defined, not_defined)`,
+        `invalid rule operator "${operation}": expected one of ${COMPARISONS.join(', ')}, defined, not_defined`,
       );
     const word = this.#take('the value');
     const after = this.#next()?.toLowerCase();
@@ -128,7 +128,7 @@ class ConditionReader {
     if (operation === 'gt') return { kind: 'date', operation, start: this.#dateLiteral() };
     if (operation === 'lt') return { kind: 'date', operation, end: this.#dateLiteral() };
     const start = this.#next() === 'to' ? {} : { start: this.#dateLiteral() };
-    if (this.#take('"to"') !== 'to') throw usageError('date in_range DATE to DATE');
+    if (this.#take('"to"') !== 'to') throw usageError('invalid date range: expected date in_range DATE to DATE');
     if (this.#next() !== 'duration') return { kind: 'date', operation, ...start, end: this.#dateLiteral() };
     this.#at++;
     return { kind: 'date', operation, ...start, duration: this.#periods() };
@@ -137,7 +137,8 @@ class ConditionReader {
   #dateLiteral(): string {
     const text = this.#take('a date');
     // Valid dates include `2026-01-31`, `2026-01-31T12:00` and `20260131T120000Z`.
-    if (!/^\d{4}-?(\d\d|W\d\d|\d{3})/.test(text)) throw usageError(`"${text}" is no date (2026-01-31)`);
+    if (!/^\d{4}-?(\d\d|W\d\d|\d{3})/.test(text))
+      throw usageError(`invalid date "${text}": expected a date such as 2026-01-31`);
     return text;
   }
 
@@ -146,18 +147,22 @@ class ConditionReader {
     const found: Record<string, string> = {};
     for (let next = this.#next(); next?.includes('='); next = this.#next()) {
       const [name = '', value = ''] = next.split('=');
-      if (!PERIODS.includes(name)) throw usageError(`"${name}" is no period (${PERIODS.join(', ')})`);
-      if (!/^\d+(-\d*)?$/.test(value)) throw usageError(`"${value}" is no number or range of ${name}`);
+      if (!PERIODS.includes(name))
+        throw usageError(`unknown date field "${name}": expected one of ${PERIODS.join(', ')}`);
+      if (!/^\d+(-\d*)?$/.test(value))
+        throw usageError(`invalid value "${value}" for ${name}: expected a number or a range`);
       const [least, most] = RANGES[name] ?? [0, Number.POSITIVE_INFINITY];
       const ends = value.split('-').filter((each) => each !== '');
       const isIn = ends.every((each) => Number(each) >= least && Number(each) <= most);
       if (isSpec && !(isIn && Number(ends[0]) <= Number(ends.at(-1))))
-        throw usageError(`"${value}" is no value of ${name}, which go from ${least} to ${most}`);
+        throw usageError(
+          `invalid value "${value}" for ${name}: expected a number or an ascending range from ${least} to ${most}`,
+        );
       found[name] = value;
       this.#at++;
     }
     if (Object.keys(found).length === 0)
-      throw usageError('a period is missing: hours=, weekdays= or the like');
+      throw usageError('expected a date field such as hours= or weekdays=');
     return found;
   }
 

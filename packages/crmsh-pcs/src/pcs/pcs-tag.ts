@@ -18,7 +18,7 @@ export function pcsTag({ words, options }: PcsArguments): PcsTranslation | undef
     return { id: 'configure:show', argv: args.length > 0 ? args : ['type:tag'] };
   switch (command) {
     case 'create':
-      if (members.length === 0) throw usageError('tag create TAG ID...');
+      if (members.length === 0) throw usageError('usage: pcs tag create TAG ID...');
       return {
         edit: (draft) => {
           checkMembers(draft, members);
@@ -27,7 +27,7 @@ export function pcsTag({ words, options }: PcsArguments): PcsTranslation | undef
       };
     case 'delete':
     case 'remove':
-      if (args.length === 0) throw usageError('tag remove TAG...');
+      if (args.length === 0) throw usageError('usage: pcs tag remove TAG...');
       return {
         edit: (draft) => {
           for (const each of args) tagOf(draft, each);
@@ -52,28 +52,28 @@ function updateTag(
     parts.flatMap(([key = '', ...rest]) => (names.includes(key) ? rest : []));
   const [added, removed] = [ofPart('add'), ofPart('remove', 'delete')];
   if (first.length > 0 || added.length + removed.length === 0)
-    throw usageError('tag update TAG [add ID...] [remove ID...]');
+    throw usageError('usage: pcs tag update TAG [add ID...] [remove ID...]');
   const found = tagOf(draft, id);
   checkMembers(draft, added);
   refuseDuplicates(removed);
   const unknown = removed.find((each) => !found.tag.members.includes(each));
   if (unknown !== undefined)
-    throw new HoldfastError('NO_SUCH_OBJECT', { kind: `member of ${id}`, id: unknown });
+    throw new HoldfastError('NO_SUCH_OBJECT', { kind: `member of ${id} named`, id: unknown });
   const both = added.find((each) => removed.includes(each));
-  if (both !== undefined) throw usageError(`${both} is to be added and removed`);
+  if (both !== undefined) throw usageError(`${both} cannot be both added and removed`);
   const [before, after] = [options.get('before'), options.get('after')];
   const beside = before ?? after;
   if (before !== undefined && after !== undefined)
-    throw usageError('one of --before and --after is possible');
+    throw usageError('--before and --after cannot be used together');
   const present = added.find((each) => found.tag.members.includes(each));
   if (beside === undefined && present !== undefined)
     throw new HoldfastError('CONFIG_EXISTS', { id: present });
   const kept = found.tag.members.filter((each) => ![...added, ...removed].includes(each));
   if (beside !== undefined && !kept.includes(beside))
-    throw new HoldfastError('NO_SUCH_OBJECT', { kind: `other member of ${id}`, id: beside });
+    throw new HoldfastError('NO_SUCH_OBJECT', { kind: `other member of ${id} named`, id: beside });
   const at = beside === undefined ? kept.length : kept.indexOf(beside) + (after === undefined ? 0 : 1);
   const members = [...kept.slice(0, at), ...added, ...kept.slice(at)];
-  if (members.length === 0) throw usageError(`nothing would be left in ${id}: tag remove ${id}`);
+  if (members.length === 0) throw usageError(`tag ${id} would become empty; to delete it, use "pcs tag remove ${id}"`);
   draft.replace({ ...found, tag: { ...found.tag, members } });
 }
 
@@ -90,5 +90,5 @@ function checkMembers(draft: ConfigurationDraft, ids: readonly string[]): void {
 
 function refuseDuplicates(ids: readonly string[]): void {
   const duplicate = ids.find((each, index) => ids.indexOf(each) < index);
-  if (duplicate !== undefined) throw usageError(`${duplicate} is named twice`);
+  if (duplicate !== undefined) throw usageError(`${duplicate} is specified more than once`);
 }

@@ -11,8 +11,10 @@ export function refuseAffected(
   plan: TransitionPreview | undefined,
   { isIntended, spares }: SideEffectPolicy,
 ): void {
-  if (plan === undefined) throw usageError('the cluster cannot tell what would happen; --force does it');
+  if (plan === undefined) throw usageError('cannot predict the effect on other resources; use --force to override');
   const steps = plan.steps.filter((step) => !isIntended(step) && (spares === 'all' || step.hurts));
   if (steps.length > 0)
-    throw usageError(`others would be affected: ${previewLines({ steps }).join('; ')}; --force does it`);
+    throw usageError(
+      `other resources would be affected: ${previewLines({ steps }).join('; ')}; use --force to override`,
+    );
 }

@@ -45,11 +45,11 @@ async function qualifiedName(client: ControlClient, written: string): Promise<st
   if (!written.includes(':') && installed.length === 0) return HEARTBEAT + written;
   const found = installed.filter((each) => each.split(':')[2]?.toLowerCase() === type);
   const [only, ...others] = found;
-  if (only === undefined) throw usageError(`there is no agent ${written}: name it CLASS:PROVIDER:TYPE`);
+  if (only === undefined) throw usageError(`unknown agent ${written}: specify it as CLASS:PROVIDER:TYPE`);
   // If several providers have the agent, `ocf:heartbeat` wins, as in the other commands.
   const usual = found.find((each) => each.startsWith(HEARTBEAT));
   if (usual === undefined && others.length > 0)
-    throw usageError(`${written} may be one of ${found.join(', ')}`);
+    throw usageError(`agent name ${written} is ambiguous: it matches ${found.join(', ')}`);
   return usual ?? only;
 }
 

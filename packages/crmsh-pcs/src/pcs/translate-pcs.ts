@@ -79,13 +79,13 @@ export function translatePcs(argv: readonly string[]): PcsTranslation {
   const [level = 'status', ...rest] = words;
   for (const name of options.keys())
     if (ACCEPTED_BY[name]?.test(words.join(' ')) === false)
-      throw usageError(`"pcs ${words.slice(0, 3).join(' ')}" does not take --${name}`);
+      throw usageError(`"pcs ${words.slice(0, 3).join(' ')}" does not accept --${name}`);
   const known = PCS_LEVELS.find((each) => each === level);
   const translation = known && LEVELS[known]({ words: rest, options });
   if (translation) return 'id' in translation ? inFormat(translation, { words, options }) : translation;
   const instead = pcsReplacement(words);
   const requested = words.slice(0, 2).join(' ');
-  throw usageError(`there is no counterpart of "pcs ${requested}"${instead ? `; instead: ${instead}` : ''}`);
+  throw usageError(`"pcs ${requested}" is not supported${instead ? `; instead: ${instead}` : ''}`);
 }
 
 /** Applies `--output-format=text|json|cmd` to a query. */
@@ -99,7 +99,7 @@ function inFormat(command: PcsQuery, given: PcsArguments): PcsTranslation {
   }
   // For `cmd`, print crm statements, which also recreate the configuration.
   if (format === 'cmd' && command.id === 'configure:show') return command;
-  throw usageError(`"${format}" is no format here (text, json)`);
+  throw usageError(`unsupported output format "${format}": expected text or json`);
 }
 
 function status({ words, options }: PcsArguments): PcsTranslation | undefined {
@@ -198,7 +198,7 @@ function common({ words, options }: PcsArguments, kind: 'resource' | 'stonith'):
       return updateResource(given, kind);
     case 'delete':
     case 'remove':
-      if (args.length === 0) throw usageError(`${kind} ${command} ID...`);
+      if (args.length === 0) throw usageError(`usage: pcs ${kind} ${command} ID...`);
       return {
         done: `deleted ${args.join(', ')}`,
         stops: args,
@@ -212,7 +212,7 @@ function common({ words, options }: PcsArguments, kind: 'resource' | 'stonith'):
       return disable(given, true);
     case 'meta': {
       const [id = '', ...written] = args;
-      if (written.length === 0) throw usageError(`${kind} meta ID NAME=VALUE...`);
+      if (written.length === 0) throw usageError(`usage: pcs ${kind} meta ID NAME=VALUE...`);
       const pairs = pairsOf(written);
       return { edit: (draft) => changeMeta(draft, id, (blocks) => assignPairs(blocks, pairs)) };
     }

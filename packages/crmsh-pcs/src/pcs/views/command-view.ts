@@ -61,7 +61,7 @@ type Command = readonly string[];
 
 function primitiveCommands(primitive: XmlElement, bundle?: string): Command[] {
   const { id, class: standard, provider, type, template } = primitive.attributes;
-  if (template) return [[`# ${id} is made of the template ${template}, for which pcs has no command`]];
+  if (template) return [[`# ${id} uses the template ${template}, for which pcs has no command`]];
   const isDevice = standard === 'stonith';
   const agent = isDevice ? type : [standard, provider, type].filter(Boolean).join(':');
   const operations = childrenOf(primitive, 'operations').flatMap((each) => childrenOf(each, 'op'));

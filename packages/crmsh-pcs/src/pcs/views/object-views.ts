@@ -56,8 +56,8 @@ export function verifyLevels(configuration: XmlElement): string[] {
   const named = levels.flatMap((each) => (each.devices ?? '').split(','));
   const targets = levels.flatMap(({ target }) => target ?? []);
   const missing = [
-    ...named.filter((id) => !devices.includes(id)).map((id) => `there is no fence device ${id}`),
-    ...targets.filter((node) => !nodes.includes(node)).map((node) => `there is no node ${node}`),
+    ...named.filter((id) => !devices.includes(id)).map((id) => `unknown fence device ${id}`),
+    ...targets.filter((node) => !nodes.includes(node)).map((node) => `unknown node ${node}`),
   ];
   if (missing.length > 0) throw usageError([...new Set(missing)].join('; '));
   return [];
@@ -67,7 +67,7 @@ export function verifyLevels(configuration: XmlElement): string[] {
 export function tagsView(configuration: XmlElement, ids: readonly string[]): string[] {
   const tags = sectionOf(configuration, 'tags');
   const unknownId = ids.find((id) => !tags.some(({ attributes }) => attributes.id === id));
-  if (unknownId !== undefined) throw usageError(`there is no tag ${unknownId}`);
+  if (unknownId !== undefined) throw usageError(`unknown tag ${unknownId}`);
   const shown = tags.filter(({ attributes }) => ids.length === 0 || ids.includes(attributes.id ?? ''));
   if (shown.length === 0) return [' No tags defined'];
   return shown.flatMap(({ attributes, children }) => [
@@ -136,7 +136,7 @@ export function nodesView(
   const set = what === 'attribute' ? 'instance_attributes' : 'utilization';
   const nodes = sectionOf(configuration, 'nodes');
   if (wanted.node !== undefined && !nodes.some(({ attributes }) => attributes.uname === wanted.node))
-    throw usageError(`there is no node ${wanted.node}`);
+    throw usageError(`unknown node ${wanted.node}`);
   const lines = nodes.flatMap((node) => {
     if (wanted.node !== undefined && node.attributes.uname !== wanted.node) return [];
     const pairs = childrenOf(node, set)
@@ -154,7 +154,7 @@ export function utilizationView(configuration: XmlElement, id: string | undefine
     .flatMap(inside)
     .filter(({ name }) => name === 'primitive');
   const known = primitives.filter(({ attributes }) => id === undefined || attributes.id === id);
-  if (id !== undefined && known.length === 0) throw usageError(`there is no resource ${id}`);
+  if (id !== undefined && known.length === 0) throw usageError(`unknown resource ${id}`);
   const lines = known.flatMap((each) => {
     const pairs = childrenOf(each, 'utilization').flatMap(pairsIn);
     return pairs.length === 0 && id === undefined

@@ -42,7 +42,7 @@ export function selectedResources(
   );
   const unknownId = ids.find((id) => !known.some(({ attributes }) => attributes.id === id));
   if (unknownId !== undefined)
-    throw usageError(`there is no ${kind === 'stonith' ? 'fence device' : kind} ${unknownId}`);
+    throw usageError(`unknown ${kind === 'stonith' ? 'fence device' : kind} ${unknownId}`);
   if (ids.length === 0) return known;
   return known
     .filter(({ attributes }) => ids.includes(attributes.id ?? ''))

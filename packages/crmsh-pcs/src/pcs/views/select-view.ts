@@ -74,7 +74,7 @@ function defaultsIn(options: PcsArguments['options']): ShownDefaults {
 
 /** Rejects surplus arguments. @throws HoldfastError USAGE */
 function refuseMore([surplus]: readonly string[]): void {
-  if (surplus !== undefined) throw usageError(`"${surplus}" was not expected`);
+  if (surplus !== undefined) throw usageError(`unexpected argument "${surplus}"`);
 }
 
 function ofResources(
