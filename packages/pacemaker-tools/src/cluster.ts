@@ -101,8 +101,8 @@ export function nodeNumber(cluster: Cluster, name: string): string {
 /** Refuses a call that needs to run an agent but is not being handled by the daemon. @throws CommandFailure */
 export function refuseAgentRun(cluster: Cluster): never {
   if (cluster.fileHeader?.())
-    throw new CommandFailure(EXIT.usage, 'only a machine of a cluster runs agents, and not a file');
-  throw new CommandFailure(EXIT.usage, 'the daemon of this machine answers this to root alone');
+    throw new CommandFailure(EXIT.usage, 'running an agent requires a live cluster node, not a CIB file');
+  throw new CommandFailure(EXIT.usage, 'this command requires root privileges and the local daemon');
 }
 
 /** Sends a request to the cluster and returns the result. @throws CommandFailure with the cluster's error */

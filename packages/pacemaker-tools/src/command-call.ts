@@ -76,7 +76,7 @@ export class CommandFailure extends Error {
 /** Reads the file that an option names, or standard input for `-`. */
 export function inputOf({ readInput }: CommandCall, path: string): string {
   try {
-    if (!readInput) throw new Error('the daemon reads no files');
+    if (!readInput) throw new Error('the daemon cannot read files on behalf of a command');
     return readInput(path);
   } catch (error) {
     throw new CommandFailure(EXIT.noInput, `Could not read ${path}: ${(error as Error).message}`);

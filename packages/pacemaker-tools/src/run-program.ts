@@ -166,7 +166,7 @@ export async function runProgram(call: CommandCall, cluster: Cluster | undefined
 
 async function dispatch(call: CommandCall, cluster: Cluster | undefined): Promise<ToolResult> {
   const program = TABLE.get(call.program);
-  if (!program) throw new CommandFailure(EXIT.error, 'there is no such command here');
+  if (!program) throw new CommandFailure(EXIT.error, 'unknown command');
   if ('standalone' in program) return program.standalone(call, cluster);
   if (!cluster) throw new CommandFailure(EXIT.notConnected, 'Could not connect to the cluster');
   return program.run(call, cluster);

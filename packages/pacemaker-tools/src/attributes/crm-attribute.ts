@@ -94,7 +94,7 @@ function scopeOf(given: GivenOptions, cluster: Cluster, isPromotion: boolean): S
   const ids = { set: given.get('set-name'), pair: given.get('id') };
   if (section in OPTION_SECTIONS) return { section: section as OptionSection, ids };
   if (section === 'tickets')
-    throw new CommandFailure(EXIT.noSuchObject, 'Tickets have their attributes from crm_ticket --set-attr');
+    throw new CommandFailure(EXIT.noSuchObject, 'Use crm_ticket --set-attr to set ticket attributes');
   if (section !== 'nodes' && section !== 'status')
     throw new CommandFailure(EXIT.protocol, 'Error performing operation: No message of desired type');
   const node = wanted === undefined ? cluster.self : nodeName(cluster, wanted);

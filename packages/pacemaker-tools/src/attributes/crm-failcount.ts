@@ -23,7 +23,7 @@ export async function crmFailcount(call: CommandCall, cluster: Cluster): Promise
   const resource = given.get('resource');
   if (resource === undefined) throw new CommandFailure(EXIT.usage, 'error: resource name required');
   const command = given.get('update') === '0' ? 'delete' : lastOf(given, ['query', 'delete']);
-  if (command === undefined) throw new CommandFailure(EXIT.usage, 'one of -G, -D is needed');
+  if (command === undefined) throw new CommandFailure(EXIT.usage, 'one of -G, -D is required');
   const wanted = given.get('node') ?? cluster.self;
   const node = nodeName(cluster, wanted);
   if (node === undefined) throw new CommandFailure(EXIT.noSuchObject, `Node '${wanted}' not found`);

@@ -23,7 +23,7 @@ export async function crmStandby(call: CommandCall, cluster: Cluster): Promise<T
   if (positionals.length > 0)
     throw new CommandFailure(
       EXIT.usage,
-      `Name the node with --node: "${positionals.join(' ')}" belongs to no option`,
+      `Unexpected argument "${positionals.join(' ')}": specify the node with --node`,
     );
   const command = lastOf(given, ['query', 'delete', 'update']) ?? 'query';
   const node = nodeName(cluster, given.get('node') ?? cluster.self) ?? given.get('node') ?? '';

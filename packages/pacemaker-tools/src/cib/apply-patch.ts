@@ -14,7 +14,7 @@ interface FoundElement {
  */
 export function applyPatch(document: XmlElement, patch: XmlElement, checksVersion: boolean): void {
   if (patch.name !== 'diff' || patch.attributes.format !== '2')
-    throw new CommandFailure(EXIT.data, 'Could not apply patch: it is none of format 2');
+    throw new CommandFailure(EXIT.data, 'Could not apply patch: only patch format 2 is supported');
   if (checksVersion) checkVersion(document, patch);
   const later: { readonly change: XmlElement; readonly place: FoundElement; readonly position: number }[] =
     [];

@@ -43,10 +43,10 @@ function applyEdit(
   const element = text === undefined ? undefined : parseXmlInput(text);
   if (command === 'erase') erase(root);
   else if (command === 'delete-all' || (command === 'delete' && xpath !== undefined)) {
-    if (xpath === undefined) throw new CommandFailure(EXIT.usage, '--delete-all needs --xpath');
+    if (xpath === undefined) throw new CommandFailure(EXIT.usage, '--delete-all requires --xpath');
     removeSelected(root, xpath, command === 'delete-all');
   } else if (element === undefined)
-    throw new CommandFailure(EXIT.usage, 'The XML is given with --xml-text, --xml-file or --xml-pipe');
+    throw new CommandFailure(EXIT.usage, 'Specify the XML input with --xml-text, --xml-file or --xml-pipe');
   else if (command === 'patch') patch(root, element);
   else EDITS[command](root, element, given);
   // A complete CIB includes the status from when it was read. That status is ignored instead of rejected.
@@ -74,8 +74,10 @@ function refuseState(root: XmlElement, subject: string | undefined): void {
 }
 
 function stateRefused(): CommandFailure {
-  const instead = 'crm_attribute, crm_resource --cleanup and crm_ticket change it';
-  return new CommandFailure(EXIT.unimplemented, `The status is what the members report: ${instead}`);
+  const instead = 'use crm_attribute, crm_resource --cleanup or crm_ticket';
+  return new CommandFailure(
+    EXIT.unimplemented, `The status section is reported by the nodes and cannot be edited: ${instead}`,
+  );
 }
 
 /** Parses the XML input of a command. @throws CommandFailure */
@@ -174,7 +176,7 @@ function findCounterpart(root: XmlElement, { name, attributes }: XmlElement): Xm
 function sectionFor(root: XmlElement, scope: string | undefined): XmlElement {
   const section = scope === undefined ? undefined : findElement(root, ({ name }) => name === scope);
   if (section) return section;
-  throw new CommandFailure(EXIT.noSuchObject, 'The section is given with --scope');
+  throw new CommandFailure(EXIT.noSuchObject, 'Specify an existing CIB section with --scope');
 }
 
 function merge(present: XmlElement, { attributes, children }: XmlElement): void {

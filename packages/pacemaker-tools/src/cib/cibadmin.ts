@@ -69,7 +69,7 @@ export async function cibadmin(call: CommandCall, cluster: Cluster): Promise<Too
   const positionals: string[] = [];
   const given = readOptions(call.args, RULES, undefined, positionals);
   if (positionals.length > 0)
-    throw new CommandFailure(EXIT.usage, `These words belong to no option: ${positionals.join(' ')}`);
+    throw new CommandFailure(EXIT.usage, `Unexpected arguments: ${positionals.join(' ')}`);
   const command = lastOf(given, COMMANDS);
   if (command === undefined) throw new CommandFailure(EXIT.usage, 'Must specify a command option');
   if (DANGEROUS.includes(command) && !given.has('force')) {
@@ -78,7 +78,7 @@ export async function cibadmin(call: CommandCall, cluster: Cluster): Promise<Too
     throw new CommandFailure(EXIT.unsafe, `${problem}the --force flag is required in order to proceed.`);
   }
   if (given.has('show-access'))
-    throw new CommandFailure(EXIT.usage, 'Rights are not drawn here: "pcs acl" tells who has which');
+    throw new CommandFailure(EXIT.usage, '--show-access is not supported: use "pcs acl" to list permissions');
   switch (command) {
     case 'empty':
       return succeed(emptyCib(given.get('empty')));

@@ -52,7 +52,7 @@ export async function crmDiff(call: CommandCall): Promise<ToolResult> {
     return succeed(patchText(before));
   }
   if (before.name !== after.name)
-    throw new CommandFailure(EXIT.data, `A ${before.name} cannot be compared with a ${after.name}`);
+    throw new CommandFailure(EXIT.data, `Cannot compare <${before.name}> with <${after.name}>`);
   const made = makePatch(before, after, { asCib, withoutVersion });
   return made ? { code: EXIT.error, stdout: patchText(made), stderr: '' } : succeed('');
 }

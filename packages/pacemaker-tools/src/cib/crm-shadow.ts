@@ -43,7 +43,7 @@ const UNSET = `Please remember to unset the CIB_shadow variable by pasting the f
 export async function crmShadow(call: CommandCall, cluster: Cluster): Promise<ToolResult> {
   const given = readOptions(call.args, RULES);
   const { copies: shadows } = call;
-  if (!shadows) throw new CommandFailure(EXIT.software, 'the daemon reads no files');
+  if (!shadows) throw new CommandFailure(EXIT.software, 'the daemon cannot read files on behalf of a command');
   const command = lastOf(given, [...QUERIES, ...COMMANDS]);
   if (command === undefined) throw new CommandFailure(EXIT.usage, 'Must specify a query or command option');
   if (command === 'which' || command === 'display' || command === 'diff' || command === 'file') {
@@ -103,7 +103,7 @@ function write(shadows: ShadowCibStore, name: string, text: string, isReplaced: 
     shadows.write(name, text, isReplaced);
   } catch (error) {
     const { message } = error as Error;
-    throw new CommandFailure(EXIT.cannotCreate, isReplaced ? message : `${message}: --force replaces it`);
+    throw new CommandFailure(EXIT.cannotCreate, isReplaced ? message : `${message}: use --force to replace it`);
   }
 }
 
@@ -125,7 +125,7 @@ async function liveCibText(cluster: Cluster): Promise<string> {
 function configurationIn(text: string): string {
   const element = findElement(readXml(text), ({ name }) => name === 'configuration');
   if (element) return formatXml(element);
-  throw new CommandFailure(EXIT.data, 'The copy has no configuration');
+  throw new CommandFailure(EXIT.data, 'The shadow CIB has no configuration section');
 }
 
 /** Returns the configuration section of a CIB without its runtime records. */

@@ -91,7 +91,7 @@ function findingsIn(text: string): Findings {
   const notes: string[] = [];
   try {
     if (isXml(text) && readXml(text).name !== 'cib')
-      throw new CommandFailure(EXIT.protocol, 'Only whole configurations can be checked: <cib>...</cib>');
+      throw new CommandFailure(EXIT.protocol, 'Only a complete CIB can be verified: the root element must be <cib>');
     const configuration = readConfiguration(text, {
       onStructure: (problem) => {
         if (messages.length < LIMITS.reportedProblems) messages.push(problem);
@@ -118,7 +118,7 @@ function fencingErrors(configuration: Configuration): string[] {
     .flatMap(primitivesOf)
     .some((each) => (each.class ?? classOf(each.template)) === 'stonith');
   if (!isFencing || isDevice) return [];
-  return ['fencing is enabled, and there is no fence device: configure one, or set stonith-enabled=false'];
+  return ['fencing is enabled, but no fence device is configured: add one, or set stonith-enabled=false'];
 }
 
 /** Returns the input as CIB XML, converting it from crm syntax if necessary. */

@@ -12,9 +12,9 @@ const RULES: readonly OptionRule[] = [
 ];
 
 const ALTERNATIVES = {
-  'if i': 'all links are told without it',
-  'reload R': 'nothing; the daemon reads its file when it starts',
-  'reopen L': 'nothing, the log is the journal',
+  'if i': 'omit it to show all links',
+  'reload R': 'the daemon reads its settings file only at startup',
+  'reopen L': 'no action is needed, because the daemon logs to the journal',
   'kill k': 'holdfast node fence NODE',
   'shutdown H force': 'systemctl stop holdfastd',
 };
@@ -45,7 +45,7 @@ export async function corosyncCfgtool(call: CommandCall, cluster: Cluster): Prom
   }
   const self = members.find(({ isSelf }) => isSelf);
   if (!self)
-    throw new CommandFailure(EXIT.error, 'Could not get the local node id: its daemon tells no links');
+    throw new CommandFailure(EXIT.error, 'Could not get the local node id: the daemon reports no links');
   const head = `Local node ID ${self.id}, transport ${TRANSPORT}\n`;
   const text = command === 'nodes' ? nodesText(self, members) : linksText(self, members, given.has('brief'));
   return succeed(`${head}${text}`);

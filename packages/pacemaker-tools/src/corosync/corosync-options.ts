@@ -31,6 +31,9 @@ export function readCorosyncOptions(
     throw error;
   }
   const wanted = refused.find(([name]) => given.has(name.split(' ')[0] ?? ''));
-  if (wanted) throw new CommandFailure(EXIT.error, `${program} only tells here; instead: ${wanted[1]}`);
+  if (wanted)
+    throw new CommandFailure(
+      EXIT.error, `this option is not supported (${program} is read-only); instead: ${wanted[1]}`,
+    );
   return given;
 }

@@ -17,8 +17,8 @@ const RULES: readonly OptionRule[] = [
 
 const ALTERNATIVES = {
   m: 'holdfast status --watch',
-  'v n': 'nothing; every voter has one vote',
-  e: 'holdfast cluster remove NODE, for a voter that is gone for good',
+  'v n': 'no action is needed, because every voter has exactly one vote',
+  e: 'holdfast cluster remove NODE, for a voter that is permanently lost',
   f: 'holdfast cluster remove NODE, for a witness',
 };
 

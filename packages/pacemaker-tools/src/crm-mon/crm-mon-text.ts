@@ -181,7 +181,7 @@ function summaryLines(
   if (sections.has('dc') || isLost)
     lines.push(fact('Current DC', ...leaderSpans(written ?? { dc: leader, quorate })));
   if (isLost && !written)
-    lines.push(spanLine([`Nobody leads: this is what ${cluster.self} knows by itself`]));
+    lines.push(spanLine([`No leader: showing the last state known to ${cluster.self}`]));
   if (sections.has('times')) lines.push(fact('Last updated', [timeText(Math.floor(Date.now() / 1000))]));
   if (sections.has('times') && change) {
     const time = `${change.time}${authorOf(change)}`;

@@ -64,7 +64,9 @@ export async function crmMon(call: CommandCall, cluster: Cluster): Promise<ToolR
   const show = () => shown(call, cluster, { given, sections });
   const report = reportOf(given);
   if (report && report.everySeconds > 0 && given.has('external-agent'))
-    throw new CommandFailure(EXIT.usage, 'The cluster itself calls programs: crm configure alert NAME PATH');
+    throw new CommandFailure(
+      EXIT.usage, '--external-agent is not supported: use "crm configure alert NAME PATH" instead',
+    );
   // In the CLI process, a one-off output file is produced without a second call.
   if (report?.everySeconds === 0 && call.readInput) return { ...(await show()), report };
   return report ? { ...succeed(''), report } : show();
@@ -79,7 +81,7 @@ async function shown(
   const isHtml = given.has('as-html') || given.has('web-cgi');
   const form = isOld ? 'xml' : isHtml ? 'html' : (given.get('output-as') ?? 'text');
   if (!['xml', 'html', 'text', 'console'].includes(form))
-    throw new CommandFailure(EXIT.usage, `${form} is not written here, only text, html and xml`);
+    throw new CommandFailure(EXIT.usage, `Unsupported output format ${form}: expected text, html or xml`);
   const choice = {
     nodes: named(given.get('node'), cluster),
     resources: named(given.get('resource'), cluster),
@@ -87,7 +89,7 @@ async function shown(
   const status = await cluster.status();
   // Fail until a leader has reported, or the unknown state would look like a cluster with nothing running.
   if (status.ageMs === null)
-    throw new CommandFailure(EXIT.notConnected, 'nothing was heard from a leader yet');
+    throw new CommandFailure(EXIT.notConnected, 'no status has been received from a leader yet');
   if (given.has('simple-status')) return succeed(await shortText(cluster, status));
   if (form !== 'xml') {
     const page = {
@@ -160,7 +162,7 @@ function reportOf(given: GivenOptions): OutputFile | undefined {
   if (file === '-' && isDaemonized) throw new CommandFailure(EXIT.usage, '--daemonize requires --output-to');
   const pidFile = given.get('pid-file') ?? '';
   if (`${file}${pidFile}`.includes('\n'))
-    throw new CommandFailure(EXIT.usage, 'A file name has a line break');
+    throw new CommandFailure(EXIT.usage, 'A file name cannot contain a line break');
   return file === '-' ? undefined : { file, pidFile, everySeconds: isDaemonized ? secondsOf(given) : 0 };
 }
 

@@ -114,13 +114,13 @@ export async function crmResource(call: CommandCall, cluster: Cluster): Promise<
   const command = resourceCommand(given);
   if (command === 'digests') for (const each of positionals) Object.assign(parameters, parameterOf(each));
   else if (positionals.length > 0)
-    throw new CommandFailure(EXIT.usage, `These words belong to no option: ${positionals.join(' ')}`);
+    throw new CommandFailure(EXIT.usage, `Unexpected arguments: ${positionals.join(' ')}`);
   const form = given.get('output-as') ?? 'text';
   const invocation = { given, command, parameters };
   const hasNativeXml = isRun(command) || NATIVE_XML_COMMANDS.includes(command);
   if (form === 'text' || (form === 'xml' && hasNativeXml)) return execute(call, cluster, invocation);
   if (form !== 'xml' || command === 'restart')
-    throw new CommandFailure(EXIT.usage, `--${command} is answered in text, not as ${form}`);
+    throw new CommandFailure(EXIT.usage, `--${command} does not support output format ${form}: use text`);
   return executeAsXml(call, cluster, invocation);
 }
 

@@ -64,7 +64,7 @@ export async function moveTargetOf(
   }
   if (node !== undefined && others.length === 0) return { command: 'ban', node };
   const places = `active in ${active.length} locations (promoted in ${promoted.length})`;
-  const problem = `Resource '${resource.id}' not moved: ${places}.\nName the node that is meant with --node`;
+  const problem = `Resource '${resource.id}' not moved: ${places}.\nSpecify the node with --node`;
   throw new CommandFailure(EXIT.usage, problem);
 }
 
@@ -106,7 +106,10 @@ function untilOf(lifetime: string | undefined): string | undefined {
   if (lifetime === undefined) return undefined;
   const duration = parseCalendarDuration(lifetime);
   if (duration) return formatUtc(addDuration(Math.floor(Date.now() / 1000), duration));
-  throw new CommandFailure(EXIT.usage, `Invalid duration specified: ${lifetime}\nAn hour is PT1H, a day P1D`);
+  throw new CommandFailure(
+    EXIT.usage,
+    `Invalid duration specified: ${lifetime}\nUse an ISO 8601 duration, such as PT1H (one hour) or P1D (one day)`,
+  );
 }
 
 /**

@@ -50,7 +50,7 @@ export async function queryFenceDevices(
     );
   }
   const device = devices.find(({ id }) => id === subject);
-  const failing = question === 'query' ? `${subject} does not answer` : "Couldn't list targets";
+  const failing = question === 'query' ? `Could not query fence device ${subject}` : "Couldn't list targets";
   if (!device) throw new CommandFailure(EXIT.noSuchObject, `${failing}: No such device`);
   const { agent, parameters: own, monitor, questions } = device;
   if (question === 'list-targets') {
@@ -127,7 +127,7 @@ function targetsIn({ output }: FenceResult): string[] {
 }
 
 function problemOf({ reason, output, timedOut, rcCode }: FenceResult): string {
-  if (timedOut) return reason ?? 'it took too long';
+  if (timedOut) return reason ?? 'timed out';
   const printed = output.trim();
   return printed || reason || (rcCode === 0 ? 'No data available' : `exit code ${rcCode}`);
 }

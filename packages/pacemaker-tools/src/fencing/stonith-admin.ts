@@ -46,8 +46,8 @@ export const RULES: readonly OptionRule[] = [
 const STATUS = { pending: 'pending', done: 'success', failed: 'failed' } as const;
 
 const DEVICE =
-  'fence devices are resources here: "crm configure primitive NAME stonith:AGENT params ..." makes one';
-const LEVEL = 'levels are a part of the configuration: "crm configure fencing_topology ..." sets them';
+  'fence devices are configured as resources: use "crm configure primitive NAME stonith:AGENT params ..."';
+const LEVEL = 'fencing levels are part of the configuration: use "crm configure fencing_topology ..."';
 /** Unsupported commands, each with its alternative. In Pacemaker their effect lasts only until a restart. */
 const DEFINITIONS = {
   register: DEVICE,
@@ -68,7 +68,7 @@ export async function stonithAdmin(call: CommandCall, cluster: Cluster): Promise
   if (definition) throw new CommandFailure(EXIT.unimplemented, DEFINITIONS[definition]);
   const command = lastOf(given, ['reboot', 'fence', 'history', 'confirm', 'last']);
   if (command === undefined)
-    throw new CommandFailure(EXIT.usage, 'one of --reboot, --fence, --confirm, --history, --last is needed');
+    throw new CommandFailure(EXIT.usage, 'one of --reboot, --fence, --confirm, --history, --last is required');
   const wanted = targetOf(cluster, given, given.get(command) ?? '');
   if (command === 'reboot' || command === 'fence' || command === 'confirm') {
     const node = nodeName(cluster, wanted);

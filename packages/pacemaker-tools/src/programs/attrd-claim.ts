@@ -19,13 +19,13 @@ export async function claim(
   { command, name, value }: ClaimCommand,
 ): Promise<ToolResult> {
   if (command !== 'update' && command !== 'delete' && command !== 'query')
-    throw new CommandFailure(EXIT.usage, '--claim goes with --update, --delete or --query');
+    throw new CommandFailure(EXIT.usage, '--claim requires --update, --delete or --query');
   const copy = environment.OCF_RESOURCE_INSTANCE ?? '';
   const update = command === 'query' ? {} : { value: command === 'delete' ? null : value };
   const request = { kind: 'claim', name, copy, ...update, origin: 'agent' } as const;
   const owner = (await sendRequest(cluster, request)) as ClaimReport | null;
   if (command === 'delete') return succeed('');
-  if (!owner) throw new CommandFailure(EXIT.configuration, `Nobody has claimed ${name}`);
+  if (!owner) throw new CommandFailure(EXIT.configuration, `${name} is not claimed`);
   const line = `name="${name}" host="${owner.node}" value="${owner.value}"\n`;
   if (command === 'query') return succeed(line);
   if (owner.node === cluster.self && owner.copy === copy) return succeed('');

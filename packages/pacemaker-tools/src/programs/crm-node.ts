@@ -50,6 +50,6 @@ export async function crmNode(call: CommandCall, cluster: Cluster): Promise<Tool
       throw new CommandFailure(EXIT.noSuchHost, 'Node is not known to cluster');
     }
     default:
-      throw new CommandFailure(EXIT.usage, 'one of -i, -l, -n, -p, -q, -N is needed');
+      throw new CommandFailure(EXIT.usage, 'one of -i, -l, -n, -p, -q, -N is required');
   }
 }

@@ -85,7 +85,7 @@ function check(
   if (dateSpec && dateSpec.years === undefined)
     return unable('Rule must either not use date_spec, or use date_spec with years= but not moon=');
   const position = datePosition(date, context);
-  if (position === 'unclear') return unable('Its date cannot be read');
+  if (position === 'unclear') return unable('Rule has an invalid date expression');
   const [code, text] = EFFECTS[position];
   return { code, text: dateSpec && position === 'within' ? 'satisfies conditions' : text };
 }

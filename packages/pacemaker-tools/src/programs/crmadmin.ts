@@ -21,7 +21,7 @@ const RULES: readonly OptionRule[] = [
 export async function crmadmin(call: CommandCall, cluster: Cluster): Promise<ToolResult> {
   const given = readOptions(call.args, RULES);
   const command = lastOf(given, ['dc_lookup', 'nodes', 'status', 'pacemakerd']);
-  if (command === undefined) throw new CommandFailure(EXIT.usage, 'one of -D, -N, -S, -P is needed');
+  if (command === undefined) throw new CommandFailure(EXIT.usage, 'one of -D, -N, -S, -P is required');
   const isQuiet = given.has('quiet');
   const output = (text: string, name: string, attributes: Attributes, children: readonly XmlOutput[] = []) =>
     succeed(given.get('output-as') === 'xml' ? resultXml(call, [{ name, attributes, children }]) : text);
@@ -50,7 +50,8 @@ export async function crmadmin(call: CommandCall, cluster: Cluster): Promise<Too
     return output(text, 'pacemakerd', { state: 'running', last_updated: timeText(seconds) });
   }
   if (command === 'dc_lookup') {
-    if (leader === null) throw new CommandFailure(EXIT.notConnected, 'error: no controller is elected');
+    if (leader === null)
+      throw new CommandFailure(EXIT.notConnected, 'error: no Designated Controller has been elected');
     return output(isQuiet ? `${leader}\n` : `Designated Controller is: ${leader}\n`, 'dc', {
       node_name: leader,
     });
