@@ -29,7 +29,7 @@ export function importCorosync(
   if (!root.sections.some(({ name }) => SECTIONS.includes(name)))
     throw new HoldfastError(
       'CONFIG_SYNTAX',
-      { problem: `this is no corosync.conf: it has none of ${SECTIONS.join(', ')}` },
+      { problem: `not a corosync.conf: expected one of the sections ${SECTIONS.join(', ')}` },
       { source: file, line: 1, column: 1 },
     );
   const members = corosyncMembers(root, nodes);
@@ -44,7 +44,7 @@ export function importCorosync(
     list.add(result[0], file, line, subject, result[1]);
   }
   for (const line of ignoredLines(root))
-    list.add('dropped', file, line, 'this line', 'corosync cannot read it either');
+    list.add('dropped', file, line, 'this line', 'invalid syntax, which Corosync cannot parse either');
   return members.map((member) => ({
     name: member.name,
     ...linksOf(member, resolve, (outcome, subject, reason) =>
@@ -64,7 +64,7 @@ function timingOf(root: CorosyncSection, members: number) {
   const detectionTimeoutMs = Math.min(Math.max(wholeMs, DETECTION_MS.least), DETECTION_MS.most);
   const heartbeatIntervalMs = Math.min(HEARTBEAT_MS, Math.floor(detectionTimeoutMs / 5));
   const isSame = detectionTimeoutMs === written;
-  const why = isSame ? '' : `, what corosync makes of it with ${members} nodes`;
+  const why = isSame ? '' : `, derived from the effective token timeout with ${members} nodes`;
   return {
     settings: {
       detectionTimeoutMs,
@@ -72,7 +72,7 @@ function timingOf(root: CorosyncSection, members: number) {
     },
     fates: new Map<string, Outcome>([
       ['totem.token', [isSame ? 'kept' : 'changed', `detectionTimeoutMs is ${detectionTimeoutMs}${why}`]],
-      ['totem.token_coefficient', ['kept', 'is in detectionTimeoutMs']],
+      ['totem.token_coefficient', ['kept', 'included in detectionTimeoutMs']],
     ]),
   };
 }
@@ -87,7 +87,7 @@ function linksOf(
     report(
       'changed',
       subject,
-      'its address is not in the file: say it with --address IP to cluster init or join there',
+      'the file has no address for this node: pass --address IP to cluster init or cluster join on that node',
     );
     return {};
   }
@@ -97,7 +97,7 @@ function linksOf(
     report(
       'changed',
       subject,
-      `nobody here knows the address of ${unknown.join(', ')}: write it into "links"`,
+      `cannot resolve ${unknown.join(', ')}: enter the IP address in "links"`,
     );
   else report('kept', subject, `${links.length === 1 ? 'link' : 'links'} ${links.join(', ')}`);
   return { links };

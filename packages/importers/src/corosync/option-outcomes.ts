@@ -3,25 +3,25 @@ import type { CorosyncEntry, CorosyncSection } from './parse-corosync.ts';
 
 const PROTOCOL: Outcome = [
   'dropped',
-  'belongs to the totem protocol; here a leader is elected and replicates a log',
+  'applies only to the totem protocol; Holdfast elects a leader and replicates a log',
 ];
-const NETWORK: Outcome = ['dropped', 'links are TCP connections, which need no such setting'];
-const ENCRYPTED: Outcome = ['changed', 'links are always encrypted, and each member has a key of its own'];
+const NETWORK: Outcome = ['dropped', 'not needed: links are TCP connections'];
+const ENCRYPTED: Outcome = ['changed', 'links are always encrypted, and each node has its own key'];
 const LOGGING: Outcome = [
   'dropped',
-  'the log is JSON on standard output; logLevel and logFile in holdfast.json change that',
+  'Holdfast logs JSON to standard output; configure it with logLevel and logFile in holdfast.json',
 ];
-const PROCESS: Outcome = ['dropped', 'is about the process of corosync'];
-const CONTACT: Outcome = ['dropped', 'every link is used at once, and is watched by its own heartbeats'];
-const OLD_SERVICE: Outcome = ['dropped', 'is about a service of openais or corosync 1'];
-const QNETD: Outcome = ['dropped', 'is about the connection to qnetd, which a witness replaces'];
+const PROCESS: Outcome = ['dropped', 'applies only to the Corosync process'];
+const CONTACT: Outcome = ['dropped', 'all links are used simultaneously, each monitored by its own heartbeats'];
+const OLD_SERVICE: Outcome = ['dropped', 'applies only to an OpenAIS or Corosync 1 service'];
+const QNETD: Outcome = ['dropped', 'applies only to the connection to qnetd, which a witness replaces'];
 
 /** Import outcomes by option path. `SECTION.*` covers all other options of a section. */
 const OUTCOMES: Readonly<Record<string, Outcome>> = {
-  'totem.version': ['kept', 'no meaning but that of the file'],
-  'totem.cluster_name': ['kept', 'say it to the first machine: holdfast cluster init --name'],
-  'totem.config_version': ['dropped', 'every change of the members is in the replicated log'],
-  'totem.transport': ['changed', 'members speak over TCP, port 7420: open it in firewalls'],
+  'totem.version': ['kept', 'only identifies the file format'],
+  'totem.cluster_name': ['kept', 'set it on the first node: holdfast cluster init --name'],
+  'totem.config_version': ['dropped', 'membership changes are recorded in the replicated log'],
+  'totem.transport': ['changed', 'nodes communicate over TCP port 7420: open it in your firewalls'],
   'totem.secauth': ENCRYPTED,
   'totem.crypto_model': ENCRYPTED,
   'totem.crypto_hash': ENCRYPTED,
@@ -35,29 +35,29 @@ const OUTCOMES: Readonly<Record<string, Outcome>> = {
   'totem.interface.knet_ping_timeout': CONTACT,
   'totem.interface.knet_ping_precision': CONTACT,
   'totem.interface.knet_pong_count': CONTACT,
-  'totem.interface.linknumber': ['kept', 'the place of the link in "links"'],
-  'totem.interface.ringnumber': ['kept', 'the place of the link in "links"'],
-  'totem.interface.member.memberaddr': ['kept', 'an address in "links" of its machine'],
+  'totem.interface.linknumber': ['kept', 'sets the position of the link in "links"'],
+  'totem.interface.ringnumber': ['kept', 'sets the position of the link in "links"'],
+  'totem.interface.member.memberaddr': ['kept', 'added to "links" of its node'],
   'totem.interface.*': NETWORK,
   'totem.netmtu': NETWORK,
-  'totem.ip_version': ['kept', 'names were resolved now; "links" has addresses'],
-  'totem.nodeid': ['dropped', 'members are known by their names'],
-  'totem.clear_node_high_bit': ['dropped', 'members are known by their names'],
+  'totem.ip_version': ['kept', 'host names were resolved during the import; "links" contains IP addresses'],
+  'totem.nodeid': ['dropped', 'nodes are identified by name'],
+  'totem.clear_node_high_bit': ['dropped', 'nodes are identified by name'],
   'totem.*': PROTOCOL,
-  'nodelist.node.name': ['kept', 'name of the member'],
-  'nodelist.node.nodeid': ['dropped', 'members are known by their names'],
-  'quorum.provider': ['kept', 'a majority of the members decides'],
-  'quorum.last_man_standing_window': ['dropped', 'a lost member leaves the list once it is proven off'],
-  'quorum.auto_tie_breaker_node': ['dropped', 'goes with auto_tie_breaker'],
-  'quorum.device.votes': ['changed', 'a witness has one vote, like every member'],
+  'nodelist.node.name': ['kept', 'used as the node name'],
+  'nodelist.node.nodeid': ['dropped', 'nodes are identified by name'],
+  'quorum.provider': ['kept', 'quorum requires a majority of the voters'],
+  'quorum.last_man_standing_window': ['dropped', 'a lost node loses its vote once it has been fenced'],
+  'quorum.auto_tie_breaker_node': ['dropped', 'applies only to auto_tie_breaker'],
+  'quorum.device.votes': ['changed', 'a witness has one vote, like every other voter'],
   'quorum.device.*': QNETD,
   'logging.*': LOGGING,
   'system.*': PROCESS,
   'uidgid.*': [
     'changed',
-    'the group haclient may use the control socket; more by acl statements (docs/security.md)',
+    'the group haclient may use the control socket; grant further access with ACLs (docs/security.md)',
   ],
-  'nozzle.*': ['dropped', 'there is no tunnel device over the links; use the network itself'],
+  'nozzle.*': ['dropped', 'a tunnel device over the links is not supported; use the network directly'],
   'service.*': OLD_SERVICE,
   'aisexec.*': OLD_SERVICE,
   'amf.*': OLD_SERVICE,
@@ -68,38 +68,38 @@ const BY_VALUE: Readonly<Record<string, (value: string, members: number) => Outc
     isOn(value)
       ? [
           'changed',
-          'of two members the one goes on that has proof that the other is off (docs/two-machines.md)',
+          'one of two nodes continues alone only after a fencing confirmation for the other (docs/two-machines.md)',
         ]
-      : ['kept', 'this is so'],
+      : ['kept', 'Holdfast behaves the same way'],
   'quorum.wait_for_all': (value, members) =>
     isOn(value) && members > 2
-      ? ['changed', 'a majority is enough after a start; it gives the others 20 s before it fences them']
-      : ['kept', 'a member that boots alone starts nothing before it has a majority'],
+      ? ['changed', 'a majority is enough at startup; it waits 20 s for the other nodes before fencing them']
+      : ['kept', 'a node that boots alone starts no resources until it has quorum'],
   'quorum.expected_votes': (value, members) =>
     Number(value) === members || members === 0
-      ? ['kept', 'follows from the members']
-      : ['changed', `follows from the members, of which there are ${members}`],
+      ? ['kept', 'derived from the number of nodes']
+      : ['changed', `derived from the number of nodes, which is ${members}`],
   'quorum.votes': oneVote,
   'nodelist.node.quorum_votes': oneVote,
   'quorum.last_man_standing': (value) =>
     isOn(value)
-      ? ['changed', 'of more than three members those that are proven off leave the list by themselves']
-      : ['changed', 'of more than three members those that are proven off leave the list all the same'],
+      ? ['changed', 'with more than three voters, a fenced node loses its vote automatically']
+      : ['changed', 'with more than three voters, a fenced node loses its vote regardless of this setting'],
   'quorum.auto_tie_breaker': (value) =>
     isOn(value)
       ? [
           'dropped',
-          'an even split leaves no half going on by its number: add a witness (docs/two-machines.md)',
+          'node IDs do not break a tie after an even split: add a witness (docs/two-machines.md)',
         ]
-      : ['kept', 'this is so'],
+      : ['kept', 'Holdfast behaves the same way'],
   'quorum.allow_downscale': (value) =>
     isOn(value)
-      ? ['kept', 'a member that is stopped cleanly leaves the list until it is back']
-      : ['changed', 'a member that is stopped cleanly leaves the list until it is back'],
-  'quorum.expected_votes_tracking': () => ['kept', 'the list of members is on the disk of each'],
+      ? ['kept', 'a node that is stopped cleanly gives up its vote until it rejoins']
+      : ['changed', 'a node that is stopped cleanly gives up its vote until it rejoins'],
+  'quorum.expected_votes_tracking': () => ['kept', 'every node stores the list of voters on disk'],
   'quorum.device.model': (value) => [
     'changed',
-    `a witness takes the place of the quorum device (${value}): a machine that joins by holdfast cluster token --witness`,
+    `a witness replaces the quorum device (${value}): join a host with a token from holdfast cluster token --witness`,
   ],
 };
 
@@ -111,7 +111,7 @@ export function outcomeOf(entry: CorosyncEntry & { readonly path: string }, memb
   const parts = path.split('.');
   const candidates = [path, ...parts.map((_, at) => `${parts.slice(0, parts.length - 1 - at).join('.')}.*`)];
   for (const each of candidates) if (Object.hasOwn(OUTCOMES, each)) return OUTCOMES[each] as Outcome;
-  return ['dropped', 'corosync has no such option, or one that is unknown here'];
+  return ['dropped', 'unknown option: invalid in Corosync, or not known to the importer'];
 }
 
 /** Parses a Corosync boolean: `1`, `yes`, `on` or `true`. */
@@ -120,10 +120,10 @@ export function isOn(value: string | undefined): boolean {
 }
 
 function oneVote(value: string): Outcome {
-  if (Number(value) === 1) return ['kept', 'each member has one vote'];
+  if (Number(value) === 1) return ['kept', 'each voter has one vote'];
   if (Number(value) === 0)
-    return ['changed', 'have it join without a vote: holdfast cluster token --no-vote'];
-  return ['dropped', 'each member has one vote; to give one side more, add a witness (docs/two-machines.md)'];
+    return ['changed', 'join it as a non-voting node: holdfast cluster token --no-vote'];
+  return ['dropped', 'each voter has one vote; to give one side more votes, add a witness (docs/two-machines.md)'];
 }
 
 /** Returns the numbers of the lines that Corosync itself ignores. */

@@ -53,11 +53,11 @@ export function parseCorosync(text: string, source?: string): CorosyncSection {
       });
     else if (written.includes('}')) {
       open.pop();
-      if (open.length === 0) refuse('a section is closed here, and none is open', line);
+      if (open.length === 0) refuse('unexpected "}": no section is open', line);
     } else within.unread.push(line);
   }
   const last = open.at(-1) as OpenSection;
-  if (last !== root) refuse(`the section ${last.name} that begins here is not closed`, last.line);
+  if (last !== root) refuse(`missing "}" for the ${last.name} section that starts here`, last.line);
   return root;
 }
 

@@ -19,8 +19,8 @@ import {
 
 const MAIL_ALERT = 'keepalived-mail';
 const TAKE_OVER =
-  'takes over from a machine that is silent, without knowing that it is off. This cluster wants power control, or a ' +
-  "person's word: docs/two-machines.md. Stop keepalived on every machine before you load this";
+  'fails over from an unresponsive host without confirming that it is off. Holdfast requires fencing or a manual ' +
+    'confirmation: see docs/two-machines.md. Stop keepalived on every host before you load this configuration';
 
 /**
  * Converts the keepalived files of several hosts to one configuration. Virtual IPs and their routes and scripts become
@@ -32,7 +32,7 @@ export function importKeepalived(files: readonly KeepalivedHost[]): ImportResult
   for (const { statements } of hosts) {
     const [first] = statements;
     if (first && !statements.some(isKnown))
-      refuse(first.file, 1, 'this is no configuration of keepalived: it has none of its blocks');
+      refuse(first.file, 1, 'not a keepalived configuration: no keepalived block found');
   }
   const outcomes = new Map<KeepalivedStatement, Outcome>();
   const checks = new Map<string, HealthCheck>();
@@ -47,30 +47,31 @@ export function importKeepalived(files: readonly KeepalivedHost[]): ImportResult
     const hasMaster = parts.some(({ instance }) => instance.startsAsMaster);
     const having = new Set(parts.map(({ host }) => host));
     const place =
-      having.size < hosts.length ? `, only on ${[...having].join(', ')}: no other file has it` : '';
+      having.size < hosts.length ? `, only on ${[...having].join(', ')}: no other file defines it` : '';
     for (const { instance } of parts) {
       outcomes.set(
         instance.statement,
-        translated.length > 0 ? ['kept', `is ${id}${place}`] : ['dropped', 'it has no address'],
+        translated.length > 0 ? ['kept', `converted to ${id}${place}`] : ['dropped', 'has no address'],
       );
       for (const inner of instance.statement.block ?? []) {
         const keyword = keywordOf(inner.words[0] ?? '');
-        if (keyword === 'priority') outcomes.set(inner, ['kept', `is a score of ${id} for this machine`]);
-        if (keyword === 'group') outcomes.set(inner, ['kept', `they are together in ${id}`]);
+        if (keyword === 'priority') outcomes.set(inner, ['kept',
+          `converted to the location score of ${id} on this node`]);
+        if (keyword === 'group') outcomes.set(inner, ['kept', `the instances are grouped in ${id}`]);
         for (const { ip } of instance.addresses) addresses.set(ip, id);
         if (keyword === 'preempt_delay')
           outcomes.set(
             inner,
             instance.preemptDelayS > 0 && !instance.noPreempt
-              ? ['kept', `${id} moves back only to a machine that was well for so long (move-back-after)`]
-              : ['dropped', 'keepalived takes no notice of it with state MASTER, nopreempt or 0'],
+              ? ['kept', `${id} fails back only to a node that has been healthy for this long (move-back-after)`]
+              : ['dropped', 'keepalived ignores it with state MASTER, with nopreempt, or if it is 0'],
           );
         if (keyword === 'nopreempt')
           outcomes.set(
             inner,
             hasMaster
-              ? ['dropped', 'keepalived takes no notice of it where a host has state MASTER']
-              : ['kept', `${id} stays where it is (resource-stickiness)`],
+              ? ['dropped', 'keepalived ignores it if a host has state MASTER']
+              : ['kept', `${id} does not fail back (resource-stickiness)`],
           );
       }
     }
@@ -151,17 +152,17 @@ function defaultOutcome(
       return lookUpOutcome(TOP_LEVEL_OUTCOMES, keyword);
     const kind = keyword === 'vrrp_script' ? 'script' : 'process';
     const check = checks.get(`${kind} ${words[1]}`);
-    return check ? ['kept', `is ${check.id}`] : ['dropped', 'nothing tracks it, so it never ran'];
+    return check ? ['kept', `converted to ${check.id}`] : ['dropped', 'not tracked by any instance, so it never ran'];
   }
   if (POOLS.has(top)) return undefined;
   if (top === 'global_defs') return lookUpOutcome(GLOBAL_OUTCOMES, keyword);
   if (top === 'vrrp_script' || top === 'track_process') {
-    if (keyword === 'rise') return ['changed', 'one success is enough, ten seconds after the failure'];
+    if (keyword === 'rise') return ['changed', 'the check is retried 10 s after a failure, and one success is enough'];
     if (keyword === 'init_fail')
-      return ['kept', 'a check has to succeed before anything is placed beside it'];
+      return ['kept', 'a check must succeed before a resource is colocated with it'];
     return IN_CHECK.includes(keyword)
-      ? ['kept', 'is in the check']
-      : ['dropped', 'the check looks at the name of the program, and at once'];
+      ? ['kept', 'applied to the health check']
+      : ['dropped', 'the health check matches only the process name, and has no delay'];
   }
   // Lines inside address, track and group blocks already got their outcomes during translation.
   if (second !== '') return undefined;

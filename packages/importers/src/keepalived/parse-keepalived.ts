@@ -24,14 +24,14 @@ export function parseKeepalived(host: KeepalivedHost): readonly KeepalivedStatem
       const last = within.block?.at(-1);
       if (part === '}') {
         open.pop();
-        if (open.length === 0) refuse(line.file, line.line, 'a block is closed here, and none is open');
+        if (open.length === 0) refuse(line.file, line.line, 'unexpected "}": no block is open');
       } else if (part !== '{') {
         const words = tokenizeLine(part);
         const isInlineBlock = parts.length > 1 && within !== root && !LISTS.test(within.words[0] ?? '');
         for (const each of isInlineBlock ? splitAtKeywords(words) : [words])
           within.block?.push({ words: each, file: line.file, line: line.line, block: undefined });
       } else if (last === undefined || last.block !== undefined)
-        refuse(line.file, line.line, 'no word stands before this brace');
+        refuse(line.file, line.line, 'unexpected "{": expected a keyword before it');
       else {
         last.block = [];
         open.push(last);
@@ -43,7 +43,7 @@ export function parseKeepalived(host: KeepalivedHost): readonly KeepalivedStatem
     refuse(
       unclosed.file,
       unclosed.line,
-      `the block ${unclosed.words[0] ?? ''} that begins here is not closed`,
+      `missing "}" for the ${unclosed.words[0] ?? ''} block that starts here`,
     );
   return root.block ?? [];
 }

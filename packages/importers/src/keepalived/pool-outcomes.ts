@@ -2,9 +2,10 @@ import type { Outcome } from '../import-result.ts';
 import type { KeepalivedStatement } from './parse-keepalived.ts';
 import { keywordOf, lookUpOutcome, MAIL } from './statement-outcomes.ts';
 
-const IN_POOL: Outcome = ['kept', 'is in the pool'];
-const SHOWN_IN_STATUS: Outcome = ['dropped', 'holdfast pool status says what is well, and since when'];
-const NO_CONNECTION_COUNT: Outcome = ['dropped', 'the kernel does not count connections for this'];
+const IN_POOL: Outcome = ['kept', 'applied to the pool'];
+const SHOWN_IN_STATUS: Outcome = ['dropped',
+  'use holdfast pool status to see which servers are healthy, and since when'];
+const NO_CONNECTION_COUNT: Outcome = ['dropped', 'pools do not count connections per server'];
 
 /** Import outcomes for the lines of a `virtual_server` and its real servers, except checks (see `checkOf`). */
 const OUTCOMES: Readonly<Record<string, Outcome>> = {
@@ -14,30 +15,31 @@ const OUTCOMES: Readonly<Record<string, Outcome>> = {
   quorum: IN_POOL,
   sorry_server: IN_POOL,
   weight: IN_POOL,
-  retry: ['kept', 'is "fall", one more'],
+  retry: ['kept', 'converted to the parameter "fall" (retries plus one)'],
   connect_timeout: IN_POOL,
   virtualhost: IN_POOL,
-  delay_before_retry: ['changed', 'a check that has failed is repeated after a fifth of delay_loop'],
-  inhibit_on_failure: ['kept', 'connections that exist stay with a server that gets no new ones'],
-  sorry_server_inhibit: ['kept', 'connections that exist stay with a server that gets no new ones'],
-  alpha: ['kept', 'a server gets nobody before its first check'],
+  delay_before_retry: ['changed', 'a failed check is retried after one fifth of delay_loop'],
+  inhibit_on_failure: ['kept', 'existing connections stay on a server that receives no new ones'],
+  sorry_server_inhibit: ['kept', 'existing connections stay on a server that receives no new ones'],
+  alpha: ['kept', 'a server receives no connections before its first check'],
   omega: SHOWN_IN_STATUS,
-  hysteresis: ['dropped', 'the sorry server serves exactly while the weights are below "minimum_weight"'],
-  ha_suspend: ['dropped', 'every machine checks, so that the next one knows at once'],
-  warmup: ['dropped', 'checks begin at once'],
+  hysteresis: ['dropped',
+    'the sorry server is used only while the total weight is below "minimum_weight", without hysteresis'],
+  ha_suspend: ['dropped', 'every node runs the checks, so that the results are ready at failover'],
+  warmup: ['dropped', 'checks start immediately'],
   notify_up: SHOWN_IN_STATUS,
   notify_down: SHOWN_IN_STATUS,
   quorum_up: SHOWN_IN_STATUS,
   quorum_down: SHOWN_IN_STATUS,
   smtp_alert: MAIL,
-  persistence_granularity: ['dropped', 'each client has its own server, not each network'],
-  persistence_engine: ['dropped', 'clients are told apart by their addresses'],
+  persistence_granularity: ['dropped', 'persistence is per client address, not per network'],
+  persistence_engine: ['dropped', 'clients are identified by their IP address'],
   uthreshold: NO_CONNECTION_COUNT,
   lthreshold: NO_CONNECTION_COUNT,
-  ops: ['dropped', 'packets of one client and port stay together'],
-  snmp_name: ['dropped', 'pools have numbers for Prometheus'],
+  ops: ['dropped', 'packets from the same client address and port go to the same server'],
+  snmp_name: ['dropped', 'pools export Prometheus metrics instead of SNMP'],
   ip_family: IN_POOL,
-  nat_mask: ['dropped', 'keepalived has given it up'],
+  nat_mask: ['dropped', 'obsolete in keepalived'],
 };
 
 const SCHEDULERS = /^(rr|wrr|lc|wlc|lblc|lblcr|sh|mh|dh|fo|ovf|sed|nq|twos)$/;
@@ -47,20 +49,21 @@ export function poolOutcome({ words }: KeepalivedStatement): Outcome {
   const [first = '', value = ''] = words;
   const keyword = keywordOf(first);
   if (keyword === 'lb_algo') {
-    if (!SCHEDULERS.test(value)) return ['dropped', 'there is no such scheduler'];
-    if (/^(w?rr|sh|mh)$/.test(value)) return ['kept', 'is "method"'];
+    if (!SCHEDULERS.test(value)) return ['dropped', 'unknown scheduler'];
+    if (/^(w?rr|sh|mh)$/.test(value)) return ['kept', 'converted to the parameter "method"'];
     return [
       'changed',
-      'new connections go to each server in turn, by weight: the kernel does not count them for this',
+      'replaced by weighted round robin: pools do not count connections per server',
     ];
   }
   if (keyword === 'lb_kind')
     return value.toUpperCase() === 'NAT'
-      ? ['kept', 'servers see their clients, and answer through the balancer (masquerade=false)']
+      ? ['kept', 'servers see the client address and reply through the load balancer (masquerade=false)']
       : [
           'changed',
-          'connections go to the address of the server itself, and come from the balancer: let the service listen there',
+          "connections go to the server's own address and come from the load balancer: make the service listen on " +
+            'that address',
         ];
-  if (/^(flag-\d|(sh|mh)-(port|fallback))$/.test(keyword)) return ['dropped', 'is about a scheduler of IPVS'];
+  if (/^(flag-\d|(sh|mh)-(port|fallback))$/.test(keyword)) return ['dropped', 'applies only to IPVS schedulers'];
   return lookUpOutcome(OUTCOMES, keyword);
 }

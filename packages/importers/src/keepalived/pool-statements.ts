@@ -67,27 +67,27 @@ function addressesOf(
     report(statement, ['dropped', reason]);
     return [];
   };
-  if (first === 'fwmark') return drop('a pool has an address and ports, no mark of a firewall');
-  if (protocolOf(statement) === 'sctp') return drop('a pool balances TCP and UDP');
+  if (first === 'fwmark') return drop('firewall marks are not supported: a pool requires an address and ports');
+  if (protocolOf(statement) === 'sctp') return drop('SCTP is not supported: a pool balances TCP and UDP');
   if (first !== 'group') {
     if (/^[1-9]\d*$/.test(second)) return [{ ip: first, port: second, statement }];
-    return drop('a pool wants its ports by number (port=80,443)');
+    return drop('a pool requires explicit port numbers (port=80,443)');
   }
   const group = all.find(({ words }) => words[0] === 'virtual_server_group' && words[1] === second);
-  if (group === undefined) return drop(`there is no virtual_server_group ${second}`);
+  if (group === undefined) return drop(`unknown virtual_server_group ${second}`);
   const found = (group.block ?? []).flatMap((line): VirtualServer[] => {
     const [endpoint = '', port = ''] = line.words;
     const ips = endpoint === 'fwmark' ? [] : rangeOf(endpoint);
     const isGood = ips.length > 0 && /^[1-9]\d*$/.test(port);
     report(
       line,
-      isGood ? ['kept', 'has its pool'] : ['dropped', 'a pool has an address and ports by number'],
+      isGood ? ['kept', 'converted to a pool'] : ['dropped', 'a pool requires an address and explicit port numbers'],
     );
     return isGood ? ips.map((ip) => ({ ip, port, statement })) : [];
   });
   report(
     group,
-    found.length > 0 ? ['kept', 'each address has its pool'] : ['dropped', 'it has no address with a port'],
+    found.length > 0 ? ['kept', 'converted to one pool per address'] : ['dropped', 'has no address with a port'],
   );
   return found.length > 0 ? found : drop('its group has no address with a port');
 }
@@ -133,7 +133,7 @@ function poolOf(parts: readonly VirtualServer[], context: PoolContext): string[]
   for (const part of parts) reportLines(part.statement, report);
   const all = [...servers.values()];
   if (all.length === 0) {
-    for (const part of parts) report(part.statement, ['dropped', 'it has no real_server']);
+    for (const part of parts) report(part.statement, ['dropped', 'has no real_server']);
     return [];
   }
   const common = commonCheck(all);
@@ -144,7 +144,8 @@ function poolOf(parts: readonly VirtualServer[], context: PoolContext): string[]
       if (JSON.stringify(each.check) !== JSON.stringify(check))
         report(each.statement, [
           'changed',
-          `all servers of a pool have one check: theirs differ, so it is ${protocol === 'udp' ? 'none' : 'a connection'}`,
+          'the servers have different checks, but a pool supports only one: using ' +
+            `${protocol === 'udp' ? 'no check' : 'a TCP check'}`,
         ]);
   const clone = `${id}-everywhere`;
   const address = addresses.get(ip);
@@ -152,8 +153,8 @@ function poolOf(parts: readonly VirtualServer[], context: PoolContext): string[]
     report(part.statement, [
       'kept',
       address === undefined
-        ? `is ${clone}; no vrrp_instance has its address, so it stays with the machines that have it`
-        : `is ${clone}, with ${address} beside a copy`,
+        ? `converted to ${clone}; no vrrp_instance has its address, so the address stays on the nodes that have it`
+        : `converted to ${clone}, with ${address} colocated with one instance`,
     ]);
   const params = assignments({
     ip,
@@ -185,7 +186,7 @@ function realServer(
   const weight = valueIn(real, 'weight') ?? '1';
   const endpoint = ip.includes(':') && port !== '' ? `[${ip}]:${port}` : [ip, port].filter(Boolean).join(':');
   const site = valueIn(real, 'virtualhost') ?? valueIn(virtual, 'virtualhost');
-  report(real, ['kept', 'is in "servers"']);
+  report(real, ['kept', 'added to the parameter "servers"']);
   for (const line of real.block ?? []) if (!isCheck(line.words[0] ?? '')) report(line, poolOutcome(line));
   const checks = (real.block ?? []).filter(({ words }) => isCheck(words[0] ?? ''));
   return {

@@ -56,7 +56,7 @@ class LineReader {
       this.#step({ file, line });
       if (raw.length > MAX_LINE_LENGTH)
         refuse(file, line, `the line is longer than ${MAX_LINE_LENGTH} characters`);
-      if (CONFLICT.test(raw)) refuse(file, line, 'two versions were merged here, and nobody has chosen one');
+      if (CONFLICT.test(raw)) refuse(file, line, 'unresolved merge conflict');
       let plain = withoutComment(raw);
       // A definition may continue over several lines, which all get the line number of the first.
       if (/^(@\S+\s+)?\$\w+\s*=/.test(plain)) {
@@ -68,7 +68,7 @@ class LineReader {
       const included = INCLUDE.exec(plain)?.[1];
       if (included === undefined) this.#expand(plain, { file, line }, depth);
       else {
-        if (depth >= MAX_DEPTH) refuse(file, line, 'the files include each other');
+        if (depth >= MAX_DEPTH) refuse(file, line, 'circular include');
         const { directory } = this.#definitions;
         for (const each of this.#host.include?.(included, file) ?? []) this.readFile(each, depth + 1);
         this.#definitions.directory = directory;
@@ -78,16 +78,16 @@ class LineReader {
 
   #step({ file, line }: { readonly file: string; readonly line: number }): void {
     this.#steps += 1;
-    if (this.#steps > MAX_STEPS) refuse(file, line, 'this makes more lines than a million');
+    if (this.#steps > MAX_STEPS) refuse(file, line, 'the configuration expands to more than one million lines');
   }
 
   #expand(written: string, position: { readonly file: string; readonly line: number }, depth: number): void {
-    if (depth > MAX_DEPTH) refuse(position.file, position.line, 'a definition contains itself');
+    if (depth > MAX_DEPTH) refuse(position.file, position.line, 'recursive parameter definition');
     let text = written.trim();
     for (let replacements = 0; ; replacements += 1) {
       this.#step(position);
       if (replacements > MAX_DEPTH || text.length > MAX_LINE_LENGTH)
-        refuse(position.file, position.line, 'a definition contains itself');
+        refuse(position.file, position.line, 'recursive parameter definition');
       const condition = /^@(\^?)(\S+)\s+(.*)$/s.exec(text);
       if (condition) {
         const isSame = condition[2] === this.#host.name;
@@ -104,7 +104,7 @@ class LineReader {
         }
         return;
       }
-      if (/^~(SEQx?|LST)\b/.test(text)) refuse(position.file, position.line, `this is no sequence: ${text}`);
+      if (/^~(SEQx?|LST)\b/.test(text)) refuse(position.file, position.line, `invalid sequence: ${text}`);
       const replaced = this.#definitions.replace(text);
       if (replaced === undefined) break;
       const [first = '', ...more] = replaced.split('\n');

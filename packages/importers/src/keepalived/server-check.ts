@@ -32,11 +32,11 @@ const KINDS = [
   'PING_CHECK',
   'UDP_CHECK',
 ];
-const KEPT: Outcome = ['kept', 'is in the check of the pool'];
-const EXTRA_CHECK: Outcome = ['dropped', 'a server has one check: another one that looks closer is kept'];
+const KEPT: Outcome = ['kept', 'converted to the health check of the pool'];
+const EXTRA_CHECK: Outcome = ['dropped', 'only one check per server is supported: the most thorough one is kept'];
 const CUSTOM_ENDPOINT: Outcome = [
   'dropped',
-  'checks of a pool come from the balancer itself, and go to the server',
+  "pool checks always connect from the load balancer itself to the server's own address and port",
 ];
 
 export function isCheck(keyword: string): boolean {
@@ -53,7 +53,7 @@ export function checkOf(
   const [chosen, ...others] = ranked.filter((each) => rank(each) < KINDS.length);
   for (const each of others) report(each, EXTRA_CHECK);
   for (const each of ranked.filter((one) => rank(one) === KINDS.length))
-    report(each, ['dropped', 'a pool has no such check: a command can do it (check=command)']);
+    report(each, ['dropped', 'pools do not support this check type: use a command instead (check=command)']);
   if (chosen === undefined) return { check: 'none' };
   return translate(chosen, server, report);
 }
@@ -87,15 +87,15 @@ function translate(
       for (const each of inner) {
         const [keyword = ''] = each.words;
         if (keyword === 'misc_dynamic')
-          report(each, ['dropped', 'a check says well or not: weights are those of the server']);
-        if (keyword === 'user') report(each, ['dropped', 'a check of a pool runs as root']);
+          report(each, ['dropped', 'a check only passes or fails: it cannot change the weight of the server']);
+        if (keyword === 'user') report(each, ['dropped', 'pool checks run as root']);
       }
       return { check: 'command', check_ask: forAnyServer(value('misc_path') ?? 'true', server) };
     case 'DNS_CHECK':
       report(statement, KEPT);
       for (const each of inner)
         if (each.words[0] === 'type')
-          report(each, ['changed', 'a name server is asked for the SOA of a name']);
+          report(each, ['changed', 'the DNS check always queries the SOA record']);
       return { check: 'dns', check_ask: value('name') ?? '.' };
     case 'PING_CHECK':
       report(statement, KEPT);
@@ -103,14 +103,14 @@ function translate(
     case 'UDP_CHECK':
       report(statement, [
         'dropped',
-        'nothing can be told from silence: a command can ask better (check=command)',
+        'a missing UDP reply is inconclusive: use a command instead (check=command)',
       ]);
       return { check: 'none' };
     default:
       report(
         statement,
         kind === 'SMTP_CHECK' || isElsewhere
-          ? ['changed', 'is a connection to the port of the server']
+          ? ['changed', 'replaced by a TCP connection check on the port of the server']
           : KEPT,
       );
       return { check: 'tcp' };
@@ -125,7 +125,7 @@ function httpCheck(
 ): PoolCheck {
   const urls = (statement.block ?? []).filter(({ words }) => words[0] === 'url');
   const [url, ...others] = urls;
-  for (const each of others) report(each, ['dropped', 'one page is asked for, the first']);
+  for (const each of others) report(each, ['dropped', 'only the first URL is checked']);
   report(statement, KEPT);
   const lines = url?.block ?? [];
   const value = (keyword: string) => lines.find(({ words }) => words[0] === keyword)?.words.slice(1);
@@ -133,7 +133,7 @@ function httpCheck(
     if (/^(digest|regex)/.test(each.words[0] ?? ''))
       report(each, [
         'dropped',
-        'the status of the page counts, not its text: check=command can look at that',
+        'only the HTTP status is checked: use check=command to check the response body',
       ]);
   const host = value('virtualhost')?.[0] ?? site;
   return {

@@ -80,13 +80,14 @@ function addressStatements({ instances }: Service, id: string, { report }: Servi
           part.instance.priority === OWNER_PRIORITY
             ? [
                 'changed',
-                `${OWNER_PRIORITY} means that ${part.host} has this address by itself: take it out of its network configuration first`,
+                `priority ${OWNER_PRIORITY} means that this address is configured statically on ${part.host}: ` +
+                  'remove it from the network configuration of that host first',
               ]
             : nics.size === 1
-              ? ['kept', `is in ${id}`]
+              ? ['kept', `added to ${id}`]
               : [
                   'changed',
-                  `is in ${id}, on the interface that has the same network: the hosts name different ones`,
+                  `added to ${id}, on the interface in the same subnet, because the hosts name different interfaces`,
                 ],
         );
     }
@@ -109,7 +110,7 @@ function routeStatements(parts: readonly HostPart[], id: string, { report }: Ser
         words.includes('or') ||
         /^(blackhole|unreachable|prohibit|throw)$/.test(words[0] ?? '')
       ) {
-        report(route, ['dropped', 'ocf:heartbeat:Route sets routes with one gateway or interface only']);
+        report(route, ['dropped', 'ocf:heartbeat:Route supports only routes with a single gateway or interface']);
         continue;
       }
       const destination = /^(0\.0\.0\.0\/0|::\/0)$/.test(target) ? 'default' : target;
@@ -125,7 +126,7 @@ function routeStatements(parts: readonly HostPart[], id: string, { report }: Ser
         id: member,
         statement: `primitive ${member} ocf:heartbeat:Route params ${params} op monitor interval=10s timeout=20s`,
       });
-      report(route, ['kept', `is in ${id}`]);
+      report(route, ['kept', `added to ${id}`]);
     }
   return [...found.values()];
 }
@@ -159,9 +160,10 @@ function scriptStatements(
         isUsed
           ? [
               'changed',
-              `runs on the machine that ${keyword === 'notify_master' ? 'gets' : 'gets or loses'} the address; one that never had it runs nothing`,
+              `runs on the node that ${keyword === 'notify_master' ? 'acquires' : 'acquires or releases'} the ` +
+                'virtual IP; a node that never held it runs no script',
             ]
-          : ['dropped', 'a machine that loses the address runs one script, whatever the reason'],
+          : ['dropped', 'a node that releases the virtual IP runs only one script, regardless of the reason'],
       );
     }
   }
@@ -198,7 +200,7 @@ function trackStatements(
     for (const track of instance.tracks) {
       const check = checks.get(keyOf(track)) ?? healthCheck(track, hosts);
       if (!check) {
-        report(track.statement, ['dropped', `no file defines ${track.name}`]);
+        report(track.statement, ['dropped', `${track.name} is not defined in any file`]);
         continue;
       }
       checks.set(keyOf(track), check);
@@ -214,8 +216,8 @@ function trackStatements(
       report(track.statement, [
         'kept',
         weight === 0
-          ? `${id} runs only where ${check.id} does${isReverse ? ' not' : ''}`
-          : `where ${check.id} runs counts ${size} ${isReverse ? 'less' : 'more'}`,
+          ? `${id} runs only on nodes where ${check.id} is ${isReverse ? 'not ' : ''}running`
+          : `nodes where ${check.id} is running score ${size} ${isReverse ? 'lower' : 'higher'}`,
       ]);
     }
   return [...found.values()].flat();

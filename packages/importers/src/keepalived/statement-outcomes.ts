@@ -2,42 +2,42 @@ import type { Outcome } from '../import-result.ts';
 
 const ELECTION: Outcome = [
   'dropped',
-  'belongs to VRRP: who holds an address is decided by a majority of the members',
+  'applies only to VRRP: a majority of the nodes decides which node holds a virtual IP',
 ];
-const ANNOUNCED: Outcome = ['dropped', 'ocf:holdfast:vip announces an address when it comes (arp_count)'];
-const MEMBERS: Outcome = ['dropped', 'members know each other from holdfast cluster join'];
+const ANNOUNCED: Outcome = ['dropped', 'ocf:holdfast:vip sends gratuitous ARP when it starts (arp_count)'];
+const MEMBERS: Outcome = ['dropped', 'nodes learn their peers through holdfast cluster join'];
 const VIRTUAL_MAC: Outcome = [
   'dropped',
-  'the address answers with the hardware address of its machine, and is announced',
+  'the virtual IP uses the MAC address of its node and is announced to neighbours',
 ];
-const DAEMON: Outcome = ['dropped', 'is about the process of keepalived'];
+const DAEMON: Outcome = ['dropped', 'applies only to the keepalived process'];
 /** The import outcome of mail settings. */
-export const MAIL: Outcome = ['kept', 'is in the alert for mail'];
+export const MAIL: Outcome = ['kept', 'applied to the mail alert'];
 /** The import outcome of mail settings if keepalived would not have sent any mail. */
 export const NO_MAIL: Outcome = [
   'dropped',
-  'no mail was sent: that takes both notification_email and smtp_alert',
+  'keepalived sent no mail: it requires both notification_email and smtp_alert',
 ];
 const FIXED: Outcome = [
   'dropped',
-  'is the same on this machine all the time: have its network configuration do it',
+  'static setting: move it to the network configuration of this host',
 ];
-const IPVS: Outcome = ['dropped', 'is about IPVS: the kernel balances by a table of nftables here'];
-const SCRIPT_CHECK: Outcome = ['dropped', 'who may change a script is up to its owner and mode'];
+const IPVS: Outcome = ['dropped', 'applies only to IPVS: pools balance with nftables'];
+const SCRIPT_CHECK: Outcome = ['dropped', 'scripts are protected only by their file owner and permissions'];
 
 /** Import outcomes of top-level blocks that are not translated. */
 export const TOP_LEVEL_OUTCOMES: Readonly<Record<string, Outcome>> = {
-  virtual_server: ['dropped', 'it has no address'],
-  virtual_server_group: ['dropped', 'no virtual_server uses it'],
-  SSL: ['dropped', 'checks of a pool show no certificate'],
+  virtual_server: ['dropped', 'has no address'],
+  virtual_server_group: ['dropped', 'not used by any virtual_server'],
+  SSL: ['dropped', 'pool checks do not present a client certificate'],
   static_ipaddress: FIXED,
   static_routes: FIXED,
   static_rules: FIXED,
-  linkbeat_interfaces: ['dropped', 'ocf:holdfast:vip watches the link of its interface'],
-  linkbeat_use_polling: ['dropped', 'ocf:holdfast:vip watches the link of its interface'],
-  interface_up_down_delays: ['dropped', 'an interface counts as down once a monitor finds it so'],
-  track_file: ['dropped', 'set an attribute instead (holdfast node attribute), and a location rule on it'],
-  bfd_instance: ['dropped', 'there is no BFD; every link is watched by heartbeats'],
+  linkbeat_interfaces: ['dropped', 'ocf:holdfast:vip monitors the link state of its interface'],
+  linkbeat_use_polling: ['dropped', 'ocf:holdfast:vip monitors the link state of its interface'],
+  interface_up_down_delays: ['dropped', 'an interface counts as down as soon as a monitor finds it down'],
+  track_file: ['dropped', 'use a node attribute (holdfast node attribute) and a location rule instead'],
+  bfd_instance: ['dropped', 'BFD is not supported; heartbeats monitor every cluster link'],
   garp_group: ANNOUNCED,
   net_namespace: DAEMON,
   instance: DAEMON,
@@ -50,28 +50,28 @@ export const GLOBAL_OUTCOMES: Readonly<Record<string, Outcome>> = {
   smtp_server: MAIL,
   smtp_alert: MAIL,
   smtp_alert_vrrp: MAIL,
-  smtp_connect_timeout: ['dropped', 'an alert has 30 s (timeout)'],
-  smtp_helo_name: ['dropped', 'the alert for mail needs none'],
-  router_id: ['dropped', 'mails name the member'],
-  lvs_id: ['dropped', 'mails name the member'],
-  script_user: ['kept', 'is "user" of checks and scripts'],
+  smtp_connect_timeout: ['dropped', 'alerts time out after 30 s (timeout)'],
+  smtp_helo_name: ['dropped', 'not needed by the mail alert'],
+  router_id: ['dropped', 'alert mails include the node name'],
+  lvs_id: ['dropped', 'alert mails include the node name'],
+  script_user: ['kept', 'converted to the parameter "user" of checks and scripts'],
   enable_script_security: SCRIPT_CHECK,
 };
 
 /** Import outcomes of the keywords in a `vrrp_instance` or `vrrp_sync_group`. */
 export const INSTANCE_OUTCOMES: Readonly<Record<string, Outcome>> = {
-  state: ['dropped', 'only says who begins; priorities decide here too'],
-  interface: ['kept', 'is "nic" of the address'],
+  state: ['dropped', 'sets only the initial state; priorities decide placement, as in keepalived'],
+  interface: ['kept', 'converted to the parameter "nic" of the virtual IP'],
   virtual_router_id: ELECTION,
-  advert_int: ['dropped', 'detectionTimeoutMs in holdfast.json is the time after which a machine is lost'],
+  advert_int: ['dropped', 'use detectionTimeoutMs in holdfast.json to set when a node counts as lost'],
   down_timer_adverts: [
     'dropped',
-    'detectionTimeoutMs in holdfast.json is the time after which a machine is lost',
+    'use detectionTimeoutMs in holdfast.json to set when a node counts as lost',
   ],
   version: ELECTION,
-  authentication: ['changed', 'links are always encrypted, and each member has a key of its own'],
-  auth_type: ['changed', 'links are always encrypted, and each member has a key of its own'],
-  auth_pass: ['changed', 'links are always encrypted, and each member has a key of its own'],
+  authentication: ['changed', 'links are always encrypted, and each node has its own key'],
+  auth_type: ['changed', 'links are always encrypted, and each node has its own key'],
+  auth_pass: ['changed', 'links are always encrypted, and each node has its own key'],
   unicast_peer: MEMBERS,
   unicast_src_ip: MEMBERS,
   mcast_src_ip: MEMBERS,
@@ -81,15 +81,15 @@ export const INSTANCE_OUTCOMES: Readonly<Record<string, Outcome>> = {
   use_ipvlan: VIRTUAL_MAC,
   virtual_rules: [
     'dropped',
-    'no agent sets routing rules: have a rule for the address in the network configuration',
+    'no agent manages routing rules: add a rule for the virtual IP to the network configuration',
   ],
-  track_file: ['dropped', 'set an attribute instead (holdfast node attribute), and a location rule on it'],
-  track_bfd: ['dropped', 'there is no BFD; every link is watched by heartbeats'],
-  preempt: ['kept', 'the address moves back to the machine with the highest priority'],
-  accept: ['kept', 'this is so'],
-  no_accept: ['dropped', 'the machine that holds the address answers for it'],
-  dont_track_primary: ['dropped', 'ocf:holdfast:vip watches the link of its interface'],
-  global_tracking: ['kept', 'checks count for the whole group'],
+  track_file: ['dropped', 'use a node attribute (holdfast node attribute) and a location rule instead'],
+  track_bfd: ['dropped', 'BFD is not supported; heartbeats monitor every cluster link'],
+  preempt: ['kept', 'the virtual IP fails back to the node with the highest priority'],
+  accept: ['kept', 'Holdfast behaves the same way'],
+  no_accept: ['dropped', 'the node that holds the virtual IP always accepts packets for it'],
+  dont_track_primary: ['dropped', 'ocf:holdfast:vip monitors the link state of its interface'],
+  global_tracking: ['kept', 'checks apply to the whole group'],
   notify_deleted: ['dropped', 'a deleted resource is stopped like any other'],
   notify_master_rx_lower_pri: ELECTION,
   notify_priority_changes: ELECTION,
@@ -131,5 +131,5 @@ export function lookUpOutcome(table: Readonly<Record<string, Outcome>>, keyword:
     )
   )
     return DAEMON;
-  return ['dropped', 'keepalived has no such keyword, or one that is unknown here'];
+  return ['dropped', 'unknown keyword: invalid in keepalived, or not known to the importer'];
 }

@@ -77,24 +77,24 @@ function isDropped(name: string): boolean {
 export function optionOutcome(written: string, value: string, isOld: boolean): Outcome {
   const name = currentOptionName(isOld ? written.replaceAll('_', '-') : written);
   const moved = isOld && Object.hasOwn(MOVED_OPTIONS, name) ? MOVED_OPTIONS[name] : undefined;
-  if (moved) return ['changed', `is ${moved.name} in ${moved.section}`];
-  if (INFORMATIONAL_OPTIONS.includes(name)) return ['dropped', 'a note that Pacemaker keeps for itself'];
-  if (name === 'cluster-name') return ['kept', 'say it to the first machine: holdfast cluster init --name'];
-  if (isDropped(name)) return ['dropped', 'has no effect here (docs/cluster-options.md)'];
-  if (name === MAINTENANCE) return ['changed', 'is true until you end it: holdfast maintenance off'];
+  if (moved) return ['changed', `converted to ${moved.name} in ${moved.section}`];
+  if (INFORMATIONAL_OPTIONS.includes(name)) return ['dropped', 'internal to Pacemaker'];
+  if (name === 'cluster-name') return ['kept', 'set it on the first node: holdfast cluster init --name'];
+  if (isDropped(name)) return ['dropped', 'has no effect in Holdfast (docs/cluster-options.md)'];
+  if (name === MAINTENANCE) return ['changed', 'set to true until you turn it off: holdfast maintenance off'];
   if (name === WATCHDOG_TIMEOUT && !/^0*[a-z]*$/i.test(value))
     return [
       'changed',
-      'is the time after which a watchdog resets its machine; the others wait for twice that',
+      'now the time after which a watchdog resets its node; the other nodes wait twice as long',
     ];
   if (name === 'fencing-enabled' && parseBoolean(value) === false)
     return [
       'kept',
-      'without fencing nothing is taken over from a lost machine until a person says that it is off',
+      'without fencing, the resources of a lost node do not fail over until an operator confirms that it is off',
     ];
   if (name === 'no-quorum-policy' && value === 'ignore')
-    return ['changed', 'counts as not set: without a majority nothing new is started'];
-  return ['kept', name === written ? 'as it is' : `is called ${name} now`];
+    return ['changed', 'treated as not set: no resources are started without quorum'];
+  return ['kept', name === written ? 'unchanged' : `renamed to ${name}`];
 }
 
 /** Formats an option for the import report, omitting a secret value. */

@@ -38,7 +38,8 @@ function convertPrimitive(primitive: Primitive, report: ReportChange): Primitive
   if (guest === undefined) return { ...primitive, operations };
   report(
     primitive.id,
-    `${guest} is no node any more: install Holdfast in this guest, and join it by holdfast cluster token --no-vote`,
+    `${guest} is no longer a guest node: install Holdfast in the guest and join it with a token from holdfast ` +
+      'cluster token --no-vote',
   );
   const meta = GUEST_META.reduce((blocks, name) => setInBlocks(blocks, name, null), primitive.meta);
   return { ...primitive, operations, meta };
@@ -61,7 +62,8 @@ function distinctOperations(
     const interval = formatDuration(intervalMs);
     report(
       id,
-      `its second ${name} of the same interval has ${interval}: results are known by name and interval`,
+      `the interval of a duplicate ${name} operation was changed to ${interval}: operations are identified by ` +
+        'name and interval',
     );
     return { ...operation, attributes: { ...attributes, interval } };
   });

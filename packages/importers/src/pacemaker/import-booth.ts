@@ -1,7 +1,7 @@
 import type { ForeignFile, ImportReport } from '../import-result.ts';
 
 const NO_TICKETS =
-  'this cluster knows of no other site: people grant its tickets (holdfast ticket grant NAME)';
+  'Holdfast does not coordinate with other sites: grant tickets manually (holdfast ticket grant NAME)';
 
 /** Reports each `key = value` line of a `booth.conf` as dropped, because Holdfast has no booth equivalent. */
 export function importBooth({ name: file, text }: ForeignFile, list: ImportReport): void {
@@ -10,7 +10,8 @@ export function importBooth({ name: file, text }: ForeignFile, list: ImportRepor
     if (key === '') continue;
     const reason =
       key === 'ticket'
-        ? `${NO_TICKETS}. Stop booth at all sites before you move this one, or another site takes the ticket and starts too`
+        ? `${NO_TICKETS}. Stop booth at all sites before you migrate this one, or another site will acquire the ` +
+          'ticket and start the same resources'
         : NO_TICKETS;
     list.add('dropped', file, at + 1, `${key} = ${value}`, reason);
   }

@@ -41,10 +41,10 @@ export interface CibFacts {
   readonly attributes: readonly NodeAttribute[];
 }
 
-const UNCHANGED: Outcome = ['kept', 'as it is'];
+const UNCHANGED: Outcome = ['kept', 'unchanged'];
 /** Defaults to 1 on import. Otherwise services placed by past failures would move when maintenance is turned off. */
 const STICKINESS = 'resource-stickiness';
-const NO_REMOTE = 'members without a vote take the place of remote nodes: holdfast cluster token --no-vote';
+const NO_REMOTE = 'non-voting nodes replace remote nodes: holdfast cluster token --no-vote';
 
 /**
  * Imports a CIB of any schema for a cluster that will take over its services. Unsupported resources are dropped, and
@@ -73,7 +73,7 @@ export function importCib(
       file,
       1,
       STICKINESS,
-      'was not set, and is 1: no healthy service moves to spread the load',
+      'was not set and is now 1, so that healthy resources do not move to balance the load',
     );
   const draft = new ConfigurationDraft({
     ...whole,
@@ -103,8 +103,8 @@ export function importCib(
     gone: remoteNodeNames(whole),
     lost: (id) => {
       const found = draft.find(id);
-      if (!found) return ['dropped', 'all that it is about is left out'];
-      return before.has(found) ? undefined : ['changed', 'without what is left out'];
+      if (!found) return ['dropped', 'everything that it refers to was dropped'];
+      return before.has(found) ? undefined : ['changed', 'references to dropped objects were removed'];
     },
   };
   for (const written of sourceObjects(text, file)) {
@@ -114,7 +114,7 @@ export function importCib(
     list.add(outcome, file, written.element.line, subjectOf(written), reason);
   }
   for (const { id, problem } of validateConfiguration(configuration).errors)
-    list.add('changed', file, lines.get(id) ?? 1, id, `correct this before you load it: ${problem}`);
+    list.add('changed', file, lines.get(id) ?? 1, id, `fix this before you load the configuration: ${problem}`);
   const nodes = whole.nodes.filter(isMember);
   const attributes = transientAttributes(status).filter(({ node }) =>
     nodes.some(({ name }) => name === node),
@@ -127,7 +127,7 @@ function danglingConstraints({ constraints }: Configuration, draft: Configuratio
   return constraints.flatMap((constraint) => {
     const missing = resourcesOf(constraint).find((id) => !draft.find(id));
     if (missing === undefined) return [];
-    return [{ id: constraint.id, reason: `there is no ${missing}, so that Pacemaker ignores it too` }];
+    return [{ id: constraint.id, reason: `refers to unknown resource ${missing}, so Pacemaker ignores it too` }];
   });
 }
 
@@ -168,10 +168,10 @@ function outcomeOf({ section, element }: SourceObject, { isOld, gone, lost }: Ou
       return optionOutcome(name, value, isOld);
     case 'nodes':
       return isMember(type === undefined ? {} : { type })
-        ? ['kept', 'its machine joins under this name']
+        ? ['kept', 'the host joins the cluster under this name']
         : ['dropped', NO_REMOTE];
     case 'tickets':
-      return ['dropped', `tickets are granted anew here; granted was ${granted}`];
+      return ['dropped', `ticket state is not imported, so tickets must be granted again; granted was ${granted}`];
     case 'rsc_defaults':
     case 'op_defaults':
       return UNCHANGED;
@@ -181,12 +181,13 @@ function outcomeOf({ section, element }: SourceObject, { isOld, gone, lost }: Ou
   }
   const missing = lost(id);
   if (missing) return missing;
-  if (gone.has(node)) return ['changed', `has no effect before ${node} has joined: ${NO_REMOTE}`];
+  if (gone.has(node)) return ['changed', `has no effect until ${node} joins the cluster: ${NO_REMOTE}`];
   if (element.name !== 'rsc_ticket') return UNCHANGED;
   return [
     'changed',
-    `${rsc ?? 'what it names'} stops when maintenance ends, unless the ticket is granted here. Only if no other site has ` +
-      `it: holdfast ticket grant ${ticket} --force`,
+    `${rsc ?? 'every resource in this constraint'} stops when maintenance mode is turned off, unless the ticket ` +
+      `is granted to this cluster. Only if no other site holds the ticket, run: holdfast ticket grant ${ticket} ` +
+      '--force',
   ];
 }
 

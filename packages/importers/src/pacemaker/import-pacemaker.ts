@@ -36,7 +36,7 @@ export function importPacemaker({ cib, corosync, sbd, booth = [], resolve }: Pac
       (corosync ?? cib).name,
       1,
       `node ${name}`,
-      'is no name for a member: give it another one',
+      'invalid node name: choose a different name',
     );
   const watchdog = watchdogs?.watchdog;
   return {

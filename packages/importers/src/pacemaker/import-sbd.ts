@@ -11,19 +11,20 @@ export interface SbdFacts {
 const DEFAULTS = { device: '/dev/watchdog', seconds: '5' };
 
 const OUTCOMES: Readonly<Record<string, Outcome>> = {
-  SBD_PACEMAKER: ['kept', 'the daemon feeds the watchdog as long as the machine may act'],
-  SBD_WATCHDOG_TIMEOUT: ['kept', 'is fencing-watchdog-timeout, where the CIB asks for watchdogs'],
+  SBD_PACEMAKER: ['kept', 'the daemon feeds the watchdog as long as the node is allowed to act'],
+  SBD_WATCHDOG_TIMEOUT: ['kept', 'converted to fencing-watchdog-timeout if the CIB enables watchdog fencing'],
   SBD_DEVICE: [
     'dropped',
-    'no shared disk is watched: the watchdog takes its place, for a majority of three or more; two machines need power ' +
-      'control. The timeout that counted is on the disk (sbd -d DEVICE dump): write it into fencing-watchdog-timeout',
+    'disk-based SBD is not supported: watchdog fencing replaces it for a majority of three or more nodes; two ' +
+      'nodes require a fence device. The effective timeout is stored on the disk (sbd -d DEVICE dump): copy it to ' +
+      'fencing-watchdog-timeout',
   ],
   SBD_STARTMODE: [
     'dropped',
-    'a machine that was fenced comes back as a new life, and starts nothing before it is admitted',
+    'a fenced node rejoins as a new incarnation and starts no resources until it is admitted',
   ],
-  SBD_DELAY_START: ['dropped', 'a proof of fencing is void for a machine that is back, so it need not wait'],
-  SBD_TIMEOUT_ACTION: ['dropped', 'a watchdog resets its machine'],
+  SBD_DELAY_START: ['dropped', 'no delay is needed: a fencing confirmation does not apply to a node that has rejoined'],
+  SBD_TIMEOUT_ACTION: ['dropped', 'a watchdog always resets its node'],
 };
 
 /** Imports `/etc/default/sbd` or `/etc/sysconfig/sbd`. These are shell assignments, so the last one wins. */
@@ -51,8 +52,10 @@ function outcomeOf(key: string, value: string): Outcome {
   if (key === 'SBD_WATCHDOG_DEV')
     return value === '/dev/null'
       ? ['kept', 'no watchdog is used']
-      : ['kept', 'is "watchdog" in holdfast.json. sbd holds it until it ends: restart holdfastd after that'];
-  return (Object.hasOwn(OUTCOMES, key) && OUTCOMES[key]) || ['dropped', 'is about the process of sbd'];
+      : ['kept',
+        'converted to "watchdog" in holdfast.json. sbd holds the device until it exits: restart holdfastd after ' +
+        'stopping sbd'];
+  return (Object.hasOwn(OUTCOMES, key) && OUTCOMES[key]) || ['dropped', 'applies only to the sbd process'];
 }
 
 /** Returns the value of a shell assignment, without its quotes or any text after it. */

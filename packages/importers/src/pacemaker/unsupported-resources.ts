@@ -8,33 +8,35 @@ import {
 
 /** Obsolete agent classes, with the reason to report for each. */
 const OLD_CLASSES: Readonly<Record<string, string>> = {
-  heartbeat: 'scripts of Heartbeat 1 are not run: write it as ocf, systemd or lsb',
-  upstart: 'no host has Upstart any more: use the systemd unit of the same name',
+  heartbeat: 'Heartbeat 1 scripts are not supported: use an ocf, systemd or lsb resource',
+  upstart: 'Upstart is not supported: use the systemd unit of the same name',
   nagios:
-    'checks are not run as services: have a monitor operation or a clone with an agent of your own check that',
+    'Nagios checks are not supported as resources: use a monitor operation, or a clone of your own agent',
 };
 
 const LOCKS =
-  'the lock manager needs corosync: while it runs, do not stop corosync. Stop what uses its locks (GFS2, OCFS2, shared LVM) first';
+  'the lock manager requires Corosync: do not stop Corosync while it is running. First stop everything that uses ' +
+    'its locks (GFS2, OCFS2, shared LVM)';
 const SBD =
-  'no sbd daemon reads the shared disk: the watchdog takes its place (fencing-watchdog-timeout), for a majority of three or ' +
-  'more; two machines need power control, or a witness as the third';
+  'disk-based SBD is not supported: watchdog fencing (fencing-watchdog-timeout) replaces it for a majority of ' +
+    'three or more nodes; two nodes require a fence device, or a witness as the third node';
 
 /** Agents that depend on the Pacemaker or Corosync daemons, with the reason to report for each. */
 const TIED_AGENTS: Readonly<Record<string, string>> = {
   'ocf:pacemaker:remote':
-    'members without a vote take the place of remote nodes: install Holdfast there, and use holdfast cluster token --no-vote',
+    'non-voting nodes replace remote nodes: install Holdfast on that host and use holdfast cluster token --no-vote',
   'ocf:pacemaker:controld': LOCKS,
   'ocf:pacemaker:o2cb': LOCKS,
   'ocf:heartbeat:clvm': LOCKS,
   'ocf:heartbeat:lvmlockd': LOCKS,
-  'ocf:pacemaker:booth-site': 'people grant the tickets of a site here: holdfast ticket grant NAME',
+  'ocf:pacemaker:booth-site': 'booth is not supported; grant tickets manually: holdfast ticket grant NAME',
   'stonith:external/sbd': SBD,
   'stonith:fence_sbd': SBD,
 };
 
 const INSIDE =
-  'what runs inside of a bundle is managed by a Pacemaker in its containers: let the image start its service, and clone an ocf:heartbeat:podman';
+  'a resource inside a bundle requires Pacemaker in the containers: make the image start its service, and clone ' +
+    'an ocf:heartbeat:podman resource';
 
 /** An object that the import drops. */
 export interface DroppedObject {
@@ -74,6 +76,9 @@ function unsupportedReason({
   if (Object.hasOwn(OLD_CLASSES, agentClass)) return OLD_CLASSES[agentClass];
   if (Object.hasOwn(TIED_AGENTS, agent)) return TIED_AGENTS[agent];
   if (agentClass === 'stonith' && type.includes('/'))
-    return `plugins of cluster-glue are not run: use the fence agent for the same device (fence_ipmilan for external/ipmi)`;
+    return (
+      'cluster-glue plugins are not supported: ' +
+      'use the fence agent for the same device (fence_ipmilan for external/ipmi)'
+    );
   return undefined;
 }
