@@ -147,7 +147,9 @@ async function prepareResume(
 ): Promise<DevClusterRecord> {
   const count = record.members.length;
   if (nodes !== undefined && nodes !== count) {
-    const problem = `the cluster of before has ${count} members, not ${nodes}: a new one begins with --fresh`;
+    const problem =
+      `the saved cluster has ${count} ${count === 1 ? 'node' : 'nodes'}, not ${nodes}: ` +
+      'use --fresh to create a new one';
     throw new HoldfastError('USAGE', { problem });
   }
   await requireFreeAddresses(record);
@@ -186,7 +188,7 @@ function prepareMember(member: DevMember, options: DevClusterOptions): void {
 /** Waits until all current members are online. Polls each node in turn, since any may have been removed. */
 async function waitForAllOnline({ members }: DevClusterRecord, { signal }: DevClusterOptions): Promise<void> {
   let turn = 0;
-  await waitUntil({ timeoutMs: STEP_MS, signal, operation: 'the return of every member' }, async () => {
+  await waitUntil({ timeoutMs: STEP_MS, signal, operation: 'the rejoin of all nodes' }, async () => {
     const { quorate, nodes } = await clientOf(members[turn++ % members.length]!).status();
     return (quorate && nodes.every(({ state }) => state === 'online')) || undefined;
   });

@@ -63,7 +63,7 @@ export function clientOf(member: DevMember): ControlClient {
 }
 
 function signalDaemon(member: DevMember, signal: NodeJS.Signals): void {
-  const problem = 'its daemon does not run';
+  const problem = 'the daemon is not running';
   let pid: number;
   try {
     pid = Number(readFileSync(member.pidFile, 'utf8'));

@@ -22,7 +22,8 @@ try {
   );
 } catch (error) {
   if (!(error instanceof HoldfastError)) throw error;
-  process.stderr.write(`${error.message}\n${error.why}\n${error.action}\n`);
+  const lines = [error.message, error.why, error.action].filter((line) => line !== '');
+  process.stderr.write(`${lines.join('\n')}\n`);
   process.exitCode = error.exitCode;
 }
 process.exit();

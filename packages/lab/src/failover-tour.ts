@@ -26,7 +26,7 @@ const STEP_TIMEOUT_MS = 60_000;
 
 /** Demonstrates a failover and measures it from a client's viewpoint. Stops the cluster afterwards. */
 export async function runTour(options: DevClusterOptions, log: (line: string) => void): Promise<TourResult> {
-  log('Booting three members as three real daemons, joined as in production.');
+  log('Starting a three-node cluster: three real daemons, joined as in production.');
   const startMs = performance.now();
   const cluster = await startDevCluster({ ...options, progress: (line) => log(`  ${line}`) });
   const poller = new ServicePoller({ endpoint: cluster.record.endpoint });
@@ -34,7 +34,8 @@ export async function runTour(options: DevClusterOptions, log: (line: string) =>
     poller.start();
     const before = await waitForService(cluster, poller, options.signal);
     log(
-      `The service answers at http://${cluster.record.endpoint}/ after ${Math.round(performance.now() - startMs)} ms:`,
+      `The web service is responding at http://${cluster.record.endpoint}/ after ` +
+        `${Math.round(performance.now() - startMs)} ms:`,
     );
     for (const line of statusLines(before)) log(`  ${line}`);
     const result = await killAndWatch(cluster, poller, before, { log, signal: options.signal });
@@ -51,7 +52,7 @@ async function waitForService(
   poller: ServicePoller,
   signal: AbortSignal | undefined,
 ): Promise<StatusReport> {
-  const operation = 'the first start of the service';
+  const operation = 'the first start of the web service';
   return waitUntil({ operation, timeoutMs: STEP_TIMEOUT_MS, signal }, async () => {
     const status = await anyStatus(cluster);
     const services = status.resources.filter((resource) => !resource.agent.startsWith('stonith:'));
@@ -70,15 +71,15 @@ async function killAndWatch(
   if (!victim) throw new HoldfastError('NO_SUCH_OBJECT', { kind: 'running resource', id: SERVICE });
   const oldStartId = poller.lastResponse?.identity?.startId;
   const observer = cluster.record.members.find((member) => member.name !== victim);
-  if (!observer) throw new HoldfastError('NO_SUCH_OBJECT', { kind: 'second member', id: '' });
-  log(`Killing the daemon of ${victim} with SIGKILL; what it started is left running, as after a crash.`);
+  if (!observer) throw new HoldfastError('NO_SUCH_OBJECT', { kind: 'second node', id: '' });
+  log(`Killing the daemon on ${victim} with SIGKILL. Its resources keep running, as after a crash.`);
   const faultMs = performance.now();
   const recorder = new TimelineRecorder({ victim, resource: SERVICE, faultMs, faultWallMs: Date.now() });
   killMember(cluster.record, victim);
   const stop = new AbortController();
   const watching = watchInto(recorder, observer, stop.signal);
   const found = await waitUntil(
-    { operation: 'the return of the service', timeoutMs: STEP_TIMEOUT_MS, intervalMs: 10, signal },
+    { operation: 'the failover of the web service', timeoutMs: STEP_TIMEOUT_MS, intervalMs: 10, signal },
     () => firstNewResponse(poller.samples, faultMs, oldStartId),
   );
   await waitUntil(
@@ -127,7 +128,7 @@ async function watchInto(
 
 async function anyStatus(cluster: DevCluster): Promise<StatusReport> {
   const member = cluster.record.members[0];
-  if (!member) throw new HoldfastError('NO_SUCH_OBJECT', { kind: 'member', id: '' });
+  if (!member) throw new HoldfastError('NO_SUCH_OBJECT', { kind: 'node', id: '' });
   return clientOf(member).status();
 }
 
@@ -141,19 +142,19 @@ function report(result: TourResult, log: (line: string) => void): void {
   const { timeline, victim, survivor } = result;
   const row = (atMs: number | undefined, what: string): void =>
     log(`  ${atMs === undefined ? '      -' : String(atMs).padStart(7)} ms  ${what}`);
-  log('Timeline, from the kill:');
+  log('Failover timeline:');
   row(0, `${victim}: daemon killed with SIGKILL`);
-  row(timeline.detected, `the others see that ${victim} is lost`);
-  row(timeline.fencingAsked, `fencing of ${victim} begins`);
-  row(result.lastOldAnswerMs, 'last answer of the old copy to the outside client');
-  row(timeline.fencingProven, `proof that ${victim} is dead is committed`);
-  row(timeline.started, `the service is started on ${survivor}`);
-  row(result.firstNewAnswerMs, `first answer of the new copy on ${survivor} to the outside client`);
-  row(timeline.rejoined, `${victim} has booted and is a member again`);
+  row(timeline.detected, `the other nodes detect that ${victim} is lost`);
+  row(timeline.fencingAsked, `fencing of ${victim} starts`);
+  row(result.lastOldAnswerMs, 'last response from the old instance to the client');
+  row(timeline.fencingProven, `${victim} was fenced; the fencing confirmation is committed`);
+  row(timeline.started, `the web service started on ${survivor}`);
+  row(result.firstNewAnswerMs, `first response from the new instance on ${survivor} to the client`);
+  row(timeline.rejoined, `${victim} rebooted and rejoined the cluster`);
   log(
-    `Without service for ${Math.max(0, result.firstNewAnswerMs - Math.max(0, result.lastOldAnswerMs))} ms.`,
+    `Downtime: ${Math.max(0, result.firstNewAnswerMs - Math.max(0, result.lastOldAnswerMs))} ms.`,
   );
   if (result.violations.length === 0)
-    log('No second copy ever ran: neither the client nor the file lock saw one.');
-  for (const violation of result.violations) log(`TWO COPIES: ${violation}`);
+    log('No split brain: neither the client nor the file lock detected a second instance.');
+  for (const violation of result.violations) log(`SPLIT BRAIN, two instances ran at once: ${violation}`);
 }

@@ -35,7 +35,7 @@ export async function formCluster(
     progress(`${member.name}: holdfast cluster join ${token.slice(0, 12)}...`);
     await clientOf(member).join(token, { timeoutMs: STEP_MS });
   }
-  await waitUntil({ ...wait, operation: 'the join of every member' }, async () => {
+  await waitUntil({ ...wait, operation: 'the formation of the cluster' }, async () => {
     const status = await clientOf(first).status();
     const ready = status.nodes.filter((node) => node.state === 'online' && node.voter);
     return ready.length === members.length ? status : undefined;

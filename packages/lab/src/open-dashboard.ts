@@ -10,12 +10,12 @@ export function openDashboard(
     const server = spawnDashboard({
       sockets: members.map(({ socket }) => socket),
       onAddress: (address) => {
-        if (isOpen) log(`The page was opened. For another window: ${address}`);
+        if (isOpen) log(`The dashboard was opened. To open it in another window, use ${address}`);
         isOpen = true;
         resolve({ address, end: () => server.kill() });
       },
     });
     server.once('error', reject);
-    server.once('exit', () => resolve({ address: '(it could not be served)', end: () => undefined }));
+    server.once('exit', () => resolve({ address: '(failed to start)', end: () => undefined }));
   });
 }

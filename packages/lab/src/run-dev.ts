@@ -28,18 +28,18 @@ import { type ExampleRunOptions, type RunnableExample, startExample } from './ma
 import { openDashboard } from './open-dashboard.ts';
 import { clusterHints, exampleHints } from './usage-hints.ts';
 
-const USAGE = `usage: holdfast dev [start]        boot the example cluster here and show it live
-       holdfast dev tour           show and measure one failover, then stop
-       holdfast dev kill NODE      kill the daemon of a node (SIGKILL)
-       holdfast dev pause NODE     freeze it (SIGSTOP);  resume NODE ends that
-       holdfast dev cut NODE       cut its network;      heal NODE ends that
-       holdfast dev fail RESOURCE  kill the processes of a resource
-       holdfast dev enter PLACE COMMAND   run it on a machine (n1), or where clients are (client)
-       holdfast dev status         show the cluster until Ctrl-C
-       holdfast dev stop           stop the cluster
-start takes up the cluster that was stopped here, with its changes; --fresh begins a new one
+const USAGE = `usage: holdfast dev [start]        Start the example cluster on this host and show its live status
+       holdfast dev tour           Demonstrate and measure one failover, then stop the cluster
+       holdfast dev kill NODE      Kill the daemon of a node (SIGKILL)
+       holdfast dev pause NODE     Freeze the daemon of a node (SIGSTOP); undo with resume NODE
+       holdfast dev cut NODE       Disconnect a node from the network; undo with heal NODE
+       holdfast dev fail RESOURCE  Kill the processes of a resource
+       holdfast dev enter PLACE COMMAND   Run a command on a node (n1) or in the client network (client)
+       holdfast dev status         Show the live cluster status until Ctrl-C
+       holdfast dev stop           Stop the cluster
+start resumes the cluster that was stopped in this directory, with its changes; --fresh creates a new one
 options: --dir DIR  --fresh  --example NAME  --nodes N  --port PORT
---example hot-standby and the other designs (holdfast example) boot machines with addresses of their own, as root`;
+--example hot-standby and the other examples (holdfast example) run in containers with their own IPs and require root`;
 
 type Log = (line: string) => void;
 
@@ -106,7 +106,7 @@ function start(
     return runUntilInterrupted(boot, (_, dashboard) => exampleHints(design, directory, dashboard), log);
   }
   const options = { ...clusterOptions(directory, flags), resume: !flags.fresh };
-  log('Booting a cluster: each member is a real daemon with a loopback address of its own.');
+  log('Starting a development cluster: each node is a real daemon with its own loopback address.');
   const boot = (signal: AbortSignal) => startDevCluster({ ...options, progress: log, signal });
   return runUntilInterrupted(boot, (cluster, dashboard) => clusterHints(cluster, directory, dashboard), log);
 }
@@ -122,7 +122,7 @@ async function runUntilInterrupted<C extends { readonly record: DevRecord; stop(
     cluster = await boot(interrupted);
   } catch (error) {
     if (!interrupted.aborted) throw error;
-    log('Stopped before it was up.');
+    log('Interrupted while the cluster was starting.');
     return INTERRUPTED;
   }
   const dashboard = await openDashboard(cluster.record, log);
@@ -150,7 +150,7 @@ async function stop(directory: string, log: Log): Promise<number> {
   for (const deadlineMs = performance.now() + STOP_TIMEOUT_MS; isSupervised(record); await pause(100)) {
     if (performance.now() < deadlineMs) continue;
     log(
-      `It has not ended within ${STOP_TIMEOUT_MS / 1000} s: process ${record.supervisorPid} still ends it.`,
+      `Timed out after ${STOP_TIMEOUT_MS / 1000} s: process ${record.supervisorPid} is still stopping the cluster.`,
     );
     return EXIT.timeout;
   }
@@ -178,7 +178,7 @@ async function tour(
     return violations.length === 0 ? EXIT.ok : EXIT.unsafe;
   } catch (error) {
     if (!interrupted.aborted) throw error;
-    log('Stopped before its end.');
+    log('Interrupted before the tour finished.');
     return INTERRUPTED;
   }
 }
@@ -229,7 +229,7 @@ function clusterOptions(directory: string, flags: DevFlags): DevClusterOptions {
 function numberOf(flag: string, text: string, most: number): number {
   const value = Number(text);
   if (Number.isInteger(value) && value >= 1 && value <= most) return value;
-  throw new HoldfastError('USAGE', { problem: `--${flag} is a number from 1 to ${most}, not "${text}"` });
+  throw new HoldfastError('USAGE', { problem: `invalid --${flag} "${text}": expected a number from 1 to ${most}` });
 }
 
 /** Finds the directory that contains `packages` and `examples` by searching upwards from this file. */
@@ -238,7 +238,7 @@ function installationRoot(): string {
   while (!existsSync(join(directory, 'examples/first-cluster'))) {
     const parent = dirname(directory);
     if (parent === directory)
-      throw new HoldfastError('NO_SUCH_OBJECT', { kind: 'folder', id: 'examples/first-cluster' });
+      throw new HoldfastError('NO_SUCH_OBJECT', { kind: 'directory', id: 'examples/first-cluster' });
     directory = parent;
   }
   return directory;

@@ -42,7 +42,8 @@ export async function requireFreeAddresses({ members, endpoint }: DevClusterReco
     const [host = '', port = ''] = address.split(':');
     if (await isFree(host, Number(port))) continue;
     const problem =
-      'another program uses an address of the cluster of before: end that, or start anew with --fresh';
+      'another program is using an address of the saved cluster: stop that program, or create a new cluster with ' +
+        '--fresh';
     throw new HoldfastError('NOT_CONNECTED', { socket: address, problem });
   }
 }

@@ -14,10 +14,10 @@ export function clusterHints(
   const program = programName();
   const type = (words: string): string => `  ${commandPrefix(directory)} ${words}`;
   const rows = [
-    [type(`kill ${names[0]}`), 'kill a daemon'],
-    [type(`pause ${names[0]}`), 'freeze it (resume)'],
-    [type(`cut ${names.at(-1)}`), 'cut its network (heal)'],
-    [type('fail web'), 'kill the service'],
+    [type(`kill ${names[0]}`), 'kill the daemon of a node'],
+    [type(`pause ${names[0]}`), 'freeze the daemon of a node (undo: resume)'],
+    [type(`cut ${names.at(-1)}`), 'disconnect a node from the network (undo: heal)'],
+    [type('fail web'), 'kill the web service'],
   ];
   const width = Math.max(...rows.map(([command = '']) => command.length)) + 3;
   const status = isHere ? 'status' : `status --socket ${record.members[0]?.socket}`;
@@ -26,15 +26,15 @@ export function clusterHints(
   return [
     '',
     resumed
-      ? `The cluster of before is up again, with all that was changed in it. A new one: ${freshCommand}`
+      ? `Resumed the previous cluster with all its changes. To create a new one: ${freshCommand}`
       : 'The cluster is up.',
-    ...(resumed?.isExampleOld ? [`The example has changed since then; ${freshCommand} takes it.`] : []),
-    `The service will be at http://${record.endpoint}/`,
-    `The cluster in a browser: ${dashboardUrl}`,
-    `Break something from a second terminal${isHere ? ', in this folder' : ''}, and watch it here:`,
+    ...(resumed?.isExampleOld ? [`The example has changed since then. To start over with it: ${freshCommand}`] : []),
+    `The web service will be at http://${record.endpoint}/`,
+    `Dashboard: ${dashboardUrl}`,
+    `Break something from a second terminal${isHere ? ' in this directory' : ''}, and watch it here:`,
     ...rows.map(([command = '', text]) => `${command.padEnd(width)}${text}`),
-    `Ask any member: ${program} ${status}`,
-    `Everything is in ${directory}. Ctrl-C stops it all.`,
+    `Show the cluster status: ${program} ${status}`,
+    `All files are in ${directory}. Press Ctrl-C to stop the cluster.`,
     '',
   ];
 }
@@ -49,20 +49,20 @@ export function exampleHints(
   const isPlain = /^[\w ./:@-]*$/.test(scenario.probeCommand);
   const probeCommand = isPlain ? scenario.probeCommand : `sh -c ${quoteForShell(scenario.probeCommand)}`;
   const rows = [
-    [`${type} enter client ${probeCommand}`, 'ask the service from outside'],
-    [`${type} enter n1 holdfast status`, 'look around on a machine'],
-    [`${type} kill n1`, 'cut its power (it is fenced, and boots again)'],
-    [`${type} cut n1`, 'cut its network (heal)'],
-    [`${type} enter n1 holdfast node standby n1`, 'move everything away (node online)'],
+    [`${type} enter client ${probeCommand}`, 'send a request as a client'],
+    [`${type} enter n1 holdfast status`, 'run a command on a node'],
+    [`${type} kill n1`, 'power off a node (it is fenced and reboots)'],
+    [`${type} cut n1`, 'disconnect a node from the network (undo: heal)'],
+    [`${type} enter n1 holdfast node standby n1`, 'move all resources off a node (undo: node online)'],
   ];
   const width = Math.max(...rows.map(([command = '']) => command.length)) + 3;
   return [
     '',
     `${design.name} is up: ${design.title}`,
-    `The cluster in a browser: ${dashboardUrl}`,
+    `Dashboard: ${dashboardUrl}`,
     'From a second terminal:',
     ...rows.map(([command = '', text]) => `  ${command.padEnd(width)}${text}`),
-    'Ctrl-C ends it, and leaves nothing.',
+    'Press Ctrl-C to stop the cluster and delete its files.',
     '',
   ];
 }

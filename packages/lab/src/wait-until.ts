@@ -18,7 +18,7 @@ export async function waitUntil<T>(
   poll: () => Promise<T | undefined> | T | undefined,
 ): Promise<T> {
   const deadlineMs = performance.now() + options.timeoutMs;
-  let problem = 'it has not happened';
+  let problem = 'the expected state was not reached';
   while (performance.now() < deadlineMs) {
     options.signal?.throwIfAborted();
     try {

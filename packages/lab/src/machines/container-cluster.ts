@@ -70,7 +70,7 @@ export async function startContainerCluster(options: ContainerClusterOptions): P
   clearDirectory(directory);
   for (const member of members) {
     if (dirname(member.socket) !== member.directory)
-      throw new HoldfastError('USAGE', { problem: `the path ${directory} is too long for sockets in it` });
+      throw new HoldfastError('USAGE', { problem: `the path ${directory} is too long for Unix sockets` });
     writeMemberConfiguration(member, {
       stateDir: '/var/lib/holdfast',
       logFile: member.logFile,
@@ -80,7 +80,7 @@ export async function startContainerCluster(options: ContainerClusterOptions): P
   }
   const hello = writeHello(directory);
   const image = { directory, root, names, hello };
-  progress(`Booting ${names.join(', ')}: machines with systemd, in namespaces of this one.`);
+  progress(`Booting ${names.join(', ')} as systemd containers on this host.`);
   const plan = { directory, names, folders: neededDirectories(image), image: machineImage(image), diskMib };
   const program = join(root, 'packages/cli/dist/bundle/holdfast-dev.mjs');
   const remove = (): void => rmSync(directory, { recursive: true, force: true });
@@ -104,7 +104,7 @@ export async function startContainerCluster(options: ContainerClusterOptions): P
     const [first] = members;
     if (first) await writeInitialDefaults(clientOf(first));
     if (first)
-      await loadConfiguration(clientOf(first), fenceDeviceStatement(directory, names), 'power control');
+      await loadConfiguration(clientOf(first), fenceDeviceStatement(directory, names), 'fence device');
     if (names.length === 2) await fenceEachNode(record, options);
     return { record, directory, names, hello, stop };
   } catch (error) {
@@ -133,7 +133,7 @@ async function fenceEachNode(
     progress?.(`${from}: holdfast node fence ${target}`);
     /** Waits until all nodes are online and the target's incarnation exceeds `after`. Returns that incarnation. */
     const waitForIncarnation = (after: number) =>
-      waitUntil({ operation: `the return of ${target}`, timeoutMs: PREPARE_MS, signal }, async () => {
+      waitUntil({ operation: `the rejoin of ${target}`, timeoutMs: PREPARE_MS, signal }, async () => {
         const { nodes } = await statusOf(record);
         const incarnation = nodes.find(({ name }) => name === target)?.incarnation ?? 0;
         return nodes.every(({ state }) => state === 'online') && incarnation > after

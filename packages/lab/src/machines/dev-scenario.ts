@@ -28,7 +28,7 @@ export function readDevScenario(directory: string): DevScenario {
   const file = join(directory, FILE);
   if (!existsSync(file))
     throw new HoldfastError('NO_MACHINES', {
-      problem: `it needs what machines in namespaces have not (no ${file})`,
+      problem: `it requires features that containers lack (${file} does not exist)`,
     });
   const text = readFileSync(file, 'utf8');
   const all = new Map(

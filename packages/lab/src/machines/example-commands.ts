@@ -33,7 +33,7 @@ export async function injectContainerFault(
 ): Promise<void> {
   const action = FAULT_ACTIONS[command];
   if (action === undefined) {
-    const problem = 'machines know kill, cut and heal; for the rest: holdfast dev enter MACHINE COMMAND';
+    const problem = 'containers support only kill, cut and heal; for other faults, use holdfast dev enter NODE COMMAND';
     throw new HoldfastError('USAGE', { problem });
   }
   await controlContainer(directory, action, findMember(record, name).name);
@@ -49,10 +49,10 @@ export async function enterNamespace(
   [target, ...command]: readonly string[],
 ): Promise<number> {
   if (machinesPid === undefined)
-    throw new HoldfastError('USAGE', { problem: 'only examples for machines have places to enter' });
+    throw new HoldfastError('USAGE', { problem: 'dev enter requires an example that runs in containers' });
   if (target === undefined) {
     const targets = [...members.map(({ name }) => name), 'client'].join(', ');
-    throw new HoldfastError('USAGE', { problem: `name a place to enter: ${targets}` });
+    throw new HoldfastError('USAGE', { problem: `specify where to run the command: ${targets}` });
   }
   const enter =
     target === 'client' ? clientPrefix(machinesPid) : containerPrefix(machinesPid, directory, target);

@@ -35,7 +35,7 @@ export function machineImage({ directory, root, names, hello }: ImageOptions): s
   const daemon = join(root, 'packages/daemon/dist/bundle/holdfastd');
   const units = '/etc/systemd/system';
   return `
-# Nobody answers for other names, and waiting for that would stop services.
+# No DNS server is reachable, and waiting for one would block services.
 rm -f /etc/resolv.conf
 : > /etc/resolv.conf
 put() { mkdir -p "\${1%/*}"; cat > "$1"; }

@@ -51,7 +51,7 @@ export async function measureDowntime(
       const isReady = isSettled(status, record.members.length) && machine !== undefined;
       return isReady && canBeLost(status, machine, scenario) ? machine : undefined;
     };
-    const operation = 'a cluster at rest, in which another machine could take over';
+    const operation = 'the return to an idle cluster that is ready for failover';
     const machine = await waitUntil({ ...wait, operation }, async () => {
       const found = await check();
       await new Promise((resolve) => setTimeout(resolve, RECHECK_MS));
@@ -60,7 +60,7 @@ export async function measureDowntime(
     return machine;
   };
   const waitForService = (client: AvailabilityProber, sinceMs: number): Promise<true> =>
-    waitUntil({ ...wait, operation: `answers to "${scenario.probeCommand}"` }, () => {
+    waitUntil({ ...wait, operation: `the service check "${scenario.probeCommand}"` }, () => {
       const windowStartMs = Math.max(sinceMs, performance.now() - RECENT_MS);
       return client.successesSince(windowStartMs) >= MIN_SUCCESSES || undefined;
     });
@@ -76,7 +76,7 @@ export async function measureDowntime(
       await waitForService(client, 0);
       const sinceMs = performance.now();
       await event(machine);
-      await waitUntil({ ...wait, operation: 'another active machine' }, async () => {
+      await waitUntil({ ...wait, operation: 'the move to another node' }, async () => {
         const now = await active();
         return (now !== undefined && now !== machine) || undefined;
       });
@@ -92,16 +92,16 @@ export async function measureDowntime(
   };
   let moved = '';
   const movedMs = await downtimeOf(async (machine) => {
-    log(`holdfast node standby ${machine}: everything moves away from the active machine`);
+    log(`holdfast node standby ${machine}: moving all resources off the active node`);
     moved = machine;
     await setNodeState(machine, 'standby');
   });
-  log(`  no answer for ${movedMs} ms`);
+  log(`  downtime: ${movedMs} ms`);
   await setNodeState(moved, 'online');
   const killedMs = await downtimeOf(async (machine) => {
-    log(`${machine}, which is the active machine, loses its power`);
+    log(`Cutting the power of the active node ${machine}`);
     await controlContainer(directory, 'off', machine);
   });
-  log(`  no answer for ${killedMs} ms`);
+  log(`  downtime: ${killedMs} ms`);
   return { movedMs, killedMs };
 }

@@ -5,7 +5,7 @@ export function runProgram(command: string, args: readonly string[], timeoutMs =
   return new Promise((resolve, reject) => {
     execFile(command, args, { timeout: timeoutMs, maxBuffer: 16 * 1024 * 1024 }, (error, stdout, stderr) => {
       const output = (stderr || stdout).trim();
-      if (error) reject(new Error(`${command}: ${output || `ended with ${error.code ?? error.signal}`}`));
+      if (error) reject(new Error(`${command}: ${output || `failed with ${error.code ?? error.signal}`}`));
       else resolve(stdout);
     });
   });

@@ -125,7 +125,7 @@ class Machines {
 
   async #handleAction(action: string, name: string): Promise<string> {
     const machine = this.#machines.get(name);
-    if (!machine) return `there is no machine ${name}`;
+    if (!machine) return `unknown node ${name}`;
     switch (action) {
       case 'status':
         return machine.poweredOn ? 'on' : 'off';
@@ -148,7 +148,7 @@ class Machines {
         await this.#network.heal(machine, NETWORKS);
         return 'ok';
       default:
-        return `machines know no "${action}"`;
+        return `unknown action "${action}"`;
     }
   }
 

@@ -81,10 +81,10 @@ function ready({ stdout, stderr }: ChildProcess, signal?: AbortSignal): Promise<
   });
   return new Promise((resolve, reject) => {
     const fail = (problem: string): void => reject(new HoldfastError('NO_MACHINES', { problem }));
-    const timer = setTimeout(() => fail(`they do not boot within ${BOOT_MS / 1000} s`), BOOT_MS);
+    const timer = setTimeout(() => fail(`the containers did not boot within ${BOOT_MS / 1000} s`), BOOT_MS);
     signal?.addEventListener('abort', () => reject(signal.reason), { once: true });
     stdout?.once('data', () => resolve());
-    stdout?.once('close', () => fail(errorOutput.trim() || 'their process ended'));
+    stdout?.once('close', () => fail(errorOutput.trim() || 'the container supervisor exited'));
     stdout?.once('close', () => clearTimeout(timer));
     stdout?.once('data', () => clearTimeout(timer));
   });
@@ -99,9 +99,9 @@ export function clientPrefix(pid: number): string[] {
 export function containerPrefix(pid: number, directory: string, name: string): string[] {
   const file = pidFileOf(directory, name);
   if (!existsSync(join(directory, name, 'holdfast.json')))
-    throw new HoldfastError('NO_SUCH_OBJECT', { kind: 'machine', id: name });
+    throw new HoldfastError('NO_SUCH_OBJECT', { kind: 'node', id: name });
   if (!existsSync(file))
-    throw new HoldfastError('USAGE', { problem: `${name} has no power (dev heal ${name})` });
+    throw new HoldfastError('USAGE', { problem: `${name} is powered off (power it on with dev heal ${name})` });
   const initPid = readFileSync(file, 'utf8').trim();
   const enter = ['nsenter', '-t', initPid, '-n', '-m', '-p', '-u', '-i', '-C', '-r', '-w'];
   // Unset the caller's HOLDFAST_SOCKET, which would name a daemon outside the container.

@@ -71,7 +71,7 @@ export async function deployExample(machines: ContainerCluster, options: LoadOpt
   const active = await waitUntil(wait, async () => activeMachine(await statusOf(record), scenario));
   // Retry, because a database opens its port shortly after it starts.
   const begin = hookCommand(scenario, 'begin');
-  await waitUntil({ ...wait, operation: 'its first data' }, () => on(active, begin));
+  await waitUntil({ ...wait, operation: 'the setup of the initial data' }, () => on(active, begin));
 }
 
 /** Removes an example, even while a node is booting. Returns once all nodes are online and it is gone. */
@@ -80,10 +80,10 @@ export async function undeployExample(machines: ContainerCluster, options: LoadO
   const { design, signal } = options;
   const wait = { timeoutMs: PREPARE_MS, signal };
   const status = () => statusOf(record);
-  const { answeredBy } = await waitUntil({ ...wait, operation: 'a leader' }, status);
+  const { answeredBy } = await waitUntil({ ...wait, operation: 'the election of a leader' }, status);
   const client = clientOf(findMember(record, answeredBy));
   await removeConfiguration(client, await renderExample(options, names), design.name);
-  await waitUntil({ ...wait, operation: `the end of ${design.name}` }, async () => {
+  await waitUntil({ ...wait, operation: `the removal of ${design.name}` }, async () => {
     const now = await status();
     return (
       (isSettled(now, names.length) && now.resources.every(({ id }) => id === FENCE_DEVICE_ID)) || undefined

@@ -50,9 +50,9 @@ const RESET_IMAGE = `
 forget() {
   rm -rf /etc/systemd/system/*.wants /etc/systemd/system/default.target /etc/holdfast /var/lib/holdfast /root/.cache
 }
-# Programs of this host may write there meanwhile, and then a folder is not empty.
+# Retry, because programs on this host may write to these directories during the removal.
 forget 2> /dev/null || forget 2> /dev/null || forget
-# An index of all manual pages would be made anew, for minutes.
+# Rebuilding the index of manual pages would take minutes.
 rm -f /etc/fstab /var/lib/man-db/auto-update
 : > /etc/machine-id
 ln -s /lib/systemd/system/multi-user.target /etc/systemd/system/default.target`;
@@ -116,18 +116,18 @@ export class SystemdContainer {
     init.once('exit', () => {
       if (this.#init === init) this.#pid = undefined;
     });
-    this.#pid = await waitUntil({ operation: `power on ${this.name}`, timeoutMs: 10_000 }, () => {
+    this.#pid = await waitUntil({ operation: `the power-on of ${this.name}`, timeoutMs: 10_000 }, () => {
       const children = readFileSync(`/proc/${init.pid}/task/${init.pid}/children`, 'utf8').trim();
       return Number(children.split(' ')[0]) || undefined;
     });
-    await waitUntil({ operation: `the root of ${this.name}`, timeoutMs: 10_000 }, async () => {
+    await waitUntil({ operation: `the root file system setup of ${this.name}`, timeoutMs: 10_000 }, async () => {
       // Wait for systemd first. Until then the process has this host's root, so the test could find the host's systemd.
       if (readFileSync(`/proc/${this.pid}/comm`, 'utf8').trim() !== 'systemd') return undefined;
       await this.exec('test', '-d', '/run/systemd/system');
       return true;
     });
     await plugIn(exited);
-    await waitUntil({ operation: `boot ${this.name}`, timeoutMs: 60_000 }, () =>
+    await waitUntil({ operation: `the boot of ${this.name}`, timeoutMs: 60_000 }, () =>
       this.exec('systemctl', 'is-active', 'multi-user.target'),
     );
   }
@@ -140,7 +140,7 @@ export class SystemdContainer {
     process.kill(this.#pid, 'SIGKILL');
     await exited;
     this.#pid = undefined;
-    await waitUntil({ operation: `the end of ${this.name}`, timeoutMs: 10_000 }, () =>
+    await waitUntil({ operation: `the power-off of ${this.name}`, timeoutMs: 10_000 }, () =>
       removeCgroup(this.#cgroup),
     );
   }
@@ -174,7 +174,7 @@ export async function removeContainerCgroup(disks: Pick<Disks, 'directory'>, nam
   const group = cgroupOf(disks, name);
   // Retry, because the container's last processes may still be exiting.
   await waitUntil(
-    { operation: `the end of ${name}`, timeoutMs: 10_000 },
+    { operation: `the cleanup of ${name}`, timeoutMs: 10_000 },
     () => !existsSync(group) || removeCgroup(group),
   );
 }
@@ -194,13 +194,13 @@ function unshared(layers: string, name: string, disks: Disks): string[] {
 
 /** Returns why systemd containers cannot run on this host, or undefined if they can. */
 export function whyNoContainers(): string | undefined {
-  if (process.getuid?.() !== 0) return 'root is needed';
+  if (process.getuid?.() !== 0) return 'root privileges are required';
   for (const program of ['/lib/systemd/systemd', '/usr/bin/nsenter'])
     if (!existsSync(program)) return `${program} is missing`;
-  if (ownCgroup() === undefined) return 'there is no cgroup2 that could be written to';
+  if (ownCgroup() === undefined) return 'no writable cgroup v2 hierarchy was found';
   return spawnSync('unshare', ['-n', '-m', '-p', '-u', '-i', '-C', '--fork', 'true']).status === 0
     ? undefined
-    : 'this root may not make namespaces';
+    : 'root is not permitted to create namespaces';
 }
 
 /** Returns this process's cgroup v2 directory, if writable. The containers' cgroups are created below it. */
