@@ -26,6 +26,6 @@ export async function runClusterCommand(
 export function clusterCommandError(command: string, { code, stderr }: CommandResult): AgentError {
   const lastLine = stderr.trim().split('\n').at(-1);
   return new AgentError(
-    `the cluster cannot be asked: ${command} ended with ${code}${lastLine ? `: ${lastLine}` : ''}`,
+    `cluster request failed: ${command} exited with code ${code}${lastLine ? `: ${lastLine}` : ''}`,
   );
 }

@@ -80,7 +80,7 @@ async function perform<P extends Parameters>(
       return demote(agent, context);
     default: {
       const handler = handlerOf(agent, action);
-      if (handler === undefined) throw new UnimplementedError(`${agent.name} has no action ${action}`);
+      if (handler === undefined) throw new UnimplementedError(`${agent.name} does not support the action ${action}`);
       await handler(context);
       return EXIT_CODE.ok;
     }
@@ -92,7 +92,7 @@ async function start<P extends Parameters>(agent: Agent<P>, context: AgentContex
   if ((await agent.monitor(context)) !== 'stopped') return EXIT_CODE.ok;
   await agent.start(context);
   if ((await agent.monitor(context)) === 'stopped') {
-    throw new AgentError('it was started, but does not run');
+    throw new AgentError('the resource is not running after the start');
   }
   return EXIT_CODE.ok;
 }
@@ -101,7 +101,8 @@ async function stop<P extends Parameters>(agent: Agent<P>, context: AgentContext
   if ((await stateOrFailed(agent, context)) === 'stopped') return EXIT_CODE.ok;
   await agent.stop(context);
   const after = await stateOrFailed(agent, context);
-  if (after !== 'stopped') throw new AgentError(`it was stopped, but is ${after}`);
+  if (after !== 'stopped') throw new AgentError(
+    `the resource is still ${after === 'failed' ? 'in a failed state' : after} after the stop`);
   return EXIT_CODE.ok;
 }
 
@@ -112,7 +113,7 @@ async function promote<P extends Parameters>(agent: Agent<P>, context: AgentCont
   if (before === 'stopped') return EXIT_CODE.notRunning;
   await agent.promote(context);
   if ((await agent.monitor(context)) !== 'promoted')
-    throw new AgentError('it was promoted, but does not run so');
+    throw new AgentError('the resource is not in the promoted role after the promotion');
   return EXIT_CODE.ok;
 }
 
@@ -123,7 +124,7 @@ async function demote<P extends Parameters>(agent: Agent<P>, context: AgentConte
   if (before === 'stopped') return EXIT_CODE.notRunning;
   await agent.demote(context);
   if ((await agent.monitor(context)) !== 'running')
-    throw new AgentError('it was demoted, but does not run so');
+    throw new AgentError('the resource is not in the unpromoted role after the demotion');
   return EXIT_CODE.ok;
 }
 
@@ -135,7 +136,7 @@ async function stateOrFailed<P extends Parameters>(
     return await agent.monitor(context);
   } catch (error) {
     if (!(error instanceof AgentError)) throw error;
-    context.log('info', `it has failed: ${error.message}`);
+    context.log('info', `the resource has failed: ${error.message}`);
     return 'failed';
   }
 }

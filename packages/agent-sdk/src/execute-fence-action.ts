@@ -82,7 +82,7 @@ async function perform<P extends Parameters>(
       await agent.off(context, targetOf(step));
       return { code: 0 };
     case 'on':
-      if (agent.on === undefined) throw new AgentError('this agent cannot switch on');
+      if (agent.on === undefined) throw new AgentError('this agent cannot power on a target');
       await agent.on(context, targetOf(step));
       return { code: 0 };
     case 'reboot':
@@ -91,7 +91,7 @@ async function perform<P extends Parameters>(
       // The target is fenced once it is off, so a failure to power it on again does not fail the reboot.
       await agent
         .on(context, targetOf(step))
-        .catch((error: Error) => context.log(`not switched on: ${error.message}`));
+        .catch((error: Error) => context.log(`failed to power the target on again: ${error.message}`));
       return { code: 0 };
     default:
       throw new AgentError(`unknown action ${action}`);
@@ -99,6 +99,6 @@ async function perform<P extends Parameters>(
 }
 
 function targetOf<P extends Parameters>(step: Step<P>): string {
-  if (step.target === undefined || step.target === '') throw new AgentError('no target was named (plug)');
+  if (step.target === undefined || step.target === '') throw new AgentError('no target specified (parameter plug)');
   return step.target;
 }

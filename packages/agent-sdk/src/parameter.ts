@@ -66,7 +66,7 @@ export function integer(options: ParameterOptions & Bounds): Parameter<number> {
   return make('integer', options, {
     read: (text) => {
       const value = /^[+-]?\d+$/.test(text.trim()) ? Number(text) : Number.NaN;
-      if (!Number.isSafeInteger(value)) throw new NotConfiguredError(`"${text}" is not a whole number`);
+      if (!Number.isSafeInteger(value)) throw new NotConfiguredError(`"${text}" is not an integer`);
       const { min = Number.MIN_SAFE_INTEGER, max = Number.MAX_SAFE_INTEGER } = options;
       if (value < min || value > max)
         throw new NotConfiguredError(`${value} is not between ${min} and ${max}`);

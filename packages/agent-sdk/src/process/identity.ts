@@ -44,7 +44,7 @@ export function asIdentity(command: string, args: readonly string[], identity: I
 function runId(flag: string, user: string): Promise<number[]> {
   return new Promise((resolve, reject) => {
     execFile('id', [flag, '--', user], { timeout: ID_TIMEOUT_MS }, (error, stdout) => {
-      if (error) reject(new ArgumentError(`there is no user ${user} on this host`));
+      if (error) reject(new ArgumentError(`user ${user} does not exist on this node`));
       else resolve(stdout.trim().split(' ').map(Number));
     });
   });

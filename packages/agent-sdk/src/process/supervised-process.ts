@@ -66,7 +66,7 @@ export class SupervisedProcess {
     closeSync(log);
     await new Promise<void>((resolve, reject) => {
       const timer = setTimeout(
-        () => reject(new AgentError('the program did not start in time')),
+        () => reject(new AgentError('timed out waiting for the program to start')),
         SPAWN_WAIT_MS,
       );
       child.once('spawn', () => {
@@ -75,7 +75,7 @@ export class SupervisedProcess {
       });
       child.once('error', (error) => {
         clearTimeout(timer);
-        reject(new AgentError(`${command.command} cannot be run: ${error.message}`));
+        reject(new AgentError(`cannot run ${command.command}: ${error.message}`));
       });
     });
     child.unref();
@@ -95,7 +95,7 @@ export class SupervisedProcess {
     while (this.#members().length > 0 && performance.now() < endMs) await pause();
     const killEndMs = performance.now() + KILL_WAIT_MS;
     for (let living = this.#members(); living.length > 0; living = this.#members()) {
-      if (performance.now() > killEndMs) throw new AgentError(`process ${living[0]} of it survives KILL`);
+      if (performance.now() > killEndMs) throw new AgentError(`process ${living[0]} survived SIGKILL`);
       signalAll(living, 'SIGKILL');
       await pause();
     }
