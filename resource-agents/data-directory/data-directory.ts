@@ -23,7 +23,7 @@ import {
 const PARAMETERS = {
   directory: parameter.string({
     text: 'Directory',
-    longText: 'Absolute path of the directory; made when it does not exist.',
+    longText: 'Absolute path of the directory. It is created if it does not exist.',
     required: true,
     uniqueGroup: 'directory',
   }),
@@ -40,9 +40,10 @@ export const dataDirectory = defineAgent({
   version: '1.0',
   shortText: 'Data directory held by one node',
   longText:
-    'Makes a directory and writes into it which node holds it. On storage that several nodes see at once it stands ' +
-    'for what a mount is elsewhere: the node that starts it takes it over, and a node that has lost it fails its ' +
-    'monitor. Like a mount it does not keep others out by itself; the cluster does. Needs no root.',
+    'Creates a directory and records in it which node holds it. It replaces a mount on storage that several nodes ' +
+      'can access at once: the node that starts the resource takes the directory over, and the monitor fails on a ' +
+      'node that has lost it. Like a mount, it does not itself lock other nodes out; the cluster does. Does not ' +
+      'require root.',
   parameters: PARAMETERS,
   times: {
     start: { timeoutMs: 10_000 },
@@ -66,7 +67,7 @@ export const dataDirectory = defineAgent({
     try {
       accessSync(directory, constants.R_OK | constants.W_OK | constants.X_OK);
     } catch {
-      throw new AgentError(`${directory} cannot be written`);
+      throw new AgentError(`${directory} is not writable`);
     }
     return 'running';
   },

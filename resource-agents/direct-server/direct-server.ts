@@ -11,8 +11,8 @@ import { isArpSuppressed, restoreSettings, suppressArp, wrongSettings } from './
 
 const PARAMETERS = {
   ip: parameter.string({
-    text: 'Service address',
-    longText: 'The address that clients use and that the balancer answers for.',
+    text: 'Virtual IP',
+    longText: 'The virtual IP that clients connect to and that the load balancer holds.',
     required: true,
     uniqueGroup: 'ip',
   }),
@@ -24,11 +24,12 @@ type Context = AgentContext<typeof PARAMETERS>;
 export const directServer = defineAgent({
   name: 'direct-server',
   version: '1.0',
-  shortText: 'Server behind a balancer with direct routing',
+  shortText: 'Real server behind a load balancer with direct routing',
   longText:
-    'A balancer with direct routing (IPVS, "gatewaying") passes packets on as they are, and servers answer clients ' +
-    'themselves. So each server needs the service address, but must not tell anybody that it has it. This puts the address on ' +
-    'the loopback interface and keeps this machine from answering for it (arp_ignore, arp_announce). Clone it. Needs Linux and root.',
+    'A load balancer with direct routing (IPVS "gatewaying") forwards packets unchanged, and the servers reply to ' +
+      'clients directly. Each server therefore needs the virtual IP but must not announce it. This agent adds the ' +
+      'address to the loopback interface and suppresses ARP for it (arp_ignore, arp_announce). Run it as a clone. ' +
+      'Requires Linux and root.',
   parameters: PARAMETERS,
   times: {
     start: { timeoutMs: 20_000 },
@@ -44,12 +45,13 @@ export const directServer = defineAgent({
   async monitor(context) {
     if (!(await hasAddress(context))) {
       if (!isArpSuppressed(context.runFolder, context.instance)) return 'stopped';
-      throw new AgentError(`${context.parameters.ip} is gone, and the settings of its time are left`);
+      throw new AgentError(`${context.parameters.ip} is no longer on lo, but its ARP settings have not been restored`);
     }
     const wrong = wrongSettings(context.parameters.ip);
     if (wrong.length === 0) return 'running';
     throw new AgentError(
-      `this machine may answer for ${context.parameters.ip} in the balancer's place: ${wrong.join(', ')}`,
+      `this node may answer ARP requests for ${context.parameters.ip} instead of the load balancer: ` +
+        wrong.join(', '),
     );
   },
 

@@ -14,13 +14,13 @@ import { checkTcp, type Endpoint, parseEndpoint } from '../service/readiness.ts'
 
 const PARAMETERS = {
   listen: parameter.string({
-    text: 'Address of the service',
-    longText: 'HOST:PORT on which clients find the service, wherever it runs.',
+    text: 'Listen address',
+    longText: 'HOST:PORT on which clients reach the service, regardless of the node that runs it.',
     required: true,
     uniqueGroup: 'listen',
   }),
   target: parameter.string({
-    text: 'Where the service listens on its node',
+    text: 'Address of the service on its node',
     longText: 'HOST:PORT, or the absolute path of a Unix socket.',
     required: true,
   }),
@@ -36,11 +36,11 @@ const FLAGS = ['--max-semi-space-size=1', '--max-old-space-size=64', '--no-warni
 export const endpoint = defineAgent({
   name: 'endpoint',
   version: '1.0',
-  shortText: 'Fixed address by forwarding',
+  shortText: 'TCP forwarder on a fixed address',
   longText:
-    'Listens on a fixed address and passes connections on to the service. For nodes that share a host, as in a ' +
-    'development cluster, it stands for what a virtual IP address is elsewhere: as only one process of a host can ' +
-    'listen on an address, a second copy fails to start. Needs no root.',
+    'Listens on a fixed address and forwards connections to the service. It replaces a virtual IP when the nodes ' +
+      'share one host, as in a development cluster. Only one process per host can listen on an address, so a second ' +
+      'instance fails to start. Does not require root.',
   parameters: PARAMETERS,
   pidFile: '${HA_RSCTMP}/endpoint-${OCF_RESOURCE_INSTANCE}.pid',
   hosted: true,
@@ -76,7 +76,7 @@ export const endpoint = defineAgent({
     const pid = forwarder.find()?.pid;
     const listens = await context.waitUntil(async () => {
       if (pid === undefined || findProcess(pid) === undefined) {
-        throw new AgentError(`${host}:${port} cannot be listened on; see ${logFile}`);
+        throw new AgentError(`cannot listen on ${host}:${port}; see ${logFile}`);
       }
       return readText(readyFile) === String(pid);
     });

@@ -23,7 +23,7 @@ import { backingFile, listMounts, type Mount, resolvePath, usersOf } from './mou
 
 const PARAMETERS = {
   device: parameter.string({
-    text: 'What to mount',
+    text: 'Device to mount',
     longText:
       'Block device, image file (mounted through a loop device), -U UUID, -L LABEL, HOST:/PATH of a network ' +
       'filesystem, or a name for filesystems without a device.',
@@ -31,24 +31,24 @@ const PARAMETERS = {
   }),
   directory: parameter.string({
     text: 'Mount point',
-    longText: 'Absolute path of the directory to mount on; made when it does not exist.',
+    longText: 'Absolute path of the mount point. It is created if it does not exist.',
     required: true,
     uniqueGroup: 'directory',
   }),
   fstype: parameter.string({
     text: 'Filesystem type',
-    longText: 'Type as mount -t takes it.',
+    longText: 'Filesystem type, as for mount -t.',
     required: true,
   }),
   options: parameter.string({
     text: 'Mount options',
-    longText: 'As mount -o takes them, separated by commas.',
+    longText: 'Comma-separated options, as for mount -o.',
   }),
   force_unmount: parameter.boolean({
-    text: 'End users of the filesystem',
+    text: 'Kill processes that use the filesystem',
     longText:
-      'When the filesystem is busy at a stop, end the processes that use it: TERM first, KILL after 5 seconds. ' +
-      'Without this a busy filesystem fails the stop, which makes the cluster fence the node.',
+      'If the filesystem is busy during a stop, kill the processes that use it: SIGTERM first, SIGKILL after 5 ' +
+        'seconds. If disabled, a busy filesystem fails the stop, and the cluster fences the node.',
     default: true,
   }),
 };
@@ -69,9 +69,9 @@ export const filesystem = defineAgent({
   version: '1.0',
   shortText: 'Mounted filesystem',
   longText:
-    'Mounts a filesystem and unmounts it, ending processes that still use it. A filesystem that the kernel made ' +
-    'read-only after an error counts as failed. With OCF_CHECK_LEVEL 10 the monitor also reads the directory, with ' +
-    '20 it writes and syncs a file in it. Needs Linux and root.',
+    'Mounts and unmounts a filesystem, killing processes that still use it. A filesystem that the kernel made ' +
+      'read-only after an error counts as failed. With OCF_CHECK_LEVEL 10 the monitor also reads the directory; ' +
+      'with 20 it also writes and syncs a file in it. Requires Linux and root.',
   parameters: PARAMETERS,
   times: {
     start: { timeoutMs: 60_000 },
@@ -81,7 +81,8 @@ export const filesystem = defineAgent({
 
   async validate({ parameters }) {
     if (!parameters.directory.startsWith('/') || resolvePath(parameters.directory) === '/') {
-      throw new NotConfiguredError(`parameter directory: "${parameters.directory}" is no place to mount on`);
+      throw new NotConfiguredError(
+        `parameter directory: invalid mount point "${parameters.directory}": expected an absolute path other than /`);
     }
   },
 
@@ -91,7 +92,7 @@ export const filesystem = defineAgent({
     const wanted = (context.parameters.options ?? '').split(',');
     const broken = BROKEN.find((option) => mount.options.includes(option));
     if (broken !== undefined && !wanted.includes(broken)) {
-      throw new AgentError(`${mount.directory} has become read-only (${broken}): see the kernel's log`);
+      throw new AgentError(`${mount.directory} has become read-only (${broken}): see the kernel log`);
     }
     if (context.checkLevel >= 10) readdirSync(mount.directory);
     if (context.checkLevel >= 20) writeStatus(mount.directory, context.instance);
@@ -111,7 +112,7 @@ export const filesystem = defineAgent({
       path,
     ];
     const result = await context.run('mount', args, { timeoutMs: context.remainingMs });
-    if (result.code === 127) throw new NotInstalledError('the command mount is missing');
+    if (result.code === 127) throw new NotInstalledError('the mount command is not installed');
     if (result.code === 0) return;
     const firstLine = result.stderr.trim().split('\n')[0];
     // mount(8) has no exit code of its own for a missing device, so match the message.
@@ -154,7 +155,8 @@ async function findMount(context: Context): Promise<Mount | undefined> {
   if (topmost === undefined || isBind(context)) return topmost;
   const names = await sourceNames(context);
   if (names === undefined)
-    throw new AgentError(`something is mounted on ${path}, and ${context.parameters.device} is gone`);
+    throw new AgentError(
+      `cannot identify the filesystem mounted on ${path}: device ${context.parameters.device} not found`);
   const ours = mounts.find((mount) => isNamed(mount.source, names));
   if (ours !== undefined && ours !== topmost)
     throw new AgentError(`${topmost.source} is mounted over ${path}`);
@@ -208,7 +210,7 @@ function writeStatus(directory: string, instance: string): void {
 
 function signalUsers(context: Context, path: string, signal: NodeJS.Signals): void {
   const users = usersOf(path);
-  context.log('info', `${path} is used by processes ${users.join(' ')}: ${signal}`);
+  context.log('info', `${path} is in use by processes ${users.join(' ')}: sending ${signal}`);
   for (const pid of users) {
     try {
       process.kill(pid, signal);

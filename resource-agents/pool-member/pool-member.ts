@@ -18,32 +18,33 @@ const PARAMETERS = {
     required: true,
   }),
   port: parameter.integer({
-    text: 'Port on which the service listens here',
+    text: 'Port on which the service listens on this node',
     required: true,
     min: 1,
     max: 65_535,
     reloadable: true,
   }),
   network: parameter.string({
-    text: 'Where the balancer reaches this machine',
+    text: 'Address at which the load balancer reaches this node',
     longText:
-      'An address of this machine, or a network such as 10.0.0.0/24 in which it has one, so that all machines can have ' +
-      'the same value. Default: the address on the interface of the default route.',
+      'An address of this node, or a subnet such as 10.0.0.0/24 in which it has an address, so that all nodes can ' +
+        'use the same value. Default: the address of the interface with the default route.',
     reloadable: true,
   }),
   weight: parameter.integer({
     text: 'Share of new connections',
-    longText: 'Beside that of the others. 0: none, but those it has go on.',
+    longText:
+      'Weight relative to the other servers. With 0, the server receives no new connections but keeps existing ones.',
     default: 1,
     min: 0,
     max: 1000,
     reloadable: true,
   }),
   drain_timeout: parameter.time({
-    text: 'Time for connections to end at a stop',
+    text: 'Time for draining connections during a stop',
     longText:
-      'A stop takes this machine out of the pool and waits until its last client has gone, at most for so long. Never longer ' +
-      'than the stop operation allows.',
+      'A stop removes this node from the pool and waits up to this long for its connections to close. The timeout ' +
+        'of the stop operation also limits the wait.',
     default: 10_000,
   }),
 };
@@ -59,11 +60,11 @@ const IN_FLIGHT_MS = 200;
 export const poolMember = defineAgent({
   name: 'pool-member',
   version: '1.0',
-  shortText: 'Place of a server in a pool',
+  shortText: 'Membership of a server in a load balancer pool',
   longText:
-    'Puts the server on this machine into an ocf:holdfast:pool while it runs. Take it as the last one of a group with the ' +
-    'service, and clone the group: then standby, moves and stops send new clients elsewhere first, and wait for those that ' +
-    'are there.',
+    'Adds the server on this node to an ocf:holdfast:pool while the resource is running. Make it the last member ' +
+      'of a group with the service, and clone the group. Standby, moves and stops then first send new clients to ' +
+      'other servers and wait for existing connections to close.',
   parameters: PARAMETERS,
   times: {
     start: { timeoutMs: 20_000 },
@@ -75,7 +76,7 @@ export const poolMember = defineAgent({
     const { network } = context.parameters;
     if (network !== undefined && !networkOf(network))
       throw new NotConfiguredError(
-        `parameter network: "${network}" is neither an address nor like 10.0.0.0/24`,
+        `parameter network: "${network}" is neither an IP address nor a subnet such as 10.0.0.0/24`,
       );
   },
 
@@ -109,7 +110,7 @@ export const poolMember = defineAgent({
       return openConnections(port) === 0;
     }, drainTimeoutMs);
     if (!isIdle)
-      context.log('warn', `${openConnections(port)} connections are left after ${drainTimeoutMs} ms`);
+      context.log('warn', `connections still open after ${drainTimeoutMs} ms: ${openConnections(port)}`);
   },
 });
 
@@ -151,12 +152,12 @@ async function ownAddress(context: Context): Promise<string> {
   if (network !== undefined) {
     const found = addresses().find((each) => isInNetwork(each, networkOf(network)!));
     if (found !== undefined) return found;
-    throw new ArgumentError(`this machine has no address in ${network}`);
+    throw new ArgumentError(`this node has no address in ${network}`);
   }
   const routes = JSON.parse(await context.runChecked('ip', ['-json', 'route', 'show', 'default'])) as {
     dev?: string;
   }[];
   const found = routes[0]?.dev === undefined ? undefined : addresses(routes[0].dev)[0];
   if (found !== undefined) return found;
-  throw new ArgumentError('this machine has no default route: name its network with the parameter network');
+  throw new ArgumentError('this node has no default route: set the parameter network');
 }

@@ -44,13 +44,13 @@ export async function checkHttp(url: URL, timeoutMs: number): Promise<string | u
         done(
           Number(status) >= 200 && Number(status) < 400
             ? undefined
-            : `${url.href} answers with status ${status}`,
+            : `${url.href} returned status ${status}`,
         );
       } else if (response.length > STATUS_LINE_LENGTH) {
-        done(`${url.href} does not answer in HTTP`);
+        done(`${url.href} did not return an HTTP response`);
       }
     });
-    socket.once('end', () => done(`${url.href} closed the connection without an answer`));
+    socket.once('end', () => done(`${url.href} closed the connection without a response`));
   });
 }
 
@@ -66,7 +66,7 @@ function withSocket(
       socket.destroy();
       resolve(problem);
     };
-    const timer = setTimeout(() => done(`${host}:${port} does not answer within ${timeoutMs} ms`), timeoutMs);
+    const timer = setTimeout(() => done(`${host}:${port} did not respond within ${timeoutMs} ms`), timeoutMs);
     socket.once('error', (error: NodeJS.ErrnoException) =>
       done(`${host}:${port}: ${error.code ?? error.message}`),
     );

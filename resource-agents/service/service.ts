@@ -21,52 +21,57 @@ const STOP_SIGNALS = ['TERM', 'INT', 'QUIT', 'HUP', 'USR1', 'USR2', 'KILL'] as c
 const PARAMETERS = {
   command: parameter.string({
     text: 'Command to run',
-    longText: 'The command, which must stay in the foreground. It is given to /bin/sh -c.',
+    longText: 'The command to run with /bin/sh -c. It must stay in the foreground.',
     required: true,
   }),
   directory: parameter.string({ text: 'Working directory', default: '/' }),
   environment: parameter.string({
     text: 'Environment',
-    longText: 'Variables for the command, NAME=VALUE separated by blanks. Values cannot hold blanks.',
+    longText:
+      'Environment variables for the command, as space-separated NAME=VALUE pairs. Values cannot contain spaces.',
     default: '',
   }),
   user: parameter.string({
     text: 'User',
-    longText: 'User to run the command as. Default: the user of the cluster daemon. Another one needs root.',
+    longText:
+      'User to run the command as. Default: the user of the cluster daemon. Any other user requires the daemon to ' +
+      'run as root.',
   }),
   pidfile: parameter.string({
     text: 'PID file',
-    longText: 'Where the process is recorded. Default: a file named after the resource in the run folder.',
+    longText: 'File that records the process ID. Default: a file named after the resource in the runtime directory.',
     uniqueGroup: 'pidfile',
   }),
   logfile: parameter.string({
     text: 'Log file',
-    longText: 'Gets what the command prints. Default: a file named after the resource in the run folder.',
+    longText:
+      'File that receives the output of the command. Default: a file named after the resource in the runtime ' +
+      'directory.',
   }),
   ready_command: parameter.string({
-    text: 'Readiness by command',
+    text: 'Readiness check command',
     longText:
-      'A command that exits with 0 when the service serves; run by /bin/sh -c at start and by each monitor.',
+      'A command that exits with 0 when the service is ready. The start and each monitor run it with /bin/sh -c.',
   }),
   ready_tcp: parameter.string({
-    text: 'Readiness by connection',
+    text: 'TCP readiness check',
     longText: 'HOST:PORT that must accept connections.',
   }),
   ready_http: parameter.string({
-    text: 'Readiness by HTTP',
-    longText: 'A http:// address that must answer with a status from 200 to 399.',
+    text: 'HTTP readiness check',
+    longText: 'An http:// URL that must return a status from 200 to 399.',
   }),
-  ready_timeout: parameter.time({ text: 'Time for one readiness check', default: 5000 }),
+  ready_timeout: parameter.time({ text: 'Timeout of one readiness check', default: 5000 }),
   stop_signal: parameter.string({
-    text: 'Signal that asks the command to end',
+    text: 'Signal that stops the command',
     longText: `One of ${STOP_SIGNALS.join(', ')}.`,
     default: 'TERM',
   }),
   stop_timeout: parameter.time({
-    text: 'Time from the signal to KILL',
+    text: 'Time between the stop signal and SIGKILL',
     longText:
-      'How long the command may take to end after the signal; then it is killed with all it started. Never longer ' +
-      'than the stop operation allows.',
+      'How long the command may take to exit after the stop signal. It is then killed with all its child ' +
+        'processes. The timeout of the stop operation also limits the wait.',
     default: 10_000,
   }),
 };
@@ -82,9 +87,9 @@ export const service = defineAgent({
   version: '1.0',
   shortText: 'Any command as a service',
   longText:
-    'Runs a command in the background, watches its process, and checks by a command, a connection or an HTTP request ' +
-    'whether it serves. A start ends when it serves. A stop ends the process and everything it started. Needs no ' +
-    'root, and works on any Unix.',
+    'Runs a command in the background, monitors its process, and checks its readiness with a command, a TCP ' +
+      'connection or an HTTP request. The start completes when the service is ready. The stop terminates the ' +
+      'process and all its child processes. Works on any Unix and does not require root.',
   parameters: PARAMETERS,
   pidFile: '${OCF_RESKEY_pidfile:-${HA_RSCTMP}/service-${OCF_RESOURCE_INSTANCE}.pid}',
   hosted: true,
@@ -103,7 +108,7 @@ export const service = defineAgent({
     serviceEnvironment(context);
     stopSignalOf(context);
     if (context.operation === 'start' && !existsSync(directory)) {
-      throw new ArgumentError(`the working directory ${directory} does not exist on this host`);
+      throw new ArgumentError(`the working directory ${directory} does not exist on this node`);
     }
   },
 
@@ -113,12 +118,12 @@ export const service = defineAgent({
       const strays = supervised.strays();
       // A clean stop removes the pid file, so a leftover file means that the command exited by itself.
       if (strays.length === 0 && context.operation === 'monitor' && existsSync(context.pidFile))
-        throw new AgentError(`the command has ended; see ${logFileOf(context)}`, EXIT_CODE.notRunning);
+        throw new AgentError(`the command has exited; see ${logFileOf(context)}`, EXIT_CODE.notRunning);
       if (strays.length === 0) return 'stopped';
-      throw new AgentError(`the process has ended, but what it started lives on: ${strays.join(' ')}`);
+      throw new AgentError(`the main process has exited, but child processes are still running: ${strays.join(' ')}`);
     }
     const problem = await readinessProblem(context);
-    if (problem !== undefined) throw new AgentError(`it does not serve: ${problem}`);
+    if (problem !== undefined) throw new AgentError(`readiness check failed: ${problem}`);
     return 'running';
   },
 
@@ -139,7 +144,7 @@ export const service = defineAgent({
       problem = await readinessProblem(context);
       return problem === undefined;
     });
-    if (!serves) throw new AgentError(`it does not serve in time: ${problem}`);
+    if (!serves) throw new AgentError(`timed out waiting for the service to become ready: ${problem}`);
   },
 
   async stop(context) {
@@ -155,12 +160,12 @@ function stopSignalOf(context: Context): NodeJS.Signals {
   const { stop_signal } = context.parameters;
   const found = STOP_SIGNALS.find((name) => name === stop_signal.replace(/^SIG/, ''));
   if (found === undefined)
-    throw new NotConfiguredError(`parameter stop_signal: "${stop_signal}" is not known`);
+    throw new NotConfiguredError(`parameter stop_signal: unknown signal "${stop_signal}"`);
   return `SIG${found}`;
 }
 
 function exitedMessage(context: Context): string {
-  return `the command ended at once; see ${logFileOf(context)}`;
+  return `the command exited during startup; see ${logFileOf(context)}`;
 }
 
 function logFileOf(context: Context): string {
@@ -190,7 +195,8 @@ async function identityOf(context: Context): Promise<Identity> {
   if (user === undefined) return {};
   const identity = await identityOfUser(user);
   if (identity.uid === process.getuid?.()) return {};
-  if (process.getuid?.() !== 0) throw new PermissionError(`to run as ${user} the daemon must run as root`);
+  if (process.getuid?.() !== 0) throw new PermissionError(
+    `running the command as ${user} requires the daemon to run as root`);
   return identity;
 }
 
@@ -199,7 +205,7 @@ async function readinessProblem(context: Context): Promise<string | undefined> {
   const timeoutMs = Math.max(1, Math.min(ready_timeout, context.remainingMs));
   if (ready_command !== undefined) {
     const result = await context.run('/bin/sh', ['-c', ready_command], { timeoutMs, env: {} });
-    if (result.code !== 0) return `the readiness command ends with ${result.code}: ${result.stderr.trim()}`;
+    if (result.code !== 0) return `the readiness command exited with code ${result.code}: ${result.stderr.trim()}`;
   }
   if (ready_tcp !== undefined) {
     const endpoint = parseEndpoint(ready_tcp);
@@ -214,6 +220,6 @@ async function readinessProblem(context: Context): Promise<string | undefined> {
 function httpUrl(text: string): URL {
   const url = URL.canParse(text) ? new URL(text) : undefined;
   if (url?.protocol !== 'http:')
-    throw new NotConfiguredError(`parameter ready_http: "${text}" is not a http:// address`);
+    throw new NotConfiguredError(`parameter ready_http: "${text}" is not an http:// URL`);
   return url;
 }

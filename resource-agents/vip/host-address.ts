@@ -41,11 +41,11 @@ export function hostAddressSource(
 ): string | undefined {
   if (readText(markerPath(context)) === bootId()) return undefined;
   // Virtual IPs never expire, so an address with a lifetime comes from DHCP or a router.
-  if (dynamic) return 'it has it by DHCP or from a router';
+  if (dynamic) return 'assigned by DHCP or a router';
   const location = findInConfiguration(local);
   if (location === undefined || !secondary) return location;
   // Only warn about a secondary address: it is often a service address configured before the cluster existed.
-  context.log('warn', `take ${local} out of ${location}: the machine would have it again after a boot`);
+  context.log('warn', `remove ${local} from ${location}, or this node will configure it again at the next boot`);
   return undefined;
 }
 

@@ -55,7 +55,7 @@ export async function announce(
     context.log(
       // Warn only at start, or monitors would log this every few seconds.
       context.operation === 'start' ? 'warn' : 'debug',
-      'neighbours are not told where the address is: neither arping nor send_arp can be run',
+      'cannot send gratuitous ARP: neither arping nor send_arp can be run',
     );
 }
 
@@ -102,10 +102,10 @@ export async function findOtherHolder(
 async function isUnsafe(context: AgentContext, address: string): Promise<boolean> {
   const query = ['--type', 'crm_config', '--name', 'unsafe-recovery', '--query', '--quiet'];
   const { code, stdout } = await context.run('crm_attribute', query, { timeoutMs: RELEASE_WAIT_MS });
-  if (code !== 0 || !parameter.boolean({ text: 'an option of the cluster' }).read(stdout)) return false;
+  if (code !== 0 || !parameter.boolean({ text: 'Cluster option' }).read(stdout)) return false;
   context.log(
     'warn',
-    `another host has ${address}, too: it is taken all the same, as unsafe-recovery is set`,
+    `${address} is already in use by another host; adding it anyway because unsafe-recovery is set`,
   );
   return true;
 }

@@ -23,44 +23,44 @@ import { canonicalAddress, type InterfaceAddress, isInNetwork, type NetworkInter
 const PARAMETERS = {
   ip: parameter.string({
     text: 'IPv4 or IPv6 address',
-    longText: 'The address to put on an interface of this host.',
+    longText: 'The virtual IP to add to an interface of this node.',
     required: true,
     uniqueGroup: 'ip',
   }),
   cidr_netmask: parameter.integer({
     text: 'Prefix length',
     longText:
-      'Length of the network prefix. Default: that of the network of the interface the address is in.',
+      "Length of the network prefix. Default: the prefix length of the interface's subnet that contains the address.",
     min: 0,
     max: 128,
   }),
   nic: parameter.string({
     text: 'Interface',
-    longText: 'Name of the interface. Default: the interface that has an address in the same network.',
+    longText: 'Name of the interface. Default: the interface that has an address in the same subnet.',
   }),
   arp_count: parameter.integer({
-    text: 'Announcements',
+    text: 'Number of gratuitous ARP announcements',
     longText:
-      'How often the address is announced to neighbours (gratuitous ARP): at once, then every second. More help where ' +
-      'packets are lost; 0 switches announcing off.',
+      'Number of gratuitous ARP announcements at start: one immediately, then one per second. Increase it on ' +
+        'networks with packet loss; 0 disables announcements.',
     default: 5,
     min: 0,
     max: 100,
   }),
   arp_count_refresh: parameter.integer({
-    text: 'Announcements with each monitor',
+    text: 'Announcements per monitor',
     longText:
-      'How often the address is announced again whenever it is looked at, so that neighbours learn its place anew after a ' +
-      'network that was divided has healed, or a switch has forgotten it. 0 switches that off, and so does arp_count=0.',
+      'Number of announcements sent by each monitor, so that neighbours relearn the address after a network ' +
+        'partition heals or a switch forgets it. 0 disables them, and so does arp_count=0.',
     default: 1,
     min: 0,
     max: 100,
   }),
   collision_detection: parameter.boolean({
-    text: 'Refuse an address that another host has',
+    text: 'Detect address conflicts',
     longText:
-      'A start asks the network for another host that answers for the address, which takes 0.15 seconds, and fails if one ' +
-      'still does after 3 seconds. Without this the address is taken all the same.',
+      'Before the start, check whether another host responds on the address, which takes 0.15 seconds. The start ' +
+        'fails if a host still responds after 3 seconds. If disabled, the address is added without this check.',
     default: true,
   }),
 };
@@ -77,8 +77,8 @@ export const vip = defineAgent({
   version: '1.0',
   shortText: 'Virtual IP address',
   longText:
-    'Puts an IPv4 or IPv6 address on an interface and tells the neighbours where it is now, by gratuitous ARP or ' +
-    'unsolicited neighbour advertisements. Needs Linux, the command ip, and the capability CAP_NET_ADMIN.',
+    'Adds an IPv4 or IPv6 address to an interface and announces it with gratuitous ARP or unsolicited neighbour ' +
+      'advertisements. Requires Linux, the ip command and the CAP_NET_ADMIN capability.',
   parameters: PARAMETERS,
   times: {
     start: { timeoutMs: 20_000 },
@@ -98,7 +98,7 @@ export const vip = defineAgent({
       return 'stopped';
     }
     if (context.operation === 'stop' && isHostAddress(context, found.address)) return 'stopped';
-    if (found.address.dadfailed) throw new AgentError(`another host has ${context.parameters.ip}`);
+    if (found.address.dadfailed) throw new AgentError(`${context.parameters.ip} is already in use by another host`);
     const problem = linkProblem(found.on);
     if (problem !== undefined) throw new AgentError(problem);
     if (context.intervalMs > 0) await announceAgain(context, found.on.ifname);
@@ -119,7 +119,7 @@ export const vip = defineAgent({
       await ip(context, ['address', 'add', `${address}/${prefix}`, 'brd', '+', 'dev', nic]);
       await announce(context, { address, nic }, context.parameters.arp_count);
     }
-    context.log('info', `${address}/${prefix} is on ${nic}`);
+    context.log('info', `added ${address}/${prefix} to ${nic}`);
   },
 
   async stop(context) {
@@ -149,7 +149,7 @@ async function rejectAddressInUse(
 ): Promise<void> {
   if (!context.parameters.collision_detection) return;
   const holder = await findOtherHolder(context, target, host);
-  if (holder !== undefined) throw new AgentError(`another host has ${target.address}: ${holder}`);
+  if (holder !== undefined) throw new AgentError(`${target.address} is already in use by another host: ${holder}`);
 }
 
 /** Whether the address is the host's own. A stop keeps such an address, which may be the only way to the host. */
@@ -158,7 +158,8 @@ function isHostAddress(context: Context, address: InterfaceAddress): boolean {
   if (owner === undefined) return false;
   context.log(
     'error',
-    `${address.local} stays, as it is this machine's own (${owner}): give the resource an address that no machine has`,
+    `not removing ${address.local} because it is this node's own address (${owner}): configure the resource with ` +
+      'an unused address',
   );
   return true;
 }
@@ -166,7 +167,7 @@ function isHostAddress(context: Context, address: InterfaceAddress): boolean {
 function linkProblem({ ifname, flags }: NetworkInterface): string | undefined {
   if (!flags.includes('UP')) return `interface ${ifname} is down`;
   return flags.includes('NO-CARRIER')
-    ? `the link of ${ifname} is down: look at its cable or switch`
+    ? `the link of ${ifname} is down: check the cable and the switch`
     : undefined;
 }
 
@@ -176,7 +177,7 @@ async function waitForLink(context: Context, nic: string): Promise<void> {
   const hasLink = await context.waitUntil(
     async () => {
       const on = (await interfaces(context)).find(({ ifname }) => ifname === nic);
-      problem = on === undefined ? `interface ${nic} is gone` : linkProblem(on);
+      problem = on === undefined ? `interface ${nic} no longer exists` : linkProblem(on);
       return problem === undefined;
     },
     Math.min(LINK_TIMEOUT_MS, context.remainingMs),
@@ -194,7 +195,7 @@ async function ip(context: Context, args: readonly string[]): Promise<string> {
   const result = await context.run('ip', args);
   if (result.code === 0) return result.stdout;
   const errorOutput = result.stderr.trim();
-  if (result.code === 127) throw new NotInstalledError('the command ip is missing');
+  if (result.code === 127) throw new NotInstalledError('the ip command is not installed');
   if (/Operation not permitted/.test(errorOutput))
     throw new PermissionError(`ip ${args.join(' ')}: ${errorOutput}`);
   throw new AgentError(`ip ${args.join(' ')}: ${errorOutput}`);
@@ -232,7 +233,7 @@ function resolveInterface(
     throw new NotConfiguredError(`parameter cidr_netmask: ${prefix} is too long for ${address}`);
   }
   if (nic !== undefined && !all.some((each) => each.ifname === nic)) {
-    throw new ArgumentError(`there is no interface ${nic} on this host`);
+    throw new ArgumentError(`interface ${nic} does not exist on this node`);
   }
   for (const each of all) {
     if (nic !== undefined && each.ifname !== nic) continue;
@@ -240,7 +241,7 @@ function resolveInterface(
     if (network !== undefined) return { nic: each.ifname, prefix: prefix ?? network.prefixlen };
   }
   if (nic === undefined) {
-    throw new ArgumentError(`no interface of this host is in the network of ${address}: name one with nic`);
+    throw new ArgumentError(`no interface on this node is in the subnet of ${address}: set the parameter nic`);
   }
   return { nic, prefix: prefix ?? longest };
 }
@@ -253,7 +254,7 @@ async function addIpv6(context: Context, target: AddressOnInterface & { prefix: 
     try {
       writeFileSync(notify, '1');
     } catch (error) {
-      context.log('warn', `neighbours are not told: ${(error as Error).message}`);
+      context.log('warn', `cannot enable neighbour advertisements: ${(error as Error).message}`);
     }
   }
   recordAdded(context);
@@ -269,5 +270,7 @@ async function addIpv6(context: Context, target: AddressOnInterface & { prefix: 
   );
   if (settled && !failed) return;
   await context.run('ip', ['-6', 'address', 'del', `${address}/${prefix}`, 'dev', nic]);
-  throw new AgentError(failed ? `another host has ${address}` : `${address} stays tentative on ${nic}`);
+  throw new AgentError(
+    failed ? `${address} is already in use by another host` : `${address} is still tentative on ${nic}`,
+  );
 }

@@ -13,33 +13,34 @@ import {
 
 const PARAMETERS = {
   directory: parameter.string({
-    text: 'Folder of the development cluster',
-    longText: 'Holds one folder per node, named as the node.',
+    text: 'Directory of the development cluster',
+    longText: 'Contains one subdirectory per node, named after the node.',
     required: true,
   }),
   marker: parameter.string({
     text: 'Value of HOLDFAST_DEV_NODE',
     longText:
-      'What the environment of the daemon and of everything it started holds in HOLDFAST_DEV_NODE; %n is replaced by ' +
-      'the name of the node. It has to differ between development clusters of one host.',
+      'Value of HOLDFAST_DEV_NODE in the environment of the daemon and of all processes that it started; %n is ' +
+        'replaced by the node name. It must be unique among the development clusters on a host.',
     default: '%n',
   }),
   pid_file: parameter.string({
     text: 'PID file of the daemon',
-    longText: 'Relative to the folder of the cluster; %n is replaced by the name of the node.',
+    longText: 'Path relative to the cluster directory; %n is replaced by the node name.',
     default: '%n/state/holdfastd.pid',
   }),
   agent_state: parameter.string({
-    text: 'Run folder of the agents',
+    text: 'Runtime directory of the agents',
     longText:
-      'Relative to the folder of the cluster; %n is replaced. PID files in it lead to further processes; after the kill ' +
-      'it is emptied but for logs, as /run of a machine would be.',
+      'Path relative to the cluster directory; %n is replaced by the node name. Its PID files identify further ' +
+        'processes to kill. Afterwards it is emptied except for logs, as /run is by a reboot.',
     default: '%n/state/agents',
   }),
   switchboard: parameter.string({
-    text: 'Socket that switches machines',
+    text: 'Socket that controls the power of containers',
     longText:
-      'Of a cluster whose nodes are machines with systemd (holdfast dev --example NAME); nothing else is used then.',
+      'For a cluster whose nodes are systemd containers (holdfast dev --example NAME). If set, fencing uses only ' +
+        'this socket.',
   }),
 };
 
@@ -56,9 +57,10 @@ export const fenceDev = defineFenceAgent({
   name: 'fence_dev',
   shortText: 'Fence agent for development clusters',
   longText:
-    'The nodes of a development cluster are daemons of one host. Off kills a daemon and everything it started, found ' +
-    'by the mark in their environment, their parents, their sessions and PID files, and succeeds only when nothing ' +
-    'of it lives. It writes off or on to the file "power" in the folder of the node, for whoever starts the daemons.',
+    'The nodes of a development cluster are daemons on one host. The off action kills a daemon and all processes ' +
+      'that it started, which it finds by environment marker, parent, session and PID file. It succeeds only when ' +
+      'none of them is left. The agent writes off or on to the file "power" in the directory of the node, for the ' +
+      'program that starts the daemons.',
   parameters: PARAMETERS,
 
   async off(context, node) {
@@ -66,7 +68,7 @@ export const fenceDev = defineFenceAgent({
     if (switchboard) return void (await sendPowerCommand(switchboard, 'off', node));
     requireNode(context, node);
     if (process.env[MARK] === fill(context.parameters.marker, node)) {
-      throw new AgentError(`${node} cannot prove its own death`);
+      throw new AgentError(`${node} cannot fence itself`);
     }
     writeFileSync(join(nodeDirectory(context, node), 'power'), 'off\n');
     const endMs = performance.now() + TIMEOUT_MS;
@@ -76,7 +78,7 @@ export const fenceDev = defineFenceAgent({
       // Send SIGSTOP first, so that no process can fork while the others are being killed.
       for (const signal of ['SIGSTOP', 'SIGKILL'] as const) send(living, signal);
       if (performance.now() > endMs)
-        throw new AgentError(`of ${node} there still live: ${[...living].join(' ')}`);
+        throw new AgentError(`processes of ${node} are still running: ${[...living].join(' ')}`);
       await new Promise((resolve) => setTimeout(resolve, POLL_MS));
     }
     clearAgentState(join(context.parameters.directory, fill(context.parameters.agent_state, node)));
@@ -101,7 +103,7 @@ export const fenceDev = defineFenceAgent({
     if (!existsSync(directory)) throw new AgentError(`${directory} does not exist`);
     // Fencing cannot be confirmed unless all processes can be listed.
     if (findProcess(process.pid) === undefined)
-      throw new AgentError('processes of this host cannot be listed');
+      throw new AgentError('cannot list the processes on this host');
   },
 
   async list(context) {
@@ -117,7 +119,7 @@ function sendPowerCommand(path: string, action: 'on' | 'off' | 'status', node: s
   return new Promise((resolve, reject) => {
     let response = '';
     const socket = connect(path, () => socket.write(`${action} ${node}\n`));
-    socket.setTimeout(TIMEOUT_MS, () => socket.destroy(new Error('it does not answer')));
+    socket.setTimeout(TIMEOUT_MS, () => socket.destroy(new Error('timed out waiting for a response')));
     socket.on('data', (data) => {
       response += data;
     });
@@ -147,9 +149,9 @@ function clearAgentState(directory: string): void {
 
 /** Rejects unknown nodes, so that a misspelled name is not reported as powered off. */
 function requireNode(context: Context, node: string): void {
-  if (!/^[A-Za-z0-9][A-Za-z0-9._-]*$/.test(node)) throw new AgentError(`"${node}" is not the name of a node`);
+  if (!/^[A-Za-z0-9][A-Za-z0-9._-]*$/.test(node)) throw new AgentError(`invalid node name "${node}"`);
   if (!existsSync(nodeDirectory(context, node))) {
-    throw new AgentError(`there is no node ${node} in ${context.parameters.directory}`);
+    throw new AgentError(`node ${node} not found in ${context.parameters.directory}`);
   }
 }
 
