@@ -128,6 +128,6 @@ async function writeManifest(expected) {
   await config.load();
   const manifest = config.plugins.get('@holdfast/cli')?.manifest;
   const found = Object.keys(manifest?.commands ?? {}).length;
-  if (found !== expected) throw new Error(`the manifest holds ${found} of ${expected} commands`);
+  if (found !== expected) throw new Error(`the manifest contains only ${found} of ${expected} commands`);
   writeFileSync(join(PACKAGE, 'oclif.manifest.json'), `${JSON.stringify(manifest)}\n`);
 }

@@ -75,12 +75,12 @@ ${LIVE_BASH}_holdfast() {
 ${findCommandPath(words)}  case "$place" in
 ${cases.join('\n')}
   esac
-  # Flags only where one is begun.
+  # Offer flags only after a dash.
   case "$2" in -*) COMPREPLY=($(compgen -W "$words" -- "$2")); return ;; esac
   words=$(printf '%s\\n' $words | grep -v '^-')
   [ -z "$behind" ] || words=
   COMPREPLY=()
-  # Behind a command there are names, and a statement may stand where the commands of configure do.
+  # Complete names after a command. After configure, a statement may also follow instead of a subcommand.
   if [ -z "$words" ] || [ "$place" = configure ]; then _holdfast_names "$@"; fi
   COMPREPLY+=($(compgen -W "$words" -- "$2"))
 }
@@ -103,12 +103,12 @@ ${cases.join('\n')}
   esac
   [[ $current == -* ]] || next=(\${next:#-*})
   [[ $current == -* || -z $behind ]] || next=()
-  # The words of the others are all told by the command.
+  # For crm and pcs, all completions come from holdfast complete.
   [[ \${words[1]:t} == holdfast ]] || next=()
   (( $#next )) && { _describe 'holdfast' next; [[ $place == configure && -z $behind ]] || return }
   local -a names=("\${(@f)$(holdfast complete "\${words[1,CURRENT]}" 2>/dev/null)}")
   [[ -n "$names" ]] || { _files; return }
-  # The value follows at once.
+  # Add no space after NAME=, because the value follows.
   local -a begun=(\${(M)names:#*=}) whole=(\${names:#*=})
   (( $#begun )) && compadd -S '' -a begun
   (( $#whole )) && compadd -a whole

@@ -12,11 +12,11 @@ const ARCHITECTURES = { x64: 'amd64', arm64: 'arm64' };
 const CONFIGURATION = 'etc/logrotate.d/holdfast';
 
 /** The summary line shared by the Debian and RPM packages, as is the description below. */
-export const SUMMARY = 'cluster resource manager';
-export const DESCRIPTION = `Keeps services running across a group of machines: a daemon on every member
-exchanges heartbeats, agrees by votes who may act, runs OCF resource agents and
-fences machines that it can no longer trust. It reads the configuration of
-Pacemaker and knows the commands of crmsh.`;
+export const SUMMARY = 'high-availability cluster manager';
+export const DESCRIPTION = `Holdfast keeps resources running on a cluster of nodes, as an alternative to
+Pacemaker/Corosync and keepalived. A daemon on every node exchanges heartbeats,
+establishes quorum, runs OCF resource agents and fences failed nodes. Holdfast
+reads Pacemaker configurations and accepts crmsh commands.`;
 
 /**
  * The Pacemaker and Corosync tools to link into /usr/bin. Debian installs the originals in /usr/sbin, so both can
@@ -105,7 +105,7 @@ ${DESCRIPTION.replace(/^/gm, ' ')}
 
 const COPYRIGHT = `Format: https://www.debian.org/doc/packaging-manuals/copyright-format/1.0/
 Upstream-Name: holdfast
-Comment: Node and other parts have licences of their own: see licenses/packages.txt here.
+Comment: Node.js and other components have their own licences: see licenses/packages.txt in this directory.
 
 Files: *
 Copyright: The Holdfast project

@@ -15,7 +15,7 @@ export function writeLicences(directory, packages) {
   const lines = [];
   const { version } = JSON.parse(readFileSync(join(NODE, 'package.json'), 'utf8'));
   copyTexts(NODE, join(directory, 'node'), ['LICENSE']);
-  lines.push(`node ${version}: MIT, and those of its parts\n`);
+  lines.push(`node ${version}: MIT, plus the licences of its components\n`);
   for (const entry of packages) {
     const to = join(directory, directoryNameOf(entry));
     const source = textsOf(entry, packages);
@@ -60,7 +60,7 @@ function textsIn(directory, below = '') {
 
 function copyTexts(from, to, texts) {
   for (const text of texts) {
-    if (!existsSync(join(from, text))) throw new Error(`there is no ${join(from, text)}`);
+    if (!existsSync(join(from, text))) throw new Error(`${join(from, text)} does not exist`);
     mkdirSync(dirname(join(to, text)), { recursive: true });
     cpSync(join(from, text), join(to, text));
   }

@@ -37,14 +37,14 @@ function overview(commands, version) {
     (command) => `.TP\n.BR ${roff(pageOf(command))} (1)\n${roff(command.summary ?? '')}\n`,
   );
   return `${title('HOLDFAST', 1, version)}.SH NAME
-holdfast \\- operate a cluster that keeps services running
+holdfast \\- manage a high-availability cluster
 .SH SYNOPSIS
 .B holdfast
 .I COMMAND
 [\\fIOPTION\\fR]...
 .SH COMMANDS
 ${list.join('')}.SH OPTIONS
-Every command takes these.
+These options apply to all commands.
 ${optionsText(globalFlags(commands))}${ENDING}`;
 }
 
@@ -70,7 +70,7 @@ function commandPage(command, version) {
   const sections = [
     ['DESCRIPTION', `${roff([summary, description].filter(Boolean).join(' '))}\n${meanings.join('')}`],
     ['OPTIONS', optionsText(own)],
-    ['OTHER NAMES', aliases.map((each) => `holdfast ${roff(each.replaceAll(':', ' '))}\n.br\n`).join('')],
+    ['ALIASES', aliases.map((each) => `holdfast ${roff(each.replaceAll(':', ' '))}\n.br\n`).join('')],
     ['EXAMPLES', examples.length > 0 ? `.nf\n${examples.map(exampleText).map(roff).join('\n')}\n.fi\n` : ''],
   ];
   return `${title(pageOf(command).toUpperCase(), 1, version)}.SH NAME
@@ -82,7 +82,7 @@ ${sections.map(([name, text]) => (text === '' ? '' : `.SH ${name}\n${text}`)).jo
 
 function daemonPage(usage, version) {
   return `${title('HOLDFASTD', 8, version)}.SH NAME
-holdfastd \\- the cluster daemon of one machine
+holdfastd \\- the Holdfast cluster daemon
 .SH DESCRIPTION
 .nf
 ${roff(usage.trim())}

@@ -97,13 +97,13 @@ export function packageAll(arch = process.arch) {
     mkdirSync(join(tree, 'etc/logrotate.d'), { recursive: true });
     cpSync(join(ROOT, 'scripts/packaging/logrotate'), join(tree, 'etc/logrotate.d/holdfast'));
     if (hasDebianTools()) made.push(['Debian and Ubuntu: apt', packDebian(tree, version, arch)]);
-    if (hasRpmTools()) made.push(['systems with RPM: dnf', packRpm(tree, version, arch)]);
+    if (hasRpmTools()) made.push(['RPM-based systems: dnf', packRpm(tree, version, arch)]);
   } finally {
     rmSync(tree, { recursive: true, force: true });
   }
   const megabytes = Math.round(statSync(archive).size / 1e6);
   process.stdout.write(
-    `${archive} (${megabytes} MB)\non each machine: tar -C / -xzf ${archive.split('/').pop()}\n`,
+    `${archive} (${megabytes} MB)\non each host: tar -C / -xzf ${archive.split('/').pop()}\n`,
   );
   for (const [where, path] of made)
     process.stdout.write(`${path}\non ${where} install ./${path.split('/').pop()}\n`);

@@ -88,7 +88,7 @@ ${script('prerm')}
 [ "$1" = 0 ] || exit 0
 set -- remove
 if [ -d /var/lib/holdfast ]; then
-  echo "holdfast: what this machine was configured for is kept. To end that, too:"
+  echo "holdfast: the configuration, state and logs of this node were kept. To delete them:"
   echo "  rm -r /etc/holdfast /var/lib/holdfast /var/log/holdfast"
 fi
 ${script('postrm')}`;

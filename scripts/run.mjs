@@ -32,7 +32,7 @@ const COMMANDS = {
 };
 const run = COMMANDS[command];
 if (!run) {
-  say(`unknown command ${command}; known: ${Object.keys(COMMANDS).join(', ')}`);
+  say(`unknown command ${command}; available commands: ${Object.keys(COMMANDS).join(', ')}`);
   process.exit(64);
 }
 await run(args);
@@ -71,7 +71,7 @@ async function libraries() {
 async function pack(argv) {
   const [, arch, rest] = /^(?:--arch[ =](x64|arm64))?(.*)$/s.exec(argv.join(' '));
   if (rest) {
-    say(`package takes --arch x64 or --arch arm64, not "${argv.join(' ')}"`);
+    say(`invalid arguments "${argv.join(' ')}": expected --arch x64 or --arch arm64`);
     process.exit(64);
   }
   await build();
@@ -91,7 +91,7 @@ async function test(tier, selection) {
   );
   const phases = testTiers(seed)[tier].filter((phase) => filesOf(phase, selected).length > 0);
   if (phases.length === 0) {
-    say(`no file of the ${tier} tests matches "${selection.join(' ')}"`);
+    say(`no ${tier} test file matches "${selection.join(' ')}"`);
     process.exit(64);
   }
   if (tier === 'soak') say(`the seed is ${seed}; set HOLDFAST_SEED=${seed} to repeat this run`);
@@ -130,7 +130,7 @@ async function test(tier, selection) {
 
 /** Type-checks the tests and checks formatting and lint rules. Errors fail the run; warnings do not. */
 function checkTests() {
-  say('checking the types of tests, format and style');
+  say('checking the test types, formatting and lint rules');
   runOrExit(PINNED_NODE, [join(ROOT, 'node_modules/typescript/bin/tsc'), '-p', join(ROOT, 'test')]);
   runOrExit(PINNED_NODE, [
     join(ROOT, 'node_modules/@biomejs/biome/bin/biome'),
@@ -172,7 +172,7 @@ function addTotals(totals, report, phase) {
         totals.failures.push(`${file}: ${message.split('\n', 1)[0].slice(0, 300)}`);
     }
   } catch {
-    say(`the ${phase} tests left no report`);
+    say(`the ${phase} tests produced no report`);
     totals.failed += 1;
   }
 }

@@ -46,7 +46,7 @@ export async function ensureInstalled() {
     env: { ...process.env, NODE_ENV: 'development', NODE_OPTIONS: '', [IN_SETUP]: '1' },
   });
   if (!existsSync(PINNED_NODE)) {
-    say(`the pinned Node is missing at ${PINNED_NODE}: the package "node" could not install its binary`);
+    say(`the pinned Node.js is missing at ${PINNED_NODE}: the package "node" could not install its binary`);
     process.exit(1);
   }
   markInstalled();
@@ -56,7 +56,7 @@ export async function ensureInstalled() {
 export function prepareInstalled() {
   if (process.env[IN_SETUP]) return;
   if (!existsSync(PINNED_NODE) || !existsSync(join(ROOT, 'node_modules/esbuild'))) {
-    say('not built: that needs the development dependencies and their scripts (npm ci)');
+    say('build skipped: it requires the development dependencies and their install scripts (npm ci)');
     return;
   }
   markInstalled();
@@ -137,7 +137,7 @@ async function runInterruptible(command, args, options) {
   const onSignal = (signal) => {
     interrupted = true;
     killGroup('SIGTERM');
-    say('interrupted; the next start begins the installation anew');
+    say('interrupted; the next run restarts the installation');
     setTimeout(() => {
       killGroup('SIGKILL');
       process.exit(128 + numbers[signal]);
