@@ -1,4 +1,4 @@
-# How `holdfast dev --example balancer-pair` tries it: two web servers where the client is.
+# Setup for `holdfast dev --example balancer-pair`: two web servers in the client network.
 needs=nft
 address=10.77.2.100
 servers='10.77.2.254:8001 10.77.2.254:8002*2'

@@ -15,7 +15,7 @@ export function holdExclusiveLock(directory: string, holder: string): void {
   const result = spawnSync('flock', ['--nonblock', '--exclusive', '3'], {
     stdio: ['ignore', 'ignore', 'ignore', lock],
   });
-  if (result.error) throw new Error(`flock(1) of util-linux is needed: ${result.error.message}`);
+  if (result.error) throw new Error(`flock(1) from util-linux is required: ${result.error.message}`);
   if (result.status === 0) return;
-  appendFileSync(join(directory, 'violations'), `${new Date().toISOString()} second copy: ${holder}\n`);
+  appendFileSync(join(directory, 'violations'), `${new Date().toISOString()} second instance: ${holder}\n`);
 }

@@ -30,7 +30,7 @@ const server = createServer((request, response) => {
   response.setHeader('content-type', 'text/html; charset=utf-8');
   response.end(`<!doctype html><meta charset="utf-8"><meta http-equiv="refresh" content="1">
 <title>${node}</title><style>body{font:18px system-ui;margin:4em auto;max-width:32em}b{font-size:3em}</style>
-<p>You are served by<p><b>${node}</b><p>start ${startId} at ${startedAt.toISOString()}, ${hits} requests.
+<p>You are served by<p><b>${node}</b><p>Instance ${startId}, started at ${startedAt.toISOString()}, ${hits} requests.
 <p>Break something: <code>npx holdfast dev kill ${node}</code>, then watch this page.`);
 });
 

@@ -1,4 +1,4 @@
-# How `holdfast dev --example health-check` tries it: `touch /srv/unfit` makes a machine unfit.
+# Setup for `holdfast dev --example health-check`: `touch /srv/unfit` makes the check fail on a node.
 address=10.77.2.100
 check='test ! -e /srv/unfit'
 active=checked-address

@@ -1,4 +1,4 @@
-# How `holdfast dev --example hot-standby` tries it.
+# Setup for `holdfast dev --example hot-standby`.
 address=10.77.2.100
 unit=hello@80
 active=address

@@ -1,4 +1,4 @@
-# How `holdfast dev --example mariadb` tries it: the first database is made by the cluster.
+# Setup for `holdfast dev --example mariadb`: the cluster creates the initial database.
 needs='mariadb mariadbd'
 address=10.77.2.100
 password=replicates

@@ -1,5 +1,5 @@
-# Alert rules for clusters scraped as in prometheus.yml: one job for each cluster, all its members as targets.
-# Each member tells of the whole cluster; what a member without quorum says of the others does not count.
+# Alert rules for clusters scraped as in prometheus.yml: one job per cluster, with all its nodes as targets.
+# Each node reports on the whole cluster. Reports about other nodes from a node without quorum are ignored.
 groups:
   - name: holdfast
     rules:
@@ -8,7 +8,7 @@ groups:
         for: 1m
         labels: { severity: critical }
         annotations:
-          summary: "{{ $labels.job }} has no quorum: nothing is started or recovered"
+          summary: "{{ $labels.job }} has no quorum: no resources are started or recovered"
           help: "holdfast status"
 
       - alert: HoldfastResourceDown
@@ -19,7 +19,7 @@ groups:
         for: 1m
         labels: { severity: critical }
         annotations:
-          summary: "{{ $labels.resource }} of {{ $labels.job }} does not run as it should"
+          summary: "{{ $labels.resource }} of {{ $labels.job }} is not running as configured"
           help: "holdfast resource why {{ $labels.resource }}"
 
       - alert: HoldfastMemberUnclean
@@ -30,31 +30,31 @@ groups:
         for: 1m
         labels: { severity: critical }
         annotations:
-          summary: "{{ $labels.node }} of {{ $labels.job }} is lost and not proven to be off: what it ran stays blocked"
+          summary: "{{ $labels.node }} of {{ $labels.job }} is lost and has not been fenced: its resources stay blocked"
           help: "holdfast node fence {{ $labels.node }}"
 
-      # What was known of a week ago still has to answer: of a cluster without power nothing else is left to ask.
+      # Targets seen in the last week must still respond, because a cluster without power exports no other signal.
       - alert: HoldfastClusterSilent
         expr: max by (job) (up and on (job, instance) last_over_time(holdfast_build_info[7d])) == 0
         for: 1m
         labels: { severity: critical }
         annotations:
-          summary: "no member of {{ $labels.job }} tells metrics: the whole cluster may be down"
-          help: "holdfast status, on any member"
+          summary: "no node of {{ $labels.job }} can be scraped: the whole cluster may be down"
+          help: "holdfast status, on any node"
 
       - alert: HoldfastMemberSilent
         expr: up == 0 and on (job) last_over_time(holdfast_build_info[7d])
         for: 5m
         labels: { severity: warning }
         annotations:
-          summary: "{{ $labels.instance }} of {{ $labels.job }} tells no metrics"
+          summary: "{{ $labels.instance }} of {{ $labels.job }} cannot be scraped"
 
       - alert: HoldfastNoRedundancy
         expr: max by (job) (holdfast_tolerable_member_losses) == 0
         for: 10m
         labels: { severity: warning }
         annotations:
-          summary: "{{ $labels.job }} cannot lose any member without a service that stops for good"
+          summary: "{{ $labels.job }} has no redundancy: one more node failure can stop a resource permanently"
           help: "holdfast status"
 
       - alert: HoldfastNoFencing
@@ -62,14 +62,14 @@ groups:
         for: 10m
         labels: { severity: warning }
         annotations:
-          summary: "{{ $labels.job }} cannot fence: what a lost member ran is not recovered"
+          summary: "{{ $labels.job }} has no fencing: the resources of a lost node will not be recovered"
 
       - alert: HoldfastStatusOld
         expr: holdfast_status_age_seconds > 15
         for: 1m
         labels: { severity: warning }
         annotations:
-          summary: "{{ $labels.instance }} of {{ $labels.job }} has not heard from the leader for {{ $value | humanizeDuration }}"
+          summary: "{{ $labels.instance }} of {{ $labels.job }} has had no update from the leader for {{ $value | humanizeDuration }}"
 
       - alert: HoldfastLinkDown
         expr: |
@@ -79,7 +79,7 @@ groups:
         for: 5m
         labels: { severity: warning }
         annotations:
-          summary: "{{ $labels.instance }} does not hear {{ $labels.peer }} on link {{ $labels.link }}"
+          summary: "{{ $labels.instance }} receives no heartbeats from {{ $labels.peer }} on link {{ $labels.link }}"
 
       - alert: HoldfastAgentSlow
         expr: |
@@ -95,18 +95,18 @@ groups:
         for: 15m
         labels: { severity: warning }
         annotations:
-          summary: "the disk of {{ $labels.instance }} takes {{ $value | humanizeDuration }} for a write: changes are slow"
+          summary: "the disk of {{ $labels.instance }} takes {{ $value | humanizeDuration }} per write: changes are slow"
 
       - alert: HoldfastVersionsDiffer
         expr: count by (job) (count by (job, version) (holdfast_build_info)) > 1
         for: 1d
         labels: { severity: warning }
         annotations:
-          summary: "members of {{ $labels.job }} have had different versions for a day: end the upgrade"
+          summary: "nodes of {{ $labels.job }} have run different versions for a day: complete the upgrade"
 
       - alert: HoldfastAlertsGivenUp
         expr: increase(holdfast_alerts_total{result="given_up"}[1h]) > 0
         labels: { severity: warning }
         annotations:
-          summary: "recipients of {{ $labels.alert }} were not told of events by {{ $labels.instance }}"
+          summary: "{{ $labels.instance }} failed to deliver events to the recipients of {{ $labels.alert }}"
           help: "holdfast alert test {{ $labels.alert }}"

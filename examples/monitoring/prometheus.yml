@@ -1,4 +1,4 @@
-# One job for each cluster, named like it, with all its members.
+# One job per cluster, named after the cluster, with all its nodes as targets.
 global:
   scrape_interval: 15s
 

@@ -1,4 +1,4 @@
-# How `holdfast dev --example mutual-takeover` tries it; the first service is asked.
+# Setup for `holdfast dev --example mutual-takeover`; the client checks the first service.
 address1=10.77.2.101
 unit1=hello@81
 address2=10.77.2.102

@@ -1,4 +1,4 @@
-# How `holdfast dev --example nfs-user-space` tries it: a client without a mount reads a folder.
+# Setup for `holdfast dev --example nfs-user-space`: the client lists a directory without mounting it.
 needs='mkfs.ext4 ganesha.nfsd nfs-ls'
 disk=64
 device=/dev/shared-disk

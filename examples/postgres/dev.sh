@@ -1,9 +1,9 @@
-# How `holdfast dev --example postgres` tries it: the first machine has a database, the others an empty folder.
+# Setup for `holdfast dev --example postgres`: the first node has a database, the others an empty directory.
 needs=psql
 address=10.77.2.100
 pgdata=/srv/pg/data
 active=pg-address
-# Debian's psql is a script that is slow to start, and looks for this one.
+# Debian's psql is a slow wrapper script around this binary.
 ask='set -- /usr/lib/postgresql/*/bin/psql; timeout 2 "$1" -qh 10.77.2.100 -U postgres -c "insert into asked values(1)"'
 
 prepare() {

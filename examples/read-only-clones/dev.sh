@@ -1,4 +1,4 @@
-# How `holdfast dev --example read-only-clones` tries it: from a disk that all machines reach. Clients know all of them.
+# Setup for `holdfast dev --example read-only-clones`: the files are on a shared disk, and clients know all nodes.
 needs=mkfs.ext4
 disk=64
 device=/dev/shared-disk

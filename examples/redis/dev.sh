@@ -1,4 +1,4 @@
-# How `holdfast dev --example redis` tries it.
+# Setup for `holdfast dev --example redis`.
 needs='redis-server /usr/lib/ocf/resource.d/heartbeat/redis'
 address=10.77.2.100
 config=/srv/cache.conf

@@ -1,4 +1,4 @@
-# How `holdfast dev --example spares` tries it; the first service is asked.
+# Setup for `holdfast dev --example spares`; the client checks the first service.
 machines=4
 address1=10.77.2.101
 unit1=hello@81

@@ -1,4 +1,4 @@
-# How `holdfast dev --example web-pool` tries it.
+# Setup for `holdfast dev --example web-pool`.
 needs=nft
 address=10.77.2.100
 unit=hello@80

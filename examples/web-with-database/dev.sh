@@ -1,4 +1,4 @@
-# How `holdfast dev --example web-with-database` tries it.
+# Setup for `holdfast dev --example web-with-database`.
 needs='mkfs.ext4 psql'
 disk=256
 device=/dev/shared-disk
