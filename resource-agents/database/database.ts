@@ -17,50 +17,54 @@ import { stopPostgres } from './stop-postgres.ts';
 const PARAMETERS = {
   pgdata: parameter.string({
     text: 'Data directory',
-    longText: 'Data directory of the PostgreSQL server. It has to be on storage that follows the resource.',
+    longText: 'Data directory of the PostgreSQL server. It must be on storage that moves with the resource.',
     required: true,
     uniqueGroup: 'pgdata',
   }),
   bindir: parameter.string({
-    text: 'Folder of the programs',
+    text: 'Directory of the PostgreSQL binaries',
     longText:
-      'Folder with pg_ctl and postgres. Default: that of the version of the data directory, else the newest.',
+      'Directory that contains pg_ctl and postgres. Default: the installation that matches the version of the ' +
+      'data directory, or the newest one if that version is unknown.',
   }),
   user: parameter.string({
     text: 'System user',
     longText:
-      'User the server runs as, when the cluster daemon runs as root; otherwise it is the daemon’s user.',
+      'System user of the server. Applies only if the cluster daemon runs as root; otherwise the server runs ' +
+      'as the daemon’s user.',
     default: 'postgres',
   }),
   initdb: parameter.boolean({
-    text: 'Make an empty database',
+    text: 'Initialize an empty data directory',
     longText:
-      'Run initdb at a start when the data directory is empty, or when an initdb there was interrupted. Off, so that a ' +
-      'lost mount is not papered over.',
+      'Run initdb at start if the data directory is empty or an earlier initdb was interrupted. Off by default, ' +
+      'so that an empty database does not hide a missing mount.',
     default: false,
   }),
   port: parameter.integer({ text: 'Port', default: 5432, min: 1, max: 65_535 }),
   listen: parameter.string({
     text: 'Addresses to listen on',
-    longText: 'As listen_addresses of postgresql.conf, which it overrides. Empty: as configured there.',
+    longText: 'Overrides listen_addresses in postgresql.conf. Default: the value in postgresql.conf.',
   }),
   socket_directory: parameter.string({
-    text: 'Folder of the Unix socket',
+    text: 'Unix socket directory',
     longText:
-      'Default: the data directory, so that it needs no folder of the distribution. Made where it is missing.',
+      'Directory of the Unix socket, created if it is missing. Default: the data directory, so that no ' +
+      'distribution-specific directory is needed.',
   }),
   config: parameter.string({
     text: 'Configuration file',
     longText:
-      'postgresql.conf, which has to be the same on every node. Default: the one in the data directory, else the one ' +
-      'below /etc/postgresql (Debian, Ubuntu) that names this data directory.',
+      'Path of postgresql.conf, which must be the same on every node. Default: the file in the data directory, ' +
+      'or else the file under /etc/postgresql (Debian, Ubuntu) that refers to this data directory.',
   }),
-  options: parameter.string({ text: 'Further options for postgres', default: '' }),
-  database: parameter.string({ text: 'Database for the query of the monitor', default: 'postgres' }),
+  options: parameter.string({ text: 'Additional command-line options for postgres', default: '' }),
+  database: parameter.string({ text: 'Database for the monitor query', default: 'postgres' }),
   logfile: parameter.string({
     text: 'Log file',
     longText:
-      'Gets what the server prints before its own logging begins. Default: startup.log in the data directory.',
+      'File that receives the server’s output until its own logging starts. Default: startup.log in the data ' +
+      'directory.',
   }),
 };
 
@@ -74,9 +78,10 @@ export const database = defineAgent({
   version: '1.0',
   shortText: 'PostgreSQL server',
   longText:
-    'Runs a PostgreSQL server on a data directory that one node at a time has. A monitor checks the process and that ' +
-    'connections are accepted; with OCF_CHECK_LEVEL 10 it also runs a query. A stop is fast, and immediate when the ' +
-    'time runs out, which is safe but makes the next start recover.',
+    'Manages a PostgreSQL server whose data directory is used by one node at a time. The monitor checks that ' +
+    'the process is running and accepts connections; with OCF_CHECK_LEVEL 10 it also runs a query. A stop ' +
+    'uses a fast shutdown, and an immediate shutdown if time runs out, which is safe but causes crash ' +
+    'recovery at the next start.',
   parameters: PARAMETERS,
   pidFile: '${OCF_RESKEY_pgdata}/postmaster.pid',
   hosted: true,
@@ -95,7 +100,7 @@ export const database = defineAgent({
     if (context.operation !== 'start') return;
     const state = directoryState(pgdata);
     if (state === 'database' || (initdb && state !== 'other')) return;
-    const unfinished = `the making of the database in ${pgdata} was interrupted: empty it, or set initdb`;
+    const unfinished = `initdb was interrupted in ${pgdata}: empty the directory, or set initdb=true`;
     throw new ArgumentError(
       state === 'unfinished' ? unfinished : `${pgdata} is not a PostgreSQL data directory`,
     );
@@ -106,11 +111,12 @@ export const database = defineAgent({
     if (pid === undefined) {
       const left = serverProcesses(context.parameters.pgdata);
       if (left.length === 0) return 'stopped';
-      throw new AgentError(`the server is gone, but processes of it live: ${left.join(' ')}`);
+      throw new AgentError(`the postmaster has exited, but server processes are still running: ${left.join(' ')}`);
     }
     const ready = await runPgIsReady(context);
-    if (ready.code === PG_ISREADY_REJECTING) throw new AgentError('the server starts, stops or recovers');
-    if (ready.code !== 0) throw new AgentError(`process ${pid} runs, but does not accept connections`);
+    if (ready.code === PG_ISREADY_REJECTING)
+      throw new AgentError('the server is starting up, shutting down or in recovery');
+    if (ready.code !== 0) throw new AgentError(`the server (PID ${pid}) is running but does not accept connections`);
     if (context.checkLevel >= 10) await query(context);
     return 'running';
   },
@@ -143,11 +149,11 @@ export const database = defineAgent({
     const serves = await context.waitUntil(async () => {
       if ((await runPgIsReady(context)).code === 0) return true;
       if (postmasterPid(context.parameters.pgdata) === undefined && (await pidFileNeverAppears(context))) {
-        throw new AgentError(`the server ended at once; see ${log}`);
+        throw new AgentError(`the server exited during startup; see ${log}`);
       }
       return false;
     });
-    if (!serves) throw new AgentError(`the server does not accept connections in time; see ${log}`);
+    if (!serves) throw new AgentError(`timed out waiting for the server to accept connections; see ${log}`);
   },
 
   stop: stopPostgres,
@@ -171,7 +177,7 @@ async function query(context: Context): Promise<void> {
   const args = ['-h', socketDirectory(context), '-p', port(context), '-d', name, '-Atqc', 'select 1'];
   const result = await runAsServerUser(context, 'psql', args, context.remainingMs);
   if (result.code !== 0 || result.stdout.trim() !== '1')
-    throw new AgentError(`a query failed: ${lastLine(result)}`);
+    throw new AgentError(`the monitor query failed: ${lastLine(result)}`);
 }
 
 /** Quotes a string for the shell, through which pg_ctl passes the server options. */

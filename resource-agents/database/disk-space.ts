@@ -6,7 +6,7 @@ const MIN_FREE_BYTES = 64 * 1024 * 1024;
 /** Returns an error message if the disk of one of the directories is full, otherwise undefined. */
 export function diskFullReason(...directories: readonly string[]): string | undefined {
   const full = directories.filter(existsSync).find((directory) => freeBytes(directory) < MIN_FREE_BYTES);
-  return full && `the disk of ${full} is full: make room there`;
+  return full && `the file system of ${full} is full: free some disk space`;
 }
 
 /** Returns true if there is enough free space to justify taking over from a node with a full disk. */

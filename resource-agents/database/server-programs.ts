@@ -79,7 +79,7 @@ export function programDirectory(context: ServerContext, root = '/'): string {
       : [bindir];
   const found = candidates.find((directory) => directory !== '' && isExecutable(join(directory, 'pg_ctl')));
   if (found !== undefined) return found;
-  throw new NotInstalledError(`there is no pg_ctl in ${bindir ?? 'the usual folders: set bindir'}`);
+  throw new NotInstalledError(`cannot find pg_ctl in ${bindir ?? 'the standard directories: set bindir'}`);
 }
 
 /** Returns the binary directories for the data directory's version or, if that is unknown, all, newest first. */

@@ -23,15 +23,16 @@ export function setAside(directory: string): string {
   const known = siblingNames(directory, 'aside-');
   if (known.length >= MAX_ASIDE)
     throw new AgentError(
-      `${dirname(destination)} has ${known.length} copies that were set aside: look at them, then remove them`,
+      `${dirname(destination)} already contains ${known.length} old data directories (*.aside-*): ` +
+        'inspect them, then remove them',
     );
   const path = realpathSync(directory);
   const { uid, gid, mode } = statSync(path);
   try {
     renameSync(path, destination);
   } catch (error) {
-    const advice = 'empty it by hand, or take a folder inside of a mount';
-    throw new AgentError(`${directory} cannot be set aside (${(error as Error).message}): ${advice}`);
+    const advice = 'empty it manually, or use a subdirectory of the mount point';
+    throw new AgentError(`cannot move ${directory} aside (${(error as Error).message}): ${advice}`);
   }
   mkdirSync(path, { mode: mode & 0o777 });
   if (process.getuid?.() === 0) chownSync(path, uid, gid);

@@ -29,7 +29,7 @@ export async function stopPostgres(context: ServerContext, timeoutMs = context.r
       skipStuckArchiver(context, done.signal),
     ]);
     if (!hasExited) {
-      context.log('warn', `a fast shutdown of ${pgdata} timed out; now immediate`);
+      context.log('warn', `fast shutdown of ${pgdata} timed out; trying an immediate shutdown`);
       await shutDown(context, 'immediate', Math.max(1000, leftMs() - KILL_RESERVE_MS));
     }
   }
@@ -41,7 +41,7 @@ export async function stopPostgres(context: ServerContext, timeoutMs = context.r
     signalAll(left, 'SIGKILL');
     return left.size === 0;
   }, leftMs());
-  if (!allExited) throw new AgentError(`processes of the server cannot be killed: ${[...left].join(' ')}`);
+  if (!allExited) throw new AgentError(`cannot kill server processes: ${[...left].join(' ')}`);
 }
 
 /** Returns whether the server exits in time. `pg_ctl stop` polls only every 100 ms, which delays a switchover. */
