@@ -18,7 +18,7 @@ export class Addresses {
     const { address: prefix } = this.#context.parameters;
     const all = Object.values(networkInterfaces()).flatMap((addresses) => addresses ?? []);
     const own = all.find(({ internal, address }) => !internal && address.startsWith(prefix));
-    if (!own) throw new AgentError(`this machine has no address that begins with "${prefix}"`);
+    if (!own) throw new AgentError(`this node has no IP address that starts with "${prefix}"`);
     const args = ['--name', this.#name, '--update', own.address, '--private'];
     await this.#context.runChecked('attrd_updater', args);
   }

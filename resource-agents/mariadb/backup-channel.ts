@@ -81,7 +81,7 @@ export function sendFrame(socket: Socket, type: number, content: Buffer = Buffer
 /** Writes the backup to `target`. @throws Error unless the primary has sent all of it */
 export async function receiveFrames(socket: Socket, target: Writable): Promise<void> {
   socket.setTimeout(IDLE_TIMEOUT_MS, () =>
-    socket.destroy(new AgentError(`nothing was received for ${IDLE_TIMEOUT_MS / 1000} s`)),
+    socket.destroy(new AgentError(`received no data for ${IDLE_TIMEOUT_MS / 1000} s`)),
   );
   let pending = Buffer.alloc(0);
   for await (const chunk of socket) {
@@ -92,7 +92,7 @@ export async function receiveFrames(socket: Socket, target: Writable): Promise<v
       const [type, content] = [pending[0], pending.subarray(HEADER_BYTES, end)];
       pending = pending.subarray(end);
       if (type === FRAME.end) return;
-      if (type !== FRAME.data) throw new AgentError(`on the primary, ${content}`);
+      if (type !== FRAME.data) throw new AgentError(`error on the primary: ${content}`);
       if (content.length > 0) await write(target, content, 'mbstream');
     }
   }
@@ -101,7 +101,7 @@ export async function receiveFrames(socket: Socket, target: Writable): Promise<v
 
 function write(stream: Writable, content: Buffer, reader: string): Promise<void> {
   return new Promise((resolve, reject) => {
-    const late = () => reject(new AgentError(`${reader} has read nothing for ${IDLE_TIMEOUT_MS / 1000} s`));
+    const late = () => reject(new AgentError(`${reader} has not read any data for ${IDLE_TIMEOUT_MS / 1000} s`));
     const timer = setTimeout(late, IDLE_TIMEOUT_MS);
     stream.write(content, (error) => {
       clearTimeout(timer);

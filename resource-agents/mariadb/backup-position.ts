@@ -21,7 +21,8 @@ export function readBackupInfo(directory: string): BackupInfo {
     const path = INFO_PREFIXES.map((prefix) => join(directory, `${prefix}${name}`)).find(existsSync);
     return path === undefined ? '' : readFileSync(path, 'utf8');
   };
-  if (!existsSync(join(directory, 'mysql'))) throw new AgentError('the result is not a data directory');
+  if (!existsSync(join(directory, 'mysql')))
+    throw new AgentError('the restored backup is not a MariaDB data directory');
   if (/^backup_type = (full-backuped|incremental)/m.test(read('checkpoints')))
     throw new AgentError('the backup is not prepared; run mariadb-backup --prepare on it');
   if (/^partial = Y/m.test(read('info'))) throw new AgentError('the backup is partial');
@@ -48,7 +49,7 @@ export async function locateInHistory(
   const relation = replication.compareData(positionOf(state, gtid), now.position);
   if (relation !== 'same' && relation !== 'behind')
     throw new AgentError(
-      `the backup is at ${gtid}, which is not in the history of the primary (${now.binlogState})`,
+      `the backup is at GTID ${gtid}, which is not in the history of the primary (${now.binlogState})`,
     );
   const { Log_name: oldest = '' } = await primary.query('show binlog events limit 1');
   const { start = '' } = await primary.query(`select binlog_gtid_pos(${quoted(oldest)}, 4) as start`);

@@ -15,7 +15,7 @@ export function choosePrimary(
   const missing = Math.max(0, Number(context.meta('clone_max') ?? 0) - names.length);
   const expected = [
     ...names,
-    ...Array.from({ length: missing }, (_, index) => `another copy (${index + 1})`),
+    ...Array.from({ length: missing }, (_, index) => `another instance (${index + 1})`),
   ];
   const preferred = context.nodeName === undefined ? [] : [context.nodeName];
   const acceptsLoss = synchronous === 'off' && record !== undefined;
@@ -32,14 +32,15 @@ export function choosePrimary(
 
 /** Explains to the operator why no replica can be promoted. */
 export function refusalText({ why, nodes }: Extract<replication.ChosenCopy, { kind: 'refused' }>): string {
-  const names = nodes.join(', ') || 'nobody';
+  const names = nodes.join(', ');
+  const waiting = names ? `; waiting for ${names}` : '';
   const texts = {
-    'primary-lives': `${names} still takes writes`,
-    'too-few': `the newest commits may be on ${names} alone, which has to answer first`,
-    diverged: `the copies of ${names} have different histories`,
-    stalled: `replication does not apply its changes on ${names}`,
-    lagging: `no replica is within the lag limit; waiting for ${names}`,
-    'no-data': `no copy here has data; those of ${names} have to answer first`,
+    'primary-lives': `${names} is still accepting writes`,
+    'too-few': `the reachable replicas may be missing the latest commits${waiting}`,
+    diverged: `the GTID histories of ${names || 'the instances'} have diverged`,
+    stalled: `the relay log is not being applied on ${names}`,
+    lagging: `no replica is known to be within the lag limit${waiting}`,
+    'no-data': `no reachable instance has data${waiting}`,
   };
   return texts[why];
 }

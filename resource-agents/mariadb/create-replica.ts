@@ -12,7 +12,7 @@ import type { Context } from './parameters.ts';
 export async function runCreateCommand(context: Context, primary: string, directory: string): Promise<void> {
   const { create_replica_command: command = '', port } = context.parameters;
   if (existsSync(restoredMark(context)))
-    throw new AgentError('the replica that it restored last never caught up');
+    throw new AgentError('the replica from the previous restore never caught up');
   const identity = await identityOf(context);
   const env = {
     HOLDFAST_DATADIR: directory,
@@ -22,7 +22,7 @@ export async function runCreateCommand(context: Context, primary: string, direct
   };
   const options = { ...identity, env, cwd: '/', timeoutMs: TRANSFER_MS };
   const result = await context.run('/bin/sh', ['-c', LAST_LINE_SCRIPT, 'sh', command], options);
-  if (result.code !== 0) throw new AgentError(`it exited with status ${result.code}: ${lastLine(result)}`);
+  if (result.code !== 0) throw new AgentError(`the command exited with status ${result.code}: ${lastLine(result)}`);
 }
 
 /** Disables `create_replica_command` until the replica reaches this position, so a bad backup is not reused. */

@@ -59,8 +59,8 @@ export function rejectMysqlData({ parameters }: Context): void {
   const { datadir } = parameters;
   if (!existsSync(join(datadir, MYSQL_DICTIONARY))) return;
   throw new ArgumentError(
-    `${datadir} has a database of MySQL, which MariaDB cannot read, and was left as it is: ` +
-      'let MySQL dump it, and load that into a new one',
+    `${datadir} contains a MySQL database, which MariaDB cannot read, and was left unchanged: ` +
+      'dump it with MySQL and load the dump into a new MariaDB database',
   );
 }
 
@@ -71,7 +71,9 @@ export async function makeEmptyDatabase(context: Context): Promise<void> {
   const files = existsSync(datadir) ? readdirSync(datadir) : [];
   // Do not hide a missing mount by initializing an empty database in its place.
   if (files.length > 0 && !isUnfinished(context))
-    throw new AgentError(`${datadir} has files, but no database: empty it, or mount what belongs there`);
+    throw new AgentError(
+      `${datadir} is not empty but contains no database: empty it, or mount the correct file system`,
+    );
   for (const each of files) rmSync(join(datadir, each), { recursive: true, force: true });
   const identity = await identityOf(context);
   makeDirectory(datadir, identity);
@@ -93,8 +95,8 @@ export async function makeEmptyDatabase(context: Context): Promise<void> {
   });
   appendFileSync(logFile(context), stdout + stderr);
   if (code !== 0) {
-    const reason = installationProblem(`${stderr}${stdout}`) ?? `mariadb-install-db ended with ${code}`;
-    throw new AgentError(`no database can be made in ${datadir}: ${reason}; see ${logFile(context)}`);
+    const reason = installationProblem(`${stderr}${stdout}`) ?? `mariadb-install-db exited with status ${code}`;
+    throw new AgentError(`cannot initialize a database in ${datadir}: ${reason}; see ${logFile(context)}`);
   }
   rmSync(unfinishedMark(context), { force: true });
 }
@@ -132,8 +134,8 @@ export function findProgram(context: Context, name: string): string {
   const found = find(name);
   if (found) return found;
   const mysql = name === 'mariadbd' ? find('mysqld') : undefined;
-  if (mysql) throw new NotInstalledError(`${mysql} is the server of MySQL, and this agent runs MariaDB only`);
-  throw new NotInstalledError(`there is no ${name} in ${bindir ?? 'the usual folders'}`);
+  if (mysql) throw new NotInstalledError(`${mysql} is a MySQL server; this agent supports only MariaDB`);
+  throw new NotInstalledError(`cannot find ${name} in ${bindir ?? 'the standard directories'}`);
 }
 
 function unfinishedMark(context: Context): string {

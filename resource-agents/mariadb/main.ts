@@ -17,7 +17,7 @@ if (detached) {
   if (reason)
     log(
       'error',
-      `${detached === seedReplica ? 'the copy of the data' : 'sending a backup'} has failed: ${reason}`,
+      `${detached === seedReplica ? 'copying the data' : 'sending a backup'} failed: ${reason}`,
     );
   process.exit(code);
 }

@@ -96,8 +96,8 @@ export class MariadbInstance {
     } catch (error) {
       const isFull = error instanceof TooManyConnectionsError;
       const warning = isFull
-        ? 'too many connections: the one reserved for administrators is in use too'
-        : 'its server does not answer';
+        ? 'too many connections: the connection reserved for administrators is also in use'
+        : 'the server is not responding';
       // Report even if the monitor fails, or the stale report would count until the stop, which may take long.
       if (isRecurring) await this.#bestEffort(() => this.#reportNoConnection(warning));
       // The connection limit is not a failure: a failover would move the same clients to a server with the same limit.
@@ -125,9 +125,10 @@ export class MariadbInstance {
   /** Starts the server as a replica, replicating from the primary if there is one. */
   async start(): Promise<void> {
     if (await this.board.takeReinitRequest()) this.#discard();
-    if (!hasSpaceToStart(this.#context)) this.#context.log('warn', 'the start waits for disk space');
+    if (!hasSpaceToStart(this.#context))
+      this.#context.log('warn', 'the start is deferred until there is enough disk space');
     else if (await this.#canReplicaTakeOver())
-      this.#context.log('info', 'another copy has every commit and is promoted meanwhile');
+      this.#context.log('info', 'the start is deferred so that a replica with all commits can be promoted');
     else return this.#bringUp();
     deferStart(this.#context);
   }
@@ -138,7 +139,7 @@ export class MariadbInstance {
     const { datadir } = context.parameters;
     if (!existsSync(datadir) || readdirSync(datadir).length === 0) return;
     refuseForeignServer(datadir);
-    context.log('warn', `the replica is built again; its old data are kept in ${setAside(datadir)}`);
+    context.log('warn', `rebuilding the replica; the old data was moved to ${setAside(datadir)}`);
   }
 
   async #bringUp(): Promise<void> {
@@ -147,7 +148,7 @@ export class MariadbInstance {
     const hasOtherPrimary = (await this.#primaryAddress()) !== undefined;
     if (await startServer(context, hasOtherPrimary ? RECOVER_AS_REPLICA : [])) await this.#join();
     else {
-      context.log('warn', 'the server recovers for long: another copy may be promoted');
+      context.log('warn', 'the server is still in crash recovery: another instance may be promoted');
       await this.board.setPromotionScore(undefined);
     }
   }
@@ -227,10 +228,10 @@ export class MariadbInstance {
   async #reconcilePrimary(state: ReplicationState): Promise<void> {
     const record = await this.board.readRecord();
     // Only a promotion creates the record, and replicas acknowledge only while it lists them, so force a restart.
-    if (!record) throw new NeedsRestartError('it takes writes, but there is no replication record');
+    if (!record) throw new NeedsRestartError('the server is writable, but there is no replication record');
     if (record.primary !== this.#context.nodeName) {
       // The monitor reports `promoted`, so the cluster sees two promoted instances and demotes this one.
-      this.#context.log('warn', 'somebody has let this copy take writes, beside the cluster');
+      this.#context.log('warn', 'this instance was made writable outside the cluster');
       return;
     }
     await this.#report(state, 'primary');
@@ -272,7 +273,7 @@ export class MariadbInstance {
       if (!(await retryOrGiveUp(context, this.sql, { state, source, term: record?.term, reports }))) return;
       await this.#reportBuilding();
       writeFileSync(rebuildMarker(context), upstream.problem);
-      throw new NeedsRestartError(`it cannot follow the promoted copy, and begins anew: ${upstream.problem}`);
+      throw new NeedsRestartError(`cannot replicate from the primary; rebuilding the replica: ${upstream.problem}`);
     }
     const isAsync = context.parameters.synchronous === 'off';
     const now = await ensureReplicating(context, this.sql, {
@@ -317,7 +318,7 @@ export class MariadbInstance {
     if (chosen.kind === 'refused' && state && isFinal)
       await this.#report(state, 'replica', {
         cutAt,
-        trouble: `no replica is promoted: ${refusalText(chosen)}`,
+        trouble: `cannot promote any replica: ${refusalText(chosen)}`,
       });
   }
 
@@ -354,7 +355,7 @@ export class MariadbInstance {
   }
 
   async #reportNoSpace(): Promise<void> {
-    const warning = `its server is not started: ${diskFullReason(this.#context.parameters.datadir)}`;
+    const warning = `the server was not started: ${diskFullReason(this.#context.parameters.datadir)}`;
     await this.board.setPromotionScore(undefined);
     await this.board.report({ role: 'stopped', atMs: Date.now(), trouble: warning });
   }
@@ -422,7 +423,7 @@ export class MariadbInstance {
     const lost = replication.dataBeyond(position, other.position);
     await stopServer(context);
     const asidePath = setAside(context.parameters.datadir);
-    context.log('warn', `${lost} transactions that the promoted copy lacks are kept in ${asidePath}`);
+    context.log('warn', `moved the old data to ${asidePath}; transactions missing on the primary: ${lost}`);
     await makeEmptyDatabase(context);
     await startServer(context);
     rmSync(rebuildMarker(context), { force: true });

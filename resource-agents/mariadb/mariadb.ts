@@ -10,9 +10,10 @@ export const mariadb = defineAgent({
   version: '1.0',
   shortText: 'Replicated MariaDB database',
   longText:
-    'Runs one copy of a MariaDB database on each machine, as a promotable clone: the promoted copy takes writes, the others ' +
-    'follow it. Copies are made where there are no data, and promoted only when they have every commit that a client was ' +
-    'told of. Data that diverged are set aside, never deleted.',
+    'Manages one MariaDB server on each node as a promotable clone. The promoted instance is the primary and ' +
+    'accepts writes; the others replicate from it. An instance without data is initialized from the primary. ' +
+    'A replica is promoted only if it has every commit that was acknowledged to a client. Diverged data is ' +
+    'moved aside, never deleted.',
   parameters: PARAMETERS,
   pidFile: '${HA_RSCTMP}/mariadb-${OCF_RESOURCE_INSTANCE}.pid',
   times: {
@@ -28,7 +29,7 @@ export const mariadb = defineAgent({
     if (!datadir.startsWith('/'))
       throw new NotConfiguredError(`parameter datadir: "${datadir}" is not an absolute path`);
     if (!/^[\w.-]{1,80}$/.test(replication_user))
-      throw new NotConfiguredError(`parameter replication_user: "${replication_user}" is no name of a user`);
+      throw new NotConfiguredError(`parameter replication_user: "${replication_user}" is not a valid user name`);
     for (const each of ['mariadbd', 'mariadb-install-db', 'mariadb', 'mariadb-dump'])
       findProgram(context, each);
     rejectMysqlData(context);

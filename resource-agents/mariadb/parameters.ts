@@ -5,30 +5,32 @@ export const PARAMETERS = {
   datadir: parameter.string({
     text: 'Data directory',
     longText:
-      'Data directory of this machine’s copy, the same path on every machine. Where it has no database, the copy is made ' +
-      'from the promoted one; the first database of all is made empty.',
+      'Data directory of the local instance, with the same path on every node. If it contains no database, the ' +
+      'data is copied from the primary. The very first instance is initialized with an empty database.',
     default: '/var/lib/mysql',
     uniqueGroup: 'datadir',
   }),
   replication_password: parameter.string({
     text: 'Password of the replication user',
-    longText: 'The agent makes this user and keeps its password as it is said here.',
+    longText:
+      'Password of the replication user. The agent creates this user and keeps its password set to this value.',
     required: true,
   }),
   replication_user: parameter.string({ text: 'Replication user', default: 'holdfast' }),
   synchronous: parameter.select(['off', 'on', 'strict'], {
-    text: 'Protection of commits',
+    text: 'Semi-synchronous replication mode',
     longText:
-      'on: a commit waits until a replica has it, as long as one follows. strict: also while none follows, so that writes ' +
-      'wait. off: no commit waits, and the loss of the promoted copy may cost the newest ones.',
+      'on: a commit waits until a replica has received it, as long as a replica is connected. strict: commits ' +
+      'also wait while no replica is connected, which blocks writes. off: commits never wait, and the latest ' +
+      'commits may be lost if the primary fails.',
     default: 'on',
   }),
   port: parameter.integer({ text: 'Port', default: 3306, min: 1, max: 65_535 }),
   backup_port: parameter.integer({
-    text: 'Port at which a new replica receives a backup',
+    text: 'Port on which a new replica receives a backup',
     longText:
-      'Where mariadb-backup is installed on both nodes, the primary connects to this port of a new replica and ' +
-      'sends a backup. If it cannot, a dump is used. 0: always use a dump.',
+      'If mariadb-backup is installed on both nodes, the primary connects to this port on a new replica and ' +
+      'sends a backup. If that fails, a dump is used. 0: always use a dump.',
     default: 4444,
     min: 0,
     max: 65_535,
@@ -36,15 +38,16 @@ export const PARAMETERS = {
   create_replica_command: parameter.string({
     text: 'Command that creates a replica from a backup',
     longText:
-      'A shell command, run as the system user, that restores a prepared backup of mariadb-backup into the empty ' +
-      'folder $HOLDFAST_DATADIR. If it fails, or its backup is refused, the data are copied from the primary.',
+      'A shell command, run as the system user, that restores a prepared mariadb-backup backup into the empty ' +
+      'directory $HOLDFAST_DATADIR. If the command fails or the backup is rejected, the data is copied from the ' +
+      'primary.',
   }),
-  listen: parameter.string({ text: 'Address to listen on; the other copies have to reach it', default: '*' }),
+  listen: parameter.string({ text: 'Address to listen on; must be reachable from the other nodes', default: '*' }),
   address: parameter.string({
-    text: 'Network of the copies',
+    text: 'Address prefix of the replication network',
     longText:
-      'Beginning of this machine’s address in the network that replication goes through, such as `10.0.1.`. Default: the ' +
-      'first address of the machine that others can reach.',
+      'Prefix of the node’s IP address on the network used for replication, such as `10.0.1.`. Default: the ' +
+      'first non-loopback address of the node.',
     default: '',
   }),
   tls_ca: parameter.string({
@@ -59,24 +62,27 @@ export const PARAMETERS = {
   config: parameter.string({
     text: 'Configuration file',
     longText:
-      'What replication depends on is set by the agent all the same. Default: /etc/mysql/my.cnf or /etc/my.cnf, where there ' +
-      'is one.',
+      'Path of the configuration file. The agent overrides the settings that replication depends on. Default: ' +
+      '/etc/mysql/my.cnf or /etc/my.cnf, if it exists.',
   }),
-  bindir: parameter.string({ text: 'Folder of mariadbd', longText: 'Default: wherever it is found.' }),
+  bindir: parameter.string({
+    text: 'Directory of mariadbd',
+    longText: 'Directory that contains mariadbd. Default: PATH and the standard directories are searched.',
+  }),
   user: parameter.string({ text: 'System user of the server', default: 'mysql' }),
   admin_user: parameter.string({
-    text: 'Database user with all rights at the socket',
+    text: 'Database user with all privileges, for connections over the Unix socket',
     default: 'root',
   }),
   admin_password: parameter.string({
-    text: 'Its password, where it is not known by its system user',
+    text: 'Password of admin_user, unless it uses unix_socket authentication',
     default: '',
   }),
   logfile: parameter.string({
     text: 'Log file of the server',
-    longText: 'Default: the data directory with .log at its end.',
+    longText: 'Log file of the server. Default: the path of the data directory with .log appended.',
   }),
-  options: parameter.string({ text: 'Further options for mariadbd', default: '' }),
+  options: parameter.string({ text: 'Additional command-line options for mariadbd', default: '' }),
 };
 
 /** Context of every action. */

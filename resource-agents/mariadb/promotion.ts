@@ -46,7 +46,7 @@ export async function promote(context: Context, instance: MariadbInstance): Prom
   const diskError = diskFullReason(context.parameters.datadir);
   if (diskError !== undefined) {
     await board.setPromotionScore(undefined);
-    throw new AgentError(`this copy is not promoted: ${diskError}`);
+    throw new AgentError(`cannot promote this instance: ${diskError}`);
   }
   await instance.startIfDeferred();
   const before = await board.readRecord();
@@ -81,7 +81,7 @@ export async function promote(context: Context, instance: MariadbInstance): Prom
   markPopulated(context);
   if (!(await board.writeRecord(before, { ...record, acknowledgement }))) {
     if (wasEmpty) markEmpty(context);
-    throw new AgentError('another copy was promoted, or protected anew, at the same time');
+    throw new AgentError('another instance was promoted at the same time, or the replication record was changed');
   }
   const detach = `stop slave; reset slave all; set global server_id=${serverId}; set session server_id=${serverId}`;
   await sql.query(`${detach}; ${userStatements(context)}`);
@@ -119,7 +119,7 @@ export async function demote(context: Context, instance: MariadbInstance): Promi
   } catch (error) {
     if (!(error instanceof DiskExhaustedError)) throw error;
     // Kill the server. Crash recovery rolls back unfinished transactions, leaving a position that replicas can reach.
-    context.log('warn', `${error.message}, and is killed`);
+    context.log('warn', `${error.message}; killing the server`);
     await context.waitUntil(() => hasSentAll(sql).catch(() => true), CATCH_UP_SECONDS * 1000);
     await killServer(context);
     await board.setPromotionScore(undefined);
@@ -213,7 +213,7 @@ async function waitForReplicas(
   if (complete.length === 0 && others.length > 0)
     context.log(
       'warn',
-      'no replica has all that was written: this copy has to return before another one may lead',
+      'no replica has all transactions: this instance must be available before another can be promoted',
     );
   return complete;
 }
@@ -252,13 +252,13 @@ async function collectFinalPositions(
     if (!isOwn && role !== 'replica') return report;
     try {
       // Do not fall back to the replica's last report, because the replica may have received more since.
-      if (!isOwn && address === undefined) throw new AgentError('it has not told its address');
+      if (!isOwn && address === undefined) throw new AgentError('the node has not published its address');
       const state = await drainRelayLog(
         isOwn ? sql : new Sql(context, address),
         context.remainingMs - RESERVE_MS,
       );
       if (hasUnapplied(state))
-        throw new AgentError(`it has not applied its relay log: ${state.upstream?.problem}`);
+        throw new AgentError(`the replica has not applied its relay log: ${state.upstream?.problem}`);
       states.set(node, state);
       const isComplete = isOwn ? hasProof(context, state) : isProofValid(report.session, state);
       const { position } = state;
@@ -274,7 +274,7 @@ async function collectFinalPositions(
       const own = !isOwn && error instanceof RefusedError && (await nextReport(context, board, node, cutAt));
       if (own) return own;
       // A replica that does not respond is reported without a position.
-      context.log('warn', `${node} does not say how far it is: ${(error as Error).message}`);
+      context.log('warn', `cannot determine the GTID position of ${node}: ${(error as Error).message}`);
       return { node, role, atMs: report.atMs };
     }
   });
@@ -312,7 +312,7 @@ async function catchUp(
   states: ReadonlyMap<string, ReplicationState>,
 ): Promise<void> {
   // Refuse if this server is empty: it would wrongly appear to have caught up with data that has no GTIDs.
-  if (isEmpty(context)) throw new AgentError(`the data are on ${node}, and this copy has none yet`);
+  if (isEmpty(context)) throw new AgentError(`this instance has no data yet; the data is on ${node}`);
   const address = await addresses.of(node);
   const state = states.get(node);
   if (address && state) {
@@ -322,7 +322,7 @@ async function catchUp(
     if (wasComplete) recordProof(context, await readReplicationState(sql));
     if (await waitForGtid(sql, state.gtid, CATCH_UP_SECONDS)) return;
   }
-  throw new AgentError(`${node} has commits that this copy lacks and cannot get from it`);
+  throw new AgentError(`this instance is missing commits and cannot fetch them from ${node}`);
 }
 
 /** Returns the SQL that sets up the replication user, the first transaction after each promotion. */

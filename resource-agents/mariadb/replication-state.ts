@@ -230,5 +230,5 @@ export async function closeClients(context: Context, sql: Sql): Promise<void> {
       .catch(() => undefined);
     return false;
   }, CLOSE_MS);
-  if (!closed) throw new AgentError('clients are still connected, and may write');
+  if (!closed) throw new AgentError('cannot close all client connections; clients may still write');
 }

@@ -43,7 +43,7 @@ export async function startScheduler(context: Context, sql: Sql): Promise<void> 
     if (await wantsEvents(context)) await sql.query('set global event_scheduler=on');
   } catch (error) {
     if (!(error instanceof AgentError)) throw error;
-    context.log('error', `scheduled events do not run on this primary: ${error.message}`);
+    context.log('error', `cannot start the event scheduler on this primary: ${error.message}`);
   }
 }
 

@@ -73,7 +73,7 @@ async function startSeeding(context: Context, { address, term }: SeedSource): Pr
   // A seeding process that was killed may have left child processes running.
   await cancelSeeding(context);
   unstageBackup(context);
-  context.log('info', `an empty copy gets its data from ${address}`);
+  context.log('info', `this replica is empty; copying the data from ${address}`);
   writeFileSync(termFile(context), String(term));
   await seedProcess(context).start({
     command: process.execPath,
@@ -122,7 +122,7 @@ export async function seedReplica(context: Context): Promise<void> {
       (error: Error) => {
         // If mariadb-backup is not installed, falling back to a dump is normal.
         const isNormal = error instanceof NotInstalledError;
-        context.log(isNormal ? 'info' : 'warn', `${method} is not used: ${error.message}`);
+        context.log(isNormal ? 'info' : 'warn', `cannot use ${method}: ${error.message}`);
         if (!isNormal) recordFailure(`${method}: ${error.message}`);
         return false;
       },
@@ -144,7 +144,7 @@ async function restoreBackup(context: Context, method: StagedBackup['method']): 
   const primary = new Sql(context, address);
   const installed = existsSync(installedFile(context)) ? readFileSync(installedFile(context), 'utf8') : '';
   if (installed.includes(method))
-    throw new AgentError(`the server did not start on its last backup; see ${logFile(context)}`);
+    throw new AgentError(`the server failed to start from the last backup of this type; see ${logFile(context)}`);
   // Check for the tool first, so that a node without it reports that, and not some other error.
   if (method === 'mariadb-backup') findProgram(context, method);
   removeStagingDirectory(context);
@@ -180,7 +180,7 @@ export async function continueSeeding(context: Context, source: SeedSource): Pro
     if (backup.method === 'create_replica_command') markRestored(context, backup.primaryPosition);
     else clearRestoreMark(context);
   } catch (error) {
-    context.log('warn', `the backup from ${backup.method} is discarded: ${(error as Error).message}`);
+    context.log('warn', `discarding the backup from ${backup.method}: ${(error as Error).message}`);
     await serverProcess(context).stop({ signal: 'SIGKILL', graceMs: 0 });
     await makeEmptyDatabase(context);
     await startServer(context);
@@ -193,7 +193,7 @@ export async function continueSeeding(context: Context, source: SeedSource): Pro
 function complete(context: Context, how: string): void {
   markPopulated(context);
   for (const path of [failureFile(context), installedFile(context)]) rmSync(path, { force: true });
-  const message = `the copy is complete at ${how}`;
+  const message = `finished copying the data at GTID ${how}`;
   context.log('info', message);
   // Only the seeding process's output goes to the server log, so a monitor appends the message itself.
   if (context.environment[SOURCE] === undefined) appendFileSync(logFile(context), `holdfast: ${message}\n`);

@@ -63,7 +63,7 @@ export async function startServer(context: Context, more: readonly string[] = []
   const serves = await context.waitUntil(
     async () => {
       if (server.find() === undefined)
-        throw new AgentError(`the server ended at once; see ${logFile(context)}`);
+        throw new AgentError(`the server exited during startup; see ${logFile(context)}`);
       // The server creates its socket last, so running the client earlier only wastes time.
       return existsSync(socket) && (await isServing(context));
     },
@@ -78,8 +78,8 @@ export function refuseForeignServer(datadir: string): void {
   const other = serverOn(datadir);
   if (other !== undefined)
     throw new AgentError(
-      `process ${other} has the data of ${datadir}, and the cluster did not start it: disable its unit, as in ` +
-        '"systemctl disable --now mariadb"',
+      `${datadir} is in use by process ${other}, which the cluster did not start: ` +
+        'disable its systemd unit, for example with "systemctl disable --now mariadb"',
     );
 }
 
@@ -130,7 +130,7 @@ export async function killIfHung(context: Context): Promise<boolean> {
     const responds = await isServing(context).catch(() => true);
     if (responds || performance.now() - startMs < HUNG.silentMs) return false;
   }
-  context.log('warn', 'the server does not answer, and is killed');
+  context.log('warn', 'the server is not responding; killing it');
   await killServer(context);
   return true;
 }

@@ -72,8 +72,8 @@ export class Sql {
     const client = findProgram(this.#context, 'mariadb');
     const { code, stdout, stderr } = await this.#context.run(client, [...args, ...options], more);
     if (code !== 0) {
-      const lastLine = stderr.trim().split('\n').at(-1) || `no answer within ${timeoutMs} ms`;
-      const message = `${this.#address ?? 'the server'} refuses: ${lastLine}`;
+      const lastLine = stderr.trim().split('\n').at(-1) || `no response within ${timeoutMs} ms`;
+      const message = `query on ${this.#address ?? 'the local server'} failed: ${lastLine}`;
       if (TOO_MANY_CONNECTIONS.test(lastLine)) throw new TooManyConnectionsError(message);
       throw ACCESS_DENIED.test(lastLine) ? new RefusedError(message) : new AgentError(message);
     }

@@ -50,7 +50,7 @@ export async function makeStagingDirectory(context: Context): Promise<string> {
   const locations = Object.entries(await new Sql(context).query(LOCATIONS));
   const inside = ['', '.', context.parameters.datadir.replace(/\/+$/, '')];
   const [outside] = locations.find(([, path]) => !inside.includes(path.replace(/(?<=.)\/+$/, ''))) ?? [];
-  if (outside) throw new AgentError(`${outside} is not the data directory`);
+  if (outside) throw new AgentError(`${outside} is set to a path other than the data directory`);
   const directory = pathOf(context, DIRECTORY);
   makeDirectory(directory, await identityOf(context));
   return directory;
