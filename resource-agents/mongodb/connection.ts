@@ -10,7 +10,7 @@ export class NoResponseError extends Error {
     super(
       timeoutMs === undefined
         ? 'it refuses connections'
-        : `it has not answered for ${Math.round(timeoutMs / 1000)} s`,
+        : `it did not respond within ${Math.round(timeoutMs / 1000)} s`,
     );
     this.timedOut = timeoutMs !== undefined;
   }

@@ -23,7 +23,7 @@ export async function initiateIfSafe(context: Context, reports: readonly CopyRep
   const value = await record.read();
   if (value === INITIATED)
     return (
-      'it waits for a member that has the data of the replica set; to create a new set instead, run ' +
+      'the server is waiting for a member that has the replica set data; to create a new set instead, run ' +
       `"holdfast configure delete ${record.name}"`
     );
   const obstacle = obstacleIn(reports, Number(context.meta('clone_max')));
@@ -45,19 +45,19 @@ export async function initiateIfSafe(context: Context, reports: readonly CopyRep
 
 function whyNotJoined(own: CopyReport | undefined, member: CopyReport): string {
   if (member.replicaSet?.members.some(({ host, node }) => host === own?.address || node === own?.node))
-    return 'it waits for the other members to send it the configuration';
+    return 'the server is waiting for the replica set configuration from the other members';
   const cost = own?.role === 'empty' ? '' : ', which drops its data';
-  return `it is not a member of the replica set: run rs.add("${own?.address}") on the primary${cost}`;
+  return `the server is not a member of the replica set: run rs.add("${own?.address}") on the primary${cost}`;
 }
 
 function obstacleIn(reports: readonly CopyReport[], instances: number): string | undefined {
   const unknown = reports.find(({ replicaSet }) => replicaSet?.state !== UNINITIATED);
-  if (unknown) return `the server on ${unknown.node} may belong to an existing one`;
+  if (unknown) return `the server on ${unknown.node} may belong to an existing replica set`;
   const standalone = reports.find(({ role }) => role !== 'empty');
-  if (standalone) return `${standalone.node} has the data of a standalone server; run rs.initiate() there`;
+  if (standalone) return `${standalone.node} has the data of a standalone server; run rs.initiate() on that node`;
   if (Math.max(instances, reports.length) > MAX_VOTERS)
-    return `at most ${MAX_VOTERS} members can vote; set clone-max, and restart the resource`;
+    return `at most ${MAX_VOTERS} members can vote; set clone-max and restart the resource`;
   return reports.length >= instances
     ? undefined
-    : `only ${reports.length} of ${instances} instances (clone-max) run`;
+    : `only ${reports.length} of ${instances} instances (clone-max) are running`;
 }

@@ -71,7 +71,7 @@ export async function readMember(
     const code = error instanceof MongoServerError ? error.code : undefined;
     if (code === NOT_YET_INITIALIZED) return readUninitiated(context, admin);
     if (code !== INVALID_CONFIG) throw error;
-    return nonMemberReport(context, 'removed', 'the configuration of the replica set does not include it');
+    return nonMemberReport(context, 'removed', 'the server is not in the replica set configuration');
   }
   const config = (await admin.command({ replSetGetConfig: 1 })).config as SetConfig;
   const own = status.members.find(({ self }) => self);
@@ -122,8 +122,8 @@ async function readUninitiated(context: Context, admin: Db): Promise<MemberRepor
   // Unlike listDatabases, this command works before the set is initiated.
   const { catalogStats } = await admin.command({ serverStatus: 1 });
   const isEmpty = catalogStats?.collections === 0 && catalogStats.views === 0 && !catalogStats.timeseries;
-  if (isEmpty) return { ...nonMemberReport(context, UNINITIATED, 'it is not initiated'), role: 'empty' };
-  return nonMemberReport(context, UNINITIATED, 'it has the data of a standalone server');
+  if (isEmpty) return { ...nonMemberReport(context, UNINITIATED, 'the replica set is not initiated'), role: 'empty' };
+  return nonMemberReport(context, UNINITIATED, 'the member has the data of a standalone server');
 }
 
 /** Finds the node of a member. Other nodes' reports keep the mapping after that node stops reporting. */
@@ -144,6 +144,6 @@ function lagOf(own: MemberStatus, { members }: SetStatus): number | undefined {
 }
 
 function warningOf(own: MemberStatus, state: string, lagMs: number): string | undefined {
-  if (!(own.state in HEALTHY)) return `it is in the state "${state}", and cannot acknowledge writes`;
-  return lagMs > MAX_LAG_MS ? `it is more than ${MAX_LAG_MS / 1000} s behind the primary` : undefined;
+  if (!(own.state in HEALTHY)) return `the member is in state "${state}" and cannot acknowledge writes`;
+  return lagMs > MAX_LAG_MS ? `the member is more than ${MAX_LAG_MS / 1000} s behind the primary` : undefined;
 }

@@ -27,7 +27,7 @@ export async function monitor(context: Context): Promise<AgentState> {
     const { message } = error as Error;
     report = nonMemberReport(context, 'unknown', `the agent cannot query mongod: ${message}`);
     await withCluster(context, () => board.report(report));
-    if (error instanceof NoResponseError) throw new AgentError(`mongod runs, but ${message}`);
+    if (error instanceof NoResponseError) throw new AgentError(`mongod is running, but ${message}`);
     return 'running';
   }
   if (report.replicaSet?.state === UNINITIATED)
@@ -44,7 +44,7 @@ export async function monitor(context: Context): Promise<AgentState> {
  */
 export async function withCluster<T>(context: Context, use: () => Promise<T>): Promise<T | undefined> {
   const { promise: timeout, reject } = Promise.withResolvers<never>();
-  const timer = setTimeout(() => reject(new Error('it did not answer in time')), context.remainingMs / 4);
+  const timer = setTimeout(() => reject(new Error('timed out waiting for a response')), context.remainingMs / 4);
   try {
     return await Promise.race([timeout, use()]);
   } catch (error) {

@@ -17,7 +17,9 @@ export const PARAMETERS = {
   port: parameter.integer({ text: 'Port', default: 27_017, min: 1, max: 65_535 }),
   listen: parameter.string({
     text: 'Addresses to listen on',
-    longText: 'Separated by commas. The server also listens on 127.0.0.1, where the agent connects.',
+    longText:
+      'Comma-separated list of addresses to listen on. The server also listens on 127.0.0.1, where the agent ' +
+      'connects.',
     default: '0.0.0.0',
   }),
   domain: parameter.string({
@@ -33,7 +35,8 @@ export const PARAMETERS = {
   tls_ca: parameter.string({ text: 'CA file; required with tls_certificate' }),
   config: parameter.string({
     text: 'Configuration file of mongod',
-    longText: 'For all other settings. The agent’s parameters override it. Default: none.',
+    longText:
+      'Configuration file of mongod, for all other settings. The agent’s parameters override it. Default: none.',
   }),
   bindir: parameter.string({ text: 'Directory of mongod', longText: 'Default: PATH is searched.' }),
   user: parameter.string({ text: 'System user of the server', default: 'mongodb' }),

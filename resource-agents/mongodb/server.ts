@@ -20,7 +20,8 @@ export async function startServer(context: Context): Promise<void> {
   const other = lockHolder(dbpath);
   if (other !== undefined)
     throw new AgentError(
-      `process ${other} uses ${dbpath}, and the cluster did not start it: run "systemctl disable --now mongod"`,
+      `${dbpath} is in use by process ${other}, which the cluster did not start: ` +
+        'run "systemctl disable --now mongod"',
     );
   const identity = process.getuid?.() === 0 ? await identityOfUser(user) : undefined;
   if (!existsSync(dbpath)) {
@@ -52,7 +53,7 @@ export async function stopServer(context: Context): Promise<void> {
   const error = await ping(context);
   // A server that has closed its port may be writing its last checkpoint, so only a timeout means hung.
   const isHung = error instanceof NoResponseError && error.timedOut;
-  if (isHung) context.log('warn', `mongod is killed: ${error.message}`);
+  if (isHung) context.log('warn', `killing mongod: ${error.message}`);
   const graceMs = isHung ? 0 : Math.max(0, context.remainingMs - KILL_RESERVE_MS);
   await server.stop({ signal: isHung ? 'SIGKILL' : 'SIGTERM', graceMs });
 }
@@ -104,5 +105,5 @@ async function lastError(logFile: string, offset: number): Promise<string> {
   const { buffer, bytesRead } = await file.read(Buffer.alloc(LOG_TAIL_BYTES), 0, LOG_TAIL_BYTES, position);
   const lines = buffer.toString('utf8', 0, bytesRead).trim().split('\n');
   const line = lines.find((each) => /"s":"[EF]"|security file/.test(each) || !each.endsWith('}'));
-  return line?.replace(/^.*?"msg":/, '').slice(0, 300) || 'the reason is in its log';
+  return line?.replace(/^.*?"msg":/, '').slice(0, 300) || 'no error message found';
 }

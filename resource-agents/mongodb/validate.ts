@@ -42,7 +42,7 @@ export async function validateClone(context: Context): Promise<void> {
   if (!isPlain)
     throw new ArgumentError('the resource must be in a clone that is neither promotable nor globally unique');
   if (await isUnordered(context))
-    throw new ArgumentError('the clone needs "meta ordered=true", so that its members stop one at a time');
+    throw new ArgumentError('the clone requires "meta ordered=true", so that its members stop one at a time');
 }
 
 /** Queries `ordered`, which is not in an agent's environment. If the query fails, the start proceeds. */
@@ -72,12 +72,12 @@ export async function validateConfigFile(context: Context): Promise<void> {
     [
       /^ +(keyFile:|authorization: enabled)/m,
       keyfile === NO_KEYFILE,
-      'access control needs the parameter keyfile',
+      'access control requires the parameter keyfile',
     ],
     [
       /^ +mode: \w+(TLS|SSL)/m,
       tls_certificate === undefined,
-      'TLS needs the parameters tls_certificate and tls_ca',
+      'TLS requires the parameters tls_certificate and tls_ca',
     ],
     [/^ +(certificateKeyFilePassword|PEMKeyPassword):/m, true, 'an encrypted TLS key is not supported'],
   ];
@@ -90,7 +90,7 @@ export function mongodPath({ parameters: { bindir }, environment }: Context): st
   const directories = bindir === undefined ? (environment.PATH ?? '').split(':') : [bindir];
   const found = directories.map((directory) => join(directory, 'mongod')).find(isExecutable);
   if (found === undefined)
-    throw new NotInstalledError(`there is no mongod in ${bindir ?? 'PATH: set bindir'}`);
+    throw new NotInstalledError(`cannot find mongod in ${bindir ?? 'PATH: set bindir'}`);
   return found;
 }
 
