@@ -58,11 +58,11 @@ function runHttpCheck(check: ServerCheck, host: string, port: number): Promise<s
     request.once('response', (response) => {
       const { statusCode = 0 } = response;
       response.destroy();
-      resolve(isGoodStatus(statuses, statusCode) ? undefined : `answers with status ${statusCode}`);
+      resolve(isGoodStatus(statuses, statusCode) ? undefined : `returned HTTP status ${statusCode}`);
     });
     request.once('error', (error: NodeJS.ErrnoException) => {
       const timedOut = error.name === 'AbortError' || error.name === 'TimeoutError';
-      resolve(timedOut ? `does not answer within ${timeoutMs} ms` : (error.code ?? error.message));
+      resolve(timedOut ? `did not respond within ${timeoutMs} ms` : (error.code ?? error.message));
     });
     request.end();
   });
@@ -77,7 +77,7 @@ async function runDnsCheck(host: string, port: number, check: ServerCheck): Prom
   } catch (error) {
     const { code } = error as NodeJS.ErrnoException;
     // ENODATA is a valid response, so the name server is working.
-    return code === 'ENODATA' ? undefined : `does not answer for ${check.ask}: ${code}`;
+    return code === 'ENODATA' ? undefined : `DNS query for ${check.ask} failed: ${code}`;
   }
 }
 
@@ -113,9 +113,9 @@ function checkCommand(
     child.once('exit', killGroup);
     child.once('close', (code) => {
       clearTimeout(timer);
-      if (timedOut) resolve(`the check took longer than ${timeoutMs} ms`);
+      if (timedOut) resolve(`the check command timed out after ${timeoutMs} ms`);
       else if (code === 0) resolve(undefined);
-      else resolve(errorOutput.trim().split('\n').at(-1) || `the check ended with ${code}`);
+      else resolve(errorOutput.trim().split('\n').at(-1) || `the check command exited with status ${code}`);
     });
   });
 }

@@ -158,11 +158,11 @@ export class HaproxyBalancer implements Balancer {
   }
 
   async #findDrift(wanted: DesiredService): Promise<string | undefined> {
-    if (this.#process.find() === undefined) return 'haproxy has ended';
+    if (this.#process.find() === undefined) return 'HAProxy has exited';
     const { mark } = haproxyConfiguration(wanted, await this.#runtime());
     const running = await runningConfigHash(this.#socket);
     if (running !== mark)
-      return running === undefined ? 'haproxy does not answer' : 'haproxy runs as it should not';
+      return running === undefined ? 'HAProxy is not responding' : 'HAProxy is running with the wrong configuration';
     const weights = new Map(haproxyServers(wanted).map(({ name, weight }) => [name, weight]));
     const present = await presentServers(this.#socket);
     const isRight = present.every(({ name, weight, isReady, isLeaving }) =>
@@ -170,7 +170,7 @@ export class HaproxyBalancer implements Balancer {
     );
     const names = new Set(present.map(({ name }) => name));
     if (!isRight || [...weights.keys()].some((name) => !names.has(name)))
-      return 'the servers of haproxy were changed by somebody else';
+      return 'the HAProxy server list was changed outside the cluster';
     // HAProxy refuses to delete a server that still has connections. The next check retries.
     const gone = [...names].filter((name) => !weights.has(name));
     await sendHaproxyCommands(
@@ -195,5 +195,5 @@ function addServerCommands({ name, place, weight }: HaproxyServer): string[] {
 
 function firstAlert(log: string): string {
   const line = log.split('\n').find((each) => each.includes('[ALERT]'));
-  return line?.replace(/^\[ALERT\]\s*(\(\d+\))?\s*:\s*/, '') ?? 'it does not start in time';
+  return line?.replace(/^\[ALERT\]\s*(\(\d+\))?\s*:\s*/, '') ?? 'did not start in time';
 }

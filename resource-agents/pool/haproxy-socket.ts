@@ -68,7 +68,7 @@ function sendLine(socket: string, line: string): Promise<string> {
     let response = '';
     const connection = createConnection(socket, () => connection.write(`${line}\n`));
     connection.setEncoding('utf8').setTimeout(TIMEOUT_MS, () => {
-      connection.destroy(new Error(`HAProxy does not answer within ${TIMEOUT_MS} ms`));
+      connection.destroy(new Error(`HAProxy did not respond within ${TIMEOUT_MS} ms`));
     });
     connection.on('data', (text: string) => {
       response += text;

@@ -32,7 +32,7 @@ export function startForwarding(context: Context): void {
   try {
     writeFileSync(sysctlOf(context), '1');
   } catch (error) {
-    throw new AgentError(`${problem}, and cannot be changed: ${String(error)}`);
+    throw new AgentError(`${problem} and cannot be changed: ${String(error)}`);
   }
 }
 
@@ -45,7 +45,7 @@ export function forwardsOnlyPools(context: Context): boolean {
 export function forwardingProblem(context: Context): string | undefined {
   const path = sysctlOf(context);
   return readFileSync(path, 'utf8').trim() === '0'
-    ? `this machine passes no packets on: ${path} is 0`
+    ? `IP forwarding is disabled on this node: ${path} is 0`
     : undefined;
 }
 

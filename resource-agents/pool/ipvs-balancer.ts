@@ -43,7 +43,7 @@ export class IpvsBalancer implements Balancer {
     const isIntact = changes(before, wantedTable(this.#wanted), () => false).length === 0;
     // Sync even without drift, to remove drained servers after their last connection.
     await this.#syncTable(this.#wanted);
-    return isIntact ? undefined : 'the table of IPVS was changed by somebody else';
+    return isIntact ? undefined : 'the IPVS table was changed outside the cluster';
   }
 
   async connections(servers: readonly PoolServer[]): Promise<ReadonlyMap<string, number> | undefined> {

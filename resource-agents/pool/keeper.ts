@@ -33,7 +33,7 @@ process.on('SIGHUP', async () => {
   const problem = await controller.change(read()).then(
     () => controller.problem,
     (error: Error) => {
-      log(`settings were not taken over: ${error.message}`);
+      log(`cannot apply the new settings: ${error.message}`);
       return error.message;
     },
   );

@@ -38,7 +38,7 @@ export class NftBalancer implements Balancer {
     this.#script = undefined;
     this.#printed = undefined;
     await this.apply(this.#wanted);
-    return 'the table was changed by somebody else';
+    return 'the nftables table was changed outside the cluster';
   }
 
   async connections(servers: readonly PoolServer[]): Promise<ReadonlyMap<string, number> | undefined> {

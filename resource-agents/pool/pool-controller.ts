@@ -146,7 +146,7 @@ export class PoolController {
   /** Refreshes the servers and returns the new ones. Without the cluster, the previous members are kept. */
   async #syncMembers(): Promise<Watched[]> {
     this.#joined =
-      (await this.#tryCluster('members of the pool cannot be asked for', () =>
+      (await this.#tryCluster('cannot query the pool members', () =>
         this.#deps.registry.members(),
       )) ?? this.#joined;
     const all = new Map([...this.#settings.servers, ...this.#joined].map((each) => [serverKey(each), each]));
@@ -221,7 +221,7 @@ export class PoolController {
   #setProblem(problem: string | undefined): void {
     if (problem === this.#problem || this.#stopped) return;
     this.#problem = problem;
-    this.#deps.log(problem ?? 'clients are balanced again');
+    this.#deps.log(problem ?? 'load balancing has recovered');
     this.#deps.onProblem(problem);
   }
 
@@ -231,7 +231,7 @@ export class PoolController {
     // Take a snapshot to publish: a server that leaves during `apply` still gets clients and must stay listed.
     const watched = [...this.#watched.values()].map((each) => ({ ...each }));
     await this.#balancer.apply(wanted);
-    await this.#tryCluster('the cluster does not hear how it is', () =>
+    await this.#tryCluster('cannot report the pool status to the cluster', () =>
       this.#publish(wanted.shares, watched),
     );
     // Keep a single timer, because every health check also runs this code.
@@ -263,7 +263,7 @@ export class PoolController {
   #repairDrift(): Promise<void> {
     return this.#enqueue(async () => {
       const wrong = this.#stopped ? undefined : await this.#balancer.repair();
-      if (wrong !== undefined) this.#deps.log(`${wrong}: put right`);
+      if (wrong !== undefined) this.#deps.log(`${wrong}: repaired`);
     });
   }
 
@@ -284,7 +284,7 @@ export class PoolController {
     const servers = watched.map(({ server, health }): PoolServerState => {
       const key = serverKey(server);
       const state = !health?.up ? 'down' : served.has(key) ? 'up' : 'off';
-      const problem = health ? health.problem : 'its first check is under way';
+      const problem = health ? health.problem : 'the first health check is in progress';
       const connections = this.#connections?.get(key);
       return {
         ...shown(server),

@@ -6,146 +6,164 @@ import { CHECK_KINDS } from './check-server.ts';
 /** Parameters of `ocf:holdfast:pool`. */
 export const PARAMETERS = {
   ip: parameter.string({
-    text: 'Service address',
+    text: 'Virtual IP of the service',
     longText:
-      'The address that clients use. Clone the pool, and keep an ocf:holdfast:vip beside one of the copies: then only the ' +
-      'address has to move when a machine is lost.',
+      'The virtual IP that clients connect to. Clone the pool and colocate an ocf:holdfast:vip resource with ' +
+      'one of its instances, so that only the virtual IP has to move when a node is lost.',
     required: true,
     uniqueGroup: 'service',
   }),
   port: parameter.string({
-    text: 'Ports of the service',
-    longText: 'One port, or several with commas.',
+    text: 'Service ports',
+    longText: 'A port, or a comma-separated list of ports.',
     required: true,
     uniqueGroup: 'service',
   }),
   protocol: parameter.select(['tcp', 'udp'], { text: 'Protocol', default: 'tcp', uniqueGroup: 'service' }),
   servers: parameter.string({
-    text: 'Servers behind it',
+    text: 'Servers outside the cluster',
     longText:
-      'Servers outside the cluster, with blanks or commas between: ADDRESS, ADDRESS:PORT, NAME=ADDRESS:PORT*WEIGHT. Those inside join ' +
-      'by themselves, with ocf:holdfast:pool-member.',
+      'Servers outside the cluster, separated by spaces or commas: ADDRESS, ADDRESS:PORT or ' +
+      'NAME=ADDRESS:PORT*WEIGHT. Servers on cluster nodes join the pool automatically through ' +
+      'ocf:holdfast:pool-member.',
     default: '',
     reloadable: true,
   }),
   backend: parameter.select(BACKENDS, {
-    text: 'What balances',
+    text: 'Load balancer backend',
     longText:
-      'nftables: the kernel, on any machine of today. haproxy: an HAProxy of its own, which also reads HTTP. ipvs: the ' +
-      'balancer of kernels that have one. It can change while the pool runs.',
+      'nftables: in-kernel load balancing, available on any current Linux. haproxy: a dedicated HAProxy ' +
+      'process, which also supports HTTP. ipvs: IP Virtual Server, if the kernel supports it. The backend can ' +
+      'be changed while the pool is running.',
     default: 'nftables',
     reloadable: true,
   }),
   method: parameter.select(METHODS, {
-    text: 'Choice of a server for a new connection',
+    text: 'Load balancing method',
     longText:
-      'round-robin: each in turn, by weight. least-connections: the one with the fewest, not with nftables. source-hash: by ' +
-      'the address of the client. flow-hash: by its address and port, not with haproxy; with nftables and masquerade=false ' +
-      'connections then go on when another machine takes over.',
+      'round-robin: weighted round robin. least-connections: the server with the fewest connections (not with ' +
+      'nftables). source-hash: a hash of the client address. flow-hash: a hash of the client address and port ' +
+      '(not with haproxy); with nftables and masquerade=false, connections then survive a failover to another ' +
+      'node.',
     default: 'round-robin',
     reloadable: true,
   }),
   sticky: parameter.time({
-    text: 'Time for which a client keeps its server',
-    longText: 'Counted from its last new connection. 0: it does not.',
+    text: 'Persistence timeout',
+    longText:
+      'How long a client stays assigned to the same server after its last new connection. 0 disables ' +
+      'persistence.',
     default: 0,
     reloadable: true,
   }),
   mode: parameter.select(MODES, {
-    text: 'What haproxy reads',
+    text: 'HAProxy mode',
     longText:
-      'tcp: nothing, so that TLS passes through. http: each request, which may go to another server than the one before; ' +
-      'servers find the client in X-Forwarded-For. Default: http with a cookie, else tcp.',
+      'tcp: forward connections without inspecting them, so that TLS passes through. http: balance each request ' +
+      'separately; servers receive the client address in X-Forwarded-For. Default: http if cookie is set, ' +
+      'otherwise tcp.',
     reloadable: true,
   }),
   cookie: parameter.string({
-    text: 'Name of a cookie by which a client keeps its server',
-    longText: 'For haproxy and HTTP. The client keeps its server also when another machine balances.',
+    text: 'Name of the session persistence cookie',
+    longText:
+      'Name of the session persistence cookie, for haproxy in HTTP mode. A client keeps its server even after a ' +
+      'failover to another node.',
     reloadable: true,
   }),
   forwarding: parameter.select(FORWARDINGS, {
-    text: 'How ipvs sends packets to a server',
+    text: 'IPVS forwarding method',
     longText:
-      'nat: translated; answers must come back through this machine. direct: as they are, to ocf:holdfast:direct-server. ' +
-      'tunnel: inside other packets (IPIP). In the last two servers answer clients themselves, on the port of the service.',
+      'nat: address translation; replies must return through this node. direct: direct routing to servers that ' +
+      'run ocf:holdfast:direct-server. tunnel: IPIP encapsulation. With direct and tunnel, servers reply to ' +
+      'clients directly and must listen on the service port.',
     default: 'nat',
     reloadable: true,
   }),
   scheduler: parameter.string({
-    text: 'Method of ipvs by its own name',
-    longText: 'As ipvsadm takes it: rr, wrr, lc, wlc, sh, sed, nq, mh and others. Default: as method says.',
+    text: 'IPVS scheduler',
+    longText:
+      'IPVS scheduler, as named in ipvsadm: rr, wrr, lc, wlc, sh, sed, nq, mh and others. Default: derived from ' +
+      'method.',
     reloadable: true,
   }),
   sync_interface: parameter.string({
-    text: 'Interface by which ipvs directors share their connections',
-    longText: 'These then go on when another machine takes over. Default: they do not share them.',
+    text: 'Interface for IPVS connection synchronization',
+    longText:
+      'Interface over which IPVS directors synchronize their connections, so that connections survive a ' +
+      'failover to another node. Default: no synchronization.',
   }),
   sync_id: parameter.integer({
-    text: 'Number that ipvs directors have in common',
-    longText: 'Different for other clusters on the same network.',
+    text: 'Sync ID of the IPVS directors',
+    longText:
+      'Sync ID shared by the IPVS directors. It must differ from that of other clusters on the same network.',
     default: 1,
     ...POOL_COUNTS.sync_id,
   }),
   masquerade: parameter.boolean({
-    text: 'Servers see this machine as the client',
+    text: 'Masquerade client addresses (source NAT)',
     longText:
-      'For nftables. Without it servers see their clients, and must send their answers back through this machine. With ' +
-      'haproxy they always see this machine, with ipvs always their clients.',
+      'For nftables only. If true, servers see this node as the client. If false, servers see the client ' +
+      'address and must route their replies through this node. With haproxy, servers always see this node; with ' +
+      'ipvs, they always see the client.',
     default: true,
     reloadable: true,
   }),
   check: parameter.select(CHECK_KINDS, {
-    text: 'Health check',
+    text: 'Health check type',
     longText:
-      'tcp: a connection. http, https: a page. dns: an answer for a name. command: exit code 0. none: all are well. ' +
-      'Default: tcp, and none for udp.',
+      'tcp: open a connection. http, https: request a path. dns: query a name. command: run a command, which ' +
+      'must exit with code 0. none: treat all servers as healthy. Default: tcp, or none if protocol is udp.',
     reloadable: true,
   }),
   check_ask: parameter.string({
-    text: 'Path of the page, name for dns, or command',
-    longText: 'A command finds the server in POOL_SERVER and POOL_PORT.',
+    text: 'URL path, DNS name or command of the health check',
+    longText:
+      'URL path, DNS name or command of the health check. A command receives the server’s address and port in ' +
+      'POOL_SERVER and POOL_PORT.',
     default: '/',
     reloadable: true,
   }),
-  check_host: parameter.string({ text: 'Name of the site for http and https', reloadable: true }),
+  check_host: parameter.string({ text: 'Host header for http and https health checks', reloadable: true }),
   check_status: parameter.string({
-    text: 'Statuses of a page that are good',
+    text: 'HTTP status codes that count as healthy',
     default: '200-399',
     reloadable: true,
   }),
   check_interval: parameter.time({
-    text: 'Time between two checks of a server',
+    text: 'Interval between health checks of a server',
     default: 1000,
     reloadable: true,
   }),
-  check_timeout: parameter.time({ text: 'Time that a check may take', default: 1000, reloadable: true }),
+  check_timeout: parameter.time({ text: 'Health check timeout', default: 1000, reloadable: true }),
   rise: parameter.integer({
-    text: 'Good checks in a row until a server is back',
+    text: 'Consecutive successful health checks before a server is marked up',
     default: 2,
     ...POOL_COUNTS.rise,
     reloadable: true,
   }),
   fall: parameter.integer({
-    text: 'Bad checks in a row until a server gets nobody',
+    text: 'Consecutive failed health checks before a server is marked down',
     default: 2,
     ...POOL_COUNTS.fall,
     reloadable: true,
   }),
   sorry_server: parameter.string({
-    text: 'Server for when there is none',
+    text: 'Fallback server',
     longText:
-      'ADDRESS:PORT that serves alone while the weights of all healthy servers are below minimum_weight. Without ' +
-      'one these go on.',
+      'ADDRESS:PORT of a fallback server that receives all new connections while the total weight of the ' +
+      'healthy servers is below minimum_weight. Without a fallback server, the healthy servers keep receiving ' +
+      'them.',
     reloadable: true,
   }),
   minimum_weight: parameter.integer({
-    text: 'Sum of weights that the pool needs',
+    text: 'Total weight of healthy servers below which sorry_server is used',
     default: 1,
     ...POOL_COUNTS.minimum_weight,
     reloadable: true,
   }),
   slow_start: parameter.time({
-    text: 'Time in which a server that is back reaches its whole share',
+    text: 'Time over which a recovered server ramps up to its full weight',
     default: 0,
     reloadable: true,
   }),

@@ -40,11 +40,12 @@ const COMMANDS: Readonly<Record<Backend, readonly [string, string]>> = {
 export const pool = defineAgent({
   name: 'pool',
   version: '1.0',
-  shortText: 'Pool of servers behind one address',
+  shortText: 'Load-balanced pool of servers behind a virtual IP',
   longText:
-    'Spreads the connections to an address over several servers, watches these servers, and sends nobody to one that does ' +
-    'not answer. The kernel does it by a table of nftables, or HAProxy, or IPVS: connections that exist stay where they are, ' +
-    'whatever changes. Needs Linux, root and the command nft, haproxy or ipvsadm.',
+    'Balances the connections to a virtual IP across several servers, runs health checks on them, and sends ' +
+    'no new connections to a server that is down. The load balancer is nftables, HAProxy or IPVS. Established ' +
+    'connections stay on their server when the pool changes. Requires Linux, root privileges and the command ' +
+    'nft, haproxy or ipvsadm.',
   parameters: PARAMETERS,
   times: {
     start: { timeoutMs: 20_000 },
@@ -61,12 +62,12 @@ export const pool = defineAgent({
     if (controllerProcess(context).find() === undefined) {
       const present = await Promise.all(everyBalancer(poolIdentity(context)).map((each) => each.isPresent()));
       if (!present.includes(true)) return 'stopped';
-      throw new AgentError('the servers are not watched any more: the process that does it has ended');
+      throw new AgentError('the pool controller process has exited: health checks are no longer running');
     }
     const balancer = balancerOf(context);
     let problem: string | undefined;
     const isHealthy = async () => {
-      problem = (await balancer.isPresent()) ? reportedProblem(context) : 'what balances is gone';
+      problem = (await balancer.isPresent()) ? reportedProblem(context) : 'the load balancer is no longer active';
       return problem === undefined;
     };
     if (!(await context.waitUntil(isHealthy, REPAIR_WAIT_MS))) throw new AgentError(problem!);
@@ -82,7 +83,7 @@ export const pool = defineAgent({
     await checkCommand(context);
     const controller = controllerProcess(context);
     const found = controller.find();
-    if (found === undefined) throw new AgentError('the process that watches the servers has ended');
+    if (found === undefined) throw new AgentError('the pool controller process has exited');
     if (isLegacyController(context)) {
       await controller.stop({ graceMs: STOP_GRACE_MS });
       await startController(context);
@@ -134,9 +135,9 @@ async function checkCommand(context: Context): Promise<void> {
   const { backend } = context.parameters;
   const [command, argument] = COMMANDS[backend];
   const { code } = await context.run(command, [argument]);
-  if (code === 127) throw new NotInstalledError(`the command ${command} is missing`);
+  if (code === 127) throw new NotInstalledError(`cannot find the command ${command}`);
   if (backend === 'ipvs' && code !== 0)
-    throw new NotInstalledError('this kernel has no IPVS: use backend=nftables');
+    throw new NotInstalledError('IPVS is not available in this kernel: use backend=nftables');
 }
 
 /** Waits until the controller has applied its settings, then enables IP forwarding. @throws AgentError */
@@ -146,7 +147,7 @@ async function untilBalanced(context: Context, pid: number | undefined): Promise
     if (pid === undefined || findProcess(pid) === undefined) throw new AgentError(lastLine(logFile));
     return readText(fileOf(context, 'ready')).startsWith(`${pid}`);
   });
-  if (!isReady) throw new AgentError(`the pool does not stand in time; see ${logFile}`);
+  if (!isReady) throw new AgentError(`timed out waiting for the pool to become ready; see ${logFile}`);
   const problem = reportedProblem(context);
   if (problem !== undefined) throw new AgentError(problem);
   if (managesForwarding(context)) startForwarding(context);
@@ -205,7 +206,7 @@ function readText(path: string): string {
 
 function lastLine(logFile: string): string {
   const line = readText(logFile).trim().split('\n').at(-1) ?? '';
-  return line.replace(/^\S+Z /, '') || `the pool does not stand; see ${logFile}`;
+  return line.replace(/^\S+Z /, '') || `the pool controller process has exited; see ${logFile}`;
 }
 
 /** Returns the path of the controller script, which is next to this file in the sources and in a build. */
