@@ -107,7 +107,7 @@ export async function bringUp(context: Context, need: Repair): Promise<void> {
       if (waitsFor === 'again') pendingRepair = undefined;
       else if (waitsFor === 'renew') {
         if (wasRebuilt)
-          throw new AgentError(`the server ends at once; see ${logOf(context)} and its own log`);
+          throw new AgentError(`the server exited during startup; see ${logOf(context)} and the server log`);
         wasRebuilt = true;
         pendingRepair = 'renew';
       } else await publishReport(view, { role: roleWhileDown(context), atMs: Date.now(), trouble: waitsFor });
@@ -140,9 +140,9 @@ async function nextStep(
   const { pgdata } = context.parameters;
   dropHalfRewound(context);
   const state = directoryState(pgdata);
-  if (state === 'other') throw new AgentError(`${pgdata} has something that is no database`);
+  if (state === 'other') throw new AgentError(`${pgdata} is not empty and is not a PostgreSQL data directory`);
   if (state !== 'database') {
-    if (connection === undefined) return 'it has no data, and there is no primary to get it from';
+    if (connection === undefined) return 'the data directory has no database, and there is no primary to copy it from';
     // These are the remains of an initdb that the agent did not start, so move them aside instead of deleting them.
     if (state === 'unfinished' && !isBeingCreated(pgdata)) setAside(pgdata);
     await view.board.report({ role: 'building', atMs: Date.now(), upstream: primary?.node ?? '' });
@@ -156,7 +156,7 @@ async function nextStep(
   if (mayDiffer) {
     // Stop a server that was started by hand: it would be a second primary, and pg_rewind needs it stopped.
     if (postmasterPid(pgdata) !== undefined) await stopPostgres(context, STOP_TIMEOUT_MS);
-    if (!primary || connection === undefined) return 'another copy was promoted, and does not answer';
+    if (!primary || connection === undefined) return 'another instance was promoted but is not responding';
     await view.board.report({ role: 'building', atMs: Date.now(), upstream: primary.node });
     await rejoinPrimary(context, view, connection, need);
     return 'again';
@@ -165,7 +165,7 @@ async function nextStep(
   // A synchronous standby has every commit, and promoting it is faster than crash recovery.
   const yields = context.parameters.on_crash === 'switch' && (record?.acknowledgement.count ?? 0) > 0;
   if (hasCrashed && yields && waitedMs < TAKEOVER_WAIT_MS)
-    return 'its server has crashed: another copy takes over';
+    return 'the server crashed; waiting for a standby to take over';
   return (await startStandby(context, view)) ? undefined : 'renew';
 }
 
@@ -195,9 +195,9 @@ async function rejoinPrimary(
   } catch (error) {
     // If the rewind has modified nothing yet, rethrow so that it is retried. Otherwise rebuild.
     if (!isHalfRewound(context)) throw error;
-    context.log('warn', `${(error as Error).message}: the copy is made anew`);
+    context.log('warn', `${(error as Error).message}; rebuilding the standby`);
   }
-  context.log('info', `the old copy is in ${setDataAside(context)}`);
+  context.log('info', `moved the old data directory to ${setDataAside(context)}`);
   await createReplica(context, connection);
   markAsStandby(context);
 }
@@ -218,14 +218,14 @@ async function startStandby(context: Context, view: ClusterView): Promise<boolea
     const now = await readClusterView(context).catch(() => view);
     followed = followWhileDown(context, now, followed);
     if (now !== view && performance.now() - startMs > LONG_RECOVERY_MS) {
-      const warning = `its server is still in recovery and accepts no connections; see ${log}`;
+      const warning = `the server is still in recovery and does not accept connections; see ${log}`;
       await publishReport(now, { role: 'stopped', atMs: Date.now(), trouble: warning }).catch(
         () => undefined,
       );
     }
   }
   const problem = environmentErrorInLog(log, logged);
-  if (problem !== undefined) throw new AgentError(`the server does not start: ${problem}`);
+  if (problem !== undefined) throw new AgentError(`the server failed to start: ${problem}`);
   return false;
 }
 

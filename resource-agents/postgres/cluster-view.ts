@@ -64,7 +64,7 @@ export async function publishReport(
 export function reportOf(context: Context, facts: ServerStatus): Omit<replication.CopyReport, 'node'> {
   const position = positionOf(context, facts);
   const shown = formatPosition(position);
-  const warning = pgdataFullReason(context) ?? (facts.paused ? 'its replay is paused' : undefined);
+  const warning = pgdataFullReason(context) ?? (facts.paused ? 'WAL replay is paused' : undefined);
   const failoverSlots = facts.slots.all.filter(({ failover }) => failover).map(({ name }) => name);
   return {
     role: facts.recovery ? 'replica' : 'primary',

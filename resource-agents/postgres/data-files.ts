@@ -29,7 +29,7 @@ export async function readControl(
   const result = await runAsServerUser(context, 'pg_controldata', ['-D', directory]);
   const value = (name: string) => new RegExp(`^${name}:\\s*(.+)$`, 'm').exec(result.stdout)?.[1] ?? '';
   const state = value('Database cluster state');
-  if (state === '') throw new AgentError(`${directory} cannot be read: ${lastLine(result)}`);
+  if (state === '') throw new AgentError(`cannot read the control file in ${directory}: ${lastLine(result)}`);
   return {
     state,
     checkpoint: value('Latest checkpoint location'),
@@ -55,7 +55,7 @@ export async function scanWal(
     runAsServerUser(context, 'pg_waldump', [...args, '--quiet', '--stats'], timeoutMs),
     runAsServerUser(context, 'pg_waldump', [...args, '--rmgr=Transaction'], timeoutMs),
   ]);
-  if (all.code === TIMED_OUT_CODE) throw new AgentError(`the log in ${path} cannot be read in time`);
+  if (all.code === TIMED_OUT_CODE) throw new AgentError(`timed out reading the WAL in ${path}`);
   const begin = parseLsn(from);
   // If there is no record after the start position, the WAL ends there.
   const last = endOfWal(`${all.stderr}${transactions.stderr}`, BigInt(segment)) ?? begin;

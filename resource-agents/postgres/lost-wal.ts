@@ -67,7 +67,8 @@ function saveWal(pgdata: string, destination: string, timeline: number): void {
   const known = siblingNames(pgdata, 'lost-').filter((name) => name !== basename(destination));
   if (known.length >= MAX_KEPT)
     throw new AgentError(
-      `${dirname(destination)} has the logs of ${known.length} losses: look at them, then remove them`,
+      `${dirname(destination)} already contains ${known.length} directories of lost WAL (*.lost-*): ` +
+        'inspect them, then remove them',
     );
   const prefix = timeline.toString(16).toUpperCase().padStart(8, '0');
   mkdirSync(destination, { recursive: true, mode: 0o700 });

@@ -49,7 +49,7 @@ export async function prepareTimeline(context: Context, timeline: number): Promi
     end = await readReplayEnd(context);
     return end !== undefined;
   });
-  if (end === undefined) throw new AgentError('the server takes too long to read its own log');
+  if (end === undefined) throw new AgentError('timed out waiting for the server to replay its WAL');
   for (let parent = newest; parent < timeline - 1; parent++) {
     const before = parent === 1 ? '' : readFileSync(join(pgdata, 'pg_wal', historyName(parent)), 'utf8');
     const text = `${before}${parent}\t${formatLsn(end)}\tbegun on another machine\n`;

@@ -5,26 +5,27 @@ export const PARAMETERS = {
   pgdata: parameter.string({
     text: 'Data directory',
     longText:
-      'Data directory of the server on each machine, on storage of its own. Where it is empty, the copy is made from the ' +
-      'primary.',
+      'Data directory of the server on each node, on storage that is not shared. If it is empty, the data is ' +
+      'copied from the primary.',
     required: true,
     uniqueGroup: 'pgdata',
   }),
   synchronous: parameter.select(['off', 'on', 'strict'], {
-    text: 'Protection of commits',
+    text: 'Synchronous replication mode',
     longText:
-      'on: a commit is acknowledged when a standby has it, and writes go on without one when none follows. strict: ' +
-      'without a standby writes wait. off: commits wait for nobody, and the newest may be lost with the primary.',
+      'on: a commit is acknowledged once a standby has it; if no standby is streaming, writes continue without ' +
+      'one. strict: writes block while there is no standby. off: commits never wait for a standby, and the ' +
+      'latest commits may be lost if the primary fails.',
     default: 'on',
   }),
   confirmations: parameter.integer({
-    text: 'Standbys that have to have each commit',
+    text: 'Number of synchronous standbys that must confirm each commit',
     default: 1,
     min: 1,
     max: 16,
   }),
   maximum_lag_on_failover: parameter.integer({
-    text: 'Bytes that a failover may lose',
+    text: 'Maximum replication lag for a failover, in bytes',
     longText:
       'With synchronous=off, no standby is promoted unless one was within this many bytes of WAL of the primary at the ' +
       'primary’s last monitor. Default: no limit.',
@@ -33,60 +34,63 @@ export const PARAMETERS = {
   create_replica_command: parameter.string({
     text: 'Command that creates a replica from a backup',
     longText:
-      'A shell command, run as the system user, that restores a backup into the empty folder $PGDATA. If it fails or ' +
-      'restores another database, pg_basebackup is used. Default: pg_basebackup.',
+      'A shell command, run as the system user, that restores a backup into the empty directory $PGDATA. If the ' +
+      'command fails or restores a different database, pg_basebackup is used. Default: pg_basebackup.',
   }),
   on_crash: parameter.select(['switch', 'restart'], {
-    text: 'What follows when the primary’s server ends by itself',
+    text: 'Action when the primary server crashes',
     longText:
-      'switch: a standby takes over, and the old server returns as its standby. restart: the same server starts again, ' +
-      'which takes as long as its recovery.',
+      'switch: fail over to a standby; the former primary rejoins as a standby. restart: restart the same ' +
+      'server, which is unavailable until crash recovery completes.',
     default: 'switch',
   }),
   hosts: parameter.string({
-    text: 'Addresses of the machines',
+    text: 'Replication addresses of the nodes',
     longText:
-      'Where standbys reach each machine, as "n1=10.0.0.1 n2=10.0.0.2". Default: the names of the machines, which then ' +
-      'have to be resolved.',
+      'Address at which standbys reach each node, such as "n1=10.0.0.1 n2=10.0.0.2". Default: the node names, ' +
+      'which must then be resolvable.',
     default: '',
   }),
   replication_user: parameter.string({
-    text: 'Database user of the standbys',
+    text: 'Replication user',
     longText:
-      'The role with which standbys stream, are created and are rewound: a superuser, or a role with REPLICATION that may ' +
-      'execute the functions that pg_rewind needs. pg_hba.conf has to let it in from each machine, ' +
-      'for replication and for the database postgres; a password is taken from the .pgpass file of the system user.',
+      'The role used for streaming replication, base backups and pg_rewind: a superuser, or a role with ' +
+      'REPLICATION that may execute the functions that pg_rewind requires. pg_hba.conf must allow it to connect ' +
+      'from every node, both for replication and to the database postgres. A password is read from the .pgpass ' +
+      'file of the system user.',
     default: 'postgres',
   }),
   conninfo: parameter.string({
-    text: 'Further connection parameters of standbys',
+    text: 'Additional connection parameters for standbys',
     longText:
-      'Such as "sslmode=verify-full connect_timeout=5". No password, which every user of the machine would see: that ' +
-      'belongs into .pgpass.',
+      'Additional connection parameters for standbys, such as "sslmode=verify-full connect_timeout=5". Do not ' +
+      'include a password, because every user on the node could see it; put it in .pgpass.',
     default: 'connect_timeout=5',
   }),
   bindir: parameter.string({
-    text: 'Folder of the programs',
+    text: 'Directory of the PostgreSQL binaries',
     longText:
-      'Folder with pg_ctl and postgres. Default: that of the version of the data directory, else the newest.',
+      'Directory that contains pg_ctl and postgres. Default: the installation that matches the version of the ' +
+      'data directory, or the newest one if that version is unknown.',
   }),
   user: parameter.string({
     text: 'System user',
     longText:
-      'User the server runs as; also the database user by which the agent asks it over its Unix socket.',
+      'User that the server runs as. The agent also connects as this database user over the Unix socket.',
     default: 'postgres',
   }),
   config: parameter.string({
     text: 'Configuration file',
     longText:
-      'postgresql.conf. Default: the one in the data directory, else the one below /etc/postgresql (Debian, Ubuntu) that ' +
-      'names this data directory.',
+      'Path of postgresql.conf. Default: the file in the data directory, or else the file under /etc/postgresql ' +
+      '(Debian, Ubuntu) that refers to this data directory.',
   }),
-  options: parameter.string({ text: 'Further options for postgres', default: '' }),
+  options: parameter.string({ text: 'Additional command-line options for postgres', default: '' }),
   logfile: parameter.string({
     text: 'Log file',
     longText:
-      'Gets what the server prints before its own logging begins. Default: startup.log in the data directory.',
+      'File that receives the server’s output until its own logging starts. Default: startup.log in the data ' +
+      'directory.',
   }),
 };
 

@@ -30,12 +30,13 @@ const PROMOTION_HEAD_START_MS = 500;
 export const postgres = defineAgent({
   name: 'postgres',
   version: '1.0',
-  shortText: 'PostgreSQL with standbys',
+  shortText: 'PostgreSQL with streaming replication',
   longText:
-    'Runs a PostgreSQL server on each machine, one of them as the primary: a clone with promotable=true and notify=true. ' +
-    'It makes its standbys itself, has commits wait for them, and promotes only a copy that has every acknowledged commit. ' +
-    'A copy whose history differs is put right with pg_rewind, or set aside and made anew, never deleted. PostgreSQL 13 ' +
-    'or later.',
+    'Manages one PostgreSQL server on each node, one of them as the primary. Configure it as a clone with ' +
+    'promotable=true and notify=true. The agent creates the standbys, manages synchronous replication, and ' +
+    'promotes only a standby that has every acknowledged commit. An instance whose timeline has diverged is ' +
+    'repaired with pg_rewind, or its data is moved aside and it is rebuilt; the data is never deleted. ' +
+    'Requires PostgreSQL 13 or later.',
   parameters: PARAMETERS,
   pidFile: '${OCF_RESKEY_pgdata}/postmaster.pid',
   prestarted: true,
@@ -56,7 +57,7 @@ export const postgres = defineAgent({
     // A truncated name would match no standby, so commits would either not wait or wait forever.
     if (name.length > MAX_NAME_LENGTH)
       throw new ArgumentError(
-        `the primary would know this standby as "${name}", and PostgreSQL takes ${MAX_NAME_LENGTH} letters: ` +
+        `the application_name "${name}" of this standby exceeds the limit of ${MAX_NAME_LENGTH} characters: ` +
           'give the resource a shorter name',
       );
     programDirectory(context);
@@ -68,14 +69,14 @@ export const postgres = defineAgent({
     const isBringingUp = bringUpProcess(context).find() !== undefined;
     if (isBringingUp) return 'running';
     if (postmasterPid(pgdata) === undefined) {
-      if (isRecurring(context)) await reportServerDown(context, 'its server has ended by itself');
+      if (isRecurring(context)) await reportServerDown(context, 'the server exited unexpectedly');
       // Throw so that `demote` still runs and turns the dead primary into a standby.
-      if (context.operation === 'demote') throw new AgentError('its server has ended by itself');
+      if (context.operation === 'demote') throw new AgentError('the server exited unexpectedly');
       const failure = failureOfBringUp(context);
       if (failure !== undefined) throw new AgentError(failure);
       const left = serverProcesses(pgdata);
       if (left.length > 0)
-        throw new AgentError(`the server is gone, but processes of it live: ${left.join(' ')}`);
+        throw new AgentError(`the postmaster has exited, but server processes are still running: ${left.join(' ')}`);
       // Withdraw the report now: no other action may follow, and a stale primary report would block every promotion.
       if (context.isProbe || context.operation === 'stop')
         await bestEffort(context, () => new ReplicationBoard(context).withdraw());
@@ -168,7 +169,7 @@ async function statusOrFailure(context: Context): Promise<ServerStatus | undefin
       return facts !== undefined;
     }, context.remainingMs / 2);
   if (facts) return facts;
-  if (isRecurring(context)) await reportServerDown(context, 'its server does not answer');
+  if (isRecurring(context)) await reportServerDown(context, 'the server is not responding');
   throw problem;
 }
 

@@ -40,13 +40,13 @@ export async function promoteStandby(context: Context): Promise<void> {
   const diskError = pgdataFullReason(context);
   if (diskError !== undefined) {
     await board.setPromotionScore(undefined);
-    throw new AgentError(`this copy is not promoted: ${diskError}`);
+    throw new AgentError(`cannot promote this standby: ${diskError}`);
   }
   const facts = await stopWalReceiver(context, { board, record: await board.readRecord() });
   if (facts.paused) {
     await board.setPromotionScore(undefined);
     throw new AgentError(
-      'this standby is not promoted: it must first restart with the higher settings of the primary',
+      'cannot promote this standby: it must first restart with the higher settings of the primary',
     );
   }
   const election = await elect(context, board, node);
@@ -66,7 +66,7 @@ export async function promoteStandby(context: Context): Promise<void> {
   const promoted = replication.promotedRecord(record, promotion);
   // Writing the record invalidates all earlier reports, so no other node can be promoted based on them.
   if (!(await board.writeRecord(record, promoted)))
-    throw new AgentError('another copy was promoted at the same time, or the record was changed');
+    throw new AgentError('another instance was promoted at the same time, or the replication record was changed');
   const among = election.reports.map((each) => each.node).filter((each) => each !== node);
   try {
     changeSettings(context, {
@@ -76,7 +76,7 @@ export async function promoteStandby(context: Context): Promise<void> {
     await prepareTimeline(context, timeline);
     const seconds = Math.max(1, Math.floor(context.remainingMs / 1000));
     if ((await query(context, `select pg_promote(true, ${seconds})`, context.remainingMs)) !== 't')
-      throw new AgentError('the server was not promoted in time');
+      throw new AgentError('timed out waiting for the server to be promoted');
   } catch (error) {
     if (record && (await diedAsStandby(context)))
       // Restore the replication record but keep the new `since`: the failed promotion may have used its timeline ID.
@@ -130,7 +130,7 @@ async function elect(context: Context, board: ReplicationBoard, node: string): P
 async function fetchFrom(context: Context, view: ClusterView, { choice, reports }: Election): Promise<void> {
   if (choice.kind === 'refused') return;
   const ahead = reports.find((each) => each.node === choice.node)?.position ?? {};
-  context.log('info', `${choice.node} has more: it is fetched from there`);
+  context.log('info', `${choice.node} is further ahead; fetching the missing WAL from it`);
   changeSettings(context, {
     primary_conninfo: connectionTo(context, view, choice.node),
     primary_slot_name: '',
@@ -140,23 +140,24 @@ async function fetchFrom(context: Context, view: ClusterView, { choice, reports 
     return own !== undefined && ['same', 'ahead'].includes(replication.compareData(own, ahead));
   }, FETCH_MS);
   if (!hasCaughtUp)
-    throw new AgentError(`${choice.node} has commits that this copy lacks and cannot get from there`);
+    throw new AgentError(`this standby is missing commits and cannot fetch them from ${choice.node}`);
 }
 
 function refusalText({ why, nodes }: Extract<replication.ChosenCopy, { kind: 'refused' }>): string {
   const names = nodes.join(', ');
+  const waiting = names ? `; waiting for ${names}` : '';
   switch (why) {
     case 'primary-lives':
-      return `no copy is promoted: ${names} still takes writes`;
+      return `cannot promote any standby: ${names} is still accepting writes`;
     case 'too-few':
-      return `no copy is promoted: ${names} may have commits that the others lack, and does not answer`;
+      return `cannot promote any standby: the reachable standbys may be missing the latest commits${waiting}`;
     case 'lagging':
-      return `no copy is promoted: no standby is known to be within maximum_lag_on_failover; waiting for ${names}`;
+      return `cannot promote any standby: none is known to be within maximum_lag_on_failover${waiting}`;
     case 'diverged':
-      return `no copy is promoted: the histories of ${names} differ`;
+      return `cannot promote any standby: the timeline histories of ${names} have diverged`;
     case 'stalled':
-      return `no copy is promoted: replay is paused on ${names}`;
+      return `cannot promote any standby: WAL replay is paused on ${names}`;
     case 'no-data':
-      return `no copy is promoted: none has data, and ${names || 'nobody'} has not answered`;
+      return `cannot promote any standby: no reachable instance has data${waiting}`;
   }
 }

@@ -44,7 +44,7 @@ export async function reconcilePrimary(context: Context, facts: ServerStatus): P
   const isOurs = record?.primary === node;
   const warning = isOurs
     ? syncCommitWarning(context, facts)
-    : `somebody promoted it by hand: the cluster’s primary is ${record?.primary ?? 'none'}`;
+    : `the server was promoted outside the cluster (primary on record: ${record?.primary ?? 'none'})`;
   await publishReport(view, {
     ...reportOf(context, facts),
     ...(warning === undefined ? {} : { trouble: warning }),
@@ -79,7 +79,7 @@ async function checkpointForRewind(
 /** Returns a warning if the server's `synchronous_commit` disables synchronous replication. */
 function syncCommitWarning({ parameters }: Context, { commits }: ServerStatus): string | undefined {
   if (parameters.synchronous === 'off' || !['off', 'local'].includes(commits)) return undefined;
-  return `synchronous_commit is ${commits}, so commits wait for no standby`;
+  return `synchronous_commit is ${commits}, so commits do not wait for a standby`;
 }
 
 /** Enables synchronous replication as soon as a standby connects. Until then commits exist on one node only. */
@@ -136,7 +136,7 @@ async function applySyncSteps(context: Context, view: ClusterView, facts: Server
       database = parseStandbyNames(context, now.names);
       if (!replication.isSameAcknowledgement(database, step.to)) {
         // The server ignores a reload if its configuration has an error anywhere.
-        const warning = 'its server takes over no settings: look for a mistake in postgresql.conf';
+        const warning = 'the server did not reload its configuration: check postgresql.conf for errors';
         await view.board.report({ ...reportOf(context, now), trouble: warning });
         return;
       }

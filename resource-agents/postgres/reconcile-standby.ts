@@ -56,7 +56,7 @@ export async function reconcileStandby(
   if (facts.paused && (await needsHigherSettings(context, facts))) {
     await copies.board.report({
       ...reportOf(context, facts),
-      trouble: 'it restarts with the higher settings of the primary',
+      trouble: 'the standby is restarting to apply the higher settings of the primary',
     });
     await copies.board.setPromotionScore(undefined);
     return 'restart';
@@ -88,8 +88,8 @@ export async function reconcileStandby(
   // If the primary refuses connections, a rebuild would fail too and would lose the existing data.
   const refusal = isStuck ? await replicationError(context, connection) : undefined;
   const silence = isConfigured
-    ? `it receives nothing from ${primary}`
-    : `its server has not taken over the settings by which it follows ${primary}`;
+    ? `the standby is not receiving WAL from ${primary}`
+    : `the server has not yet loaded the settings for streaming from ${primary}`;
   const trouble = follows ? undefined : (refusal ?? silence);
   // Do not update scores in a notification: that would abort the transition before the virtual IP moves.
   await reportStandby(context, { copies, facts, primary, trouble, isScored: promoted === undefined });
@@ -117,7 +117,7 @@ export async function stopWalReceiver(
     facts = await stopWalReceiverLocked(context, copies, warning);
   });
   if (facts) return facts;
-  throw new AgentError('another action takes too long to change what this copy follows');
+  throw new AgentError('timed out waiting for another action to change primary_conninfo of this standby');
 }
 
 async function stopWalReceiverLocked(

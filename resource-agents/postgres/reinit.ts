@@ -8,7 +8,7 @@ import { setDataAside } from './rewind.ts';
 /** Moves the data aside, unread, if `holdfast db reinit` requested it. @throws AgentError if it cannot be moved */
 export async function honorReinitRequest(context: Context): Promise<void> {
   const isRequested = await new ReplicationBoard(context).takeReinitRequest().catch((error: Error) => {
-    context.log('warn', `cannot check for a reinit request, so the data stay: ${error.message}`);
+    context.log('warn', `cannot check for a reinit request, so the data is kept: ${error.message}`);
     return false;
   });
   if (!isRequested) return;
@@ -16,5 +16,5 @@ export async function honorReinitRequest(context: Context): Promise<void> {
   await stopPostgres(context);
   const { pgdata } = context.parameters;
   if (directoryState(pgdata) === 'empty' || isBeingCreated(pgdata)) return;
-  context.log('info', `a new replica was requested; the old data are in ${setDataAside(context)}`);
+  context.log('info', `reinit was requested; moved the old data directory to ${setDataAside(context)}`);
 }

@@ -23,7 +23,8 @@ export async function identifyPrimary(
   // With this database name the password comes from the same line of .pgpass as that of the WAL receiver.
   const replicating = `${connection} dbname=replication replication=true`;
   const result = await runAsServerUser(context, 'psql', ['-XAtqc', 'IDENTIFY_SYSTEM', replicating]);
-  if (result.code !== 0) throw new AgentError(`the primary does not let standbys in: ${lastLine(result)}`);
+  if (result.code !== 0)
+    throw new AgentError(`cannot open a replication connection to the primary: ${lastLine(result)}`);
   const [system = '', timeline, at = ''] = result.stdout.trim().split('|');
   return { system, timeline: Number(timeline), at: parseLsn(at) };
 }
@@ -66,7 +67,7 @@ export async function prepareForRewind(context: Context, connection: string): Pr
   );
   if (denied !== '')
     throw new AgentError(
-      `pg_rewind needs privileges; in the database postgres, run: GRANT EXECUTE ON FUNCTION ${denied} ` +
+      `missing privileges for pg_rewind; in the database postgres, run: GRANT EXECUTE ON FUNCTION ${denied} ` +
         `TO ${context.parameters.replication_user}`,
     );
   // If the role may not run CHECKPOINT, the primary's monitor does; see `checkpointForRewind`.
@@ -76,7 +77,7 @@ export async function prepareForRewind(context: Context, connection: string): Pr
     timeline;
   if (!(await context.waitUntil(hasCheckpoint, CHECKPOINT_MS)))
     throw new AgentError(
-      'the primary has not completed a checkpoint since its promotion, which pg_rewind needs',
+      'the primary has not completed a checkpoint since its promotion, which pg_rewind requires',
     );
 }
 
@@ -89,7 +90,7 @@ export async function tablespacesOfPrimary(context: Context, connection: string)
 
 async function queryPrimary(context: Context, connection: string, statement: string): Promise<string> {
   const result = await runOnPrimary(context, connection, statement);
-  if (result.code !== 0) throw new AgentError(`the primary does not answer: ${lastLine(result)}`);
+  if (result.code !== 0) throw new AgentError(`query on the primary failed: ${lastLine(result)}`);
   return result.stdout.trim();
 }
 

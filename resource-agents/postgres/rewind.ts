@@ -77,11 +77,11 @@ async function recover(context: Context): Promise<void> {
   const result = await runAsServerUser(context, 'postgres', args, COPY_MS);
   if (result.code === 0) return;
   const problem = environmentErrorIn(result.stderr);
-  if (problem !== undefined) throw new AgentError(`the server does not start: ${problem}`);
+  if (problem !== undefined) throw new AgentError(`the server failed to start: ${problem}`);
   // Unless it was merely terminated, the recovery would fail again, so mark the data as unusable.
   if (/PANIC|FATAL/.test(result.stderr) && !/FATAL: +terminating/.test(result.stderr))
     writeFileSync(rewindMark(context), '', { flag: 'wx' });
-  throw new AgentError(`the recovery failed: ${reasonOf(result)}`);
+  throw new AgentError(`crash recovery failed: ${reasonOf(result)}`);
 }
 
 /** Rewinds the data to where it forked from the source. Returns false if not needed. @throws AgentError */
@@ -108,7 +108,7 @@ export async function rewindTo(context: Context, connection: string): Promise<bo
   const output = `${result.stdout}${result.stderr}`;
   // Each promotion starts a timeline, so a former primary has diverged even if both timelines have the same ID.
   if (wasPrimary && /on the same timeline/.test(output))
-    throw new AgentError('this copy and the primary have each begun a timeline of the same number');
+    throw new AgentError('this instance and the primary each started a different timeline with the same ID');
   // Create standby.signal before removing the marker, or the data could be started as a primary.
   becomeStandby(pgdata);
   rmSync(rewindMark(context));

@@ -91,7 +91,7 @@ export async function query(context: Context, statement: string, timeoutMs = 10_
   const env = { PGOPTIONS: '-c statement_timeout=0 -c lock_timeout=0', PGCONNECT_TIMEOUT: '5' };
   const result = await runAsServerUser(context, 'psql', [...where, '-XAtqc', statement], timeoutMs, { env });
   if (result.code === 0) return result.stdout.trim();
-  throw new AgentError(`the server does not answer: ${lastLine(result)}`);
+  throw new AgentError(`query on the local server failed: ${lastLine(result)}`);
 }
 
 /**

@@ -98,7 +98,7 @@ export async function resumePrimary(context: Context, view: ClusterView): Promis
     ...(since ? { since } : {}),
   });
   if (!(await board.writeRecord(record, promoted)))
-    throw new AgentError('another instance was promoted at the same time, or the record was changed');
+    throw new AgentError('another instance was promoted at the same time, or the replication record was changed');
   const others = view.reports.map((each) => each.node);
   changeSettings(context, {
     ...RECOVERY_SETTINGS,
@@ -112,7 +112,7 @@ export async function resumePrimary(context: Context, view: ClusterView): Promis
     if (postmasterPid(pgdata) !== undefined) return acceptsQueries(context);
     if (performance.now() < lockAtMs) return false;
     throw new AgentError(
-      `the server does not start: ${environmentErrorInLog(logOf(context), logged) ?? `see ${logOf(context)}`}`,
+      `the server failed to start: ${environmentErrorInLog(logOf(context), logged) ?? `see ${logOf(context)}`}`,
     );
   });
   if (!isUp) throw new AgentError('the server did not start in time');

@@ -31,7 +31,7 @@ export function setTablespacesAside(context: Context, aside: string): void {
       rmSync(link);
       symlinkSync(place, link);
     } catch (error) {
-      context.log('warn', `the tablespace in ${location} stays in place: ${(error as Error).message}`);
+      context.log('warn', `the tablespace in ${location} was not moved aside: ${(error as Error).message}`);
     }
   }
 }
