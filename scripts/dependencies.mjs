@@ -24,7 +24,8 @@ export function withDependencies(names) {
     const needed = Object.keys({ ...dependencies, ...optionalDependencies });
     entry.needs = [...new Set(needed.flatMap((each) => visit(each, directory)))].sort();
     const missing = Object.keys(dependencies ?? {}).filter((each) => !installedFrom(each, directory));
-    if (missing.length > 0) throw new Error(`missing dependencies of ${name}: ${missing.join(', ')}; run npm ci`);
+    if (missing.length > 0)
+      throw new Error(`missing dependencies of ${name}: ${missing.join(', ')}; run npm ci`);
     return [place];
   };
   for (const name of names) visit(name, ROOT);

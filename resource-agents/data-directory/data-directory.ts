@@ -41,9 +41,9 @@ export const dataDirectory = defineAgent({
   shortText: 'Data directory held by one node',
   longText:
     'Creates a directory and records in it which node holds it. It replaces a mount on storage that several nodes ' +
-      'can access at once: the node that starts the resource takes the directory over, and the monitor fails on a ' +
-      'node that has lost it. Like a mount, it does not itself lock other nodes out; the cluster does. Does not ' +
-      'require root.',
+    'can access at once: the node that starts the resource takes the directory over, and the monitor fails on a ' +
+    'node that has lost it. Like a mount, it does not itself lock other nodes out; the cluster does. Does not ' +
+    'require root.',
   parameters: PARAMETERS,
   times: {
     start: { timeoutMs: 10_000 },

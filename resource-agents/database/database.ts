@@ -111,12 +111,15 @@ export const database = defineAgent({
     if (pid === undefined) {
       const left = serverProcesses(context.parameters.pgdata);
       if (left.length === 0) return 'stopped';
-      throw new AgentError(`the postmaster has exited, but server processes are still running: ${left.join(' ')}`);
+      throw new AgentError(
+        `the postmaster has exited, but server processes are still running: ${left.join(' ')}`,
+      );
     }
     const ready = await runPgIsReady(context);
     if (ready.code === PG_ISREADY_REJECTING)
       throw new AgentError('the server is starting up, shutting down or in recovery');
-    if (ready.code !== 0) throw new AgentError(`the server (PID ${pid}) is running but does not accept connections`);
+    if (ready.code !== 0)
+      throw new AgentError(`the server (PID ${pid}) is running but does not accept connections`);
     if (context.checkLevel >= 10) await query(context);
     return 'running';
   },

@@ -23,7 +23,10 @@ export async function skipStuckArchiver(context: ServerContext, signal: AbortSig
     if (waiting === 0 || performance.now() - progressMs < STALL_MS) continue;
     const pid = (await waitsOnlyForArchiver(context)) ? postmasterPid(pgdata) : undefined;
     if (pid === undefined || signal.aborted) continue;
-    context.log('warn', `archive_command is stuck: stopping ${pgdata} with ${waiting} WAL files not archived`);
+    context.log(
+      'warn',
+      `archive_command is stuck: stopping ${pgdata} with ${waiting} WAL files not archived`,
+    );
     signalAll([pid], 'SIGQUIT');
     return;
   }

@@ -27,9 +27,9 @@ export const directServer = defineAgent({
   shortText: 'Real server behind a load balancer with direct routing',
   longText:
     'A load balancer with direct routing (IPVS "gatewaying") forwards packets unchanged, and the servers reply to ' +
-      'clients directly. Each server therefore needs the virtual IP but must not announce it. This agent adds the ' +
-      'address to the loopback interface and suppresses ARP for it (arp_ignore, arp_announce). Run it as a clone. ' +
-      'Requires Linux and root.',
+    'clients directly. Each server therefore needs the virtual IP but must not announce it. This agent adds the ' +
+    'address to the loopback interface and suppresses ARP for it (arp_ignore, arp_announce). Run it as a clone. ' +
+    'Requires Linux and root.',
   parameters: PARAMETERS,
   times: {
     start: { timeoutMs: 20_000 },
@@ -45,7 +45,9 @@ export const directServer = defineAgent({
   async monitor(context) {
     if (!(await hasAddress(context))) {
       if (!isArpSuppressed(context.runFolder, context.instance)) return 'stopped';
-      throw new AgentError(`${context.parameters.ip} is no longer on lo, but its ARP settings have not been restored`);
+      throw new AgentError(
+        `${context.parameters.ip} is no longer on lo, but its ARP settings have not been restored`,
+      );
     }
     const wrong = wrongSettings(context.parameters.ip);
     if (wrong.length === 0) return 'running';

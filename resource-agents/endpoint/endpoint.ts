@@ -39,8 +39,8 @@ export const endpoint = defineAgent({
   shortText: 'TCP forwarder on a fixed address',
   longText:
     'Listens on a fixed address and forwards connections to the service. It replaces a virtual IP when the nodes ' +
-      'share one host, as in a development cluster. Only one process per host can listen on an address, so a second ' +
-      'instance fails to start. Does not require root.',
+    'share one host, as in a development cluster. Only one process per host can listen on an address, so a second ' +
+    'instance fails to start. Does not require root.',
   parameters: PARAMETERS,
   pidFile: '${HA_RSCTMP}/endpoint-${OCF_RESOURCE_INSTANCE}.pid',
   hosted: true,

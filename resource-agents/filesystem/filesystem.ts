@@ -48,7 +48,7 @@ const PARAMETERS = {
     text: 'Kill processes that use the filesystem',
     longText:
       'If the filesystem is busy during a stop, kill the processes that use it: SIGTERM first, SIGKILL after 5 ' +
-        'seconds. If disabled, a busy filesystem fails the stop, and the cluster fences the node.',
+      'seconds. If disabled, a busy filesystem fails the stop, and the cluster fences the node.',
     default: true,
   }),
 };
@@ -70,8 +70,8 @@ export const filesystem = defineAgent({
   shortText: 'Mounted filesystem',
   longText:
     'Mounts and unmounts a filesystem, killing processes that still use it. A filesystem that the kernel made ' +
-      'read-only after an error counts as failed. With OCF_CHECK_LEVEL 10 the monitor also reads the directory; ' +
-      'with 20 it also writes and syncs a file in it. Requires Linux and root.',
+    'read-only after an error counts as failed. With OCF_CHECK_LEVEL 10 the monitor also reads the directory; ' +
+    'with 20 it also writes and syncs a file in it. Requires Linux and root.',
   parameters: PARAMETERS,
   times: {
     start: { timeoutMs: 60_000 },
@@ -82,7 +82,8 @@ export const filesystem = defineAgent({
   async validate({ parameters }) {
     if (!parameters.directory.startsWith('/') || resolvePath(parameters.directory) === '/') {
       throw new NotConfiguredError(
-        `parameter directory: invalid mount point "${parameters.directory}": expected an absolute path other than /`);
+        `parameter directory: invalid mount point "${parameters.directory}": expected an absolute path other than /`,
+      );
     }
   },
 
@@ -156,7 +157,8 @@ async function findMount(context: Context): Promise<Mount | undefined> {
   const names = await sourceNames(context);
   if (names === undefined)
     throw new AgentError(
-      `cannot identify the filesystem mounted on ${path}: device ${context.parameters.device} not found`);
+      `cannot identify the filesystem mounted on ${path}: device ${context.parameters.device} not found`,
+    );
   const ours = mounts.find((mount) => isNamed(mount.source, names));
   if (ours !== undefined && ours !== topmost)
     throw new AgentError(`${topmost.source} is mounted over ${path}`);

@@ -101,7 +101,8 @@ export async function receiveFrames(socket: Socket, target: Writable): Promise<v
 
 function write(stream: Writable, content: Buffer, reader: string): Promise<void> {
   return new Promise((resolve, reject) => {
-    const late = () => reject(new AgentError(`${reader} has not read any data for ${IDLE_TIMEOUT_MS / 1000} s`));
+    const late = () =>
+      reject(new AgentError(`${reader} has not read any data for ${IDLE_TIMEOUT_MS / 1000} s`));
     const timer = setTimeout(late, IDLE_TIMEOUT_MS);
     stream.write(content, (error) => {
       clearTimeout(timer);

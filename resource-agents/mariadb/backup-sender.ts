@@ -115,7 +115,8 @@ async function watchLocks(sql: Sql, signal: AbortSignal): Promise<never> {
     const { blocked } = await sql.query(BLOCKED_SESSIONS).catch(() => ({ blocked: undefined }));
     if (blocked === '0') freeMs = performance.now();
     if (performance.now() - freeMs < BLOCKED_MS) continue;
-    const cause = blocked === undefined ? 'the server did not respond' : 'sessions waited for the backup lock';
+    const cause =
+      blocked === undefined ? 'the server did not respond' : 'sessions waited for the backup lock';
     throw new AgentError(`${cause} for ${BLOCKED_MS / 1000} s`);
   }
   throw new AgentError(`the backup took more than ${TRANSFER_MS / 3_600_000} hours`);

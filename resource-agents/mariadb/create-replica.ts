@@ -22,7 +22,8 @@ export async function runCreateCommand(context: Context, primary: string, direct
   };
   const options = { ...identity, env, cwd: '/', timeoutMs: TRANSFER_MS };
   const result = await context.run('/bin/sh', ['-c', LAST_LINE_SCRIPT, 'sh', command], options);
-  if (result.code !== 0) throw new AgentError(`the command exited with status ${result.code}: ${lastLine(result)}`);
+  if (result.code !== 0)
+    throw new AgentError(`the command exited with status ${result.code}: ${lastLine(result)}`);
 }
 
 /** Disables `create_replica_command` until the replica reaches this position, so a bad backup is not reused. */

@@ -95,7 +95,8 @@ export async function makeEmptyDatabase(context: Context): Promise<void> {
   });
   appendFileSync(logFile(context), stdout + stderr);
   if (code !== 0) {
-    const reason = installationProblem(`${stderr}${stdout}`) ?? `mariadb-install-db exited with status ${code}`;
+    const reason =
+      installationProblem(`${stderr}${stdout}`) ?? `mariadb-install-db exited with status ${code}`;
     throw new AgentError(`cannot initialize a database in ${datadir}: ${reason}; see ${logFile(context)}`);
   }
   rmSync(unfinishedMark(context), { force: true });

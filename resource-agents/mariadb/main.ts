@@ -15,10 +15,7 @@ if (detached) {
     { action: 'notify', environment: process.env, log },
   );
   if (reason)
-    log(
-      'error',
-      `${detached === seedReplica ? 'copying the data' : 'sending a backup'} failed: ${reason}`,
-    );
+    log('error', `${detached === seedReplica ? 'copying the data' : 'sending a backup'} failed: ${reason}`);
   process.exit(code);
 }
 await runAgent(mariadb);

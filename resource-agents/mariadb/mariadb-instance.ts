@@ -273,7 +273,9 @@ export class MariadbInstance {
       if (!(await retryOrGiveUp(context, this.sql, { state, source, term: record?.term, reports }))) return;
       await this.#reportBuilding();
       writeFileSync(rebuildMarker(context), upstream.problem);
-      throw new NeedsRestartError(`cannot replicate from the primary; rebuilding the replica: ${upstream.problem}`);
+      throw new NeedsRestartError(
+        `cannot replicate from the primary; rebuilding the replica: ${upstream.problem}`,
+      );
     }
     const isAsync = context.parameters.synchronous === 'off';
     const now = await ensureReplicating(context, this.sql, {

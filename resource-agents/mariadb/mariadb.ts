@@ -29,7 +29,9 @@ export const mariadb = defineAgent({
     if (!datadir.startsWith('/'))
       throw new NotConfiguredError(`parameter datadir: "${datadir}" is not an absolute path`);
     if (!/^[\w.-]{1,80}$/.test(replication_user))
-      throw new NotConfiguredError(`parameter replication_user: "${replication_user}" is not a valid user name`);
+      throw new NotConfiguredError(
+        `parameter replication_user: "${replication_user}" is not a valid user name`,
+      );
     for (const each of ['mariadbd', 'mariadb-install-db', 'mariadb', 'mariadb-dump'])
       findProgram(context, each);
     rejectMysqlData(context);

@@ -42,7 +42,10 @@ export const PARAMETERS = {
       'directory $HOLDFAST_DATADIR. If the command fails or the backup is rejected, the data is copied from the ' +
       'primary.',
   }),
-  listen: parameter.string({ text: 'Address to listen on; must be reachable from the other nodes', default: '*' }),
+  listen: parameter.string({
+    text: 'Address to listen on; must be reachable from the other nodes',
+    default: '*',
+  }),
   address: parameter.string({
     text: 'Address prefix of the replication network',
     longText:

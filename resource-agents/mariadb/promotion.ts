@@ -81,7 +81,9 @@ export async function promote(context: Context, instance: MariadbInstance): Prom
   markPopulated(context);
   if (!(await board.writeRecord(before, { ...record, acknowledgement }))) {
     if (wasEmpty) markEmpty(context);
-    throw new AgentError('another instance was promoted at the same time, or the replication record was changed');
+    throw new AgentError(
+      'another instance was promoted at the same time, or the replication record was changed',
+    );
   }
   const detach = `stop slave; reset slave all; set global server_id=${serverId}; set session server_id=${serverId}`;
   await sql.query(`${detach}; ${userStatements(context)}`);

@@ -144,7 +144,9 @@ async function restoreBackup(context: Context, method: StagedBackup['method']): 
   const primary = new Sql(context, address);
   const installed = existsSync(installedFile(context)) ? readFileSync(installedFile(context), 'utf8') : '';
   if (installed.includes(method))
-    throw new AgentError(`the server failed to start from the last backup of this type; see ${logFile(context)}`);
+    throw new AgentError(
+      `the server failed to start from the last backup of this type; see ${logFile(context)}`,
+    );
   // Check for the tool first, so that a node without it reports that, and not some other error.
   if (method === 'mariadb-backup') findProgram(context, method);
   removeStagingDirectory(context);

@@ -54,7 +54,8 @@ function obstacleIn(reports: readonly CopyReport[], instances: number): string |
   const unknown = reports.find(({ replicaSet }) => replicaSet?.state !== UNINITIATED);
   if (unknown) return `the server on ${unknown.node} may belong to an existing replica set`;
   const standalone = reports.find(({ role }) => role !== 'empty');
-  if (standalone) return `${standalone.node} has the data of a standalone server; run rs.initiate() on that node`;
+  if (standalone)
+    return `${standalone.node} has the data of a standalone server; run rs.initiate() on that node`;
   if (Math.max(instances, reports.length) > MAX_VOTERS)
     return `at most ${MAX_VOTERS} members can vote; set clone-max and restart the resource`;
   return reports.length >= instances

@@ -122,7 +122,8 @@ async function readUninitiated(context: Context, admin: Db): Promise<MemberRepor
   // Unlike listDatabases, this command works before the set is initiated.
   const { catalogStats } = await admin.command({ serverStatus: 1 });
   const isEmpty = catalogStats?.collections === 0 && catalogStats.views === 0 && !catalogStats.timeseries;
-  if (isEmpty) return { ...nonMemberReport(context, UNINITIATED, 'the replica set is not initiated'), role: 'empty' };
+  if (isEmpty)
+    return { ...nonMemberReport(context, UNINITIATED, 'the replica set is not initiated'), role: 'empty' };
   return nonMemberReport(context, UNINITIATED, 'the member has the data of a standalone server');
 }
 

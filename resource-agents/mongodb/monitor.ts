@@ -44,7 +44,10 @@ export async function monitor(context: Context): Promise<AgentState> {
  */
 export async function withCluster<T>(context: Context, use: () => Promise<T>): Promise<T | undefined> {
   const { promise: timeout, reject } = Promise.withResolvers<never>();
-  const timer = setTimeout(() => reject(new Error('timed out waiting for a response')), context.remainingMs / 4);
+  const timer = setTimeout(
+    () => reject(new Error('timed out waiting for a response')),
+    context.remainingMs / 4,
+  );
   try {
     return await Promise.race([timeout, use()]);
   } catch (error) {

@@ -28,7 +28,7 @@ const PARAMETERS = {
     text: 'Address at which the load balancer reaches this node',
     longText:
       'An address of this node, or a subnet such as 10.0.0.0/24 in which it has an address, so that all nodes can ' +
-        'use the same value. Default: the address of the interface with the default route.',
+      'use the same value. Default: the address of the interface with the default route.',
     reloadable: true,
   }),
   weight: parameter.integer({
@@ -44,7 +44,7 @@ const PARAMETERS = {
     text: 'Time for draining connections during a stop',
     longText:
       'A stop removes this node from the pool and waits up to this long for its connections to close. The timeout ' +
-        'of the stop operation also limits the wait.',
+      'of the stop operation also limits the wait.',
     default: 10_000,
   }),
 };
@@ -63,8 +63,8 @@ export const poolMember = defineAgent({
   shortText: 'Membership of a server in a load balancer pool',
   longText:
     'Adds the server on this node to an ocf:holdfast:pool while the resource is running. Make it the last member ' +
-      'of a group with the service, and clone the group. Standby, moves and stops then first send new clients to ' +
-      'other servers and wait for existing connections to close.',
+    'of a group with the service, and clone the group. Standby, moves and stops then first send new clients to ' +
+    'other servers and wait for existing connections to close.',
   parameters: PARAMETERS,
   times: {
     start: { timeoutMs: 20_000 },

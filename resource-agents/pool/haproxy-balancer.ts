@@ -162,7 +162,9 @@ export class HaproxyBalancer implements Balancer {
     const { mark } = haproxyConfiguration(wanted, await this.#runtime());
     const running = await runningConfigHash(this.#socket);
     if (running !== mark)
-      return running === undefined ? 'HAProxy is not responding' : 'HAProxy is running with the wrong configuration';
+      return running === undefined
+        ? 'HAProxy is not responding'
+        : 'HAProxy is running with the wrong configuration';
     const weights = new Map(haproxyServers(wanted).map(({ name, weight }) => [name, weight]));
     const present = await presentServers(this.#socket);
     const isRight = present.every(({ name, weight, isReady, isLeaving }) =>

@@ -146,9 +146,8 @@ export class PoolController {
   /** Refreshes the servers and returns the new ones. Without the cluster, the previous members are kept. */
   async #syncMembers(): Promise<Watched[]> {
     this.#joined =
-      (await this.#tryCluster('cannot query the pool members', () =>
-        this.#deps.registry.members(),
-      )) ?? this.#joined;
+      (await this.#tryCluster('cannot query the pool members', () => this.#deps.registry.members())) ??
+      this.#joined;
     const all = new Map([...this.#settings.servers, ...this.#joined].map((each) => [serverKey(each), each]));
     for (const [key, { timer }] of this.#watched) {
       if (all.has(key)) continue;

@@ -67,7 +67,9 @@ export const pool = defineAgent({
     const balancer = balancerOf(context);
     let problem: string | undefined;
     const isHealthy = async () => {
-      problem = (await balancer.isPresent()) ? reportedProblem(context) : 'the load balancer is no longer active';
+      problem = (await balancer.isPresent())
+        ? reportedProblem(context)
+        : 'the load balancer is no longer active';
       return problem === undefined;
     };
     if (!(await context.waitUntil(isHealthy, REPAIR_WAIT_MS))) throw new AgentError(problem!);

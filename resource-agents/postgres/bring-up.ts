@@ -140,9 +140,11 @@ async function nextStep(
   const { pgdata } = context.parameters;
   dropHalfRewound(context);
   const state = directoryState(pgdata);
-  if (state === 'other') throw new AgentError(`${pgdata} is not empty and is not a PostgreSQL data directory`);
+  if (state === 'other')
+    throw new AgentError(`${pgdata} is not empty and is not a PostgreSQL data directory`);
   if (state !== 'database') {
-    if (connection === undefined) return 'the data directory has no database, and there is no primary to copy it from';
+    if (connection === undefined)
+      return 'the data directory has no database, and there is no primary to copy it from';
     // These are the remains of an initdb that the agent did not start, so move them aside instead of deleting them.
     if (state === 'unfinished' && !isBeingCreated(pgdata)) setAside(pgdata);
     await view.board.report({ role: 'building', atMs: Date.now(), upstream: primary?.node ?? '' });

@@ -36,7 +36,8 @@ async function tryCommand(context: Context, connection: string, directory: strin
   const { create_replica_command: command } = context.parameters;
   if (!command) return false;
   try {
-    if (isRestorePending(context)) throw new AgentError('the standby from the previous restore never caught up');
+    if (isRestorePending(context))
+      throw new AgentError('the standby from the previous restore never caught up');
     await restore(context, command, connection, directory);
     return true;
   } catch (error) {
@@ -67,10 +68,13 @@ async function restore(
     cwd: '/',
     timeoutMs: COPY_MS,
   });
-  if (result.code !== 0) throw new AgentError(`the command exited with status ${result.code}: ${lastLine(result)}`);
+  if (result.code !== 0)
+    throw new AgentError(`the command exited with status ${result.code}: ${lastLine(result)}`);
   const { system } = await readControl(context, directory);
   if (system !== primary.system)
-    throw new AgentError(`the restored backup has system identifier ${system}, but the primary has ${primary.system}`);
+    throw new AgentError(
+      `the restored backup has system identifier ${system}, but the primary has ${primary.system}`,
+    );
   // Remove these files from the backup. With recovery.signal, a later start as primary would be an archive recovery.
   for (const name of ['recovery.signal', 'postmaster.pid']) rmSync(join(directory, name), { force: true });
   markRestored(context, primary.at);

@@ -76,7 +76,9 @@ export const postgres = defineAgent({
       if (failure !== undefined) throw new AgentError(failure);
       const left = serverProcesses(pgdata);
       if (left.length > 0)
-        throw new AgentError(`the postmaster has exited, but server processes are still running: ${left.join(' ')}`);
+        throw new AgentError(
+          `the postmaster has exited, but server processes are still running: ${left.join(' ')}`,
+        );
       // Withdraw the report now: no other action may follow, and a stale primary report would block every promotion.
       if (context.isProbe || context.operation === 'stop')
         await bestEffort(context, () => new ReplicationBoard(context).withdraw());

@@ -66,7 +66,9 @@ export async function promoteStandby(context: Context): Promise<void> {
   const promoted = replication.promotedRecord(record, promotion);
   // Writing the record invalidates all earlier reports, so no other node can be promoted based on them.
   if (!(await board.writeRecord(record, promoted)))
-    throw new AgentError('another instance was promoted at the same time, or the replication record was changed');
+    throw new AgentError(
+      'another instance was promoted at the same time, or the replication record was changed',
+    );
   const among = election.reports.map((each) => each.node).filter((each) => each !== node);
   try {
     changeSettings(context, {

@@ -15,7 +15,8 @@ export async function startServer(context: Context): Promise<void> {
   const config = configurationFile(context);
   const settings = config === undefined ? [] : ['-c', `config_file=${config}`];
   const checked = await runAsServerUser(context, 'postgres', ['-D', pgdata, ...settings, '-C', 'port']);
-  if (checked.code !== 0) throw new AgentError(`invalid server configuration: ${configErrorIn(checked.stderr)}`);
+  if (checked.code !== 0)
+    throw new AgentError(`invalid server configuration: ${configErrorIn(checked.stderr)}`);
   const raised = isStandby(context) ? await raisedSettings(context, settings) : [];
   const given = [...settings, ...raised].map((each) => `'${each.replaceAll("'", `'\\''`)}'`).join(' ');
   const args = ['start', '-D', pgdata, '-l', logOf(context), '-W', '-o', `${given} ${options}`.trim()];

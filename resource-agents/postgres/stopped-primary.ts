@@ -98,7 +98,9 @@ export async function resumePrimary(context: Context, view: ClusterView): Promis
     ...(since ? { since } : {}),
   });
   if (!(await board.writeRecord(record, promoted)))
-    throw new AgentError('another instance was promoted at the same time, or the replication record was changed');
+    throw new AgentError(
+      'another instance was promoted at the same time, or the replication record was changed',
+    );
   const others = view.reports.map((each) => each.node);
   changeSettings(context, {
     ...RECOVERY_SETTINGS,

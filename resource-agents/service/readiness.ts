@@ -42,9 +42,7 @@ export async function checkHttp(url: URL, timeoutMs: number): Promise<string | u
       const status = /^HTTP\/\d(?:\.\d)? (\d{3})/.exec(response)?.[1];
       if (status !== undefined) {
         done(
-          Number(status) >= 200 && Number(status) < 400
-            ? undefined
-            : `${url.href} returned status ${status}`,
+          Number(status) >= 200 && Number(status) < 400 ? undefined : `${url.href} returned status ${status}`,
         );
       } else if (response.length > STATUS_LINE_LENGTH) {
         done(`${url.href} did not return an HTTP response`);

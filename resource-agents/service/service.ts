@@ -39,7 +39,8 @@ const PARAMETERS = {
   }),
   pidfile: parameter.string({
     text: 'PID file',
-    longText: 'File that records the process ID. Default: a file named after the resource in the runtime directory.',
+    longText:
+      'File that records the process ID. Default: a file named after the resource in the runtime directory.',
     uniqueGroup: 'pidfile',
   }),
   logfile: parameter.string({
@@ -71,7 +72,7 @@ const PARAMETERS = {
     text: 'Time between the stop signal and SIGKILL',
     longText:
       'How long the command may take to exit after the stop signal. It is then killed with all its child ' +
-        'processes. The timeout of the stop operation also limits the wait.',
+      'processes. The timeout of the stop operation also limits the wait.',
     default: 10_000,
   }),
 };
@@ -88,8 +89,8 @@ export const service = defineAgent({
   shortText: 'Any command as a service',
   longText:
     'Runs a command in the background, monitors its process, and checks its readiness with a command, a TCP ' +
-      'connection or an HTTP request. The start completes when the service is ready. The stop terminates the ' +
-      'process and all its child processes. Works on any Unix and does not require root.',
+    'connection or an HTTP request. The start completes when the service is ready. The stop terminates the ' +
+    'process and all its child processes. Works on any Unix and does not require root.',
   parameters: PARAMETERS,
   pidFile: '${OCF_RESKEY_pidfile:-${HA_RSCTMP}/service-${OCF_RESOURCE_INSTANCE}.pid}',
   hosted: true,
@@ -120,7 +121,9 @@ export const service = defineAgent({
       if (strays.length === 0 && context.operation === 'monitor' && existsSync(context.pidFile))
         throw new AgentError(`the command has exited; see ${logFileOf(context)}`, EXIT_CODE.notRunning);
       if (strays.length === 0) return 'stopped';
-      throw new AgentError(`the main process has exited, but child processes are still running: ${strays.join(' ')}`);
+      throw new AgentError(
+        `the main process has exited, but child processes are still running: ${strays.join(' ')}`,
+      );
     }
     const problem = await readinessProblem(context);
     if (problem !== undefined) throw new AgentError(`readiness check failed: ${problem}`);
@@ -195,8 +198,8 @@ async function identityOf(context: Context): Promise<Identity> {
   if (user === undefined) return {};
   const identity = await identityOfUser(user);
   if (identity.uid === process.getuid?.()) return {};
-  if (process.getuid?.() !== 0) throw new PermissionError(
-    `running the command as ${user} requires the daemon to run as root`);
+  if (process.getuid?.() !== 0)
+    throw new PermissionError(`running the command as ${user} requires the daemon to run as root`);
   return identity;
 }
 
@@ -205,7 +208,8 @@ async function readinessProblem(context: Context): Promise<string | undefined> {
   const timeoutMs = Math.max(1, Math.min(ready_timeout, context.remainingMs));
   if (ready_command !== undefined) {
     const result = await context.run('/bin/sh', ['-c', ready_command], { timeoutMs, env: {} });
-    if (result.code !== 0) return `the readiness command exited with code ${result.code}: ${result.stderr.trim()}`;
+    if (result.code !== 0)
+      return `the readiness command exited with code ${result.code}: ${result.stderr.trim()}`;
   }
   if (ready_tcp !== undefined) {
     const endpoint = parseEndpoint(ready_tcp);

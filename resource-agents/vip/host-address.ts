@@ -45,7 +45,10 @@ export function hostAddressSource(
   const location = findInConfiguration(local);
   if (location === undefined || !secondary) return location;
   // Only warn about a secondary address: it is often a service address configured before the cluster existed.
-  context.log('warn', `remove ${local} from ${location}, or this node will configure it again at the next boot`);
+  context.log(
+    'warn',
+    `remove ${local} from ${location}, or this node will configure it again at the next boot`,
+  );
   return undefined;
 }
 

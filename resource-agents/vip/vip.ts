@@ -42,7 +42,7 @@ const PARAMETERS = {
     text: 'Number of gratuitous ARP announcements',
     longText:
       'Number of gratuitous ARP announcements at start: one immediately, then one per second. Increase it on ' +
-        'networks with packet loss; 0 disables announcements.',
+      'networks with packet loss; 0 disables announcements.',
     default: 5,
     min: 0,
     max: 100,
@@ -51,7 +51,7 @@ const PARAMETERS = {
     text: 'Announcements per monitor',
     longText:
       'Number of announcements sent by each monitor, so that neighbours relearn the address after a network ' +
-        'partition heals or a switch forgets it. 0 disables them, and so does arp_count=0.',
+      'partition heals or a switch forgets it. 0 disables them, and so does arp_count=0.',
     default: 1,
     min: 0,
     max: 100,
@@ -60,7 +60,7 @@ const PARAMETERS = {
     text: 'Detect address conflicts',
     longText:
       'Before the start, check whether another host responds on the address, which takes 0.15 seconds. The start ' +
-        'fails if a host still responds after 3 seconds. If disabled, the address is added without this check.',
+      'fails if a host still responds after 3 seconds. If disabled, the address is added without this check.',
     default: true,
   }),
 };
@@ -78,7 +78,7 @@ export const vip = defineAgent({
   shortText: 'Virtual IP address',
   longText:
     'Adds an IPv4 or IPv6 address to an interface and announces it with gratuitous ARP or unsolicited neighbour ' +
-      'advertisements. Requires Linux, the ip command and the CAP_NET_ADMIN capability.',
+    'advertisements. Requires Linux, the ip command and the CAP_NET_ADMIN capability.',
   parameters: PARAMETERS,
   times: {
     start: { timeoutMs: 20_000 },
@@ -98,7 +98,8 @@ export const vip = defineAgent({
       return 'stopped';
     }
     if (context.operation === 'stop' && isHostAddress(context, found.address)) return 'stopped';
-    if (found.address.dadfailed) throw new AgentError(`${context.parameters.ip} is already in use by another host`);
+    if (found.address.dadfailed)
+      throw new AgentError(`${context.parameters.ip} is already in use by another host`);
     const problem = linkProblem(found.on);
     if (problem !== undefined) throw new AgentError(problem);
     if (context.intervalMs > 0) await announceAgain(context, found.on.ifname);
@@ -149,7 +150,8 @@ async function rejectAddressInUse(
 ): Promise<void> {
   if (!context.parameters.collision_detection) return;
   const holder = await findOtherHolder(context, target, host);
-  if (holder !== undefined) throw new AgentError(`${target.address} is already in use by another host: ${holder}`);
+  if (holder !== undefined)
+    throw new AgentError(`${target.address} is already in use by another host: ${holder}`);
 }
 
 /** Whether the address is the host's own. A stop keeps such an address, which may be the only way to the host. */
@@ -241,7 +243,9 @@ function resolveInterface(
     if (network !== undefined) return { nic: each.ifname, prefix: prefix ?? network.prefixlen };
   }
   if (nic === undefined) {
-    throw new ArgumentError(`no interface on this node is in the subnet of ${address}: set the parameter nic`);
+    throw new ArgumentError(
+      `no interface on this node is in the subnet of ${address}: set the parameter nic`,
+    );
   }
   return { nic, prefix: prefix ?? longest };
 }

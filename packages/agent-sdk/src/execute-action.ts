@@ -80,7 +80,8 @@ async function perform<P extends Parameters>(
       return demote(agent, context);
     default: {
       const handler = handlerOf(agent, action);
-      if (handler === undefined) throw new UnimplementedError(`${agent.name} does not support the action ${action}`);
+      if (handler === undefined)
+        throw new UnimplementedError(`${agent.name} does not support the action ${action}`);
       await handler(context);
       return EXIT_CODE.ok;
     }
@@ -101,8 +102,10 @@ async function stop<P extends Parameters>(agent: Agent<P>, context: AgentContext
   if ((await stateOrFailed(agent, context)) === 'stopped') return EXIT_CODE.ok;
   await agent.stop(context);
   const after = await stateOrFailed(agent, context);
-  if (after !== 'stopped') throw new AgentError(
-    `the resource is still ${after === 'failed' ? 'in a failed state' : after} after the stop`);
+  if (after !== 'stopped')
+    throw new AgentError(
+      `the resource is still ${after === 'failed' ? 'in a failed state' : after} after the stop`,
+    );
   return EXIT_CODE.ok;
 }
 

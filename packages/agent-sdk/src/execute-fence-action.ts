@@ -99,6 +99,7 @@ async function perform<P extends Parameters>(
 }
 
 function targetOf<P extends Parameters>(step: Step<P>): string {
-  if (step.target === undefined || step.target === '') throw new AgentError('no target specified (parameter plug)');
+  if (step.target === undefined || step.target === '')
+    throw new AgentError('no target specified (parameter plug)');
   return step.target;
 }

@@ -68,7 +68,9 @@ function stateSentence(status: StatusReport): string {
     });
     const running = here.wanted + here.disabled;
     const left =
-      running === 0 ? 'no resources are' : `${count(running, 'resource')} ${running > 1 ? 'are' : 'is'} still`;
+      running === 0
+        ? 'no resources are'
+        : `${count(running, 'resource')} ${running > 1 ? 'are' : 'is'} still`;
     return `NO QUORUM: ${answeredBy} cannot start resources; ${left} running on it.`;
   }
   if (isUnheard(status) && ageMs !== null)

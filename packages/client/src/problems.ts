@@ -80,7 +80,8 @@ function nodeProblems(node: NodeReport, { fencing, quorate }: StatusReport): Pro
       ...about,
       text: 'is lost and not fenced',
       manyText: 'are lost and not fenced',
-      cause: last?.error ?? 'resources may still be running there, and stay blocked until fencing is confirmed',
+      cause:
+        last?.error ?? 'resources may still be running there, and stay blocked until fencing is confirmed',
       help: `holdfast node confirm ${name} --help`,
     });
   else if (state === 'fenced')

@@ -119,6 +119,7 @@ function describeFailure(error: Error, options: SocketRequestOptions, outgoing: 
     ENOTSOCK: 'the path is not a socket',
   };
   const lost = outgoing.reusedSocket || code === 'ECONNRESET' || code === 'EPIPE';
-  const problem = known[code] ?? (lost ? 'the daemon closed the connection while processing the request' : code);
+  const problem =
+    known[code] ?? (lost ? 'the daemon closed the connection while processing the request' : code);
   return new HoldfastError('NOT_CONNECTED', { socket, problem });
 }

@@ -85,9 +85,13 @@ export function resolveOptions(options: ConsensusOptions): ResolvedConsensusOpti
     electionTimeoutMinMs,
     heartbeatIntervalMs,
   });
-  assert(electionTimeoutMaxMs > electionTimeoutMinMs, 'the maximum election timeout must exceed the minimum', {
-    electionTimeoutMinMs,
-    electionTimeoutMaxMs,
-  });
+  assert(
+    electionTimeoutMaxMs > electionTimeoutMinMs,
+    'the maximum election timeout must exceed the minimum',
+    {
+      electionTimeoutMinMs,
+      electionTimeoutMaxMs,
+    },
+  );
   return resolved;
 }

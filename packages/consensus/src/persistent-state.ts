@@ -121,9 +121,13 @@ export function toEntry(stored: StoredEntry): Entry {
   if (stored.kind === 'noop') return { index, term, bytes, kind: 'noop', payload: null };
   if (stored.kind === 'command') return { index, term, bytes, kind: 'command', payload: stored.payload };
   const payload = stored.payload as Partial<VotersPayload> | null;
-  assert(payload?.members !== undefined && payload.note !== undefined, 'a voters entry must have a node list', {
-    index,
-  });
+  assert(
+    payload?.members !== undefined && payload.note !== undefined,
+    'a voters entry must have a node list',
+    {
+      index,
+    },
+  );
   const { voters, learners, object } = payload.members;
   const members = makeMembers(voters, learners, object);
   return { index, term, bytes, kind: 'voters', payload: { members, note: payload.note } };

@@ -51,7 +51,10 @@ export class ReplicatedLog {
     }
     for (const entry of entries) this.append(entry);
     assert(this.lastIndex >= (snapshot?.index ?? 0), 'the log must not end before its snapshot');
-    assert(snapshot === undefined || this.termAt(snapshot.index) === snapshot.term, 'log and snapshot must agree');
+    assert(
+      snapshot === undefined || this.termAt(snapshot.index) === snapshot.term,
+      'log and snapshot must agree',
+    );
     this.stableIndex = this.lastIndex;
   }
 
@@ -124,7 +127,10 @@ export class ReplicatedLog {
       index: entry.index,
       lastIndex: this.lastIndex,
     });
-    assert(entry.term >= this.lastTerm, 'the term must not decrease', { term: entry.term, lastTerm: this.lastTerm });
+    assert(entry.term >= this.lastTerm, 'the term must not decrease', {
+      term: entry.term,
+      lastTerm: this.lastTerm,
+    });
     this.#entries.push(entry);
     if (entry.kind === 'voters' && entry.index > this.members.index) {
       const { members, note } = entry.payload;
@@ -134,7 +140,10 @@ export class ReplicatedLog {
 
   /** Deletes all entries with an index >= `index`, and reverts any membership changes among them. */
   truncateFrom(index: number): void {
-    assert(index > this.#baseIndex, 'compacted entries must not be truncated', { index, base: this.#baseIndex });
+    assert(index > this.#baseIndex, 'compacted entries must not be truncated', {
+      index,
+      base: this.#baseIndex,
+    });
     this.#entries.length = Math.min(this.#entries.length, index - this.#baseIndex - 1);
     while (this.members.index >= index && this.#lists.length > 0) this.#lists.pop();
     this.stableIndex = Math.min(this.stableIndex, index - 1);

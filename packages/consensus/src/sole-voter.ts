@@ -130,10 +130,14 @@ function checkProof(core: Core, other: string, facts: SoleVoterFacts): void {
   assert(authority.incarnation === incarnation, 'this incarnation must have held the lease (rule 9 i)', {
     facts,
   });
-  assert(authority.membersIndex === membersIndex, 'the voter list must be unchanged since the lease (rule 9 i)', {
-    facts,
-    membersIndex,
-  });
+  assert(
+    authority.membersIndex === membersIndex,
+    'the voter list must be unchanged since the lease (rule 9 i)',
+    {
+      facts,
+      membersIndex,
+    },
+  );
   assert(proof.target === other, 'the fenced node must be the other voter (rule 9 ii)', { facts });
   const isAboutPower = ['off', 'reset', 'operator'].includes(proof.method);
   assert(isAboutPower, 'the fencing must be power fencing (rule 9 ii)', { facts });

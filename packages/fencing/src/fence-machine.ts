@@ -71,7 +71,10 @@ export class FenceLifecycle {
 
   /** @throws AssertionFailure if the statechart does not allow the event in the present state */
   send(type: FenceEvent): this {
-    assert(this.can(type), 'a fencing request must follow its statechart', { state: this.state, event: type });
+    assert(this.can(type), 'a fencing request must follow its statechart', {
+      state: this.state,
+      event: type,
+    });
     this.#snapshot = transition(machine, this.#snapshot, { type })[0];
     return this;
   }

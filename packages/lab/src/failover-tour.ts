@@ -151,9 +151,7 @@ function report(result: TourResult, log: (line: string) => void): void {
   row(timeline.started, `the web service started on ${survivor}`);
   row(result.firstNewAnswerMs, `first response from the new instance on ${survivor} to the client`);
   row(timeline.rejoined, `${victim} rebooted and rejoined the cluster`);
-  log(
-    `Downtime: ${Math.max(0, result.firstNewAnswerMs - Math.max(0, result.lastOldAnswerMs))} ms.`,
-  );
+  log(`Downtime: ${Math.max(0, result.firstNewAnswerMs - Math.max(0, result.lastOldAnswerMs))} ms.`);
   if (result.violations.length === 0)
     log('No split brain: neither the client nor the file lock detected a second instance.');
   for (const violation of result.violations) log(`SPLIT BRAIN, two instances ran at once: ${violation}`);

@@ -229,7 +229,9 @@ function clusterOptions(directory: string, flags: DevFlags): DevClusterOptions {
 function numberOf(flag: string, text: string, most: number): number {
   const value = Number(text);
   if (Number.isInteger(value) && value >= 1 && value <= most) return value;
-  throw new HoldfastError('USAGE', { problem: `invalid --${flag} "${text}": expected a number from 1 to ${most}` });
+  throw new HoldfastError('USAGE', {
+    problem: `invalid --${flag} "${text}": expected a number from 1 to ${most}`,
+  });
 }
 
 /** Finds the directory that contains `packages` and `examples` by searching upwards from this file. */

@@ -43,7 +43,7 @@ export async function requireFreeAddresses({ members, endpoint }: DevClusterReco
     if (await isFree(host, Number(port))) continue;
     const problem =
       'another program is using an address of the saved cluster: stop that program, or create a new cluster with ' +
-        '--fresh';
+      '--fresh';
     throw new HoldfastError('NOT_CONNECTED', { socket: address, problem });
   }
 }

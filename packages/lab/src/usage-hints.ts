@@ -28,7 +28,9 @@ export function clusterHints(
     resumed
       ? `Resumed the previous cluster with all its changes. To create a new one: ${freshCommand}`
       : 'The cluster is up.',
-    ...(resumed?.isExampleOld ? [`The example has changed since then. To start over with it: ${freshCommand}`] : []),
+    ...(resumed?.isExampleOld
+      ? [`The example has changed since then. To start over with it: ${freshCommand}`]
+      : []),
     `The web service will be at http://${record.endpoint}/`,
     `Dashboard: ${dashboardUrl}`,
     `Break something from a second terminal${isHere ? ' in this directory' : ''}, and watch it here:`,

@@ -62,7 +62,9 @@ export class Membership {
     const before = new Map(core.peers);
     core.peers.clear();
     for (const { name, links } of sorted) {
-      assert(name !== core.options.self && !core.peers.has(name), 'a peer must be listed only once', { name });
+      assert(name !== core.options.self && !core.peers.has(name), 'a peer must be listed only once', {
+        name,
+      });
       const peer = before.get(name) ?? newPeer(name, links, core.nowMs);
       peer.links = links.map((link) => peer.links.find((known) => known.name === link) ?? newLink(link));
       core.peers.set(name, peer);

@@ -57,10 +57,14 @@ export function resolveOptions(options: MembershipOptions): ResolvedMembershipOp
     timeoutMs,
   };
   assert(resolved.self !== '', 'the node name must not be empty');
-  assert(intervalMs > 0 && timeoutMs >= 4 * intervalMs, 'the timeout must be at least 4 heartbeat intervals', {
-    intervalMs,
-    timeoutMs,
-  });
+  assert(
+    intervalMs > 0 && timeoutMs >= 4 * intervalMs,
+    'the timeout must be at least 4 heartbeat intervals',
+    {
+      intervalMs,
+      timeoutMs,
+    },
+  );
   const { suspicionPart } = resolved;
   assert(suspicionPart > 0 && suspicionPart < 1, 'suspicionPart must be between 0 and 1', { suspicionPart });
   return resolved;

@@ -139,10 +139,14 @@ export class ClusterNode {
     this.#started = true;
     const first = stored.records.get(FIRST_RECORD_KEY) as FirstRecord | undefined;
     assert(first !== undefined, 'the store must belong to a cluster node');
-    assert(first.clusterUuid === this.#options.clusterUuid, 'the store must belong to this cluster (rule 1)', {
-      store: first.clusterUuid,
-      options: this.#options.clusterUuid,
-    });
+    assert(
+      first.clusterUuid === this.#options.clusterUuid,
+      'the store must belong to this cluster (rule 1)',
+      {
+        store: first.clusterUuid,
+        options: this.#options.clusterUuid,
+      },
+    );
     const problem = stored.records.get(OUTDATED_KEY);
     if (typeof problem === 'string') throw this.#outdated(problem);
     const before = stored.records.get(INCARNATION_KEY);

@@ -394,14 +394,9 @@ export class RunningNode {
       dirtyFlags.dirty = true;
       for (const event of replica.events) {
         if (event.type === 'disk-hung')
-          outbox.log(
-            'error',
-            event.type,
-            'disk writes to the store have stalled: stepping down as leader',
-            {
-              term: event.term,
-            },
-          );
+          outbox.log('error', event.type, 'disk writes to the store have stalled: stepping down as leader', {
+            term: event.term,
+          });
         if (event.type !== 'member-regressed') continue;
         const problem = `the node had acknowledged log entry ${event.acknowledged}, but no longer has it`;
         const peerId = this.#members.peerIdOf(event.member) ?? '';

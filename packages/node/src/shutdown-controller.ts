@@ -68,8 +68,7 @@ export class ShutdownController {
     if (lifecycle.state !== 'fenced' && lifecycle.send('fenced'))
       outbox.log('error', 'fenced-alive', 'this node was fenced but is still running', {});
     const reset = replica.facts.option('fence-reaction') === 'panic';
-    if (this.#member.mayExitAfterFencing(reset))
-      this.exit(false, 'this incarnation of the node was fenced');
+    if (this.#member.mayExitAfterFencing(reset)) this.exit(false, 'this incarnation of the node was fenced');
   }
 
   advance(): void {

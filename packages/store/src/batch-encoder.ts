@@ -102,7 +102,10 @@ export class BatchEncoder {
 
   #append(entry: StoredEntry, result: LevelOperation[]): void {
     const expected = this.#lastIndex + 1;
-    assert(entry.index === expected, 'entries must be appended without a gap', { index: entry.index, expected });
+    assert(entry.index === expected, 'entries must be appended without a gap', {
+      index: entry.index,
+      expected,
+    });
     const body = encodeEntry(entry);
     const chain = nextChain(this.#chains.at(-1) ?? this.#baseChain, entry.index, body);
     this.#chains.push(chain);

@@ -77,7 +77,9 @@ export class LevelStore implements Store {
   #enqueue(operations: readonly LevelOperation[]): Promise<void> {
     const bytes = operations.reduce(addSize, 0);
     if (this.#queuedBytes + bytes > this.#parts.maxQueuedBytes) {
-      return Promise.reject(this.#fail(`more than ${this.#parts.maxQueuedBytes} bytes are queued for writing`));
+      return Promise.reject(
+        this.#fail(`more than ${this.#parts.maxQueuedBytes} bytes are queued for writing`),
+      );
     }
     this.#queuedBytes += bytes;
     this.#sequence += 1;

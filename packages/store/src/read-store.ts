@@ -94,8 +94,7 @@ function checkEntries(head: StoreHead, found: Collected): void {
       throw new StoreDamage(`expected log entry ${index}, found entry ${link.index}`);
     }
     chain = nextChain(chain, index, link.body);
-    if (chain !== link.chain)
-      throw new StoreDamage(`hash chain mismatch at log entry ${index}`);
+    if (chain !== link.chain) throw new StoreDamage(`hash chain mismatch at log entry ${index}`);
   }
   if (index !== head.lastIndex || chain !== head.lastChain) {
     throw new StoreDamage(`the log ends at entry ${index} instead of ${head.lastIndex}`);

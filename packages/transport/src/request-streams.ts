@@ -54,7 +54,8 @@ export async function serveRequest(
     const maxBytes = joins ? server.limits.maxJoinerBytes : server.limits.maxFrameBytes;
     const [name, bytes] = await readFrames(stream, { count: 2, maxBytes, signal: ended.signal });
     const protocol = Buffer.from(name!).toString();
-    if (joins && !server.joinerProtocols.has(protocol)) throw new Error('the protocol is restricted to cluster nodes');
+    if (joins && !server.joinerProtocols.has(protocol))
+      throw new Error('the protocol is restricted to cluster nodes');
     const response = await server.handle(peer.name, protocol, bytes!, ended.signal);
     stream.send(encodeFrame(response, server.limits.maxFrameBytes));
     await stream.close({ signal: ended.signal });

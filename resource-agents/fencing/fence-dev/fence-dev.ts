@@ -21,7 +21,7 @@ const PARAMETERS = {
     text: 'Value of HOLDFAST_DEV_NODE',
     longText:
       'Value of HOLDFAST_DEV_NODE in the environment of the daemon and of all processes that it started; %n is ' +
-        'replaced by the node name. It must be unique among the development clusters on a host.',
+      'replaced by the node name. It must be unique among the development clusters on a host.',
     default: '%n',
   }),
   pid_file: parameter.string({
@@ -33,14 +33,14 @@ const PARAMETERS = {
     text: 'Runtime directory of the agents',
     longText:
       'Path relative to the cluster directory; %n is replaced by the node name. Its PID files identify further ' +
-        'processes to kill. Afterwards it is emptied except for logs, as /run is by a reboot.',
+      'processes to kill. Afterwards it is emptied except for logs, as /run is by a reboot.',
     default: '%n/state/agents',
   }),
   switchboard: parameter.string({
     text: 'Socket that controls the power of containers',
     longText:
       'For a cluster whose nodes are systemd containers (holdfast dev --example NAME). If set, fencing uses only ' +
-        'this socket.',
+      'this socket.',
   }),
 };
 
@@ -58,9 +58,9 @@ export const fenceDev = defineFenceAgent({
   shortText: 'Fence agent for development clusters',
   longText:
     'The nodes of a development cluster are daemons on one host. The off action kills a daemon and all processes ' +
-      'that it started, which it finds by environment marker, parent, session and PID file. It succeeds only when ' +
-      'none of them is left. The agent writes off or on to the file "power" in the directory of the node, for the ' +
-      'program that starts the daemons.',
+    'that it started, which it finds by environment marker, parent, session and PID file. It succeeds only when ' +
+    'none of them is left. The agent writes off or on to the file "power" in the directory of the node, for the ' +
+    'program that starts the daemons.',
   parameters: PARAMETERS,
 
   async off(context, node) {

@@ -14,6 +14,8 @@ export function expiryOf(lifetime: string | undefined): { until?: string } {
   if (lifetime === undefined) return {};
   const ms = parseDurationMs(lifetime);
   if (ms === undefined || ms <= 0)
-    throw new HoldfastError('USAGE', { problem: `invalid duration "${lifetime}": use e.g. 2h, 30min or PT5M` });
+    throw new HoldfastError('USAGE', {
+      problem: `invalid duration "${lifetime}": use e.g. 2h, 30min or PT5M`,
+    });
   return { until: ruleDate(Date.now() + ms) };
 }

@@ -27,7 +27,9 @@ export function formatDatabase(database: DatabaseView, nowMs: number, paint: Pai
       `  ${row.map((cell, column) => cell.padEnd(widths[column] ?? 0)).join('  ')}`.trimEnd(),
     ),
     ...(replicaSet?.problems ?? []).map((problem) => `  ${paint.bad(problem)}`),
-    ...(unmonitored ? [`  in maintenance mode on ${unmonitored.join(', ')}: this status may be out of date`] : []),
+    ...(unmonitored
+      ? [`  in maintenance mode on ${unmonitored.join(', ')}: this status may be out of date`]
+      : []),
     `  safe to lose: ${safe.length > 1 ? 'any one of ' : ''}${safe.join(', ') || paint.bad('none')}`,
     ...(record?.promotions ?? []).map((note) => `  ${promotionText(note, copies, nowMs)}`),
   ];

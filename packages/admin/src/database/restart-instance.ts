@@ -132,9 +132,7 @@ function awaitReplica(
     missing: (now) => {
       if (now.reportOf(node)?.atMs === staleMs) return `the replica on ${node} is not ready`;
       // A replica cannot take over until it is synchronous, so wait for that too.
-      const uncounted = now.isCounted(node)
-        ? undefined
-        : `the replica on ${node} is not synchronous yet`;
+      const uncounted = now.isCounted(node) ? undefined : `the replica on ${node} is not synchronous yet`;
       return now.replicaProblem(node) ?? uncounted;
     },
   });

@@ -160,7 +160,8 @@ export function writeDevRecord(directory: string, record: DevRecord): void {
 export function readDevRecord(directory: string): DevRecord {
   const path = join(directory, 'cluster.json');
   if (!existsSync(path)) {
-    const problem = 'no development cluster has been started in this directory: run npm start or holdfast dev';
+    const problem =
+      'no development cluster has been started in this directory: run npm start or holdfast dev';
     throw new HoldfastError('NOT_CONNECTED', { socket: path, problem });
   }
   return JSON.parse(readFileSync(path, 'utf8')) as DevRecord;

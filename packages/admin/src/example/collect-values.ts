@@ -84,7 +84,9 @@ function invalidValueErrors({ placeholders }: Example, { machines, given }: Coll
   return placeholders.flatMap((placeholder) => {
     const text = given.get(placeholder.name);
     if (text === undefined || readValue(placeholder, text, machines.length) !== undefined) return [];
-    return [`invalid value for ${placeholder.name}: expected ${expectedFormat(placeholder, machines.length)}`];
+    return [
+      `invalid value for ${placeholder.name}: expected ${expectedFormat(placeholder, machines.length)}`,
+    ];
   });
 }
 

@@ -21,7 +21,10 @@ const KINDS: Readonly<Record<string, Omit<ValueKind, 'isSecret' | 'isDistinct'>>
     fits: (value) => /^(?:\/|-[UL] ?\S|[^/\s]+:\/)/.test(value),
   },
   unit: { text: 'the name of a systemd unit', fits: (value) => /^[\w@.-]+$/.test(value) },
-  word: { text: 'a name consisting of letters, digits, ".", "_" and "-"', fits: (value) => /^[\w.-]+$/.test(value) },
+  word: {
+    text: 'a name consisting of letters, digits, ".", "_" and "-"',
+    fits: (value) => /^[\w.-]+$/.test(value),
+  },
   servers: {
     text: 'server addresses, each with an optional :PORT and *WEIGHT',
     fits: (value) =>

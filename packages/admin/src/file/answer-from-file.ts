@@ -80,7 +80,8 @@ interface TicketBody {
 function changeTicketIn(file: CibFile, { id, change }: TicketBody): null {
   const { information } = file.read();
   const { status } = information;
-  if (!file.holdsState) throw new HoldfastError('NEEDS_CLUSTER', { problem: 'changing a ticket', path: file.path });
+  if (!file.holdsState)
+    throw new HoldfastError('NEEDS_CLUSTER', { problem: 'changing a ticket', path: file.path });
   const before = status.tickets.find((each) => each.id === id);
   const after = change && changeTicket(before ?? { id }, change, Math.floor(Date.now() / 1000));
   const tickets = status.tickets.flatMap((each) => (each === before ? (after ?? []) : each));
@@ -111,7 +112,10 @@ function setAttribute(file: CibFile, { node, name, value, lifetime }: AttributeB
   if (!isKnown && !configured) throw new HoldfastError('NO_SUCH_OBJECT', { kind: 'node', id: node });
   if (!isKnown && value === null) return null;
   if (!file.holdsState)
-    throw new HoldfastError('NEEDS_CLUSTER', { problem: 'setting a transient node attribute', path: file.path });
+    throw new HoldfastError('NEEDS_CLUSTER', {
+      problem: 'setting a transient node attribute',
+      path: file.path,
+    });
   const added = isKnown
     ? []
     : [{ id: configured?.id ?? node, name: node, transientAttributes: [], resources: [] }];

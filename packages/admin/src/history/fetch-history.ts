@@ -32,7 +32,8 @@ export async function fetchHistory(client: ControlClient, flags: HistoryFlags): 
   const nowMs = Date.now();
   const sinceMs = flags.since === undefined ? dayBefore(nowMs) : readTime(flags.since, nowMs);
   const untilMs = flags.until === undefined ? nowMs : readTime(flags.until, nowMs);
-  if (sinceMs > untilMs) throw new HoldfastError('USAGE', { problem: 'the start of the time range is after its end' });
+  if (sinceMs > untilMs)
+    throw new HoldfastError('USAGE', { problem: 'the start of the time range is after its end' });
   const { events, ...rest } = await client.history({ sinceMs, untilMs });
   const subject: Subject = { resources: flags.resource ?? [], nodes: flags.node ?? [] };
   const stories = storiesOf(events).filter((story) => story.events.some((event) => isAbout(event, subject)));

@@ -57,11 +57,14 @@ export function historyLines(history: FetchedHistory, rows: number | undefined, 
   const head = [
     `history since ${timeText(sinceMs)}, reported by ${heard.join(', ')}`,
     ...(copied.length > 0 ? [`no response from ${copied.join(', ')}: using copies kept by other nodes`] : []),
-    ...(missing.length > 0 ? [`no response from ${missing.join(', ')}: events stored only there are missing`] : []),
+    ...(missing.length > 0
+      ? [`no response from ${missing.join(', ')}: events stored only there are missing`]
+      : []),
     ...(isCut ? ['too many events, so the oldest are omitted: choose a shorter time range'] : []),
   ];
   const all = collapseRepeats(stories).map(({ story, times, sinceMs: firstMs }) => {
-    const more = times > 1 ? [`${' '.repeat(TIME_WIDTH)}   occurred ${times} times since ${timeText(firstMs)}`] : [];
+    const more =
+      times > 1 ? [`${' '.repeat(TIME_WIDTH)}   occurred ${times} times since ${timeText(firstMs)}`] : [];
     return { story, lines: [...storyLines(story, whole), ...more] };
   });
   const availableRows = rows === undefined ? Number.POSITIVE_INFINITY : Math.max(10, rows - head.length - 2);

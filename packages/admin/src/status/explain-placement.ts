@@ -110,7 +110,9 @@ function firstOfGroup(
 function missingInstances(status: StatusReport, id: string): string[] {
   return reportsOf(status, id)
     .flatMap(({ missing = [] }) => missing)
-    .map(({ resource, reason }) => `  ${resource} is not running${reason === undefined ? '' : `: ${reason}`}`);
+    .map(
+      ({ resource, reason }) => `  ${resource} is not running${reason === undefined ? '' : `: ${reason}`}`,
+    );
 }
 
 /** Warns that a resource in maintenance is not monitored, so its state may be stale. */
@@ -161,7 +163,9 @@ function remedies(status: StatusReport, id: string, parts: readonly ResourceExpl
       ? `change ${listed(others)}: holdfast configure show ${others.slice(0, 3).join(' ')}`
       : '',
     ...status.nodes.filter(({ standby }) => standby).map(({ name }) => `holdfast node online ${name}`),
-    ...lost.map(({ name }) => `make sure that ${name} is powered off, then: holdfast node confirm ${name} --help`),
+    ...lost.map(
+      ({ name }) => `make sure that ${name} is powered off, then: holdfast node confirm ${name} --help`,
+    ),
   ].filter(Boolean);
   if (found.length === 0) return [];
   return ['  to allow it to start:', ...found.map((each) => `    ${each}`)];

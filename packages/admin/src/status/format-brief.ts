@@ -80,7 +80,9 @@ function formatPlacement(status: StatusReport, { width }: BriefFormat): string[]
   const isHealthy = status.quorate && !isUnheard(status) && well === wanted;
   if (!isHealthy || running.length === 0 || running.length > MAX_PLACEMENTS) return [];
   const byPlacement = Map.groupBy(running, (each) => {
-    const places = instancesOf(each).map(({ node, role }) => (role === 'Promoted' ? `${node} (promoted)` : node));
+    const places = instancesOf(each).map(({ node, role }) =>
+      role === 'Promoted' ? `${node} (promoted)` : node,
+    );
     return [...new Set(places)].join(', ');
   });
   const lines = [...byPlacement].map(([places, all]) => `${all.map(({ id }) => id).join(', ')} on ${places}`);

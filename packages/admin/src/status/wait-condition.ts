@@ -23,7 +23,9 @@ const CLUSTER_CONDITIONS: Readonly<Record<string, WaitCondition>> = {
       !isUnheard(status) &&
       (status.transition === null || status.transition.state === 'idle'),
     problem: (status) =>
-      status?.transition ? `the cluster is ${status.transition.state}` : 'no status was received from a leader',
+      status?.transition
+        ? `the cluster is ${status.transition.state}`
+        : 'no status was received from a leader',
   },
   well: {
     isMet: (status) => {

@@ -45,7 +45,9 @@ export class ReplicationBoard {
     if (code === NOT_FOUND) return undefined;
     const record = replicationRecordFromText(stdout.trim());
     if (record) return record;
-    throw new AgentError(`cannot parse the replication record ${this.#name} in the configuration: "${stdout.trim()}"`);
+    throw new AgentError(
+      `cannot parse the replication record ${this.#name} in the configuration: "${stdout.trim()}"`,
+    );
   }
 
   /**

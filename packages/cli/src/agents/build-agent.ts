@@ -41,8 +41,7 @@ export function buildAgent(entry: string, out: string | undefined): string {
     });
     const metadata = metadataOf(bundle);
     const read = parseAgentMetadata(metadata);
-    if (!read.ok)
-      throw new HoldfastError('USAGE', { problem: `invalid agent metadata: ${read.problem}` });
+    if (!read.ok) throw new HoldfastError('USAGE', { problem: `invalid agent metadata: ${read.problem}` });
     const file = resolve(out ?? join(directory, read.metadata.name));
     mkdirSync(dirname(file), { recursive: true });
     writeFileSync(file, programText(metadata, readFileSync(bundle, 'utf8')));

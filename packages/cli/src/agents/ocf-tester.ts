@@ -41,9 +41,7 @@ export class OcfTester {
   async check(): Promise<void> {
     if (!this.#checkFile() || !(await this.#checkMetadata())) return;
     this.#checkNames();
-    await this.#expect('an unknown action returns "not implemented"', 'no-such-action', [
-      OCF.unimplemented,
-    ]);
+    await this.#expect('an unknown action returns "not implemented"', 'no-such-action', [OCF.unimplemented]);
     await this.#checkRequired();
     if (this.#offers('validate-all'))
       await this.#expect('validate-all accepts the parameters', 'validate-all', [OCF.ok]);

@@ -123,7 +123,12 @@ function checkVersions({ machines: { machines, unheard } }: CheckInput): Finding
   if (versions.length === 1) return [good(subject, `${versions[0]} on all nodes`, unheard)];
   const text = machines.map(({ node, version }) => `${node} runs ${version}`).join(', ');
   return [
-    { level: 'advice', subject, text, action: 'upgrade the remaining nodes; the versions interoperate until then' },
+    {
+      level: 'advice',
+      subject,
+      text,
+      action: 'upgrade the remaining nodes; the versions interoperate until then',
+    },
   ];
 }
 
@@ -156,8 +161,7 @@ function checkTiming({ machines: { machines } }: CheckInput): Finding[] {
     const reported = machines.flatMap(({ node, timing }) => (timing ? [{ node, ms: timing[name] }] : []));
     if (new Set(reported.map(({ ms }) => ms)).size < 2) return [];
     const text = `${name} differs between nodes: ${reported.map(({ node, ms }) => `${ms} on ${node}`).join(', ')}`;
-    const action =
-      'set the same value in /etc/holdfast/holdfast.json on every node, and restart the daemons';
+    const action = 'set the same value in /etc/holdfast/holdfast.json on every node, and restart the daemons';
     return [{ level: 'problem', subject: 'timing', text, action }];
   });
 }
@@ -244,7 +248,12 @@ function fencingOf(
       `of ${name} is not possible with any device reachable from the other nodes, ` +
       'so its resources would not fail over';
     const device = `add a fence device with ${name} in its pcmk_host_list`;
-    return { level: 'problem', subject, text, action: isBroken ? `repair the failed device, or ${device}` : device };
+    return {
+      level: 'problem',
+      subject,
+      text,
+      action: isBroken ? `repair the failed device, or ${device}` : device,
+    };
   }
   const [last] = fencing.history
     .filter(({ target, state }) => target === name && state !== 'pending')
@@ -294,5 +303,7 @@ function listOf(names: readonly string[]): string {
 function checkAlerts({ alerts }: CheckInput): Finding[] {
   if (alerts !== 0) return [];
   const action = `holdfast configure 'alert admins mail attributes server=MAILSERVER to YOU@EXAMPLE.COM', then holdfast alert test`;
-  return [{ level: 'advice', subject: 'alerts', text: 'not configured: failures send no notification', action }];
+  return [
+    { level: 'advice', subject: 'alerts', text: 'not configured: failures send no notification', action },
+  ];
 }

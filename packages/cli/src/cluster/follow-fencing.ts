@@ -69,7 +69,11 @@ export async function followFencing(
       if (provenMs === undefined && tracker.end(isLost) === 'proven') return { device, tookMs };
       if (tookMs > (timeoutMs ?? Number.POSITIVE_INFINITY)) {
         const operation = `the fencing of ${node}`;
-        throw new HoldfastError('TIMEOUT', { operation, timeoutMs: tookMs, problem: 'fencing is still in progress' });
+        throw new HoldfastError('TIMEOUT', {
+          operation,
+          timeoutMs: tookMs,
+          problem: 'fencing is still in progress',
+        });
       }
       if (provenMs === undefined && tookMs - lastProgressMs >= PROGRESS_MS.next) {
         lastProgressMs = tookMs;

@@ -41,7 +41,8 @@ export async function testFencing(
     {
       timeoutMs: REJOIN_TIMEOUT_MS,
       operation: `waiting for ${node} to rejoin`,
-      problem: () => 'the node has not booted, or its daemon is not enabled at boot: systemctl enable holdfastd',
+      problem: () =>
+        'the node has not booted, or its daemon is not enabled at boot: systemctl enable holdfastd',
     },
   );
   return { node, device, fencedAfterMs, backAfterMs: elapsedMs() };

@@ -47,7 +47,8 @@ export abstract class DatabaseCommand extends HoldfastCommand {
       throw new HoldfastError('USAGE', { problem: `specify one of these databases: ${ids}` });
     }
     if (!database && named[0]) {
-      const problem = 'this command requires an ocf:holdfast:postgres or ocf:holdfast:mariadb resource with a primary';
+      const problem =
+        'this command requires an ocf:holdfast:postgres or ocf:holdfast:mariadb resource with a primary';
       throw new HoldfastError('DATABASE_NOT_READY', { operation: name, id: named[0].id, problem });
     }
     if (!database)

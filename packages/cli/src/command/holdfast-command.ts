@@ -110,7 +110,8 @@ function unknownFlagError(error: Error & { readonly flags?: readonly string[] },
     typed,
     names.filter((name) => name.startsWith('--')),
   );
-  const hint = suggestion === undefined ? `available flags: ${names.join(', ')}` : `did you mean ${suggestion}?`;
+  const hint =
+    suggestion === undefined ? `available flags: ${names.join(', ')}` : `did you mean ${suggestion}?`;
   return new HoldfastError('USAGE', { problem: `unknown flag ${typed}; ${hint}` });
 }
 
@@ -119,5 +120,7 @@ function invalidChoiceError(error: Error, usage: string | string[] | undefined):
   const [, word, choices] = /^Expected (.*) to be one of: ([^\n]*)/s.exec(error.message) ?? [];
   if (word === undefined) return undefined;
   const used = typeof usage === 'string' ? `; usage: ${usage}` : '';
-  return new HoldfastError('USAGE', { problem: `invalid value "${word}": expected one of ${choices}${used}` });
+  return new HoldfastError('USAGE', {
+    problem: `invalid value "${word}": expected one of ${choices}${used}`,
+  });
 }

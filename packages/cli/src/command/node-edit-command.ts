@@ -33,7 +33,8 @@ export abstract class NodeEditCommand extends EditCommand {
   ): Promise<string[]> {
     if (!flags.all && names.length === 0) return [await this.nodeNamed(flags, undefined)];
     if (!flags.all) return Promise.all(names.map((each) => this.nodeNamed(flags, String(each))));
-    if (names.length > 0) throw new HoldfastError('USAGE', { problem: '--all and node names cannot be used together' });
+    if (names.length > 0)
+      throw new HoldfastError('USAGE', { problem: '--all and node names cannot be used together' });
     return (await this.client(flags).status()).nodes.map(({ name }) => name);
   }
 

@@ -4,7 +4,11 @@ import { Args } from '@oclif/core';
 /** Arguments of the commands that set, show or delete a node value. oclif does not inherit arguments. */
 export const NODE_VALUE_ARGS = {
   node: Args.string({ description: 'Node name', required: true }),
-  action: Args.string({ description: 'Action to perform', required: true, options: ['set', 'show', 'delete'] }),
+  action: Args.string({
+    description: 'Action to perform',
+    required: true,
+    options: ['set', 'show', 'delete'],
+  }),
   name: Args.string({ description: 'Attribute name', required: true }),
   value: Args.string({ description: 'Value to set' }),
 };

@@ -23,7 +23,8 @@ export abstract class PreviewableCommand extends HoldfastCommand {
       helpGroup: 'CHANGE',
     }),
     ask: Flags.boolean({
-      description: 'Require confirmation or --yes to fence a node or to stop a resource for longer than a restart',
+      description:
+        'Require confirmation or --yes to fence a node or to stop a resource for longer than a restart',
       default: false,
       helpGroup: 'CHANGE',
     }),

@@ -13,7 +13,11 @@ import { EditCommand } from './edit-command.ts';
 /** The arguments of a `ValueCommand`. oclif does not inherit arguments, so each subclass declares them. */
 export const VALUE_ARGS = {
   id: Args.string({ description: 'Resource ID', required: true }),
-  action: Args.string({ description: 'Action to perform', required: true, options: ['set', 'show', 'delete'] }),
+  action: Args.string({
+    description: 'Action to perform',
+    required: true,
+    options: ['set', 'show', 'delete'],
+  }),
   name: Args.string({ description: 'Parameter or attribute name', required: true }),
   value: Args.string({ description: 'Value to set' }),
 };

@@ -115,7 +115,9 @@ export class Example extends EditCommand {
     else {
       await this.#write(shown, machines);
       if (shown !== text)
-        this.logToStderr('Passwords are hidden on a terminal. To include them, redirect the output: > cluster.crm');
+        this.logToStderr(
+          'Passwords are hidden on a terminal. To include them, redirect the output: > cluster.crm',
+        );
     }
     return { machines, configuration: shown };
   }
@@ -157,7 +159,8 @@ export class Example extends EditCommand {
       });
       this.printPreview(plan);
     }
-    if (needsConfirmation && !(await confirm('Load this configuration?'))) this.printLines('nothing was loaded');
+    if (needsConfirmation && !(await confirm('Load this configuration?')))
+      this.printLines('nothing was loaded');
     else await this.change({ ...flags, yes: flags.yes || needsConfirmation }, edit, `loaded ${name}`);
   }
 
@@ -176,9 +179,10 @@ async function givenValues({ set = [], values }: ExampleFlags): Promise<Map<stri
     [...lines.map((line) => line.trim()), ...set].map((pair) => {
       const at = pair.indexOf('=');
       // The error does not quote the input, because it may be a password.
-      if (at < 1) throw new HoldfastError('USAGE', {
-        problem: 'invalid entry in --set or --values: expected NAME=VALUE',
-      });
+      if (at < 1)
+        throw new HoldfastError('USAGE', {
+          problem: 'invalid entry in --set or --values: expected NAME=VALUE',
+        });
       return [pair.slice(0, at).trim(), pair.slice(at + 1)];
     }),
   );

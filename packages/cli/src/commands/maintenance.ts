@@ -9,7 +9,8 @@ import { pacemakerManages } from '../import/pacemaker-manages.ts';
 /** `holdfast maintenance on|off`: sets maintenance mode for the whole cluster. */
 export class Maintenance extends EditCommand {
   static override summary = 'Turn cluster maintenance mode on or off.';
-  static override description = 'In maintenance mode, the cluster does not start, stop or monitor any resource.';
+  static override description =
+    'In maintenance mode, the cluster does not start, stop or monitor any resource.';
   static override args = {
     state: Args.string({
       description: 'Whether to turn maintenance mode on or off',

@@ -46,8 +46,7 @@ export class Pcs extends EditCommand {
     const { flags: typed, words } = takeFlags(option === '-f' ? [...others, '--file', file] : this.argv);
     const { options } = parsePcsArguments(words);
     const own = options.has('simulate') ? [...typed, '--dry-run'] : typed;
-    if (options.has('wait') && option === '-f')
-      throw usageError('--wait and -f cannot be used together');
+    if (options.has('wait') && option === '-f') throw usageError('--wait and -f cannot be used together');
     const isForced = own.includes('--force');
     const translation = translatePcs(isForced ? [...words, '--force'] : words);
     if ('program' in translation) {

@@ -36,7 +36,9 @@ export class Simulate extends HoldfastCommand {
     utilization: Flags.boolean({ description: 'Show node capacities and their utilization', default: false }),
     attributes: Flags.boolean({ description: 'Show node attributes', default: false }),
     failures: Flags.boolean({ description: 'Show fail counts and failed operations', default: false }),
-    explain: many('Explain the placement of this resource: its scores, their sources, rejected nodes and blockers'),
+    explain: many(
+      'Explain the placement of this resource: its scores, their sources, rejected nodes and blockers',
+    ),
     quiet: Flags.boolean({ char: 'q', description: 'Show only the scores', default: false }),
     time: Flags.string({ char: 't', description: 'Date and time to simulate, in ISO 8601 format' }),
     quorum: Flags.string({
@@ -50,8 +52,10 @@ export class Simulate extends HoldfastCommand {
     'node-up': many('Simulate that the named node comes online'),
     'node-down': many('Simulate that the named node shuts down cleanly'),
     'node-fail': many('Simulate that the named node fails'),
-    op: many('Inject an operation result before the simulation, as RESOURCE_OPERATION_INTERVAL@NODE=RC ' +
-        '(interval in milliseconds, RC an OCF exit code), such as web_monitor_10000@n1=7'),
+    op: many(
+      'Inject an operation result before the simulation, as RESOURCE_OPERATION_INTERVAL@NODE=RC ' +
+        '(interval in milliseconds, RC an OCF exit code), such as web_monitor_10000@n1=7',
+    ),
     'op-fail': many('Make an operation fail during the simulation, in the same format as --op'),
     'ticket-grant': many('Simulate granting this ticket'),
     'ticket-revoke': many('Simulate revoking this ticket'),

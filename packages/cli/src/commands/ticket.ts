@@ -61,8 +61,7 @@ export class Ticket extends HoldfastCommand {
       } else this.printLines(stdout === '' ? 'no tickets found' : stdout.trimEnd());
       return { tickets: stdout.split('\n').filter(Boolean) };
     }
-    if (ticket === undefined)
-      throw new HoldfastError('USAGE', { problem: 'missing ticket name' });
+    if (ticket === undefined) throw new HoldfastError('USAGE', { problem: 'missing ticket name' });
     const action = args.action as keyof typeof ACTIONS;
     const force = flags.force ? ['--force'] : [];
     const words = [...force, '--ticket', ticket, ...ACTIONS[action]];

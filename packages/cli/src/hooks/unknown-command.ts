@@ -25,7 +25,9 @@ function problemOf(words: readonly string[], known: readonly string[]): string {
   const verbs = inTopic.map((command) => command.slice(topic.length + 1));
   const close = closest(verb, verbs);
   const list =
-    verbs.length <= MAX_LISTED ? `; available commands: ${verbs.join(', ')}` : `; see holdfast ${topic} --help`;
+    verbs.length <= MAX_LISTED
+      ? `; available commands: ${verbs.join(', ')}`
+      : `; see holdfast ${topic} --help`;
   return `unknown command "${topic} ${verb}"${close === undefined ? list : didYouMean(`${topic} ${close}`)}`;
 }
 

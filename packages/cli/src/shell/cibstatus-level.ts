@@ -70,7 +70,8 @@ export class CibStatusLevel {
         return this.#host.run('simulate', [...this.#flags, ...shown]);
       }
       case 'show':
-        if (first !== 'changed') throw usageError('to show the live status, run "cibadmin --query --scope status"');
+        if (first !== 'changed')
+          throw usageError('to show the live status, run "cibadmin --query --scope status"');
         return this.#host.print(this.#flags.join(' ').replaceAll(' --', '\n--'));
       case 'origin':
         return this.#host.print('live');
@@ -83,7 +84,9 @@ export class CibStatusLevel {
           'only the live status can be loaded; to start from a file, run "holdfast simulate FILE"',
         );
       default:
-        throw usageError(`unknown cibstatus command "${command}": expected one of ${EVENT_COMMANDS.join(', ')}`);
+        throw usageError(
+          `unknown cibstatus command "${command}": expected one of ${EVENT_COMMANDS.join(', ')}`,
+        );
     }
   }
 

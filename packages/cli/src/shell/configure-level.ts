@@ -111,7 +111,11 @@ export class ConfigureLevel {
     }
     const next = await this.#host.fetch();
     if (printConfiguration(next.configuration) === printConfiguration(configuration)) this.#base = next;
-    else if (await this.#host.confirm('The uncommitted changes are based on a different configuration. Discard them?'))
+    else if (
+      await this.#host.confirm(
+        'The uncommitted changes are based on a different configuration. Discard them?',
+      )
+    )
       this.close();
     else return false;
     return true;
@@ -142,7 +146,9 @@ export class ConfigureLevel {
       case 'commit': {
         const unknown = words.find((each) => !['force', 'replace'].includes(each));
         if (unknown !== undefined)
-          throw new HoldfastError('USAGE', { problem: `invalid argument "${unknown}"; usage: commit [force]` });
+          throw new HoldfastError('USAGE', {
+            problem: `invalid argument "${unknown}"; usage: commit [force]`,
+          });
         return this.commit(words.includes('force'));
       }
       case 'refresh':
@@ -210,7 +216,8 @@ export class ConfigureLevel {
       case 'erase':
         if (words.length > 0 && first !== 'nodes')
           throw new HoldfastError('USAGE', {
-            problem: 'use "erase" to delete everything except the nodes, or "erase nodes" to delete the nodes',
+            problem:
+              'use "erase" to delete everything except the nodes, or "erase nodes" to delete the nodes',
           });
         preserveRuntimeRecords(draft, () => draft.erase(first === 'nodes' ? 'nodes' : 'others'));
         break;
@@ -333,7 +340,8 @@ export class ConfigureLevel {
   async #simulate(): Promise<void> {
     if (this.#changed)
       throw new HoldfastError('USAGE', {
-        problem: 'cannot simulate uncommitted changes: commit first, or run "save FILE" and then ' +
+        problem:
+          'cannot simulate uncommitted changes: commit first, or run "save FILE" and then ' +
           '"holdfast configure load replace FILE --dry-run"',
       });
     await this.#host.run('simulate', this.#events.flags);

@@ -43,7 +43,9 @@ export class Preferences {
         for (const [name, value] of Object.entries(DEFAULTS)) this.#values.set(name, value);
         return [];
       case 'save':
-        throw new HoldfastError('USAGE', { problem: 'preferences cannot be saved: they last for one session only' });
+        throw new HoldfastError('USAGE', {
+          problem: 'preferences cannot be saved: they last for one session only',
+        });
       case 'set':
         return this.#set(words[0] ?? '', words.slice(1));
       default:
@@ -68,8 +70,7 @@ export class Preferences {
 
   #known(written: string): string {
     const name = written.replace(/^core\./, '').replaceAll('_', '-');
-    if (!this.#values.has(name))
-      throw new HoldfastError('USAGE', { problem: `unknown option "${written}"` });
+    if (!this.#values.has(name)) throw new HoldfastError('USAGE', { problem: `unknown option "${written}"` });
     return name;
   }
 }

@@ -56,14 +56,15 @@ export class ShadowCibLevel {
       case 'import':
         return this.#trackSwitch(others[0] ?? name, async () => {
           const shadow = others[0] ?? basename(name ?? '').replace(/^shadow\.|\.(bz2|xml|crm)$/g, '');
-          if (name === undefined)
-            throw new HoldfastError('USAGE', { problem: 'missing file name' });
+          if (name === undefined) throw new HoldfastError('USAGE', { problem: 'missing file name' });
           this.#write(shadow, await this.#host.read(name), false);
           await this.#use(shadow, rebase);
         });
       case 'delete':
         if (name !== undefined && name === this.#name)
-          throw new HoldfastError('USAGE', { problem: `shadow CIB ${name} is in use; run "cib use live" first` });
+          throw new HoldfastError('USAGE', {
+            problem: `shadow CIB ${name} is in use; run "cib use live" first`,
+          });
         break;
       default:
     }

@@ -35,7 +35,12 @@ export const CRM_SIMULATE_OPTIONS: readonly CrmSimulateOption[] = [
   { group: 'output', long: 'output-to', value: 'DEST', help: 'Output file ("-" for stdout)' },
   { group: 'output', long: 'text-fancy', help: 'Use headings and bullets even when showing scores' },
   flag('operations', 'R', 'run', 'Show what actions the cluster would take'),
-  flag('operations', 'S', 'simulate', 'Like --run, but also simulate the actions and show the resulting status'),
+  flag(
+    'operations',
+    'S',
+    'simulate',
+    'Like --run, but also simulate the actions and show the resulting status',
+  ),
   flag('operations', 'X', 'in-place', 'Like --simulate, but also store the result in the input file'),
   flag('operations', 'j', 'pending', 'Show pending operations (always enabled)'),
   flag('operations', 'A', 'show-attrs', 'Show node attributes'),

@@ -19,7 +19,7 @@ export async function readKey(source: string): Promise<AccessKey> {
   if (key === undefined) {
     const problem =
       'invalid access key: expected the key ID and the secret separated by whitespace, ' +
-    'or the lines aws_access_key_id=... and aws_secret_access_key=...';
+      'or the lines aws_access_key_id=... and aws_secret_access_key=...';
     throw new HoldfastError('USAGE', { problem });
   }
   return key;

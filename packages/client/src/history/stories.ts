@@ -159,7 +159,9 @@ function effectsOf(typed: readonly TypedEvent[], startMs: number): string[] {
       effects.push(`${moves.join('; ')} (${durationText(lastMs - startMs)} into the incident)`);
   }
   const more = effects.length - MAX_EFFECTS;
-  return more > 0 ? [...effects.slice(0, MAX_EFFECTS), `and ${more} more step${more === 1 ? '' : 's'}`] : effects;
+  return more > 0
+    ? [...effects.slice(0, MAX_EFFECTS), `and ${more} more step${more === 1 ? '' : 's'}`]
+    : effects;
 }
 
 function effectOf(event: TypedEvent): string[] {

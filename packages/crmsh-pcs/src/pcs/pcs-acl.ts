@@ -112,7 +112,8 @@ function permission(action: string, [id, ...words]: readonly string[]): PcsEdit 
   if (id === undefined) throw usageError(`acl permission ${action}: an id is missing`);
   if (action === 'add') {
     const written = readPermissions(words);
-    if (written.length === 0) throw usageError('usage: pcs acl permission add ROLE read|write|deny xpath|id WHAT');
+    if (written.length === 0)
+      throw usageError('usage: pcs acl permission add ROLE read|write|deny xpath|id WHAT');
     return {
       edit: (draft) => {
         const attributes = { id };

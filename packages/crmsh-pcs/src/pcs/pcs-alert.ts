@@ -113,7 +113,9 @@ function addRecipient(
   const value = given.own.find(([name]) => name === 'value')?.[1] ?? '';
   const recipients = recipientsOf(alert);
   if (!force && recipients.some(({ attributes }) => attributes.value === value))
-    throw usageError(`${alert.attributes.id} already has the recipient ${value}; use --force to add a duplicate`);
+    throw usageError(
+      `${alert.attributes.id} already has the recipient ${value}; use --force to add a duplicate`,
+    );
   const taken = alertsOf(draft).flatMap((each) => recipientsOf(each).map(({ attributes }) => attributes.id));
   const wanted = given.own.find(([name]) => name === 'id')?.[1];
   if (wanted && taken.includes(wanted)) throw new HoldfastError('CONFIG_EXISTS', { id: wanted });
@@ -131,7 +133,9 @@ function refuseSameRecipient(draft: ConfigurationDraft, id: string, given: Alert
     recipientsOf(each).some(({ attributes }) => attributes.id === id),
   );
   if (value && alert && recipientsOf(alert).some(isOther))
-    throw usageError(`${alert.attributes.id} already has the recipient ${value}; use --force to allow a duplicate`);
+    throw usageError(
+      `${alert.attributes.id} already has the recipient ${value}; use --force to allow a duplicate`,
+    );
 }
 
 function changeRecipient(

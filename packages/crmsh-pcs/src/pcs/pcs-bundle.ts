@@ -89,7 +89,8 @@ function checkRange(name: string, value: string | null): void {
 
 function createBundle(id: string, words: readonly string[], options: PcsArguments['options']): PcsEdit {
   const [, type = ''] = words;
-  if (words[0] !== 'container') throw usageError('usage: pcs resource bundle create ID container TYPE image=IMAGE');
+  if (words[0] !== 'container')
+    throw usageError('usage: pcs resource bundle create ID container TYPE image=IMAGE');
   const runtime = RUNTIMES.find((each) => each === type);
   if (runtime === undefined)
     throw usageError(`invalid container type "${type}": expected one of ${RUNTIMES.join(', ')}`);

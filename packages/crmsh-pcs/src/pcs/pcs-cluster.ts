@@ -55,7 +55,8 @@ function refuseMissing(draft: ConfigurationDraft, name: string, pairs: readonly 
   const found = draft.find(name);
   const attributes = found?.kind === 'node' ? found.node.attributes : [];
   const missing = pairs.find(([key, value]) => value === null && findInBlocks(attributes, key) === undefined);
-  if (missing) throw new HoldfastError('NO_SUCH_OBJECT', { kind: `attribute of ${name} named`, id: missing[0] });
+  if (missing)
+    throw new HoldfastError('NO_SUCH_OBJECT', { kind: `attribute of ${name} named`, id: missing[0] });
 }
 
 /** Changes a node's attributes or utilization, adding the node to the configuration if necessary. */

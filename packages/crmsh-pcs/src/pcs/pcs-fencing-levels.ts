@@ -77,9 +77,10 @@ function removeLevels(draft: ConfigurationDraft, selection: Selection): void {
   const levels = levelsOf(draft);
   const kept = levels.filter((each) => !isSelected(each, selection));
   if (kept.length === levels.length && Object.keys(selection).length > 0 && !selection.isLoose)
-    throw new HoldfastError(
-      'NO_SUCH_OBJECT', { kind: 'fencing level', id: selection.index ?? 'with this target or device' },
-    );
+    throw new HoldfastError('NO_SUCH_OBJECT', {
+      kind: 'fencing level',
+      id: selection.index ?? 'with this target or device',
+    });
   if (kept.length > 0) draft.replace({ kind: 'fencing-topology', levels: kept });
   else if (levels.length > 0) draft.delete([TOPOLOGY]);
 }

@@ -127,7 +127,8 @@ function refuseUnlessGroupable(draft: ConfigurationDraft, id: string): void {
   const found = resourceOf(draft, id);
   if (found.kind !== 'primitive')
     throw usageError(`${id} is a ${found.kind}; a group can contain only primitives`);
-  if (found.primitive.class === 'stonith') throw usageError(`${id} is a fence device and cannot be in a group`);
+  if (found.primitive.class === 'stonith')
+    throw usageError(`${id} is a fence device and cannot be in a group`);
   const parent = draft.parentOf(id);
   if (parent && parent.kind !== 'group') throw usageError(`${id} is already in a ${parent.kind}`);
 }

@@ -87,7 +87,8 @@ function ruleOf(options: Readonly<Record<string, string>>, conditions: readonly 
   const { id, role, score = 'INFINITY', 'score-attribute': scoreAttribute } = options;
   if (options.score !== undefined && scoreAttribute !== undefined)
     throw usageError('score and score-attribute cannot be used together');
-  if (parseScore(score) === undefined) throw usageError(`invalid score "${score}": expected a number or INFINITY`);
+  if (parseScore(score) === undefined)
+    throw usageError(`invalid score "${score}": expected a number or INFINITY`);
   if (role !== undefined && !/^(un)?promoted$|^master$|^slave$/i.test(role))
     throw usageError(`invalid rule role "${role}": expected Promoted or Unpromoted`);
   return {

@@ -27,7 +27,8 @@ export function pcsLocation(words: readonly string[], force: boolean): PcsEdit {
 /** Translates `add ID RESOURCE NODE SCORE [NAME=VALUE]...`. The score may also be given as `score=`. */
 function addLocation(words: readonly string[], force: boolean): PcsEdit {
   const [id = '', written = '', node = '', ...rest] = words;
-  if (rest.length === 0) throw usageError('usage: pcs constraint location add ID RESOURCE NODE SCORE [NAME=VALUE]...');
+  if (rest.length === 0)
+    throw usageError('usage: pcs constraint location add ID RESOURCE NODE SCORE [NAME=VALUE]...');
   const isFirst = !rest[0]?.includes('=');
   const given = valuesOf(isFirst ? rest.slice(1) : rest);
   const score = (isFirst ? rest[0] : given.score) ?? 'INFINITY';
@@ -42,7 +43,8 @@ function addLocation(words: readonly string[], force: boolean): PcsEdit {
 }
 
 function locationAt(id: string, subject: LocationSubject, node: string, score: string): LocationConstraint {
-  if (parseScore(score) === undefined) throw usageError(`invalid score "${score}": expected a number or INFINITY`);
+  if (parseScore(score) === undefined)
+    throw usageError(`invalid score "${score}": expected a number or INFINITY`);
   return { kind: 'location', id, ...subject, node, score, sets: [], rules: [] };
 }
 

@@ -159,7 +159,8 @@ export function addOperation(
   force: boolean,
 ): void {
   const [written, another] = parseOperations(words);
-  if (written === undefined || another) throw usageError('usage: pcs resource op add ID NAME [NAME=VALUE]...');
+  if (written === undefined || another)
+    throw usageError('usage: pcs resource op add ID NAME [NAME=VALUE]...');
   const added = operationOf(id, written, [written[0]]);
   changePrimitive(draft, id, (primitive) => {
     refuseSameInterval([...primitive.operations, added]);

@@ -23,9 +23,13 @@ export function addOrder(words: readonly string[], force: boolean): PcsEdit {
   if (at < 0 || !first || !then)
     throw usageError('usage: pcs constraint order [ACTION] FIRST then [ACTION] THEN [NAME=VALUE]...');
   const given = valuesOf(words.slice(at + 1).filter((each) => each.includes('=')));
-  refuseUnknownOptions(
-    'an order constraint', Object.keys(given), ['id', 'kind', 'require-all', 'score', 'symmetrical'],
-  );
+  refuseUnknownOptions('an order constraint', Object.keys(given), [
+    'id',
+    'kind',
+    'require-all',
+    'score',
+    'symmetrical',
+  ]);
   const constraint = {
     kind: 'order',
     id: `order-${first.id}-${then.id}-${given.kind ?? given.score ?? 'mandatory'}`,
@@ -56,7 +60,8 @@ function refuseOneGroup(draft: ConfigurationDraft, ids: readonly string[]): void
     const parent = draft.parentOf(id);
     if (parent?.kind !== 'group') continue;
     const other = ids.find((each) => each !== id && parent.group.members.includes(each));
-    if (other) throw usageError(`${id} and ${other} are in the same group, which already defines their order`);
+    if (other)
+      throw usageError(`${id} and ${other} are in the same group, which already defines their order`);
   }
 }
 
@@ -83,7 +88,8 @@ function orderOptions(given: Readonly<Record<string, string>>): {
 } {
   const { score, symmetrical, 'require-all': requireAll } = given;
   const kind = given.kind ?? (score !== undefined && parseScore(score) === 0 ? 'Optional' : undefined);
-  if (score !== undefined && given.kind !== undefined) throw usageError('kind and score cannot be used together');
+  if (score !== undefined && given.kind !== undefined)
+    throw usageError('kind and score cannot be used together');
   const orderKind = KINDS.find((each) => each.toLowerCase() === kind?.toLowerCase());
   if (kind !== undefined && orderKind === undefined)
     throw usageError(`invalid kind "${kind}": expected one of ${KINDS.join(', ')}`);
@@ -110,7 +116,12 @@ export function addColocation(words: readonly string[], force: boolean): PcsEdit
   if (at < 0 || !one || !other || behind.length > length + 1)
     throw usageError('usage: pcs constraint colocation add [ROLE] RESOURCE with [ROLE] RESOURCE [SCORE]');
   const given = valuesOf(rest.slice(at + 1).filter((each) => each.includes('=')));
-  refuseUnknownOptions('a colocation constraint', Object.keys(given), ['id', 'influence', 'node-attribute', 'score']);
+  refuseUnknownOptions('a colocation constraint', Object.keys(given), [
+    'id',
+    'influence',
+    'node-attribute',
+    'score',
+  ]);
   const score = scoreOf(given.score ?? behind[length]);
   const hasRole = one.word !== undefined || other.word !== undefined;
   const constraint = {
@@ -148,7 +159,8 @@ function colocationOfSets(words: readonly string[], force: boolean): PcsEdit {
 }
 
 function scoreOf(written = 'INFINITY'): string {
-  if (parseScore(written) === undefined) throw usageError(`invalid score "${written}": expected a number or INFINITY`);
+  if (parseScore(written) === undefined)
+    throw usageError(`invalid score "${written}": expected a number or INFINITY`);
   return written;
 }
 
@@ -230,7 +242,9 @@ function putConstraint(
   for (const each of resources) refuseInner(draft, each, isSame === undefined);
   const found = draft.objects().find((each) => each.kind === 'constraint' && isSame?.(each.constraint));
   if (found?.kind === 'constraint')
-    throw usageError(`${found.constraint.id} already defines this constraint; use --force to add a duplicate`);
+    throw usageError(
+      `${found.constraint.id} already defines this constraint; use --force to add a duplicate`,
+    );
   const { id = freeId(draft, constraint.id) } = given;
   if (draft.find(id)) throw new HoldfastError('CONFIG_EXISTS', { id });
   draft.replace({ kind: 'constraint', constraint: { ...constraint, id } });

@@ -126,7 +126,9 @@ function checkDefaultsRule(keyword: Keyword, rule: Conditions, hasValues: boolea
       'a rule for resource defaults can use resource and date expressions, but not op or node attributes',
     );
   if (!hasValues && isAbout(rule, 'attribute'))
-    throw usageError('a rule with a node attribute expression requires at least one value: add meta NAME=VALUE');
+    throw usageError(
+      'a rule with a node attribute expression requires at least one value: add meta NAME=VALUE',
+    );
 }
 
 function isAbout({ expressions }: Conditions, kind: RuleExpression['kind']): boolean {

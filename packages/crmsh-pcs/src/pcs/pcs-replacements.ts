@@ -1,9 +1,12 @@
-const SETUP = 'run "holdfast cluster init" on the first host, then run the printed join command on the others';
+const SETUP =
+  'run "holdfast cluster init" on the first host, then run the printed join command on the others';
 
 /** Alternatives to suggest for unsupported pcs commands, keyed by their first one or two arguments. */
 const REPLACEMENTS: Readonly<Record<string, string>> = {
-  booth: '"holdfast ticket grant NAME" grants a ticket to this site; there is no automatic arbitration between sites',
-  client: 'no action is needed, because nodes authenticate each other without a password once they have joined',
+  booth:
+    '"holdfast ticket grant NAME" grants a ticket to this site; there is no automatic arbitration between sites',
+  client:
+    'no action is needed, because nodes authenticate each other without a password once they have joined',
   'cluster auth': SETUP,
   'cluster cib':
     '"holdfast configure show type:KIND" shows part of the configuration; a saved file always contains all of it',
@@ -13,7 +16,8 @@ const REPLACEMENTS: Readonly<Record<string, string>> = {
   'cluster disable': '"systemctl disable holdfastd"',
   'cluster edit': '"holdfast configure edit"',
   'cluster enable': '"systemctl enable holdfastd"',
-  'cluster node': 'run "holdfast cluster token" on this node, then run the printed join command on the new host',
+  'cluster node':
+    'run "holdfast cluster token" on this node, then run the printed join command on the new host',
   'cluster setup': SETUP,
   'cluster start': '"systemctl start holdfastd" on each node',
   'cluster stop': '"holdfast cluster stop" on the node to stop, or with --all for the whole cluster',
@@ -24,7 +28,8 @@ const REPLACEMENTS: Readonly<Record<string, string>> = {
   host: SETUP,
   'node confirm': '"holdfast node confirm NODE --powered-off --reason TEXT"',
   qdevice: 'join a third host as a witness (see docs/two-machines.md)',
-  quorum: 'votes are derived from the node list; a third host can join as a witness (see docs/two-machines.md)',
+  quorum:
+    'votes are derived from the node list; a third host can join as a witness (see docs/two-machines.md)',
   'resource relations': '"holdfast configure show related:ID"',
   'stonith confirm': '"holdfast node confirm NODE --powered-off --reason TEXT"',
   'stonith sbd': 'configure a watchdog in /etc/holdfast/holdfast.json; "holdfast cluster check" tests it',

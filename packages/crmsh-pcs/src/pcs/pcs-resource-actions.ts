@@ -37,7 +37,8 @@ function translatePromotedMove(command: string, args: readonly string[]): PcsTra
     throw usageError(
       'to move a promoted instance, use "move-with-constraint ID NODE --promoted", then "clear ID"',
     );
-  if (id === undefined || node === undefined) throw usageError(`usage: pcs resource ${command} ID NODE --promoted`);
+  if (id === undefined || node === undefined)
+    throw usageError(`usage: pcs resource ${command} ID NODE --promoted`);
   const lifetime = args.flatMap((each) => lifetimeOf(each) ?? [])[0];
   return {
     nodes: [node],
@@ -95,8 +96,7 @@ export function translateFailcount(
 /** Parses `[ID] [node=NODE]`. Operation filters are rejected, because a cleanup covers all operations. */
 function parseCleanupTarget(args: readonly string[]): { readonly id?: string; readonly node?: string } {
   const operation = args.find((each) => /^(operation|interval)=/.test(each));
-  if (operation !== undefined)
-    throw usageError(`a cleanup applies to all operations: omit "${operation}"`);
+  if (operation !== undefined) throw usageError(`a cleanup applies to all operations: omit "${operation}"`);
   const named = args.find((each) => each.startsWith('node='))?.slice('node='.length);
   const [id, node = named] = args.filter((each) => !each.startsWith('node='));
   return { ...(id === undefined ? {} : { id }), ...(node === undefined ? {} : { node }) };

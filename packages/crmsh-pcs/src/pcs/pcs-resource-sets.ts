@@ -55,7 +55,8 @@ export function buildSets(
   const same = constraintsOf(draft).find(
     (each) => each.kind === kind && isTicket(each, options.ticket) && membersIn(each) === membersIn({ sets }),
   );
-  if (same && !force) throw usageError(`${same.id} already defines this constraint; use --force to add a duplicate`);
+  if (same && !force)
+    throw usageError(`${same.id} already defines this constraint; use --force to add a duplicate`);
   const letters = members
     .slice(0, 3)
     .map((each) => `${each.charAt(0)}${each.slice(-1)}`)

@@ -17,12 +17,15 @@ export function createResource({ words, options }: PcsArguments, agentClass = ''
   const { first, parts } = sections(words, PARTS, options.has('future'));
   const [id, type, ...params] = first;
   if (id === undefined || type === undefined)
-    throw usageError(`usage: pcs ${agentClass === '' ? 'resource' : 'stonith'} create ID AGENT [NAME=VALUE]...`);
+    throw usageError(
+      `usage: pcs ${agentClass === '' ? 'resource' : 'stonith'} create ID AGENT [NAME=VALUE]...`,
+    );
   const parentClause = parentClauseOf(parts, options);
   const ofPart = (name: string): string[] => parts.flatMap(([key, ...rest]) => (key === name ? rest : []));
   const written = parts.filter(([key]) => key === 'op').flatMap(([, ...rest]) => parseOperations(rest));
   const bare = written.find(([, given]) => given.length === 0);
-  if (bare) throw usageError(`operation ${bare[0]} requires at least one option: op ${bare[0]} NAME=VALUE...`);
+  if (bare)
+    throw usageError(`operation ${bare[0]} requires at least one option: op ${bare[0]} NAME=VALUE...`);
   const pairs = refuseEmpty(byName(pairsOf(params)));
   const isCloned = parentClause?.[0] === 'clone' || parentClause?.[0] === 'promotable';
   const stopped: Pair[] = options.has('disabled') ? [['target-role', 'Stopped']] : [];
@@ -70,7 +73,9 @@ const PROVIDES = ['provides', 'unfencing'] as const;
 /** Rejects the `action` parameter, because the cluster chooses the action. @throws HoldfastError USAGE */
 function refuseAction(pairs: readonly Pair[]): void {
   if (pairs.some(([name, value]) => name === 'action' && value !== null))
-    throw usageError('use pcmk_off_action or pcmk_reboot_action instead of action, or use --force to set it anyway');
+    throw usageError(
+      'use pcmk_off_action or pcmk_reboot_action instead of action, or use --force to set it anyway',
+    );
 }
 
 /** Rejects remote and guest nodes, which are not supported. @throws HoldfastError USAGE */
@@ -97,7 +102,9 @@ function checkParameters(
       return value !== undefined && value === findInBlocks(primitive.params, name);
     });
     if (same !== undefined)
-      throw usageError(`${id} and ${primitive.id} cannot have the same value for ${same}; use --force to override`);
+      throw usageError(
+        `${id} and ${primitive.id} cannot have the same value for ${same}; use --force to override`,
+      );
   }
 }
 
@@ -117,7 +124,8 @@ function parentClauseOf(
   const clauses = parts.filter(([key = '']) => PARENT_KEYWORDS.includes(key));
   const group = options.get('group');
   if (group !== undefined) clauses.push(['group', group]);
-  if (clauses.length > 1) throw usageError('only one of clone, promotable, bundle and group can be specified');
+  if (clauses.length > 1)
+    throw usageError('only one of clone, promotable, bundle and group can be specified');
   const [parentClause] = clauses;
   const isInGroup = parentClause?.[0] === 'group';
   if (!isInGroup && (options.has('before') || options.has('after')))

@@ -128,7 +128,8 @@ class ConditionReader {
     if (operation === 'gt') return { kind: 'date', operation, start: this.#dateLiteral() };
     if (operation === 'lt') return { kind: 'date', operation, end: this.#dateLiteral() };
     const start = this.#next() === 'to' ? {} : { start: this.#dateLiteral() };
-    if (this.#take('"to"') !== 'to') throw usageError('invalid date range: expected date in_range DATE to DATE');
+    if (this.#take('"to"') !== 'to')
+      throw usageError('invalid date range: expected date in_range DATE to DATE');
     if (this.#next() !== 'duration') return { kind: 'date', operation, ...start, end: this.#dateLiteral() };
     this.#at++;
     return { kind: 'date', operation, ...start, duration: this.#periods() };

@@ -73,7 +73,8 @@ function updateTag(
     throw new HoldfastError('NO_SUCH_OBJECT', { kind: `other member of ${id} named`, id: beside });
   const at = beside === undefined ? kept.length : kept.indexOf(beside) + (after === undefined ? 0 : 1);
   const members = [...kept.slice(0, at), ...added, ...kept.slice(at)];
-  if (members.length === 0) throw usageError(`tag ${id} would become empty; to delete it, use "pcs tag remove ${id}"`);
+  if (members.length === 0)
+    throw usageError(`tag ${id} would become empty; to delete it, use "pcs tag remove ${id}"`);
   draft.replace({ ...found, tag: { ...found.tag, members } });
 }
 

@@ -11,7 +11,8 @@ export function refuseAffected(
   plan: TransitionPreview | undefined,
   { isIntended, spares }: SideEffectPolicy,
 ): void {
-  if (plan === undefined) throw usageError('cannot predict the effect on other resources; use --force to override');
+  if (plan === undefined)
+    throw usageError('cannot predict the effect on other resources; use --force to override');
   const steps = plan.steps.filter((step) => !isIntended(step) && (spares === 'all' || step.hurts));
   if (steps.length > 0)
     throw usageError(

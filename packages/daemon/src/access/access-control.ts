@@ -81,7 +81,11 @@ export class AccessControl {
         return send(request);
       case 'transition':
       case 'preview':
-        await this.#check(bound, { kind: 'all', right: 'read' }, 'view transitions (requires full read access)');
+        await this.#check(
+          bound,
+          { kind: 'all', right: 'read' },
+          'view transitions (requires full read access)',
+        );
         return send(request);
       default:
         await this.#check(bound, { kind: 'all', right: 'write' }, `send "${request.kind}" requests`);

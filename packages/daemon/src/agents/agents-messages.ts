@@ -6,8 +6,7 @@ const MAX_AGENTS = 1000;
 /** Decodes a peer's request on the agents protocol. @throws HoldfastError FRAME_MALFORMED */
 export function decodeAgentsRequest(bytes: Uint8Array): AgentsRequest {
   const { agents, describe } = readPeerObject(bytes);
-  if (!isStringArray(agents) || agents.length > MAX_AGENTS)
-    throw malformed('expected a list of agent names');
+  if (!isStringArray(agents) || agents.length > MAX_AGENTS) throw malformed('expected a list of agent names');
   return { agents, describe: describe === true };
 }
 

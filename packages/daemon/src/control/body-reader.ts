@@ -125,7 +125,9 @@ export class BodyReader {
       };
       const onAborted = (): void => {
         fail(
-          new HoldfastError('REQUEST_INVALID', { problem: 'the connection closed before the body was complete' }),
+          new HoldfastError('REQUEST_INVALID', {
+            problem: 'the connection closed before the body was complete',
+          }),
         );
       };
       request.on('data', onData).on('end', onEnd).on('close', onAborted).on('error', onAborted);

@@ -194,7 +194,9 @@ export class ControlServer {
     const timeoutMs = this.#answerTimeoutMs;
     return new Promise((resolve, reject) => {
       const timer = setTimeout(() => {
-        reject(new HoldfastError('TIMEOUT', { operation, timeoutMs, problem: 'the cluster did not respond' }));
+        reject(
+          new HoldfastError('TIMEOUT', { operation, timeoutMs, problem: 'the cluster did not respond' }),
+        );
       }, timeoutMs);
       answer.then(resolve, reject).finally(() => clearTimeout(timer));
     });

@@ -222,9 +222,13 @@ export class Daemon {
     const { problem } = this.#options.logger;
     if (problem !== undefined)
       warnings.push(
-        statusWarning('LOG_UNWRITABLE', `${status.answeredBy} is running but cannot write its log: ${problem}`, {
-          nodes: [status.answeredBy],
-        }),
+        statusWarning(
+          'LOG_UNWRITABLE',
+          `${status.answeredBy} is running but cannot write its log: ${problem}`,
+          {
+            nodes: [status.answeredBy],
+          },
+        ),
       );
     return { ok: true, value: { ...status, ...warningFields(warnings) } };
   }

@@ -83,7 +83,11 @@ async function newestLines(log: Readable, { sinceMs, untilMs, maxChars }: Wanted
   take(rest);
   if (chars > maxChars) isTruncated = true;
   dropOldest(lines, chars, maxChars);
-  return { lines, problem: isTruncated ? 'the log is too long: only the most recent part is included' : null, firstMs };
+  return {
+    lines,
+    problem: isTruncated ? 'the log is too long: only the most recent part is included' : null,
+    firstMs,
+  };
 }
 
 /** Drops the oldest lines until the limit is met. Returns the number of characters left. */
@@ -119,7 +123,9 @@ async function isRotated(path: string): Promise<boolean> {
 async function journalCommand({ sinceMs, untilMs }: TimeWindow): Promise<readonly string[]> {
   const unit = /([^/\n]+\.service)$/m.exec(await readFile('/proc/self/cgroup', 'utf8'))?.[1];
   if (unit === undefined)
-    throw new Error('cannot locate the log: the daemon writes to standard output and is not a systemd service');
+    throw new Error(
+      'cannot locate the log: the daemon writes to standard output and is not a systemd service',
+    );
   const window = [`--since=@${Math.floor(sinceMs / 1000)}`, `--until=@${Math.ceil(untilMs / 1000)}`];
   return ['journalctl', `--unit=${unit}`, '--output=cat', '--no-pager', ...window];
 }

@@ -22,7 +22,9 @@ export function readStoreAddress(text: string): StoreAddress {
     return { folder, region: awsRegion };
   }
   if (url === undefined || !/^https?:$/.test(url.protocol) || url.username !== '' || url.search !== '')
-    throw new Error(`invalid address "${text}": expected s3://BUCKET/PREFIX or the https:// URL of a key prefix`);
+    throw new Error(
+      `invalid address "${text}": expected s3://BUCKET/PREFIX or the https:// URL of a key prefix`,
+    );
   return { folder: `${url.origin}${withSlash(url.pathname)}`, region };
 }
 

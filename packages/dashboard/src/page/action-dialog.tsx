@@ -83,7 +83,9 @@ function About({ subject: { about, name }, view }: Pick<ActionDialogProps, 'subj
   const resource = view.resources.find(({ id }) => id === name);
   if (!resource) {
     const parts = view.resources.filter(({ parents }) => parents.includes(name)).map(({ id }) => id);
-    return <p>{parts.length > 0 ? `Contains ${parts.join(', ')}.` : 'This resource is no longer configured.'}</p>;
+    return (
+      <p>{parts.length > 0 ? `Contains ${parts.join(', ')}.` : 'This resource is no longer configured.'}</p>
+    );
   }
   const nodes = Object.keys(resource.copies);
   return (
@@ -143,9 +145,7 @@ function Choices({ subject, view, chosen, onChoose }: ChoicesProps) {
 
 function Outcome({ step, onDo }: { readonly step: Step; readonly onDo: (action: OperatorAction) => void }) {
   if (step.kind === 'choosing')
-    return (
-      <p class="quiet">Each action shows a preview first. Nothing changes until you confirm it.</p>
-    );
+    return <p class="quiet">Each action shows a preview first. Nothing changes until you confirm it.</p>;
   const { deed: action } = step;
   const command = <Command text={commandText(actionArguments(action))} />;
   if (step.kind === 'forecasting') return <p class="busy">Computing the preview …</p>;

@@ -41,7 +41,9 @@ export function Resources({ view, onChoose }: ResourcesProps) {
           />
         )}
       </div>
-      {resources.length === 0 && <p class="quiet">{view.ageMs === null ? 'Unknown on this node.' : 'No resources.'}</p>}
+      {resources.length === 0 && (
+        <p class="quiet">{view.ageMs === null ? 'Unknown on this node.' : 'No resources.'}</p>
+      )}
       {rows.length > 0 && (
         <table>
           <thead>

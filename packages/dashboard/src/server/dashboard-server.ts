@@ -68,7 +68,8 @@ export class DashboardServer {
         return sendText(response, 421, 'The Host header does not match the dashboard address.');
       const file = this.#options.files.get(path);
       if (file) return this.#sendFile(request, response, file);
-      if (!this.#isSameOrigin(request)) return sendText(response, 403, 'Cross-origin requests are not allowed.');
+      if (!this.#isSameOrigin(request))
+        return sendText(response, 403, 'Cross-origin requests are not allowed.');
       await this.#handleApi(`${request.method} ${path}`, request, response);
     } catch (error) {
       sendError(response, error);

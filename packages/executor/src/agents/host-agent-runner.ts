@@ -129,9 +129,7 @@ export class HostAgentRunner implements AgentRunner {
     const exitedPid = entry.key === undefined ? undefined : this.#watch?.operationStarted(run);
     if (exitedPid !== undefined && this.#exitMeansStopped(run)) {
       const outcome = { rcCode: OCF.notRunning, opStatus: OP_STATUS.done, execTimeMs: 0 };
-      setImmediate(() =>
-        this.#finish(entry, { ...outcome, exitReason: `process ${exitedPid} exited` }),
-      );
+      setImmediate(() => this.#finish(entry, { ...outcome, exitReason: `process ${exitedPid} exited` }));
       return;
     }
     const invocation = invocationFor(run, this.#options.host);

@@ -52,7 +52,10 @@ function ocfInvocation(run: AgentRun, locator: AgentLocator): Invocation | NoInv
   const provider = run.provider ?? 'heartbeat';
   const file = locator.ocf(provider, run.type);
   if (file === undefined) {
-    return { rcCode: OCF.notInstalled, reason: `agent ocf:${provider}:${run.type} is not installed or not executable` };
+    return {
+      rcCode: OCF.notInstalled,
+      reason: `agent ocf:${provider}:${run.type} is not installed or not executable`,
+    };
   }
   return { file, args: [run.operation], env: ocfEnvironment({ ...run, provider }), exitCode: (code) => code };
 }
@@ -91,5 +94,8 @@ function lsbInvocation(run: AgentRun, locator: AgentLocator): Invocation | NoInv
 }
 
 function unimplemented(run: AgentRun): NoInvocation {
-  return { rcCode: OCF.unimplemented, reason: `${run.class} services do not support the action ${run.operation}` };
+  return {
+    rcCode: OCF.unimplemented,
+    reason: `${run.class} services do not support the action ${run.operation}`,
+  };
 }

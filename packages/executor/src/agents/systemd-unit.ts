@@ -39,7 +39,8 @@ export function systemdInvocation(run: AgentRun, host: InvocationHost): Invocati
   const unit = /\.(service|socket|mount|timer|path|target|slice|automount)$/.test(run.type)
     ? run.type
     : `${run.type}.service`;
-  if (unit.includes('/')) return { rcCode: OCF.notInstalled, reason: `invalid systemd unit name ${run.type}` };
+  if (unit.includes('/'))
+    return { rcCode: OCF.notInstalled, reason: `invalid systemd unit name ${run.type}` };
   const env = { SYSTEMD_COLORS: '0', SYSTEMD_PAGER: '' };
   if (run.operation === 'start' || run.operation === 'stop') {
     const isStart = run.operation === 'start';
@@ -48,7 +49,10 @@ export function systemdInvocation(run: AgentRun, host: InvocationHost): Invocati
   }
   const action = ACTIONS[run.operation];
   if (action === undefined)
-    return { rcCode: OCF.unimplemented, reason: `systemd services do not support the action ${run.operation}` };
+    return {
+      rcCode: OCF.unimplemented,
+      reason: `systemd services do not support the action ${run.operation}`,
+    };
   return {
     file: systemctl,
     args: [...action, '--', unit],

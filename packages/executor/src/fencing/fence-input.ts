@@ -31,6 +31,8 @@ export function fenceInput(
   }
   const bad = options.find(([name, value]) => /[\r\n\0]/.test(value) || /[\s=#]/.test(name));
   if (bad !== undefined)
-    return { refused: `option ${JSON.stringify(bad[0])} contains a character that cannot be passed to a fence agent` };
+    return {
+      refused: `option ${JSON.stringify(bad[0])} contains a character that cannot be passed to a fence agent`,
+    };
   return `${options.map(([name, value]) => `${name}=${value}`).join('\n')}\n`;
 }

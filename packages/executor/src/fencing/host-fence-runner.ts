@@ -78,7 +78,11 @@ export class HostFenceRunner implements FenceRunner {
     const file = this.#find(run.agent);
     if (file === undefined) {
       setImmediate(() =>
-        this.#finish(entry, { timedOut: false, output: '', reason: `fence agent ${run.agent} is not installed` }),
+        this.#finish(entry, {
+          timedOut: false,
+          output: '',
+          reason: `fence agent ${run.agent} is not installed`,
+        }),
       );
       return;
     }
@@ -271,7 +275,9 @@ function targetProblem({ targetCheck, target = '' }: FenceRun, report: SpawnRepo
   const { code, timedOut, stdout } = report;
   if (timedOut || report.cancelled) return describe(report);
   if (targetCheck === 'status')
-    return code === STATUS_ON || code === STATUS_OFF ? undefined : `the status action failed: ${describe(report)}`;
+    return code === STATUS_ON || code === STATUS_OFF
+      ? undefined
+      : `the status action failed: ${describe(report)}`;
   if (code !== 0) return `the list action failed: ${describe(report)}`;
   return listsTarget(stdout, target) ? undefined : `the agent does not list ${target} among its targets`;
 }

@@ -17,7 +17,9 @@ export class OperationJournal {
 
   constructor(directory: string) {
     this.#directory = directory;
-    tryOrWarn('cannot create the operation journal', () => mkdirSync(directory, { recursive: true, mode: 0o750 }));
+    tryOrWarn('cannot create the operation journal', () =>
+      mkdirSync(directory, { recursive: true, mode: 0o750 }),
+    );
   }
 
   /** Records an operation before it is spawned, since the spawner may be killed before it can write the pid. */
@@ -46,8 +48,7 @@ export class OperationJournal {
   findOrphans(): string[] {
     const all = listProcesses() ?? [];
     const processes = new Map(all.map((entry) => [entry.pid, entry]));
-    const marks =
-      tryOrWarn('cannot check for orphaned operations', () => readdirSync(this.#directory)) ?? [];
+    const marks = tryOrWarn('cannot check for orphaned operations', () => readdirSync(this.#directory)) ?? [];
     return marks.filter((mark) => {
       const note = () => readFileSync(join(this.#directory, mark), 'utf8');
       const pid = tryOrWarn(`cannot read the record of operation ${mark}`, note) ?? '';

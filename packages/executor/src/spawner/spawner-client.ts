@@ -226,7 +226,11 @@ export class SpawnerClient {
       this.#orphans = [];
       const allKilled = frame.survivors === 0;
       for (const { request, onDone } of orphans) {
-        const report = lostReport(request.id, 'the agent spawner process died during the operation', !allKilled);
+        const report = lostReport(
+          request.id,
+          'the agent spawner process died during the operation',
+          !allKilled,
+        );
         onDone(allKilled ? { ...report, cutShort: true } : report);
       }
     }

@@ -25,7 +25,10 @@ const EVERYWHERE: Readonly<Record<string, ValueRule>> = {
 const VALUES: Readonly<Record<string, Readonly<Record<string, ValueRule>>>> = {
   node: {
     // The node types of all schema versions.
-    type: { pattern: /^(member|normal|ping|pseudo|remote)$/, expected: 'a node type such as member or remote' },
+    type: {
+      pattern: /^(member|normal|ping|pseudo|remote)$/,
+      expected: 'a node type such as member or remote',
+    },
   },
   docker: CONTAINER,
   rkt: CONTAINER,

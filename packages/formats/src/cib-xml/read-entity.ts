@@ -48,7 +48,9 @@ export function readEntities(
   const section = Object.hasOwn(SECTIONS, element.name) ? SECTIONS[element.name] : undefined;
   if (section === undefined && !WHOLE_SECTIONS.has(element.name))
     throw new HoldfastError(
-      'CIB_INVALID', { problem: `<${element.name}> is not a configuration object` }, positionOf(element),
+      'CIB_INVALID',
+      { problem: `<${element.name}> is not a configuration object` },
+      positionOf(element),
     );
   const configuration = makeElement('configuration', {}, [
     section === undefined ? element : makeElement(section, {}, [element]),

@@ -158,7 +158,11 @@ function readBundle(context: ReadContext, element: XmlElement): Bundle {
   const runtime = RUNTIMES.find((name) => childOf(element, name) !== undefined);
   const container = runtime && childOf(element, runtime);
   if (runtime === undefined || container === undefined) {
-    throw invalid(context, element, `bundle ${element.attributes['id']} requires a docker, podman or rkt element`);
+    throw invalid(
+      context,
+      element,
+      `bundle ${element.attributes['id']} requires a docker, podman or rkt element`,
+    );
   }
   const network = childOf(element, 'network');
   const storage = childOf(element, 'storage');

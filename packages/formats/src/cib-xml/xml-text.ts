@@ -28,7 +28,10 @@ export function decodeText(raw: string, inAttribute: boolean): string | TextProb
     const name = end < 0 || end - at > 12 ? undefined : text.slice(at + 1, end);
     const value = name === undefined ? undefined : referenced(name);
     if (value === undefined) {
-      return { problem: name === undefined ? 'unescaped "&" (use &amp;)' : `undefined entity &${name};`, ampersands };
+      return {
+        problem: name === undefined ? 'unescaped "&" (use &amp;)' : `undefined entity &${name};`,
+        ampersands,
+      };
     }
     result += text.slice(from, at) + value;
     from = end + 1;

@@ -56,7 +56,8 @@ function expandShortcut(cursor: TokenCursor, token: Token, name: string, argumen
   const xpath = shortcutToXpath(name, argument);
   if (xpath !== undefined) return xpath;
   throw cursor.error(
-    `invalid permission target "${token.text}": expected xpath:, ref:, type: or a shortcut such as meta:`, token,
+    `invalid permission target "${token.text}": expected xpath:, ref:, type: or a shortcut such as meta:`,
+    token,
   );
 }
 
@@ -68,7 +69,10 @@ export function parseAclTarget(cursor: TokenCursor, keyword: string): RawElement
     const token = cursor.take('a role');
     const role = token.text.replace(/^role:/i, '');
     if (role === '' || /[:=]/.test(role) || KINDS.includes(role.toLowerCase()))
-      throw cursor.error('expected a role; define permissions in a role and assign that role to the user', token);
+      throw cursor.error(
+        'expected a role; define permissions in a role and assign that role to the user',
+        token,
+      );
     roles.push(element('role', { id: role }));
   }
   if (roles.length === 0) throw cursor.error('a role is missing');

@@ -93,7 +93,8 @@ function parseDevices(cursor: TokenCursor, before = ''): string {
   const next = token.text.endsWith(',') ? (cursor.peek()?.text ?? '') : '';
   const near = [token.text.startsWith(',') ? before : '', ...devices, next];
   const [first = 'DEVICE', second = 'DEVICE'] = near.flatMap((each) => each.split(',')).filter(Boolean);
-  const problem = `misplaced comma: use ${first},${second} for one fencing level, ` +
+  const problem =
+    `misplaced comma: use ${first},${second} for one fencing level, ` +
     `or ${first} ${second} for two levels`;
   throw cursor.error(problem, token);
 }

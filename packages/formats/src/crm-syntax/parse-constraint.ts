@@ -119,7 +119,10 @@ export function parseTicket(cursor: TokenCursor): TicketConstraint {
   const policy = cursor.peek();
   const lossPolicy = cursor.takeNamed('loss-policy');
   if (lossPolicy !== undefined && !LOSS_POLICIES.includes(lossPolicy))
-    throw cursor.error(`invalid loss-policy "${lossPolicy}": expected one of ${LOSS_POLICIES.join(', ')}`, policy);
+    throw cursor.error(
+      `invalid loss-policy "${lossPolicy}": expected one of ${LOSS_POLICIES.join(', ')}`,
+      policy,
+    );
   return {
     kind: 'ticket',
     id,

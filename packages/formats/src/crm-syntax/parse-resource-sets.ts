@@ -175,7 +175,8 @@ class SetParser {
     const known = allowed.find((each) => each.toLowerCase() === given.toLowerCase());
     if (!known || id === '')
       throw this.#cursor.error(
-        `invalid ${this.#syntax.qualifier} "${given}": expected one of ${allowed.join(', ')}`, token,
+        `invalid ${this.#syntax.qualifier} "${given}": expected one of ${allowed.join(', ')}`,
+        token,
       );
     return { id, qualifier: known };
   }
@@ -191,7 +192,8 @@ class SetParser {
     if (plain && !this.#forcesSets && members.length === this.#syntax.simpleCount)
       return { kind: 'simple', members };
     const instance = members.find(({ id }) => id.includes(':'));
-    if (instance) throw this.#cursor.error(`a resource set cannot contain the clone instance "${instance.id}"`, begin);
+    if (instance)
+      throw this.#cursor.error(`a resource set cannot contain the clone instance "${instance.id}"`, begin);
     return { kind: 'sets', sets: this.#sets.map((set) => this.#toResourceSet(set)) };
   }
 

@@ -94,7 +94,8 @@ const DATE_OPERATORS = ['lt', 'gt', 'in', 'in_range', 'spec', 'date_spec'];
 
 function parseDate(cursor: TokenCursor): DateExpression {
   const token = cursor.take('the kind of date condition');
-  if (!isKeyword(token, DATE_OPERATORS)) throw cursor.error('date must be followed by lt, gt, in or spec', token);
+  if (!isKeyword(token, DATE_OPERATORS))
+    throw cursor.error('date must be followed by lt, gt, in or spec', token);
   switch (token.text.toLowerCase()) {
     case 'lt':
       return { kind: 'date', operation: 'lt', end: cursor.take('the date').text };

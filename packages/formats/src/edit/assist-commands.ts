@@ -37,9 +37,9 @@ export function shareTemplate(draft: ConfigurationDraft, ids: readonly string[])
  */
 export function addWeakBond(draft: ConfigurationDraft, ids: readonly string[]): readonly string[] {
   if (ids.length < 2)
-    throw new HoldfastError(
-      'USAGE', { problem: 'at least two resources are required: weak-bond RESOURCE RESOURCE...' },
-    );
+    throw new HoldfastError('USAGE', {
+      problem: 'at least two resources are required: weak-bond RESOURCE RESOURCE...',
+    });
   for (const id of ids)
     if (!isResource(draft.get(id)))
       throw new HoldfastError('CONFIG_INVALID', { problem: `${id} is not a resource`, id });

@@ -110,7 +110,8 @@ class ResourceBuilder {
   }
 
   #primitive(resource: Resource): Primitive {
-    if (resource.kind !== 'primitive') throw invalid(resource.id, 'groups and bundles can contain only primitives');
+    if (resource.kind !== 'primitive')
+      throw invalid(resource.id, 'groups and bundles can contain only primitives');
     return resource;
   }
 }

@@ -21,7 +21,9 @@ export function setObjectValue(draft: ConfigurationDraft, path: string, value: s
   const { id, steps } = splitPath(draft, path);
   const name = steps.join('.');
   if (steps.length === 0)
-    throw new HoldfastError('USAGE', { problem: `invalid path "${path}": expected ID.NAME or ID.OPERATION.NAME` });
+    throw new HoldfastError('USAGE', {
+      problem: `invalid path "${path}": expected ID.NAME or ID.OPERATION.NAME`,
+    });
   const found = draft.get(id);
   const set = (blocks: readonly AttributeBlock[]): readonly AttributeBlock[] | undefined =>
     findInBlocks(blocks, name) === undefined ? undefined : setInBlocks(blocks, name, value);

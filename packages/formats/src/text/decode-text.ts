@@ -30,7 +30,8 @@ export function decodeText(bytes: Uint8Array, source?: string): string {
 
 function decode(bytes: Uint8Array, source: string | undefined): string {
   const packed = COMPRESSED_FORMATS.find(([first]) => first.every((byte, at) => bytes[at] === byte));
-  if (packed) throw unreadable(`the input is compressed: decompress it with ${packed[1]} first`, START, source);
+  if (packed)
+    throw unreadable(`the input is compressed: decompress it with ${packed[1]} first`, START, source);
   const wide = utf16(bytes);
   if (wide !== undefined) return decodeAs(wide, bytes, source);
   const head = new TextDecoder('latin1').decode(bytes.subarray(0, DECLARATION_LENGTH));
@@ -64,7 +65,11 @@ function decodeAs(encoding: string, bytes: Uint8Array, source: string | undefine
   try {
     return decoder.decode(bytes);
   } catch {
-    throw unreadable(`the input appears to be encoded in ${encoding}, but is not valid ${encoding}`, START, source);
+    throw unreadable(
+      `the input appears to be encoded in ${encoding}, but is not valid ${encoding}`,
+      START,
+      source,
+    );
   }
 }
 

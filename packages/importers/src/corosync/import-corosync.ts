@@ -94,11 +94,7 @@ function linksOf(
   const links = addresses.map((address) => (isAddress(address) ? address : (resolve(address) ?? address)));
   const unknown = links.filter((each) => !isAddress(each));
   if (unknown.length > 0)
-    report(
-      'changed',
-      subject,
-      `cannot resolve ${unknown.join(', ')}: enter the IP address in "links"`,
-    );
+    report('changed', subject, `cannot resolve ${unknown.join(', ')}: enter the IP address in "links"`);
   else report('kept', subject, `${links.length === 1 ? 'link' : 'links'} ${links.join(', ')}`);
   return { links };
 }

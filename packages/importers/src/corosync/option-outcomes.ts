@@ -12,7 +12,10 @@ const LOGGING: Outcome = [
   'Holdfast logs JSON to standard output; configure it with logLevel and logFile in holdfast.json',
 ];
 const PROCESS: Outcome = ['dropped', 'applies only to the Corosync process'];
-const CONTACT: Outcome = ['dropped', 'all links are used simultaneously, each monitored by its own heartbeats'];
+const CONTACT: Outcome = [
+  'dropped',
+  'all links are used simultaneously, each monitored by its own heartbeats',
+];
 const OLD_SERVICE: Outcome = ['dropped', 'applies only to an OpenAIS or Corosync 1 service'];
 const QNETD: Outcome = ['dropped', 'applies only to the connection to qnetd, which a witness replaces'];
 
@@ -87,10 +90,7 @@ const BY_VALUE: Readonly<Record<string, (value: string, members: number) => Outc
       : ['changed', 'with more than three voters, a fenced node loses its vote regardless of this setting'],
   'quorum.auto_tie_breaker': (value) =>
     isOn(value)
-      ? [
-          'dropped',
-          'node IDs do not break a tie after an even split: add a witness (docs/two-machines.md)',
-        ]
+      ? ['dropped', 'node IDs do not break a tie after an even split: add a witness (docs/two-machines.md)']
       : ['kept', 'Holdfast behaves the same way'],
   'quorum.allow_downscale': (value) =>
     isOn(value)
@@ -123,7 +123,10 @@ function oneVote(value: string): Outcome {
   if (Number(value) === 1) return ['kept', 'each voter has one vote'];
   if (Number(value) === 0)
     return ['changed', 'join it as a non-voting node: holdfast cluster token --no-vote'];
-  return ['dropped', 'each voter has one vote; to give one side more votes, add a witness (docs/two-machines.md)'];
+  return [
+    'dropped',
+    'each voter has one vote; to give one side more votes, add a witness (docs/two-machines.md)',
+  ];
 }
 
 /** Returns the numbers of the lines that Corosync itself ignores. */

@@ -20,7 +20,7 @@ import {
 const MAIL_ALERT = 'keepalived-mail';
 const TAKE_OVER =
   'fails over from an unresponsive host without confirming that it is off. Holdfast requires fencing or a manual ' +
-    'confirmation: see docs/two-machines.md. Stop keepalived on every host before you load this configuration';
+  'confirmation: see docs/two-machines.md. Stop keepalived on every host before you load this configuration';
 
 /**
  * Converts the keepalived files of several hosts to one configuration. Virtual IPs and their routes and scripts become
@@ -55,15 +55,18 @@ export function importKeepalived(files: readonly KeepalivedHost[]): ImportResult
       );
       for (const inner of instance.statement.block ?? []) {
         const keyword = keywordOf(inner.words[0] ?? '');
-        if (keyword === 'priority') outcomes.set(inner, ['kept',
-          `converted to the location score of ${id} on this node`]);
+        if (keyword === 'priority')
+          outcomes.set(inner, ['kept', `converted to the location score of ${id} on this node`]);
         if (keyword === 'group') outcomes.set(inner, ['kept', `the instances are grouped in ${id}`]);
         for (const { ip } of instance.addresses) addresses.set(ip, id);
         if (keyword === 'preempt_delay')
           outcomes.set(
             inner,
             instance.preemptDelayS > 0 && !instance.noPreempt
-              ? ['kept', `${id} fails back only to a node that has been healthy for this long (move-back-after)`]
+              ? [
+                  'kept',
+                  `${id} fails back only to a node that has been healthy for this long (move-back-after)`,
+                ]
               : ['dropped', 'keepalived ignores it with state MASTER, with nopreempt, or if it is 0'],
           );
         if (keyword === 'nopreempt')
@@ -152,12 +155,15 @@ function defaultOutcome(
       return lookUpOutcome(TOP_LEVEL_OUTCOMES, keyword);
     const kind = keyword === 'vrrp_script' ? 'script' : 'process';
     const check = checks.get(`${kind} ${words[1]}`);
-    return check ? ['kept', `converted to ${check.id}`] : ['dropped', 'not tracked by any instance, so it never ran'];
+    return check
+      ? ['kept', `converted to ${check.id}`]
+      : ['dropped', 'not tracked by any instance, so it never ran'];
   }
   if (POOLS.has(top)) return undefined;
   if (top === 'global_defs') return lookUpOutcome(GLOBAL_OUTCOMES, keyword);
   if (top === 'vrrp_script' || top === 'track_process') {
-    if (keyword === 'rise') return ['changed', 'the check is retried 10 s after a failure, and one success is enough'];
+    if (keyword === 'rise')
+      return ['changed', 'the check is retried 10 s after a failure, and one success is enough'];
     if (keyword === 'init_fail')
       return ['kept', 'a check must succeed before a resource is colocated with it'];
     return IN_CHECK.includes(keyword)

@@ -3,8 +3,10 @@ import type { KeepalivedStatement } from './parse-keepalived.ts';
 import { keywordOf, lookUpOutcome, MAIL } from './statement-outcomes.ts';
 
 const IN_POOL: Outcome = ['kept', 'applied to the pool'];
-const SHOWN_IN_STATUS: Outcome = ['dropped',
-  'use holdfast pool status to see which servers are healthy, and since when'];
+const SHOWN_IN_STATUS: Outcome = [
+  'dropped',
+  'use holdfast pool status to see which servers are healthy, and since when',
+];
 const NO_CONNECTION_COUNT: Outcome = ['dropped', 'pools do not count connections per server'];
 
 /** Import outcomes for the lines of a `virtual_server` and its real servers, except checks (see `checkOf`). */
@@ -23,8 +25,10 @@ const OUTCOMES: Readonly<Record<string, Outcome>> = {
   sorry_server_inhibit: ['kept', 'existing connections stay on a server that receives no new ones'],
   alpha: ['kept', 'a server receives no connections before its first check'],
   omega: SHOWN_IN_STATUS,
-  hysteresis: ['dropped',
-    'the sorry server is used only while the total weight is below "minimum_weight", without hysteresis'],
+  hysteresis: [
+    'dropped',
+    'the sorry server is used only while the total weight is below "minimum_weight", without hysteresis',
+  ],
   ha_suspend: ['dropped', 'every node runs the checks, so that the results are ready at failover'],
   warmup: ['dropped', 'checks start immediately'],
   notify_up: SHOWN_IN_STATUS,
@@ -51,10 +55,7 @@ export function poolOutcome({ words }: KeepalivedStatement): Outcome {
   if (keyword === 'lb_algo') {
     if (!SCHEDULERS.test(value)) return ['dropped', 'unknown scheduler'];
     if (/^(w?rr|sh|mh)$/.test(value)) return ['kept', 'converted to the parameter "method"'];
-    return [
-      'changed',
-      'replaced by weighted round robin: pools do not count connections per server',
-    ];
+    return ['changed', 'replaced by weighted round robin: pools do not count connections per server'];
   }
   if (keyword === 'lb_kind')
     return value.toUpperCase() === 'NAT'
@@ -64,6 +65,7 @@ export function poolOutcome({ words }: KeepalivedStatement): Outcome {
           "connections go to the server's own address and come from the load balancer: make the service listen on " +
             'that address',
         ];
-  if (/^(flag-\d|(sh|mh)-(port|fallback))$/.test(keyword)) return ['dropped', 'applies only to IPVS schedulers'];
+  if (/^(flag-\d|(sh|mh)-(port|fallback))$/.test(keyword))
+    return ['dropped', 'applies only to IPVS schedulers'];
   return lookUpOutcome(OUTCOMES, keyword);
 }

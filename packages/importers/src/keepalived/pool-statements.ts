@@ -67,7 +67,8 @@ function addressesOf(
     report(statement, ['dropped', reason]);
     return [];
   };
-  if (first === 'fwmark') return drop('firewall marks are not supported: a pool requires an address and ports');
+  if (first === 'fwmark')
+    return drop('firewall marks are not supported: a pool requires an address and ports');
   if (protocolOf(statement) === 'sctp') return drop('SCTP is not supported: a pool balances TCP and UDP');
   if (first !== 'group') {
     if (/^[1-9]\d*$/.test(second)) return [{ ip: first, port: second, statement }];
@@ -81,13 +82,17 @@ function addressesOf(
     const isGood = ips.length > 0 && /^[1-9]\d*$/.test(port);
     report(
       line,
-      isGood ? ['kept', 'converted to a pool'] : ['dropped', 'a pool requires an address and explicit port numbers'],
+      isGood
+        ? ['kept', 'converted to a pool']
+        : ['dropped', 'a pool requires an address and explicit port numbers'],
     );
     return isGood ? ips.map((ip) => ({ ip, port, statement })) : [];
   });
   report(
     group,
-    found.length > 0 ? ['kept', 'converted to one pool per address'] : ['dropped', 'has no address with a port'],
+    found.length > 0
+      ? ['kept', 'converted to one pool per address']
+      : ['dropped', 'has no address with a port'],
   );
   return found.length > 0 ? found : drop('its group has no address with a port');
 }

@@ -78,7 +78,8 @@ class LineReader {
 
   #step({ file, line }: { readonly file: string; readonly line: number }): void {
     this.#steps += 1;
-    if (this.#steps > MAX_STEPS) refuse(file, line, 'the configuration expands to more than one million lines');
+    if (this.#steps > MAX_STEPS)
+      refuse(file, line, 'the configuration expands to more than one million lines');
   }
 
   #expand(written: string, position: { readonly file: string; readonly line: number }, depth: number): void {

@@ -33,7 +33,10 @@ const KINDS = [
   'UDP_CHECK',
 ];
 const KEPT: Outcome = ['kept', 'converted to the health check of the pool'];
-const EXTRA_CHECK: Outcome = ['dropped', 'only one check per server is supported: the most thorough one is kept'];
+const EXTRA_CHECK: Outcome = [
+  'dropped',
+  'only one check per server is supported: the most thorough one is kept',
+];
 const CUSTOM_ENDPOINT: Outcome = [
   'dropped',
   "pool checks always connect from the load balancer itself to the server's own address and port",
@@ -87,7 +90,10 @@ function translate(
       for (const each of inner) {
         const [keyword = ''] = each.words;
         if (keyword === 'misc_dynamic')
-          report(each, ['dropped', 'a check only passes or fails: it cannot change the weight of the server']);
+          report(each, [
+            'dropped',
+            'a check only passes or fails: it cannot change the weight of the server',
+          ]);
         if (keyword === 'user') report(each, ['dropped', 'pool checks run as root']);
       }
       return { check: 'command', check_ask: forAnyServer(value('misc_path') ?? 'true', server) };

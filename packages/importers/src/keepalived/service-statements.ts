@@ -110,7 +110,10 @@ function routeStatements(parts: readonly HostPart[], id: string, { report }: Ser
         words.includes('or') ||
         /^(blackhole|unreachable|prohibit|throw)$/.test(words[0] ?? '')
       ) {
-        report(route, ['dropped', 'ocf:heartbeat:Route supports only routes with a single gateway or interface']);
+        report(route, [
+          'dropped',
+          'ocf:heartbeat:Route supports only routes with a single gateway or interface',
+        ]);
         continue;
       }
       const destination = /^(0\.0\.0\.0\/0|::\/0)$/.test(target) ? 'default' : target;

@@ -18,10 +18,7 @@ export const NO_MAIL: Outcome = [
   'dropped',
   'keepalived sent no mail: it requires both notification_email and smtp_alert',
 ];
-const FIXED: Outcome = [
-  'dropped',
-  'static setting: move it to the network configuration of this host',
-];
+const FIXED: Outcome = ['dropped', 'static setting: move it to the network configuration of this host'];
 const IPVS: Outcome = ['dropped', 'applies only to IPVS: pools balance with nftables'];
 const SCRIPT_CHECK: Outcome = ['dropped', 'scripts are protected only by their file owner and permissions'];
 

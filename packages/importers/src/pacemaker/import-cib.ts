@@ -114,7 +114,13 @@ export function importCib(
     list.add(outcome, file, written.element.line, subjectOf(written), reason);
   }
   for (const { id, problem } of validateConfiguration(configuration).errors)
-    list.add('changed', file, lines.get(id) ?? 1, id, `fix this before you load the configuration: ${problem}`);
+    list.add(
+      'changed',
+      file,
+      lines.get(id) ?? 1,
+      id,
+      `fix this before you load the configuration: ${problem}`,
+    );
   const nodes = whole.nodes.filter(isMember);
   const attributes = transientAttributes(status).filter(({ node }) =>
     nodes.some(({ name }) => name === node),
@@ -127,7 +133,9 @@ function danglingConstraints({ constraints }: Configuration, draft: Configuratio
   return constraints.flatMap((constraint) => {
     const missing = resourcesOf(constraint).find((id) => !draft.find(id));
     if (missing === undefined) return [];
-    return [{ id: constraint.id, reason: `refers to unknown resource ${missing}, so Pacemaker ignores it too` }];
+    return [
+      { id: constraint.id, reason: `refers to unknown resource ${missing}, so Pacemaker ignores it too` },
+    ];
   });
 }
 
@@ -171,7 +179,10 @@ function outcomeOf({ section, element }: SourceObject, { isOld, gone, lost }: Ou
         ? ['kept', 'the host joins the cluster under this name']
         : ['dropped', NO_REMOTE];
     case 'tickets':
-      return ['dropped', `ticket state is not imported, so tickets must be granted again; granted was ${granted}`];
+      return [
+        'dropped',
+        `ticket state is not imported, so tickets must be granted again; granted was ${granted}`,
+      ];
     case 'rsc_defaults':
     case 'op_defaults':
       return UNCHANGED;

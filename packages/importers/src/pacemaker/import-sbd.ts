@@ -23,7 +23,10 @@ const OUTCOMES: Readonly<Record<string, Outcome>> = {
     'dropped',
     'a fenced node rejoins as a new incarnation and starts no resources until it is admitted',
   ],
-  SBD_DELAY_START: ['dropped', 'no delay is needed: a fencing confirmation does not apply to a node that has rejoined'],
+  SBD_DELAY_START: [
+    'dropped',
+    'no delay is needed: a fencing confirmation does not apply to a node that has rejoined',
+  ],
   SBD_TIMEOUT_ACTION: ['dropped', 'a watchdog always resets its node'],
 };
 
@@ -52,9 +55,11 @@ function outcomeOf(key: string, value: string): Outcome {
   if (key === 'SBD_WATCHDOG_DEV')
     return value === '/dev/null'
       ? ['kept', 'no watchdog is used']
-      : ['kept',
-        'converted to "watchdog" in holdfast.json. sbd holds the device until it exits: restart holdfastd after ' +
-        'stopping sbd'];
+      : [
+          'kept',
+          'converted to "watchdog" in holdfast.json. sbd holds the device until it exits: restart holdfastd after ' +
+            'stopping sbd',
+        ];
   return (Object.hasOwn(OUTCOMES, key) && OUTCOMES[key]) || ['dropped', 'applies only to the sbd process'];
 }
 

@@ -16,10 +16,10 @@ const OLD_CLASSES: Readonly<Record<string, string>> = {
 
 const LOCKS =
   'the lock manager requires Corosync: do not stop Corosync while it is running. First stop everything that uses ' +
-    'its locks (GFS2, OCFS2, shared LVM)';
+  'its locks (GFS2, OCFS2, shared LVM)';
 const SBD =
   'disk-based SBD is not supported: watchdog fencing (fencing-watchdog-timeout) replaces it for a majority of ' +
-    'three or more nodes; two nodes require a fence device, or a witness as the third node';
+  'three or more nodes; two nodes require a fence device, or a witness as the third node';
 
 /** Agents that depend on the Pacemaker or Corosync daemons, with the reason to report for each. */
 const TIED_AGENTS: Readonly<Record<string, string>> = {
@@ -36,7 +36,7 @@ const TIED_AGENTS: Readonly<Record<string, string>> = {
 
 const INSIDE =
   'a resource inside a bundle requires Pacemaker in the containers: make the image start its service, and clone ' +
-    'an ocf:heartbeat:podman resource';
+  'an ocf:heartbeat:podman resource';
 
 /** An object that the import drops. */
 export interface DroppedObject {

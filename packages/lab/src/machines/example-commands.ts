@@ -33,7 +33,8 @@ export async function injectContainerFault(
 ): Promise<void> {
   const action = FAULT_ACTIONS[command];
   if (action === undefined) {
-    const problem = 'containers support only kill, cut and heal; for other faults, use holdfast dev enter NODE COMMAND';
+    const problem =
+      'containers support only kill, cut and heal; for other faults, use holdfast dev enter NODE COMMAND';
     throw new HoldfastError('USAGE', { problem });
   }
   await controlContainer(directory, action, findMember(record, name).name);

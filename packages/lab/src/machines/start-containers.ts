@@ -101,7 +101,9 @@ export function containerPrefix(pid: number, directory: string, name: string): s
   if (!existsSync(join(directory, name, 'holdfast.json')))
     throw new HoldfastError('NO_SUCH_OBJECT', { kind: 'node', id: name });
   if (!existsSync(file))
-    throw new HoldfastError('USAGE', { problem: `${name} is powered off (power it on with dev heal ${name})` });
+    throw new HoldfastError('USAGE', {
+      problem: `${name} is powered off (power it on with dev heal ${name})`,
+    });
   const initPid = readFileSync(file, 'utf8').trim();
   const enter = ['nsenter', '-t', initPid, '-n', '-m', '-p', '-u', '-i', '-C', '-r', '-w'];
   // Unset the caller's HOLDFAST_SOCKET, which would name a daemon outside the container.

@@ -120,12 +120,15 @@ export class SystemdContainer {
       const children = readFileSync(`/proc/${init.pid}/task/${init.pid}/children`, 'utf8').trim();
       return Number(children.split(' ')[0]) || undefined;
     });
-    await waitUntil({ operation: `the root file system setup of ${this.name}`, timeoutMs: 10_000 }, async () => {
-      // Wait for systemd first. Until then the process has this host's root, so the test could find the host's systemd.
-      if (readFileSync(`/proc/${this.pid}/comm`, 'utf8').trim() !== 'systemd') return undefined;
-      await this.exec('test', '-d', '/run/systemd/system');
-      return true;
-    });
+    await waitUntil(
+      { operation: `the root file system setup of ${this.name}`, timeoutMs: 10_000 },
+      async () => {
+        // Wait for systemd first. Until then the process has this host's root, so the test could find the host's systemd.
+        if (readFileSync(`/proc/${this.pid}/comm`, 'utf8').trim() !== 'systemd') return undefined;
+        await this.exec('test', '-d', '/run/systemd/system');
+        return true;
+      },
+    );
     await plugIn(exited);
     await waitUntil({ operation: `the boot of ${this.name}`, timeoutMs: 60_000 }, () =>
       this.exec('systemctl', 'is-active', 'multi-user.target'),

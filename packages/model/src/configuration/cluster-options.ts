@@ -37,7 +37,11 @@ const ORIGINAL = {
   'have-watchdog': ['boolean', null, 'Set by the cluster when it has a watchdog'],
   'enable-acl': ['boolean', 'false', 'Enforce ACLs'],
   'symmetric-cluster': ['boolean', 'true', 'Allow resources on every node unless they are banned'],
-  'placement-strategy': [['default', 'utilization', 'minimal', 'balanced'], 'default', 'Use of node utilization'],
+  'placement-strategy': [
+    ['default', 'utilization', 'minimal', 'balanced'],
+    'default',
+    'Use of node utilization',
+  ],
   'maintenance-mode': ['boolean', 'false', 'Neither manage resources nor fence nodes'],
   'stop-all-resources': ['boolean', 'false', 'Stop every resource'],
   'start-failure-is-fatal': ['boolean', 'true', 'Ban a resource from a node after one failed start'],

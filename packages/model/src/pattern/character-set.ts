@@ -91,7 +91,8 @@ export function parseBracket(
       continue;
     }
     const high = parseElement(text, at + 1);
-    if (low.isClass || high.isClass || high.code < low.code) throw new PatternError('invalid character range');
+    if (low.isClass || high.isClass || high.code < low.code)
+      throw new PatternError('invalid character range');
     ranges.push([low.code, high.code]);
     at = high.end;
   }

@@ -97,8 +97,7 @@ class PatternParser {
     const inside = end < 0 ? '' : this.#text.slice(this.#at + 1, end).join('');
     const match = /^(\d{0,5})(,?)(\d{0,5})$/.exec(inside);
     const [, low = '', comma = '', high = ''] = match ?? [];
-    if (match === null || (low === '' && comma === ''))
-      throw new PatternError('invalid repetition count');
+    if (match === null || (low === '' && comma === '')) throw new PatternError('invalid repetition count');
     const min = Number(low);
     const max = comma === '' ? min : high === '' ? Number.POSITIVE_INFINITY : Number(high);
     if (max < min || min > MAX_REPEAT || (high !== '' && max > MAX_REPEAT)) {

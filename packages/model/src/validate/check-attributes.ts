@@ -30,7 +30,8 @@ export function checkBlock(block: AttributeBlock, owner: string, report: Report,
   checkRules(block.rules, owner, report);
   const seen = new Set<string>();
   for (const { name, value, idRef } of block.pairs) {
-    if (name === undefined && idRef === undefined) report('error', owner, `${owner}: an attribute has no name`);
+    if (name === undefined && idRef === undefined)
+      report('error', owner, `${owner}: an attribute has no name`);
     if (name === undefined) continue;
     if (name === '') report('error', owner, `${owner}: an attribute name is empty`);
     if (seen.has(name))

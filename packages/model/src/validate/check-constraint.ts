@@ -77,7 +77,8 @@ function checkPattern(pattern: string, id: string, report: Report): void {
 function checkColocation(colocation: ColocationConstraint, report: Report): void {
   const { id } = colocation;
   const simple = colocation.resource !== undefined && colocation.withResource !== undefined;
-  if (simple === colocation.sets.length > 0) report('error', id, `${id} requires either two resources or sets`);
+  if (simple === colocation.sets.length > 0)
+    report('error', id, `${id} requires either two resources or sets`);
   if (colocation.score !== undefined) expectValue(colocation.score, 'score', `${id}: the score`, id, report);
   for (const role of [colocation.role, colocation.withRole])
     if (role !== undefined) expectValue(role, ROLE_VALUES, `${id}: the role`, id, report);
@@ -118,7 +119,8 @@ function checkSets(sets: readonly ResourceSet[], owner: string, report: Report):
     if (set.members.length === 0) report('error', owner, `${owner}: a resource set is empty`);
     for (const [name, value] of Object.entries(set.attributes)) {
       const type = SET_ATTRIBUTES.get(name);
-      if (type === undefined) report('warning', owner, `${owner}: ${name} is not a known resource set attribute`);
+      if (type === undefined)
+        report('warning', owner, `${owner}: ${name} is not a known resource set attribute`);
       else expectValue(value, type, `${owner}: ${name}`, owner, report);
     }
   }

@@ -107,7 +107,11 @@ function checkAlert(alert: RawElement, report: Report): void {
   for (const { attributes } of blocks.flatMap(({ children }) => children)) {
     const { name } = attributes;
     if (name !== undefined && !known.includes(name))
-      report('warning', id, `${id}: ${path} has no attribute ${name} (valid attributes: ${known.join(', ')})`);
+      report(
+        'warning',
+        id,
+        `${id}: ${path} has no attribute ${name} (valid attributes: ${known.join(', ')})`,
+      );
   }
 }
 

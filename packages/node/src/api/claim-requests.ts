@@ -19,7 +19,8 @@ export function claimProblem(
     return refuse('some nodes run an older version that does not support claims: upgrade them first');
   if (request.name === '') return refuse('a claim requires a name');
   const longest = Math.max(request.name.length, request.value?.length ?? 0);
-  if (longest > MAX_CHARS) return refuse(`a claim's name and value are limited to ${MAX_CHARS} characters each`);
+  if (longest > MAX_CHARS)
+    return refuse(`a claim's name and value are limited to ${MAX_CHARS} characters each`);
   return undefined;
 }
 

@@ -17,7 +17,8 @@ export function commitResponse(
     return refusal('TIMEOUT', {
       operation: 'the request',
       timeoutMs: 0,
-      problem: 'the leader changed before the commit was confirmed; the change may or may not have been applied',
+      problem:
+        'the leader changed before the commit was confirmed; the change may or may not have been applied',
     });
   }
   const failed = outcomes.find((outcome) => !outcome.ok);

@@ -47,7 +47,9 @@ export function confirmFenced(
     return;
   }
   if (request.incarnation !== record.incarnation) {
-    respond(refusal('FENCING_REFUSED', { node, problem: 'it has rejoined, or the incarnation does not match' }));
+    respond(
+      refusal('FENCING_REFUSED', { node, problem: 'it has rejoined, or the incarnation does not match' }),
+    );
     return;
   }
   const commands: ReplicatedCommand[] = [

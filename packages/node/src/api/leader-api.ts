@@ -67,7 +67,10 @@ export class LeaderApi {
       case 'changeStaged': {
         const command = stagedCommand(request, authorshipOf(this.#context, request));
         if (command) this.#write(command, respond);
-        else respond(refusal('REQUEST_INVALID', { problem: 'a staged change requires an ID and numbered parts' }));
+        else
+          respond(
+            refusal('REQUEST_INVALID', { problem: 'a staged change requires an ID and numbered parts' }),
+          );
         return;
       }
       case 'cleanup':
@@ -129,7 +132,9 @@ export class LeaderApi {
         return;
       default:
         respond(
-          refusal('REQUEST_INVALID', { problem: `unknown request kind ${String((request as ApiRequest).kind)}` }),
+          refusal('REQUEST_INVALID', {
+            problem: `unknown request kind ${String((request as ApiRequest).kind)}`,
+          }),
         );
     }
   }

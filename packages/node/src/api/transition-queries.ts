@@ -52,7 +52,8 @@ export function explainTransition(
 ): ApiResponse {
   const wanted = request.kind === 'transition' ? request.id : undefined;
   const kept = wanted === undefined ? planner.kept[0] : planner.kept.find(({ id }) => id === wanted);
-  if (!kept) return refusal('NO_SUCH_OBJECT', { kind: 'transition', id: wanted ?? 'from the current leader' });
+  if (!kept)
+    return refusal('NO_SUCH_OBJECT', { kind: 'transition', id: wanted ?? 'from the current leader' });
   if (request.kind === 'transition') return { ok: true, value: kept };
   const { summary, reasons, explanation } = kept.answer;
   const { resource } = request;

@@ -218,9 +218,14 @@ export class TieBreak {
       device: operator,
     });
     if (problem !== undefined) return problem;
-    outbox.log('warn', 'sole-voter', `${operator} confirmed that ${node} is off: continuing as the only voter`, {
-      target: node,
-    });
+    outbox.log(
+      'warn',
+      'sole-voter',
+      `${operator} confirmed that ${node} is off: continuing as the only voter`,
+      {
+        target: node,
+      },
+    );
     return undefined;
   }
 
@@ -326,10 +331,15 @@ export class TieBreak {
     const { target, device } = proof;
     const problem = this.#becomeSoleVoter(joint, proof);
     if (problem !== undefined) {
-      outbox.log('error', 'tie-unbroken', `this node cannot continue as the only voter: ${problem}`, { target });
+      outbox.log('error', 'tie-unbroken', `this node cannot continue as the only voter: ${problem}`, {
+        target,
+      });
       return;
     }
-    outbox.log('warn', 'sole-voter', `${target} was fenced: continuing as the only voter`, { target, device });
+    outbox.log('warn', 'sole-voter', `${target} was fenced: continuing as the only voter`, {
+      target,
+      device,
+    });
     this.#proof = { kind: 'proof', ...proof, atMs: wallMs, ...(tookMs === undefined ? {} : { tookMs }) };
   }
 

@@ -65,7 +65,8 @@ function* claim(object: WitnessObject, client: WitnessClient): WitnessExchange {
   const body = claimOf(client);
   yield* send([{ method: 'create', name, body }]);
   const [stored] = yield* read([name]);
-  if (stored === undefined) return { problem: 'the object store did not return the object that was just created' };
+  if (stored === undefined)
+    return { problem: 'the object store did not return the object that was just created' };
   const owner = ownerIn(stored, name);
   if (owner !== client.self) return { owner };
   const other = voters?.find((voter) => voter !== client.self);

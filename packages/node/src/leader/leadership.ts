@@ -173,7 +173,9 @@ export class Leadership {
     }
     if (first || (report.full && verdict === 'new')) {
       if (known)
-        outbox.log('info', 'records-differed', `resource history of ${from} was resynchronized`, { node: from });
+        outbox.log('info', 'records-differed', `resource history of ${from} was resynchronized`, {
+          node: from,
+        });
       this.schedule.invalidateAndRetry(`${from} reported its state`);
     } else if (report.unsolicited) {
       const declared = report.histories.flatMap((each) => declaredFailureIn(each, from) ?? []);

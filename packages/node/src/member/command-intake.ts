@@ -149,7 +149,8 @@ export class CommandIntake {
   }
 
   #isStillValid(command: Command, nowMs: number): boolean {
-    const reason = this.refusal(command, nowMs) ?? (command.action.resource ? null : 'the command names no resource');
+    const reason =
+      this.refusal(command, nowMs) ?? (command.action.resource ? null : 'the command names no resource');
     if (reason !== null) this.refuse(command, reason);
     return reason === null;
   }

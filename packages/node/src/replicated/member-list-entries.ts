@@ -27,7 +27,8 @@ export function addMember(
   if (known?.peerId === peerId) return DONE;
   if (ticketPeerId !== null) {
     const invitation = state.invitations.get(ticketPeerId);
-    if (!invitation) return refuse('TOKEN_INVALID', { problem: 'it has already been used or was never issued' });
+    if (!invitation)
+      return refuse('TOKEN_INVALID', { problem: 'it has already been used or was never issued' });
     if (invitation.expiresAtMs < atMs)
       return refuse('TOKEN_EXPIRED', { expiredAt: new Date(invitation.expiresAtMs).toISOString() });
     if (invitation.name !== null && invitation.name !== name) {

@@ -34,12 +34,7 @@ export function witnessObjectWarnings(context: StatusView): StatusWarning[] {
     const problem = witnessObjects.problemOf(store);
     return problem === undefined
       ? []
-      : [
-          statusWarning(
-            'WITNESS_OBJECT_UNUSABLE',
-            `The S3 tiebreaker is inactive: ${asSentence(problem)}`,
-          ),
-        ];
+      : [statusWarning('WITNESS_OBJECT_UNUSABLE', `The S3 tiebreaker is inactive: ${asSentence(problem)}`)];
   }
   return members.voters.flatMap(({ name }) => {
     const problem = objectStoreErrorOf(replica.state, name);

@@ -107,6 +107,9 @@ function attributeAlerts({ node, changes }: EventFields['attributes'], atMs: num
     atMs,
     node,
     fields: { attribute_name: name, attribute_value: value ?? '' },
-    text: value === null ? `Attribute ${name} on ${node} was deleted` : `Attribute ${name} on ${node} is now ${value}`,
+    text:
+      value === null
+        ? `Attribute ${name} on ${node} was deleted`
+        : `Attribute ${name} on ${node} is now ${value}`,
   }));
 }

@@ -131,7 +131,9 @@ export class BalancerListener {
     try {
       const view = await this.#cachedView();
       if (view) return evaluateHealthCheck(view, query);
-      return query.probe === 'liveness' ? ALIVE : { state: 'down', text: 'this node is not currently in a cluster' };
+      return query.probe === 'liveness'
+        ? ALIVE
+        : { state: 'down', text: 'this node is not currently in a cluster' };
     } catch (error) {
       return { state: 'down', text: `cannot determine the status: ${String(error)}` };
     }

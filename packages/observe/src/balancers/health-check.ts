@@ -139,7 +139,8 @@ function mismatchReason(
   if (probe === 'readiness' && !promoted && report && !isStreaming(report))
     return 'is not streaming from a primary';
   if (maxLagBytes === undefined || promoted) return undefined;
-  if (replication === undefined || replication.lagBytes === null) return 'does not report its replication lag';
+  if (replication === undefined || replication.lagBytes === null)
+    return 'does not report its replication lag';
   return replication.lagBytes > maxLagBytes ? `is ${replication.lagBytes} bytes behind` : undefined;
 }
 

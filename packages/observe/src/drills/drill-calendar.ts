@@ -73,9 +73,10 @@ function patternOf(when: string): string {
   if (match && ordinal === undefined && /^(daily|day)$/.test(day)) return `${minute} ${hour} * * *`;
   if (match && isDay && (ordinal === undefined || Object.hasOwn(ORDINALS, ordinal)))
     return `${minute} ${hour} * * ${weekday}${ordinal === undefined ? '' : ORDINALS[ordinal]}`;
-  const known =
-    '"first Sun 03:00", "Sun 03:00", "daily 03:00", "2026-12-24 03:00" or "0 3 * * 0" (cron)';
-  throw new HoldfastError('DRILL_REFUSED', { problem: `invalid schedule "${when}": expected a form such as ${known}` });
+  const known = '"first Sun 03:00", "Sun 03:00", "daily 03:00", "2026-12-24 03:00" or "0 3 * * 0" (cron)';
+  throw new HoldfastError('DRILL_REFUSED', {
+    problem: `invalid schedule "${when}": expected a form such as ${known}`,
+  });
 }
 
 function isTimeZone(zone: string): boolean {

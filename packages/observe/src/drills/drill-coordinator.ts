@@ -110,7 +110,9 @@ export class DrillCoordinator {
     const { id, resource, kind, probe, by, runner, beganAtMs } = running;
     const phase = await this.#request(runner, { kind: 'phase', id }).catch(() => null);
     const description =
-      typeof phase === 'string' ? phase : `${runner} is not responding: another node will restore the previous state`;
+      typeof phase === 'string'
+        ? phase
+        : `${runner} is not responding: another node will restore the previous state`;
     const about = { id, resource, kind, probe, by: `${by.user}@${by.host}`, runner, beganAtMs };
     return { running: { ...about, phase: description }, planned };
   }
@@ -157,7 +159,9 @@ export class DrillCoordinator {
   async #startDrill(spec: DrillWish, by: DrillAuthor): Promise<DrillAnswer> {
     const { seen, policyWorker, featureLevel } = this.#options;
     if (featureLevel() < DRILLS_FEATURE_LEVEL)
-      throw new HoldfastError('DRILL_REFUSED', { problem: 'drills require version 0.4.0 or later on all nodes' });
+      throw new HoldfastError('DRILL_REFUSED', {
+        problem: 'drills require version 0.4.0 or later on all nodes',
+      });
     const prepared = await prepareDrill(spec, by, { actions: this.#actionsFor(by), policyWorker });
     const { source, targets, forecast, id } = prepared;
     const online = seen.nodes().flatMap(({ name, online: isOnline }) => (isOnline ? [name] : []));
@@ -181,7 +185,9 @@ export class DrillCoordinator {
 
   async #runLocally(record: DrillRecord): Promise<null> {
     if (this.#run)
-      throw new HoldfastError('DRILL_REFUSED', { problem: `drill ${this.#run.record.id} is already running` });
+      throw new HoldfastError('DRILL_REFUSED', {
+        problem: `drill ${this.#run.record.id} is already running`,
+      });
     const { source, resource } = record;
     const run = new DrillRun({
       record,

@@ -55,7 +55,9 @@ export function parseDrillSpec({ resource, kind, probe }: Readonly<Record<string
   const isNonEmptyString = (value: unknown): value is string => typeof value === 'string' && value !== '';
   const known = DRILL_KINDS.find((each) => each === kind);
   if (!isNonEmptyString(resource) || !isNonEmptyString(probe) || !known)
-    throw new HoldfastError('REQUEST_INVALID', { problem: 'a drill requires a resource, a kind and a probe' });
+    throw new HoldfastError('REQUEST_INVALID', {
+      problem: 'a drill requires a resource, a kind and a probe',
+    });
   return { resource, kind: known, probe };
 }
 

@@ -62,9 +62,7 @@ export class DrillRun {
   async start(): Promise<void> {
     const { actions, record, kill } = this.#options;
     if (record.kind === 'kill' && (await kill('count')) === 0)
-      refuse(
-        `no process of ${record.resource} was found on ${record.source}: use --kind move instead`,
-      );
+      refuse(`no process of ${record.resource} was found on ${record.source}: use --kind move instead`);
     this.#watch.start();
     try {
       if (!(await this.#until(async () => this.#watch.isUpFor(STEADY_MS / 2), TIMEOUTS_MS.first)))

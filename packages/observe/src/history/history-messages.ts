@@ -32,7 +32,8 @@ export function decodeHistoryMessage(bytes: Uint8Array): HistoryMessage {
     throw refuse('not valid JSON');
   }
   const { kind } = fields;
-  if (typeof kind !== 'string' || !Object.hasOwn(READERS, kind)) throw refuse('unknown kind of history request');
+  if (typeof kind !== 'string' || !Object.hasOwn(READERS, kind))
+    throw refuse('unknown kind of history request');
   return READERS[kind as HistoryMessage['kind']](fields);
 }
 
@@ -51,7 +52,8 @@ function text(value: unknown): string {
 }
 
 function count(value: unknown): number {
-  if (typeof value !== 'number' || !Number.isFinite(value) || value < 0) throw refuse('expected a non-negative number');
+  if (typeof value !== 'number' || !Number.isFinite(value) || value < 0)
+    throw refuse('expected a non-negative number');
   return value;
 }
 

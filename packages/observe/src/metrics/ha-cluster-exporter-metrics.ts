@@ -24,7 +24,11 @@ function pacemakerFamilies(view: ClusterView): MetricFamily[] {
     gauge('node_attributes', 'Node attributes; always 1', nodeAttributes(view)),
     gauge('resources', 'Whether a resource instance is in this status', resources(view)),
     gauge('fail_count', 'Fail count of a resource on a node', failCounts(view)),
-    gauge('migration_threshold', 'Number of failures after which a resource moves off a node', thresholds(view)),
+    gauge(
+      'migration_threshold',
+      'Number of failures after which a resource moves off a node',
+      thresholds(view),
+    ),
     gauge('location_constraints', 'Scores of location constraints', locations(view)),
     gauge('stonith_enabled', 'Whether fencing is enabled', one(facts.value('fencing-enabled'))),
     gauge(

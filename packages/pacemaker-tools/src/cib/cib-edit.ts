@@ -76,7 +76,8 @@ function refuseState(root: XmlElement, subject: string | undefined): void {
 function stateRefused(): CommandFailure {
   const instead = 'use crm_attribute, crm_resource --cleanup or crm_ticket';
   return new CommandFailure(
-    EXIT.unimplemented, `The status section is reported by the nodes and cannot be edited: ${instead}`,
+    EXIT.unimplemented,
+    `The status section is reported by the nodes and cannot be edited: ${instead}`,
   );
 }
 

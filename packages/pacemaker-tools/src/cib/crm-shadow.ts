@@ -43,7 +43,8 @@ const UNSET = `Please remember to unset the CIB_shadow variable by pasting the f
 export async function crmShadow(call: CommandCall, cluster: Cluster): Promise<ToolResult> {
   const given = readOptions(call.args, RULES);
   const { copies: shadows } = call;
-  if (!shadows) throw new CommandFailure(EXIT.software, 'the daemon cannot read files on behalf of a command');
+  if (!shadows)
+    throw new CommandFailure(EXIT.software, 'the daemon cannot read files on behalf of a command');
   const command = lastOf(given, [...QUERIES, ...COMMANDS]);
   if (command === undefined) throw new CommandFailure(EXIT.usage, 'Must specify a query or command option');
   if (command === 'which' || command === 'display' || command === 'diff' || command === 'file') {
@@ -103,7 +104,10 @@ function write(shadows: ShadowCibStore, name: string, text: string, isReplaced: 
     shadows.write(name, text, isReplaced);
   } catch (error) {
     const { message } = error as Error;
-    throw new CommandFailure(EXIT.cannotCreate, isReplaced ? message : `${message}: use --force to replace it`);
+    throw new CommandFailure(
+      EXIT.cannotCreate,
+      isReplaced ? message : `${message}: use --force to replace it`,
+    );
   }
 }
 

@@ -91,7 +91,10 @@ function findingsIn(text: string): Findings {
   const notes: string[] = [];
   try {
     if (isXml(text) && readXml(text).name !== 'cib')
-      throw new CommandFailure(EXIT.protocol, 'Only a complete CIB can be verified: the root element must be <cib>');
+      throw new CommandFailure(
+        EXIT.protocol,
+        'Only a complete CIB can be verified: the root element must be <cib>',
+      );
     const configuration = readConfiguration(text, {
       onStructure: (problem) => {
         if (messages.length < LIMITS.reportedProblems) messages.push(problem);

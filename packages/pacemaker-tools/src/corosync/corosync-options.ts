@@ -33,7 +33,8 @@ export function readCorosyncOptions(
   const wanted = refused.find(([name]) => given.has(name.split(' ')[0] ?? ''));
   if (wanted)
     throw new CommandFailure(
-      EXIT.error, `this option is not supported (${program} is read-only); instead: ${wanted[1]}`,
+      EXIT.error,
+      `this option is not supported (${program} is read-only); instead: ${wanted[1]}`,
     );
   return given;
 }

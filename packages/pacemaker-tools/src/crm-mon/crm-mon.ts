@@ -65,7 +65,8 @@ export async function crmMon(call: CommandCall, cluster: Cluster): Promise<ToolR
   const report = reportOf(given);
   if (report && report.everySeconds > 0 && given.has('external-agent'))
     throw new CommandFailure(
-      EXIT.usage, '--external-agent is not supported: use "crm configure alert NAME PATH" instead',
+      EXIT.usage,
+      '--external-agent is not supported: use "crm configure alert NAME PATH" instead',
     );
   // In the CLI process, a one-off output file is produced without a second call.
   if (report?.everySeconds === 0 && call.readInput) return { ...(await show()), report };

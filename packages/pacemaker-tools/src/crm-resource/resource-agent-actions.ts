@@ -94,7 +94,8 @@ async function checkSafeToRun(cluster: Cluster, option: RunOption, resource: Res
       `It is not safe to ${option.replace('force-', '')} ${resource.id} here: ${problem}\n${advice}`,
     );
   };
-  if (!quorate || leader === null) refuse('without quorum, it is unknown whether it is active on another node');
+  if (!quorate || leader === null)
+    refuse('without quorum, it is unknown whether it is active on another node');
   const instances = await activeInstances(cluster, resource);
   const conflicts = ({ role, node }: (typeof instances)[number]) =>
     option === 'force-start' || role === 'Promoted' || node !== cluster.self;

@@ -68,7 +68,10 @@ export async function stonithAdmin(call: CommandCall, cluster: Cluster): Promise
   if (definition) throw new CommandFailure(EXIT.unimplemented, DEFINITIONS[definition]);
   const command = lastOf(given, ['reboot', 'fence', 'history', 'confirm', 'last']);
   if (command === undefined)
-    throw new CommandFailure(EXIT.usage, 'one of --reboot, --fence, --confirm, --history, --last is required');
+    throw new CommandFailure(
+      EXIT.usage,
+      'one of --reboot, --fence, --confirm, --history, --last is required',
+    );
   const wanted = targetOf(cluster, given, given.get(command) ?? '');
   if (command === 'reboot' || command === 'fence' || command === 'confirm') {
     const node = nodeName(cluster, wanted);

@@ -15,7 +15,8 @@ const SOURCES: Readonly<Record<string, string>> = {
   '#placement': 'result of earlier placement decisions',
   'node-score': 'node score',
   stickiness: 'prefers its current node (stickiness)',
-  'move-back-after': 'failback is delayed until the other node has been healthy long enough (move-back-after)',
+  'move-back-after':
+    'failback is delayed until the other node has been healthy long enough (move-back-after)',
   'promotion score': 'promotion score',
   'target-role': 'configured to be stopped (target-role)',
   'migration threshold': 'fail count has reached migration-threshold',

@@ -181,9 +181,7 @@ const STEPS: Readonly<Record<string, Step>> = {
     await expectContent(harness, { term: 7 }, [entry(1), entry(2), entry(3)]);
   },
 
-  'a crash preserves a contiguous, possibly empty, prefix of the writes in progress': async (
-    harness,
-  ) => {
+  'a crash preserves a contiguous, possibly empty, prefix of the writes in progress': async (harness) => {
     const store = await harness.open();
     await store.load();
     await store.write([append(1)]);

@@ -66,7 +66,8 @@ export function checkEnvelope(value: unknown, cluster: string): Envelope {
   if (theirs !== cluster) throw new HoldfastError('WRONG_CLUSTER', { theirs: String(theirs), ours: cluster });
   if (!accepts(count, incarnation)) throw malformed('the incarnation number is missing or invalid');
   if (!accepts(name, life)) throw malformed('the incarnation ID is missing or invalid');
-  if (!Array.isArray(parts) || parts.length > MAX_PARTS) throw malformed('the message list is missing or too long');
+  if (!Array.isArray(parts) || parts.length > MAX_PARTS)
+    throw malformed('the message list is missing or too long');
   for (const part of parts) {
     if (isPeerMessage(part)) continue;
     const problem = `invalid message of kind ${String(part?.kind).slice(0, 40)}`;

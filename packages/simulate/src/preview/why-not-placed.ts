@@ -18,8 +18,7 @@ export function whyNotPlaced(input: ClusterInformation, wanted: RequestedPlaceme
   const isRequestedNode = (at: string): boolean => (node === undefined ? at !== notOn : at === node);
   if (resources.some((each) => settled.active.get(each)?.nodes.some(isRequestedNode))) return undefined;
   const reasons = resources.flatMap((each) => reasonsAgainst(each, settled));
-  if (node !== undefined)
-    return reasons.find((each) => each.node === node)?.whyNot ?? `unknown node ${node}`;
+  if (node !== undefined) return reasons.find((each) => each.node === node)?.whyNot ?? `unknown node ${node}`;
   const others = reasons.filter((each) => each.node !== notOn);
   const messages = [...new Set(others.map((each) => `${each.node}: ${each.whyNot}`))];
   return messages.length > 0 ? messages.join('; ') : 'the cluster has no other node';

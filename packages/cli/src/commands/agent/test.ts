@@ -57,7 +57,8 @@ export class AgentTest extends HoldfastCommand {
 function readParameters(words: readonly string[]): Record<string, string> {
   const pairs = words.map((word) => {
     const at = word.indexOf('=');
-    if (at < 1) throw new HoldfastError('USAGE', { problem: `invalid parameter "${word}": expected NAME=VALUE` });
+    if (at < 1)
+      throw new HoldfastError('USAGE', { problem: `invalid parameter "${word}": expected NAME=VALUE` });
     return [word.slice(0, at), word.slice(at + 1)];
   });
   return Object.fromEntries(pairs);

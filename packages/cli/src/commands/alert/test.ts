@@ -20,7 +20,9 @@ export class AlertTestCommand extends HoldfastCommand {
     if (results.length === 0) this.printLines('No alerts are configured: see docs/monitoring.md.');
     for (const { alert, recipient, problem, tookMs } of results) {
       const who = recipient === null ? alert : `${alert} to ${recipient}`;
-      this.printLines(`${who}: ${problem === null ? `delivered in ${tookMs} ms` : `delivery FAILED: ${problem}`}`);
+      this.printLines(
+        `${who}: ${problem === null ? `delivered in ${tookMs} ms` : `delivery FAILED: ${problem}`}`,
+      );
     }
     if (results.some(({ problem }) => problem !== null)) process.exitCode = EXIT.error;
     return results;

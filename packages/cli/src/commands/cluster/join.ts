@@ -54,7 +54,9 @@ export class ClusterJoin extends HoldfastCommand {
     const report = await client.join(token);
     this.printLines(`${report.name} joined cluster ${report.clusterName ?? ''}`);
     const problem = await waitUntilOnline(client, report.name);
-    this.printLines(problem === undefined ? 'see: holdfast status' : `the node is not online yet: ${problem}`);
+    this.printLines(
+      problem === undefined ? 'see: holdfast status' : `the node is not online yet: ${problem}`,
+    );
     return report;
   }
 }

@@ -37,7 +37,8 @@ export class ClusterRecover extends HoldfastCommand {
     const { survivor, reason } = flags;
     if (!flags.yes) {
       throw new HoldfastError('USAGE', {
-        problem: 'forced recovery can lose changes: pass --yes to confirm that the other nodes are permanently down',
+        problem:
+          'forced recovery can lose changes: pass --yes to confirm that the other nodes are permanently down',
       });
     }
     const operator = userInfo().username;

@@ -47,6 +47,10 @@ export class ClusterRemove extends HoldfastCommand {
       await sleep(POLL_MS);
     }
     const problem = `resources have not moved off ${args.node}`;
-    throw new HoldfastError('TIMEOUT', { operation: 'node removal', timeoutMs: flags.within * 1000, problem });
+    throw new HoldfastError('TIMEOUT', {
+      operation: 'node removal',
+      timeoutMs: flags.within * 1000,
+      problem,
+    });
   }
 }

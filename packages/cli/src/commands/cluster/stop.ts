@@ -46,9 +46,12 @@ export class ClusterStop extends PreviewableCommand {
       });
       const leftRunning = unmanaged.map(({ id }) => id).join(', ');
       if (outcome.cutOff)
-        this.error('this node lost contact with the cluster before the shutdown finished: check the other nodes', {
-          exit: 1,
-        });
+        this.error(
+          'this node lost contact with the cluster before the shutdown finished: check the other nodes',
+          {
+            exit: 1,
+          },
+        );
       if (outcome.ended)
         this.printLines(
           leftRunning

@@ -67,9 +67,10 @@ export class ClusterWitness extends EditCommand {
     if (remove) return this.#remove(flags);
     if (args.store === undefined && source === undefined) return this.#show(client, known);
     const store = args.store?.trim() ?? known?.store;
-    if (store === undefined) throw new HoldfastError('USAGE', {
-      problem: '--key-file requires STORE, because no S3 tiebreaker is configured',
-    });
+    if (store === undefined)
+      throw new HoldfastError('USAGE', {
+        problem: '--key-file requires STORE, because no S3 tiebreaker is configured',
+      });
     return this.#set(flags, { ...known, store, ...(source === undefined ? {} : await readKey(source)) });
   }
 
@@ -130,7 +131,11 @@ export class ClusterWitness extends EditCommand {
 async function waitForTiebreaker(client: ControlClient, store: string): Promise<StatusReport> {
   const isOver = ({ votes, nodes }: StatusReport) =>
     votes.object === store || votersOf({ nodes }).length !== 2;
-  const options = { timeoutMs: ACTIVATION_TIMEOUT_MS, operation: 'S3 tiebreaker activation', problem: () => '' };
+  const options = {
+    timeoutMs: ACTIVATION_TIMEOUT_MS,
+    operation: 'S3 tiebreaker activation',
+    problem: () => '',
+  };
   try {
     return await waitForStatus(client, isOver, options);
   } catch (error) {

@@ -38,5 +38,7 @@ export class Configure extends EditCommand {
 function refuseDraftCommand(word: string): void {
   if (!DRAFT_COMMANDS.has(word)) return;
   const instead = word === 'save' ? 'holdfast configure show > FILE' : `holdfast crm configure ${word}`;
-  throw new HoldfastError('USAGE', { problem: `"${word}" is not a configuration statement; use: ${instead}` });
+  throw new HoldfastError('USAGE', {
+    problem: `"${word}" is not a configuration statement; use: ${instead}`,
+  });
 }

@@ -25,7 +25,9 @@ export class Dashboard extends HoldfastCommand {
   override async run(): Promise<void> {
     const { flags } = await this.parse(Dashboard);
     if (this.fileOf(flags) !== undefined)
-      throw new HoldfastError('USAGE', { problem: 'the dashboard requires a running cluster and cannot show a file' });
+      throw new HoldfastError('USAGE', {
+        problem: 'the dashboard requires a running cluster and cannot show a file',
+      });
     const { socketPath } = this.client(flags);
     let opened = 0;
     const server = spawnDashboard({
@@ -45,7 +47,9 @@ export class Dashboard extends HoldfastCommand {
     this.printLines(`Dashboard: ${address}`);
     const { port } = new URL(address);
     if (process.env.SSH_CONNECTION)
-      this.printLines(`First run this on your workstation: ssh -N -L ${port}:127.0.0.1:${port} ${hostname()}`);
+      this.printLines(
+        `First run this on your workstation: ssh -N -L ${port}:127.0.0.1:${port} ${hostname()}`,
+      );
     this.printLines('Press Ctrl-C to stop.');
   }
 }

@@ -27,7 +27,8 @@ export class ImportKeepalived extends ImportCommand {
   override async run(): Promise<ImportResult> {
     const { argv, flags } = await this.parse(ImportKeepalived);
     const hosts = await Promise.all(argv.map((word) => this.#host(String(word))));
-    if (hosts.length === 0) refuse('expected NODE=FILE for each host, such as n1=/etc/keepalived/keepalived.conf');
+    if (hosts.length === 0)
+      refuse('expected NODE=FILE for each host, such as n1=/etc/keepalived/keepalived.conf');
     const twice = hosts.find(({ name }, at) => hosts.findIndex((each) => each.name === name) !== at);
     if (twice) refuse(`node ${twice.name} is specified more than once`);
     return this.outputResult(importKeepalived(hosts), flags.out);

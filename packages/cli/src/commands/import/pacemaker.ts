@@ -57,7 +57,9 @@ export class ImportPacemaker extends ImportCommand {
   #ownCib(timeoutSeconds: number): ForeignFile {
     const { text, isLive } = readLocalCib(timeoutSeconds * 1000);
     if (!isLive)
-      this.logToStderr('Pacemaker is not responding on this host: using its saved CIB, which has no promotion scores');
+      this.logToStderr(
+        'Pacemaker is not responding on this host: using its saved CIB, which has no promotion scores',
+      );
     return { name: 'cib.xml', text };
   }
 }

@@ -6,7 +6,8 @@ import { EditCommand } from '../../command/edit-command.ts';
 /** `holdfast resource maintenance ID [on|off]`. */
 export class ResourceMaintenance extends EditCommand {
   static override summary = 'Turn maintenance mode on or off for a resource.';
-  static override description = 'In maintenance mode, the cluster does not start, stop or monitor the resource.';
+  static override description =
+    'In maintenance mode, the cluster does not start, stop or monitor the resource.';
   static override args = {
     id: Args.string({ description: 'Resource ID', required: true }),
     state: Args.string({

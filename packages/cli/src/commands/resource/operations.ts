@@ -14,7 +14,8 @@ export class ResourceOperations extends HoldfastCommand {
   override async run(): Promise<readonly OperationRecord[]> {
     const { args, flags } = await this.parse(ResourceOperations);
     const preview = await previewChange(this.client(flags));
-    if (!preview) throw new HoldfastError('USAGE', { problem: 'the cluster did not return its operation history' });
+    if (!preview)
+      throw new HoldfastError('USAGE', { problem: 'the cluster did not return its operation history' });
     const { configuration, status } = preview.now;
     const ids = args.id === undefined ? undefined : primitivesIn(configuration, args.id);
     const found: OperationRecord[] = [];

@@ -35,7 +35,9 @@ export class ResourceStart extends ResourceCommand {
           isRunning(status, id),
         );
         const isUnpromoted = reportsOf(reached, id).some(({ lacksPromoted }) => lacksPromoted);
-        this.printLines(isUnpromoted ? `${id} is started, but no instance is promoted yet` : `${id} is running`);
+        this.printLines(
+          isUnpromoted ? `${id} is started, but no instance is promoted yet` : `${id} is running`,
+        );
       }
     return edit;
   }

@@ -24,8 +24,7 @@ export function propertiesView(
   names: readonly string[],
   defaults?: ShownDefaults,
 ): string[] {
-  if (defaults && names.length > 0)
-    throw usageError(`--${defaults} shows every property: omit the names`);
+  if (defaults && names.length > 0) throw usageError(`--${defaults} shows every property: omit the names`);
   const [set] = sectionOf(configuration, 'crm_config');
   const written = new Map(set ? pairsIn(set) : []);
   const known = new Map(

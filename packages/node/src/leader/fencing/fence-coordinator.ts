@@ -298,7 +298,12 @@ export class FenceCoordinator {
       return;
     }
     const done = { target, targetIncarnation, device, action };
-    outbox.log('warn', 'fenced', `${target} was ${action === 'on' ? 'unfenced' : 'fenced'} by ${device}`, done);
+    outbox.log(
+      'warn',
+      'fenced',
+      `${target} was ${action === 'on' ? 'unfenced' : 'fenced'} by ${device}`,
+      done,
+    );
     if (action === 'on') {
       this.#finish(target, true, reason);
       return;
