@@ -75,13 +75,96 @@ export function cliText(commands: ReadonlyMap<string, CommandClass>): string {
   const blocks = [...commands].map(([name, command]) => commandText(name, command));
   return `# Commands
 
-\`holdfast COMMAND\`; \`crm\` and \`pcs\` are the same program with the words of crmsh and pcs. Every command takes \`--json\` (print data, or the
-error as data), \`--socket PATH\` (the daemon to ask; also HOLDFAST_SOCKET; in a folder with a running development cluster,
-its first member), \`--file FILE\` (a CIB or text of statements to work on in place of a cluster; also CIB_file) and
-\`--timeout SECONDS\`. Exit codes are those of [errors.md](errors.md); 0 is success and 64 is wrong
-use. This file is checked against the commands.
+Run a command as \`holdfast COMMAND\`. The programs \`crm\` and \`pcs\` are the same tool with the syntax of crmsh and pcs. Every command
+accepts these flags:
 
-| command | |
+- \`--json\`: Print the result or the error as JSON.
+- \`--socket PATH\`: The control socket of the daemon (env: \`HOLDFAST_SOCKET\`). In a directory with a running development cluster, the
+  default is the socket of its first node.
+- \`--file FILE\`: Operate on a CIB XML or crmsh configuration file instead of a cluster (env: \`CIB_file\`).
+- \`--timeout SECONDS\`: How long to wait for a response.
+
+The exit code is 0 on success and 64 after a usage error; [Errors](errors.md) lists the others. This page is generated from the help of
+the commands.
+
+| Command | Description |
+|---|---|
+${list.join('\n')}
+
+## changes
+
+Every command that changes where or whether resources run accepts these flags:
+
+- \`--dry-run\`: Change nothing, and show what would happen: which resources stop, where they start again, which nodes are fenced, and
+  which resources cannot run afterwards.
+- \`--ask\`: For scripts. Refuse a change that fences a node or stops a resource for longer than a restart, unless \`--yes\` is given. On a
+  terminal the command always asks for confirmation of such a change, except for the resources named in \`resource stop\`.
+- \`--force\`: For configuration changes. Apply the change even if agent validation fails (an unknown parameter, a missing required
+  parameter or a value of the wrong type), and report each error as a warning.
+
+${blocks.join('\n')}`;
+}
+
+/** The static properties of an oclif command class. */
+interface CommandClass {
+  readonly summary?: string;
+  readonly description?: string;
+  readonly usage?: string;
+  readonly aliases?: readonly string[];
+  readonly examples?: readonly string[];
+  readonly args?: Readonly<Record<string, { readonly description?: string; readonly required?: boolean }>>;
+  readonly flags?: Readonly<Record<string, Flag>>;
+  readonly baseFlags?: Readonly<Record<string, Flag>>;
+  readonly enableJsonFlag?: boolean;
+  readonly run?: unknown;
+}
+
+interface Flag {
+  readonly char?: string;
+  readonly description?: string;
+  readonly default?: unknown;
+  readonly type?: string;
+  readonly helpGroup?: string;
+}
+
+const COMMANDS = 'packages/cli/src/commands';
+
+/** Loads every command class, keyed by its name, which is derived from the path of its file. */
+export async function loadCommands(): Promise<Map<string, CommandClass>> {
+  const paths = readdirSync(join(ROOT, COMMANDS), { recursive: true, encoding: 'utf8' })
+    .filter((path) => path.endsWith('.ts'))
+    .sort();
+  const found = new Map<string, CommandClass>();
+  for (const path of paths) {
+    const module = (await import(join(ROOT, COMMANDS, path))) as Readonly<Record<string, CommandClass>>;
+    const command = Object.values(module).find((each) => typeof each.run === 'function');
+    const name = path.replace(/(\/index)?\.ts$/, '').replaceAll('/', ' ');
+    if (command) found.set(name, command);
+  }
+  return found;
+}
+
+/** Generates the content of docs/cli.md: every command with its arguments and flags. */
+export function cliText(commands: ReadonlyMap<string, CommandClass>): string {
+  const list = [...commands].map(
+    ([name, { summary = '' }]) => `| [\`${name}\`](#${name.replaceAll(' ', '-')}) | ${summary} |`,
+  );
+  const blocks = [...commands].map(([name, command]) => commandText(name, command));
+  return `# Commands
+
+Run a command as \`holdfast COMMAND\`. The programs \`crm\` and \`pcs\` are the same tool with the syntax of crmsh and pcs. Every command
+accepts these flags:
+
+- \`--json\`: Print the result or the error as JSON.
+- \`--socket PATH\`: The control socket of the daemon (env: \`HOLDFAST_SOCKET\`). In a directory with a running development cluster, the
+  default is the socket of its first node.
+- \`--file FILE\`: Operate on a CIB XML or crmsh configuration file instead of a cluster (env: \`CIB_file\`).
+- \`--timeout SECONDS\`: How long to wait for a response.
+
+The exit code is 0 on success and 64 after a usage error; [Errors](errors.md) lists the others. This page is generated from the help of
+the commands.
+
+| Command | Description |
 |---|---|
 ${list.join('\n')}
 
@@ -113,13 +196,13 @@ function commandText(name: string, command: CommandClass): string {
     description ?? '',
     `\`\`\`\nholdfast ${usage ?? [name, ...shown].join(' ')}\n\`\`\``,
     aliases.length > 0
-      ? `Also: ${aliases.map((each) => `\`${each.replaceAll(':', ' ')}\``).join(', ')}.`
+      ? `Aliases: ${aliases.map((each) => `\`${each.replaceAll(':', ' ')}\``).join(', ')}.`
       : '',
     Object.entries(args)
       .map(([arg, each]) => `- \`${arg.toUpperCase()}\`: ${each.description ?? ''}`)
       .join('\n'),
     flags.map(([flag, each]) => `- ${flagText(flag, each)}`).join('\n'),
-    isChange ? 'Also takes the flags of [changes](#changes).' : '',
+    isChange ? 'Also accepts the flags for [changes](#changes).' : '',
     examples.length > 0 ? `\`\`\`\n${examples.map(exampleText).join('\n')}\n\`\`\`` : '',
   ];
   return `${parts.filter((each) => each !== '').join('\n\n')}\n`;
@@ -129,7 +212,7 @@ function flagText(name: string, flag: Flag): string {
   const short = flag.char ? `-${flag.char}, ` : '';
   const value = flag.type === 'boolean' ? '' : ' VALUE';
   const usual =
-    flag.type !== 'boolean' && flag.default !== undefined ? ` (default ${String(flag.default)})` : '';
+    flag.type !== 'boolean' && String(flag.default ?? '') !== '' ? ` (default: ${String(flag.default)})` : '';
   return `\`${short}--${name}${value}\`: ${flag.description ?? ''}${usual}`;
 }
 

@@ -26,7 +26,7 @@ const STEP_TIMEOUT_MS = 60_000;
 
 /** Demonstrates a failover and measures it from a client's viewpoint. Stops the cluster afterwards. */
 export async function runTour(options: DevClusterOptions, log: (line: string) => void): Promise<TourResult> {
-  log('Starting a three-node cluster: three real daemons, joined as in production.');
+  log('Starting a cluster of real daemons, joined as in production.');
   const startMs = performance.now();
   const cluster = await startDevCluster({ ...options, progress: (line) => log(`  ${line}`) });
   const poller = new ServicePoller({ endpoint: cluster.record.endpoint });
@@ -71,7 +71,7 @@ async function killAndWatch(
   if (!victim) throw new HoldfastError('NO_SUCH_OBJECT', { kind: 'running resource', id: SERVICE });
   const oldStartId = poller.lastResponse?.identity?.startId;
   const observer = cluster.record.members.find((member) => member.name !== victim);
-  if (!observer) throw new HoldfastError('NO_SUCH_OBJECT', { kind: 'second node', id: '' });
+  if (!observer) throw new HoldfastError('NO_SUCH_OBJECT', { kind: 'node', id: `other than ${victim}` });
   log(`Killing the daemon on ${victim} with SIGKILL. Its resources keep running, as after a crash.`);
   const faultMs = performance.now();
   const recorder = new TimelineRecorder({ victim, resource: SERVICE, faultMs, faultWallMs: Date.now() });
@@ -128,7 +128,7 @@ async function watchInto(
 
 async function anyStatus(cluster: DevCluster): Promise<StatusReport> {
   const member = cluster.record.members[0];
-  if (!member) throw new HoldfastError('NO_SUCH_OBJECT', { kind: 'node', id: '' });
+  if (!member) throw new HoldfastError('NO_SUCH_OBJECT', { kind: 'node', id: 'of the development cluster' });
   return clientOf(member).status();
 }
 

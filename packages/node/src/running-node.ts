@@ -137,6 +137,7 @@ export class RunningNode {
       claim: undefined,
       listensSinceMs: undefined,
       fencesAtMs: undefined,
+      resourceAction: undefined,
     };
     const oneWayPeers = new OneWayPeers(self);
     const witnessObjects = new WitnessObjects(outbox, replica);

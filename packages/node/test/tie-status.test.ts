@@ -118,6 +118,26 @@ test('the status warns that one more loss stops the cluster while the witness is
   }
 });
 
+describe('the status of an isolated node', () => {
+  test.each([
+    ['stonith-enabled', 'false', 'keeps its resources running', true],
+    ['no-quorum-policy', 'stop', 'stops its resources (no-quorum-policy=stop)', false],
+    ['no-quorum-policy', 'demote', 'demotes or stops its resources (no-quorum-policy=demote)', false],
+    ['unsafe-recovery', 'true', 'stops its resources because other nodes may take them over', false],
+  ])('with %s=%s reports what happens to its resources', (name, value, expected, keepsRunning) => {
+    const world = new InMemoryWorld();
+    bootCluster(world, ['n1', 'n2', 'n3']);
+    const options = [{ id: 'o', rules: [], pairs: [{ id: 'p', name, value }] }];
+    world.configure('n1', { options, resources: [primitive('web')] });
+    world.run(9000);
+    const [runner = ''] = world.where('web');
+    world.isolate(runner);
+    world.run(10_000);
+    expect(warningsAt(world, runner)).toContain(`this node ${expected}`);
+    expect(world.where('web').includes(runner)).toBe(keepsRunning);
+  });
+});
+
 describe('unsafe-recovery with two voters', () => {
   const block = (value: string): AttributeBlock[] => [
     { id: 'cib-bootstrap-options', rules: [], pairs: [{ id: 'u', name: 'unsafe-recovery', value }] },

@@ -31,7 +31,11 @@ export function chooseRows(
   const found = words.length > 0 ? resources.filter(isFound) : resources;
   const isFolding = words.length === 0 && !isExpanded && found.length > MAX_EXPANDED_ROWS;
   const shown = isFolding ? found.filter(({ level }) => level !== 'well') : found;
-  return { rows: withContainers(shown), folded: found.length - shown.length };
+  // Fence devices are not counted, so that the number agrees with the headline.
+  const countOf = (list: readonly ResourceView[]): number =>
+    list.filter(({ agent }) => !agent.startsWith('stonith:')).length;
+  const folded = countOf(found) - countOf(shown);
+  return { rows: withContainers(folded > 0 ? shown : found), folded };
 }
 
 function withContainers(resources: readonly ResourceView[]): ResourceRow[] {

@@ -25,4 +25,6 @@ export interface TieState {
   listensSinceMs: number | undefined;
   /** When this node will fence its peer unless contact is restored first, in epoch milliseconds. */
   fencesAtMs: number | undefined;
+  /** What this node does with its resources. Set by `QuorumLoss`; undefined while the lease holds. */
+  resourceAction: 'keep' | 'stop' | 'demote' | undefined;
 }

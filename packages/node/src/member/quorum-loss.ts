@@ -46,11 +46,12 @@ export class QuorumLoss {
 
   /** Refuses queued starts at once. After the delay, stops or demotes the exclusive instances, newest first. */
   advance(): void {
-    const { nowMs, wallMs, outbox, replica, autonomy } = this.#context;
+    const { nowMs, wallMs, outbox, replica, autonomy, tie } = this.#context;
     const { mustStopAll } = autonomy;
     if (this.#lease.holds(nowMs) && !mustStopAll) {
       this.#lapsed = false;
       this.selfFence = false;
+      tie.resourceAction = undefined;
       if (this.#tried.size > 0) this.#tried.clear();
       return;
     }
@@ -59,6 +60,7 @@ export class QuorumLoss {
       this.#operations.refuseStarts('the lease of this node has expired');
     }
     const policy = mustStopAll ? 'stop' : this.#policy();
+    tie.resourceAction = this.#resourceAction(policy);
     if ((nowMs < this.#stopAtMs() && !mustStopAll) || policy === 'leave') return;
     if (policy === 'fence' && autonomy.maySelfFence) this.selfFence = true;
     // If other nodes recover without fencing, this stop replaces fencing, so it includes unmanaged resources too.
@@ -80,6 +82,14 @@ export class QuorumLoss {
     }
     this.hasFinished = true;
     if (active.length > 0) this.selfFence = true;
+  }
+
+  /** Summarises the effect of a policy for the status. */
+  #resourceAction(policy: Policy): 'keep' | 'stop' | 'demote' {
+    const { maintenanceScope, options } = this.#context;
+    const isSpared = maintenanceScope.coversNode(options.name) && !this.#takeover.withoutProof();
+    if (policy === 'leave' || isSpared) return 'keep';
+    return policy === 'demote' ? 'demote' : 'stop';
   }
 
   /** Returns the next operation to try. Under `demote`, a promoted instance is stopped only if its demotion failed. */

@@ -60,7 +60,7 @@ export function voteWarnings(context: StatusView): StatusWarning[] {
   if (voters.length > 2)
     return [
       noQuorum(
-        `${votes}, ${needed} needed: no contact with ${names}. No quorum${since}: ${keepsText(context)}. ` +
+        `${votes}, ${needed} needed: no contact with ${names}. No quorum${since}: ${resourceActionText(context)}. ` +
           `If those nodes are permanently lost${recoveryAdvice(context, '--help')}`,
       ),
     ];
@@ -68,7 +68,7 @@ export function voteWarnings(context: StatusView): StatusWarning[] {
   if (claimed !== undefined)
     return [
       noQuorum(
-        `${votes}, no quorum${since}: ${keepsText(context)}. ${claimed} ` +
+        `${votes}, no quorum${since}: ${resourceActionText(context)}. ${claimed} ` +
           `Start ${names}, or repair the link to it. ` +
           `Only if it is destroyed: holdfast cluster recover --survivor ${options.name} --reason TEXT --yes`,
       ),
@@ -76,7 +76,7 @@ export function voteWarnings(context: StatusView): StatusWarning[] {
   return context.tie.mayGoOn
     ? [
         noQuorum(
-          `${votes}, no quorum${since}: ${keepsText(context)} ` +
+          `${votes}, no quorum${since}: ${resourceActionText(context)} ` +
             `until ${names} rejoins or is fenced.${turnText(context, names)}`,
         ),
         statusWarning('FENCING_UNCONFIRMED', proofAdvice(context, names), { nodes: missing }),
@@ -113,7 +113,7 @@ function leaderlessWarnings(context: StatusView, votes: string): StatusWarning[]
     statusWarning(
       'NO_LEADER',
       `${votes} are present, but no leader has been elected since ${new Date(wallMs - lastsMs).toISOString()}: ` +
-        `${keepsText(context)}. A reachable node may have a stalled disk, or may reach only some of the others. ` +
+        `${resourceActionText(context)}. A reachable node may have a stalled disk, or may reach only some of the others. ` +
         'Run holdfast status on each node.',
     ),
   ];
@@ -222,12 +222,15 @@ function turnText({ tie: { fencesAtMs }, options, wallMs }: StatusView, name: st
   return ` Unless ${name} responds first, ${options.name} will fence it at ${at}.`;
 }
 
-function keepsText({ replica, maintenanceScope, options }: StatusView): string {
+function resourceActionText({ replica, tie: { resourceAction } }: StatusView): string {
+  if (resourceAction === undefined) return 'this node starts no resources';
+  if (resourceAction === 'keep') return 'this node keeps its resources running but starts no others';
   const policy = replica.facts.option('no-quorum-policy');
-  const keeps = policy === undefined || policy === 'ignore' || policy === 'freeze';
-  return keeps || maintenanceScope.coversNode(options.name)
-    ? 'resources stay where they are, and no failover is possible'
-    : `this node stops its resources (no-quorum-policy=${policy}), and no failover is possible`;
+  const cause =
+    policy === undefined || policy === 'ignore' || policy === 'freeze'
+      ? 'because other nodes may take them over'
+      : `(no-quorum-policy=${policy})`;
+  return `this node ${resourceAction === 'demote' ? 'demotes or stops' : 'stops'} its resources ${cause}`;
 }
 
 function proofAdvice({ tie, autonomy }: StatusView, name: string): string {

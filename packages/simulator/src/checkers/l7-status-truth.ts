@@ -5,7 +5,7 @@ import { MONITOR_MS } from '../operator/site-design.ts';
 /** Time until a failure shows in every status: a monitor interval, failure detection and gossip. Milliseconds. */
 const DETECTION_MS = MONITOR_MS + 7000;
 /** Matches the status headline that claims all services run, with no caveat about unmonitored ones. */
-const ALL_RUNNING = /^(All \d+ services run|The one service runs)\./;
+const ALL_RUNNING = /^(All \d+ resources are running|The only resource is running)\./;
 
 /** L7: no node reports that all services run while one has been down for longer than detection takes. */
 export class StatusTruthChecker {

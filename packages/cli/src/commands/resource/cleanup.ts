@@ -24,7 +24,8 @@ export class ResourceCleanup extends PreviewableCommand {
       ...(node === undefined ? {} : { node }),
       ...(this.refresh ? { refresh: true } : {}),
     });
-    this.printLines(`cleared the failures of ${id ?? 'all resources'} on ${node ?? 'all nodes'}`);
+    const probes = this.refresh ? ' and requested new probes' : '';
+    this.printLines(`cleared the failures of ${id ?? 'all resources'} on ${node ?? 'all nodes'}${probes}`);
     return answer;
   }
 }
