@@ -44,7 +44,8 @@ describe.skipIf(reason).each([3, 5, 2])('%i nodes and their fence device on one 
     `the switch restarts ${ROUNDS} times, and no node is fenced`,
     async () => {
       for (let round = 1; round <= ROUNDS; round++) {
-        const runner = await room.holderOf('vip');
+        // A node that has just reconnected may not have a status yet, so ask the leader.
+        const runner = (await room.settled()).resources.find(({ id }) => id === 'vip')?.nodes[0];
         const beganMs = Date.now();
         room.power.dead = true;
         await Promise.all(room.machines.map((machine) => room.network.cut(machine, LINKS)));
