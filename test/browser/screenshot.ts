@@ -1,0 +1,47 @@
+// Writes docs/dashboard.png: the dashboard of the development cluster after a failover. Run it after `npm run build`.
+import { spawn } from 'node:child_process';
+import { createInterface } from 'node:readline';
+import { ControlClient } from '../../packages/client/src/index.ts';
+import { killMember } from '../../packages/lab/src/dev-faults.ts';
+import { ROOT, startLoopbackCluster } from '../cluster/loopback-cluster.ts';
+import { until } from '../cluster/namespaces/run-command.ts';
+import { openBrowser } from './open-browser.ts';
+
+const TIMEOUT_MS = 90_000;
+
+const browser = await openBrowser();
+const cluster = await startLoopbackCluster({ example: `${ROOT}/examples/first-cluster` });
+try {
+  const { members } = cluster.record;
+  const webNode = async (socketPath: string) =>
+    (await new ControlClient({ socketPath }).status()).resources.find(({ id }) => id === 'web')?.nodes[0];
+  const victim = await until('the web service', TIMEOUT_MS, () => webNode(members[0]?.socket ?? ''));
+  const socket = members.find(({ name }) => name !== victim)?.socket ?? '';
+  killMember(cluster.record, victim);
+  await until('the failover', TIMEOUT_MS, async () => ((await webNode(socket)) ?? victim) !== victim);
+  await takeScreenshot(socket);
+} finally {
+  await cluster.stop();
+  await browser.close();
+}
+
+/** Opens the dashboard of a node and saves it as soon as the killed node has rejoined. */
+async function takeScreenshot(socket: string): Promise<void> {
+  const server = spawn(`${ROOT}/packages/cli/dist/bundle/holdfast`, ['dashboard', '--socket', socket]);
+  try {
+    let url: string | undefined;
+    createInterface({ input: server.stdout }).on('line', (line) => {
+      url ??= /http:\S+/.exec(line)?.[0];
+    });
+    await until('all nodes', TIMEOUT_MS, async () => {
+      const { nodes, transition } = await new ControlClient({ socketPath: socket }).status();
+      return nodes.every(({ state }) => state === 'online') && transition?.state === 'idle';
+    });
+    const page = await browser.newPage({ viewport: { width: 1100, height: 760 } });
+    await page.goto(await until('the URL of the dashboard', TIMEOUT_MS, () => url));
+    await page.getByText('rejoined').first().waitFor({ timeout: TIMEOUT_MS });
+    await page.screenshot({ path: `${ROOT}/docs/dashboard.png` });
+  } finally {
+    server.kill();
+  }
+}
