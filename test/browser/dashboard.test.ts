@@ -88,11 +88,11 @@ describe.skipIf(reason !== undefined)(
           }),
         );
         page = await open(address);
-        await page.getByRole('heading', { level: 1 }).getByText('All 4 services run.').waitFor();
-        expect(await page.getByRole('region', { name: 'Members' }).getByRole('button').count()).toBe(3);
+        await page.getByRole('heading', { level: 1 }).getByText('All 4 resources are running.').waitFor();
+        expect(await page.getByRole('region', { name: 'Nodes' }).getByRole('button').count()).toBe(3);
         expect(page.url()).not.toContain('key');
         const second = await open(address);
-        await second.getByRole('alert').getByText('does not open the page').waitFor();
+        await second.getByRole('alert').getByText('Invalid dashboard sign-in link or token').waitFor();
         await second.close();
       },
     );
@@ -113,7 +113,7 @@ describe.skipIf(reason !== undefined)(
       await dialog.getByText(`holdfast resource move web ${to}`, { exact: true }).waitFor();
       expect((await statusOfN2()).transition?.state).toBe('idle');
       await dialog.getByRole('button', { name: `Move web to ${to}` }).click();
-      await dialog.getByText(`web runs on ${to}`).waitFor();
+      await dialog.getByText(`web is running on ${to}`).waitFor();
       await page.keyboard.press('Escape');
       await dialog.waitFor({ state: 'detached' });
     });
@@ -136,7 +136,7 @@ describe.skipIf(reason !== undefined)(
     it('shows at once that a node was killed', SLOW, async () => {
       await killMember(cluster.record, 'n3');
       await page.getByRole('region', { name: 'Problems' }).getByText(/^n3 /).first().waitFor();
-      await page.getByRole('button', { name: /^n3 (off|lost|offline)/ }).waitFor();
+      await page.getByRole('button', { name: /^n3 (fenced|lost|offline)/ }).waitFor();
       // The fence agent would kill a daemon that started before the fencing has finished.
       await until('the fencing of n3', STEP_MS, async () =>
         (await statusOfN2()).nodes.some(({ name, state }) => name === 'n3' && state === 'fenced'),
@@ -148,7 +148,7 @@ describe.skipIf(reason !== undefined)(
       page = await open(addressOf(0));
       await page.getByLabel('Token', { exact: true }).fill('hfp_guessed-guessed-guessed-guessed');
       await page.getByRole('button', { name: 'Sign in' }).click();
-      await page.getByRole('alert').getByText('does not open the page').waitFor();
+      await page.getByRole('alert').getByText('Invalid dashboard sign-in link or token').waitFor();
       await page
         .getByLabel('Token', { exact: true })
         .fill(holdfast('dashboard', 'token', 'create', 'alice', '--role', 'viewer'));

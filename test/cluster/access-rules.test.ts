@@ -35,7 +35,7 @@ describe.runIf(CAN_RUN_AS_UNIT)('access rules', () => {
 
   test('are rejected if their XPath cannot be parsed', () => {
     const made = daemon.holdfast(['configure', 'role', 'broken', 'deny', 'xpath://nvpair[@name=']);
-    expect(made.stderr + made.stdout).toContain('the XPath of access rule');
+    expect(made.stderr + made.stdout).toContain('invalid XPath in ACL rule');
     expect(made.code).not.toBe(0);
   });
 

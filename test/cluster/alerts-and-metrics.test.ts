@@ -84,11 +84,11 @@ describe('alerts and metrics when a node is killed', () => {
     const { code, stdout } = await holdfast(1, 'alert', 'test');
     expect(code).toBe(1);
     expect(stdout).toMatch(
-      new RegExp(`^hook to 127\\.0\\.0\\.1:${port}/\\.\\.\\.: NOT reached: .*ECONNREFUSED`, 'm'),
+      new RegExp(`^hook to 127\\.0\\.0\\.1:${port}/\\.\\.\\.: delivery FAILED: .*ECONNREFUSED`, 'm'),
     );
-    expect(stdout).toContain('stuck to nobody: NOT reached: it did not finish within 2 s');
+    expect(stdout).toContain('stuck to nobody: delivery FAILED: timed out after 2 s');
     expect(stdout).not.toContain('secret');
-    if (existsSync(SAMPLE)) expect(stdout).toMatch(/^file to .*: told within \d+ ms$/m);
+    if (existsSync(SAMPLE)) expect(stdout).toMatch(/^file to .*: delivered in \d+ ms$/m);
   }, 30_000);
 
   test('a node loss is reported once, even to a receiver that was down, and does not delay recovery', async () => {
@@ -124,8 +124,7 @@ describe('alerts and metrics when a node is killed', () => {
   }, 240_000);
 
   test('a node warns about an undeliverable alert without showing its secrets', async () => {
-    const about =
-      /^Alert stuck to nobody does not get through, and is tried again: it did not finish within 2 s\.$/;
+    const about = /^Alert stuck to nobody cannot be delivered and is being retried: timed out after 2 s\.$/;
     const last = clientOf(cluster.record.members[2]!);
     await until('the warning', 40_000, async () =>
       (await last.status()).warnings.some((each) => about.test(each)),

@@ -27,8 +27,8 @@ describe.runIf(CAN_RUN_AS_UNIT)('the audit log', () => {
     expect(stdout).toMatch(/games on n1: holdfast configure primitive web /);
     expect(stdout).toMatch(/man on n1: .*\n {4}resource web meta target-role: Stopped -> Started\n/);
     expect(stdout).toMatch(/root on n1: holdfast node standby n1\n(.*\n)*.*standby: on/);
-    expect(stdout).toMatch(/cleanup of web on every member/);
-    expect(stdout).toMatch(/token for any name: holdfast cluster token/);
+    expect(stdout).toMatch(/cleanup of web on all nodes/);
+    expect(stdout).toMatch(/join token created for any node: holdfast cluster token/);
     expect(stdout).not.toContain('s3cret');
   });
 
@@ -60,7 +60,7 @@ describe.runIf(CAN_RUN_AS_UNIT)('the audit log', () => {
     expect(second.holdfast(['cluster', 'join', '-'], { input: token })).toMatchObject({ code: 0 });
     await until('the record', 20_000, () => {
       const { stdout } = second.holdfast(['audit']);
-      return stdout.includes('Stopped -> Started') && stdout.includes('member n2 joined');
+      return stdout.includes('Stopped -> Started') && stdout.includes('node n2 joined');
     });
   }, 60_000);
 });

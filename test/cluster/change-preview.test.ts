@@ -94,7 +94,7 @@ describe('changes to a running cluster', () => {
   });
 
   test('--dry-run prints a preview, and --ask rejects a disruptive change in a script', async () => {
-    const preview = 'd1 stops on n1 and is started nowhere else: it is removed';
+    const preview = 'd1 stops on n1 and does not start on another node: it is removed from the configuration';
     expect((await run(ConfigureDelete, 'd1', '--dry-run')).out).toContain(`  ${preview}\n`);
     expect(await run(ConfigureDelete, 'd1', '--ask')).toMatchObject({
       code: 107,
@@ -111,7 +111,7 @@ describe('changes to a running cluster', () => {
     const file = join(directory, 'more.crm');
     writeFileSync(file, 'location here d1 100: n3\n');
     const { out } = await run(Simulate, file);
-    expect(out).toContain('With');
+    expect(out).toContain(`Effects of ${file} on the running cluster:`);
     expect(out).toContain('* d1 stops on n1 and starts on n3');
   });
 

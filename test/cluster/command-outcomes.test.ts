@@ -73,21 +73,21 @@ afterAll(async () => {
 
 test('a move against a location preference keeps its constraint', async () => {
   const out = await succeed(`holdfast resource move web ${second}; holdfast status --wait idle >/dev/null`);
-  expect(out).toContain(`would move web from ${second} to ${first}\nthe constraint stays`);
+  expect(out).toContain(`would move web from ${second} to ${first}\nthe constraint remains`);
   expect(calls().filter((each) => each.endsWith('web'))).toEqual(['start web', 'stop web', 'start web']);
 }, 60_000);
 
 test('a live migration names one node and leaves no constraint; a failed one exits with status 1', async () => {
-  expect(await succeed(`holdfast resource move vm ${second}`)).toContain(`vm runs on ${second}\n`);
+  expect(await succeed(`holdfast resource move vm ${second}`)).toContain(`vm is running on ${second}\n`);
   expect(await succeed('holdfast configure show')).not.toContain('cli-prefer-vm');
   const failed = await shell(`touch vm.migrate_to; holdfast resource move vm ${first}`);
-  expect(failed).toEqual({ code: 1, out: expect.stringContaining('the live migration of vm failed') });
+  expect(failed).toEqual({ code: 1, out: expect.stringContaining('live migration of vm failed') });
 }, 60_000);
 
 test('ticket revoke returns after the stop, and fails while the resource still runs', async () => {
   await succeed('holdfast ticket grant main --force; holdfast status --wait db=running');
   const held = await shell('holdfast resource unmanage db; holdfast ticket revoke main --force --wait 1');
-  expect(held).toEqual({ code: 124, out: expect.stringContaining('db runs on') });
+  expect(held).toEqual({ code: 124, out: expect.stringContaining('db is running on') });
   await succeed('holdfast ticket grant main --force; holdfast resource manage db');
   expect(await succeed('holdfast ticket revoke main --force')).toContain('stopped: db');
   expect(calls().at(-1)).toBe('stop db');
@@ -97,7 +97,7 @@ test('ticket revoke returns after the stop, and fails while the resource still r
 test('a restart whose start fails does not exit with status 0', async () => {
   const { code, out } = await shell('touch web.start; holdfast resource restart web --wait 2');
   expect(code).toBe(124);
-  expect(out).not.toContain('web runs');
+  expect(out).not.toContain('web is running');
 }, 60_000);
 
 test('a runtime record survives undo and backups, and appears in no diff or version', async () => {
@@ -122,8 +122,8 @@ test('a runtime record survives undo and backups, and appears in no diff or vers
 test('a token and a key are read from a pipe whose input arrives late', async () => {
   const { out } = await shell(`(sleep 2; echo) | holdfast cluster join &
     (sleep 2; echo word) | holdfast cluster witness http://127.0.0.1:9/bucket/folder --key-file - & wait`);
-  expect(out).toContain('there is no token to join with');
-  expect(out).toContain('the key is two words');
+  expect(out).toContain('no join token was given');
+  expect(out).toContain('invalid access key: expected the key ID and the secret');
 }, 60_000);
 
 test('configure restore undoes the first attribute of a node', async () => {

@@ -94,14 +94,14 @@ describe.runIf(CAN_RUN_AS_UNIT)('two hosts with the same node identity', () => {
     const { code, stderr, stdout } = taken.holdfast(['cluster', 'join'], { input: token });
     expect({ code, text: stdout + stderr }).toEqual({
       code: 65,
-      text: expect.stringMatching(/n1 exists.*another name/s),
+      text: expect.stringMatching(/n1 already exists.*a different name/s),
     });
     const before = [first(), old].map((each) => linesOf(each));
     old.process.kill('SIGCONT');
     let last = old;
     if ((await exitCodeOf(old)) === '1') {
       // The daemon first learned from the Raft log that its incarnation was fenced. systemd would restart it.
-      expect(readFileSync(old.logFile, 'utf8')).toContain('this life of the member was proven fenced');
+      expect(readFileSync(old.logFile, 'utf8')).toContain('this incarnation of the node was fenced');
       last = start('n3', { folder: old.folder });
     }
     expect(await exitCodeOf(last)).toBe('65');
@@ -116,7 +116,7 @@ describe.runIf(CAN_RUN_AS_UNIT)('two hosts with the same node identity', () => {
     expect(await exitCodeOf(old)).toBe('0');
     const again = start('n2', { folder: old.folder });
     expect(await exitCodeOf(again)).toBe('65');
-    expect(readFileSync(again.logFile, 'utf8')).toMatch(/not n2 any more: root on n1 removed it at 20/);
+    expect(readFileSync(again.logFile, 'utf8')).toMatch(/no longer node n2: root on n1 removed it at 20/);
     daemons.set('n2', await admit('n2'));
   }, 90_000);
 });

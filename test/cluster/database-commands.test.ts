@@ -109,7 +109,7 @@ for (const { name, database, clone, server, settings, data, limit, lowersPrimary
         const { primary, other } = await awaitHealthy();
         const output = await underLoad(other, `drill ${id} --kind ${kind} --yes`);
         expect(output).toContain('exit 0');
-        expect(output).not.toContain('answered all the time');
+        expect(output).not.toContain('no downtime');
         expect((await awaitHealthy()).primary.name).toBe(primary.name);
         expect((await room.status()).failures).toEqual([]);
       },
@@ -122,7 +122,7 @@ for (const { name, database, clone, server, settings, data, limit, lowersPrimary
           new RegExp(`${problem}.*exit 1 $`),
         );
       await room.configure(`location never ${clone} role=Promoted -inf: ${replica.name}`);
-      await refuses(`db switchover --to ${replica.name}`, 'constraints keep the primary away');
+      await refuses(`db switchover --to ${replica.name}`, 'constraints prevent promotion');
       expect(await run(primary, 'db switchover --dry-run')).toContain(`to ${other.name}`);
       await room.configure(`location rather ${clone} role=Promoted 5000: ${primary.name}`);
       await refuses('db switchover', 'would move the primary back');
@@ -233,7 +233,7 @@ for (const { name, database, clone, server, settings, data, limit, lowersPrimary
           const instances = (await room.status()).resources.find((each) => each.id === 'orders')?.copies;
           return instances?.some(({ role }) => role === 'Promoted');
         });
-        await shows(/^orders:.*follows m\d; synchronous/s);
+        await shows(/^orders:.*replicating from m\d; synchronous/s);
         const before = await pids();
         room.power.keepsOff.delete(replica.name);
         await room.boot(replica);
@@ -271,7 +271,7 @@ for (const { name, database, clone, server, settings, data, limit, lowersPrimary
       expect(output.match(/switching over/g)).toHaveLength(1);
       expect(await Promise.all(room.machines.map(limitOn))).toEqual([170, 170, 170]);
       expect(await primary.holdfast('db status')).not.toContain('pending');
-      expect(await primary.holdfast('db status')).not.toContain('wait for no standby');
+      expect(await primary.holdfast('db status')).not.toContain('do not wait for any replica');
     });
 
     test.skipIf(IS_SHORT)('a restart lowers a setting', async () => {
@@ -288,7 +288,7 @@ for (const { name, database, clone, server, settings, data, limit, lowersPrimary
         const { primary } = await awaitHealthy();
         configure('max_connections = 180', [primary]);
         // PostgreSQL standbys must run with the primary's value, so the value in their own files stays pending.
-        const end = lowersPrimaryFirst ? /has not taken max_connections.*exit 1/s : /exit 0/;
+        const end = lowersPrimaryFirst ? /has not applied max_connections.*exit 1/s : /exit 0/;
         const output = await underLoad(primary, 'db restart');
         expect(output).toContain('without a switchover');
         expect(output).toMatch(end);
