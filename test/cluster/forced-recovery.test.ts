@@ -87,7 +87,7 @@ describe('two of three nodes are lost permanently (rule 10)', () => {
     expect(votes).toMatchObject({ total: 1, present: 1 });
     expect(shown.uuid).toMatch(/\+1$/);
     expect(shown.recovery).toMatchObject({ epoch: 1, survivor: 'n1', reason: REASON, barred: ['n2', 'n3'] });
-    expect(holdfast(n1, 'status').stdout).toContain('Recovered by force from n1 alone');
+    expect(holdfast(n1, 'status').stdout).toContain('Forced recovery made n1 the only voter');
   }, 90_000);
 
   test('an excluded node exits at every start, with an error that says what to do', async () => {

@@ -39,7 +39,7 @@ describe.runIf(CAN_RUN_AS_UNIT)('the history files of a node', () => {
     });
     const { stdout } = daemon.holdfast(['history', '--all']);
     expect(stdout).toContain('cluster-delay=10s');
-    expect(stdout).toContain('n1 leads since term 3');
+    expect(stdout).toContain('n1 became the leader (term 3)');
     expect(daemon.holdfast(['configure', 'property', 'cluster-delay=30s'])).toMatchObject({ code: 0 });
     await until('the next version', 10_000, () =>
       daemon.holdfast(['configure', 'versions']).stdout.includes('30s'),

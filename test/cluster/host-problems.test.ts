@@ -23,12 +23,14 @@ describe.runIf(CAN_RUN_AS_UNIT)('a daemon on a host with a problem', () => {
     symlinkSync('/dev/full', logFile);
     daemon = new UnitDaemon({ settings: { logFile } });
     await daemon.initCluster();
-    expect(daemon.holdfast(['status', '--all']).stdout).toMatch(/n1 goes on without a log: ENOSPC/);
+    expect(daemon.holdfast(['status', '--all']).stdout).toMatch(
+      /n1 is running but cannot write its log: ENOSPC/,
+    );
     // Remove the file and send SIGHUP, as an administrator or logrotate would.
     rmSync(logFile);
     daemon.process.kill('SIGHUP');
     await until('the log', 10_000, () => readFileSync(logFile, 'utf8').includes('"event":"log-gap"'));
-    expect(daemon.holdfast(['status', '--all']).stdout).not.toMatch(/without a log/);
+    expect(daemon.holdfast(['status', '--all']).stdout).not.toMatch(/cannot write its log/);
     rmSync(logFile);
     symlinkSync('/dev/full', logFile);
     daemon.process.kill('SIGHUP');
@@ -42,7 +44,7 @@ describe.runIf(CAN_RUN_AS_UNIT)('a daemon on a host with a problem', () => {
     daemon = new UnitDaemon({ settings: { stateDir: '/sys/holdfast' } });
     await until('its end', 20_000, () => daemon.process.exitCode !== null);
     expect(daemon.process.exitCode).toBe(69);
-    expect(log()).toMatch(/the setting \\"stateDir\\" \(\/sys\/holdfast\) cannot be used on this machine/);
+    expect(log()).toMatch(/cannot use the setting \\"stateDir\\" \(\/sys\/holdfast\) on this host/);
   }, 30_000);
 
   test('waits for its link address at startup, and reports that to the log, clients and systemd', async () => {
@@ -79,13 +81,17 @@ describe.runIf(CAN_RUN_AS_UNIT)('a daemon on a host with a problem', () => {
       const result = daemon.holdfast(['status']);
       expect(result.code).toBe(69);
       expect(result.stderr).toMatch(
-        /member of unit is starting: waits up to 120 s for its address: .*10\.77\.9\.1/,
+        /node of cluster unit is still starting: waiting up to 120 s for the listen address: .*10\.77\.9\.1/,
       );
-      expect(daemon.holdfast(['cluster', 'init']).stderr).toMatch(/already belongs to the cluster unit/);
-      await until('its word', 10_000, () => /STATUS=waits up to 120 s for its address/.test(notifications));
+      expect(daemon.holdfast(['cluster', 'init']).stderr).toMatch(/already belongs to cluster unit/);
+      await until('its word', 10_000, () =>
+        /STATUS=waiting up to 120 s for the listen address/.test(notifications),
+      );
       await run('nsenter', ['--net', '-t', String(daemon.process.pid), ...give.split(' ')]);
       await until('the member', 20_000, () => /online|leader/.test(daemon.holdfast(['status']).stdout));
-      await until('its next word', 10_000, () => /STATUS=member of unit/.test(notifications));
+      await until('its next word', 10_000, () =>
+        /STATUS=running as a node of cluster unit/.test(notifications),
+      );
     } finally {
       listener.kill('SIGKILL');
     }

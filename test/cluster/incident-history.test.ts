@@ -148,7 +148,7 @@ test('the history shows five faults with cause and effect, even after a node was
   for (const name of [survivor, gone]) {
     const history = holdfast('history --all --since 1h', name);
     console.log(history);
-    expect(paragraph(history, /web: check on n2 FAILED|web was found stopped on n2/)).toMatch(
+    expect(paragraph(history, /web: monitor on n2 FAILED|web was found stopped on n2/)).toMatch(
       /web restarted on n2/,
     );
     expect(paragraph(history, /n2 was lost/)).toMatch(/n2 was fenced by fence in .*\n.*web started on n[13]/);
@@ -209,14 +209,14 @@ test('configure restore reverts to a version in one transaction, and shows a pre
   expect(holdfast(`configure restore ${version} --dry-run`)).toMatch(/web.*start/i);
   expect(holdfast('configure show')).not.toContain('primitive web');
   expect(holdfast(`configure restore ${version}`)).toMatch(/web.*start(.|\n)*version/i);
-  expect(holdfast(`configure diff ${version}`)).toBe('they are the same\n');
+  expect(holdfast(`configure diff ${version}`)).toBe('no differences\n');
   await awaitSettled();
 }, 120_000);
 
 test('a report contains the logs of all nodes and no password', async () => {
   holdfast('configure property password=hunter2 --force');
   const archive = join(cluster.directory, 'night.tar.gz');
-  expect(holdfast(`report ${archive} --since 1h`)).toContain('is written');
+  expect(holdfast(`report ${archive} --since 1h`)).toContain(`wrote ${archive}`);
   const directory = join(cluster.directory, 'unpacked');
   mkdirSync(directory);
   execFileSync('tar', ['-xzf', archive, '-C', directory]);

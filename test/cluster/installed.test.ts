@@ -116,21 +116,21 @@ describe.skipIf(reason)('the Debian package on fresh hosts with systemd', () => 
   test('three commands create a cluster', async () => {
     const [made = ''] = await runSection('Three commands');
     joinLine = /^holdfast cluster join \S+$/m.exec(made)?.[0] ?? '';
-    expect(made).toContain(`this machine is m1, at ${addressOf('link0', 1)}`);
+    expect(made).toContain(`this node is m1, at ${addressOf('link0', 1)}`);
     const checked = await until('all members', 60_000, async () => {
       const text = await m3.type('holdfast cluster check; true');
       // The check must be repeated if a busy node responded too slowly for the clocks to be compared.
-      const isSure = !text.includes('answered too slowly');
+      const isSure = !text.includes('responded too slowly');
       if (isSure && text.includes('m1, m2 and m3: all online, with 3 votes')) return text;
       throw new Error(text);
     });
-    expect(checked).toMatch(/PROBLEM +fencing +none/);
+    expect(checked).toMatch(/PROBLEM +fencing +not configured/);
     expect(checked).toMatch(/ok +versions/);
     expect(checked).toMatch(/ok +clocks/);
   }, 90_000);
 
   test('the fencing test resets a node, and a service survives the loss of its node', async () => {
-    const outputs = await runSection('Power control and a service');
+    const outputs = await runSection('Fence devices and a virtual IP');
     expect(outputs.at(-1)).toContain('fencing of m3 works');
     expect(power.executed.map(({ machine }) => machine)).toEqual(['m3']);
     const where = await m3.type('holdfast resource locate address');
@@ -160,22 +160,24 @@ describe.skipIf(reason)('the Debian package on fresh hosts with systemd', () => 
   test('removing the node and purging the package leaves no files', async () => {
     await runSection('Take it away again');
     expect(await m3.type(FIND_LEFTOVERS)).toBe(readFileSync(join(shared, 'before'), 'utf8'));
-    expect(await m1.type('holdfast status')).toMatch(/2 (?:of 2 )?members|m1.*m2/s);
+    expect(await m1.type('holdfast status')).toMatch(/2 (?:of 2 )?nodes|m1.*m2/s);
   }, 90_000);
 
   test('a reinstalled host joins with the same join command, under an unused name', async () => {
     await m3.type('dpkg -i /mnt/shared/holdfast.deb');
     const wrong = `mkdir /etc/holdfast; echo '{ "name": "m3", "linkz": [] }' > /etc/holdfast/holdfast.json`;
-    expect(await m3.type(`${wrong}; ${joinLine}; rm -r /etc/holdfast`)).toMatch(/does not answer: .*linkz/);
+    expect(await m3.type(`${wrong}; ${joinLine}; rm -r /etc/holdfast`)).toMatch(
+      /is not responding: .*linkz/,
+    );
     const refused = await m3.type(`${joinLine} --node m1; true`);
-    expect(refused).toMatch(/a member named m1 exists.*--node NAME/s);
-    expect(await m3.type(`${joinLine} --node m4`)).toContain('m4 is a member of cluster shop');
+    expect(refused).toMatch(/a node named m1 already exists.*--node NAME/s);
+    expect(await m3.type(`${joinLine} --node m4`)).toContain('m4 joined cluster shop');
     await m1.type('holdfast status --wait m4=online --within 30');
   }, 90_000);
 
   test('a join command does not change the identity of a stopped node', async () => {
     await m3.type('systemctl stop holdfastd');
-    expect(await m3.type(`${joinLine} --node m5; true`)).toContain('already belongs to the cluster shop');
+    expect(await m3.type(`${joinLine} --node m5; true`)).toContain('already belongs to cluster shop');
     expect(await m3.type('cat /etc/holdfast/holdfast.json')).toContain('"name": "m4"');
     await m1.type('holdfast status --wait m4=online --within 30');
   }, 90_000);
@@ -184,7 +186,7 @@ describe.skipIf(reason)('the Debian package on fresh hosts with systemd', () => 
     context.skip(!existsSync(join(shared, 'holdfast.rpm')), 'rpmbuild is missing');
     await m3.type('apt-get --yes purge holdfast');
     await m3.type('rpm --install --nodeps /mnt/shared/holdfast.rpm');
-    expect(await m3.type(`${joinLine} --node m6`)).toContain('m6 is a member of cluster shop');
+    expect(await m3.type(`${joinLine} --node m6`)).toContain('m6 joined cluster shop');
     await m1.type('holdfast status --wait m6=online --within 30');
     const pid = await m3.type('systemctl show -P MainPID holdfastd');
     await m3.type('rpm --upgrade --replacepkgs --nodeps /mnt/shared/holdfast.rpm');

@@ -54,7 +54,7 @@ test('a restart interrupted by Ctrl-C is rolled back and reports that', async ()
   child.stderr!.setEncoding('utf8').on('data', (text: string) => stderrChunks.push(text));
   child.kill('SIGINT');
   expect(await once(child, 'close')).toEqual([130, null]);
-  expect(stderrChunks.join('')).toContain('interrupted: slow starts again');
+  expect(stderrChunks.join('')).toContain('interrupted: slow will start again');
   // A node's status lags slightly behind the commit. The stop would expire by itself only after 40 s.
   await until('the end of the stop', 15_000, async () => (await slow()).disabled === false);
   await until('the service again', 30_000, runs);

@@ -57,10 +57,10 @@ describe.skipIf(reason)('MariaDB keeps every acknowledged commit', () => {
     (
       await machine.exec('timeout', '15', 'mariadb', '-sN', '-S/run/mysqld/mysqld.sock', '-e', statement)
     ).trim();
-  const prints = (machine: Machine, command: string, text: string) =>
+  const prints = (machine: Machine, command: string, text: string | RegExp) =>
     until(`"${text}" in ${command}`, 60_000, async () => {
       const output = await machine.holdfast(`${command} || true`);
-      if (!output.replace(/\s+/g, ' ').includes(text)) throw new Error(output);
+      expect(output.replace(/\s+/g, ' '), output).toMatch(text);
       return true;
     });
   const awaitHealthy = async () => {
@@ -118,7 +118,11 @@ describe.skipIf(reason)('MariaDB keeps every acknowledged commit', () => {
       room.power.keepsOff.add(primary);
       for (const machine of replicasOf(primary)) await room.boot(machine);
       await pause(20_000);
-      await prints(replicasOf(primary)[0]!, 'status', `the newest commits may be on ${primary} alone`);
+      await prints(
+        replicasOf(primary)[0]!,
+        'status',
+        new RegExp(`the reachable replicas may be missing the latest commits; waiting for ${primary}(?!,)`),
+      );
       await expect(databases.queryPrimary(databases.database.write.statement(0))).rejects.toThrow();
       room.power.keepsOff.clear();
       await room.boot(room.machine(primary));
@@ -132,7 +136,11 @@ describe.skipIf(reason)('MariaDB keeps every acknowledged commit', () => {
       const primary = room.machine(name);
       const create = 'set sql_log_bin=0; create table app.scratch (a int)';
       await sql(primary, `${create}; set sql_log_bin=1; insert into app.scratch values (1)`);
-      await prints(primary, 'status', `Losing ${name} stops db (promoted)`);
+      await prints(
+        primary,
+        'status',
+        new RegExp(`A failure of ${name} would (stop vip and )?leave db without a promoted instance`),
+      );
       await prints(primary, 'status', "Table 'app.scratch' doesn't exist");
       await prints(primary, `node standby ${name} --dry-run 2>&1`, 'no replica of db can take over');
       await pause(5000);

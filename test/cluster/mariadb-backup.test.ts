@@ -57,7 +57,7 @@ describe.skipIf(reason)('a MariaDB replica is built from a backup', () => {
     await replica.script('rm -r /srv/mysql && : > /srv/mysql.log');
     await replica.holdfast(`node online ${replica.name}`);
     await meanwhile?.();
-    await until('a complete replica', 120_000, () => logOf(replica).includes('the copy is complete'));
+    await until('a complete replica', 120_000, () => logOf(replica).includes('finished copying the data'));
     await nodes();
     expect(await sql(replica, CHECKSUM)).toBe(checksum);
     expect(existsSync(join(replica.disk, 'mysql/holdfast-backup'))).toBe(false);
@@ -118,7 +118,9 @@ describe.skipIf(reason)('a MariaDB replica is built from a backup', () => {
   });
 
   test('that the primary sends, and takes over without losing a commit', async () => {
-    expect(await rebuildAndFailOver(await nodes())).toMatch(/^holdfast: the copy .* from mariadb-backup$/);
+    expect(await rebuildAndFailOver(await nodes())).toMatch(
+      /^holdfast: finished copying the data .* from mariadb-backup$/,
+    );
   }, 300_000);
 
   test.each([
@@ -138,7 +140,7 @@ describe.skipIf(reason)('a MariaDB replica is built from a backup', () => {
         await until('one synchronous replica', 60_000, async () =>
           new RegExp(`commits wait for (1 of )?${other.name}(?!,)`).test(await status(primary)),
         );
-        expect(logOf(replica)).not.toContain('complete at');
+        expect(logOf(replica)).not.toContain('finished copying the data at');
         await event(primary, other);
         await until('the failover', 60_000, async () => (await databases.promoted()) === other.name);
         await replica.script(NO_FIREWALL);
@@ -166,7 +168,7 @@ describe.skipIf(reason)('a MariaDB replica is built from a backup', () => {
     const { primary, replica } = await nodes();
     await primary.exec('mount', '--bind', '/dev/null', TOOL);
     const log = await rebuildUnderWrites(replica).finally(() => primary.exec('umount', TOOL));
-    expect(log).toMatch(/on the primary, there is no mariadb-backup.*\n.*from a dump/);
+    expect(log).toMatch(/error on the primary: cannot find mariadb-backup.*\n.*from a dump/);
   }, 300_000);
 
   test('or from a dump when the backup blocks the primary', async () => {
@@ -179,7 +181,7 @@ describe.skipIf(reason)('a MariaDB replica is built from a backup', () => {
       // A backup waits for a write to a non-transactional table.
       const writer = primary.spawnInteractive('mariadb', '-S/run/mysqld/mysqld.sock');
       writer.stdin?.end("insert into large.slow select get_lock('slow', 100);\n");
-      await until('the cancellation', 60_000, () => logOf(replica).includes('not used')).finally(() =>
+      await until('the cancellation', 60_000, () => logOf(replica).includes('cannot use mariadb-backup')).finally(() =>
         client.stdin?.end(),
       );
     });
@@ -203,7 +205,9 @@ describe.skipIf(reason)('a MariaDB replica is built from a backup', () => {
       const copyBack =
         'mariadb-backup --no-defaults --copy-back --target-dir=/srv/backup --datadir="$HOLDFAST_DATADIR"';
       await provide(all.replica, `test "$(id -un)" = mysql && sleep 62 && ${copyBack}`);
-      expect(await rebuildAndFailOver(all)).toMatch(/^holdfast: the copy .* from create_replica_command$/);
+      expect(await rebuildAndFailOver(all)).toMatch(
+        /^holdfast: finished copying the data .* from create_replica_command$/,
+      );
       expect(existsSync(join(all.replica.disk, 'mysql.restored'))).toBe(false);
     }, 400_000);
 
@@ -214,7 +218,7 @@ describe.skipIf(reason)('a MariaDB replica is built from a backup', () => {
       const log = await rebuildUnderWrites(replica, () =>
         until('the failure in the status', 60_000, async () =>
           (await status(primary)).includes(
-            'create_replica_command: it exited with status 3: no tape in 3306',
+            'create_replica_command: the command exited with status 3: no tape in 3306',
           ),
         ),
       ).finally(() => replica.script(NO_FIREWALL));
@@ -226,7 +230,7 @@ describe.skipIf(reason)('a MariaDB replica is built from a backup', () => {
       ['has no position', 'rm xtrabackup_*info', 'the backup has no GTID position'],
       ['has diverged', position('0-1000001-99999999'), 'not in the history of the primary'],
       ['is older than the binary log', position('0-1000001-1'), 'the binary log of the primary starts after'],
-      ['is damaged', 'truncate -s 100 ibdata1', 'the server did not start on its last backup'],
+      ['is damaged', 'truncate -s 100 ibdata1', 'the server failed to start from the last backup of this type'],
     ])(
       'unless the backup %s',
       async (_what, damage, message) => {

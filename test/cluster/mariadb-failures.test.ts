@@ -85,7 +85,7 @@ describe.skipIf(reason)('a MariaDB database with replicas', () => {
     const [first = '', second = ''] = others(promoted);
     for (const name of [first, second]) await room.machine(promoted).holdfast(`node standby ${name}`);
     await until('a promoted copy alone', 60_000, async () =>
-      (await room.machine(promoted).holdfast('db status')).includes('commits wait for no standby'),
+      (await room.machine(promoted).holdfast('db status')).includes('commits do not wait for any replica'),
     );
     await sql(promoted, 'create table old.alone (value integer)');
     await room.machine(promoted).holdfast(`node standby ${promoted}`);

@@ -208,7 +208,7 @@ describe.skipIf(reason)('MariaDB recovers without an administrator', { timeout: 
       () => primary.holdfast('resource manage db'),
     );
     await hung.exec('kill', '-STOP', pid);
-    await prints(primary, 'db status', 'its server does not answer');
+    await prints(primary, 'db status', 'the server is not responding');
     expect((await cluster.databaseStatus()).copies.find(({ node }) => node === hung.name)).toMatchObject({
       incomplete: true,
     });

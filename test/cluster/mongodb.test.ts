@@ -115,11 +115,11 @@ describe.skipIf(reason)('a MongoDB replica set with a key file and TLS', () => {
   test('is initiated with all nodes, and not before the last one is running', async () => {
     await holdfast('node standby m3');
     await room.configure(`${baseConfiguration(room)}${CONFIGURATION}`);
-    await prints('status', 'the clone needs "meta ordered=true"');
+    await prints('status', 'the clone requires "meta ordered=true"');
     await holdfast('resource meta mongo-set set ordered true');
     await holdfast('resource cleanup mongo');
     const waiting = await prints('status', 'the replica set is not initiated: only 2 of 3 instances');
-    expect(waiting).toContain('1 of 2 services has a problem');
+    expect(waiting).toContain('1 of 2 resources has a problem');
     await online(room.machine('m3'));
     const primary = await awaitHealthy();
     await primary.exec(process.execPath, CLIENT, certificate, 'create-user');
@@ -130,7 +130,7 @@ describe.skipIf(reason)('a MongoDB replica set with a key file and TLS', () => {
       'm3:27017',
     ]);
     setId = settings.replicaSetId;
-    await prints('status', 'You can lose any 1 of 3 machines');
+    await prints('status', 'The cluster can survive the failure of any 1 of 3 nodes');
     console.log(await holdfast('db status'));
   }, 240_000);
 
@@ -146,8 +146,8 @@ describe.skipIf(reason)('a MongoDB replica set with a key file and TLS', () => {
     expect(electionCandidateMetrics.lastElectionReason).toMatch(/^stepUpRequest/);
     await prints('db status', /2 of 3 voting members healthy, 2 needed.*safe to lose: none/);
     const status = await prints('status', `member ${primary.name}:27017 on ${primary.name} is not running`);
-    expect(status).toMatch(/Losing m\d stops .*mongo/);
-    await prints(`node standby ${next.name} --dry-run`, 'mongo has no majority for writes, with 1 of 3');
+    expect(status).toMatch(/A failure of m\d would .*leave mongo without a promoted instance/);
+    await prints(`node standby ${next.name} --dry-run`, 'mongo has no majority for writes (1 of 3');
     console.log(await holdfast('status || true'), await holdfast('db status'));
     await online(primary);
   }, 240_000);
@@ -189,7 +189,7 @@ describe.skipIf(reason)('a MongoDB replica set with a key file and TLS', () => {
       await underWrites(async (primary) => {
         const pid = pidOf(primary);
         await primary.exec('kill', '-STOP', pid);
-        await prints('status', 'it has not answered for 10 s');
+        await prints('status', 'it did not respond within 10 s');
         await until('another process', 60_000, () => ![pid, ''].includes(pidOf(primary)));
       });
       await holdfast('resource cleanup mongo');
@@ -228,7 +228,10 @@ describe.skipIf(reason)('a MongoDB replica set with a key file and TLS', () => {
         expect(Math.min(second - first, third - second)).toBeGreaterThan(3000);
         for (const machine of room.machines) renameSync(dataOf(machine), `${dataOf(machine)}.away`);
         await holdfast('resource start mongo --wait 0');
-        await prints('db status', /(uninitiated - it waits for a member that has the data.*){3}/);
+        await prints(
+          'db status',
+          /(uninitiated - the server is waiting for a member that has the replica set data.*){3}/,
+        );
         await pause(7000);
         await prints('db status', /(uninitiated.*){3}/);
         await stopAll();
@@ -274,7 +277,7 @@ describe.skipIf(reason)('a MongoDB replica set with a key file and TLS', () => {
       await stopAll();
       for (const machine of room.machines) rmSync(dataOf(machine), { recursive: true });
       await holdfast('resource start mongo --wait 0');
-      await prints('db status', /(it waits for a member that has the data.*){3}/);
+      await prints('db status', /(the server is waiting for a member that has the replica set data.*){3}/);
       // From here on, the monitors of all three nodes race to initiate the set.
       await holdfast('configure delete replication-of-mongo');
       await awaitHealthy();

@@ -112,7 +112,7 @@ describe('the npm packages', () => {
     const socket = process.env.HOLDFAST_SOCKET
       ? ['--socket', join(project, '.holdfast/dev/n1/holdfast.sock')]
       : [];
-    expect(run('npx', 'holdfast', 'status', ...socket)).toContain('3 of 3 members online');
+    expect(run('npx', 'holdfast', 'status', ...socket)).toContain('3 of 3 nodes online');
   }, 240_000);
 
   test('provide the SDK for custom agents', () => {
