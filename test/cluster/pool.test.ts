@@ -85,9 +85,9 @@ describe.skipIf(reason)('a pool whose servers and balancers run on cluster nodes
     // A server stops getting new clients before it has left the pool, so poll the status.
     await expect
       .poll(() => room.machine(front).holdfast('pool status balancers'), { timeout: 60_000 })
-      .toContain(`balancer on ${front}: ${VIRTUAL_IP}:80, 2 of 2 servers get clients`);
+      .toContain(`balancer on ${front}: ${VIRTUAL_IP}:80, 2 of 2 servers receiving traffic`);
     const typo = room.machine(front).holdfast('resource param balancer set servers 10.77.2.300:80');
-    await expect(typo).rejects.toThrow('does not name an IP address');
+    await expect(typo).rejects.toThrow('has no valid IP address');
     await room.machine(front).holdfast(`node online ${other}`);
     await until(`answers of ${other}`, 30_000, async () => (await next(10)).includes(other));
     expect(await director()).toBe(front);
@@ -103,7 +103,7 @@ describe.skipIf(reason)('a pool whose servers and balancers run on cluster nodes
         await front.holdfast(`resource param balancer set backend ${backend}`);
         await until(`${backend} on every machine`, 60_000, async () => {
           const shown = await front.holdfast('pool status');
-          if (shown.split(`3 of 3 servers get clients by ${backend}`).length === 4) return true;
+          if (shown.split(`3 of 3 servers receiving traffic via ${backend}`).length === 4) return true;
           throw new Error(shown);
         });
         expect(new Set(await next(20)).size).toBe(3);

@@ -123,7 +123,9 @@ describe.skipIf(reason)('passwords and connection limits of PostgreSQL', () => {
       ),
     );
     await until('status to show it', 30_000, async () =>
-      (await primary.holdfast('db status || true')).includes(`it receives nothing from ${primary.name}`),
+      (await primary.holdfast('db status || true')).includes(
+        `the standby is not receiving WAL from ${primary.name}`,
+      ),
     );
     for (const machine of room.machines) await writePassword(machine, 'second');
     await awaitHealthy();

@@ -56,7 +56,7 @@ describe.skipIf(reason)('a PostgreSQL database with standbys', () => {
       return text.includes('safe to lose: any one of') && text.split('; synchronous').length > 2 && text;
     });
     expect(report).toMatch(new RegExp(`${promoted}\\s+primary\\s+\\d+:0/[0-9A-F]+`));
-    expect(report.match(/replica .*follows .*; synchronous/g)).toHaveLength(2);
+    expect(report.match(/replica .*replicating from .*; synchronous/g)).toHaveLength(2);
     expect(report).toContain('0 bytes lost');
   }, 150_000);
 
@@ -89,7 +89,7 @@ describe.skipIf(reason)('a PostgreSQL database with standbys', () => {
     const [stray = ''] = others(promoted);
     const whileFollowing = async () => {
       const text = await databaseStatus(promoted);
-      return new RegExp(`${stray}\\s+replica.*behind\\s+follows ${promoted}`).test(text) && text;
+      return new RegExp(`${stray}\\s+replica.*behind\\s+replicating from ${promoted}`).test(text) && text;
     };
     await until('the standby to follow', 60_000, whileFollowing);
     // Use one session and a local commit, because the next monitor turns this server back into a standby.
@@ -98,10 +98,10 @@ describe.skipIf(reason)('a PostgreSQL database with standbys', () => {
     await databases.repair(stray);
     const follows = await until('the copy as a standby', 90_000, async () => {
       const text = await whileFollowing();
-      return text !== false && text.includes('kept in') && text;
+      return text !== false && text.includes('saved in') && text;
     });
     expect(await databases.promoted()).toBe(promoted);
-    expect(follows).toMatch(new RegExp(`kept in ${stray}:/srv/pg/data.lost-`));
+    expect(follows).toMatch(new RegExp(`saved in ${stray}:/srv/pg/data.lost-`));
     expect(await sql(stray, `select to_regclass('written_by_hand') is null`)).toBe('t\n');
   }, 240_000);
 
@@ -110,7 +110,7 @@ describe.skipIf(reason)('a PostgreSQL database with standbys', () => {
     const [first = '', second = ''] = others(promoted);
     for (const name of [first, second]) await runWithRetry(promoted, `node standby ${name}`);
     await until('a primary alone', 60_000, async () =>
-      (await databaseStatus(promoted)).includes('commits wait for no standby'),
+      (await databaseStatus(promoted)).includes('commits do not wait for any replica'),
     );
     await databases.queryPrimary('create table written_alone (value integer);');
     await runWithRetry(promoted, `node standby ${promoted}`);
@@ -130,7 +130,7 @@ describe.skipIf(reason)('a PostgreSQL database with standbys', () => {
     for (const name of standbys) await until('a slot', 60_000, async () => (await sql(name, slot)) === '1\n');
     for (const name of standbys) await runWithRetry(promoted, `node standby ${name}`);
     await until('a primary alone', 60_000, async () =>
-      (await databaseStatus(promoted)).includes('commits wait for no standby'),
+      (await databaseStatus(promoted)).includes('commits do not wait for any replica'),
     );
     await databases.queryPrimary('create table written_last (value integer);');
     await runWithRetry(promoted, `node standby ${promoted}`);

@@ -137,23 +137,25 @@ describe.skipIf(reason)('slots, tablespaces and the lag limit of PostgreSQL', ()
     await first.holdfast('resource param pg set maximum_lag_on_failover 1048576');
     await first.holdfast('resource start pg');
     const primary = room.machine(await until('a primary', 60_000, () => databases.promoted()));
-    const awaitStatusText = (words: string) =>
-      until(words, 60_000, async () => {
+    const awaitStatusText = (wanted: RegExp) =>
+      until(wanted.source, 60_000, async () => {
         const text = (await primary.holdfast('status || true')).replace(/\s+/g, ' ');
-        if (!text.includes(words)) throw new Error(text);
+        if (!wanted.test(text)) throw new Error(text);
         return true;
       });
     const rules = async (edit: string) => {
       await primary.exec('sed', '-i', edit, '/srv/pg/data/pg_hba.conf');
       await sql(primary, 'select pg_reload_conf(), pg_sleep(0.5)');
     };
-    await awaitStatusText('You can lose any 1');
+    await awaitStatusText(/The cluster can survive the failure of any 1/);
     await rules('1i host replication all 10.77.0.0/16 reject');
     await sql(primary, 'select pg_terminate_backend(pid) from pg_stat_replication');
     await sql(primary, 'create table large as select generate_series(1, 100000)');
-    await awaitStatusText(`Losing ${primary.name} stops`);
+    await awaitStatusText(
+      new RegExp(`A failure of ${primary.name} would (stop vip and )?leave pg without a promoted instance`),
+    );
     await rules('1d');
-    await awaitStatusText('You can lose any 1');
+    await awaitStatusText(/The cluster can survive the failure of any 1/);
     await room.powerOff(primary);
     await until('the rows on a new primary', 60_000, async () =>
       (await databases.queryPrimary('select count(*) from large;')).includes('100000'),

@@ -84,10 +84,12 @@ describe.skipIf(reason)('a DBA changes PostgreSQL settings', () => {
   test('paused standbys cause a warning, and the primary is not safe to lose', async () => {
     const primary = await awaitHealthy();
     for (const standby of standbysOf(primary)) await sql(standby, 'select pg_wal_replay_pause()');
+    const loss = new RegExp(
+      `A failure of ${primary.name} would (stop vip and )?leave pg without a promoted instance`,
+    );
     await until('the warning', 60_000, async () => {
       const text = (await primary.holdfast('status || true')).replace(/\s+/g, ' ');
-      if (!text.includes('its replay is paused') || !text.includes(`Losing ${primary.name} stops`))
-        throw new Error(text);
+      if (!text.includes('WAL replay is paused') || !loss.test(text)) throw new Error(text);
       return true;
     });
     for (const standby of standbysOf(primary)) await sql(standby, 'select pg_wal_replay_resume()');

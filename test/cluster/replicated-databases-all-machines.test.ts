@@ -48,7 +48,7 @@ describe.skipIf(reason).each(DATABASES)('$name under continuous writes', ({ data
   /** Waits until `db status` reports that the last promotion lost nothing, or where the lost data is kept. */
   async function expectLossReported(): Promise<void> {
     const promoted = await databases.ready();
-    const wanted = new RegExp(`${promoted} promoted .* ago: (0 \\w+ lost|.* kept in )`);
+    const wanted = new RegExp(`${promoted} promoted .* ago: (0 \\w+ lost|.* saved in )`);
     await until('word of the promotion', 60_000, async () => {
       const text = await room.machine(promoted).holdfast(`db status ${database.resource}`);
       if (wanted.test(text)) return true;

@@ -64,7 +64,7 @@ describe('a node whose store is restored from a backup (rule 16)', () => {
       .poll(() => clientOf(n1).status(), { timeout: 60_000 })
       .toMatchObject({
         warnings: expect.arrayContaining([
-          expect.stringContaining('The store of n3 is older than what it has promised'),
+          expect.stringContaining('The store of n3 is outdated: it lacks acknowledged data'),
         ]),
         votes: { total: 2 },
       });

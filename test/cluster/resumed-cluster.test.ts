@@ -31,7 +31,7 @@ test('a stopped development cluster resumes with its configuration changes', asy
     await running(cluster, 'mine');
     await cluster.stop();
     await expect(startDevCluster({ ...options, resume: true, nodes: 5 })).rejects.toThrow(
-      /has 3 members, not 5/,
+      /has 3 nodes, not 5/,
     );
     cluster = await startDevCluster({ ...options, resume: true });
     expect(cluster.resumed).toEqual({ isExampleOld: false });

@@ -73,7 +73,7 @@ describe.runIf(CAN_RUN_AS_UNIT && HAS_PTY)('on a terminal', () => {
 
   test('values that XML cannot represent are rejected with the position of the character', () => {
     const set = daemon.holdfast(['resource', 'param', 'bad', 'set', 'motto', 'a\u0001']);
-    expect(set.stdout + set.stderr).toMatch(/bad .*motto.* has the character \\u0001 at position 2/);
+    expect(set.stdout + set.stderr).toMatch(/bad .*motto.* contains the character \\u0001 at position 2/);
     expect(set.code).not.toBe(0);
   });
 });

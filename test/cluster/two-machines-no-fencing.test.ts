@@ -1,3 +1,3 @@
 import { testTwoMachines } from './two-machines-suite.ts';
 
-testTwoMachines('neither');
+testTwoMachines('no fencing');

@@ -1,3 +1,3 @@
 import { testTwoMachines } from './two-machines-suite.ts';
 
-testTwoMachines('watchdogs and object');
+testTwoMachines('watchdogs and an S3 tiebreaker');

@@ -25,8 +25,8 @@ const POWER_MS = 1000;
  */
 const BUSY_MS = 10_000;
 
-const OBJECT = 'watchdogs and object';
-const WITHOUT_FENCE_DEVICE = ['neither', OBJECT];
+const OBJECT = 'watchdogs and an S3 tiebreaker';
+const WITHOUT_FENCE_DEVICE = ['no fencing', OBJECT];
 const STORE_PORT = 9000;
 const STORE = `http://${CLIENT_ADDRESS}:${STORE_PORT}/shop/ha`;
 
@@ -51,7 +51,7 @@ async function setUp(room: NamespaceCluster, setup: string): Promise<void> {
   const key = join(room.directory, 'key');
   writeFileSync(key, 'ID SECRET\n');
   let token = '';
-  const section = DOCUMENT.slice(0, DOCUMENT.indexOf('**Test power control**'));
+  const section = DOCUMENT.slice(0, DOCUMENT.indexOf('## Test fencing'));
   for (const [, name = '', command = ''] of section.matchAll(/^ {4}(m\d) +holdfast (.*?)(?: {2,}.*)?$/gm)) {
     if (!names.includes('m3') && (name === 'm3' || command.includes('--witness'))) continue;
     if (setup !== OBJECT && /^(configure property|cluster witness)/.test(command)) continue;
@@ -78,20 +78,20 @@ async function testFencing(room: NamespaceCluster, { runner, idle }: EventContex
   const named = (text: string) =>
     text.replace(/\bm[12]\b/g, (name) => (name === 'm2' ? idle.name : runner.name));
   const section = DOCUMENT.slice(
-    DOCUMENT.indexOf('**Test power control**'),
+    DOCUMENT.indexOf('## Test fencing'),
     DOCUMENT.indexOf('## What happens'),
   );
   for (const [, name = '', command = ''] of section.matchAll(/^ {4}(m\d) +holdfast (.*?)(?: {2,}.*)?$/gm)) {
     const before = room.power.executed.length;
     await room.machine(named(name)).holdfast(named(command));
     if (command.startsWith('node fence'))
-      await until('the power control', 60_000, () => room.power.executed.length > before);
+      await until('the fence device', 60_000, () => room.power.executed.length > before);
     await room.settled();
   }
 }
 
 const reason = namespacesSkipReason();
-if (reason) console.warn(`two machines: skipped, ${reason}`);
+if (reason) console.warn(`two nodes: skipped, ${reason}`);
 
 /** Defines a test for every event of the document. @param setup a column of its event table */
 export function testTwoMachines(setup: string): void {
@@ -139,11 +139,11 @@ export function testTwoMachines(setup: string): void {
       }
       if (WITHOUT_FENCE_DEVICE.includes(setup)) return;
       await testFencing(room, await eventContext());
-      expect((await room.status()).warnings.join()).not.toContain('has not been used');
+      expect((await room.status()).warnings.join()).not.toContain('has never been tested');
     }, 180_000);
 
     afterAll(async () => {
-      console.log([`two machines with ${setup}`, ...seconds].join('\n'));
+      console.log([`two nodes with ${setup}`, ...seconds].join('\n'));
       store?.kill();
       for (const device of watchdogs.values()) device.stop();
       await room.close();
@@ -158,7 +158,7 @@ export function testTwoMachines(setup: string): void {
     /** Compares what the client sees with the documented outcome, before the event is repaired. */
     async function watch(claim: string, { runner, idle }: EventContext): Promise<void> {
       const view = () => viewSince(room.observer!, beganMs);
-      const [, atMost] = /^moves, (\d+) s$/.exec(claim) ?? [];
+      const [, atMost] = /^(?:failover|switchover), (\d+) s$/.exec(claim) ?? [];
       if (atMost) {
         const hasMoved = () => view().servedBy.at(-1) === idle.name && !view().isAway;
         const limitMs = Number(atMost) * 1000 + BUSY_MS;
@@ -168,15 +168,15 @@ export function testTwoMachines(setup: string): void {
         return;
       }
       await pause(Math.max(0, beganMs + WATCHED_MS - Date.now()));
-      expect(view().isAway).toBe(claim !== 'serves on');
-      if (claim === 'away until you confirm') await confirmOff(runner, idle);
+      expect(view().isAway).toBe(claim !== 'no outage');
+      if (claim === 'down until you confirm') await confirmOff(runner, idle);
     }
 
     /** Runs the document's `node confirm` command on the surviving node. */
     async function confirmOff(dead: Machine, left: Machine): Promise<void> {
       const [, command = ''] = /^ {4}m1 +holdfast (node confirm .*)$/m.exec(DOCUMENT) ?? [];
       await left.holdfastOnTerminal(command.replace('m2', dead.name));
-      await until('the service after a word', 60_000, () => !viewSince(room.observer!, beganMs).isAway);
+      await until('the confirmed failover', 60_000, () => !viewSince(room.observer!, beganMs).isAway);
       expect(await left.holdfast('audit')).toContain('seen by Ann');
     }
 
@@ -190,13 +190,13 @@ export function testTwoMachines(setup: string): void {
         try {
           await happen(now);
           await watch(claim, now);
-          seconds.push(`${event}: away ${(viewSince(observer, beganMs).awayMs / 1000).toFixed(1)} s`);
+          seconds.push(`${event}: down for ${(viewSince(observer, beganMs).awayMs / 1000).toFixed(1)} s`);
         } finally {
           await repair?.(now);
         }
         await room.settled();
         await until('the service', 60_000, () => !viewSince(observer, beganMs).isAway);
-        if (claim === 'serves on')
+        if (claim === 'no outage')
           expect(viewSince(observer, beganMs)).toMatchObject({ servedBy: [now.runner.name], awayMs: 0 });
         const reset = room.power.executed.filter(({ atMs }) => atMs > beganMs).map(({ machine }) => machine);
         const allowed = mayReset?.(now).map(({ name }) => name) ?? [];
@@ -208,7 +208,7 @@ export function testTwoMachines(setup: string): void {
       300_000,
     );
 
-    test.runIf(setup === 'power control').each([100, 20_000])(
+    test.runIf(setup === 'fence devices').each([100, 20_000])(
       'only one of the two nodes is fenced, with a fence device that takes %i ms',
       async (delayMs) => {
         const { runner, idle } = await eventContext();
@@ -237,26 +237,31 @@ export function testTwoMachines(setup: string): void {
         const { runner } = await eventContext();
         const shown = await runner.holdfast('cluster witness');
         expect(shown).toMatch(
-          /m1: can use it .*\nm2: can use it .*\nIt decides when m1, m2 lose each other\./,
+          new RegExp(
+            'm1: can use the object store .*\\nm2: can use the object store .*\\n' +
+              'The S3 tiebreaker decides which node continues if m1, m2 lose contact\\.',
+          ),
         );
         expect((await room.status()).warnings.join()).not.toContain('No fencing');
-        expect(await runner.holdfast('cluster check').catch(String)).toMatch(/ok +fencing +none, and every/);
+        expect(await runner.holdfast('cluster check').catch(String)).toMatch(
+          /ok +fencing +by watchdog only \(armed on every node\)/,
+        );
       },
       60_000,
     );
 
-    test.runIf(setup === 'power control')(
+    test.runIf(setup === 'fence devices')(
       'node fence shows the affected resources before it asks for confirmation',
       async () => {
         const { runner } = await eventContext();
         const before = room.power.executed.length;
         const asked = await runner.holdfastOnTerminal(`node fence ${runner.name}`, 'n').catch(String);
-        expect(asked).toMatch(new RegExp(`address stops on ${runner.name} and starts on m\\d\\s+Go on\\?`));
+        expect(asked).toMatch(new RegExp(`address stops on ${runner.name} and starts on m\\d\\s+Continue\\?`));
         expect(room.power.executed).toHaveLength(before);
       },
     );
 
-    test.runIf(setup === 'neither')(
+    test.runIf(setup === 'no fencing')(
       'a fence device that one node cannot reach is reported before it is needed',
       async () => {
         const { runner, idle } = await eventContext();
@@ -271,10 +276,10 @@ export function testTwoMachines(setup: string): void {
           (await runner.client.status()).forecast?.filter(({ proof }) => proof).map(({ member }) => member);
         await until('the trial', 60_000, async () => (await provable())?.join() === idle.name);
         const documented = await runner.holdfast('status');
-        expect(documented).toContain(`${idle.name} does not reach the fence device far`);
-        expect(documented).not.toContain('You can lose any');
+        expect(documented).toContain(`${idle.name} cannot reach fence device far`);
+        expect(documented).not.toContain('can survive the failure of any');
         expect(await runner.holdfast('cluster check').catch(String)).toContain(
-          `${idle.name} does not reach far: exit code 1: no route to the power control`,
+          `${idle.name} cannot reach far: exit code 1: no route to the fence device`,
         );
         await runner.holdfast('configure delete near far');
         expect(room.power.executed).toEqual([]);
@@ -283,7 +288,7 @@ export function testTwoMachines(setup: string): void {
     );
 
     // This test excludes one node from the cluster, so it must run last.
-    test.runIf(setup === 'neither')(
+    test.runIf(setup === 'no fencing')(
       'a stopped node that is the only survivor recovers with the command that its status prints',
       async () => {
         const { runner, idle } = await eventContext();
@@ -295,12 +300,12 @@ export function testTwoMachines(setup: string): void {
         await idle.awaitDaemon();
         const help = /^ +> holdfast (cluster recover --survivor .*?)\s*$/m;
         const command = await until(
-          'what helps',
+          'the suggested command',
           60_000,
           async () => help.exec(await idle.holdfast('status'))?.[1],
         );
         const [, documented = ''] = /^ {4}m1 +holdfast (cluster recover .*)$/m.exec(DOCUMENT) ?? [];
-        expect(command).toBe(documented.replace('m1', idle.name).replace('"m2 burnt"', 'TEXT'));
+        expect(command).toBe(documented.replace('m1', idle.name).replace('"m2 was destroyed"', 'TEXT'));
         await idle.holdfast(command);
         await confirmOff(runner, idle);
       },

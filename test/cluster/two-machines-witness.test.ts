@@ -1,3 +1,3 @@
 import { testTwoMachines } from './two-machines-suite.ts';
 
-testTwoMachines('power control and witness');
+testTwoMachines('fence devices and a witness');

@@ -81,7 +81,7 @@ describe('the guide for agent authors', () => {
       if (text.includes('cd ticker')) project = join(directory, 'ticker');
     }
     const output = printed.join('');
-    expect(output).toContain(' 0 broken');
+    expect(output).toContain(' passed, 0 failed');
     expect(output).toMatch(/ocf:acme:ticker +n1 n2 n3\n/);
     expect(readFileSync(join(project, 'README.md'), 'utf8')).toContain('primitive NAME ocf:acme:ticker');
     await until('the time', 10_000, () => existsSync(written));

@@ -55,17 +55,17 @@ function setFenceDeviceDead(dead: boolean): (scene: EventContext) => void {
 
 /** The events of docs/two-machines.md, keyed by their names in its table. */
 export const TWO_MACHINE_EVENTS: Readonly<Record<string, TwoMachineEvent>> = {
-  'the idle machine dies': {
+  'the idle node crashes': {
     happen: ({ room, idle }) => room.powerOff(idle),
     repair: ({ room, idle }) => room.boot(idle),
     mayReset: ({ idle }) => [idle],
   },
-  'the machine with the service dies': {
+  'the active node crashes': {
     happen: ({ room, runner }) => room.powerOff(runner),
     repair: ({ room, runner }) => room.boot(runner),
     mayReset: ({ runner }) => [runner],
   },
-  'the idle machine dies, and its power control with it': {
+  'the idle node crashes, and its fence device fails with it': {
     happen: async (scene) => {
       setFenceDeviceDead(true)(scene);
       await scene.room.powerOff(scene.idle);
@@ -76,7 +76,7 @@ export const TWO_MACHINE_EVENTS: Readonly<Record<string, TwoMachineEvent>> = {
     },
     mayReset: ({ idle }) => [idle],
   },
-  'the machine with the service dies, and its power control with it': {
+  'the active node crashes, and its fence device fails with it': {
     happen: async (scene) => {
       setFenceDeviceDead(true)(scene);
       await scene.room.powerOff(scene.runner);
@@ -88,7 +88,7 @@ export const TWO_MACHINE_EVENTS: Readonly<Record<string, TwoMachineEvent>> = {
     mayReset: ({ runner }) => [runner],
   },
   'the link is cut': { happen: cut, repair: heal, mayReset: ({ idle }) => [idle] },
-  'the link is cut, and power control is dead': {
+  'the link is cut, and the fence devices are down': {
     happen: async (scene) => {
       setFenceDeviceDead(true)(scene);
       await cut(scene);
@@ -100,7 +100,7 @@ export const TWO_MACHINE_EVENTS: Readonly<Record<string, TwoMachineEvent>> = {
       setFenceDeviceDead(false)(scene);
     },
   },
-  'a switch restarts that carries link and power control': {
+  'the switch for both the link and the fence devices restarts': {
     happen: async (scene) => {
       setFenceDeviceDead(true)(scene);
       await cut(scene);
@@ -109,9 +109,9 @@ export const TWO_MACHINE_EVENTS: Readonly<Record<string, TwoMachineEvent>> = {
       await heal(scene);
     },
   },
-  'the idle machine is stopped': { happen: ({ idle }) => stopAndStart(idle) },
-  'the machine with the service is stopped': { happen: ({ runner }) => stopAndStart(runner) },
-  'both lose power, and one returns': {
+  'the idle node is stopped': { happen: ({ idle }) => stopAndStart(idle) },
+  'the active node is stopped': { happen: ({ runner }) => stopAndStart(runner) },
+  'both nodes lose power, and one returns': {
     happen: async ({ room, runner, idle }) => {
       await Promise.all([room.powerOff(runner), room.powerOff(idle)]);
       await room.boot(idle);
