@@ -96,7 +96,7 @@ describe('the checkers catch a node that breaks a rule', () => {
   it('rule 6 alone: one of two voters counts as caught up after a restart', LONG, () => {
     expect(pauseLeaderWithStalePeer(1)).toEqual({ findings: [], hasFenced: false });
     replace(LocalMember.prototype, 'startsRefused', function (this: LocalMember, nowMs) {
-      return this.lease.holds(nowMs) ? null : 'this member has lost its authority';
+      return this.lease.holds(nowMs) ? null : 'the lease of this node has expired';
     });
     // An incarnation that has not caught up fences its peer and continues alone with a stale voter list.
     const { findings, hasFenced } = pauseLeaderWithStalePeer(1);

@@ -39,7 +39,7 @@ describe('rule 16: a node whose disk was restored from a backup', () => {
     expect(world.isOutdated(name)).toBe(true);
     expect(leader?.node?.inspect().voters).not.toContain(name);
     expect(leader?.node?.status()?.warnings.join()).toContain(
-      `The store of ${name} is older than what it has promised`,
+      `The store of ${name} is outdated: it lacks acknowledged data`,
     );
     // The node does not rejoin by itself, however often it is started.
     world.startDaemon(name);

@@ -91,9 +91,9 @@ describe('quorum', () => {
   });
 
   it('rejects a member list with a duplicate name or a weight of zero', () => {
-    expect(() => makeMembers([voter('a'), voter('a')])).toThrow('listed once');
-    expect(() => makeMembers([voter('a')], ['a'])).toThrow('listed once');
-    expect(() => makeMembers([voter('a', 0)])).toThrow('above 0');
+    expect(() => makeMembers([voter('a'), voter('a')])).toThrow('listed only once');
+    expect(() => makeMembers([voter('a')], ['a'])).toThrow('listed only once');
+    expect(() => makeMembers([voter('a', 0)])).toThrow('must be a positive integer');
     expect(makeMembers([voter('b'), voter('a')], ['d', 'c'])).toEqual(
       makeMembers([voter('a'), voter('b')], ['c', 'd']),
     );

@@ -87,8 +87,8 @@ describe('the in-memory log', () => {
 
   it('rejects gaps and decreasing terms', () => {
     const log = new ReplicatedLog(undefined, [list(1, 2, 'a')]);
-    expect(() => log.append(command(3, 2))).toThrow('no holes');
-    expect(() => log.append(command(2, 1))).toThrow('never go back');
+    expect(() => log.append(command(3, 2))).toThrow('no gaps');
+    expect(() => log.append(command(2, 1))).toThrow('must not decrease');
   });
 });
 
@@ -117,7 +117,7 @@ describe('forced recovery (rule 10)', () => {
   it('accepts only a voter or a learner as the survivor', () => {
     const state = bootstrapState(makeMembers([voter('a'), voter('b')]));
     const decision = { survivor: 'x', epoch: 2, operator: 'somebody', reason: 'fire' };
-    expect(() => forceRecovery(state, decision)).toThrow('is a member');
+    expect(() => forceRecovery(state, decision)).toThrow('must be a voter or learner');
     const after = forceRecovery(state, { ...decision, survivor: 'a' });
     expect(after.term).toBe(2);
     expect(after.entries.at(-1)?.payload).toMatchObject({

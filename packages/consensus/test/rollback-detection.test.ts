@@ -52,7 +52,7 @@ describe('comparing a store with its acknowledged term, vote and log position (r
     expect(rollbackOf(store(4, 'b', 1, 2), pledge)).toMatch(/entry 3/));
 
   it('detects an entry that was replaced by another', () => {
-    expect(rollbackOf(store(4, 'b', 1, 2, 3, 3), pledge)).toMatch(/another entry 3/);
+    expect(rollbackOf(store(4, 'b', 1, 2, 3, 3), pledge)).toMatch(/a different log entry at index 3/);
   });
 
   it('checks only the index if the term of the entry is unknown', () => {

@@ -47,7 +47,7 @@ describe('choosing the node that runs a fence agent', () => {
   test("does not accept a target's own report that it has fenced itself", () => {
     const { desk: scheduler, runs, go } = schedulerOf(devicesOf(device('d', 'fence_x')), ['n2']);
     scheduler.request(order('n2'), none, 0);
-    expect(go(0)).toMatchObject([{ ok: false, reason: 'n2 still answers' }]);
+    expect(go(0)).toMatchObject([{ ok: false, reason: 'n2 is still responding' }]);
     expect(runs.at(-1)).toBe('n2 d reboot');
   });
 

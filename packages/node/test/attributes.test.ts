@@ -68,7 +68,9 @@ describe('a transient node attribute', () => {
   test('is logged in the history, unless it is private to agents', () => {
     const world = cluster();
     const notices = () =>
-      NAMES.flatMap((name) => world.host(name).logs).filter((line) => line.includes('n2 tells attributes'));
+      NAMES.flatMap((name) => world.host(name).logs).filter((line) =>
+        line.includes(' attributes attributes of n2 changed'),
+      );
     const before = notices().length;
     setAttribute(world, 'n2', privateAttribute('election'), 'secret');
     world.run(1000);
@@ -256,12 +258,13 @@ describe('a promotable resource', () => {
     world.configure('n1', { resources: [CLONE], options: [OPTIONS] });
     world.run(3000);
     expect(warningsOf(world)).toEqual([
-      'No copy of db is promoted: its agent has set no promotion score on any node.',
+      'No instance of db is promoted: its agent has set no promotion score on any node.',
     ]);
     setAttribute(world, 'n2', 'master-db', '-INFINITY');
     world.run(1000);
     expect(warningsOf(world)).toEqual([
-      'No copy of db is promoted: its agent allows it nowhere (promotion scores: -INFINITY on n2).',
+      'No instance of db is promoted: its agent does not allow promotion on any node ' +
+        '(promotion scores: -INFINITY on n2).',
     ]);
     setAttribute(world, 'n3', 'master-db', '10');
     expect(world.run(1000, () => world.trail.some((line) => line.endsWith('n3 promote db')))).toBe(true);

@@ -29,7 +29,7 @@ function untilBack(world: InMemoryWorld): void {
   world.run(100);
 }
 
-const isAcknowledged = (line: string) => line.includes('n3 is acknowledged');
+const isAcknowledged = (line: string) => line.includes('member-admitted n3 joined the cluster');
 
 /** Pauses n3, like a host that is too busy to send heartbeats for longer than the detection timeout. */
 function stall(world: InMemoryWorld, forMs: number): void {

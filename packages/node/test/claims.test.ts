@@ -132,7 +132,7 @@ describe('a claim', () => {
     world.featureLevels.set('n1', 3);
     bootCluster(world, NAMES);
     world.run(5000);
-    expect(() => requestClaim(world, 'n1', '')).toThrow('some members have an older version');
+    expect(() => requestClaim(world, 'n1', '')).toThrow('some nodes run an older version');
   });
 });
 

@@ -55,7 +55,7 @@ describe('a daemon that is stopped in maintenance', () => {
       world.trail.length = 0;
       shutDown(world, 'n3');
       expect(world.run(2000, () => world.host('n3').node === null)).toBe(true);
-      expect(world.host('n3').logs.filter((line) => line.includes('could not leave'))).toEqual([]);
+      expect(world.host('n3').logs.filter((line) => line.includes('timed out waiting to leave'))).toEqual([]);
       world.run(20_000);
       expect(world.fenceRuns).toEqual([]);
       expect(world.where('web')).toEqual(['n3']);
@@ -126,7 +126,9 @@ describe('a daemon that is stopped', () => {
     const haveExited = () => NAMES.every((name) => world.host(name).node === null);
     expect(world.run(20_000, haveExited)).toBe(true);
     expect([...world.where('web'), ...world.where('own')]).toEqual([]);
-    const unclean = NAMES.flatMap((name) => world.host(name).logs.filter((line) => line.includes('in time')));
+    const unclean = NAMES.flatMap((name) =>
+      world.host(name).logs.filter((line) => line.includes('timed out waiting')),
+    );
     expect(unclean).toEqual([]);
   });
 });

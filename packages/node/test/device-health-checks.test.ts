@@ -112,7 +112,7 @@ describe('a node that does not monitor a fence device', () => {
     const hanging = () => world.status?.fencing.unreached?.map(({ device }) => device) ?? [];
     expect(world.run(17_000, () => hanging().length === 1)).toBe(true);
     expect(world.run(35_000, () => new Set(hanging()).size === 3)).toBe(true);
-    expect(world.status?.fencing.unreached?.[0]?.problem).toBe('it does not answer');
+    expect(world.status?.fencing.unreached?.[0]?.problem).toBe('the fence device is not responding');
     expect(world.status?.fencing.unreached?.map(({ member, device }) => `${member} ${device}`)).not.toContain(
       `${watcher} power`,
     );

@@ -65,7 +65,7 @@ describe('rule 18: fabric fencing', () => {
     expect(world.run(6000, () => world.where('disk').length === 2)).toBe(true);
     world.cuts.clear();
     expect(world.run(8000, () => world.host(target).exit !== undefined)).toBe(true);
-    expect(world.host(target).exit?.reason).toBe('this life of the member was proven fenced');
+    expect(world.host(target).exit?.reason).toBe('this incarnation of the node was fenced');
     expect([...world.host(target).active]).toEqual([]);
   });
 });

@@ -93,7 +93,7 @@ describe('S14: versions N and N+1 in one cluster', () => {
     world.run(8000, () => world.leader() !== undefined && world.leader()?.name !== old);
     world.run(2000);
     expect(levels(world).filter((level) => level !== undefined)).toEqual([1, 1]);
-    expect(world.leader()?.node?.status()?.warnings.join()).toContain(`until these are upgraded: ${old}`);
+    expect(world.leader()?.node?.status()?.warnings.join()).toContain(`until these nodes are upgraded: ${old}`);
   });
 
   test('a node that is cleanly restarted before its upgrade is admitted again', () => {
@@ -106,7 +106,7 @@ describe('S14: versions N and N+1 in one cluster', () => {
     expect(world.run(20_000, () => world.host('n1').exit !== undefined)).toBe(true);
     world.run(5000);
     expect(levels(world)).toEqual([undefined, 1, 1]);
-    expect(world.leader()?.node?.status()?.warnings.join()).toContain('until these are upgraded: n1');
+    expect(world.leader()?.node?.status()?.warnings.join()).toContain('until these nodes are upgraded: n1');
     world.boot('n1');
     expect(world.run(8000, () => world.host('n1').node?.inspect().authority === true)).toBe(true);
   });

@@ -34,6 +34,6 @@ describe('a fence order while another order for the same node is in progress', (
   test.each(['off', 'reboot'] as const)('is refused while the node is being powered on: %s', (action) => {
     const all = coordinator();
     expect(ordered(all, 'on')).toEqual([]);
-    expect(ordered(all, action)).toEqual(['false: another request about it is under way']);
+    expect(ordered(all, action)).toEqual(['false: another fencing request for the node is in progress']);
   });
 });

@@ -168,7 +168,7 @@ describe('fencing', () => {
         .host(runner)
         .logs.concat(...names.map((name) => world.host(name).logs))
         .join('\n'),
-    ).toContain(`${target} is fenced by power`);
+    ).toContain(`${target} was fenced by power`);
   });
 
   test('is not ordered again while the confirmation is being committed', () => {

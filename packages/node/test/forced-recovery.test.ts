@@ -61,9 +61,9 @@ describe('forced recovery (rule 10)', () => {
   });
 
   test('rejects a survivor that is not in the member list', () => {
-    expect(() => forcedRecovery(storeOf('n2', 'n3'), first, decision)).toThrow('not on the member list');
+    expect(() => forcedRecovery(storeOf('n2', 'n3'), first, decision)).toThrow('not in the node list');
     const empty: StoredState = { records: new Map(), entries: [] };
-    expect(() => forcedRecovery(empty, first, decision)).toThrow('not on the member list');
+    expect(() => forcedRecovery(empty, first, decision)).toThrow('not in the node list');
   });
 
   test('S10, S11: marks the other nodes lost, keeps their grants until they are fenced, and is audited', () => {

@@ -47,7 +47,7 @@ test('a leader whose disk hangs for a minute steps down and is named in the stat
   expect(world.answers.get(request)).toMatchObject({ ok: true });
   world.run(10_000);
   const isNamed = () =>
-    status().warnings.some((text) => text.startsWith(`The disk of ${first} has taken nothing`));
+    status().warnings.some((text) => text.startsWith(`The disk of ${first} has not completed a write`));
   expect(isNamed()).toBe(true);
   world.run(30_000);
   release();
@@ -72,9 +72,9 @@ test('the status warns when a majority of nodes is reachable but no majority of 
   world.run(25_000);
   const warnings = world.host(leader).node!.status()!.warnings.join('\n');
   expect(warnings).toMatch(
-    /Nothing could be decided since 20\S+: fewer disks than a majority take anything in/,
+    /Nothing has been committed to the replicated log since 20\S+: too few voters can write to disk to form a majority/,
   );
-  expect(warnings).toContain(`The disk of ${hung} has taken nothing`);
+  expect(warnings).toContain(`The disk of ${hung} has not completed a write`);
   // The leader stays because its leases keep the watchdogs fed. A stall of shared storage must not reset every host.
   expect(world.leader()?.name).toBe(leader);
 });

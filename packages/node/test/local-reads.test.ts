@@ -77,7 +77,7 @@ describe('a read of the configuration', () => {
     const read = world.request(behind, { kind: 'configuration' });
     world.run(25_000, () => world.answers.has(read));
     expect(world.answers.get(read)).toMatchObject({ ok: false, error: { code: 'TIMEOUT' } });
-    expect(JSON.stringify(world.answers.get(read))).toContain('ask another');
+    expect(JSON.stringify(world.answers.get(read))).toContain('try another node');
   });
 
   test("is refused if the leader's response is malformed", () => {

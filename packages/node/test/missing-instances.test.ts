@@ -21,7 +21,7 @@ function clone(values: Record<string, string>): Clone {
 }
 
 const byNode = [
-  { nodes: ['n1', 'n2'], why: 'no more instances fit on the node' },
+  { nodes: ['n1', 'n2'], why: 'the node cannot run any more instances' },
   { nodes: ['n3'], why: expect.stringContaining('banned by not-n3') },
 ];
 

@@ -4,7 +4,8 @@ import { InMemoryWorld } from './in-memory-world.ts';
 
 const NAMES = ['n1', 'n2', 'n3'];
 const PROBLEM = (deaf: string, leader: string) =>
-  `${deaf} is heard by ${leader} and does not hear it, so the network between them loses packets: large ones`;
+  `${leader} receives heartbeats from ${deaf}, but not the reverse: ` +
+  'the network between them drops either large packets';
 
 test('a node that receives nothing from the leader is reported in the status, then in the fencing reason', () => {
   const world = new InMemoryWorld();

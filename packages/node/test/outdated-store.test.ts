@@ -68,7 +68,7 @@ describe('rule 16: a store rolled back to before what its node has acknowledged'
     restore(world, name, backup);
     world.boot(name);
     expect(world.run(2000, isOutdated(world, name))).toBe(true);
-    expect(world.host(name).logs.join()).toContain('it had acknowledged entry');
+    expect(world.host(name).logs.join()).toContain('the node had acknowledged log entry');
   });
 
   test('is detected if the node reuses an incarnation number', () => {
@@ -79,7 +79,7 @@ describe('rule 16: a store rolled back to before what its node has acknowledged'
     restore(world, name, backup);
     world.boot(name);
     expect(world.run(2000, isOutdated(world, name))).toBe(true);
-    expect(world.host(name).logs.join()).toContain('another life 2');
+    expect(world.host(name).logs.join()).toContain('incarnation 2 in the store differs');
   });
 
   test('is detected even after isolated restarts have raised the incarnation past the lost ones', () => {
@@ -135,7 +135,7 @@ describe('rule 16: a store rolled back to before what its node has acknowledged'
     world.run(2000, isOutdated(world, name));
     const voters = () => world.host(leader).node?.inspect().voters ?? [];
     expect(world.run(2000, () => !voters().includes(name))).toBe(true);
-    expect(world.host(leader).node?.status()?.warnings.join()).toContain(`The store of ${name} is older`);
+    expect(world.host(leader).node?.status()?.warnings.join()).toContain(`The store of ${name} is outdated`);
     const confirm = { kind: 'confirmFenced', node: name, operator: 'me', reason: 'it is off' } as const;
     world.run(3000);
     world.request(leader, confirm);
@@ -145,7 +145,7 @@ describe('rule 16: a store rolled back to before what its node has acknowledged'
     world.run(5000, () => world.host(name).exit !== undefined);
     world.boot(name, `peer-${name}-new`);
     expect(world.run(10_000, () => voters().includes(name))).toBe(true);
-    expect(world.host(leader).node?.status()?.warnings.join()).not.toContain('older than');
+    expect(world.host(leader).node?.status()?.warnings.join()).not.toContain('is outdated');
   });
 
   test('is accepted if it still contains everything that was acknowledged', () => {

@@ -331,6 +331,6 @@ describe('a refresh of a resource without a monitor', () => {
     cluster.takeOperations();
     cluster.maintenance(false);
     expect([cluster.takeOperations(), cluster.holdings()]).toEqual([[], [`db@${to}`]]);
-    expect(cluster.status().warnings.join()).not.toContain('twice');
+    expect(cluster.status().warnings.join()).not.toContain('active on more than one node');
   });
 });

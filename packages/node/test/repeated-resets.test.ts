@@ -26,13 +26,13 @@ test.each([
     flap(300_000);
     const resets = world.fenceRuns.length;
     expect(resets).toBeLessThan(17);
-    expect(world.host(good).node!.status()!.warnings.join()).toContain(`${bad} was reset again and again`);
+    expect(world.host(good).node!.status()!.warnings.join()).toContain(`${bad} was reset repeatedly`);
     flap(100_000);
     expect(world.fenceRuns).toHaveLength(resets);
     for (const name of ['a', 'b']) expect(world.where(name)).not.toContain(bad);
     world.run(60_000);
     const { nodes, warnings } = world.host(good).node!.status()!;
     expect(nodes.map(({ state }) => state)).toEqual(names.map(() => 'online'));
-    expect(warnings.join()).not.toContain('again and again');
+    expect(warnings.join()).not.toContain('repeatedly');
   },
 );

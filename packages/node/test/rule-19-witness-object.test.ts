@@ -88,11 +88,11 @@ describe('rule 19: when the object store loses the witness objects', () => {
     pair.objects.clear();
     pair.run(11_000);
     expect([...pair.objects.values()].map((body) => JSON.parse(body).member)).toEqual(['n2', 'n2']);
-    expect(pair.warnings('n2')).toContain('The witness object vanished');
+    expect(pair.warnings('n2')).toContain('The S3 tiebreaker object disappeared');
     pair.cuts.clear();
     pair.boot('n1');
     pair.run(20_000);
-    expect(pair.warnings('n2')).not.toContain('vanished');
+    expect(pair.warnings('n2')).not.toContain('disappeared');
     expect(pair.host('n2').records.has('witness-won')).toBe(false);
   });
 
@@ -129,7 +129,7 @@ describe('rule 19: a witness object without markers', () => {
     upgrade(pair);
     expect(pair.leader()?.node?.status()?.votes.object).toBeUndefined();
     expect(pair.warnings(pair.leader()?.name ?? '')).toContain(
-      'The witness object does not count: its conditional PUT is not atomic',
+      'The S3 tiebreaker is inactive: conditional PUT is not atomic',
     );
   });
 });

@@ -320,7 +320,7 @@ describe('a resource that never ran', () => {
       ?.node?.status()
       ?.resources.find(({ id }) => id === 'newip');
     expect(status).toMatchObject({ role: 'Stopped', failed: true, blocked: true, nodes: [] });
-    expect(status?.reason).toMatch(/^n\d: its agent ends monitor with exit code 6$/);
+    expect(status?.reason).toMatch(/^n\d: monitor failed with exit code 6$/);
     expect(failures.some(({ resource, rcCode }) => resource === 'newip' && rcCode === 6)).toBe(true);
   });
 

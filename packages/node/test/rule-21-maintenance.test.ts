@@ -59,7 +59,7 @@ describe('rule 21: a cut link', () => {
       world.run(60_000);
       expect([world.fenceRuns, world.where('web'), world.where('db')]).toEqual([[], ['n1'], ['n2']]);
       expect(world.host('n1').node?.status()?.warnings.join()).toContain(
-        'n2 is not fenced during maintenance',
+        'n2 is not fenced in maintenance mode',
       );
     },
   );

@@ -45,7 +45,7 @@ describe('S1: the instance of an anonymous clone with clone-max=1', () => {
     expect(world.where('one')).toHaveLength(3);
     configure(world, cloneOf(1));
     world.run(3000);
-    expect(world.leader()?.node?.status()?.warnings.join()).not.toContain('ran twice');
+    expect(world.leader()?.node?.status()?.warnings.join()).not.toContain('active on more than one node');
     expect([maxInstancesWithoutN3(world), resets(world)]).toEqual([1, []]);
   });
 });

@@ -44,8 +44,8 @@ describe('a resource that has failed on every node', () => {
     // The first attempt is immediate, and the retries follow at intervals of 10, 20 and 40 seconds.
     expect(rounds.map((atS, at) => atS - (rounds[at - 1] ?? 0)).slice(1)).toEqual([10, 20, 40]);
     const status = world.request(world.leader()?.name ?? '', { kind: 'status' });
-    expect(JSON.stringify(world.answers.get(status))).toMatch(/tried again by itself in \d+ s/);
-    expect(JSON.stringify(world.answers.get(status))).toMatch(/"retry":"tried again by itself in \d+ s/);
+    expect(JSON.stringify(world.answers.get(status))).toMatch(/next retry in \d+ s/);
+    expect(JSON.stringify(world.answers.get(status))).toMatch(/"retry":"next retry in \d+ s/);
     world.faults.clear();
     expect(world.run(81_000, () => world.where('web').length === 1)).toBe(true);
   });
@@ -85,7 +85,7 @@ describe('a start retry', () => {
     const attempt = [`${home} start web`, `${home} stop web`];
     expect(world.takeOperations()).toEqual([...attempt, ...attempt]);
     expect(world.resource('web')?.reason).toMatch(
-      new RegExp(`tried again by itself in \\d+ s on ${home}\\)`),
+      new RegExp(`next retry in \\d+ s on ${home}\\)`),
     );
     const retried = world.status().failures.filter(({ retryInMs }) => retryInMs !== undefined);
     expect(retried.map(({ node }) => node)).toEqual([home]);
@@ -106,7 +106,7 @@ colocation c -inf: db web`,
     world.run(40_000);
     expect(world.takeOperations()).toEqual([]);
     expect(world.resource('web')?.reason).toContain(
-      'not tried again by itself while it would stop or move db',
+      'not retried automatically while it would stop or move db',
     );
     expect(world.status().failures.filter(({ retryInMs }) => retryInMs !== undefined)).toEqual([]);
   });

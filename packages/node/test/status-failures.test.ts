@@ -32,8 +32,8 @@ describe('the status reports', () => {
     for (const name of NAMES) world.host(name).active.clear();
     world.run(10_000);
     const reason = status(world).resources.find(({ id }) => id === 'web')?.reason;
-    for (const name of NAMES) expect(reason).toContain(`${name}: its start failed there: not installed`);
-    expect(reason).toMatch(/; when that is put right: holdfast resource cleanup web$/);
+    for (const name of NAMES) expect(reason).toContain(`${name}: start operation failed: not installed`);
+    expect(reason).toMatch(/; fix the cause, then run: holdfast resource cleanup web$/);
     const byNode = status(world).resources.find(({ id }) => id === 'web')?.reasonParts?.byNode;
     expect(byNode).toEqual([{ nodes: NAMES, why: expect.stringContaining('not installed') }]);
   });
@@ -52,7 +52,7 @@ describe('the status reports', () => {
     });
     expect(world.run(8000, () => world.host(node).boots > 1)).toBe(true);
     world.run(3000);
-    expect(status(world).fencing.history[0]?.reason).toBe('web: its stop failed there: error');
+    expect(status(world).fencing.history[0]?.reason).toBe('web: stop operation failed: error');
   });
 
   test('fencing that was done under a previous leader', () => {
@@ -90,7 +90,9 @@ describe('the status reports', () => {
     world.policy = () => emptyPolicyAnswer('out of memory');
     world.configure('n1', { resources: [primitive('web'), primitive('new'), fenceDevice()] });
     world.run(2000);
-    expect(status(world).warnings.join()).toMatch(/Nothing is started, moved or recovered.*out of memory/);
+    expect(status(world).warnings.join()).toMatch(
+      /out of memory.*no resources are started, moved or recovered/,
+    );
     expect(status(world).forecast).toBeUndefined();
     world.policy = policy;
     expect(world.run(15_000, () => world.where('new').length === 1)).toBe(true);
@@ -106,6 +108,8 @@ describe('the status reports', () => {
     world.boot(other);
     world.run(5000);
     expect(world.where('web')).toHaveLength(1);
-    expect(status(world).warnings.join('\n')).toContain(`found on ${other} while it ran on ${node}`);
+    expect(status(world).warnings.join('\n')).toContain(
+      `found active on ${other} while it was running on ${node}`,
+    );
   });
 });

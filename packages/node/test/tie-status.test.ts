@@ -29,9 +29,9 @@ describe('the status of one of two voters', () => {
     world.run(30_000);
     const text = warningsAt(world, runner);
     expect(text).toMatch(
-      /1 of 2 votes since 20\S+: services stay where they are, and nothing is taken over until n/,
+      /1 of 2 votes, no quorum since 20\S+: this node keeps its resources running but starts no others until n/,
     );
-    expect(text).toContain('does not confirm');
+    expect(text).toContain(`Fencing of ${other(runner)} failed`);
     expect(text).toContain(`holdfast node confirm ${other(runner)} --powered-off`);
     const status = world.host(runner).node?.status();
     expect(status?.fencing.history[0]).toMatchObject({ target: other(runner), state: 'failed' });
@@ -45,7 +45,7 @@ describe('the status of one of two voters', () => {
     world.boot('n2');
     world.run(10_000);
     const text = warningsAt(world, 'n2');
-    expect(text).toMatch(/1 of 2 votes since 20\S+: n2 waits for n1/);
+    expect(text).toMatch(/1 of 2 votes, no quorum since 20\S+: n2 is waiting for n1/);
     expect(text).toContain('holdfast cluster recover --survivor n2');
     expect(text).not.toContain('node confirm');
   });
@@ -58,7 +58,7 @@ describe('the status of one of two voters', () => {
     world.boot('n1');
     world.run(10_000);
     expect(warningsAt(world, 'n1')).toMatch(
-      /n1 waits for n2, which may have gone on alone with newer data. Start n2, or repair the link/,
+      /n1 is waiting for n2, which may have continued alone and may have newer data. Start n2, or repair the link/,
     );
     const confirmation = { kind: 'confirmFenced', node: 'n2', operator: 'ann', reason: 'off' } as const;
     const request = world.request('n1', confirmation);
@@ -74,7 +74,7 @@ describe('the status of one of two voters', () => {
     world.run(10_000);
     const text = warningsAt(world, 'n1');
     expect(text).toMatch(
-      /1 of 2 votes since 20\S+: n1 waits for n2, as both were stopped together\. Start n2/,
+      /1 of 2 votes, no quorum since 20\S+: n1 is waiting for n2, because both were stopped together\. Start n2/,
     );
     expect(text).not.toContain('is being stopped');
     expect(text).not.toContain('node fence');
@@ -113,8 +113,10 @@ test('the status warns that one more loss stops the cluster while the witness is
   world.kill('w', true);
   world.run(10_000);
   for (const name of ['n1', 'n2']) {
-    expect(warningsAt(world, name)).toContain('2 of 3 votes, without w: one more loss stops the cluster.');
-    expect(warningsAt(world, name)).not.toContain('stays blocked');
+    expect(warningsAt(world, name)).toContain(
+      '2 of 3 votes, without w. No redundancy: one more node failure loses quorum.',
+    );
+    expect(warningsAt(world, name)).not.toContain('stay blocked');
   }
 });
 

@@ -36,10 +36,10 @@ describe('rule 9: two voters', () => {
     const warnings = () => survivor.node?.status()?.warnings.join() ?? '';
     world.kill(victim, true);
     const isReported = () =>
-      warnings().includes(`If ${victim} is not heard before, ${survivor.name} has it fenced at 20`);
+      warnings().includes(`Unless ${victim} responds first, ${survivor.name} will fence it at 20`);
     expect(world.run(3000, isReported)).toBe(true);
     expect(world.run(6000, () => world.where('web').length === 1)).toBe(true);
-    expect(warnings()).not.toContain('has it fenced');
+    expect(warnings()).not.toContain('will fence it');
   });
 
   test('a partition leaves exactly one survivor and never two instances', () => {

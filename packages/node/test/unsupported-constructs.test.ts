@@ -89,7 +89,7 @@ test.each(Object.entries(CONSTRUCTS))(
     const id = world.request('n1', { kind: 'status' });
     world.run(100);
     const { warnings } = (world.answers.get(id) as { value: StatusReport }).value;
-    expect(warnings.join()).toMatch(/ignores a part of its configuration.*not supported/);
+    expect(warnings.join()).toMatch(/ignores part of its configuration.*not supported/);
   },
 );
 
@@ -114,5 +114,5 @@ test('the leader does not fence a name that is not a member', () => {
   };
   configure(world, { resources: [fenceDevice(), primitive('web')] });
   expect(world.fenceRuns).toEqual([]);
-  expect(world.leader()?.logs.join()).toContain('stranger is not a member');
+  expect(world.leader()?.logs.join()).toContain('cannot fence stranger: not a cluster node');
 });

@@ -69,7 +69,7 @@ test('a large batch that would leave a gap in the log fails, as do the writes qu
   const entry = { index: 9, term: 1, kind: 'noop', payload: null } as const;
   const hole = store.write([...large('a'), { op: 'append', entries: [entry] }]);
   const behind = store.write([put('a', 2)]);
-  await expect(hole).rejects.toThrow(/without a hole/);
+  await expect(hole).rejects.toThrow(/without a gap/);
   await expect(behind).rejects.toMatchObject({ code: 'STORE_WRITE_FAILED' });
   await store.close();
   expect([...(await recordsOf(path))]).toEqual([['a', 1]]);

@@ -20,6 +20,11 @@ function count(kind: string): void {
   kinds[kind] = (kinds[kind] ?? 0) + 1;
 }
 
+function kindOf(outcome: string): string {
+  if (outcome.includes('without quorum')) return 'leaves the others without quorum';
+  return outcome.includes('would survive') ? 'stops nothing' : 'stops something';
+}
+
 const first = Number(values.first);
 let tried = 0;
 const kinds: Record<string, number> = {};
@@ -30,8 +35,8 @@ for (let seed = first; seed < first + Number(values.count); seed++) {
   for (const finding of findings) console.log(`seed ${seed}: ${finding}`);
   for (const { forecast, asked, outcome, unproven } of losses) {
     tried++;
-    count(outcome.replace(/^Losing \w+ /, '').replace(/stops (?!nothing).*/, 'stops something'));
-    if (outcome.includes('(promoted)')) count('ends a promoted role alone');
+    count(kindOf(outcome));
+    if (outcome.includes('without a promoted instance')) count('ends a promoted role alone');
     if (unproven) count('cannot be proven');
     if (forecast === outcome && asked === outcome) continue;
     wrong++;
