@@ -17,7 +17,7 @@ for (const directory of CASE_DIRECTORIES) {
         // Fencing levels are excluded because they have IDs only in a CIB.
         const text = printConfiguration({ ...configuration, fencingTopology: [] });
         const loaded = readConfiguration(text);
-        const corrections = notes.filter(({ reason }) => reason.startsWith('correct this'));
+        const corrections = notes.filter(({ reason }) => reason.startsWith('fix this'));
         return (
           printConfiguration(loaded) !== text ||
           validateConfiguration(loaded).errors.length !== corrections.length

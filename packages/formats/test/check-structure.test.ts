@@ -26,10 +26,10 @@ test('reports misspelt attributes and elements with their position', () => {
       <surprise/>
     </primitive></resources>`);
   expect(problems.sort()).toEqual([
-    'a nvpair has no attribute valuex (line 6, column 33)',
-    'a op has no attribute intervalx (line 5, column 19)',
-    'a primitive cannot contain a surprise (line 7, column 7)',
-    'the op has no interval (line 5, column 19)',
+    '<op> requires the attribute interval (line 5, column 19)',
+    '<primitive> cannot contain <surprise> (line 7, column 7)',
+    'unknown attribute intervalx in <op> (line 5, column 19)',
+    'unknown attribute valuex in <nvpair> (line 6, column 33)',
   ]);
 });
 
@@ -40,12 +40,12 @@ test('reports missing ids, invalid scores and invalid node types', () => {
     <constraints><rsc_location id="l" rsc="a" node="n1" score="1.5"/>
       <rsc_location id="k" rsc="a"><rule id="r" score="1" boolean-op="xor"><expression id="e" attribute="x" operation="defined"/></rule></rsc_location></constraints>`);
   expect(problems.map((each) => each.replace(/ \(.*/, '')).sort()).toEqual([
-    'the boolean-op "xor" of the rule is not "and" or "or"',
-    'the cluster_property_set has no id',
-    'the node has no uname',
-    'the nvpair has no id',
-    'the score "1.5" of the rsc_location is not a whole number, INFINITY or -INFINITY',
-    'the type "router" of the node is not a kind of nodes',
+    '<cluster_property_set> requires the attribute id',
+    '<node> requires the attribute uname',
+    '<nvpair> requires the attribute id',
+    'invalid boolean-op "xor" in <rule>: expected "and" or "or"',
+    'invalid score "1.5" in <rsc_location>: expected an integer, INFINITY or -INFINITY',
+    'invalid type "router" in <node>: expected a node type such as member or remote',
   ]);
 });
 
@@ -72,9 +72,9 @@ test('reports invalid and duplicate ids, also on attribute blocks and nvpairs', 
   expect(
     problemMessages(`<crm_config><cluster_property_set id="o">${pairs}</cluster_property_set></crm_config>`),
   ).toEqual([
-    'the id p of the nvpair is used before',
-    'the id "1p" of the nvpair has a character that ids cannot have there',
-    'the id "a:b" of the nvpair has a character that ids cannot have there',
+    'duplicate id p in <nvpair>',
+    'invalid id "1p" in <nvpair>: expected a letter or "_", then letters, digits, ".", "_" or "-"',
+    'invalid id "a:b" in <nvpair>: expected a letter or "_", then letters, digits, ".", "_" or "-"',
   ]);
   // Node ids and references are not XML IDs, so they are not checked.
   expect(
@@ -94,10 +94,10 @@ test('reports missing and repeated elements', () => {
     { onStructure },
   );
   expect(problems).toEqual([
-    'there is no schema "pacemaker-0.6"',
-    'the configuration has no constraints',
-    'the configuration has a second nodes',
-    'the primitive has a second operations',
+    'unknown schema "pacemaker-0.6"',
+    '<configuration> requires the element <constraints>',
+    '<configuration> can contain only one <nodes>',
+    '<primitive> can contain only one <operations>',
   ]);
 });
 
@@ -112,10 +112,10 @@ test('reports rules and location constraints that have no effect', () => {
     location('l3', `>${rule('r3', 'score="infinity">')}`),
   ];
   expect(problemMessages(`<constraints>${locations.join('')}</constraints>`)).toEqual([
-    'the rsc_location has a node but no score',
-    'the rule of the rsc_location has no score',
-    'the score "infinity" of the rule is not a whole number, INFINITY or -INFINITY',
-    'the rule is empty',
+    '<rsc_location> has a node but no score',
+    '<rule> in <rsc_location> requires a score',
+    'invalid score "infinity" in <rule>: expected an integer, INFINITY or -INFINITY',
+    '<rule> cannot be empty',
   ]);
 });
 
@@ -128,14 +128,14 @@ test('reports mutually exclusive attributes and invalid numbers in bundles', () 
       </constraints><fencing-topology><fencing-level id="f" target="n" target-pattern="n" index="1" devices="d"/>
       </fencing-topology><acls><acl_role id="r"><acl_permission id="q" kind="all" xpath="/"/></acl_role></acls>`),
   ).toEqual([
-    'the replicas "two" of the podman is not a whole number',
-    'the podman cannot have both masters and promoted-max',
-    'the control-port "x" of the network is not a whole number',
-    'the port-mapping must have one of: port, range',
-    'the storage-mapping must have one of: source-dir, source-dir-root',
-    'the rsc_order cannot have both kind and score',
-    'the fencing-level must have one of: target, target-pattern, target-attribute',
-    'the kind "all" of the acl_permission is not read, write or deny',
+    'invalid replicas "two" in <podman>: expected an integer',
+    '<podman> cannot have both masters and promoted-max',
+    'invalid control-port "x" in <network>: expected an integer',
+    '<port-mapping> requires exactly one of these attributes: port, range',
+    '<storage-mapping> requires exactly one of these attributes: source-dir, source-dir-root',
+    '<rsc_order> cannot have both kind and score',
+    '<fencing-level> requires exactly one of these attributes: target, target-pattern, target-attribute',
+    'invalid kind "all" in <acl_permission>: expected read, write or deny',
   ]);
 });
 

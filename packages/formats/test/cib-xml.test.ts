@@ -74,8 +74,8 @@ describe('parsing a CIB', () => {
       { name: 'resource-stickiness', value: '7' },
     ]);
     expect(warnings.map(({ problem }) => problem)).toEqual([
-      'stonith-action is set more than once in cluster_property_set; the first value counts',
-      'weather is not known in configuration and is left out',
+      'stonith-action is set more than once in <cluster_property_set>; the first value is used',
+      'ignoring unknown element <weather> in <configuration>',
     ]);
     expect(warnings[1]?.position).toEqual({ source: 'cib.xml', line: 3, column: 9 });
   });
@@ -122,7 +122,7 @@ describe('hostile documents', () => {
     expect(() => parseCib('<a>'.repeat(200))).toThrow(/128 levels/);
     const many = '<primitive id="a" class="ocf" provider="acme" type="web"/>'.repeat(100_001);
     const text = `<cib><configuration><resources>\n<group id="g">${many}</group></resources></configuration></cib>`;
-    expect(() => parseCib(text)).toThrow(/more than 100000 resources \(line 2, column/);
+    expect(() => parseCib(text)).toThrow(/exceeds the limit of 100000 resources \(line 2, column/);
     expect(() => parseCib(`<cib>${'<a/>'.repeat(20)}</cib>`, { limits: { maxElements: 10 } })).toThrow(
       /10 elements/,
     );

@@ -24,14 +24,14 @@ function refused(text: string): HoldfastError {
 describe('errors name the statement, line and column', () => {
   test.each([
     ['primitive web', 1, 14, 'the agent is missing'],
-    ['primitive web Dummy\nprimtive db Dummy', 2, 1, '"primtive" is no statement'],
-    ['primitive web Dummy \\\n  op monitor \\\n  bogus: x', 3, 3, '"bogus:" is no parameter'],
+    ['primitive web Dummy\nprimtive db Dummy', 2, 1, 'unknown statement "primtive"'],
+    ['primitive web Dummy \\\n  op monitor \\\n  bogus: x', 3, 3, 'invalid parameter "bogus:"'],
     ['location l web fast: n1', 1, 16, '"fast" is not a score'],
-    ['order o Sometimes: a b', 1, 9, '"Sometimes" is no kind'],
+    ['order o Sometimes: a b', 1, 9, 'invalid order kind "Sometimes"'],
     ['colocation c inf: ( a b', 1, 24, 'the set opened with "(" is not closed'],
     ['primitive web Dummy params a="b\nc', 1, 30, 'the quote opened here is not closed'],
     ['location l web rule a eq b or c eq d and e eq f', 1, 38, '"and" and "or" cannot be mixed'],
-    ['node n1:friend', 1, 6, '"friend" is no type of node'],
+    ['node n1:friend', 1, 6, 'invalid node type "friend"'],
   ])('%s', (text, line, column, problem) => {
     const error = refused(text);
     expect(error.message).toContain(problem);
@@ -139,7 +139,7 @@ describe('a configuration draft', () => {
     draft.delete(['db']);
     expect(shown(draft).join('\n')).not.toMatch(/db-first|with-db/);
     expect(shown(draft)).toContain('tag all site');
-    expect(draft.notes).toContain('db-first is removed with db');
+    expect(draft.notes).toContain('db-first is also removed, because it refers to db');
   });
 
   test('a rename updates all references', () => {

@@ -147,13 +147,13 @@ describe('statements have the same meaning as in crmsh', () => {
   it.each(['property a: x=1', 'op_defaults $id=n x=1'])(
     '%s cannot replace another object with the same id',
     (typed) => {
-      expect(() => showAfter('rsc_defaults $id=n y=1', typed)).toThrow('there is already an object');
+      expect(() => showAfter('rsc_defaults $id=n y=1', typed)).toThrow(/object \S+ already exists/);
     },
   );
 
   it('rejects a second monitor with the same interval', () => {
     expect(() => showAfter('monitor a 20', 'monitor a 20s:5')).toThrow(
-      'there is already an object monitor of a',
+      'object monitor of a with interval 20s already exists',
     );
   });
 
@@ -173,8 +173,8 @@ describe('statements have the same meaning as in crmsh', () => {
     ])
       draft.put(parseStatement(line));
     draft.rename('a', 'b');
-    expect(() => draft.rename('n1', 'n9')).toThrow('has its name from its machine');
-    expect(() => draft.rename('b', 'b c')).toThrow('is no id');
+    expect(() => draft.rename('n1', 'n9')).toThrow("a node's name is set on its host");
+    expect(() => draft.rename('b', 'b c')).toThrow('invalid id "b c"');
     const text = JSON.stringify(draft.configuration());
     for (const id of ['a-instance_attributes-fake', 't-recipient-2', 'r-1', 'n1-instance_attributes-x'])
       expect(text).toContain(`"id":"${id}"`);

@@ -35,7 +35,7 @@ describe('removing the last value of an attribute block', () => {
     const draft = draftOf('primitive a Dummy', 'group g a');
     setResourceValue(draft, 'g', 'utilization', 'cpu', null);
     expect(shown(draft)).toBe('primitive a Dummy\ngroup g a\n');
-    expect(() => setResourceValue(draft, 'g', 'utilization', 'cpu', '1')).toThrow('no utilization');
+    expect(() => setResourceValue(draft, 'g', 'utilization', 'cpu', '1')).toThrow('cannot set utilization');
   });
 
   test('also keeps a referenced block on a node', () => {
@@ -69,7 +69,7 @@ describe('setting a value by path', () => {
   };
 
   test('accepts only attributes that operations have', () => {
-    expect(() => set('a.monitor.timeuot', '5s')).toThrow('there is no value a.monitor.timeuot');
+    expect(() => set('a.monitor.timeuot', '5s')).toThrow('value a.monitor.timeuot not found');
     expect(set('a.monitor.timeout', '5s')).toMatch(/ timeout=5s/);
     expect(set('a.monitor.10s.OCF_CHECK_LEVEL', '20')).toMatch(/ OCF_CHECK_LEVEL=20\n/);
   });
@@ -78,6 +78,6 @@ describe('setting a value by path', () => {
     expect(set('n1.example.com.standby', 'on')).toMatch(/^node n1.example.com attributes standby=on\n/);
     expect(set('a.b.fake', '2')).toMatch(/a\.b Dummy params fake=2/);
     expect(() => set('n2.example.com.standby', 'on')).toThrow('n2');
-    expect(() => set('a', '1')).toThrow('a path is');
+    expect(() => set('a', '1')).toThrow('invalid path "a": expected');
   });
 });

@@ -20,7 +20,8 @@ function refusal(text: string | Uint8Array): string {
     readConfiguration(typeof text === 'string' ? text : decodeText(text, 'file'));
   } catch (error) {
     const { message, position } = error as HoldfastError;
-    return `${position?.line}:${position?.column} ${message.replace(/^cannot read the \w+: /, '').replace(/ \([^()]*line.*\)$/, '')}`;
+    const problem = message.replace(/^(syntax error|invalid text encoding): /, '');
+    return `${position?.line}:${position?.column} ${problem.replace(/ \([^()]*line.*\)$/, '')}`;
   }
   return '';
 }
@@ -50,14 +51,14 @@ describe('file encodings and line endings', () => {
     const latin1 = readConfiguration(decodeText(bytes(document('ISO-8859-1'), 'latin1')));
     expect(latin1.resources[0]?.description).toBe('für');
     expect(readConfiguration(decodeText(bytes(document('UTF-8')))).resources[0]?.description).toBe('für');
-    expect(refusal(bytes(document('klingon')))).toBe('1:1 it is written in klingon, which is not known here');
+    expect(refusal(bytes(document('klingon')))).toBe('1:1 unsupported encoding klingon');
   });
 
   test('invalid UTF-8 bytes are rejected with their position', () => {
     expect(refusal(bytes('node n1\nnode n2 description="Büro"', 'latin1'))).toBe(
-      '2:23 the byte FC is no UTF-8, in Latin-1 the character ü',
+      '2:23 invalid UTF-8 byte 0xFC (ü in Latin-1)',
     );
-    expect(refusal(Buffer.concat([bytes('äö'), Buffer.of(0xc3)]))).toMatch(/^1:3 the byte C3 /);
+    expect(refusal(Buffer.concat([bytes('äö'), Buffer.of(0xc3)]))).toMatch(/^1:3 invalid UTF-8 byte 0xC3 /);
   });
 
   test.each([
@@ -65,7 +66,9 @@ describe('file encodings and line endings', () => {
     ['1f8b0800', 'gunzip'],
     ['fd377a585a00', 'unxz'],
   ])('a compressed file is recognised as such: %s', (first, program) => {
-    expect(refusal(Buffer.from(first, 'hex'))).toBe(`1:1 it is packed: unpack it with ${program} first`);
+    expect(refusal(Buffer.from(first, 'hex'))).toBe(
+      `1:1 the input is compressed: decompress it with ${program} first`,
+    );
   });
 });
 
@@ -73,16 +76,16 @@ describe('invisible and look-alike characters', () => {
   test.each([
     [
       'primitive \u200Bd1 ocf:pacemaker:Dummy',
-      '1:11 a zero-width space (U+200B) stands here unseen: take it out',
+      '1:11 the text contains a zero-width space (U+200B): remove it',
     ],
-    ['node n1\nprimitive a Dummy params ip=“192.0.2.1”', '2:29 “ is no quote here: write " or \''],
-    ['primitive a Dummy params ip=’x’', '1:29 ’ is no quote here: write " or \''],
-    ['node n1\u0000', '1:8 a control character (U+0000) stands here unseen: take it out'],
-    ['location l a –inf: n1', '1:14 – is no hyphen here: write -'],
-    ['location l a －inf: n1', '1:14 － is no hyphen here: write -'],
-    ['property stonith–enabled=false', '1:17 – is no hyphen here: write -'],
-    ['primitive a Dummy meta target‑role=Stopped', '1:30 ‑ is no hyphen here: write -'],
-    ['primitive a Dummy params ip=″192.0.2.1″', '1:29 ″ is no quote here: write " or \''],
+    ['node n1\nprimitive a Dummy params ip=“192.0.2.1”', '2:29 “ is not an ASCII quote: use " or \''],
+    ['primitive a Dummy params ip=’x’', '1:29 ’ is not an ASCII quote: use " or \''],
+    ['node n1\u0000', '1:8 the text contains a control character (U+0000): remove it'],
+    ['location l a –inf: n1', '1:14 – is not an ASCII hyphen: use -'],
+    ['location l a －inf: n1', '1:14 － is not an ASCII hyphen: use -'],
+    ['property stonith–enabled=false', '1:17 – is not an ASCII hyphen: use -'],
+    ['primitive a Dummy meta target‑role=Stopped', '1:30 ‑ is not an ASCII hyphen: use -'],
+    ['primitive a Dummy params ip=″192.0.2.1″', '1:29 ″ is not an ASCII quote: use " or \''],
   ])('%s', (text, problem) => {
     expect(refusal(text)).toBe(problem);
   });
@@ -93,7 +96,7 @@ describe('invisible and look-alike characters', () => {
     );
     const { warnings } = validateConfiguration(configuration);
     expect(warnings.map(({ problem }) => problem)).toContain(
-      'a: ip has typographic quotes around it: “192.0.2.1”',
+      'a: ip is enclosed in typographic quotes: “192.0.2.1”',
     );
     expect(shown(readConfiguration(printConfiguration(configuration)))).toEqual(shown(configuration));
   });
@@ -103,15 +106,15 @@ describe('misplaced punctuation and tokens', () => {
   test.each([
     [
       'primitive a Dummy;primitive b Dummy',
-      '1:13 "Dummy;primitive" is no agent: each statement has a line of its own',
+      '1:13 invalid agent "Dummy;primitive": put each statement on its own line',
     ],
-    ['order o Mandatory:9 a b', '1:9 "Mandatory:9" is no resource that a set can have'],
-    ['tag t:9 a', '1:5 "t:9" is no id of a tag'],
+    ['order o Mandatory:9 a b', '1:9 a resource set cannot contain the clone instance "Mandatory:9"'],
+    ['tag t:9 a', '1:5 invalid tag id "t:9"'],
     ['op_defaults rule defined timeout=5s', '1:26 the attribute is missing before "timeout=5s"'],
     ['group a=1 b', '1:7 the id is missing before "a=1"'],
-    ['primitive a a ocf:pacemaker:Dummy', '1:15 "ocf:pacemaker:Dummy" is no parameter (expected name=value)'],
+    ['primitive a a ocf:pacemaker:Dummy', '1:15 invalid parameter "ocf:pacemaker:Dummy": expected name=value'],
     ['primitive a Dummy op op start timeout=5s', '1:41 operation op: "start" is not expected before timeout'],
-    ['group g a, b', '1:9 blanks separate members, not commas'],
+    ['group g a, b', '1:9 separate group members with spaces, not commas'],
   ])('%s', (text, problem) => {
     expect(refusal(text)).toBe(problem);
   });
@@ -120,7 +123,7 @@ describe('misplaced punctuation and tokens', () => {
 test('node-attribute is accepted for a colocation of two resources and rejected for sets, which would ignore it', () => {
   const draft = new ConfigurationDraft(read(...['a', 'b', 'c'].map((id) => `primitive ${id} Dummy`)));
   const add = (line: string): void => draft.update(readStatements(line), 'create');
-  expect(() => add('colocation x inf: ( a b ) c node-attribute=rack')).toThrow('not for sets');
+  expect(() => add('colocation x inf: ( a b ) c node-attribute=rack')).toThrow('not with resource sets');
   add('colocation x inf: a b node-attribute=rack');
   expect(draft.find('x')).toBeDefined();
 });
@@ -198,12 +201,12 @@ describe('several statements about the same object', () => {
 
   test('an object that is defined twice is rejected unless the definitions are identical', () => {
     expect(refusal('primitive a Dummy\nxml <primitive id="a" class="ocf" provider="x" type="y"/>')).toMatch(
-      /^2:1 a stands/,
+      /^2:1 a is defined twice/,
     );
     expect(refusal('primitive a Dummy\nprimitive a Stateful')).toBe(
-      '2:1 a stands in this text twice, first in line 1',
+      '2:1 a is defined twice, first on line 1',
     );
-    expect(refusal('node n1 attributes a=1\nnode n1 attributes b=2')).toMatch(/^2:1 node n1 stands/);
+    expect(refusal('node n1 attributes a=1\nnode n1 attributes b=2')).toMatch(/^2:1 node n1 is defined twice/);
     expect(refusal('primitive a Dummy\nprimitive a Dummy')).toBe('');
   });
 
@@ -215,13 +218,13 @@ describe('several statements about the same object', () => {
       'rsc_defaults rsc-options: resource-stickiness=100 migration-threshold=3',
     ]);
     expect(notes).toEqual([
-      'default-resource-stickiness is an old option: rsc_defaults resource-stickiness=100 is set instead',
+      'default-resource-stickiness is deprecated: rsc_defaults resource-stickiness=100 is set instead',
     ]);
   });
 
   test('a trailing comment after a statement is rejected', () => {
     expect(refusal('primitive a Dummy # the first')).toBe(
-      '1:19 a comment stands in a line of its own, above the statement',
+      '1:19 a comment must be on its own line, above the statement',
     );
     expect(
       read('primitive a Dummy params x="#"', 'location l a rule 1: #uname eq n1').constraints,
@@ -230,7 +233,9 @@ describe('several statements about the same object', () => {
 
   test('a dangling comma in a fencing topology gets an explanatory error', () => {
     const text = 'primitive ipmi stonith:a\nprimitive pdu stonith:b\nfencing_topology n1: ipmi, pdu';
-    expect(refusal(text)).toBe('3:22 a comma joins devices of one level: write ipmi,pdu or ipmi pdu');
+    expect(refusal(text)).toBe(
+      '3:22 misplaced comma: use ipmi,pdu for one fencing level, or ipmi pdu for two levels',
+    );
   });
 });
 
@@ -252,7 +257,7 @@ describe('a change is validated by its final result', () => {
       expect(shown(draft.configuration())).toEqual(['primitive d3 Dummy']);
     }
     const draft = new ConfigurationDraft(before);
-    expect(() => draft.delete(['t'])).toThrow('d1 is made from t');
+    expect(() => draft.delete(['t'])).toThrow('template t is still used by d1');
   });
 
   test('a replacement may reuse an id for another kind of object', () => {
@@ -277,7 +282,7 @@ describe('a change is validated by its final result', () => {
       validateConfiguration(read(...statements)).warnings.map(({ problem }) => problem);
     expect(warnings(...device)).toEqual([]);
     expect(warnings('primitive a Dummy op monitor interval=9')).toEqual([
-      expect.stringContaining('no fencing device'),
+      expect.stringContaining('no fence device'),
     ]);
   });
 });

@@ -116,7 +116,7 @@ describe('parsing XML', () => {
       for (const wrong of [[0xff], [0xc0, 0x80], [0xed, 0xa0, 0x80], [0xe2, 0x82]]) {
         const [before, after] = around.split('#').map(bytes) as [Uint8Array, Uint8Array];
         const error = errorOf(new Uint8Array([...before, ...wrong, ...after]));
-        expect(error.message, around).toMatch(/not UTF-8/);
+        expect(error.message, around).toMatch(/not valid UTF-8/);
         expect(error.position?.line, around).toBe(1);
       }
     }
@@ -131,25 +131,25 @@ describe('parsing XML', () => {
 
   it('reports the position and cause of a syntax error', () => {
     const cases: [text: string, problem: RegExp, line: number, column: number][] = [
-      ['<a>\n  <b></a>', /closing tag of a: b is open/, 2, 6],
+      ['<a>\n  <b></a>', /closing tag <\/a>: <b> is open/, 2, 6],
       ['<a>\n</a><b/>', /more than one root/, 2, 5],
-      ['<a b="1"\n b="2"/>', /there twice/, 2, 2],
+      ['<a b="1"\n b="2"/>', /duplicate attribute b/, 2, 2],
       ['<a b=1/>', /not quoted/, 1, 6],
       ['<a b/>', /no value/, 1, 5],
-      ['<a b="<"/>', /has a </, 1, 7],
-      ['<a b="1"c="2"/>', /no space/, 1, 9],
-      ['<a>&nbsp;</a>', /&nbsp; is not defined/, 1, 4],
-      ['<a>&#0;</a>', /not defined/, 1, 4],
+      ['<a b="<"/>', /contains an unescaped "<"/, 1, 7],
+      ['<a b="1"c="2"/>', /expected a space/, 1, 9],
+      ['<a>&nbsp;</a>', /undefined entity &nbsp;/, 1, 4],
+      ['<a>&#0;</a>', /undefined entity/, 1, 4],
       ['<a b="\u0001"/>', /control character/, 1, 7],
-      ['text', /outside of the root/, 1, 1],
-      ['<a', /within a tag/, 1, 1],
-      ['<a b="', /within a tag/, 1, 1],
-      ['<a><!-- ', /within a tag/, 1, 4],
-      ['<a>', /a is not closed/, 1, 4],
+      ['text', /outside the root/, 1, 1],
+      ['<a', /inside a tag/, 1, 1],
+      ['<a b="', /inside a tag/, 1, 1],
+      ['<a><!-- ', /inside a tag/, 1, 4],
+      ['<a>', /<a> is not closed/, 1, 4],
       [' \n', /empty/, 2, 1],
       ['<!DOCTYPE a>', /document type/, 1, 1],
       ['<a>\u0002</a>', /control character/, 1, 4],
-      ['<é/>\n<ü t="€ 💥"x/>', /no space/, 2, 12],
+      ['<é/>\n<ü t="€ 💥"x/>', /expected a space/, 2, 12],
     ];
     for (const [text, problem, line, column] of cases) {
       for (const input of [text, bytes(text)]) {

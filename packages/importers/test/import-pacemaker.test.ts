@@ -78,7 +78,7 @@ describe('a modern cluster', () => {
       { name: 'n1', links: ['10.0.0.1', '10.0.1.1'], ...timing },
       { name: 'n2', links: ['10.0.0.2', '10.0.1.2'], ...timing },
     ]);
-    expect(noteOf(result, 'quorum.two_node')).toMatch(/^changed: .*proof that the other is off/);
+    expect(noteOf(result, 'quorum.two_node')).toMatch(/^changed: .*fencing confirmation for the other/);
     expect(result.notes.find(({ subject }) => subject.startsWith('quorum.two_node'))?.line).toBe(20);
   });
 
@@ -165,7 +165,7 @@ service {
   test('an unresolvable host name is kept for the administrator to replace', () => {
     const result = imported(DUMMY, { corosync: NODES });
     expect(result.machines[1]?.links).toEqual(['node-two', '10.0.1.2']);
-    expect(noteOf(result, 'addresses of n2')).toMatch(/nobody here knows the address of node-two/);
+    expect(noteOf(result, 'addresses of n2')).toMatch(/cannot resolve node-two/);
   });
 
   test('converts legacy options to defaults and drops the unused ones', () => {
@@ -177,7 +177,7 @@ service {
     expect(printConfiguration(result.configuration)).toMatch(/rsc_defaults .*resource-stickiness=100/s);
     expect(printConfiguration(result.configuration)).not.toContain('dc-version');
     expect(noteOf(result, 'default-resource-stickiness')).toBe(
-      'changed: is resource-stickiness in rsc_defaults',
+      'changed: converted to resource-stickiness in rsc_defaults',
     );
     expect(noteOf(result, 'no-quorum-policy')).toMatch(/^changed/);
   });
@@ -187,7 +187,7 @@ service {
 <op id="a" name="monitor" interval="10s" role="Master"/><op id="b" name="monitor" interval="10s" role="Slave"/>
 </operations></primitive>`);
     expect(printConfiguration(result.configuration)).toMatch(/interval=10s.*interval=11s/s);
-    expect(noteOf(result, 'primitive db')).toMatch(/^changed: its second monitor/);
+    expect(noteOf(result, 'primitive db')).toMatch(/^changed: the interval of a duplicate monitor/);
   });
 
   test('drops a constraint on a missing resource and imports the rest', () => {
@@ -198,14 +198,14 @@ service {
 <rsc_location id="here" rsc="web" node="n1" score="10"/>`,
     });
     expect(result.configuration.constraints.map(({ id }) => id)).toEqual(['here']);
-    expect(noteOf(result, 'rsc_colocation old')).toMatch(/^dropped: there is no gone/);
-    expect(noteOf(result, 'rsc_order all')).toMatch(/^dropped: there is no lost/);
+    expect(noteOf(result, 'rsc_colocation old')).toMatch(/^dropped: refers to unknown resource gone/);
+    expect(noteOf(result, 'rsc_order all')).toMatch(/^dropped: refers to unknown resource lost/);
   });
 
   test.each([
-    ['totem {\n version: 2\n', 'the section totem', 1],
-    ['totem {\n}\n}\n', 'none is open', 3],
-    ['<cib>\n</cib>\n', 'this is no corosync.conf', 1],
+    ['totem {\n version: 2\n', 'missing "}" for the totem section', 1],
+    ['totem {\n}\n}\n', 'no section is open', 3],
+    ['<cib>\n</cib>\n', 'not a corosync.conf', 1],
   ])('rejects a corosync.conf with unbalanced braces and reports the line', (corosync, problem, line) => {
     expect(() => imported(DUMMY, { corosync })).toThrow(
       expect.objectContaining({ position: { source: 'corosync.conf', line, column: 1 } }),
@@ -232,15 +232,15 @@ describe('features without a Holdfast equivalent', () => {
     expect(text).not.toMatch(/remote|box|web|after/);
     expect(text).toContain('migration-threshold=3');
     expect(noteOf(result, 'primitive far')).toMatch(/^dropped: .*--no-vote/);
-    expect(noteOf(result, 'primitive vm')).toMatch(/^changed: guest1 is no node/);
+    expect(noteOf(result, 'primitive vm')).toMatch(/^changed: guest1 is no longer a guest node/);
     expect(noteOf(result, 'bundle box')).toMatch(/^dropped/);
-    expect(noteOf(result, 'rsc_order after')).toBe('dropped: all that it is about is left out');
-    expect(noteOf(result, 'rsc_location on-guest')).toMatch(/^changed: has no effect before guest1/);
+    expect(noteOf(result, 'rsc_order after')).toBe('dropped: everything that it refers to was dropped');
+    expect(noteOf(result, 'rsc_location on-guest')).toMatch(/^changed: has no effect until guest1/);
   });
 
   test('drops the DLM, which would reset nodes if Corosync stopped while it runs', () => {
     const locks = `<clone id="dlm-clone"><primitive id="dlm" class="ocf" provider="pacemaker" type="controld"/></clone>`;
-    expect(noteOf(imported(locks), 'primitive dlm')).toMatch(/^dropped: .*do not stop corosync/);
+    expect(noteOf(imported(locks), 'primitive dlm')).toMatch(/^dropped: .*do not stop Corosync/);
   });
 
   test('replaces SBD shared-disk fencing with watchdog fencing', () => {
@@ -261,7 +261,7 @@ describe('features without a Holdfast equivalent', () => {
       booth: 'site="10.0.0.1"\nticket="A"\n  expire = 600\n',
     });
     expect(printConfiguration(result.configuration)).toContain('rsc_ticket t A:');
-    expect(noteOf(result, 'rsc_ticket t')).toMatch(/web stops when maintenance ends.*ticket grant A/);
+    expect(noteOf(result, 'rsc_ticket t')).toMatch(/web stops when maintenance mode is turned off.*ticket grant A/);
     expect(noteOf(result, 'ticket = ')).toMatch(/Stop booth at all sites/);
   });
 });

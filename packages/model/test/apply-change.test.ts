@@ -241,8 +241,8 @@ describe('JSON encoding of changes and states', () => {
     const broken = {
       operations: [{ kind: 'put', entity: { kind: 'tag', value: { id: 't', members: ['a', 5] } } }],
     };
-    expect(() => changeFromJson(broken)).toThrow('change.operations[0].entity.value.members[1] must be text');
-    expect(() => changeFromJson({ operations: [], extra: 1 })).toThrow('change.extra is not known');
+    expect(() => changeFromJson(broken)).toThrow('change.operations[0].entity.value.members[1] must be a string');
+    expect(() => changeFromJson({ operations: [], extra: 1 })).toThrow('change.extra is not a known field');
     expect(() => changeFromJson('x')).toThrow('change must be an object');
   });
 
@@ -266,7 +266,7 @@ describe('validation of a whole configuration', () => {
     const { errors, warnings } = validateConfiguration(state.configuration);
     expect(errors).toEqual([]);
     expect(warnings.map((each) => each.problem)).toContain(
-      'o2 closes a loop of orderings: a start -> b start -> a start',
+      'o2 creates a cycle of orderings: a start -> b start -> a start',
     );
   });
 
@@ -280,7 +280,7 @@ describe('validation of a whole configuration', () => {
         constraints: [{ kind: 'order', id: 'o', sets: [set(members, sequential), set(members, sequential)] }],
         tags: [{ id: 'all', members: ids }],
       }).errors.map((each) => each.problem);
-    expect(problems('false').join()).toContain('with o, the constraints relate more than 2000000 pairs');
+    expect(problems('false').join()).toContain('with o, the constraints expand to more than 2000000 pairs');
     expect(problems('false', ['all']).join()).toContain('with o, ');
     expect(problems('true').join()).not.toContain('with o, ');
   });

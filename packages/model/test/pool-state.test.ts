@@ -34,7 +34,7 @@ test('many distinct failure reasons do not push the encoding over its size limit
   expect(text.length).toBeLessThan(128 * 1024);
   const problems = poolStateFromText(text)!.servers.map(({ problem = '' }) => problem);
   expect(problems[99]).toBe(`99 ${'?'.repeat(57)}`);
-  expect(problems[100]).toBe('a reason that is not told');
+  expect(problems[100]).toBe('reason not reported');
 });
 
 test.each(['', '2;', '2;a;b;c', '2;a;b;c;d', '2;%;;;', '%7B%7D', '[]'])(

@@ -6,13 +6,13 @@ import { validateConfiguration } from '../src/index.ts';
 function addressWarnings(...lines: readonly string[]): string[] {
   return validateConfiguration(readConfiguration(lines.join('\n')))
     .warnings.map(({ problem }) => problem)
-    .filter((problem) => problem.includes('same address'));
+    .filter((problem) => problem.includes('same IP address'));
 }
 
 const address = (id: string, ip: string, agent = 'ocf:heartbeat:IPaddr2') =>
   `primitive ${id} ${agent} params ip=${ip}`;
 const A = address('a', '10.0.0.5');
-const BOTH = 'a and b have the same address, 10.0.0.5: only one of them can use it';
+const BOTH = 'a and b have the same IP address (10.0.0.5); only one of them can use it';
 
 test.each([
   ['identical strings', [A, address('b', '10.0.0.5')]],

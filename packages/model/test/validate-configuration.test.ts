@@ -36,7 +36,7 @@ test('two recurring operations with the same name and interval are an error, wha
   const monitors = (interval: string): string => `<operations>
     <op id="m1" name="monitor" interval="10s" role="Promoted"/>
     <op id="m2" name="monitor" interval="${interval}" role="Unpromoted"/></operations>`;
-  expect(errors(primitive(monitors('10')))).toEqual(['a: two operations monitor have the same interval']);
+  expect(errors(primitive(monitors('10')))).toEqual(['a: two monitor operations have the same interval']);
   expect(errors(primitive(monitors('11')))).toEqual([]);
 });
 
@@ -44,10 +44,10 @@ test('a bundle that contains a resource needs network settings that make it reac
   const bundle = (container: string, network: string, inner = primitive()): string =>
     `<bundle id="b"><podman image="i" ${container}/><network ${network}/>${inner}</bundle>`;
   expect(errors(bundle('', ''))).toEqual([
-    'the bundle b needs ip-range-start or control-port, as a resource runs in it',
+    'the bundle b has a primitive, so it requires ip-range-start or control-port',
   ]);
   expect(errors(bundle('replicas-per-host="2"', 'control-port="3121"'))).toEqual([
-    'the bundle b needs ip-range-start, as it has more than one replica per host',
+    'the bundle b requires ip-range-start for more than one replica per host',
   ]);
   expect(errors(bundle('', 'control-port="3121"'))).toEqual([]);
   expect(errors(bundle('replicas-per-host="2"', 'ip-range-start="10.0.0.1"'))).toEqual([]);
@@ -58,7 +58,7 @@ test('an invalid resource pattern is an error', () => {
   const { configuration } = parseCib(`<cib><configuration><crm_config/><nodes/><resources/><constraints>
     <rsc_location id="l" rsc-pattern="(a" node="n1" score="1"/></constraints></configuration></cib>`);
   const { errors: found } = validateConfiguration(configuration);
-  expect(found.map(({ problem }) => problem)).toEqual([expect.stringContaining('is no regular expression')]);
+  expect(found.map(({ problem }) => problem)).toEqual([expect.stringContaining('invalid regular expression')]);
 });
 
 test('accepts the legacy value poweroff for both fencing-action and stonith-action', () => {
@@ -78,10 +78,10 @@ test('warns about an alert that names neither a program nor a built-in delivery 
       <crm_config/><nodes/><resources/><constraints/>${alerts}</configuration></cib>`);
     return validateConfiguration(configuration).warnings.map(({ problem }) => problem);
   };
-  expect(warnings('webhok')).toEqual(['"webhok" is no path of a program, and none of webhook, mail']);
+  expect(warnings('webhok')).toEqual(['"webhok" is neither an absolute path nor a built-in alert (webhook, mail)']);
   expect([...warnings('webhook', 'token'), ...warnings('/usr/bin/x', 'any')]).toEqual([]);
   expect(warnings('mail', 'sever')).toEqual([
-    'a: mail has no attribute sever, but server, user, password, from',
+    'a: mail has no attribute sever (valid attributes: server, user, password, from)',
   ]);
 });
 

@@ -165,7 +165,7 @@ describe('constraint chains', () => {
         'uname="n2"><utilization id="v"><nvpair id="v-1" name="cpu" value="1800"/></utilization></node>',
       );
     const { decisions, warnings } = policy.computeTransition(parseCib(text), { scores: false });
-    expect(warnings).toEqual([expect.stringContaining('More than 1000 resources must be on one node')]);
+    expect(warnings).toEqual([expect.stringContaining('More than 1000 resources are colocated')]);
     expect(decisions.filter(({ toNode }) => toNode === 'n2').length).toBe(1800);
   });
 
@@ -196,7 +196,7 @@ describe('very large numbers', () => {
   it('caps the number of clone instances, with a warning', { timeout: 60_000 }, () => {
     const clone = `<clone id="c">${meta({ 'clone-max': '1000000000', 'globally-unique': 'false' })}${primitive('a')}</clone>`;
     const { warnings, decisions } = compute(cib(clone + primitive('b'), ''));
-    expect(warnings.join('\n')).toMatch(/c: of 1000000000 instances only 1000 are considered/);
+    expect(warnings.join('\n')).toMatch(/c: only 1000 of 1000000000 instances are considered/);
     expect(decisions.filter(({ subject }) => subject.startsWith('a:')).length).toBe(2);
     expect(decisions.some(({ subject }) => subject === 'b')).toBe(true);
   });
@@ -221,7 +221,7 @@ describe('very large numbers', () => {
       `<bundle id="${id}"><docker image="x" replicas="1000000000"/><network control-port="9999"/>${primitive(`${id}-app`)}</bundle>`;
     const text = cib(bundle('one') + bundle('two'), '');
     const { warnings, state } = policy.computeTransition(parseCib(text), { scores: false });
-    expect(warnings.join('\n')).toMatch(/one: of 1000000000 replicas only 100 are considered/);
+    expect(warnings.join('\n')).toMatch(/one: only 100 of 1000000000 replicas are considered/);
     expect(state.nodes.length).toBeLessThan(300);
   });
 
@@ -312,7 +312,7 @@ describe('rsc-pattern in location constraints', () => {
     const started = performance.now();
     const result = compute(cib(primitive(`${'a'.repeat(60)}b`) + primitive('web1'), hostile));
     expect(performance.now() - started).toBeLessThan(5000);
-    expect(result.warnings.join('\n')).toMatch(/'l2' because '\(a' is no regular expression/);
+    expect(result.warnings.join('\n')).toMatch(/'l2' because '\(a' is not a valid regular expression/);
     expect(result.decisions.find(({ subject }) => subject === 'web1')).toMatchObject({ toNode: 'n2' });
   });
 });

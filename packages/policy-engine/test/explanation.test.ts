@@ -38,7 +38,7 @@ describe('score contributions', () => {
     expect(parts(a)).toEqual({ n1: ['less-n1 -3', 'stickiness 50'], n2: ['likes-n2 40'] });
     expect(a.nodes.map(({ score, chosen, whyNot }) => [score, chosen, whyNot])).toEqual([
       [47, true, undefined],
-      [40, false, 'n1 has the better score'],
+      [40, false, 'n1 has a higher score'],
     ]);
   });
 
@@ -98,7 +98,7 @@ describe('an explanation', () => {
     const text = formatExplanation(b);
     expect(text).toContain('b:\n  Start (n2) due to unrunnable a start, but it is blocked\n  * n2: 0\n');
     expect(text).toContain('    n1: 0 - the node is in standby\n');
-    expect(text).toContain('  blocked: b_start_0 on n2 (unrunnable a start), waits for a_start_0\n');
+    expect(text).toContain('  blocked: b_start_0 on n2 (unrunnable a start), waiting for a_start_0\n');
   });
 
   test('is the same whether it is computed eagerly or on demand', () => {
@@ -112,9 +112,9 @@ describe('an explanation', () => {
 
 test('describes bans by constraint ID, or in words for other sources, without duplicates', () => {
   expect(describeBans(['#group-members', 'c1', '#group-members', 'c2'])).toBe(
-    'banned by c1, c2, stays with the other members of its group',
+    'banned by c1, c2, must run with the other members of its group',
   );
-  expect(describeBans(['hard-error'])).toBe('its agent said that it cannot run there');
+  expect(describeBans(['hard-error'])).toBe('its agent reported that it cannot run on the node');
   expect(describeBans([])).toBe('banned');
 });
 

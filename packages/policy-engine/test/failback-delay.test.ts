@@ -44,7 +44,7 @@ const constraints = [location('web', 'n1', '100')];
 test('fails back once the preferred node has been healthy for move-back-after, and reports when', () => {
   const early = outcome(rejoined(240, { resources: [WEB], constraints }));
   expect(early.moves).toEqual([]);
-  expect(early.whyNot).toEqual(['moves back to n1 at 14:06 (move-back-after=10min)']);
+  expect(early.whyNot).toEqual(['will move back to n1 at 14:06 (move-back-after=10min)']);
   expect(early.recheckBy).toBe(NOW + 360);
   expect(outcome(rejoined(600, { resources: [WEB], constraints })).moves).toEqual(['Move web n1']);
   expect(outcome(rejoined(240, { resources: [primitive('web')], constraints })).moves).toEqual([
@@ -102,7 +102,7 @@ test('delays the failback of groups and clones like that of their members', () =
   const input = { resources: [group], constraints: [location('site', 'n1', '100')], running: ['ip', 'web'] };
   expect(outcome(rejoined(10, input)).moves).toEqual([]);
   // The reason is reported for each member.
-  const later = 'moves back to n1 at 14:10 (move-back-after=10min)';
+  const later = 'will move back to n1 at 14:10 (move-back-after=10min)';
   expect(outcome(rejoined(10, input)).whyNot).toEqual([later, later]);
   expect(outcome(rejoined(600, input)).moves).toEqual(['Move ip n1', 'Move web n1']);
   // Without a location preference, the group moves to n1 for load balancing.

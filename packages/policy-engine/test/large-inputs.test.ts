@@ -133,7 +133,7 @@ describe('short constraints that expand to many resource pairs', () => {
         <resource_set id="t" sequential="false">${refs(1500, 1500)}</resource_set></rsc_order>
         <rsc_order id="p" first="r0" then="r1"/>`,
     };
-    expect(() => compute(parts)).toThrow(/with t, the constraints relate more than 2000000/);
+    expect(() => compute(parts)).toThrow(/with t, the constraints expand to more than 2000000/);
   });
 
   it('test each resource once per rsc-pattern', () => {
@@ -160,7 +160,7 @@ describe('thousands of colocations between a few resources', () => {
         .map((i) => `<rsc_colocation id="c${i}" rsc="r${i % 10}" with-rsc="r${(i + 1) % 10}" score="1"/>`)
         .join(''),
     });
-    expect(state.warnings).toEqual([expect.stringContaining('not all are followed along their chains')]);
+    expect(state.warnings).toEqual([expect.stringContaining('some indirect colocations are ignored')]);
     expect(state.colocationsFollowed).toBeLessThan(10_100_000);
   });
 });

@@ -53,7 +53,7 @@ describe('a revoked ticket', () => {
       computeTransition(input(ticket({}), state))
         .explanation.find(({ resource }) => resource === 'a')
         ?.nodes.map(({ whyNot }) => whyNot);
-    expect(why(LOST)).toEqual(['the ticket T is not granted here']);
+    expect(why(LOST)).toEqual(['the ticket T is not granted to this site']);
     expect(why({ granted: 'true', standby: 'true' })).toEqual(['the ticket T is in standby']);
   });
 

@@ -34,7 +34,7 @@ const AT = (node: string): string => `location at web 100: ${node}`;
 test('previews the move and the deletion of a resource', () => {
   expect(previewChange([WEB, AT('n1')], [WEB, AT('n2')])).toEqual(['web stops on n1 and starts on n2']);
   expect(previewChange([WEB, AT('n1')], [])).toEqual([
-    'web stops on n1 and is started nowhere else: it is removed',
+    'web stops on n1 and does not start on another node: it is removed from the configuration',
   ]);
   expect(previewChange([WEB, AT('n1')], [WEB, AT('n1')])).toEqual([]);
 });
@@ -46,7 +46,7 @@ test('previews a deleted resource that stays in the configuration until it has s
   const marked = { ...web!, meta: [{ id: removalMarkerId('web'), rules: [], pairs }] };
   const after = { ...now, configuration: { ...now.configuration, resources: [marked, ...others] } };
   expect(previewLines(computePreview(now, after))).toEqual([
-    'web stops on n1 and is started nowhere else: it is removed',
+    'web stops on n1 and does not start on another node: it is removed from the configuration',
   ]);
 });
 
@@ -80,17 +80,17 @@ test('gives the reason for each node when a resource can no longer run anywhere'
     'property x: symmetric-cluster=true',
   ];
   expect(previewChange([WEB, AT('n1')], [WEB, ...bans, 'location not web -inf: n3'])).toEqual([
-    'web stops on n1 and is started nowhere else: n1: banned by never; n2: banned by nor; n3: banned by not',
+    'web stops on n1 and does not start on another node: n1: banned by never; n2: banned by nor; n3: banned by not',
   ]);
   expect(previewChange([WEB, AT('n1')], [`${WEB} meta target-role=Stopped`, AT('n1')])).toEqual([
-    'web stops on n1 and is started nowhere else: is to be stopped (target-role)',
+    'web stops on n1 and does not start on another node: configured to be stopped (target-role)',
   ]);
 });
 
 test('reports that a new resource starts, or why it cannot run anywhere', () => {
   expect(previewChange([], [WEB, AT('n3')])).toEqual(['web starts on n3']);
   expect(previewChange([], [WEB, 'location l web rule -inf: defined #uname'])).toEqual([
-    'web runs nowhere: banned by l',
+    'web does not start on any node: banned by l',
   ]);
 });
 
@@ -102,7 +102,7 @@ test('reports the instances of a clone together, and reports promotions', () => 
     'db is promoted on n2 instead of n1',
   ]);
   expect(previewChange([db, clone(3), place('n1')], [db, clone(2), place('n1')])).toEqual([
-    expect.stringMatching(/^db stops on n\d and is started nowhere else/),
+    expect.stringMatching(/^db stops on n\d and does not start on another node/),
   ]);
 });
 
@@ -124,7 +124,7 @@ test('explains a blocked dependent by its prerequisite instead of by node', () =
   const now = running(WEB, DB, ...bans, 'order o Mandatory: db web');
   expect(nodeLossForecast(now)('n1')).toEqual([
     { resource: 'db', reason: expect.stringContaining('banned by b2') },
-    { resource: 'web', reason: 'it needs db, which does not run' },
+    { resource: 'web', reason: 'it depends on db, which is not running' },
   ]);
 });
 
@@ -134,7 +134,7 @@ test('reports downtime for a resource that stops immediately but starts only aft
     computePreview(lost, { ...lost, configuration: running(...statements).configuration });
   const reported = (...statements: readonly string[]) =>
     preview(...statements).steps.map((step) => [...previewLines({ steps: [step] }), step.hurts]);
-  const why = 'only once n3 is proven to be off';
+  const why = 'the start waits until n3 is fenced';
   expect(reported(WEB, AT('n1'), 'location no web -inf: n1')).toEqual([
     [`web stops on n1 and starts on n2: ${why}`, true],
   ]);

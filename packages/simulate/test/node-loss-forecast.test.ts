@@ -52,7 +52,7 @@ test('names clone-min as the reason when too few instances would remain', () => 
   const cloneStatements = ['clone backs back meta clone-min=2', 'location no3 backs -inf: n3'];
   const losses = lossesWith([service('back'), ...cloneStatements, service('front'), 'order o backs front']);
   expect(losses('n1')).toEqual([
-    { resource: 'front', reason: 'fewer copies run than it needs (clone-min, o)' },
+    { resource: 'front', reason: 'too few clone instances are running (clone-min, o)' },
   ]);
 });
 

@@ -44,7 +44,7 @@ function standbyOf(node: string, now: ClusterInformation): string[] {
   return previewLines(computePreview(now, { ...now, configuration: { ...now.configuration, nodes } }));
 }
 
-const REFUSED = 'its agent lets no other copy be promoted now';
+const REFUSED = 'its agent does not currently allow any other instance to be promoted';
 
 test.each([
   ['have told no promotion score yet', { n1: 1000 }],
@@ -58,8 +58,8 @@ test.each([
   ]);
   expect([losses('n2'), losses('n3')]).toEqual([[], []]);
   const preview = standbyOf('n1', now);
-  expect(preview).toContain('db stops on n1 and is started nowhere else: the node is in standby');
-  expect(preview).toContain(`db is no longer promoted on n1, nor elsewhere: ${REFUSED}`);
+  expect(preview).toContain('db stops on n1 and does not start on another node: the node is in standby');
+  expect(preview).toContain(`db is demoted on n1 and is not promoted on another node: ${REFUSED}`);
 });
 
 test('forecasts no loss if one other instance can be promoted', () => {
@@ -67,13 +67,13 @@ test('forecasts no loss if one other instance can be promoted', () => {
   expect(NODES.map(nodeLossForecast(now))).toEqual([[], [], []]);
   const preview = standbyOf('n1', now);
   expect(preview).toContain('db is promoted on n3 instead of n1');
-  expect(preview.join()).not.toContain('no longer');
+  expect(preview.join()).not.toContain('is demoted');
 });
 
 test('names the constraint that prevents the promotion of another instance', () => {
   const ban = ['location home dbs rule $role=Promoted -inf: #uname eq n2'];
   expect(nodeLossForecast(running({ n1: 1000, n2: 100, n3: -1 }, ban))('n1')[0]?.reason).toBe(
-    'n2: promotion banned by home; n3: its agent does not let it be promoted',
+    'n2: promotion banned by home; n3: its agent does not allow promotion',
   );
 });
 
@@ -84,5 +84,5 @@ test('does not cite promotion scores when target-role=Unpromoted causes the demo
   const preview = previewLines(
     computePreview(now, { ...now, configuration: { ...now.configuration, resources } }),
   );
-  expect(preview).toContain('db is no longer promoted on n1, nor elsewhere');
+  expect(preview).toContain('db is demoted on n1 and is not promoted on another node');
 });

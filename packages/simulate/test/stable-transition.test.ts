@@ -56,7 +56,7 @@ test('resources do not swap nodes forever when capacity is short', () => {
   };
   expect(changes(LOW_CAPACITY, stable)).toHaveLength(1);
   expect([...warnings].join()).toMatch(
-    /^Left where they are, .* contradict each other: holdfast resource why [ab]$/,
+    /^Resources left in place .* conflict with each other or with node capacity: holdfast resource why [ab]$/,
   );
 });
 

@@ -44,5 +44,5 @@ test('attrd_updater --claim reports the result in its exit code and prints the o
   expect(await call('n1', ...name, '-B', 'x')).toMatchObject({ code: 64 });
   const long = await call('n1', ...name, '-U', 'x'.repeat(1001));
   expect(long).toMatchObject({ code: 1 });
-  expect(long.stderr).toContain('at most 1000 characters');
+  expect(long.stderr).toContain('limited to 1000 characters');
 });

@@ -68,7 +68,7 @@ test('corosync-quorumtool reports quorum in its output and in the exit code that
 
 test.each([
   ['corosync-quorumtool -m', 'holdfast status --watch'],
-  ['corosync-quorumtool -v 2 -n 1', 'every voter has one vote'],
+  ['corosync-quorumtool -v 2 -n 1', 'every voter has exactly one vote'],
   ['corosync-quorumtool --nonsense', 'Unknown option --nonsense'],
   ['corosync-cfgtool -k 2', 'holdfast node fence NODE'],
   ['corosync-cfgtool -H --force', 'systemctl stop holdfastd'],

@@ -39,7 +39,7 @@ test.each([
   ['--fail --node n1', 64, 'Must supply a resource id with -r'],
   ['--fail --resource db-clone --node n1', 70, 'We can only process primitive resources, not db-clone'],
   ['--fail --resource d1 --node n9', 105, "Node 'n9' not found"],
-  ['--fail --resource d1 --node n2', 1, 'there is no running copy on n2 of d1'],
+  ['--fail --resource d1 --node n2', 1, 'running instance of d1 on n2 not found'],
 ])('%s is refused', async (args, code, message) => {
   const answer = await call('n1', `crm_resource ${args}`);
   expect(answer).toMatchObject({ code, stdout: '' });

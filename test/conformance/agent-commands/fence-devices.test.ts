@@ -77,7 +77,7 @@ test.each(readRecording(RECORDING))('$command', async ({ command, code, stdout, 
 test('reports an unresponsive device with the error message of its agent', async () => {
   const { code, stderr } = await call('stonith_admin --query broken');
   expect(code).toBe(1);
-  expect(stderr).toBe('stonith_admin: broken does not answer: Unable to connect\n');
+  expect(stderr).toBe('stonith_admin: Could not query fence device broken: Unable to connect\n');
 });
 
 test('refuses to register a device, because devices come from the configuration', async () => {

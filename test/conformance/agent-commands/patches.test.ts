@@ -22,7 +22,7 @@ test.each(readRecording(here('patches.txt').pathname))('$command', async ({ comm
 test.each([
   [['-O', '<cib', '-N', '<cib/>'], 65, 'Could not parse the first XML fragment'],
   [['-o', 'before-change.xml', '-n', 'missing.xml'], 65, 'Could not parse the second XML fragment'],
-  [['-o', 'before-change.xml', '-p', 'after-change.xml'], 65, 'it is none of format 2'],
+  [['-o', 'before-change.xml', '-p', 'after-change.xml'], 65, 'only patch format 2 is supported'],
   [['-O', '<cib><status/></cib>', '-p', 'change.xml'], 1, 'Application of update diff failed'],
 ])('crm_diff %j is refused', async (args, code, expected) => {
   const answer = await diff(...args);

@@ -16,7 +16,7 @@ test('crm_mon shows the local state of a node when there is no leader', async ()
   expect(world.run(60_000, () => !world.where('d1').includes('n1'))).toBe(true);
   const { code, stdout } = await runProgram({ program: 'crm_mon', args: ['-1'], environment: {} }, cluster);
   expect(code).toBe(0);
-  expect(stdout).toContain('Current DC: NONE\n  * Nobody leads: this is what n1 knows by itself\n');
+  expect(stdout).toContain('Current DC: NONE\n  * No leader: showing the last state known to n1\n');
   expect(stdout).toContain('Online: [ n1 ]\n  * OFFLINE: [ n2 n3 ]\n');
   expect(stdout).not.toContain('d1');
   expect(stdout).toContain('Unpromoted: [ n1 ]');

@@ -21,10 +21,10 @@ const INTENTIONAL_DIFFERENCES: readonly IntentionalDifference[] = [
   // Holdfast refuses invalid values that crmsh stores and Pacemaker ignores.
   {
     line: /^resource (meta|utilization) /,
-    difference: /the configuration is not valid: .* is not (a score|a whole number|one of)/,
+    difference: /invalid configuration: .* is not (a score|an integer|one of)/,
   },
   // Holdfast treats an unknown object type as a typo.
-  { line: /^show /, difference: /is no type of object/ },
+  { line: /^show /, difference: /unknown object type/ },
   { line: /^show .*type:user/, difference: /acl_target/ },
   // Holdfast does not distinguish `ms` from a clone with `promotable=true`.
   { line: /^show\b/, difference: /there: .*^ms \S+/ms },
@@ -37,7 +37,7 @@ const INTENTIONAL_DIFFERENCES: readonly IntentionalDifference[] = [
   // Holdfast reports an invalid value either when it is entered or when it is committed.
   {
     line: /^commit/,
-    difference: /the configuration is not valid: .* is not (a score|a whole number|one of)/,
+    difference: /invalid configuration: .* is not (a score|an integer|one of)/,
   },
   // Holdfast refuses a promotable clone of an agent that has no promote action.
   { line: /^(verify|configure )/, difference: /cannot be promoted/ },
@@ -59,7 +59,7 @@ const INTENTIONAL_DIFFERENCES: readonly IntentionalDifference[] = [
   // Like newer crmsh versions, Holdfast removes `is-managed=true` when it sets maintenance.
   { line: /^resource maintenance /, difference: /there: .*name="is-managed" value="true"/ },
   // crmsh puts options into a set of another kind that has the same ID. Holdfast refuses the duplicate ID.
-  { line: /^(property|rsc_defaults|op_defaults) /, difference: /there is already an object set\d+/ },
+  { line: /^(property|rsc_defaults|op_defaults) /, difference: /object set\d+ already exists/ },
   // Holdfast updates a default in the set that already contains it. crmsh adds a second set.
   {
     line: /^\s*(rsc|op)_defaults (?!set|\$id|rule)/i,
@@ -70,7 +70,7 @@ const INTENTIONAL_DIFFERENCES: readonly IntentionalDifference[] = [
   // Holdfast merges a second `fencing_topology` into the existing one.
   { line: /^fencing_topology /, difference: /Found existing fencing_topology/ },
   // In Holdfast, `-F` overrides checks against agent metadata but does not commit an invalid configuration.
-  { line: /^-F /, difference: /the configuration is not valid/ },
+  { line: /^-F /, difference: /invalid configuration: / },
   // Holdfast merges multiple `select` clauses of an alert.
   {
     line: /^alert .* select .* select /,
@@ -92,16 +92,20 @@ const INTENTIONAL_DIFFERENCES: readonly IntentionalDifference[] = [
   // Holdfast resolves an agent name without a provider to `heartbeat`. pcs refuses it as ambiguous.
   { line: /^resource create /, difference: /Multiple agents match/ },
   // Holdfast refuses an invalid property value even with `--force`.
-  { line: /^property set .* --force$/, difference: /the configuration is not valid/ },
+  { line: /^property set .* --force$/, difference: /invalid configuration: / },
   // Holdfast refuses invalid values that Pacemaker would ignore or reject only later.
   {
     line: /^(resource|stonith|constraint location) /,
-    difference: /is no value of|is not a (score|duration)|is not a number from 1 to 9|refers to resource/,
+    difference: /is not a (score|duration)|is not a number from 1 to 9|refers to resource/,
+  },
+  {
+    line: /^(resource|stonith|constraint location) /,
+    difference: /invalid value ".*" for [\w-]+($|: expected a number or an ascending range)/m,
   },
   // Holdfast refuses an operation that the agent does not support.
-  { line: /^resource op add /, difference: /has no operation/ },
+  { line: /^resource op add /, difference: /does not support the operation/ },
   // Holdfast refuses a defaults set that has a node rule but no values, because it would have no effect.
-  { line: /^resource op defaults set create /, difference: /there is no value for them/ },
+  { line: /^resource op defaults set create /, difference: /requires at least one value/ },
   // Holdfast refuses to disable the last fence device, because a lost node could then not be recovered.
   { line: /^stonith disable /, difference: /no fence device would be left/ },
   // Holdfast accepts a whole rule as one quoted argument, as it does for defaults.
@@ -112,7 +116,10 @@ const INTENTIONAL_DIFFERENCES: readonly IntentionalDifference[] = [
   // Holdfast accepts an unknown system service in a CIB file, which may be meant for another host.
   { line: /^resource create \S+ (systemd|lsb|service):/, difference: /does not provide valid metadata/ },
   // Holdfast refuses fence devices in `resource` commands, and has non-voting nodes instead of remote nodes.
-  { line: /^resource /, difference: /pcs stonith create|which no group has|are members, too/ },
+  {
+    line: /^resource /,
+    difference: /pcs stonith create|cannot be in a group|remote nodes and guest nodes are not supported/,
+  },
   // Holdfast applies to a CIB file some commands that pcs supports only on a live cluster.
   { line: /^(resource|stonith) /, difference: /there: Error: .*'(-f|--force|--brief)'/ },
   { line: /^constraint location \S+ rule /, difference: /unexpected '(to|days=1)'/ },

@@ -139,15 +139,17 @@ export class ShellProcess {
 }
 
 /** Matches crmsh's notes on command syntax and Holdfast's hints, which may arrive after the sentinel. */
-const NOISE =
-  /is deprecated, please use|is accepted as|^ {2}(why|do): |^cib\.commit: |^error: Could not connect to controller/;
+const NOISE = /is deprecated, please use|is accepted as|^ {2}(Detail|Hint): |^cib\.commit: /;
+
+/** Matches the error that Pacemaker's tools print when no cluster is running. */
+const NO_CONTROLLER = /^error: Could not connect to controller/;
 
 /** Matches a CSS rule in HTML output. */
 const STYLE = /^(<style>)?[.\w][\w., -]* \{ [^{}]* \}(<\/style>)?$/;
 
 /** Returns whether an output line is irrelevant to the result of a command. */
 export function isNoise(line: string): boolean {
-  return NOISE.test(line) || STYLE.test(line) || line.startsWith('Deprecation Warning: ');
+  return [NOISE, NO_CONTROLLER, STYLE].some((each) => each.test(line)) || line.startsWith('Deprecation Warning: ');
 }
 
 /** Returns the environment for a program that works on a CIB file. @param home a directory set up by `prepareHome` */

@@ -52,7 +52,7 @@ test('reports a misspelt parameter with a suggestion', () => {
     '! a: colour: no such parameter of ocf:acme:vip',
   ]);
   expect(problems(`primitive a ocf:acme:vip params ip=10.0.0.1 target-role=Stopped ${START}`)).toEqual([
-    '! a: target-role: no such parameter; as a meta attribute it is written after meta',
+    '! a: target-role: no such parameter; it is a meta attribute, so put it after the keyword meta',
   ]);
 });
 
@@ -71,7 +71,7 @@ test('checks values against the parameter type and the keywords in its descripti
 test('only warns about parameters that an agent reads but does not declare, and about types in unreliable metadata', () => {
   expect(
     problems(`primitive a ocf:acme:vip params ip=10.0.0.1 netmask=24 ${START} op notify timeout=9`),
-  ).toEqual(['a: netmask: the agent reads this parameter, but does not describe it']);
+  ).toEqual(['a: netmask: the agent reads this parameter, but its metadata does not list it']);
   expect(problems('primitive l ocf:acme:liar params host=127.0.0.1-x')).toEqual([
     'l: parameter host "127.0.0.1-x" is not a boolean (true or false)',
   ]);
@@ -94,11 +94,11 @@ test('checks operations for missing actions, advised timeouts and support for pr
   expect(
     problems('primitive a ocf:acme:vip params ip=1 op montor interval=10s op start timeout=30s'),
   ).toEqual([
-    'a: its agent advises longer timeouts: start 40s (now 30s)',
-    '! a: ocf:acme:vip has no operation montor, did you mean monitor?',
+    'a: the agent recommends longer timeouts: start 40s (currently 30s)',
+    '! a: ocf:acme:vip does not support the operation montor, did you mean monitor?',
   ]);
   expect(problems(`primitive a ocf:acme:vip params ip=1 ${START} op migrate_to timeout=9`)).toEqual([
-    'a: ocf:acme:vip has no operation migrate_to',
+    'a: ocf:acme:vip does not support the operation migrate_to',
   ]);
   expect(problems(`primitive a ocf:acme:vip params ip=1 ${START}`, 'ms m a')).toEqual([
     '! m: ocf:acme:vip cannot be promoted',
@@ -148,16 +148,16 @@ describe('a server pool', () => {
   };
 
   test.each([
-    ['servers="10.0.0.2:99999"', 'no valid port'],
-    ['servers="web1.example.org"', 'does not name an IP address'],
-    ['servers="10.0.0.2 a=10.0.0.2:80*3"', '10.0.0.2:80 is there twice'],
+    ['servers="10.0.0.2:99999"', 'has an invalid port'],
+    ['servers="web1.example.org"', 'has no valid IP address'],
+    ['servers="10.0.0.2 a=10.0.0.2:80*3"', '10.0.0.2:80 is listed twice'],
     ['method=least-connections', 'use haproxy or ipvs'],
-    ['check_status=2xx', 'is not like 200-299 401'],
-    ['check_status=299-200', 'is not like 200-299 401'],
+    ['check_status=2xx', 'is not a list of HTTP status codes (such as 200-299 401)'],
+    ['check_status=299-200', 'is not a list of HTTP status codes (such as 200-299 401)'],
     ['check=command', 'check_ask'],
     ['check=dns', 'check_ask'],
-    ['fall=1.5', 'not a whole number'],
-    ['sticky=0.5h', 'counts as no time at all; half a second is 500ms, half an hour 30min'],
+    ['fall=1.5', 'not an integer'],
+    ['sticky=0.5h', 'is treated as 0; use an integer with a unit, such as 500ms or 30min'],
   ])('with %s is rejected before it can disrupt the running pool', (params, text) => {
     expect(problem(params)).toMatch(/^error p: /);
     expect(problem(params)).toContain(text);
@@ -211,6 +211,6 @@ test('warns about a pool member that names the clone instead of the pool', () =>
   };
   expect(found('balancer')).toEqual([]);
   expect(found('balancers')).toEqual([
-    'warning place: parameter pool: there is no ocf:holdfast:pool named balancers, only balancer',
+    'warning place: parameter pool: there is no ocf:holdfast:pool named balancers (existing pools: balancer)',
   ]);
 });

@@ -71,7 +71,7 @@ describe('resource agent metadata', () => {
     expect(parseAgentMetadata('usage: agent start|stop')).toMatchObject({ ok: false });
     expect(parseAgentMetadata('<cib/>')).toEqual({
       ok: false,
-      problem: 'the element is cib, not resource-agent',
+      problem: 'the root element is cib, not resource-agent',
     });
     expect(parseAgentMetadata('<resource-agent/>')).toEqual({ ok: false, problem: 'the agent has no name' });
     const bomb = '<!DOCTYPE x [<!ENTITY a "aaaa">]><resource-agent name="x">&a;</resource-agent>';

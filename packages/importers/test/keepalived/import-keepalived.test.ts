@@ -46,7 +46,7 @@ test.each([...SAMPLES, ...BALANCERS])('$title', ({ hosts, says, tells = [] }) =>
   expect(printConfiguration(readConfiguration(text))).toBe(text);
   expect(formatImportNotes(notes).join('\n')).not.toContain('1111');
   // Every statement must have its own line in the import report, or be inside a block that has one.
-  expect(list.filter((each) => each.startsWith('dropped keepalived has no'))).toEqual([]);
+  expect(list.filter((each) => each.startsWith('dropped unknown keyword'))).toEqual([]);
 });
 
 describe('configuration files', () => {
@@ -61,13 +61,13 @@ describe('configuration files', () => {
   });
 
   test.each([
-    ['vrrp_instance V {\n<<<<<<< HEAD\n priority 1\n=======\n', 2, 'nobody has chosen'],
-    ['vrrp_instance V {\n priority 1\n', 1, 'is not closed'],
-    ['}\n', 1, 'none is open'],
-    ['totem {\n version: 2\n}\n', 1, 'no configuration of keepalived'],
-    ['include me\n', 1, 'include each other'],
-    ['$A=${A}x\n\npriority ${A}\n', 3, 'contains itself'],
-    ['~SEQ(A, 1, 0, 5) priority $A\n', 1, 'no sequence'],
+    ['vrrp_instance V {\n<<<<<<< HEAD\n priority 1\n=======\n', 2, 'unresolved merge conflict'],
+    ['vrrp_instance V {\n priority 1\n', 1, 'missing "}"'],
+    ['}\n', 1, 'no block is open'],
+    ['totem {\n version: 2\n}\n', 1, 'not a keepalived configuration'],
+    ['include me\n', 1, 'circular include'],
+    ['$A=${A}x\n\npriority ${A}\n', 3, 'recursive parameter definition'],
+    ['~SEQ(A, 1, 0, 5) priority $A\n', 1, 'invalid sequence'],
   ])('rejects %j and reports the line', (text, line, problem) => {
     const read = (): unknown => imported({ n1: text }, { me: 'include me\n' });
     expect(read).toThrow(problem);
@@ -80,7 +80,9 @@ test('a UDP service whose servers have different checks gets no check, since one
   const text = `virtual_server 10.0.0.1 514 {\n protocol UDP\n ${server(2, 'DNS_CHECK {\n }')}${server(3, 'PING_CHECK {\n }')}}\n`;
   const { configuration, notes } = imported({ lb1: text });
   expect(printConfiguration(configuration)).toContain('check=none');
-  expect(formatImportNotes(notes).join('\n')).toContain('theirs differ, so it is none');
+  expect(formatImportNotes(notes).join('\n')).toContain(
+    'different checks, but a pool supports only one: using no check',
+  );
 });
 
 test('a block written on one line imports the same as on several', () => {
@@ -153,7 +155,7 @@ describe('hosts with differing configurations', () => {
   test('a virtual IP that only some hosts have is reported as restricted to them', () => {
     const { notes } = imported({ n1: instance('V', 51, '10.0.0.1'), n2: instance('W', 52, '10.0.0.2') });
     const lines = formatImportNotes(notes).join('\n');
-    expect(lines).toContain('vrrp_instance V: is V, only on n1: no other file has it');
+    expect(lines).toContain('vrrp_instance V: converted to V, only on n1: no other file defines it');
   });
 
   test('a real server with different weights becomes one server', () => {
