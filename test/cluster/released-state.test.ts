@@ -46,14 +46,6 @@ function containing(value: unknown): unknown {
   );
 }
 
-/**
- * Converts audit records to the current wording. A record keeps the wording of 0.9.0 if it is restored from a snapshot,
- * but gets the current one if it is derived again from a later log entry.
- */
-function withCurrentAuditWording(json: string): string {
-  return json.replaceAll('"token for ', '"join token created for ').replaceAll(' new"', ' created"');
-}
-
 const reason = missing();
 if (reason) console.warn(`state of released versions: skipped, ${reason}`);
 const formats = reason ? [] : readdirSync(RELEASED).filter((name) => /^state-.+\.tar\.gz$/.test(name));
@@ -151,8 +143,7 @@ describe.each(formats)('a cluster started from the state of a released version, 
     const { outputs } = JSON.parse(textOf('expected.json')) as { outputs: Record<string, string[]> };
     for (const [file, words] of Object.entries(outputs)) {
       if (!file.endsWith('.json') || words.includes('--since')) continue;
-      const parse = (json: string) => JSON.parse(file === 'audit.json' ? withCurrentAuditWording(json) : json);
-      const [now, recorded] = [parse(await holdfast(...words)), parse(textOf(file))];
+      const [now, recorded] = [JSON.parse(await holdfast(...words)), JSON.parse(textOf(file))];
       expect(now, file).toEqual(containing(recorded));
     }
   }

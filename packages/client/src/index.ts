@@ -13,6 +13,7 @@ export {
 export * from './control-client.ts';
 export { describeFailed } from './describe-failure.ts';
 export { countServices, headlineOf, isUnheard, type ServiceCount } from './headline.ts';
+export { withAuditWording } from './history/audit-wording.ts';
 export { durationText, eventText } from './history/event-text.ts';
 export { isAbout, type Story, type Subject, storiesOf } from './history/stories.ts';
 export { listed } from './listed.ts';

@@ -46,7 +46,7 @@ describe('the audit trail', () => {
     );
     const difference = state.audits.records.at(-1)?.difference;
     expect(difference).toContain('resource a meta target-role: Started -> Stopped');
-    expect(difference).toContain('resource b created');
+    expect(difference).toContain('resource b new');
   });
 
   test('hides the secrets of alerts, which are stored as XML', () => {

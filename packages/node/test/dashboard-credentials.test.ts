@@ -95,7 +95,7 @@ describe('dashboard tokens', () => {
         .map(({ action, who }) => [action, who]),
     ).toEqual(
       expect.arrayContaining([
-        ['dashboard token created for bob as viewer', 'ann'],
+        ['dashboard token for bob as viewer', 'ann'],
         ['dashboard token of bob revoked', 'ann'],
       ]),
     );
@@ -126,7 +126,7 @@ describe('the dashboard CA', () => {
     const records = world.host('n3').node?.audits() ?? [];
     expect(JSON.stringify(records)).not.toContain('secret');
     // Dashboards repeat the request twice a minute, so only a new CA is audited.
-    expect(records.filter(({ action }) => action.startsWith('dashboard CA'))).toHaveLength(1);
+    expect(records.filter(({ action }) => action.startsWith('authority'))).toHaveLength(1);
   });
 
   test('can be revoked and replaced before it expires, once all nodes support that', () => {
@@ -151,7 +151,7 @@ describe('the dashboard CA', () => {
         .host('n3')
         .node?.audits()
         .map(({ action }) => action),
-    ).toContainEqual('dashboard CA discarded');
+    ).toContainEqual('authority for the certificates of the dashboard ended');
     const state = new ReplicatedState();
     state.featureLevel = 4;
     state.apply(1, [{ kind: 'pageAuthority', authority: authority('k'), by, atMs: 1 }]);

@@ -45,8 +45,7 @@ export async function fetchMembership(
   const atMs = earlier.reduce((newest, each) => Math.max(newest, each.atMs), 0);
   const { events } = await client.history({ sinceMs: atMs, untilMs: Date.now(), words: [' joined'] });
   const actions = new Set(events.map(({ fields }) => fields.action));
-  // Entries recorded by 0.9.0 say "member".
-  return (node) => !actions.has(`node ${node} joined`) && !actions.has(`member ${node} joined`);
+  return (node) => !actions.has(`member ${node} joined`);
 }
 
 function versionNumber(name: string): number {

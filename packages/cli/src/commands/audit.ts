@@ -1,4 +1,4 @@
-import type { AuditRecord } from '@holdfast/client';
+import { type AuditRecord, withAuditWording } from '@holdfast/client';
 import { Flags } from '@oclif/core';
 import { HoldfastCommand } from '../command/holdfast-command.ts';
 
@@ -16,7 +16,7 @@ export class Audit extends HoldfastCommand {
     const { flags } = await this.parse(Audit);
     const records = await this.client(flags).audit();
     const wanted = flags.last === undefined ? records : records.slice(-flags.last);
-    for (const record of wanted) this.printLines(...describe(record));
+    for (const record of wanted) this.printLines(...describe(withAuditWording(record)));
     return wanted;
   }
 }

@@ -1,3 +1,4 @@
+import { withAuditWording } from './audit-wording.ts';
 import { OCF, OP_STATUS, unexpectedCodeText } from '@holdfast/model';
 import {
   type ClusterEvent,
@@ -23,7 +24,7 @@ export function eventText(event: HistoryEvent | ClusterEvent): string {
 function typedText(typed: TypedEvent): string {
   switch (typed.event) {
     case 'audit':
-      return auditText(typed.fields);
+      return auditText(withAuditWording(typed.fields));
     case 'attributes': {
       const { node, changes } = typed.fields;
       const all = Object.entries(changes).map(([name, value]) =>

@@ -77,29 +77,29 @@ function recordOf(
       return (
         command.by && {
           ...authorOf({ ...command, atMs: command.atMs ?? 0 }),
-          action: `join token created for ${command.name ?? 'any node'}`,
+          action: `token for ${command.name ?? 'any name'}`,
         }
       );
     case 'pageToken': {
       const { name, roles } = command.token;
       const rights = roles.length > 0 ? ` as ${roles.join(', ')}` : '';
-      return { ...authorOf(command), action: `dashboard token created for ${name}${rights}` };
+      return { ...authorOf(command), action: `dashboard token for ${name}${rights}` };
     }
     case 'pageTokenEnd':
       return { ...authorOf(command), action: `dashboard token of ${command.name} revoked` };
     case 'pageAuthority':
-      return { ...authorOf(command), action: 'dashboard CA created' };
+      return { ...authorOf(command), action: 'authority for the certificates of the dashboard' };
     case 'pageAuthorityEnd':
-      return { ...authorOf(command), action: 'dashboard CA discarded' };
+      return { ...authorOf(command), action: 'authority for the certificates of the dashboard ended' };
     case 'siteTicket': {
       const { id, change } = command;
       const lines = Object.entries(change ?? {}).map(
         ([name, value]) => `${id} ${name}=${value ?? '(removed)'}`,
       );
-      return { ...authorOf(command), action: 'ticket', difference: change ? lines : [`${id} (deleted)`] };
+      return { ...authorOf(command), action: 'ticket', difference: change ? lines : [`${id} (forgotten)`] };
     }
     case 'addMember':
-      return { action: `node ${command.name} joined`, who: 'join token', reason: '', atMs: command.atMs };
+      return { action: `member ${command.name} joined`, who: 'its token', reason: '', atMs: command.atMs };
     case 'proof': {
       const { target, method, device, atMs } = command;
       // An operator's confirmation needs no record here, because it comes with its own `audit` command.

@@ -23,7 +23,7 @@ export function changeDifference(before: Configuration, after: Configuration, to
     const name = `${kind} ${id}`;
     if (next === undefined) return old === undefined ? [] : [`${name} deleted`];
     return [
-      ...(old === undefined ? [`${name} created`] : []),
+      ...(old === undefined ? [`${name} new`] : []),
       ...valueDifferences(name, valuesOf(old), valuesOf(next)),
     ];
   });

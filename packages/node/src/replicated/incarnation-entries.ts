@@ -38,7 +38,7 @@ export function applyIncarnationEntry(
         state.audits.add({
           action: 'unsafe-recovery',
           who: 'unsafe-recovery property',
-          reason: `node ${member.name} was lost`,
+          reason: `member ${member.name} lost`,
           atMs: command.atMs,
         });
       }
@@ -149,7 +149,7 @@ export function recover(
   }
   state.stopAll = false;
   state.recovery = { ...decision, barred };
-  const loss = `writes acknowledged after log index ${lastIndex} are lost; excluded nodes: ${barred.join(', ')}`;
+  const loss = `writes acknowledged after log index ${lastIndex} are lost; left behind: ${barred.join(', ')}`;
   const action = `forced-recovery of ${survivor}, epoch ${epoch}: ${loss}`;
   state.audits.add({ action, who: operator, reason, atMs });
   return DONE;

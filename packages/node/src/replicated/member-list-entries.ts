@@ -57,7 +57,7 @@ export function moveMember(
   const member = state.members.get(node);
   if (!member) return refuse('NO_SUCH_OBJECT', { kind: 'node', id: node });
   state.updateMember(member, { addresses });
-  state.audits.add({ ...authorOf(command), action: `node ${node} moved to ${addresses.join(', ')}` });
+  state.audits.add({ ...authorOf(command), action: `member ${node} moved to ${addresses.join(', ')}` });
   return DONE;
 }
 
@@ -80,6 +80,6 @@ export function removeMember(
   const author = authorOf(command);
   const removedBy = author.host === undefined ? author.who : `${author.who} on ${author.host}`;
   state.replaced.add({ peerId: member.peerId, name: node, atMs: author.atMs, removedBy });
-  state.audits.add({ ...author, action: `node ${node} removed` });
+  state.audits.add({ ...author, action: `member ${node} removed` });
   return DONE;
 }
