@@ -27,14 +27,14 @@ tests:
         exp_alerts:
           - exp_labels: { severity: critical, job: shop, resource: web }
             exp_annotations:
-              summary: web of shop does not run as it should
+              summary: web in shop is down or degraded
               help: holdfast resource why web
       - { eval_time: 10m, alertname: HoldfastNoQuorum, exp_alerts: [] }
       - eval_time: 10m
         alertname: HoldfastLinkDown
         exp_alerts:
           - exp_labels: { severity: warning, job: shop, instance: "a:9664", peer: n2, link: "0" }
-            exp_annotations: { summary: "a:9664 does not hear n2 on link 0" }
+            exp_annotations: { summary: "a:9664 cannot reach n2 on link 0" }
   - interval: 1m
     input_series:
       - {
@@ -75,12 +75,12 @@ tests:
         exp_alerts:
           - exp_labels: { severity: critical, job: shop }
             exp_annotations:
-              summary: "no member of shop tells metrics: the whole cluster may be down"
-              help: "holdfast status, on any member"
+              summary: "no node in shop can be scraped: the whole cluster may be down"
+              help: "holdfast status, on any node"
       - eval_time: 30m
         alertname: HoldfastMemberSilent
         exp_alerts:
           - exp_labels: { severity: warning, job: shop, instance: "a:9664" }
-            exp_annotations: { summary: "a:9664 of shop tells no metrics" }
+            exp_annotations: { summary: "a:9664 in shop cannot be scraped" }
           - exp_labels: { severity: warning, job: shop, instance: "b:9664" }
-            exp_annotations: { summary: "b:9664 of shop tells no metrics" }
+            exp_annotations: { summary: "b:9664 in shop cannot be scraped" }

@@ -92,14 +92,14 @@ describe('fence_dev', () => {
   test('does not report an unknown node as off, and refuses to fence its own node', async () => {
     expect(await fence('off', 'n8')).toMatchObject({
       rcCode: 1,
-      reason: expect.stringContaining('there is no node n8'),
+      reason: expect.stringContaining('node n8 not found'),
     });
     expect(await fence('off', '../n1')).toMatchObject({ rcCode: 1 });
     expect(await fence('off')).toMatchObject({ rcCode: 1 });
     mkdirSync(join(directory, 'n9'), { recursive: true });
     expect(await fence('off', 'n9')).toMatchObject({
       rcCode: 1,
-      reason: expect.stringContaining('own death'),
+      reason: expect.stringContaining('cannot fence itself'),
     });
   });
 

@@ -110,7 +110,7 @@ describe.skipIf(isMissing(needs, 'a mounted filesystem'))('a filesystem', () => 
     await agents.expectCode('filesystem', 'start', parameters, 0);
     sh(`mv "${image}" "${image}.gone"`);
     const result = await agents.expectCode('filesystem', 'monitor', parameters, 1);
-    expect(result.exitReason).toContain('is gone');
+    expect(result.exitReason).toContain(`device ${image} not found`);
     await agents.expectCode('filesystem', 'stop', parameters, 0);
     expect(listMounts().map((mount) => mount.directory)).not.toContain(directory);
     await agents.expectCode('filesystem', 'monitor', parameters, 7);

@@ -38,13 +38,13 @@ function start(bindir: string): ReturnType<typeof executeAction> {
 test('start leaves a MySQL data directory untouched', async () => {
   const before = readdirSync(directory, { recursive: true });
   const { code, reason } = await start('of-mariadb');
-  expect(reason).toContain(`${datadir} has a database of MySQL, which MariaDB cannot read`);
+  expect(reason).toContain(`${datadir} contains a MySQL database, which MariaDB cannot read`);
   expect(code).toBe(2);
   expect(readdirSync(directory, { recursive: true })).toEqual(before);
 });
 
 test('start reports that the server binary is MySQL, not MariaDB', async () => {
-  const reason = `${join(directory, 'of-mysql/mysqld')} is the server of MySQL, and this agent runs MariaDB only`;
+  const reason = `${join(directory, 'of-mysql/mysqld')} is a MySQL server; this agent supports only MariaDB`;
   expect(await start('of-mysql')).toEqual({ code: 5, reason });
 });
 

@@ -120,7 +120,7 @@ test('programs are looked up in bindir and its sibling directories, and only cli
     log: () => undefined,
   });
   for (const name of ['mariadbd', 'mariadb', 'mariadb-dump']) place(`old/${name}`);
-  expect(() => findProgram(context, 'mariadbd')).toThrow('there is no mariadbd in');
+  expect(() => findProgram(context, 'mariadbd')).toThrow('cannot find mariadbd in');
   const own = ['new/sbin/mariadbd', 'new/bin/mariadb', 'new/scripts/mariadb-install-db'].map(place);
   expect(own.map((path) => findProgram(context, basename(path)))).toEqual(own);
   expect(findProgram(context, 'mariadb-dump')).toBe(join(directory, 'old/mariadb-dump'));

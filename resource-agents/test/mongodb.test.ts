@@ -73,9 +73,9 @@ describe.skipIf(isMissing({ mongod: MONGODB_DIRECTORY !== undefined }, 'the Mong
         'processManagement: { fork: true }\nsystemLog: { destination: syslog }',
         'remove processManagement.fork',
       ],
-      [{}, 'security: { authorization: enabled }', 'needs the parameter keyfile'],
+      [{}, 'security: { authorization: enabled }', 'requires the parameter keyfile'],
       [{}, 'security: { clusterAuthMode: x509 }', 'only keyFile is supported'],
-      [{}, 'net: { tls: { mode: requireTLS } }', 'TLS needs the parameters'],
+      [{}, 'net: { tls: { mode: requireTLS } }', 'TLS requires the parameters'],
       [{}, 'sharding: { clusterRole: shardsvr }', 'not supported'],
       [{}, 'nonsense: 1', 'Unrecognized option: nonsense'],
     ])('rejects a start with %j and the settings %j', async (parameters, settings, reason) => {
@@ -92,7 +92,7 @@ describe.skipIf(isMissing({ mongod: MONGODB_DIRECTORY !== undefined }, 'the Mong
       const keyfile = file('key', '# Rotation\n- "abcd efgh"\n- ijklmnop\n');
       expect(await act('start', { keyfile })).toEqual({ code: 0 });
       expect(report()).toMatchObject({ role: 'empty', replicaSet: { state: 'uninitiated' } });
-      expect((await act('start', { keyfile }, 'other')).reason).toContain('the cluster did not start it');
+      expect((await act('start', { keyfile }, 'other')).reason).toContain('which the cluster did not start');
       file('key', 'anotherkey');
       expect(await act('monitor', { keyfile })).toEqual({ code: 0 });
       expect(report()?.trouble).toContain('Authentication failed');

@@ -50,7 +50,7 @@ test('a server whose health check hangs does not keep the others from getting cl
   await keeper.start();
   expect(served.at(-1)).toBe('10.0.0.3');
   const words = runProgram.mock.calls.map(([, args]) => decodeURIComponent(args.join(' ')));
-  expect(words.join()).toContain('first check is under way');
+  expect(words.join()).toContain('first health check is in progress');
   keeper.stop();
 }, 20_000);
 

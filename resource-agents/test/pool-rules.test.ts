@@ -43,7 +43,7 @@ test('a pool accepts as many servers as fit into its reported state, and the err
   };
   expect(read(2000, 'web')).toBe(2000);
   expect(() => read(2000, 'a-server-with-a-long-name-')).toThrow(
-    'parameter servers: 2000 servers are too many for one pool, which can have about 1600 like these',
+    'parameter servers: too many servers (2000); a pool can hold about 1600 such entries',
   );
 });
 
@@ -100,13 +100,13 @@ describe('a command health check', () => {
   test("receives the server's address and port, and reports why it failed", async () => {
     expect(await check('test "$POOL_SERVER:$POOL_PORT" = 10.9.9.9:80')).toBeUndefined();
     expect(await check('echo first >&2; echo no answer >&2; exit 2')).toBe('no answer');
-    expect(await check('exit 2')).toBe('the check ended with 2');
+    expect(await check('exit 2')).toBe('the check command exited with status 2');
   });
 
   test('leaves no process behind, whether or not it times out', async () => {
     const mark = `${process.pid}`;
     expect(await check(`export HF_CHECK=${mark}; sleep 60 & sleep 60; true`, 200)).toContain(
-      'longer than 200 ms',
+      'timed out after 200 ms',
     );
     expect(await check(`export HF_CHECK=${mark}; sleep 60 & true`)).toBeUndefined();
     await expect.poll(() => findByEnvironment('HF_CHECK', mark)).toEqual([]);

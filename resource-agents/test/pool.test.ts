@@ -112,7 +112,7 @@ describe.skipIf(skipped)('a pool between a client and two servers', () => {
     await agents.expectCode(provider, 'start', parameters, 0);
     network.onDirector("sh -c 'echo 0 > /proc/sys/net/ipv4/ip_forward'");
     expect((await agents.expectCode(provider, 'monitor', parameters, 1)).exitReason).toContain(
-      'passes no packets',
+      'IP forwarding is disabled',
     );
     await agents.expectCode(provider, 'stop', parameters, 0);
     await agents.expectCode(provider, 'start', parameters, 0);

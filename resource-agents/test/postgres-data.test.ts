@@ -313,7 +313,9 @@ test.skipIf(!isRoot)('detects a full WAL disk before any data is abandoned becau
   mkdirSync(join(pgdata, 'pg_wal'));
   sh(`mount -t tmpfs -o size=32m none ${pgdata}/pg_wal`);
   try {
-    expect(pgdataFullReason(contextOf(pgdata))).toBe(`the disk of ${pgdata}/pg_wal is full: make room there`);
+    expect(pgdataFullReason(contextOf(pgdata))).toBe(
+      `the file system of ${pgdata}/pg_wal is full: free some disk space`,
+    );
   } finally {
     sh(`umount ${pgdata}/pg_wal`);
   }

@@ -85,7 +85,7 @@ describe('an endpoint', () => {
     await agents.expectCode('endpoint', 'start', parameters, 0);
     const second = await agents.run('endpoint', 'start', parameters, { resource: 'second' });
     expect(second.rcCode).toBe(1);
-    expect(second.exitReason).toContain('cannot be listened on');
+    expect(second.exitReason).toContain('cannot listen on');
     expect((await agents.run('endpoint', 'monitor', parameters, { resource: 'second' })).rcCode).toBe(7);
     expect(await get()).toBe('served');
     await agents.expectCode('endpoint', 'stop', parameters, 0);

@@ -51,7 +51,7 @@ describe('a service', () => {
     await agents.expectCode('service', 'start', http, 0);
     await get('/break');
     const result = await agents.expectCode('service', 'monitor', http, 1);
-    expect(result.exitReason).toContain('answers with status 503');
+    expect(result.exitReason).toContain('returned status 503');
     await agents.expectCode('service', 'stop', http, 0);
   });
 
@@ -63,7 +63,7 @@ describe('a service', () => {
     await expect.poll(async () => (await agents.run('service', 'monitor', parameters)).rcCode).toBe(7);
     const log = join(agents.directory, 'run/service-test.log');
     const result = await agents.expectCode('service', 'monitor', parameters, 7);
-    expect(result.exitReason).toBe(`the command has ended; see ${log}`);
+    expect(result.exitReason).toBe(`the command has exited; see ${log}`);
     await agents.expectCode('service', 'stop', parameters, 0);
   });
 
@@ -74,7 +74,7 @@ describe('a service', () => {
     writeFileSync(end, '');
     await expect
       .poll(async () => (await agents.run('service', 'monitor', parameters)).exitReason)
-      .toContain('lives on');
+      .toContain('child processes are still running');
     await agents.expectCode('service', 'stop', parameters, 0);
     await agents.expectCode('service', 'monitor', parameters, 7);
   });
@@ -101,7 +101,7 @@ describe('a service', () => {
       { command: 'exit 3', ready_tcp: '127.0.0.1:1' },
       1,
     );
-    expect(result.exitReason).toContain('ended at once');
+    expect(result.exitReason).toContain('exited during startup');
     await agents.expectCode('service', 'start', { command: 'true', directory: '/no/such/folder' }, 2);
   });
 
@@ -110,7 +110,7 @@ describe('a service', () => {
     // Only the agent gets the short timeout, so that the executor does not kill an agent that is slow to load.
     agents.wrap('hasty', 'service', 'env OCF_RESKEY_CRM_meta_timeout=3000');
     const result = await agents.expectCode('hasty:service', 'start', parameters, 1);
-    expect(result.exitReason).toContain('does not serve in time');
+    expect(result.exitReason).toContain('timed out waiting for the service to become ready');
     await agents.expectCode('service', 'stop', parameters, 0);
     await agents.expectCode('service', 'monitor', parameters, 7);
   });
@@ -197,9 +197,9 @@ describe('readiness checks', () => {
     const url = new URL(`http://127.0.0.1:${port}/`);
     expect(await checkTcp({ host: '127.0.0.1', port }, 20_000)).toBeUndefined();
     answer = ' ';
-    expect(await checkHttp(url, 200)).toContain('does not answer within 200 ms');
+    expect(await checkHttp(url, 200)).toContain('did not respond within 200 ms');
     answer = 'x'.repeat(1000);
-    expect(await checkHttp(url, 20_000)).toContain('does not answer in HTTP');
+    expect(await checkHttp(url, 20_000)).toContain('did not return an HTTP response');
     answer = 'HTTP/1.1 302 Found\r\n\r\n';
     expect(await checkHttp(url, 20_000)).toBeUndefined();
     await new Promise<void>((resolve) => server.close(() => resolve()));

@@ -108,7 +108,7 @@ describe('an agent', () => {
       runFolder: directory,
     });
     const failed = steps.filter((step) => !step.passed);
-    expect(failed[0]).toMatchObject({ name: 'stop', code: 1, reason: 'it was stopped, but is running' });
+    expect(failed[0]).toMatchObject({ name: 'stop', code: 1, reason: 'the resource is still running after the stop' });
   });
 
   test('is made idempotent: handlers run only when there is something to do', async () => {
@@ -134,7 +134,7 @@ describe('an agent', () => {
     expect(await act(failing(new Error('bug')), 'start')).toEqual({ code: 1, reason: 'bug' });
     expect(await act({ ...fileAgent, start: async () => {} }, 'start')).toMatchObject({
       code: 1,
-      reason: 'it was started, but does not run',
+      reason: 'the resource is not running after the start',
     });
   });
 

@@ -79,5 +79,5 @@ test('leftover processes are found and killed after the program itself has exite
 
 test('a program that cannot be run is an error', async () => {
   const command = { command: '/no/such/program', args: [], env: {}, logFile: join(directory, 'log') };
-  await expect(supervised.start(command)).rejects.toThrow('/no/such/program cannot be run');
+  await expect(supervised.start(command)).rejects.toThrow('cannot run /no/such/program');
 });

@@ -89,7 +89,7 @@ describe('a command that an agent calls', () => {
   test('gets an error response if the daemon cannot determine which command it is', async () => {
     const answer = await call(`exec /bin/sh -e "${folder}/crm_node" -n`);
     expect(answer).toMatchObject({ code: 1, stdout: '' });
-    expect(answer.stderr).toContain('cannot be told which command');
+    expect(answer.stderr).toContain('Cannot determine which command');
   });
 
   test('exits if the daemon stops before responding, however many calls are waiting', async () => {

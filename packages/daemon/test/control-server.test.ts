@@ -56,7 +56,7 @@ describe('control server', () => {
     writeFileSync(socketPath, '');
     server = new ControlServer({ socketPath, handlers: {}, watch, logger: silent });
     await server.start();
-    await expect(new ControlClient({ socketPath }).status()).rejects.toThrow(/there is no GET/);
+    await expect(new ControlClient({ socketPath }).status()).rejects.toThrow(/unknown route GET/);
   });
 
   test("parses HTTP requests into the node's API requests", async () => {

@@ -193,7 +193,7 @@ describe('a cluster node', () => {
     ] as const) {
       const answer = await set(name, value);
       expect(answer.code).toBe(78);
-      expect(answer.stderr).toContain('at position 2, which XML cannot hold');
+      expect(answer.stderr).toContain('at position 2, which XML does not allow');
     }
   });
 });

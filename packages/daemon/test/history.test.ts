@@ -216,7 +216,7 @@ test('a node whose history directory is unusable keeps working, and malformed re
   expect((await read(n1)).events).toEqual([]);
   await expect(n1.history.answer(Buffer.from('{"kind":"delete"}'))).rejects.toThrow('kind');
   await expect(n1.history.answer(Buffer.from('no json'))).rejects.toThrow('JSON');
-  await expect(n1.history.input('../../etc/passwd')).rejects.toThrow('no member has');
+  await expect(n1.history.input('../../etc/passwd')).rejects.toThrow('not found on any node');
 });
 
 /** Commits a resource whose password is `value`, and returns the new configuration. */
@@ -254,7 +254,7 @@ test('every configuration version can be reconstructed from any node that stored
   for (const value of ['one', 'two', 'three']) state = commit(n1, state, value);
   expect(await version(n1, 2)).toEqual({ base: 0, changes: 2 });
   expect(await version(n2, 3)).toEqual({ base: 0, changes: 3 });
-  await expect(version(n2, 9)).rejects.toThrow('no member has version 9');
+  await expect(version(n2, 9)).rejects.toThrow('version 9 not found on any node');
   const events = (await read(n2)).events.filter(({ event }) => event === 'audit');
   expect(events.map(({ id, fields }) => [id, fields.who, fields.version])).toEqual([
     ['v1', 'alice', 1],
@@ -276,7 +276,7 @@ test('a configuration that is too large is not archived, but its audit event and
   let state = small;
   for (let n = 2; n <= 50; n++) state = commit(n1, state, 'x'.repeat(250_000), `r${n}`);
   commit(n1, state, 'small', 'r2');
-  await expect(version(n1, 51)).rejects.toThrow('no member has version 51');
+  await expect(version(n1, 51)).rejects.toThrow('version 51 not found on any node');
   expect(await version(n1, 1)).toEqual({ base: 0, changes: 1 });
   expect((await read(n1, ['"version":'])).events).toHaveLength(51);
 });

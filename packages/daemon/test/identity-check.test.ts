@@ -56,7 +56,7 @@ describe('a daemon that starts with an identity', () => {
     // Nodes of version 0.6.0 do not report the details of a removal.
     const answers: IdentityStanding[] = [{ kind: 'replaced' }, { kind: 'replaced', removal }];
     await expect(refuseDuplicateIdentity(async () => answers, FACTS)).rejects.toThrow(
-      'this machine is not n2 any more: ann on n1 removed it at 2026-01-02T03:04:05.000Z',
+      'this host is no longer node n2: ann on n1 removed it at 2026-01-02T03:04:05.000Z',
     );
   });
 });

@@ -21,13 +21,13 @@ describe('join token', () => {
     const text = encodeJoinToken(TOKEN);
     for (let at = 0; at < text.length; at += 1) {
       const flipped = text.slice(0, at) + (text[at] === 'A' ? 'B' : 'A') + text.slice(at + 1);
-      expect(() => decodeJoinToken(text.slice(0, at))).toThrow(/join token cannot be used/);
-      expect(() => decodeJoinToken(flipped)).toThrow(/join token cannot be used/);
+      expect(() => decodeJoinToken(text.slice(0, at))).toThrow(/invalid join token/);
+      expect(() => decodeJoinToken(flipped)).toThrow(/invalid join token/);
     }
   });
 
   test('is refused if its payload has the wrong shape', () => {
     const text = encodeJoinToken({ ...TOKEN, members: [] });
-    expect(() => decodeJoinToken(text)).toThrow(/not the expected shape/);
+    expect(() => decodeJoinToken(text)).toThrow(/its content is malformed/);
   });
 });

@@ -42,7 +42,7 @@ describe('local configuration', () => {
     expect(() => dashboardOf({ listen: '10.0.0.1', key: '/k' })).toThrow(/both "certificate" and "key"/);
     expect(() => dashboardOf({ listen: 'a.example' })).toThrow(/"dashboard" must be "ADDRESS:PORT"/);
     expect(() => dashboardOf({ listen: '10.0.0.1', cert: '/c' })).toThrow(
-      /unknown setting "cert" of "dashboard"/,
+      /unknown setting "cert" in "dashboard"/,
     );
     expect(() => dashboardOf(true)).toThrow(/"dashboard" must be/);
     for (const address of ['https://a.example', 'a.example/page', 'a b', 'a.example:7430; script-src *'])
@@ -50,17 +50,17 @@ describe('local configuration', () => {
   });
 
   test.each([
-    ['not JSON', '{', /is not JSON/],
-    ['a list', '[]', /is not an object/],
+    ['not JSON', '{', /invalid JSON/],
+    ['a list', '[]', /expected a JSON object/],
     [
       'an unknown setting',
       '{"name":"a","links":["1.1.1.1"],"lnks":1}',
       /unknown setting "lnks" \(known: name/,
     ],
-    ['no name', '{"links":["1.1.1.1"]}', /"name" must be text/],
-    ['a name with a slash', '{"name":"a/b","links":["1.1.1.1"]}', /"name" must have/],
+    ['no name', '{"links":["1.1.1.1"]}', /"name" must be a non-empty string/],
+    ['a name with a slash', '{"name":"a/b","links":["1.1.1.1"]}', /"name" must consist of/],
     ['no links', '{"name":"a"}', /"links" must be a list/],
-    ['a host name to listen on', '{"name":"a","links":["alpha"]}', /must name an IP address/],
+    ['a host name to listen on', '{"name":"a","links":["alpha"]}', /must be an IP address/],
     ['a relative state directory', '{"name":"a","links":["1.1.1.1"],"stateDir":"x"}', /absolute path/],
     ['a wrong log level', '{"name":"a","links":["1.1.1.1"],"logLevel":"loud"}', /one of debug, info/],
     [

@@ -24,7 +24,7 @@ test('reads only the newest part of a long log, and reports the truncation', asy
   expect(lines.at(-1)).toContain('at 59999x');
   expect(lines.join('').length).toBeLessThan(4.1 * 1024 * 1024);
   expect(lines.length).toBeGreaterThan(10_000);
-  expect(problem).toContain('newest part');
+  expect(problem).toContain('most recent part');
   const short = await readLog(path, { sinceMs: 0, untilMs: 59_999 }, 1000);
   expect(short.lines.map((line) => line.length)).toEqual(Array(4).fill(lines.at(-1)?.length));
 });
@@ -35,7 +35,7 @@ test('reports that older records are missing if the log was rotated within the w
   expect(await readLog(path, { sinceMs: 3, untilMs: 8 })).toEqual({ lines: [record(5)], problem: null });
   writeFileSync(`${path}.1`, record(4));
   const since = async (sinceMs: number) => (await readLog(path, { sinceMs, untilMs: 8 })).problem;
-  expect(await since(3)).toBe(`${path} begins at 1970-01-01T00:00:00.005Z: what was before is not here`);
+  expect(await since(3)).toBe(`${path} begins at 1970-01-01T00:00:00.005Z: earlier records are not included`);
   expect(await since(5)).toBeNull();
 });
 
@@ -55,11 +55,11 @@ test('returns partial output and the problem if the log program fails or times o
   expect(await read(`echo "${line}"`)).toEqual({ lines: [record(1)], problem: null });
   expect(await read(`echo "${line}"; echo "not allowed" >&2; exit 1`)).toEqual({
     lines: [record(1)],
-    problem: 'sh ended with exit code 1: not allowed',
+    problem: 'sh exited with code 1: not allowed',
   });
   expect(await read(`echo "${line}"; exec sleep 20`, 500)).toEqual({
     lines: [record(1)],
-    problem: 'sh took longer than 0.5 s: the rest is missing',
+    problem: 'sh timed out after 0.5 s: the log is incomplete',
   });
   await expect(readProgram(['/no/such/program'], window, 500)).rejects.toThrow('ENOENT');
 });

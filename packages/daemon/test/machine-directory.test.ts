@@ -38,5 +38,5 @@ test("collects each host's facts, and lists the nodes that are unreachable or to
   ]);
   expect(machines.map(({ timing }) => timing?.detectionTimeoutMs)).toEqual([undefined, 5000]);
   expect(Math.abs((machines[1]?.clockAheadMs ?? 0) - 5000)).toBeLessThan(1000);
-  expect(() => there.handleRequest(old)).toThrow(/no list of names/);
+  expect(() => there.handleRequest(old)).toThrow(/expected a list of agent names/);
 });

@@ -170,17 +170,17 @@ describe('the object store', () => {
 
   it('is not trusted if it ignores If-None-Match', async () => {
     const { store } = await openStore('ignores the condition');
-    const problem = 'it creates what exists: it does not keep to If-None-Match';
+    const problem = 'the object store ignores If-None-Match and overwrites existing objects';
     expect(await send('n1', 'try', store)).toEqual({ problem, unsafe: true });
     expect(await send('n1', 'create', store)).toEqual({ problem });
   });
 
   it('reports why a request failed', async () => {
     const { store } = await openStore('refuses');
-    expect(await send('n1', 'create', store)).toEqual({ problem: 'it answers 403 AccessDenied' });
-    expect(await send('n1', 'look', store)).toEqual({ problem: 'it answers 403 AccessDenied' });
+    expect(await send('n1', 'create', store)).toEqual({ problem: 'the server returned HTTP 403 AccessDenied' });
+    expect(await send('n1', 'look', store)).toEqual({ problem: 'the server returned HTTP 403 AccessDenied' });
     expect(await send('n1', 'look', 'bucket')).toEqual({
-      problem: expect.stringContaining('"bucket" is neither'),
+      problem: expect.stringContaining('invalid address "bucket": expected s3://'),
     });
   });
 
@@ -194,19 +194,19 @@ describe('the object store', () => {
     const secure = createSecureServer(certificate.pair, (_, response) => void response.writeHead(404).end());
     await new Promise<void>((resolve) => secure.listen(0, '127.0.0.1', resolve));
     const { port } = secure.address() as AddressInfo;
-    const problem = 'this machine does not trust who has signed its certificate';
+    const problem = 'the TLS certificate is not signed by a CA that this node trusts';
     expect(await send('n1', 'look', `https://127.0.0.1:${port}/shop`)).toEqual({ problem });
     secure.closeAllConnections();
     secure.close();
     certificate.remove();
     const { store } = await openStore('honest');
-    const tlsProblem = 'it speaks no TLS here (wrong version number)';
+    const tlsProblem = 'the TLS connection failed (wrong version number)';
     expect(await send('n1', 'look', store.replace('http:', 'https:'))).toEqual({ problem: tlsProblem });
   });
 
   it('reports a missing bucket as an error, not as a missing object', async () => {
     const { store } = await openStore('has no bucket');
-    const problem = 'it answers 404 NoSuchBucket';
+    const problem = 'the server returned HTTP 404 NoSuchBucket';
     for (const action of ['look', 'try', 'create'] as const)
       expect(await send('n1', action, store)).toEqual({ problem });
   });
@@ -250,5 +250,5 @@ it.each([
 
 it.each(['', 'shop', 'ftp://nas/shop', 'https://user:word@nas/shop', 'https://nas/shop?sig=1'])(
   'rejects "%s" as an address',
-  (text) => expect(() => readStoreAddress(text)).toThrow('is neither'),
+  (text) => expect(() => readStoreAddress(text)).toThrow('expected s3://BUCKET/PREFIX'),
 );

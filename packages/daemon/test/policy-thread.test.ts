@@ -67,8 +67,8 @@ test('the thread of a large cluster gets a larger young generation', async () =>
 
 test.each([
   ['throws', 'crash', /out of order/],
-  ['exits', 'leave', /ended with code 3/],
-  ['takes too long', 'hang', /no result within 5000 ms/],
+  ['exits', 'leave', /exited with code 3/],
+  ['takes too long', 'hang', /timed out after 5000 ms/],
   ['needs too much memory', 'grow', /memory limit/],
 ])(
   'a thread that %s yields an error result, and the next computation gets a new thread',

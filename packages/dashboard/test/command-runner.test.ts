@@ -5,9 +5,9 @@ it('one dashboard user cannot occupy all request slots', async () => {
   const runner = new CommandRunner({ program: '/bin/sleep' });
   const run = (token: string) => runner.run(['0.2'], { HOLDFAST_TOKEN: token });
   const running = Array.from({ length: 4 }, () => run('ann'));
-  expect(() => run('ann')).toThrow('has 4 requests waiting');
+  expect(() => run('ann')).toThrow('too many pending requests (the limit is 4)');
   running.push(...Array.from({ length: 4 }, () => run('bob')));
-  expect(() => run('eve')).toThrow('has 8 requests waiting');
+  expect(() => run('eve')).toThrow('too many pending requests (the limit is 8)');
   expect((await Promise.all(running)).every(({ ok }) => ok)).toBe(true);
   expect((await run('ann')).ok).toBe(true);
 });

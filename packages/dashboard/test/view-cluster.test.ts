@@ -5,10 +5,10 @@ import { sampleStatus } from './sample-status.ts';
 describe('the cluster view of the dashboard', () => {
   it('contains the summary sentence and the placement', () => {
     const { sentence, level, resources, members } = viewCluster(sampleStatus());
-    expect([sentence, level]).toEqual(['The one service runs.', 'well']);
-    expect(resources[0]).toMatchObject({ state: 'runs', copies: { n1: 'S' } });
+    expect([sentence, level]).toEqual(['The only resource is running.', 'well']);
+    expect(resources[0]).toMatchObject({ state: 'running', copies: { n1: 'S' } });
     expect(members.map(({ name, runs, marks }) => [name, runs, marks])).toEqual([
-      ['n1', 1, ['leads']],
+      ['n1', 1, ['leader']],
       ['n2', 0, []],
     ]);
   });
@@ -41,6 +41,6 @@ describe('the cluster view of the dashboard', () => {
     const [web] = sampleStatus().resources;
     const votes = { total: 3, present: 1, needed: 2 };
     const status = sampleStatus({ quorate: false, leader: null, votes, resources: [{ ...web!, nodes: [] }] });
-    expect(viewCluster(status).resources[0]).toMatchObject({ state: 'not here', level: 'note' });
+    expect(viewCluster(status).resources[0]).toMatchObject({ state: 'not running here', level: 'note' });
   });
 });

@@ -80,7 +80,7 @@ test('stops a cluster whose supervisor was killed without signalling the process
     const running = { ...record, supervisorStart: processStartTime(process.ppid) };
     expect(isSupervised(running)).toBe(true);
     writeDevRecord(directory, running);
-    expect(() => refuseSecondCluster(directory)).toThrow('end it (holdfast dev stop)');
+    expect(() => refuseSecondCluster(directory)).toThrow('stop it (holdfast dev stop)');
     writeDevRecord(directory, record);
     refuseSecondCluster(directory);
     expect(await runDev(['stop', '--dir', directory], () => undefined)).toBe(EXIT.ok);
@@ -158,10 +158,10 @@ test('a container cluster rejects unsupported commands and lists the hosts that 
         () => '',
         (error: Error) => error.message,
       );
-    expect(await problemOf('fail', 'web')).toContain('machines know kill, cut and heal');
-    expect(await problemOf('kill', 'n7')).toContain('there is no node n7');
-    expect(await problemOf('enter')).toContain('name a place to enter: n1, n2, client');
-    expect(await problemOf('enter', 'n7', 'ls')).toContain('there is no machine n7');
+    expect(await problemOf('fail', 'web')).toContain('containers support only kill, cut and heal');
+    expect(await problemOf('kill', 'n7')).toContain('node n7 not found');
+    expect(await problemOf('enter')).toContain('specify where to run the command: n1, n2, client');
+    expect(await problemOf('enter', 'n7', 'ls')).toContain('node n7 not found');
   } finally {
     rmSync(directory, { recursive: true, force: true });
   }

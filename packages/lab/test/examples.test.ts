@@ -138,7 +138,7 @@ describe.each(exampleNames())('the example %s', (name) => {
 
   test('is listed in the table of examples', () => {
     const table = readFileSync(join(ROOT, 'examples/README.md'), 'utf8').replace(/ +/g, ' ');
-    const count = machinesText(example).replace(' machines', '');
+    const count = machinesText(example).replace(' nodes', '');
     expect(table).toContain(`| [${name}](${name}/README.md) | ${count} | `);
   });
 });

@@ -38,7 +38,7 @@ role viewer write xpath:"/cib"
 `);
     for (const role of ['operator', 'viewer'])
       expect(() => validateUserAndRoles(named, { name: 'bob', roles: [role] })).toThrow(
-        `the configuration has a role "${role}" of its own`,
+        `role "${role}" is ambiguous because the configuration defines an ACL role of that name`,
       );
     expect(() =>
       validateUserAndRoles(configuration, { name: 'bob', roles: ['operator', 'web-switch'] }),

@@ -76,7 +76,7 @@ test('every operation gets exactly one result and leaves no process, despite age
     });
     if (runId % 11 === 0) setTimeout(() => agentRunner.cancel(runId), (runId * 37) % 1500);
   }
-  const isCutShort = ({ exitReason }: AgentResult) => exitReason?.endsWith('died meanwhile');
+  const isCutShort = ({ exitReason }: AgentResult) => exitReason?.endsWith('died during the operation');
   const deaths = setInterval(() => {
     if ([...results.values()].flat().some(isCutShort)) clearInterval(deaths);
     for (const pid of spawner()) process.kill(Number(pid), 'SIGKILL');

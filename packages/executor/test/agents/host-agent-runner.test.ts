@@ -122,7 +122,7 @@ describe('a result', () => {
   test('of an agent killed by a signal is an error', async () => {
     agent('crash', 'kill -SEGV $$');
     const result = await host.run('ocf:test:crash', 'monitor');
-    expect(result).toMatchObject({ rcCode: 1, opStatus: 4, exitReason: 'the agent was ended by SIGSEGV' });
+    expect(result).toMatchObject({ rcCode: 1, opStatus: 4, exitReason: 'the agent was killed by SIGSEGV' });
   });
 
   test('of a missing, non-executable or broken agent is "not installed"', async () => {
@@ -271,7 +271,7 @@ test('an operation interrupted by a spawner crash is retried, except for a start
     return { result };
   };
   const start = await (await cutShort('start')).result;
-  expect(start).toMatchObject({ rcCode: 1, exitReason: 'the process that runs agents died meanwhile' });
+  expect(start).toMatchObject({ rcCode: 1, exitReason: 'the agent spawner process died during the operation' });
   expect(start.unknown).toBeUndefined();
   for (const operation of ['monitor', 'stop']) {
     const { result } = await cutShort(operation);

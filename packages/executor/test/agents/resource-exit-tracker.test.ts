@@ -169,7 +169,7 @@ describe('the monitor that follows a process exit', () => {
     const { rcCode, exitReason } = await host.run('ocf:test:noted', 'monitor', monitor);
     expect({ rcCode, exitReason }).toEqual({
       rcCode: 7,
-      exitReason: expect.stringMatching(/^its process \d+ has ended$/),
+      exitReason: expect.stringMatching(/^process \d+ exited$/),
     });
     expect(monitors()).toBe(1);
     // The next monitor runs the agent, because the service may have been started manually.

@@ -48,11 +48,11 @@ describe('an alert agent', () => {
   });
 
   test('is killed if it hangs, and reported if it is missing', async () => {
-    expect(await run('sleep 1000', '%s', 500)).toBe('it did not finish within 0.5 s');
+    expect(await run('sleep 1000', '%s', 500)).toBe('timed out after 0.5 s');
     const gone = { file: join(directory, 'gone'), environment, timeoutMs: 20_000 };
     expect(await runner.run({ ...gone, timestampFormat: '%s' })).toMatch(
       /gone: not found \(exit code 127\)$/,
     );
-    expect(await runner.run(gone)).toBe('it could not be run: ENOENT');
+    expect(await runner.run(gone)).toBe('cannot execute the program: ENOENT');
   });
 });

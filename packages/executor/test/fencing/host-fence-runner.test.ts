@@ -169,7 +169,7 @@ esac`;
       agent('fence_one', ['port'], act, { actions: ['off', 'status'] });
       const result = await run({ agent: 'fence_one', action: 'off', target: 'n2', targetCheck: 'list' });
       expect(result.rcCode).toBeUndefined();
-      expect(result.reason).toMatch(/cannot list its targets and no pcmk_host_list/);
+      expect(result.reason).toMatch(/cannot list its targets and the target is not in pcmk_host_list/);
       expect(existsSync(join(directory, 'acts'))).toBe(false);
     });
 
@@ -178,7 +178,7 @@ esac`;
       const known = { agent: 'fence_states', action: 'off', target: 'n2', targetCheck: 'status' as const };
       expect(await run(known)).toMatchObject({ rcCode: 0 });
       expect(acts()).toEqual(['action=status', 'port=n2', 'action=off', 'port=n2']);
-      expect((await run({ ...known, target: 'n3' })).reason).toBe('its status: exit code 1');
+      expect((await run({ ...known, target: 'n3' })).reason).toBe('the status action failed: exit code 1');
       expect(acts().slice(4)).toEqual(['action=status', 'port=n3']);
     });
   });
@@ -213,12 +213,12 @@ esac`;
   test('fails if it crashes, is missing or has invalid metadata', async () => {
     agent('fence_crash', ['port'], 'kill -SEGV $$');
     expect(await run({ agent: 'fence_crash', action: 'off', target: 'n1' })).toMatchObject({
-      reason: 'ended by SIGSEGV',
+      reason: 'killed by SIGSEGV',
     });
     for (const name of ['fence_missing', '../sbin/fence_dummy']) {
       const result = await run({ agent: name, action: 'off', target: 'n1' });
       expect(result.rcCode).toBeUndefined();
-      expect(result.reason).toMatch(/there is no agent/);
+      expect(result.reason).toMatch(/fence agent \S+ is not installed/);
     }
     writeFileSync(join(directory, 'fence_mute'), '#!/bin/sh\nexit 0\n', { mode: 0o755 });
     const mute = await run({ agent: 'fence_mute', action: 'off', target: 'n1' });

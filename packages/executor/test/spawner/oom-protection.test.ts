@@ -19,5 +19,5 @@ test.each([
 });
 
 test('returns a warning instead of throwing if the OOM score file is missing', () => {
-  expect(dropOomProtection(join(directory, 'missing'))).toContain('out-of-memory');
+  expect(dropOomProtection(join(directory, 'missing'))).toContain('OOM score');
 });

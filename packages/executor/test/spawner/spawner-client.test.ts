@@ -95,7 +95,7 @@ describe('a program that exits on its own', () => {
     expect(report.code).toBe(1);
     expect(report.stderr.length).toBeLessThan(66_000);
     expect(report.stderr).toMatch(/^BEGIN\nb+/);
-    expect(report.stderr).toMatch(/bytes not kept/);
+    expect(report.stderr).toMatch(/bytes omitted/);
     expect(report.stderr).toMatch(/END\n$/);
     expect(report.exitReason).toBe('middle');
     expect(report.stdout.length).toBeLessThan(66_000);

@@ -217,7 +217,10 @@ test('a failed delivery is retried and then abandoned, and every node warns abou
   for (const dispatcher of members.dispatchers.values())
     expect(dispatcher.warnings()).toEqual([
       expect.stringMatching(
-        /^Alert a to chat\.example\.com\/\.\.\.: 1 event was given up, the last at .*: connection refused\.$/,
+        new RegExp(
+          '^Alert a to chat\\.example\\.com/\\.\\.\\.: 1 event was dropped as undeliverable, ' +
+            'most recently at .*: connection refused\\.$',
+        ),
       ),
     ]);
   await vi.advanceTimersByTimeAsync(25 * HOURS_MS);

@@ -120,7 +120,7 @@ test("/patroni describes the database in Patroni's terms, unless a resource has 
   const resources = [db, resource('patroni', [], [instance('patroni', 'n2', 'Started')])];
   expect(check('/patroni', { resources })).toMatchObject({
     state: 'down',
-    text: 'patroni does not run here',
+    text: 'patroni is not running on this node',
   });
 });
 
@@ -145,10 +145,10 @@ test('a resource that is about to stop is drained, unless it is unmanaged', () =
 test('a failed instance is down, and an unknown or ambiguous query gets an explanation', () => {
   const failed = resource('web', [], [instance('web', 'n1', 'Started', { failed: true })]);
   expect(check('/web', { resources: [failed] }).state).toBe('down');
-  expect(check('/wbe')).toMatchObject({ state: 'unclear', text: 'there is no resource wbe' });
+  expect(check('/wbe')).toMatchObject({ state: 'unclear', text: 'unknown resource wbe' });
   const cache = { ...db, id: 'cache' };
   expect(check('/primary', { resources: [db, cache] }).text).toBe(
-    'name the resource: /db/primary, /cache/primary',
+    'specify the resource: /db/primary, /cache/primary',
   );
 });
 

@@ -59,10 +59,10 @@ describe('the drill calendar', () => {
   });
 
   it.each([
-    ['sometimes', 'UTC', /no time that is understood/],
-    ['first Sun', 'UTC', /no time that is understood/],
-    ['first Sun 25:00', 'UTC', /is no time/],
-    ['daily 03:00', 'Berlin', /no time zone "Berlin"/],
+    ['sometimes', 'UTC', /invalid schedule "sometimes": expected a form such as/],
+    ['first Sun', 'UTC', /invalid schedule "first Sun": expected a form such as/],
+    ['first Sun 25:00', 'UTC', /invalid schedule "first Sun 25:00"/],
+    ['daily 03:00', 'Berlin', /unknown time zone "Berlin"/],
   ])('rejects "%s" in %s with a reason', (when, zone, problem) => {
     expect(() => next(when, zone)).toThrow(problem);
   });

@@ -33,7 +33,7 @@ function coordinatorFor(seen: FakeCluster, featureLevel = 3) {
 
 test('no drill starts while a node without drill support could become leader', async () => {
   const { coordinator } = coordinatorFor(new FakeCluster('primitive web ocf:heartbeat:Dummy'), 2);
-  await expect(coordinator.submit(wish, by)).rejects.toThrow('a member has a version before 0.4.0');
+  await expect(coordinator.submit(wish, by)).rejects.toThrow('drills require version 0.4.0 or later on all nodes');
 });
 
 test('a drill can be scheduled only for a resource, not for the id of one of its operations', async () => {
@@ -50,7 +50,7 @@ test('a drill can be scheduled only for a resource, not for the id of one of its
     );
   expect(part).toHaveLength(1);
   const order = coordinator.submit({ ...wish, resource: part[0] ?? '', when: 'daily 03:00' }, by);
-  await expect(order).rejects.toThrow('there is no resource');
+  await expect(order).rejects.toThrow('unknown resource');
 });
 
 test('a drill query reports promptly that the node running the drill is unresponsive', async () => {
@@ -59,7 +59,7 @@ test('a drill query reports promptly that the node running the drill is unrespon
   const record = { ...wish, id: 'web-move-1', by, runner: 'n2', homes: [] } as unknown as DrillRecord;
   await new DrillActions(cluster, by).edit((now) => withRunning(now, record));
   expect((await coordinator.report()).running?.phase).toBe(
-    'n2 does not answer: another member will put all back',
+    'n2 is not responding: another node will restore the previous state',
   );
   // The timeout must be well below the ten seconds that clients wait.
   expect(timeoutsMs[0]).toBeLessThan(5_000);

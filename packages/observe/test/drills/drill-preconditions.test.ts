@@ -21,8 +21,8 @@ test('a cluster is unhealthy if a clone lacks an instance or no leader has repor
     return { quorate: true, ageMs: 0, nodes: [], fencing: { pending: [] }, resources: [web] } as never;
   };
   expect(healthProblem(status({}))).toBeUndefined();
-  expect(healthProblem(status({ missing: [{ resource: 'web:1' }] }))).toBe('web does not run as it should');
+  expect(healthProblem(status({ missing: [{ resource: 'web:1' }] }))).toBe('web is not healthy');
   expect(healthProblem({ ...status({}), ageMs: null, resources: [] })).toBe(
-    'no leader has told yet what runs',
+    'no leader has reported the resource status yet',
   );
 });

@@ -30,7 +30,7 @@ test('only one of two drills requested on different nodes in the same second sta
     });
   const first = runOn('n2');
   await first.start();
-  await expect(runOn('n3').start()).rejects.toThrow('web-move-1 is under way, on n2');
+  await expect(runOn('n3').start()).rejects.toThrow('drill web-move-1 is already running on n2');
   first.stop();
   expect(await first.finish()).toMatchObject({ outcome: 'stopped', differences: [] });
   expect(JSON.stringify(cluster.changes)).not.toContain('cli-ban');

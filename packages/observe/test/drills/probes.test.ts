@@ -14,9 +14,9 @@ it.each(['monitor', 'command: true', '10.0.0.1:80', '[fd00::1]:80', 'tcp://web:8
 );
 
 it.each([
-  ['web', /an address with a port/],
-  ['web:0', /an address with a port/],
-  ['https://ann:secret@web/', /^(?!.*secret).*a URL with a password is not asked/],
+  ['web', /expected HOST:PORT/],
+  ['web:0', /expected HOST:PORT/],
+  ['https://ann:secret@web/', /^(?!.*secret).*a probe URL must not contain credentials/],
 ])('rejects "%s" with a reason', (text, problem) => {
   expect(() => probeOf(text, runners)).toThrow(problem);
 });

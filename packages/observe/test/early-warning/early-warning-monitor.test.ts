@@ -115,9 +115,9 @@ it('a monitor that keeps getting slower is reported with the time left, as a war
   made.stop();
   expect(textsOf(made)).toEqual([
     expect.stringMatching(
-      /^n1: monitor of db takes 4\d % of its timeout, and reaches it in about \d+ (min|hours)\.$/,
+      /^n1: monitor of db takes 4\d % of its timeout and will reach it in about \d+ (min|hours)\.$/,
     ),
-    'n1: its health agent says #health-smart=yellow.',
+    'n1: a health agent reports #health-smart=yellow.',
   ]);
   expect(told.length).toBe(1);
   expect(said.at(-1)).toEqual(textsOf(made));
@@ -176,7 +176,7 @@ it('a link that retransmits lost packets is reported, even though every heartbea
     }
   });
   made.stop();
-  expect(textsOf(made)).toContain('n1: link 1 to n2 has 34 % of the heartbeats late or not at all.');
+  expect(textsOf(made)).toContain('n1: 34 % of the heartbeats on link 1 to n2 are late or lost.');
 });
 
 it('disk latency is measured even while the store is idle', async () => {
@@ -186,7 +186,7 @@ it('disk latency is measured even while the store is idle', async () => {
   const clock = vi.spyOn(performance, 'now').mockImplementation(() => (nowMs += 300));
   try {
     for (let minute = 0; minute < 12; minute++) await runCheck({ said });
-    expect(textsOf(made)).toContainEqual(expect.stringContaining('synced writes'));
+    expect(textsOf(made)).toContainEqual(expect.stringContaining('synchronous writes'));
   } finally {
     clock.mockRestore();
     made.stop();
@@ -209,16 +209,16 @@ it('reports an unwritable disk before the cluster needs it, and clears the warni
   const probe = join(directory, 'disk-probe');
   mkdirSync(probe);
   await runCheck({ said });
-  expect(textsOf(made)[0]).toMatch(/^n1: the disk of the daemon's state refuses to be written \(EISDIR/);
+  expect(textsOf(made)[0]).toMatch(/^n1: cannot write to the state directory \(EISDIR/);
   expect(told).toHaveLength(1);
   rmSync(probe, { recursive: true });
   await runCheck({ said });
-  expect(textsOf(made).join()).not.toContain('refuses');
+  expect(textsOf(made).join()).not.toContain('cannot write');
   // A successful store write earlier in the same minute must not hide a current failure.
   await made.wrapStore({ write: async () => undefined } as unknown as Store).write([]);
   rmSync(directory, { recursive: true });
   await runCheck({ said });
-  expect(textsOf(made)[0]).toContain('refuses to be written (ENOENT');
+  expect(textsOf(made)[0]).toContain('cannot write to the state directory (ENOENT');
   made.stop();
 }, 30_000);
 
@@ -233,7 +233,7 @@ it('reports a hanging disk without blocking other file reads', async () => {
   }
   const read = readFile(import.meta.filename).then(() => true);
   const isRead = await Promise.race([read, new Promise((resolve) => setTimeout(resolve, 5000))]);
-  const told = vi.waitFor(() => expect(textsOf(made)[0]).toContain('(no answer within 10 s)'), 30_000);
+  const told = vi.waitFor(() => expect(textsOf(made)[0]).toContain('(timed out after 10 s)'), 30_000);
   await told.finally(() => {
     made.stop();
     // Unblock the writers, each of which occupies a thread.
