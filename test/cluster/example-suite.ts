@@ -1,4 +1,4 @@
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { eventText } from '@holdfast/client';
@@ -10,7 +10,7 @@ import {
   startContainerCluster,
 } from '../../packages/lab/src/machines/container-cluster.ts';
 import { readRunnableExample } from '../../packages/lab/src/machines/example-commands.ts';
-import { type DowntimeResult, measureDowntime } from '../../packages/lab/src/machines/measure-downtime.ts';
+import { measureDowntime } from '../../packages/lab/src/machines/measure-downtime.ts';
 import { missingPrograms } from '../../packages/lab/src/machines/start-containers.ts';
 import { deployExample, undeployExample } from '../../packages/lab/src/machines/start-example.ts';
 import { whyNoContainers } from '../../packages/lab/src/machines/systemd-container.ts';
@@ -25,9 +25,6 @@ export const EXAMPLE_GROUPS = {
     names: ['spares', 'health-check', 'web-pool', 'read-only-clones', 'nfs-user-space'],
   },
 } as const;
-
-/** The document with the table of outages that clients see. */
-export const TABLE = join(ROOT, 'examples/README.md');
 
 /** Tests examples from an outside client: first a planned move off the active node, then a power loss. */
 export function testExampleGroup({
@@ -67,11 +64,10 @@ export function testExampleGroup({
         await deployExample(machines, { ...tried, progress: log });
         const sinceMs = Date.now();
         // This rejects unless the client gets responses again after each of the two events.
-        const result = await measureDowntime(machines, tried, log);
+        const { movedMs, killedMs } = await measureDowntime(machines, tried, log);
         await undeployExample(machines, tried);
-        log(`${name} has ended`);
+        log(`${name}: moved ${movedMs} ms, lost ${killedMs} ms`);
         expectNoDetours(await eventsSince(machines, sinceMs));
-        if (process.env.HOLDFAST_REWRITE === '1') writeRow(name, result);
       },
     );
   });
@@ -97,13 +93,4 @@ function expectNoDetours(events: readonly TypedEvent[]): void {
   expect(failed.map(eventText), timeline).toEqual([]);
   const lost = events.flatMap((each) => (each.event === 'member-lost' ? [each.fields.node] : []));
   expect(new Set(lost).size, timeline).toBe(1);
-}
-
-function writeRow(name: string, { movedMs, killedMs }: DowntimeResult): void {
-  const cell = (ms: number): string => `${ms} ms`.padEnd('12345 ms'.length);
-  const text = readFileSync(TABLE, 'utf8').replace(
-    new RegExp(`^(\\| ${name} +\\|) *\\d+ ms *\\| *\\d+ ms *\\|$`, 'm'),
-    `$1 ${cell(movedMs)} | ${cell(killedMs)} |`,
-  );
-  writeFileSync(TABLE, text);
 }

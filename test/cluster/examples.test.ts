@@ -17,7 +17,7 @@ import {
   removeContainerCgroup,
   whyNoContainers,
 } from '../../packages/lab/src/machines/systemd-container.ts';
-import { EXAMPLE_GROUPS, TABLE } from './example-suite.ts';
+import { EXAMPLE_GROUPS } from './example-suite.ts';
 import { ROOT } from './loopback-cluster.ts';
 import { until } from './namespaces/run-command.ts';
 
@@ -108,10 +108,8 @@ describe.skipIf(reason)('the hosts of an example cluster', () => {
   );
 });
 
-test('every runnable example is tested and has a row in the table of outages', () => {
+test('every runnable example is tested', () => {
   const tried = exampleNames().filter((name) => existsSync(join(ROOT, 'examples', name, 'dev.sh')));
-  const rows = readFileSync(TABLE, 'utf8').matchAll(/^\| (\S+) +\| *\d+ ms *\| *\d+ ms *\|$/gm);
-  expect([...rows].map(([, name]) => name).sort()).toEqual(tried);
   expect(
     Object.values(EXAMPLE_GROUPS)
       .flatMap(({ names }) => [...names])

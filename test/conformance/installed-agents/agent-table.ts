@@ -7,24 +7,24 @@ const CLUSTER_TESTS = fileURLToPath(new URL('../../cluster', import.meta.url));
 
 /** The reasons why the tests do not run an agent, by name pattern. The first match applies. */
 const REASONS: readonly (readonly [RegExp, string])[] = [
-  [/^(aliyun|aws|azure|gcp|oci|openstack|powervs)/, 'needs an account with its cloud'],
-  [/^(db2|eDir88|ICP|jira|ora|SAP|sybase|vmware|WAS)/, 'needs software that is sold'],
-  [/^(clvm|Evms|jboss|minio|mysql-proxy|pingd|pound|rkt|vdo)/, 'what it starts is not in Debian'],
+  [/^(aliyun|aws|azure|gcp|oci|openstack|powervs)/, 'needs a cloud account'],
+  [/^(db2|eDir88|ICP|jira|ora|SAP|sybase|vmware|WAS)/, 'needs commercial software'],
+  [/^(clvm|Evms|jboss|minio|mysql-proxy|pingd|pound|rkt|vdo)/, 'its program is not packaged by Debian'],
   [
     /^(AudibleAlarm|HealthSMART|LinuxSCSI|ServeRAID|mpathpersist|scsi2reservation|sg_persist|storage-mon)/,
-    'needs a disk or speaker of its own',
+    'needs a dedicated disk or a speaker',
   ],
   [
     /^(iSCSI|iscsi|nvmet|AoE|ZFS|LVM|lvmlockd|mdraid|Raid1|ManageRAID|crypt|sfex|CTDB|controld|o2cb|nfs|exportfs)/,
-    'needs kernel modules and storage that test machines lack',
+    'needs kernel modules and storage that the test hosts lack',
   ],
   [
     /^(docker|podman|lx|ManageVE|VirtualDomain|Xen)/,
-    'needs a machine that runs containers or virtual machines',
+    'needs a host that runs containers or virtual machines',
   ],
-  [/^remote$/, 'members without a vote take its place'],
+  [/^remote$/, 'use a non-voting node instead'],
 ];
-const OTHERWISE = 'its program is not among those that the tests install';
+const OTHERWISE = 'the tests do not install its program';
 
 /** Generates the content of `docs/installed-agents.md`. */
 export function agentTable(agents: readonly InstalledAgent[], versions: string): string {

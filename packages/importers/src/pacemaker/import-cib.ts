@@ -181,7 +181,7 @@ function outcomeOf({ section, element }: SourceObject, { isOld, gone, lost }: Ou
     case 'tickets':
       return [
         'dropped',
-        `ticket state is not imported, so tickets must be granted again; granted was ${granted}`,
+        `ticket state is not imported, so tickets must be granted again; previously granted: ${granted}`,
       ];
     case 'rsc_defaults':
     case 'op_defaults':

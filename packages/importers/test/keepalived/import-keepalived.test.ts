@@ -46,7 +46,7 @@ test.each([...SAMPLES, ...BALANCERS])('$title', ({ hosts, says, tells = [] }) =>
   expect(printConfiguration(readConfiguration(text))).toBe(text);
   expect(formatImportNotes(notes).join('\n')).not.toContain('1111');
   // Every statement must have its own line in the import report, or be inside a block that has one.
-  expect(list.filter((each) => each.startsWith('dropped unknown keyword'))).toEqual([]);
+  expect(notes.filter(({ reason }) => reason?.startsWith('unknown keyword'))).toEqual([]);
 });
 
 describe('configuration files', () => {

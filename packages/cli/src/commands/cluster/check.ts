@@ -54,7 +54,9 @@ export class ClusterCheck extends PreviewableCommand {
   }
 
   #printFinding({ level, subject, text, action }: Finding): void {
-    this.printLines(`${MARKS[level].padEnd(8)} ${subject.padEnd(8)} ${text}`);
+    // The subject `members` is a JSON value, so it cannot be renamed at its source.
+    const label = subject === 'members' ? 'nodes' : subject;
+    this.printLines(`${MARKS[level].padEnd(8)} ${label.padEnd(8)} ${text}`);
     if (action !== undefined) this.printLines(`${' '.repeat(18)}-> ${action}`);
   }
 }
