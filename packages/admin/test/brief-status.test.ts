@@ -24,16 +24,16 @@ describe('the brief status', () => {
     const many = Array.from({ length: 2000 }, (_none, index) => resource(`service-${index}`));
     const text = brief({ resources: many });
     expect(text).toMatchInlineSnapshot(`
-      "All 2000 services run.
+      "All 2000 resources are running.
 
-      3 of 3 members online: n1, n2, n3; n1 leads
-      Each of them: holdfast status --all"
+      3 of 3 nodes online: n1, n2, n3; leader: n1
+      Details: holdfast status --all"
     `);
   });
 
   test('keeps a number and its unit on one line', () => {
-    expect(wrapText('web does not run since 17:08:25 (71 s)', 36)).toEqual([
-      'web does not run since 17:08:25',
+    expect(wrapText('web is not running since 17:08:25 (71 s)', 38)).toEqual([
+      'web is not running since 17:08:25',
       '(71 s)',
     ]);
   });
@@ -41,7 +41,8 @@ describe('the brief status', () => {
   test('names each problem with its start time, its cause and a suggested command', () => {
     const sinceMs = NOW_MS - 130_000;
     const reason =
-      'n1: failed 3 times there; n2: banned by loc-7; when that is put right: holdfast resource cleanup db';
+      'n1: fail count has reached migration-threshold; n2: banned by loc-7; ' +
+      'fix the cause, then run: holdfast resource cleanup db';
     const text = brief({
       nodes: [node('n1'), node('n2'), node('n3', { state: 'unclean', sinceMs })],
       resources: [
@@ -52,14 +53,20 @@ describe('the brief status', () => {
           reason,
           reasonParts: {
             byNode: [
-              { nodes: ['n1'], why: 'failed 3 times there' },
+              { nodes: ['n1'], why: 'fail count has reached migration-threshold' },
               { nodes: ['n2'], why: 'banned by loc-7' },
             ],
           },
           sinceMs,
         }),
-        ...['a', 'b', 'c', 'd', 'e', 'f'].map((id) =>
-          resource(id, { role: 'Stopped', nodes: [], blocked: true, reason: 'n3 may still run it', sinceMs }),
+        ...['r1', 'r2', 'r3', 'r4', 'r5', 'r6'].map((id) =>
+          resource(id, {
+            role: 'Stopped',
+            nodes: [],
+            blocked: true,
+            reason: 'it may still be running on a lost node that has not been fenced',
+            sinceMs,
+          }),
         ),
       ],
       failures: [
@@ -83,32 +90,39 @@ describe('the brief status', () => {
         },
       ],
       ...warningFields([
-        statusWarning('NODE_LOST', 'n3 is lost and not proven to be off; what it held stays blocked.', {
+        statusWarning('NODE_LOST', 'n3 is lost and has not been fenced: its resources stay blocked.', {
           nodes: ['n3'],
         }),
-        statusWarning('TWO_VOTERS', 'There are two voters.'),
+        statusWarning(
+          'TWO_VOTERS',
+          'The cluster has only two voters: if one is lost, the other must fence it to continue. Add a witness.',
+        ),
       ]),
     });
     expect(text).toMatchInlineSnapshot(`
-      "7 of 8 services do not run.
+      "7 of 8 resources are not running.
 
-      ! n3 is lost and not proven to be off since 14:07:50 (2 min)
-          what it ran may still run there, and stays blocked
+      ! n3 is lost and not fenced since 14:07:50 (2 min)
+          resources may still be running there, and stay blocked
+          until fencing is confirmed
           > holdfast node confirm n3 --help
-      ! db does not run since 14:07:50 (2 min)
-          check on n1: not running, 3 times. n1: failed 3 times
-          there; n2: banned by loc-7
+      ! db is not running since 14:07:50 (2 min)
+          monitor failed on n1: not running (fail count 3). n1:
+          fail count has reached migration-threshold; n2: banned
+          by loc-7
           > holdfast resource cleanup db
-      ! a, b, c and 3 more are blocked since 14:07:50 (2 min)
-          n3 may still run it
-          > holdfast resource why a
+      ! r1, r2, r3 and 3 more are blocked since 14:07:50 (2 min)
+          it may still be running on a lost node that has not been
+          fenced
+          > holdfast resource why r1
       ! ip failed on n2 at 14:07:50 (2 min)
-          start on n2: error, no such device
+          start failed on n2: error, no such device
           > holdfast resource cleanup ip
-      - There are two voters.
+      - The cluster has only two voters: if one is lost, the other
+        must fence it to continue. Add a witness.
 
-      2 of 3 members online: n1, n2; n1 leads
-      Each of them: holdfast status --all"
+      2 of 3 nodes online: n1, n2; leader: n1
+      Details: holdfast status --all"
     `);
   });
 
@@ -124,16 +138,16 @@ describe('the brief status', () => {
       resources: [resource('ip'), elsewhere],
     });
     expect(text).toMatchInlineSnapshot(`
-      "n1 has NO QUORUM and starts nothing; 1 service still runs
-      there.
+      "NO QUORUM: n1 cannot start resources; 1 resource is still
+      running on it.
 
-      ! 1 of 3 votes, 2 needed: no contact with n2, n3.
-          if they are gone for good
+      ! 1 of 3 votes present, 2 needed: no contact with n2, n3.
+          if the missing nodes are permanently lost
           > holdfast cluster recover --help
 
-      1 of 3 members online: n1
-      last word of a leader 65 s ago
-      Each of them: holdfast status --all"
+      1 of 3 nodes online: n1
+      last update from a leader 65 s ago
+      Details: holdfast status --all"
     `);
   });
 
@@ -149,35 +163,37 @@ describe('the brief status', () => {
       ...warningFields([
         statusWarning(
           'NO_QUORUM',
-          `1 of 2 votes since ${since}: services stay where they are, and nothing is taken over until n2 is back.`,
+          `1 of 2 votes, no quorum since ${since}: this node keeps its resources running but starts no others ` +
+            'until n2 rejoins or is fenced.',
         ),
         statusWarning(
           'FENCING_UNCONFIRMED',
-          'If you have seen that n2 has no power: holdfast node confirm n2 --powered-off --reason TEXT',
+          'If you have verified that n2 is powered off: holdfast node confirm n2 --powered-off --reason TEXT',
         ),
       ]),
     });
     expect(text).toMatchInlineSnapshot(`
-      "n1 has NO QUORUM and starts nothing; 1 service still runs
-      there.
+      "NO QUORUM: n1 cannot start resources; 1 resource is still
+      running on it.
 
-      ! 1 of 2 votes since 14:09:52 (8 s): services stay where
-        they are, and nothing is taken over until n2 is back.
+      ! 1 of 2 votes, no quorum since 14:09:52 (8 s): this node
+        keeps its resources running but starts no others until n2
+        rejoins or is fenced.
       ! n1 is not ready yet
-      ! If you have seen that n2 has no power:
+      ! If you have verified that n2 is powered off:
           > holdfast node confirm n2 --powered-off --reason TEXT
 
-      0 of 2 members online
-      last word of a leader 8 s ago
-      Each of them: holdfast status --all"
+      0 of 2 nodes online
+      last update from a leader 8 s ago
+      Details: holdfast status --all"
     `);
   });
 
   test('treats a lost witness as only a warning, because it runs no resources', () => {
     const nodes = [node('n1'), node('n2'), node('w', { state: 'unclean', witness: true })];
-    const warnings = ['2 of 3 votes, without w: one more loss stops the cluster.'];
+    const warnings = ['2 of 3 votes, without w. No redundancy: one more node failure loses quorum.'];
     expect(brief({ nodes, warnings })).toContain(
-      '! w is lost: a witness, which runs nothing\n! 2 of 3 votes, without w',
+      '! w is lost (witness, runs no resources)\n! 2 of 3 votes, without w',
     );
     expect(checkExit(status({ nodes, warnings }))).toBe(1);
   });
@@ -187,8 +203,8 @@ describe('the brief status', () => {
     const votes = { total: 2, present: 1, needed: 2 };
     const text = brief({ nodes, quorate: false, leader: null, votes, resources: [] });
     expect(text).toContain('no contact with n2.');
-    expect(text).toContain('nothing runs there');
-    expect(text).toMatch(/^0 of 2 members online$/m);
+    expect(text).toContain('no resources are\nrunning on it');
+    expect(text).toMatch(/^0 of 2 nodes online$/m);
   });
 
   test('fits in 60 columns however long the reasons are', () => {
@@ -207,12 +223,12 @@ describe('the brief status', () => {
 
 describe('the one-line status for monitoring', () => {
   test.each([
-    ['OK: All 2 services run.', 0, {}],
-    ['OK: All 2 services run.', 0, { warnings: ['Add a witness.'], advice: ['Add a witness.'] }],
+    ['OK: All 2 resources are running.', 0, {}],
+    ['OK: All 2 resources are running.', 0, { warnings: ['Add a witness.'], advice: ['Add a witness.'] }],
     ['WARNING: n3 is offline.', 1, { nodes: [node('n1'), node('n3', { state: 'offline' as const })] }],
-    ['CRITICAL: web does not run.', 2, { resources: [resource('web', { role: 'Stopped', nodes: [] })] }],
+    ['CRITICAL: web is not running.', 2, { resources: [resource('web', { role: 'Stopped', nodes: [] })] }],
     [
-      'CRITICAL: n1 has NO QUORUM and starts nothing; 2 services still run there.',
+      'CRITICAL: NO QUORUM: n1 cannot start resources; 2 resources are still running on it.',
       2,
       { quorate: false, leader: null, votes: { total: 3, present: 1, needed: 2 } },
     ],
@@ -280,32 +296,32 @@ describe('a degraded cluster is not reported as healthy', () => {
     const db = resource('db', { role: 'Unpromoted', nodes: ['n1', 'n2'], lacksPromoted: true });
     const cause = 'its agent has set no promotion score on any node';
     const warnings = warningFields([
-      statusWarning('NO_PROMOTION_SCORE', `No copy of db is promoted: ${cause}.`, {
+      statusWarning('NO_PROMOTION_SCORE', `No instance of db is promoted: ${cause}.`, {
         resources: ['db'],
         cause,
       }),
     ]);
-    expect(check({ resources: [db], ...warnings })).toEqual(['CRITICAL: db has no promoted copy.', 2, false]);
+    expect(check({ resources: [db], ...warnings })).toEqual(['CRITICAL: db has no promoted instance.', 2, false]);
     expect(brief({ resources: [db], ...warnings })).toContain(
       'its agent has set no promotion score on any node',
     );
   });
 
   test('a globally-unique clone with a missing instance', () => {
-    const reason = 'n1: no more instances fit on the node; n2: no more instances fit on the node';
+    const reason = 'n1: the node cannot run any more instances; n2: the node cannot run any more instances';
     const missing = [
       {
         resource: 'web:2',
         reason,
-        reasonParts: { byNode: [{ nodes: ['n1', 'n2'], why: 'no more instances fit on the node' }] },
+        reasonParts: { byNode: [{ nodes: ['n1', 'n2'], why: 'the node cannot run any more instances' }] },
       },
     ];
     const web = resource('web', { nodes: ['n1', 'n2'], missing, sinceMs: NOW_MS - 130_000 });
-    expect(check({ resources: [web] })).toEqual(['CRITICAL: web:2 does not run.', 2, false]);
+    expect(check({ resources: [web] })).toEqual(['CRITICAL: web:2 is not running.', 2, false]);
     const text = brief({ resources: [resource('ip'), web] });
-    expect(text).toContain('1 of 2 services has a problem.');
-    expect(text).toContain('web:2 does not run since 14:07:50 (2 min)');
-    expect(text).toContain('n1, n2: no more instances fit on the node\n    > holdfast resource why web');
+    expect(text).toContain('1 of 2 resources has a problem.');
+    expect(text).toContain('web:2 is not running since 14:07:50 (2 min)');
+    expect(text).toContain('n1, n2: the node cannot run any more instances\n    > holdfast resource why web');
   });
 
   test('the level of a warning decides the exit code, whatever its text and code are', () => {
@@ -332,35 +348,35 @@ describe('a degraded cluster is not reported as healthy', () => {
       reason: 'waits for the probe of web on n2',
       reasonParts: { waiting: true },
     });
-    expect(check({ resources: [web] })).toEqual(['WARNING: web does not run.', 1, false]);
+    expect(check({ resources: [web] })).toEqual(['WARNING: web is not running.', 1, false]);
   });
 
   test('a node that has not received a report from the leader yet', () => {
     expect(oneLineStatus(status({ resources: [], ageMs: null, leader: 'n1' }))).toContain(
-      'n1 leads since a moment ago',
+      'n1 has just become the leader',
     );
     const early = { resources: [], ageMs: null, leader: 'n2' };
-    expect(check(early)).toEqual(['UNKNOWN: n1 has not heard from the leader yet.', 3, false]);
+    expect(check(early)).toEqual(['UNKNOWN: n1 has not received a status from the leader yet.', 3, false]);
     expect(readCondition('idle').isMet(status(early))).toBe(false);
   });
 
   test('a stale status on a node that has lost contact with the leader', () => {
     const forecast = ['n1', 'n2', 'n3'].map((member) => ({ member, quorum: true, proof: true, stops: [] }));
     const old = { resources: [resource('web')], forecast, leader: 'n2', ageMs: 40_000 };
-    const line = 'UNKNOWN: n1 has heard nothing from the leader for a while, and knows only how it was then.';
+    const line = 'UNKNOWN: This status is out of date: n1 has received no recent update from the leader.';
     expect(check(old)).toEqual([line, 3, false]);
     expect(check({ ...old, ageMs: 6_000 })).toEqual([expect.stringMatching(/^OK: /), 0, true]);
   });
 
   test('an option that stops all resources is reported as one problem, with the command that reverts it', () => {
-    const stopped = { role: 'Stopped' as const, nodes: [], reason: 'n1: the resource is not to run' };
+    const stopped = { role: 'Stopped' as const, nodes: [], reason: 'n1: the resource is not assigned to any node' };
     const resources = [resource('power', { ...stopped, agent: 'stonith:x' }), resource('web', stopped)];
     const warnings = [
       'All resources are kept stopped (x). To let them start: holdfast configure property x=false',
     ];
     const forecast = ['n1', 'n2', 'n3'].map((member) => ({ member, quorum: true, proof: true, stops: [] }));
     const text = brief({ resources, warnings, forecast });
-    expect(text).toContain('1 of 1 service does not run.\n');
+    expect(text).toContain('1 of 1 resource is not running.\n');
     expect(text.match(/^!/gm)).toHaveLength(1);
     expect(text).toContain('> holdfast configure property x=false');
     expect(check({ resources, warnings })[1]).toBe(2);
@@ -368,21 +384,30 @@ describe('a degraded cluster is not reported as healthy', () => {
 
   test('the forecast does not claim full redundancy when a service already has a problem', () => {
     const forecast = ['n1', 'n2', 'n3'].map((member) => ({ member, quorum: true, proof: true, stops: [] }));
-    expect(brief({ forecast })).toContain('All 2 services run. You can lose any 1 of 3 machines.');
+    expect(brief({ forecast }).replaceAll('\n', ' ')).toContain(
+      'All 2 resources are running. The cluster can survive the failure of any 1 of 3 nodes.',
+    );
     const db = resource('db', { role: 'Unpromoted', nodes: ['n2', 'n3'], lacksPromoted: true });
     const text = brief({ forecast, resources: [resource('ip'), db] }).replaceAll('\n', ' ');
-    expect(text).toContain('1 of 2 services has a problem. Losing any 1 of 3 machines stops nothing more.');
+    expect(text).toContain(
+      '1 of 2 resources has a problem. The other resources would survive the failure of any 1 of 3 nodes.',
+    );
   });
 
   test('the forecast names the loss of the only promotable instance, with its cause', () => {
     const stops = [
-      { resource: 'db', unpromoted: true, reason: 'its agent lets no other copy be promoted now' } as const,
+      {
+        resource: 'db',
+        unpromoted: true,
+        reason: 'its agent does not currently allow any other instance to be promoted',
+      } as const,
       { resource: 'ip', reason: 'n2, n3: banned by ip-with-db' },
     ];
     const forecast = [{ member: 'n1', quorum: true, proof: true, stops }];
     const others = ['n2', 'n3'].map((member) => ({ member, quorum: true, proof: true, stops: [] }));
     expect(brief({ forecast: [...forecast, ...others] }).replaceAll('\n', ' ')).toContain(
-      'Losing n1 stops db (promoted), ip: its agent lets no other copy be promoted now.',
+      'A failure of n1 would stop ip and leave db without a promoted instance: ' +
+        'its agent does not currently allow any other instance to be promoted.',
     );
   });
 
@@ -393,10 +418,12 @@ describe('a degraded cluster is not reported as healthy', () => {
     ];
     const loss = { member: 'n1', quorum: true, proof: true };
     expect(lossOf({ ...loss, stops })).toBe(
-      'Losing n1 stops db, ip: db has no other place (n2: banned by loc-7).',
+      'A failure of n1 would stop db, ip: db cannot run on any other node (n2: banned by loc-7).',
     );
     const alike = stops.map(({ resource }) => ({ resource, reason: 'n2: the node is in standby' }));
-    expect(lossOf({ ...loss, stops: alike })).toBe('Losing n1 stops db, ip: n2: the node is in standby.');
+    expect(lossOf({ ...loss, stops: alike })).toBe(
+      'A failure of n1 would stop db, ip: n2: the node is in standby.',
+    );
   });
 
   test('a starting instance is reported with its own node', () => {
@@ -411,21 +438,26 @@ describe('a degraded cluster is not reported as healthy', () => {
   });
 
   test('the one-line status drops the lead-in of a suggested command', () => {
-    const warnings = ['The whole cluster is in maintenance. To end that: holdfast maintenance off'];
-    expect(check({ warnings })[0]).toBe('WARNING: The whole cluster is in maintenance.');
+    const warnings = [
+      'The whole cluster is in maintenance mode: resources are not managed or monitored. To turn it off: ' +
+        'holdfast maintenance off',
+    ];
+    expect(check({ warnings })[0]).toBe(
+      'WARNING: The whole cluster is in maintenance mode: resources are not managed or monitored.',
+    );
   });
 
   test('resources with the same problem are reported in one line', () => {
     const idle = (id: string) => resource(id, { role: 'Stopped', nodes: [], reason: `banned by ${id}-home` });
     const resources = ['a', 'b', 'c', 'd', 'e'].map(idle);
-    expect(check({ resources })[0]).toBe('CRITICAL: a, b, c and 2 more do not run.');
+    expect(check({ resources })[0]).toBe('CRITICAL: a, b, c and 2 more are not running.');
   });
 
   test('a fence device that some nodes cannot reach', () => {
     const unreached = ['n2', 'n3'].map((member) => ({ member, device: 'power', problem: 'timed out' }));
     const fencing = { configured: true, unsafe: false, pending: [], history: [], unreached };
     expect(brief({ fencing }).replace(/\n +/g, ' ')).toContain(
-      '- n2, n3 do not reach the fence device power timed out',
+      '- n2, n3 cannot reach fence device power timed out',
     );
     expect(check({ fencing })[1]).toBe(0);
   });
@@ -444,31 +476,34 @@ describe('a degraded cluster is not reported as healthy', () => {
   test('a service that is waiting for a lost node to be fenced shows that reason', () => {
     const nodes = [node('n1'), node('n2'), node('n3', { state: 'unclean' })];
     const web = resource('web', { role: 'Stopped', nodes: [] });
-    expect(brief({ nodes, resources: [web] })).toContain('waits for a proof that n3 is off');
+    expect(brief({ nodes, resources: [web] })).toContain('waiting for n3 to be fenced');
   });
 
   test('the lack of redundancy is reported only once', () => {
-    const warnings = warningFields([
-      statusWarning('QUORUM_AT_RISK', '2 of 3 votes, without n3: one more loss stops the cluster.'),
-    ]);
+    const warning = '2 of 3 votes, without n3. No redundancy: one more node failure loses quorum.';
+    const warnings = warningFields([statusWarning('QUORUM_AT_RISK', warning)]);
     const votes = { total: 3, present: 2, needed: 2 };
     const forecast = ['n1', 'n2'].map((member) => ({ member, quorum: false, proof: true, stops: [] }));
-    const text = brief({ votes, ...warnings, forecast });
-    expect(text).toContain('You can lose none of 2 machines');
-    expect(text).not.toContain('one more loss');
-    expect(brief({ votes, ...warnings })).toContain('one more loss');
+    const text = brief({ votes, ...warnings, forecast }).replace(/\s+/g, ' ');
+    expect(text.match(/No redundancy: one more node failure loses quorum/g)).toHaveLength(1);
+    expect(text).not.toContain('without n3');
+    expect(brief({ votes, ...warnings }).replace(/\s+/g, ' ')).toContain(warning);
   });
 
   test('services that are not monitored', () => {
     const web = resource('web', { managed: false, maintenance: true });
     const one = brief({ resources: [resource('ip'), web], nodes: [node('n1', { maintenance: true })] });
-    expect(one).toContain('All 2 services run, as far as is known: nobody watches 1 of\nthem.');
+    expect(one).toContain(
+      'All 2 resources are running, as far as is known: 1 of them\nis in maintenance mode and not monitored.',
+    );
     expect(one).toContain('holdfast node ready n1');
-    expect(brief({ resources: [web] })).toContain('The one service runs, as far as is known: nobody');
+    expect(brief({ resources: [web] })).toContain(
+      'The only resource is running, as far as is known: it is in\nmaintenance mode',
+    );
   });
 
   test('a stopped unmanaged service, with the reason given once for all nodes', () => {
-    const why = 'it is not managed, so it stays where it is';
+    const why = 'the resource is unmanaged, so the cluster does not move it';
     const reason = ['n1', 'n2', 'n3'].map((name) => `${name}: ${why}`).join('; ');
     const byNode = reasonsByNode(['n1', 'n2', 'n3'].map((name) => ({ node: name, whyNot: why })));
     const web = resource('web', {
@@ -479,14 +514,14 @@ describe('a degraded cluster is not reported as healthy', () => {
       reasonParts: { byNode },
     });
     const text = brief({ resources: [web] }).replace(/\n +/g, ' ');
-    expect(text).toContain(`! web does not run n1, n2, n3: ${why} > holdfast resource manage web`);
+    expect(text).toContain(`! web is not running n1, n2, n3: ${why} > holdfast resource manage web`);
     expect(text).not.toContain('- web');
   });
 
   test('a running service that would not be restarted', () => {
-    expect(brief({ resources: [resource('web', { managed: false })] })).toContain('web is not managed');
+    expect(brief({ resources: [resource('web', { managed: false })] })).toContain('web is unmanaged');
     expect(brief({ resources: [resource('web', { managed: false, maintenance: true })] })).toContain(
-      'web is in maintenance',
+      'web is in maintenance mode',
     );
   });
 });

@@ -71,56 +71,57 @@ describe('the placement explanation of a resource', () => {
   test('gives the reasons for its current node and against each other node', () => {
     const constraints = `<rsc_location id="prefer-n1" rsc="web" node="n1" score="100"/>${ban('n2')}`;
     expect(explain({ constraints, on: 'n1' })).toMatchInlineSnapshot(`
-      "web runs on n1
-        there because: prefer-n1
+      "web is running on n1
+        reason: prefer-n1
         not on n2: banned by no-n2
-        not on n3: n1 has the better score"
+        not on n3: n1 has a higher score"
     `);
   });
 
   test('lists everything that prevents it from running, and how to let it start', () => {
     expect(explain({ constraints: ban('n2') + ban('n3'), failedOn: 'n1' })).toMatchInlineSnapshot(`
-      "web does not run
-        not on n1: its start failed there: no such file
+      "web is not running
+        not on n1: start operation failed: no such file
         not on n2: banned by no-n2
         not on n3: banned by no-n3
-        what can let it start:
-          put right what failed, then: holdfast resource cleanup web
+        to allow it to start:
+          fix the cause of the failure, then: holdfast resource cleanup web
           change no-n2, no-n3: holdfast configure show no-n2 no-n3"
     `);
   });
 
   test('names the constraint on another group member that bans its group from a node', () => {
     expect(explain({ constraints: ban('n2', 'site'), inGroup: true })).toContain(
-      'not on n2: stays with the other members of its group (vip: banned by no-n2)',
+      'not on n2: must run with the other members of its group (vip: banned by no-n2)',
     );
   });
 
   test('reports that it is in maintenance, and the command that turns maintenance off', () => {
     const meta = '<nvpair id="m1" name="maintenance" value="true"/>';
-    const end = 'in maintenance: nobody looks whether it still runs. To end that:';
+    const end = 'not monitored in maintenance mode, so it may have stopped. To resume:';
     expect(explain({ meta, on: 'n1' })).toContain(`${end} holdfast resource maintenance web off`);
     const warnings = [
       statusWarning(
         'CLUSTER_MAINTENANCE',
-        'The whole cluster is in maintenance. To end that: holdfast maintenance off',
+        'The whole cluster is in maintenance mode: resources are not managed or monitored. To turn it off: ' +
+          'holdfast maintenance off',
       ),
     ];
     expect(explain({ meta, on: 'n1', warnings })).toContain(`${end} holdfast maintenance off`);
   });
 
   test('reports which instance of a globally-unique clone is not running', () => {
-    const missing = [{ resource: 'web:2', reason: 'n1: no more instances fit on the node' }];
+    const missing = [{ resource: 'web:2', reason: 'n1: the node cannot run any more instances' }];
     expect(explain({ on: 'n1', missing })).toContain(
-      '\n  web:2 does not run: n1: no more instances fit on the node',
+      '\n  web:2 is not running: n1: the node cannot run any more instances',
     );
   });
 
   test('reports that its target-role is Stopped', () => {
     expect(explain({ meta: '<nvpair id="t" name="target-role" value="Stopped"/>' })).toMatchInlineSnapshot(`
-      "web does not run
-        not on n1, n2, n3: is to be stopped (target-role)
-        what can let it start:
+      "web is not running
+        not on n1, n2, n3: configured to be stopped (target-role)
+        to allow it to start:
           holdfast resource start web"
     `);
   });

@@ -17,7 +17,7 @@ const POOL: PoolView = {
 
 test("shows the backend of a pool and each server's state, age, connections and failure reason", () => {
   expect(formatPool(POOL, 40_000, paint(false))).toEqual([
-    'balancer on n1: 10.0.0.100:80, 1 of 3 servers get clients by haproxy',
+    'balancer on n1: 10.0.0.100:80, 1 of 3 servers receiving traffic via haproxy',
     '  web1  10.0.0.1:8000  weight 1   up for 40 s    12 connections',
     '  web2  10.0.0.2:8000  weight 10  off for 30 s   1 connection',
     '  web3  10.0.0.3:8000  weight 1   down for 40 s: ECONNREFUSED',
@@ -28,7 +28,7 @@ test('omits the connections and the backend for a pool state from an older versi
   const { backend: _, servers, ...older } = POOL;
   const plain = servers.slice(0, 1).map(({ connections: _connections, ...rest }) => rest);
   expect(formatPool({ ...older, servers: plain }, 40_000, paint(false))).toEqual([
-    'balancer on n1: 10.0.0.100:80, 1 of 1 servers get clients',
+    'balancer on n1: 10.0.0.100:80, 1 of 1 servers receiving traffic',
     '  web1  10.0.0.1:8000  weight 1  up for 40 s',
   ]);
 });
@@ -42,7 +42,7 @@ test('does not count the sorry server in the pool, and explains why a healthy se
   ];
   const [head, first] = formatPool({ ...POOL, servers }, 40_000, paint(false));
   expect(head).toBe(
-    'balancer on n1: 10.0.0.100:80, 0 of 2 servers get clients by haproxy: the sorry server has them',
+    'balancer on n1: 10.0.0.100:80, 0 of 2 servers receiving traffic via haproxy: traffic goes to the sorry server',
   );
-  expect(first).toMatch(/off for 30 s .*: healthy servers have less than minimum_weight$/);
+  expect(first).toMatch(/off for 30 s .*: the total weight of the healthy servers is below minimum_weight$/);
 });

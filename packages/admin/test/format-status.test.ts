@@ -31,7 +31,7 @@ const STATUS: StatusReport = {
       nodes: [],
       failed: true,
       blocked: true,
-      reason: 'n3 is lost and not yet fenced',
+      reason: 'it may still be running on a lost node that has not been fenced',
     },
     { ...resource, id: 'db', parents: [], agent: 'systemd:db', role: 'Stopped', nodes: [], disabled: true },
   ],
@@ -46,7 +46,7 @@ const STATUS: StatusReport = {
         device: null,
         state: 'pending',
         requestedBy: 'n1',
-        reason: 'member lost',
+        reason: 'node n3 was lost',
         atMs: 60_000,
       },
     ],
@@ -64,7 +64,7 @@ const STATUS: StatusReport = {
     },
   ],
   transition: { id: '4.7', state: 'blocked', pending: 3, done: 1 },
-  warnings: ['n3 is lost'],
+  warnings: ['n3 is lost and has not been fenced: its resources stay blocked.'],
 };
 
 test('the status shows running resources, stopped resources with reasons, quorum and fencing', () => {
@@ -73,10 +73,10 @@ test('the status shows running resources, stopped resources with reasons, quorum
     "Cluster Summary:
       * Cluster: shop u-1
       * Leader: n1 (term 4) - partition with quorum (2 of 3 votes, 2 needed)
-      * Answered by n2, current
+      * Reported by n2, up to date
       * 3 nodes configured
-      * 3 resource instances configured, 1 running (1 DISABLED, 1 BLOCKED)
-      * Transition 4.7: blocked, 1 done, 3 to do
+      * 3 resources configured, 1 running (1 DISABLED, 1 BLOCKED)
+      * Transition 4.7: blocked, 1 done, 3 pending
 
     Node List:
       * Node n1: online (leader, link 1 down)
@@ -87,26 +87,26 @@ test('the status shows running resources, stopped resources with reasons, quorum
       * site:
         * ip	(ocf:holdfast:vip):	 Started n1
         * web	(ocf:holdfast:service):	 FAILED Stopped (blocked)
-            because n3 is lost and not yet fenced
+            reason: it may still be running on a lost node that has not been fenced
       * db	(systemd:db):	 Stopped (disabled)
 
     Failed Resource Actions:
-      * web start on n1 returned 1 (no disk) 15 s ago, failed 2 times
+      * web start on n1 returned 1 (no disk) 15 s ago, fail count 2
 
     Fencing:
       * State: configured
-      * reboot of n3 pending for n1 5 s ago: member lost
+      * reboot of n3 pending 5 s ago, requested by n1: node n3 was lost
 
     Warnings:
-      ! n3 is lost"
+      ! n3 is lost and has not been fenced: its resources stay blocked."
   `);
 });
 
 test('a node without a report from the leader shows the resource state as unknown', () => {
   const early: StatusReport = { ...STATUS, resources: [], ageMs: null };
   const text = formatStatus(early, { paint: paint(false), nowMs: 65_000 }).join('\n');
-  expect(text).toContain('* not known: n2 has heard nothing from a leader of term 4 yet');
-  expect(text).not.toMatch(/No resources|resource instance/);
+  expect(text).toContain('* unknown: n2 has no status from a leader of term 4 yet');
+  expect(text).not.toMatch(/No resources|resources? configured/);
 });
 
 test('colours do not change the text', () => {
@@ -131,7 +131,7 @@ test('ages are printed in the largest suitable unit', () => {
 test('a node without a leader shows an unreachable node as unknown, not online', () => {
   const nodes = [{ ...STATUS.nodes[0]!, state: 'unknown' as const }];
   const lines = formatStatus({ ...STATUS, nodes }, { paint: paint(false), nowMs: 0 }).join('\n');
-  expect(lines).toContain('Node n1: UNKNOWN (not heard from here)');
+  expect(lines).toContain('Node n1: UNKNOWN (unreachable from this node)');
 });
 
 test('a partitioned node does not report on the resources of other nodes', () => {
@@ -143,6 +143,6 @@ test('a partitioned node does not report on the resources of other nodes', () =>
   expect(whole).toContain('Resources on n1:');
   expect(whole).not.toMatch(/\* db/);
   const byNode = formatByNode(report, paint(false), 60);
-  expect(byNode.filter((line) => /nothing|Nowhere/.test(line))).toEqual([]);
-  expect(byNode).toContain('  * Not on n1:');
+  expect(byNode.filter((line) => /no resources|Not known to be running/.test(line))).toEqual([]);
+  expect(byNode).toContain('  * Not running on n1:');
 });

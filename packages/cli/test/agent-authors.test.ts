@@ -41,7 +41,7 @@ const runAgentTest = (...words: string[]): Promise<Outcome> => runById('agent:te
 
 test('an OCF-compliant agent in any language passes and leaves nothing behind', async () => {
   const { out, code } = await runAgentTest(agent('good'), `path=${flag}`);
-  expect(out).toContain(' 0 broken');
+  expect(out).toContain(' 0 failed');
   expect(out).not.toContain('FAILED');
   expect(code).toBe(0);
   expect(existsSync(flag)).toBe(false);
@@ -55,19 +55,21 @@ test("reports each violated OCF rule with the expected result and the agent's ex
   };
   const { out, code } = await runAgentTest(agent('broken', broken), `path=${flag}`, '--quiet');
   expect(out).toContain(
-    'an action that does not exist is not implemented: no-such-action ended with 0 (ok), not 3',
+    'an unknown action returns "not implemented": no-such-action exited with 0 (ok), expected 3',
   );
-  expect(out).toContain('a start of what runs is done: start ended with 1 (error), not 0 (ok): it is there');
+  expect(out).toContain(
+    'start succeeds when already running: start exited with 1 (error), expected 0 (ok): it is there',
+  );
   expect(code).toBe(1);
   expect(existsSync(flag)).toBe(false);
 });
 
 test('leaves an already running resource alone, and reports misspelt parameters', async () => {
   writeFileSync(flag, '');
-  expect((await runAgentTest(agent('good'), `path=${flag}`)).err).toContain('runs here already');
+  expect((await runAgentTest(agent('good'), `path=${flag}`)).err).toContain('is already running on this host');
   expect(existsSync(flag)).toBe(true);
-  expect((await runAgentTest(agent('good'), `pth=${flag}`)).err).toContain('no parameter pth; it has path');
-  expect((await runAgentTest(join(directory, 'missing'))).out).toContain('is missing, or not executable');
+  expect((await runAgentTest(agent('good'), `pth=${flag}`)).err).toContain('unknown parameter pth (available: path)');
+  expect((await runAgentTest(join(directory, 'missing'))).out).toContain('does not exist or is not executable');
 });
 
 test("generates Markdown documentation from the agent's metadata", async () => {
@@ -87,6 +89,6 @@ test('the documentation contains no temporary directory, and a missing agent is 
   const path = agent('stateful', { 'meta-data': `cat <<END\n${state}\nEND` });
   expect((await runById('agent:docs', [path])).out).toContain('`$HA_RSCTMP/x`');
   expect((await runById('agent:docs', [join(directory, 'missing')])).err).toContain(
-    'is missing, or not executable',
+    'does not exist or is not executable',
   );
 });

@@ -22,5 +22,5 @@ test('an agent can be tested by its class:provider:type name', async () => {
   // The file is not executable, so nothing is run.
   writeFileSync(join(directory, 'web'), '#!/bin/sh\n', { mode: 0o644 });
   const { out } = await runAt(join(root, 'no.sock'), AgentTest, ['ocf:acme:web']);
-  expect(out).toContain(`${directory}/web is missing, or not executable`);
+  expect(out).toContain(`${directory}/web does not exist or is not executable`);
 });

@@ -67,7 +67,7 @@ describe.skipIf(!isBuilt)('the bundled command', () => {
     expect(out).toBe('primitive web Dummy\n');
     expect(
       (await run(program('crm'), ['-F', 'resource', 'stop', 'web', '--wait', '0'], server.socket)).out,
-    ).toContain('asked to stop');
+    ).toContain('stop requested');
   });
 
   test('a script runs line by line and stops at the first error, except under crm, which continues', async () => {
@@ -90,7 +90,7 @@ describe.skipIf(!isBuilt)('the bundled command', () => {
     const all = await runScript(program('crm'));
     expect(all.code).toBe(1);
     // The line after the error was executed, but only an explicit commit in the script applies changes.
-    expect(all.err).toContain('what is not committed is not applied');
+    expect(all.err).toContain('the uncommitted changes were not applied');
   });
 
   test('completes the names of cluster objects', async () => {
@@ -104,10 +104,10 @@ describe.skipIf(!isBuilt)('the bundled command', () => {
     const { err, code } = await run(program('holdfast'), ['resource', 'strat', 'web'], server.socket);
     expect([code, err.split('\n')[0]]).toEqual([
       64,
-      'error: there is no command "resource strat"; did you mean "holdfast resource start"?',
+      'error: unknown command "resource strat"; did you mean "holdfast resource start"?',
     ]);
     const topic = await run(program('holdfast'), ['cluster', 'xyzzy'], server.socket);
-    expect(topic.err).toContain('there are check, init, join, recover, remove, stop, token');
+    expect(topic.err).toContain('available commands: check, init, join, recover, remove, stop, token');
   });
 
   test('exits with the codes of the error catalogue', async () => {

@@ -46,7 +46,7 @@ describe('cluster check', () => {
     const history = ['a', 'b'].map((target) => ({ target, state: 'done', device: 'power', atMs: 0 }));
     const findings = found([machine('a'), machine('b')], undefined, { history });
     expect(findings.filter(({ level }) => level !== 'good')).toEqual([]);
-    expect(textsOf(findings, 'fencing')).toContain('good: of b worked on 1970-01-01 00:00 UTC (power)');
+    expect(textsOf(findings, 'fencing')).toContain('good: of b succeeded on 1970-01-01 00:00 UTC (power)');
   });
 
   test('advises configuring an alert when there is none', () => {
@@ -61,7 +61,7 @@ describe('cluster check', () => {
   test('without quorum reports the missing votes and omits the agents, which were not checked', () => {
     const status = { ...statusOf([LINK], {}), quorate: false, votes: { total: 3, present: 1, needed: 2 } };
     const findings = checkCluster({ status, machines: { machines: [machine('a')], unheard: ['b'] } });
-    expect(textsOf(findings, 'members')[0]).toMatch(/^problem: there is no quorum: 1 of 3 votes are present/);
+    expect(textsOf(findings, 'members')[0]).toMatch(/^problem: no quorum: 1 of 3 votes present/);
     expect(textsOf(findings, 'agents')).toEqual([]);
   });
 
@@ -70,9 +70,9 @@ describe('cluster check', () => {
     const findings = checkCluster({ status: statusOf([LINK], {}), machines: { machines, unheard: ['c'] } });
     const facts = ['versions', 'clocks', 'agents'].flatMap((subject) => textsOf(findings, subject));
     expect(facts).toEqual([
-      'good: 1.0.0 everywhere (not known of c)',
-      'good: within a second of each other (not known of c)',
-      'good: all that the configuration names are installed (not known of c)',
+      'good: 1.0.0 on all nodes (unknown for c)',
+      'good: within a second of each other (unknown for c)',
+      'good: all configured agents are installed (unknown for c)',
     ]);
   });
 
@@ -82,7 +82,7 @@ describe('cluster check', () => {
       [LINK, { ...LINK, link: 1, up: false }],
     );
     const [link] = findings.filter(({ subject }) => subject === 'links');
-    expect(link).toMatchObject({ level: 'problem', text: 'nothing comes from b on link 1' });
+    expect(link).toMatchObject({ level: 'problem', text: 'b is unreachable on link 1' });
     expect(link?.action).toContain('on b: ufw allow 7420/tcp');
   });
 
@@ -93,11 +93,11 @@ describe('cluster check', () => {
     const machines = { machines: [machine('a')], unheard: [] };
     const links = (of: typeof nodes) =>
       textsOf(checkCluster({ status: { ...status, nodes: of }, machines }), 'links');
-    expect(links(nodes)).toEqual(['problem: a hears nobody on link 1']);
+    expect(links(nodes)).toEqual(['problem: a cannot reach any other node on link 1']);
     const d = { ...b!, name: 'd', links: [LINK, { ...LINK, link: 1 }] };
     expect(links([...nodes, d])).toEqual([
-      'problem: nothing comes from b on link 1',
-      'problem: nothing comes from c on link 1',
+      'problem: b is unreachable on link 1',
+      'problem: c is unreachable on link 1',
     ]);
   });
 
@@ -105,7 +105,7 @@ describe('cluster check', () => {
     const machines = { machines: [machine('a')], unheard: ['b'] };
     const membersOf = (up: boolean) =>
       textsOf(checkCluster({ status: statusOf([{ ...LINK, up }], {}), machines }), 'members');
-    expect(membersOf(true)).toContainEqual(expect.stringMatching(/^advice: b does not tell/));
+    expect(membersOf(true)).toContainEqual(expect.stringMatching(/^advice: b did not report its host details/));
     expect(membersOf(false)).toEqual(['good: a and b: all online, with 2 votes']);
   });
 
@@ -115,7 +115,7 @@ describe('cluster check', () => {
       machine('b', { clockAheadMs: 1500, clockErrorMs }),
     ];
     expect(textsOf(found(ahead(10)), 'clocks')).toEqual(['problem: b is 1.5 s ahead of a']);
-    expect(textsOf(found(ahead(900)), 'clocks')).toEqual(['advice: b answered too slowly to compare']);
+    expect(textsOf(found(ahead(900)), 'clocks')).toEqual(['advice: b responded too slowly to compare clocks']);
     expect(textsOf(found([machine('a'), machine('b')]), 'clocks')).toEqual([
       'good: within a second of each other',
     ]);
@@ -126,7 +126,7 @@ describe('cluster check', () => {
       machine(node, { timing: { heartbeatIntervalMs: 200, detectionTimeoutMs } });
     expect(textsOf(found([timed('a', 1000), timed('b', 1000), machine('old')]), 'timing')).toEqual([]);
     expect(textsOf(found([timed('a', 1000), timed('b', 5000)]), 'timing')).toEqual([
-      'problem: detectionTimeoutMs is not the same everywhere: 1000 on a, 5000 on b',
+      'problem: detectionTimeoutMs differs between nodes: 1000 on a, 5000 on b',
     ]);
   });
 
@@ -143,7 +143,7 @@ describe('cluster check', () => {
   test('names the nodes that cannot reach a fence device', () => {
     const unreached = [{ member: 'b', device: 'power', problem: 'timed out' }];
     expect(textsOf(found([machine('a'), machine('b')], undefined, { unreached }), 'fencing')).toContain(
-      'advice: b does not reach power: timed out',
+      'advice: b cannot reach power: timed out',
     );
   });
 
@@ -152,16 +152,16 @@ describe('cluster check', () => {
     const forecast = ['a', 'b'].map((member) => ({ member, quorum: true, proof: member === 'a', stops: [] }));
     const findings = checkCluster({ status: { ...statusOf([LINK], {}), forecast }, machines });
     expect(textsOf(findings, 'fencing')).toEqual([
-      'advice: of a: no try is on record',
-      expect.stringMatching(/^problem: of b: no device/),
+      'advice: of a has never been tested',
+      expect.stringMatching(/^problem: of b is not possible with any device/),
     ]);
     const alone = checkCluster({
       status: { ...statusOf([LINK], {}), forecast: forecast.slice(1) },
       machines,
     });
-    expect(textsOf(alone, 'fencing')).toContain('advice: of b: no try is on record');
+    expect(textsOf(alone, 'fencing')).toContain('advice: of b has never been tested');
     const off = found([machine('a'), machine('b')], undefined, { configured: false });
-    expect(textsOf(off, 'fencing')).toEqual([expect.stringMatching(/^problem: switched off/)]);
+    expect(textsOf(off, 'fencing')).toEqual([expect.stringMatching(/^problem: disabled/)]);
   });
 
   test('counts armed watchdogs when no fence device is configured', () => {

@@ -13,8 +13,8 @@ afterEach(() => server.close());
 
 test.each([
   [[], ''],
-  [['n2'], 'warning: until n1 is back n2 cannot be lost: the rest would have no quorum\n'],
-  [['n2', 'n3'], 'warning: until n1 is back no other member can be lost: the rest would have no quorum\n'],
+  [['n2'], 'warning: until n1 rejoins, a failure of n2 would leave the cluster without quorum\n'],
+  [['n2', 'n3'], 'warning: until n1 rejoins, a failure of any other node would leave the cluster without quorum\n'],
 ])(
   "stopping a node warns that %j can no longer be lost, according to the cluster's forecast",
   async (left, warning) => {

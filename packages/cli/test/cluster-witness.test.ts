@@ -35,38 +35,39 @@ test('an object store is tested from both nodes, then set, shown and removed wit
   const set = await type(STORE, '--key-file', file);
   expect(set).toMatchObject({ code: 0, err: '' });
   expect(set.out).toBe(
-    'n1: can use it (7 ms)\nn2: can use it (7 ms)\nthe store is set\nIt decides when n1, n2 lose each other.\n',
+    'n1: can use the object store (7 ms)\nn2: can use the object store (7 ms)\n' +
+      'configured the S3 tiebreaker\nThe S3 tiebreaker decides which node continues if n1, n2 lose contact.\n',
   );
   const key = { store: STORE, keyId: 'ID', secret: 'SE"CRET' };
   expect(server.requests).toEqual([{ path: '/v1/witness-store', body: key }]);
   expect(options()).toEqual(Object.values(key));
   const shown = await type();
-  expect(shown.out).toContain(`${STORE}, key ID\n`);
+  expect(shown.out).toContain(`${STORE}, access key ID\n`);
   expect(shown.out + set.out).not.toContain('CRET');
   // Changing only the URL keeps the access key.
   await type('https://store.example/other');
   expect(options()).toEqual(['https://store.example/other', key.keyId, key.secret]);
-  expect((await type('--remove')).out).toContain('there is no witness object');
+  expect((await type('--remove')).out).toContain('removed the S3 tiebreaker');
   expect(options()).toEqual([undefined, undefined, undefined]);
   expect(option('fencing-watchdog-timeout')).toBe('5s');
-  expect((await type()).out).toContain('There is no witness object.');
+  expect((await type()).out).toContain('No S3 tiebreaker is configured.');
 });
 
 test('an object store that a node cannot use is rejected, and reported if it is already set', async () => {
-  server.storeProblem = 'it answers 403 SignatureDoesNotMatch';
+  server.storeProblem = 'the server returned HTTP 403 SignatureDoesNotMatch';
   const refused = await type(STORE, '--key-file', file);
   expect(refused.code).toBe(69);
-  expect(refused.err).toContain('n1: it answers 403 SignatureDoesNotMatch');
+  expect(refused.err).toContain('n1: the server returned HTTP 403 SignatureDoesNotMatch');
   expect(options()).toEqual([undefined, undefined, undefined]);
   await runAt(server.socket, Configure, ['property', `witness-object=${STORE}`]);
   const shown = await type();
   expect(shown.code).toBe(1);
-  expect(shown.out).toContain('n2: can NOT use it: it answers 403 SignatureDoesNotMatch');
-  expect(shown.out).toContain('It decides nothing now');
+  expect(shown.out).toContain('n2: CANNOT use the object store: the server returned HTTP 403 SignatureDoesNotMatch');
+  expect(shown.out).toContain('The S3 tiebreaker is unusable');
 });
 
 test('a dry run sets nothing', async () => {
-  expect((await type(STORE, '--dry-run')).out).toContain('n2: can use it');
+  expect((await type(STORE, '--dry-run')).out).toContain('n2: can use the object store');
   expect(options()).toEqual([undefined, undefined, undefined]);
 });
 

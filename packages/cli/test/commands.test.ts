@@ -78,11 +78,11 @@ test('status --scores shows promotion and placement scores', async () => {
     </node_state></status></cib>`);
   expect((await run(Status, '--scores')).out).toContain('db:0 promotion score on n1: 10\n');
   server.information = undefined;
-  expect((await run(Status, '--scores')).out).toContain('the cluster does not tell its scores');
+  expect((await run(Status, '--scores')).out).toContain('scores are not available from the cluster');
 });
 
 test('an agent that is not installed causes a warning, not an error', async () => {
-  const missing = 'web: the agent ocf:heartbeat:Missing is not installed on n1';
+  const missing = 'web: agent ocf:heartbeat:Missing is not installed on n1';
   const statement = words('primitive web ocf:heartbeat:Missing op monitor interval=10s');
   const first = await run(Configure, ...statement);
   expect([first.code, first.err + first.out]).toEqual([0, expect.stringContaining(missing)]);
@@ -173,7 +173,7 @@ test('delete reports the dependent objects that it also removes', async () => {
   await run(Configure, ...words('primitive a Dummy'));
   await run(Configure, ...words('location l a 100: n1'));
   const { out } = await run(ConfigureDelete, 'a');
-  expect(out).toContain('note: l is removed with a');
+  expect(out).toContain('note: l is also removed, because it refers to a');
   expect(configured()).toBe('');
 });
 
@@ -201,7 +201,7 @@ test('an object that another operator changed while the editor was open is not o
   };
   const { code, err } = await run(ConfigureEdit, 'a');
   vi.unstubAllEnvs();
-  expect([code, err.includes('your text is kept in'), configured().includes('priority=9')]).toEqual([
+  expect([code, err.includes('your edits are saved in'), configured().includes('priority=9')]).toEqual([
     108,
     true,
     true,
@@ -212,10 +212,10 @@ test('start, stop and restart wait for completion', async () => {
   await run(Configure, ...words('primitive a Dummy'));
   expect((await run(ResourceStop, 'a')).out).toContain('a is stopped');
   expect((await run(ResourceLocate, 'a')).out).toBe(
-    'resource a is NOT running: a is Stopped: it is asked to be stopped\n',
+    'resource a is NOT running: a is Stopped: configured to be stopped (target-role)\n',
   );
-  expect((await run(ResourceStart, 'a')).out).toContain('a runs');
-  expect((await run(ResourceRestart, 'a')).out).toBe('a is stopped\na runs\n');
+  expect((await run(ResourceStart, 'a')).out).toContain('a is running');
+  expect((await run(ResourceRestart, 'a')).out).toBe('a is stopped\na is running\n');
   expect(configured()).toContain('target-role=Started');
 });
 
@@ -224,14 +224,14 @@ test('a wait that times out reports the reason and exits with the timeout code',
   for (const node of ['n1', 'n2']) await run(Configure, ...words(`location no-${node} a -inf: ${node}`));
   await run(ResourceStop, 'a');
   const { err, code } = await run(ResourceStart, 'a', '--wait', '1');
-  expect([code, err.includes('a is Stopped: no node may run it')]).toEqual([124, true]);
+  expect([code, err.includes('a is Stopped: no node is allowed to run it')]).toEqual([124, true]);
 });
 
 test('a move keeps its constraint if the cluster cannot predict that the resource would stay', async () => {
   await run(Configure, ...words('primitive a Dummy'));
   await run(Configure, ...words('rsc_defaults resource-stickiness=100'));
   const { out } = await run(ResourceMove, 'a', 'n2');
-  expect(out).toMatch(/a runs on n2.*cannot tell.*the constraint stays/s);
+  expect(out).toMatch(/a is running on n2.*cannot determine.*the constraint remains/s);
   expect(configured()).toContain('cli-prefer');
 });
 
@@ -243,7 +243,7 @@ test('a failed move removes its constraint', async () => {
   const { err, code } = await run(ResourceMove, 'a', 'n2', '--wait', '1');
   expect([code, err]).toEqual([
     124,
-    expect.stringContaining('the constraint that should have moved a is taken back'),
+    expect.stringContaining('rolled back the constraint for the move of a'),
   ]);
   expect(configured()).toBe(before);
 });
@@ -379,22 +379,22 @@ test.each(['--all', '--json', '--simple', '--exit-code', '--simple --json'])(
 test('a location constraint on an unknown node is reported at commit and by verify', async () => {
   await run(Configure, ...words('primitive a Dummy'));
   const { err } = await run(Configure, ...words('location l a 100: n7'));
-  expect(err).toContain('warning: l: there is no node n7');
-  expect((await run(Configure, ...words('location m a 100: n1'))).err).not.toContain('there is no node');
-  expect((await run(Verify)).out).toContain('warning: l: there is no node n7');
+  expect(err).toContain('warning: l: unknown node n7');
+  expect((await run(Configure, ...words('location m a 100: n1'))).err).not.toContain('unknown node');
+  expect((await run(Verify)).out).toContain('warning: l: unknown node n7');
 });
 
 test("reports a missing daemon with Pacemaker's exit code", async () => {
   const { err, code } = await runAt('/nonexistent/socket', Status, []);
-  expect([code, err.includes('do:   start holdfastd')]).toEqual([102, true]);
+  expect([code, err.includes('Hint: start holdfastd')]).toEqual([102, true]);
 });
 
 test('a misspelt flag gets a suggestion or a list of the valid flags', async () => {
   expect((await run(Status, '--wathc')).err).toContain(
-    'error: there is no flag --wathc; did you mean --watch?',
+    'error: unknown flag --wathc; did you mean --watch?',
   );
   const { err, code } = await run(NodeFence, 'n1', '--xyzzy');
-  expect(err).toMatch(/there is no flag --xyzzy; there are .*--timeout/);
+  expect(err).toMatch(/unknown flag --xyzzy; available flags: .*--timeout/);
   expect(code).toBe(64);
 });
 
@@ -415,7 +415,7 @@ test('a node address without a listener is still set, with a warning', async () 
   elsewhere.close();
   await once(elsewhere, 'close');
   const { code, err } = await run(NodeAddress, 'n2', address);
-  expect([code, err]).toEqual([0, expect.stringContaining('nobody listens there yet')]);
+  expect([code, err]).toEqual([0, expect.stringContaining('nothing is listening there yet')]);
   expect(server.requests.at(-1)?.body).toMatchObject({ addresses: [address] });
 });
 
@@ -428,7 +428,7 @@ test('cluster recover is rejected on a possibly removed node while other nodes a
   ];
   const words = ['--survivor', 'n1', '--reason', 'test', '--yes'];
   const refused = await run(ClusterRecover, ...words);
-  expect(refused.err).toContain('n2 still takes connections; this member may have been removed');
+  expect(refused.err).toContain('n2 still accepts connections; this node may have been replaced or removed');
   expect(server.requests.map(({ path }) => path)).not.toContain('/v1/recover');
   other.close();
   await once(other, 'close');
@@ -458,6 +458,6 @@ test('ticket list shows all tickets', async () => {
   writeFileSync(file, `<cib><configuration>${parts}</configuration><status>${tickets}</status></cib>`);
   expect((await runCommand(Ticket, ['list', '--file', file])).out).toMatch(/^berlin\s+granted/);
   expect((await runCommand(Ticket, ['grant', '--file', file])).err).toContain(
-    'the name of the ticket is missing',
+    'missing ticket name',
   );
 });

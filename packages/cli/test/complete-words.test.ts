@@ -54,7 +54,7 @@ test('completes the commands of pcs, and each of them can be translated', async 
       translatePcs(words);
       return true;
     } catch (error) {
-      return !(error as Error).message.includes('no counterpart');
+      return !(error as Error).message.includes('is not supported');
     }
   };
   const commands = Object.entries(PCS_COMMANDS).flatMap(([level, each]) => each.map((word) => [level, word]));

@@ -52,7 +52,7 @@ test('crm -f creates the objects of a script and does not replace existing ones'
   const script = join(directory, 'more.crm');
   writeFileSync(script, 'configure\nprimitive web Stateful\nprimitive db Dummy\n');
   const refused = await runCommand(Crm, ['-f', script]);
-  expect(refused).toMatchObject({ code: 1, err: expect.stringContaining('there is already an object web') });
+  expect(refused).toMatchObject({ code: 1, err: expect.stringContaining('object web already exists') });
   expect(text()).toBe('primitive web Dummy\n');
   writeFileSync(script, 'configure\nprimitive db Dummy\n');
   expect(await runCommand(Crm, ['-f', script])).toMatchObject({ code: 0 });

@@ -28,14 +28,14 @@ test('prints only the CA certificate to stdout and its description to stderr', a
   server.dashboardCa = { certificate: CERTIFICATE, names: ['10.77.0.1'], signsUntilMs: 0 };
   const { out, err } = await runAt(server.socket, DashboardAuthority, []);
   expect(out).toBe(CERTIFICATE);
-  expect(err).toMatch(/^Holdfast 404b93, until 2036-12-20, for 10\.77\.0\.1; SHA-256 20:32:9B/);
+  expect(err).toMatch(/^Holdfast 404b93, valid until 2036-12-20 for 10\.77\.0\.1; SHA-256 20:32:9B/);
 });
 
 test('there is no CA to replace before a dashboard has been started', async () => {
   const replace = () => runAt(server.socket, DashboardAuthority, ['replace']);
-  expect((await replace()).err).toContain('there is none yet');
+  expect((await replace()).err).toContain('no dashboard CA exists yet');
   expect(server.requests).toEqual([]);
   server.dashboardCa = { certificate: CERTIFICATE, names: [], signsUntilMs: 0 };
-  expect((await replace()).out).toContain('have browsers trust');
+  expect((await replace()).out).toContain('import the new CA certificate into your browsers');
   expect(server.requests.map(({ path }) => path)).toEqual(['/v1/dashboard/authority/end']);
 });

@@ -76,10 +76,10 @@ test('shows a database from the reports of its replicas and its replication reco
     [
       'pg: commits wait for n2',
       '  n1  primary   1:0/2328',
-      '  n2  replica   1:0/2328  2.0 KB, 0.3 s behind  follows n1; synchronous',
-      '  n3  building  -                               gets its data from n1; said so 10 min ago',
+      '  n2  replica   1:0/2328  2.0 KB, 0.3 s behind  replicating from n1; synchronous',
+      '  n3  building  -                               copying data from n1; last reported 10 min ago',
       '  safe to lose: any one of n1, n2, n3',
-      '  n2 promoted 2 h ago: 4.1 MB lost, kept in n1:/srv/lost',
+      '  n2 promoted 2 h ago: 4.1 MB lost, saved in n1:/srv/lost',
       '  n1 promoted 10 min ago: 0 bytes lost',
       '',
     ].join('\n'),
@@ -95,7 +95,7 @@ test('shows a database of the stock pgsql agent from its node attributes', async
   const { out } = await runAt(server.socket, DbStatus, ['pg']);
   expect(out).toContain('n1  primary  0000000003000148');
   expect(out).toMatch(/n2 {2}replica .*synchronous\n/);
-  expect(out).toMatch(/n3 {2}replica .*it follows nobody\n/);
+  expect(out).toMatch(/n3 {2}replica .*it is not connected to a primary\n/);
   expect(out).toContain('safe to lose: any one of n1, n2, n3');
 });
 
@@ -121,7 +121,7 @@ test('a standby with a stale report does not count as a failover target', async 
   };
   expect(await statusOutput(atMs)).toContain('safe to lose: any one of n1, n2\n');
   const silent = await statusOutput(atMs - 600_000);
-  expect(silent).toContain('said so 10 min ago');
+  expect(silent).toContain('last reported 10 min ago');
   expect(silent).toContain('safe to lose: n2\n');
 });
 
@@ -163,6 +163,6 @@ test('a strict primary without a replica is shown as blocked, and no node is saf
     status: { ...status, nodes: online },
   };
   const { out } = await runAt(server.socket, DbStatus, []);
-  expect(out).toContain('pg: commits wait until more replicas are healthy');
+  expect(out).toContain('pg: commits are blocked until more replicas are healthy');
   expect(out).toContain('safe to lose: none');
 });

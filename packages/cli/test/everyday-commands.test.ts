@@ -65,9 +65,9 @@ async function runPcs(words: readonly string[], to: readonly string[]): Promise<
 test.each([
   ['crm status', 'web'],
   ['crm st', 'web'],
-  ['crm resource move web p2', 'web: asked to move'],
-  ['crm resource move web p2 PT5M force', 'web: asked to move'],
-  ['crm resource ban web p1 PT5M', 'web is kept from p1'],
+  ['crm resource move web p2', 'web: move requested'],
+  ['crm resource move web p2 PT5M force', 'web: move requested'],
+  ['crm resource ban web p1 PT5M', 'web is banned from p1'],
   ['crm resource unmove web', 'nothing to change'],
   ['crm resource failcount web show p1', 'scope=status  name=fail-count-web value=0'],
   ['crm resource trace web', 'done'],
@@ -76,7 +76,7 @@ test.each([
   ['crm resource scores', 'web allocation score on p1'],
   ['crm resource operations web p1', 'web_start_0 (node=p1, call=41, rc=0'],
   ['crm node standby p2', 'p2: standby'],
-  ['crm node standby p2 reboot', 'p2: standby until its next start'],
+  ['crm node standby p2 reboot', 'p2: standby until it restarts'],
   ['crm node online p2', 'nothing to change'],
   ['crm node attribute p2 set site east', 'done'],
   ['crm node utilization p2 set cpu 8', 'done'],
@@ -99,24 +99,24 @@ test.each([
   ['crm res list', 'web'],
   ['crm conf show', 'primitive web Dummy'],
   ['crm options show', 'manage-children'],
-  ['crm resource stop web', 'asked to stop'],
+  ['crm resource stop web', 'stop requested'],
   ['crm resource start web', 'nothing to change'],
   ['crm resource status web', 'resource web is running on: p1'],
-  ['crm resource maintenance web on', 'maintenance on'],
+  ['crm resource maintenance web on', 'maintenance mode on'],
   ['crm resource maintenance web false', ''],
   ['crm resource unmanage web', 'done'],
   ['crm resource manage web', ''],
-  ['crm resource ban web', 'web is kept from p1'],
+  ['crm resource ban web', 'web is banned from p1'],
   ['crm resource clear web', 'nothing to change'],
   ['crm resource meta web show target-role', 'Started'],
   ['crm resource utilization web set cpu 2', 'done'],
-  ['crm node maintenance p2', 'p2: maintenance'],
+  ['crm node maintenance p2', 'p2: maintenance mode on'],
   ['crm node ready p2', ''],
   ['crm configure show xml web', '<cib'],
   ['crm configure show type:primitive', 'primitive web'],
   ['crm configure property stop-all-resources=false', 'done'],
   ['crm configure verify', 'the configuration is valid'],
-  ['crm configure rename web web9 --force', 'web is now web9'],
+  ['crm configure rename web web9 --force', 'renamed web to web9'],
   ['crm verify', 'the configuration is valid'],
   ['crm maintenance on', 'on'],
   ['crm maintenance off', ''],
@@ -156,11 +156,11 @@ test.each([
   ['pcs resource create db Dummy clone interleave=true --disabled', 'done'],
   ['pcs stonith create f fence_ipmilan ip=10.0.0.9 pcmk_host_list=p1', 'done'],
   ['pcs resource update web fake=2 op monitor interval=5s meta migration-threshold=3', 'done'],
-  ['pcs resource disable web', 'asked to stop'],
-  ['pcs resource enable web', 'asked to start'],
+  ['pcs resource disable web', 'stop requested'],
+  ['pcs resource enable web', 'start requested'],
   ['pcs resource unmanage web', 'done'],
   ['pcs resource unmanage web --monitor', 'done'],
-  ['pcs resource ban web p1 lifetime=PT5M', 'web is kept from p1'],
+  ['pcs resource ban web p1 lifetime=PT5M', 'web is banned from p1'],
   ['pcs resource op add web start timeout=30s', 'done'],
   ['pcs resource defaults update resource-stickiness=10', 'done'],
   ['pcs resource group add shop web', 'done'],
@@ -206,7 +206,7 @@ test('pcs stonith level adds, lists and removes the fencing levels of each node'
   const shown = async (): Promise<string> => (await runLine('pcs stonith level', '--file', file)).out;
   expect(await shown()).toBe('Target: p1\n  Level 1 - f\n  Level 2 - g\nTarget: p2\n  Level 1 - f,g\n');
   expect((await runLine('pcs stonith level add 1 p1 web', '--file', file)).err).toContain(
-    'no fence device web',
+    'fence device web not found',
   );
   expect((await runLine('pcs stonith level add 1 p1 g', '--file', file)).code).not.toBe(0);
   await runLine('pcs stonith level remove 2 target p1', '--file', file);
@@ -249,13 +249,13 @@ test.each([
 });
 
 test.each([
-  ['pcs cluster stop p2', 'on that machine'],
+  ['pcs cluster stop p2', 'on the node to stop'],
   ['pcs cluster cib-push new.xml scope=resources', 'with the whole configuration'],
   ['pcs cluster cib part.xml scope=resources', 'configure show type:KIND'],
-  ['pcs resource restart web p1', 'all copies'],
-  ['pcs resource debug-start web', 'only a machine of a cluster runs agents'],
-  ['pcs resource status nobody', 'there is no such resource'],
-  ['pcs resource cleanup web operation=start', 'leave out "operation=start"'],
+  ['pcs resource restart web p1', 'all instances'],
+  ['pcs resource debug-start web', 'running an agent requires a live cluster node'],
+  ['pcs resource status nobody', 'no such resource'],
+  ['pcs resource cleanup web operation=start', 'omit "operation=start"'],
   ['pcs resource move web p2 --promoted', 'move-with-constraint'],
 ])('%s is rejected because it would affect more than requested', async (line, reason) => {
   const { code, err } = await runLine(line, '--file', file);
@@ -266,7 +266,7 @@ test.each([
 test.each(['move', 'ban'])('crm resource %s rejects an unknown node even with force', async (command) => {
   const { code, err } = await runLine(`crm resource ${command} web p9 PT5M force`, '--file', file);
   expect(code).not.toBe(0);
-  expect(err).toContain('no node p9');
+  expect(err).toContain('node p9 not found');
   expect(readFileSync(file, 'utf8')).not.toContain('p9');
 });
 
@@ -300,9 +300,11 @@ test('several or all nodes are put in standby or online in one change', async ()
   await runLine('crm node online --all', '--file', file);
   expect([count('off'), epoch()]).toEqual([2, '6']);
   expect((await runLine('crm node standby p1 nowhere', '--file', file)).err).toContain(
-    'there is no node nowhere',
+    'node nowhere not found',
   );
-  expect((await runLine('crm node standby --all p1', '--file', file)).err).toContain('either --all or nodes');
+  expect((await runLine('crm node standby --all p1', '--file', file)).err).toContain(
+    '--all and node names cannot be used together',
+  );
   await runLine('crm node standby p1 p2 reboot', '--file', file);
   expect([count('on'), count('off')]).toEqual([2, 2]);
 });
@@ -324,7 +326,7 @@ test('pcs resource disable --simulate changes nothing, and --safe stops only the
   await runLine('pcs resource create db Dummy', '--file', file);
   await runLine('pcs constraint colocation add db with web', '--file', file);
   const refused = await runLine('pcs resource safe-disable web', '--file', file);
-  expect(refused).toMatchObject({ code: 64, err: expect.stringContaining('others would be affected') });
+  expect(refused).toMatchObject({ code: 64, err: expect.stringContaining('other resources would be affected') });
   expect(isStopped()).toBe(false);
   expect(await runLine('pcs resource disable db --safe', '--file', file)).toMatchObject({ code: 0 });
   expect(isStopped()).toBe(true);
@@ -358,9 +360,9 @@ test.each([
 
 /** These commands query a daemon for agents, history or resource state. */
 test.each([
-  ['crm resource cleanup v', 'failures of v on all nodes are forgotten'],
-  ['pcs resource cleanup node=n1', 'failures of all resources on n1 are forgotten'],
-  ['crm resource restart v', 'v runs'],
+  ['crm resource cleanup v', 'cleared the failures of v on all nodes'],
+  ['pcs resource cleanup node=n1', 'cleared the failures of all resources on n1'],
+  ['crm resource restart v', 'v is running'],
   ['crm history info', ''],
   ['crm history peinputs', ''],
   ['crm history events', ''],

@@ -41,7 +41,7 @@ test('generates an example for the given nodes, with a placement forecast', asyn
 test('omits optional parts and everything that depends on them', async () => {
   const { out } = await write('hot-standby', 'a1 a2', ...PAIR, 'power=none');
   expect(out).not.toContain('stonith');
-  expect(out).not.toContain('switched off');
+  expect(out).not.toContain('is fenced before');
   expect(out).toContain('holdfast node confirm');
   const spares = await write(
     'spares',
@@ -57,33 +57,43 @@ test('omits optional parts and everything that depends on them', async () => {
 });
 
 test.each<[string, string, readonly string[], string]>([
-  ['hot-standby', 'a1', PAIR, 'hot-standby is for 2 machines, not 1'],
-  ['hot-standby', 'a1,a1', PAIR, 'a1 is named twice'],
-  ['hot-standby', 'a1,a/2', PAIR, '"a/2" is no name of a machine'],
-  ['hot-standby', 'a1,a2', PAIR, 'power is missing (power control (IPMI) of each machine, or none)'],
+  ['hot-standby', 'a1', PAIR, 'hot-standby requires 2 nodes, not 1'],
+  ['hot-standby', 'a1,a1', PAIR, 'node a1 is listed twice'],
+  ['hot-standby', 'a1,a/2', PAIR, 'invalid node name "a/2"'],
+  ['hot-standby', 'a1,a2', PAIR, 'power is missing (fence device (IPMI) address of each node, or none)'],
   [
     'hot-standby',
     'a1,a2',
     [...PAIR, 'power=192.0.2.1'],
-    'power is not an IPv4 or IPv6 address, one for each of 2',
+    'invalid value for power: expected an IPv4 or IPv6 address, one for each of the 2',
   ],
-  ['hot-standby', 'a1,a2', ['address=192.0.2'], 'address is not an IPv4 or IPv6 address; unit is missing'],
-  ['hot-standby', 'a1,a2', ['adress=192.0.2.1'], 'hot-standby has no value adress (address, unit,'],
+  [
+    'hot-standby',
+    'a1,a2',
+    ['address=192.0.2'],
+    'invalid value for address: expected an IPv4 or IPv6 address; unit is missing',
+  ],
+  [
+    'hot-standby',
+    'a1,a2',
+    ['adress=192.0.2.1'],
+    'unknown setting adress for example hot-standby (available: address, unit,',
+  ],
   [
     'hot-standby',
     'a1,a2',
     [...PAIR, 'power=192.0.2.1,192.0.2.1', 'power_password=x'],
-    '192.0.2.1 is given for power of a1 and for power of a2',
+    '192.0.2.1 is used for both power of a1 and power of a2',
   ],
   [
     'mutual-takeover',
     'a1,a2',
     ['address1=fe80::a', 'address2=FE80::A', 'unit1=x', 'unit2=x.service', 'power=none'],
-    'FE80::A is given for address1 and for address2; x.service is given for unit1 and for unit2',
+    'FE80::A is used for both address1 and address2; x.service is used for both unit1 and unit2',
   ],
-  ['hot-standby', 'a1,a2', ['address'], 'a value is given as NAME=VALUE'],
-  ['standby', 'a1,a2', PAIR, 'there is no example "standby" (balancer-pair, haproxy-pair,'],
-  ['health-check', 'a1,a2', ['check=true\nproperty x=y'], 'check is not a command'],
+  ['hot-standby', 'a1,a2', ['address'], 'invalid entry in --set or --values: expected NAME=VALUE'],
+  ['standby', 'a1,a2', PAIR, 'unknown example "standby" (available: balancer-pair, haproxy-pair,'],
+  ['health-check', 'a1,a2', ['check=true\nproperty x=y'], 'invalid value for check: expected a command'],
 ])('%s for %s with %j is rejected', async (name, machines, pairs, problem) => {
   const { out, err, code } = await write(name, machines, ...pairs);
   expect([out, code]).toEqual(['', 64]);
@@ -108,11 +118,11 @@ test('prompts for missing values and does not echo passwords', async () => {
   const given = new Map([['unit', 'nginx']]);
   const values = await collectValues(example, { machines, given, ask: prompter.ask, log: print });
   expect(fillExample(example, machines, values)).toContain('ip=192.0.2.102 username=admin password=s3cret');
-  expect(screen).toContain('that is not an IPv4 or IPv6 address');
+  expect(screen).toContain('invalid value: expected an IPv4 or IPv6 address');
   expect(screen).toContain('power of a2: ');
   expect(screen).toContain('power_user [admin]: ');
   expect(screen).not.toContain('s3cret');
-  const unanswered = expect(prompter.ask('more? ')).rejects.toThrow('the question was not answered');
+  const unanswered = expect(prompter.ask('more? ')).rejects.toThrow('input was cancelled');
   input.write('\x03');
   await unanswered;
 });
@@ -123,7 +133,7 @@ test('loads an example for all nodes and never overwrites existing objects', asy
   try {
     const words = ['hot-standby', '--load', '--force', ...set(...PAIR, 'power=none')];
     const loaded = await runAt(server.socket, Example, words);
-    expect(loaded).toMatchObject({ code: 0, out: expect.stringContaining('hot-standby is loaded') });
+    expect(loaded).toMatchObject({ code: 0, out: expect.stringContaining('loaded hot-standby') });
     const written = printConfiguration(server.state.configuration);
     expect(written).toContain('group service address server');
     const again = await runAt(server.socket, Example, words);
@@ -143,9 +153,9 @@ test('a loaded example runs only on the named nodes, which must belong to the cl
       runAt(server.socket, Example, [name, '--load', '--force', ...words, ...set('power=none')]);
     const check = (address: string): string[] => set(`address=${address}`, 'check=true');
     const strange = await load('health-check', '--for', 'n1,n7', ...check('192.0.2.9'));
-    expect(strange.err).toContain('n7 is no member of this cluster (n1, n2)');
+    expect(strange.err).toContain('n7 is not a node of this cluster (nodes: n1, n2)');
     const few = await load('spares');
-    expect(few.err).toContain('name your machines: --for n1,n2 (spares is for 3 to 5 machines)');
+    expect(few.err).toContain('missing node names: pass --for n1,n2 (spares is for 3 to 5 nodes)');
     expect(server.state.configuration.resources).toEqual([]);
     const files = ['--for', 'n2', ...set('device=-L files', 'unit=nginx')];
     expect(await load('read-only-clones', ...files)).toMatchObject({ code: 0 });
@@ -156,7 +166,7 @@ test('a loaded example runs only on the named nodes, which must belong to the cl
     ]);
     expect(await load('hot-standby', ...set(...PAIR))).toMatchObject({ code: 0 });
     const taken = await load('health-check', ...check('192.0.2.10'));
-    expect(taken.err).toContain('address and checked-address have the same address, 192.0.2.10');
+    expect(taken.err).toContain('address and checked-address have the same IP address (192.0.2.10)');
     expect(taken.code).toBe(64);
     expect(server.state.configuration.resources.map(({ id }) => id)).not.toContain('checked-address');
     expect(await load('health-check', ...check('192.0.2.11'))).toMatchObject({ code: 0 });

@@ -183,7 +183,7 @@ export class FakeControlServer {
       disabled: stopped,
       failed: false,
       blocked: false,
-      reason: runs ? null : stopped ? 'it is asked to be stopped' : 'no node may run it',
+      reason: runs ? null : stopped ? 'configured to be stopped (target-role)' : 'no node is allowed to run it',
     };
   }
 }

@@ -34,12 +34,12 @@ describe.skipIf(!available)('field cases', () => {
     run(Simulate, join(CASES, name), '--node-up', 'n1', '--node-up', 'n2', ...argv);
 
   test.each([
-    ['latin1.crm', 'the byte FC is no UTF-8, in Latin-1 the character ü', 'line 1, column 37'],
-    ['smart-quotes.crm', '“ is no quote here: write " or \'', 'line 1, column 33'],
-    ['zero-width.crm', 'a zero-width space (U+200B) stands here unseen', 'line 1, column 11'],
+    ['latin1.crm', 'invalid UTF-8 byte 0xFC (ü in Latin-1)', 'line 1, column 37'],
+    ['smart-quotes.crm', '“ is not an ASCII quote: use " or \'', 'line 1, column 33'],
+    ['zero-width.crm', 'the text contains a zero-width space (U+200B)', 'line 1, column 11'],
     [
       'topology-comma.crm',
-      'a comma joins devices of one level: write ipmi,pdu or ipmi pdu',
+      'misplaced comma: use ipmi,pdu for one fencing level, or ipmi pdu for two levels',
       'line 5, column 22',
     ],
   ])('%s: %s', async (name, problem, place) => {
@@ -62,7 +62,7 @@ describe.skipIf(!available)('field cases', () => {
   test('a legacy option has the same effect as in an old CIB, and its conversion is reported', async () => {
     const name = 'old-options.crm';
     const note =
-      'default-resource-stickiness is an old option: rsc_defaults resource-stickiness=100 is set instead';
+      'default-resource-stickiness is deprecated: rsc_defaults resource-stickiness=100 is set instead';
     expect((await run(Verify, join(CASES, name))).out).toContain(note);
     const { out } = await simulate(name, '--op', 'd1_start_0@n2=0', '--scores');
     expect(out).toContain('d1 allocation score on n2: 100');

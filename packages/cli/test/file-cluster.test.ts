@@ -66,16 +66,16 @@ describe('commands on a CIB file', () => {
     expect(text().match(/name="standby" value="on"/g)).toHaveLength(1);
     await crm('node ready n1');
     expect(text()).toContain('name="maintenance" value="off"');
-    expect(await crm('node attribute nowhere set x 1')).toContain('there is no node nowhere');
+    expect(await crm('node attribute nowhere set x 1')).toContain('node nowhere not found');
     expect(await crm('resource param web x y')).toContain(
-      '"x" is none of set, show, delete; expected: resource param ID set|show|delete NAME [VALUE]',
+      'invalid value "x": expected one of set, show, delete; usage: resource param ID set|show|delete NAME [VALUE]',
     );
     await crm('resource trace web monitor 10 /var/log/x');
     expect(text()).toContain('name="trace_dir" value="/var/log/x"');
     expect(await crm('resource trace web monitor 20')).toContain(
-      'there is no monitor with interval 20 of web',
+      'monitor operation with interval 20 for web not found',
     );
-    expect(await crm('resource untrace web start')).toContain('there is no start of web');
+    expect(await crm('resource untrace web start')).toContain('start operation for web not found');
   });
 
   it('put all nodes in standby and back with one pcs command', async () => {
@@ -106,7 +106,7 @@ describe('commands on a CIB file', () => {
   });
 
   it('do not wait, and reject operations that need a running cluster', async () => {
-    expect(await run(ResourceStart, 'web')).toEqual({ out: 'web: asked to start\n', err: '', code: 0 });
+    expect(await run(ResourceStart, 'web')).toEqual({ out: 'web: start requested\n', err: '', code: 0 });
     const before = text();
     for (const refused of [
       await run(ResourceRestart, 'web'),
@@ -114,7 +114,7 @@ describe('commands on a CIB file', () => {
       await run(ClusterStop),
     ]) {
       expect(refused.code).toBe(64);
-      expect(refused.err).toContain('needs a running cluster');
+      expect(refused.err).toContain('requires a running cluster');
     }
     expect(text()).toBe(before);
   });

@@ -42,7 +42,7 @@ describe('parsing times', () => {
   ])('%s', (text, expected) => expect(new Date(readTime(text, now))).toEqual(expected));
 
   test.each(['', 'soon', '25:00', '12:61', '2026-13-40', '1x', '-2h'])('rejects "%s"', (text) =>
-    expect(() => readTime(text, now)).toThrow('is no time'),
+    expect(() => readTime(text, now)).toThrow('invalid time'),
   );
 });
 
@@ -62,10 +62,10 @@ test('history names the nodes that did not respond and collapses repeated events
     isCut: false,
   };
   const { out } = await run(History, '--all');
-  expect(out).toContain('no answer from n2: what only they know is missing\n');
-  expect(out).toContain('no answer from n3: told from copies that others keep\n');
+  expect(out).toContain('no response from n2: events stored only there are missing\n');
+  expect(out).toContain('no response from n3: using copies kept by other nodes\n');
   expect(out.match(/n2 was lost/g)).toHaveLength(1);
-  expect(out).toMatch(/3 times since /);
+  expect(out).toMatch(/occurred 3 times since /);
   expect((await run(History, '--node n3')).out).not.toContain('n2 was');
   expect(await run(HistoryShow, '9.9')).toMatchObject({ code: 105 });
   expect((await runAt(server.socket, HistoryShow, [])).out).toContain('n3 was lost');

@@ -42,10 +42,10 @@ describe('import pacemaker', () => {
     expect(result.out + readFileSync(join(out, 'list.txt'), 'utf8')).not.toContain('hunter2');
     // localhost is not resolved, because a loopback address is useless to other nodes.
     expect(JSON.parse(readFileSync(join(out, 'n1/holdfast.json'), 'utf8')).links).toEqual(['localhost']);
-    expect(result.out).toMatch(/nobody here knows the address of localhost/);
+    expect(result.out).toMatch(/cannot resolve localhost/);
     const again = await runCommand(ImportPacemaker, [join(directory, 'cib.xml'), '--out', out]);
     expect(again.code).toBe(1);
-    expect(again.err).toMatch(/there already, and may have been changed/);
+    expect(again.err).toMatch(/already exists and may have been edited/);
   });
 
   test('without --out the statements go to stdout and the import report to stderr', async () => {
@@ -65,7 +65,7 @@ describe('import pacemaker', () => {
       out,
     ]);
     expect(readdirSync(directory).sort()).toEqual(['a', 'cib.xml', 'corosync.conf']);
-    expect(result.out).toMatch(/dropped .*evil: is no name for a member/);
+    expect(result.out).toMatch(/dropped .*evil: invalid node name/);
   });
 });
 
@@ -79,7 +79,7 @@ describe('import keepalived', () => {
   });
 
   test.each([
-    [[], 'name each machine'],
+    [[], 'expected NODE=FILE for each host'],
     [['keepalived.conf'], 'NODE=FILE'],
     [['n1=/nowhere'], 'cannot read /nowhere'],
   ])('%j reports what is missing', async (argv, problem) => {

@@ -42,7 +42,7 @@ test('on a file, operations get the timeouts that the locally installed agent ad
   expect(written).toMatch(/id="web-monitor-interval-15s"/);
   expect(written).toMatch(/name="stop"[^>]*timeout="50s"|timeout="50s"[^>]*name="stop"/);
   expect((await pcs('resource create other ocf:acme:thing port=80')).err).toContain(
-    'may not have the same port',
+    'cannot have the same value for port',
   );
 });
 
@@ -51,7 +51,7 @@ test('on a file, the locally installed agents are listed and described', async (
   expect(list).toEqual({ code: 0, out: 'ocf:acme:thing\n', err: '' });
   expect((await runById('agent:show', ['ocf:acme:thing', '--file', file])).out).toContain('port* (integer)');
   const missing = await runById('agent:show', ['ocf:acme:thin', '--file', file]);
-  expect(missing.err).toContain('no description of the agent ocf:acme:thin');
+  expect(missing.err).toContain('metadata for agent ocf:acme:thin not found');
 });
 
 test.each([

@@ -18,7 +18,7 @@ function errorMessage(work: (draft: ConfigurationDraft) => void): string {
 
 test('an unknown name is reported with a suggestion', () => {
   expect(errorMessage((draft) => setTargetRole(draft, 'wbe', 'Stopped'))).toMatch(
-    /no resource wbe(.|\n)*did you mean web\?/,
+    /resource wbe not found(.|\n)*did you mean web\?/,
   );
   expect(errorMessage((draft) => draft.delete(['databse']))).toContain('did you mean database?');
   expect(errorMessage((draft) => draft.delete(['mail']))).toContain('holdfast configure show');

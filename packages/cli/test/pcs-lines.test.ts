@@ -126,24 +126,27 @@ test.each([
 });
 
 test.each([
-  ['constraint location ca prefers n1', 'ca is in cl'],
-  ['constraint order ca then a', 'ca is in cl'],
-  ['constraint ticket set ca setoptions ticket=T', 'ca is in cl'],
-  ['constraint order g1 then g2', 'are in one group'],
-  ['resource group add g a --disabled', 'does not take --disabled'],
-  ['cib element description l it', 'there is no object with a description l'],
+  ['constraint location ca prefers n1', 'ca is part of cl'],
+  ['constraint order ca then a', 'ca is part of cl'],
+  ['constraint ticket set ca setoptions ticket=T', 'ca is part of cl'],
+  ['constraint order g1 then g2', 'are in the same group'],
+  ['resource group add g a --disabled', 'does not accept --disabled'],
+  ['cib element description l it', 'resource or alert l not found'],
   ['cib element description', 'cib element description ID [TEXT]'],
-  ['constraint order set b c set g', 'o says this already'],
-  ['constraint order set g1 a g2', 'are in one group'],
-  ['resource group add other g1 g2', 'nothing would be left in g'],
-  ['resource clear a nowhere', 'there is no node nowhere'],
-  ['resource ban a n1 --promoted', '--promoted needs a promotable clone'],
-  ['node attribute n1 rack=', 'there is no attribute of n1 rack'],
-  ['resource bundle update bu network control-port=70000', 'control-port is a number from 1 to 65535'],
-  ['resource bundle update bu port-map add port=http', 'port is a number'],
-  ['resource bundle update bu port-map add range=80', 'range is PORT-PORT'],
-  ['resource bundle update bu port-map add port=80 id=p port-map add port=81 id=p', 'already an object p'],
-  ['stonith level remove 2 n1 f', 'there is no fencing level 2'],
+  ['constraint order set b c set g', 'o already defines this constraint'],
+  ['constraint order set g1 a g2', 'are in the same group'],
+  ['resource group add other g1 g2', 'group g would become empty'],
+  ['resource clear a nowhere', 'node nowhere not found'],
+  ['resource ban a n1 --promoted', '--promoted requires a promotable clone'],
+  ['node attribute n1 rack=', 'attribute of n1 named rack not found'],
+  [
+    'resource bundle update bu network control-port=70000',
+    'invalid control-port "70000": expected an integer from 1 to 65535',
+  ],
+  ['resource bundle update bu port-map add port=http', 'invalid port "http": expected an integer'],
+  ['resource bundle update bu port-map add range=80', 'invalid range "80": expected PORT-PORT'],
+  ['resource bundle update bu port-map add port=80 id=p port-map add port=81 id=p', 'object p already exists'],
+  ['stonith level remove 2 n1 f', 'fencing level 2 not found'],
 ])('%s is rejected with a specific error', async (line, problem) => {
   expect(await pcs(line)).toContain(problem);
   expect(readFileSync(file, 'utf8')).toBe(CIB);
@@ -160,14 +163,16 @@ test('rules added to a location constraint remain part of that one constraint', 
 
 test('a duplicate rule is rejected without --force', async () => {
   await pcs('constraint location b rule #uname eq n1');
-  expect(await pcs('constraint location b rule score=5 #uname eq n1')).toContain('says this already');
+  expect(await pcs('constraint location b rule score=5 #uname eq n1')).toContain('already defines this constraint');
   await pcs('constraint location b rule #uname eq n1 --force');
   expect(added()).toHaveLength(2);
 });
 
 test('removing an operation with attributes requires all of them to match', async () => {
   await pcs('resource op add a monitor interval=10s timeout=5s');
-  expect(await pcs('resource op remove a monitor interval=10s')).toContain('there is no operation');
+  expect(await pcs('resource op remove a monitor interval=10s')).toContain(
+    'operation a monitor interval=10s not found',
+  );
   await pcs('resource op remove a monitor interval=10s timeout=5s');
   expect(added()).toEqual([]);
 });
@@ -189,8 +194,8 @@ test('config and status separate fence devices from other resources', async () =
     /^Resource: f \(class=stonith type=fence_elsewhere\)\n\nFencing Levels:\n Target: n1\n/,
   );
   expect((await pcs('resource config g')).trim().split('\n')).toHaveLength(3);
-  expect(await pcs('resource config f')).toContain('there is no resource f');
-  expect(await pcs('stonith config a')).toContain('there is no fence device a');
+  expect(await pcs('resource config f')).toContain('unknown resource f');
+  expect(await pcs('stonith config a')).toContain('unknown fence device a');
   const status = await pcs('stonith status');
   expect(status).toContain('fence_elsewhere');
   expect(status).not.toContain('Dummy');

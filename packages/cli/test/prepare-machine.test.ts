@@ -24,5 +24,5 @@ test('a local address is accepted in any notation', () => {
   const own = Object.values(networkInterfaces()).flatMap((each = []) => each.map(({ address }) => address));
   for (const each of [...own, ...(own.includes('::1') ? ['0:0::1', '[::1]:7420'] : [])])
     expect(() => requireLocalAddress(each)).not.toThrow();
-  expect(() => requireLocalAddress('203.0.113.77')).toThrow(/is not an address of this machine/);
+  expect(() => requireLocalAddress('203.0.113.77')).toThrow(/is not an address of this host/);
 });

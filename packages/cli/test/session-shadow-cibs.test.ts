@@ -72,9 +72,9 @@ test('a script whose shadow CIB is missing does not change the live cluster inst
     'resource stop web',
   ]);
   expect(refused).toEqual([
-    expect.stringContaining('there is no copy nobody'),
+    expect.stringContaining('shadow CIB nobody not found'),
     ...['delete web', 'commit', 'resource stop web'].map((line) =>
-      expect.stringContaining(`${line}: this was meant for the copy nobody`),
+      expect.stringContaining(`${line}: this command was meant for shadow CIB nobody`),
     ),
   ]);
   expect(read(cluster)).toBe('primitive web Dummy\n');
@@ -93,7 +93,7 @@ test('commands within an unsupported level do not affect the configuration', asy
 
 test('a script continues after leaving a level whose changes could not be committed', async () => {
   const refused = await runScript(['configure', 'node 1: a', 'node 1: b', 'up', 'resource stop web']);
-  expect(refused).toEqual([expect.stringContaining('up: the configuration is not valid')]);
+  expect(refused).toEqual([expect.stringContaining('up: invalid configuration')]);
   expect(read(cluster)).toMatch(/^primitive web [^#]*target-role=Stopped\n$/);
 });
 

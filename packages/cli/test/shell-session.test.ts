@@ -43,7 +43,7 @@ beforeEach(() => {
       describe: async () => undefined,
       agentOf: async () => undefined,
     },
-    agents: async () => ({ errors: [], warnings: ['a: its agent advises more time'] }),
+    agents: async () => ({ errors: [], warnings: ['a: the agent recommends longer timeouts'] }),
     commit: async (base, draft) => {
       const change = diffConfigurations(
         base.configuration,
@@ -111,7 +111,7 @@ test('leaving with pending changes prompts, and commits only on yes', async () =
 test('an error leaves the pending changes intact', async () => {
   await type('configure', 'primitive a Dummy');
   await expect(session.execute('primitive')).rejects.toThrow('the id is missing');
-  await expect(session.execute('delete nothing')).rejects.toThrow('there is no object nothing');
+  await expect(session.execute('delete nothing')).rejects.toThrow('object nothing not found');
   await type('commit');
   expect(configured()).toBe('primitive a Dummy\n');
 });
@@ -123,7 +123,7 @@ test('a concurrent change is not overwritten', async () => {
   const next = applyChange(state, diffConfigurations(state.configuration, draft.configuration()));
   if (next instanceof HoldfastError) throw next;
   state = next;
-  await expect(session.execute('commit')).rejects.toThrow('was changed by somebody else');
+  await expect(session.execute('commit')).rejects.toThrow('was modified concurrently');
   await type('refresh', 'show');
   expect(printed.at(-1)).toBe('primitive b Dummy');
 });
@@ -195,7 +195,7 @@ test('a syntax error in the editor preserves the edited file', async () => {
   expect(removed).toEqual(['kept.crm']);
   editor = () => 'primitif a Dummy';
   await expect(session.execute('edit a')).rejects.toThrow();
-  expect([removed, printed]).toEqual([['kept.crm'], ['your text is kept in kept.crm']]);
+  expect([removed, printed]).toEqual([['kept.crm'], ['your edits are saved in kept.crm']]);
 });
 
 test('single values are set by their path', async () => {
@@ -206,10 +206,10 @@ test('single values are set by their path', async () => {
   expect(printed.join('\n')).toMatch(
     /^stop\nnode n1 [\s\S]*rack=3[\s\S]*fake=2[\s\S]*interval=15s[\s\S]*interval=20s$/,
   );
-  await expect(session.execute('set a.fake')).rejects.toThrow('the value is missing');
-  await expect(session.execute('filter cat nobody')).rejects.toThrow('there is no object nobody');
-  await expect(session.execute('set a.nothing 1')).rejects.toThrow('there is no value a.nothing');
-  await expect(session.execute('set a.monitor.timeout 1')).rejects.toThrow('there are several');
+  await expect(session.execute('set a.fake')).rejects.toThrow('missing value');
+  await expect(session.execute('filter cat nobody')).rejects.toThrow('object nobody not found');
+  await expect(session.execute('set a.nothing 1')).rejects.toThrow('value a.nothing not found');
+  await expect(session.execute('set a.monitor.timeout 1')).rejects.toThrow('several operations match');
 });
 
 test('show changed lists only uncommitted objects', async () => {
@@ -222,13 +222,13 @@ test('preferences last for the session', async () => {
   await type('configure', 'primitive b Dummy', 'primitive a Dummy', 'show');
   expect(printed).toEqual(['sort-elements "no"', 'primitive b Dummy', 'primitive a Dummy']);
   await type('up', 'options');
-  await expect(session.execute('set nothing 1')).rejects.toThrow('there is no option "nothing"');
+  await expect(session.execute('set nothing 1')).rejects.toThrow('unknown option "nothing"');
 });
 
 test('commands may be abbreviated if the abbreviation is unambiguous', async () => {
   await type('conf', 'prim a Dummy', 'prim b Dummy', 'del b', 'com');
   expect(configured()).toBe('primitive a Dummy\n');
-  await expect(session.execute('p c Dummy')).rejects.toThrow('"p" is no statement');
+  await expect(session.execute('p c Dummy')).rejects.toThrow('unknown statement "p"');
   await type('sh a*', 'up', 'conf prop x=1', 'res sto a');
   expect(printed.at(-1)).toBe('primitive a Dummy');
   expect(commands).toEqual(['configure property x=1', 'resource:stop a']);
@@ -251,7 +251,7 @@ test.each(['quit', 'up', 'resource'])(
     await expect(script.execute('primitive')).rejects.toThrow();
     await script.execute(leave);
     expect(state.configuration.resources).toEqual([]);
-    expect(warnings).toEqual(['lines were refused: what is not committed is not applied']);
+    expect(warnings).toEqual(['some lines failed, so the uncommitted changes were not applied']);
   },
 );
 
@@ -266,7 +266,7 @@ test('node server lists the host names', async () => {
 test.each(['filter', 'filter ""'])('%s without a program changes nothing', async (line) => {
   await session.execute('configure');
   await session.execute('primitive web Dummy');
-  await expect(session.execute(line)).rejects.toThrow('the program is missing');
+  await expect(session.execute(line)).rejects.toThrow('missing program');
   await session.execute('show');
   expect(printed.at(-1)).toBe('primitive web Dummy');
 });
@@ -284,7 +284,7 @@ test.each(['add b after', 'add b c', 'remove a b', 'add b after a c'])(
 test('a group of groups is rejected immediately, and the draft stays usable', async () => {
   await session.execute('configure');
   for (const line of ['primitive a Dummy', 'primitive b Dummy', 'group g a']) await session.execute(line);
-  await expect(session.execute('group h g b')).rejects.toThrow('groups and bundles hold primitives only');
+  await expect(session.execute('group h g b')).rejects.toThrow('groups and bundles can contain only primitives');
   await session.execute('show g');
   expect(printed.at(-1)).toBe('group g a');
 });
@@ -317,7 +317,7 @@ test('the assist level operates on the enclosing draft', async () => {
     'commit',
   ];
   for (const line of lines) await session.execute(line);
-  expect(printed).toContain('made: place-constraint-1');
+  expect(printed).toContain('created: place-constraint-1');
   expect(printConfiguration(state.configuration)).toContain('colocation place-constraint-1');
   await session.execute('up');
   await expect(session.execute('assist')).rejects.toThrow('crm configure assist');

@@ -93,13 +93,16 @@ test('waits for a slow fence device and prints progress', async () => {
     confirm(null);
   };
   expect(await followFencing(client, b, { log })).toMatchObject({ device: 'power' });
-  expect(printed).toEqual([expect.stringMatching(/^fencing b for \d+ s; a leads$/)]);
+  expect(printed).toEqual([expect.stringMatching(/^still fencing b after \d+ s; a is the leader$/)]);
 }, 60_000);
 
 test('stops waiting after the given timeout', async () => {
   const client = fakeClient([status({ isBusy: true })], () => new Promise(() => undefined));
   const waiting = followFencing(client, b, { log: () => undefined, timeoutMs: 1 });
-  await expect(waiting).rejects.toMatchObject({ code: 'TIMEOUT', details: { problem: 'it goes on' } });
+  await expect(waiting).rejects.toMatchObject({
+    code: 'TIMEOUT',
+    details: { problem: 'fencing is still in progress' },
+  });
 });
 
 test('passes on an error from the cluster unchanged', async () => {

@@ -41,8 +41,8 @@ describe('a call', () => {
       `import socket; s=socket.socket(socket.AF_UNIX); s.bind(${JSON.stringify(dead)})`,
     ]);
     const failure = new ControlClient({ socketPath: dead }).status();
-    await expect(failure).rejects.toThrow(/cannot reach the daemon/);
-    await failure.catch((error) => expect(error.why).toMatch(/the daemon has ended/));
+    await expect(failure).rejects.toThrow(/cannot connect to the daemon/);
+    await failure.catch((error) => expect(error.why).toMatch(/the daemon is not running/));
   });
 
   test('that gets no response fails with TIMEOUT after the given time', async () => {

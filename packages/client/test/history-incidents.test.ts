@@ -50,9 +50,9 @@ describe('grouping history events into incidents', () => {
       level: 'fault',
       causes: ['n1 was lost'],
       effects: [
-        'n3 leads since term 4',
+        'n3 became the leader (term 4)',
         'n1 was fenced by ipmi in 1.4 s',
-        'web started on n3, 8.0 s after it began',
+        'web started on n3 (8.0 s into the incident)',
       ],
     });
   });
@@ -73,7 +73,7 @@ describe('grouping history events into incidents', () => {
       ['alice on n1: crm x (version 7)'],
       ['n2 was lost'],
     ]);
-    expect(stories[0]?.effects).toEqual(['web moved n1 -> n2, 21.0 s after it began']);
+    expect(stories[0]?.effects).toEqual(['web moved n1 -> n2 (21.0 s into the incident)']);
   });
 
   test('a configuration change right after the cluster became idle starts a new incident', () => {
@@ -84,7 +84,7 @@ describe('grouping history events into incidents', () => {
       });
     const stories = storiesOf([
       event(0, 'leader-changed', { leader: 'n2', term: 3 }),
-      begins(1000, '3.1', ['n1 is there']),
+      begins(1000, '3.1', ['n1 joined the cluster']),
       done(2000, 'start', 'n1'),
       ends(2001, '3.1'),
       change(2500, 1),
@@ -117,7 +117,7 @@ describe('grouping history events into incidents', () => {
       event(60_000, 'booted', { node: 'n2', incarnation: 3 }),
       event(64_000, 'member-admitted', { node: 'n2', incarnation: 3 }),
     ]);
-    expect(stories.map(({ causes }) => causes)).toEqual([['n2 was lost'], ['n2 is there (life 3)']]);
+    expect(stories.map(({ causes }) => causes)).toEqual([['n2 was lost'], ['n2 rejoined the cluster (incarnation 3)']]);
   });
 
   test('an instance that is no longer promoted is a fault, but one found running by a probe is not', () => {
@@ -128,7 +128,7 @@ describe('grouping history events into incidents', () => {
     const checks = [check(8), check(7), check(7, { rcCode: 8 })];
     const stories = checks.map((each) => storiesOf([each])[0]);
     expect(stories.map((story) => [story?.level, story?.causes[0]])).toEqual([
-      ['fault', 'db: check on n1 FAILED after 800 ms: not promoted'],
+      ['fault', 'db: monitor on n1 FAILED after 800 ms: not promoted'],
       ['note', 'db was found running on n1'],
       ['note', 'db was found promoted on n1'],
     ]);
@@ -137,13 +137,13 @@ describe('grouping history events into incidents', () => {
   test('a cluster stop and the next start are separate incidents', () => {
     const stories = storiesOf([
       event(0, 'audit', { index: 9, who: 'alice', host: 'n1', action: 'stop-all', reason: '', atMs: 0 }),
-      begins(10, '2.7', ['the cluster is to stop']),
+      begins(10, '2.7', ['n1 is leaving the cluster']),
       event(900, 'leader-changed', { leader: 'n2', term: 3 }),
-      begins(910, '3.1', ['the cluster is to stop']),
+      begins(910, '3.1', ['n1 is leaving the cluster']),
       event(60_000, 'booted', { node: 'n1', incarnation: 4 }),
       event(60_500, 'booted', { node: 'n2', incarnation: 4 }),
       event(62_000, 'leader-changed', { leader: 'n1', term: 4 }),
-      begins(63_000, '4.1', ['n1 is there']),
+      begins(63_000, '4.1', ['n1 joined the cluster']),
       ends(64_000, '4.1'),
     ]);
     expect(stories.map(({ atMs, id }) => [atMs, id])).toEqual([

@@ -31,7 +31,10 @@ function helpOf(quorate: boolean): (string | undefined)[] {
     fencing: { configured: true, unsafe: false, pending: [], history: [] },
     failures: [],
     transition: null,
-    warnings: ['The whole cluster is in maintenance. To end that: holdfast maintenance off'],
+    warnings: [
+      'The whole cluster is in maintenance mode: resources are not managed or monitored. To turn it off: ' +
+        'holdfast maintenance off',
+    ],
   };
   return problemsOf(status).map(({ help }) => help);
 }
@@ -40,8 +43,8 @@ test('a node without quorum marks the suggested commands that require quorum', (
   expect(helpOf(true)).toEqual(['holdfast maintenance off', 'holdfast node online n1']);
   expect(helpOf(false)).toEqual([
     'holdfast cluster recover --help',
-    'once there is quorum: holdfast node confirm n2 --help',
-    'once there is quorum: holdfast maintenance off',
-    'once there is quorum: holdfast node online n1',
+    'after quorum is restored: holdfast node confirm n2 --help',
+    'after quorum is restored: holdfast maintenance off',
+    'after quorum is restored: holdfast node online n1',
   ]);
 });

@@ -67,7 +67,7 @@ describe('crmsh command lines', () => {
     ['cluster diff', undefined, ''],
   ])('crm %s', (line, id, args) => {
     const translate = () => translateCrm(line.split(' '));
-    if (id === undefined) expect(translate).toThrow(/there is no counterpart|is short for several/);
+    if (id === undefined) expect(translate).toThrow(/is not supported|is ambiguous/);
     else expect(translate()).toEqual({ id, argv: args === '' ? [] : args.split(' ') });
   });
 });
