@@ -7,7 +7,9 @@ const LINK = /\[([^\]]*)\]\((?!\w+:|#)([^)\s#]+)(#[^)\s]*)?\)/g;
 
 /** Copies docs/ and the Markdown files it links to into a directory. Other links become plain text. */
 export function writeDocuments(directory) {
-  const own = readdirSync(join(ROOT, 'docs')).filter((name) => name.endsWith('.md')).map((name) => `docs/${name}`);
+  const own = readdirSync(join(ROOT, 'docs'))
+    .filter((name) => name.endsWith('.md'))
+    .map((name) => `docs/${name}`);
   const texts = new Map([...own, 'SECURITY.md'].map((page) => [page, read(page)]));
   for (const [page, text] of [...texts])
     for (const [, , target] of text.matchAll(LINK)) {

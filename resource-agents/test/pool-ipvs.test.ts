@@ -36,7 +36,9 @@ describe.skipIf(noProgram)('a pool with the IPVS backend', () => {
   test.skipIf(hasIpvs)(
     'reports a kernel without IPVS, suggests an alternative and can be stopped',
     async () => {
-      expect((await run('start', {}, 5)).exitReason).toBe('IPVS is not available in this kernel: use backend=nftables');
+      expect((await run('start', {}, 5)).exitReason).toBe(
+        'IPVS is not available in this kernel: use backend=nftables',
+      );
       await run('stop');
       await run('monitor', {}, 7);
     },

@@ -183,7 +183,9 @@ describe.skipIf(skipped)('a virtual IP with two servers and a client', () => {
     sh(`ip -n ${two} addr add 10.8.0.81/24 dev eth0`);
     inside(one, 'ping -c 1 -W 2 10.8.0.2');
     const result = await agents.expectCode(`${one}:vip`, 'start', parameters, 1);
-    expect(result.exitReason).toBe(`10.8.0.81 is already in use by another host: ${hardwareAddress(two)}, 10.8.0.2`);
+    expect(result.exitReason).toBe(
+      `10.8.0.81 is already in use by another host: ${hardwareAddress(two)}, 10.8.0.2`,
+    );
     await agents.expectCode(`${one}:vip`, 'monitor', parameters, 7);
     // The start succeeds if the other host drops the address in time, as one that is being powered off does.
     const start = agents.expectCode(`${one}:vip`, 'start', parameters, 0);
@@ -265,7 +267,9 @@ describe.skipIf(skipped)('a virtual IP with two servers and a client', () => {
       (await agents.expectCode(`${one}:vip`, 'validate-all', parameters, code)).exitReason;
     expect(await reason({ ip: 'nonsense' }, 6)).toBe('"nonsense" is not an IP address');
     expect(await reason({ ip: '10.8.0.50', cidr_netmask: '64' }, 6)).toContain('too long');
-    expect(await reason({ ip: '10.8.0.50', nic: 'eth7' }, 2)).toBe('interface eth7 does not exist on this node');
+    expect(await reason({ ip: '10.8.0.50', nic: 'eth7' }, 2)).toBe(
+      'interface eth7 does not exist on this node',
+    );
     expect(await reason({ ip: '192.0.2.1' }, 2)).toContain('no interface on this node is in the subnet');
   });
 });

@@ -166,9 +166,7 @@ describe.skipIf(reason)('the Debian package on fresh hosts with systemd', () => 
   test('a reinstalled host joins with the same join command, under an unused name', async () => {
     await m3.type('dpkg -i /mnt/shared/holdfast.deb');
     const wrong = `mkdir /etc/holdfast; echo '{ "name": "m3", "linkz": [] }' > /etc/holdfast/holdfast.json`;
-    expect(await m3.type(`${wrong}; ${joinLine}; rm -r /etc/holdfast`)).toMatch(
-      /is not responding: .*linkz/,
-    );
+    expect(await m3.type(`${wrong}; ${joinLine}; rm -r /etc/holdfast`)).toMatch(/is not responding: .*linkz/);
     const refused = await m3.type(`${joinLine} --node m1; true`);
     expect(refused).toMatch(/a node named m1 already exists.*--node NAME/s);
     expect(await m3.type(`${joinLine} --node m4`)).toContain('m4 joined cluster shop');

@@ -181,9 +181,9 @@ describe.skipIf(reason)('a MariaDB replica is built from a backup', () => {
       // A backup waits for a write to a non-transactional table.
       const writer = primary.spawnInteractive('mariadb', '-S/run/mysqld/mysqld.sock');
       writer.stdin?.end("insert into large.slow select get_lock('slow', 100);\n");
-      await until('the cancellation', 60_000, () => logOf(replica).includes('cannot use mariadb-backup')).finally(() =>
-        client.stdin?.end(),
-      );
+      await until('the cancellation', 60_000, () =>
+        logOf(replica).includes('cannot use mariadb-backup'),
+      ).finally(() => client.stdin?.end());
     });
     expect(log).toMatch(/sessions waited for the backup lock for 10 s\n.*from a dump/);
   }, 300_000);
@@ -230,7 +230,11 @@ describe.skipIf(reason)('a MariaDB replica is built from a backup', () => {
       ['has no position', 'rm xtrabackup_*info', 'the backup has no GTID position'],
       ['has diverged', position('0-1000001-99999999'), 'not in the history of the primary'],
       ['is older than the binary log', position('0-1000001-1'), 'the binary log of the primary starts after'],
-      ['is damaged', 'truncate -s 100 ibdata1', 'the server failed to start from the last backup of this type'],
+      [
+        'is damaged',
+        'truncate -s 100 ibdata1',
+        'the server failed to start from the last backup of this type',
+      ],
     ])(
       'unless the backup %s',
       async (_what, damage, message) => {

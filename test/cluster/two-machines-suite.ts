@@ -77,10 +77,7 @@ async function startObjectStore({ network }: NamespaceCluster): Promise<ChildPro
 async function testFencing(room: NamespaceCluster, { runner, idle }: EventContext): Promise<void> {
   const named = (text: string) =>
     text.replace(/\bm[12]\b/g, (name) => (name === 'm2' ? idle.name : runner.name));
-  const section = DOCUMENT.slice(
-    DOCUMENT.indexOf('## Test fencing'),
-    DOCUMENT.indexOf('## What happens'),
-  );
+  const section = DOCUMENT.slice(DOCUMENT.indexOf('## Test fencing'), DOCUMENT.indexOf('## What happens'));
   for (const [, name = '', command = ''] of section.matchAll(/^ {4}(m\d) +holdfast (.*?)(?: {2,}.*)?$/gm)) {
     const before = room.power.executed.length;
     await room.machine(named(name)).holdfast(named(command));
@@ -256,7 +253,9 @@ export function testTwoMachines(setup: string): void {
         const { runner } = await eventContext();
         const before = room.power.executed.length;
         const asked = await runner.holdfastOnTerminal(`node fence ${runner.name}`, 'n').catch(String);
-        expect(asked).toMatch(new RegExp(`address stops on ${runner.name} and starts on m\\d\\s+Continue\\?`));
+        expect(asked).toMatch(
+          new RegExp(`address stops on ${runner.name} and starts on m\\d\\s+Continue\\?`),
+        );
         expect(room.power.executed).toHaveLength(before);
       },
     );

@@ -301,7 +301,11 @@ describe('a degraded cluster is not reported as healthy', () => {
         cause,
       }),
     ]);
-    expect(check({ resources: [db], ...warnings })).toEqual(['CRITICAL: db has no promoted instance.', 2, false]);
+    expect(check({ resources: [db], ...warnings })).toEqual([
+      'CRITICAL: db has no promoted instance.',
+      2,
+      false,
+    ]);
     expect(brief({ resources: [db], ...warnings })).toContain(
       'its agent has set no promotion score on any node',
     );
@@ -369,7 +373,11 @@ describe('a degraded cluster is not reported as healthy', () => {
   });
 
   test('an option that stops all resources is reported as one problem, with the command that reverts it', () => {
-    const stopped = { role: 'Stopped' as const, nodes: [], reason: 'n1: the resource is not assigned to any node' };
+    const stopped = {
+      role: 'Stopped' as const,
+      nodes: [],
+      reason: 'n1: the resource is not assigned to any node',
+    };
     const resources = [resource('power', { ...stopped, agent: 'stonith:x' }), resource('web', stopped)];
     const warnings = [
       'All resources are kept stopped (x). To let them start: holdfast configure property x=false',

@@ -40,5 +40,7 @@ test('a change warns only about the additional resources that a node failure wou
   const clock = vi.spyOn(performance, 'now').mockReturnValue(0);
   const warnings = await redundancyWarnings(client, async () => ({ now: after, after }));
   clock.mockRestore();
-  expect(warnings).toEqual(['after this change, a failure of n1 would stop web: n2, n3: the node is in standby.']);
+  expect(warnings).toEqual([
+    'after this change, a failure of n1 would stop web: n2, n3: the node is in standby.',
+  ]);
 }, 60_000);

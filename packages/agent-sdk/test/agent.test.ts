@@ -108,7 +108,11 @@ describe('an agent', () => {
       runFolder: directory,
     });
     const failed = steps.filter((step) => !step.passed);
-    expect(failed[0]).toMatchObject({ name: 'stop', code: 1, reason: 'the resource is still running after the stop' });
+    expect(failed[0]).toMatchObject({
+      name: 'stop',
+      code: 1,
+      reason: 'the resource is still running after the stop',
+    });
   });
 
   test('is made idempotent: handlers run only when there is something to do', async () => {

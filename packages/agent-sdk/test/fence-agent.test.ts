@@ -41,7 +41,10 @@ test('reads options line by line, ignores comments and unknown names, and uses t
 
 test('a failure returns exit code 1 and a reason', async () => {
   expect(await run('ip=1', 'action=off', 'plug=stuck')).toEqual({ code: 1, reason: 'the switch is stuck' });
-  expect(await run('ip=1', 'action=off')).toEqual({ code: 1, reason: 'no target specified (parameter plug)' });
+  expect(await run('ip=1', 'action=off')).toEqual({
+    code: 1,
+    reason: 'no target specified (parameter plug)',
+  });
   expect(await run('action=off', 'plug=n1')).toEqual({ code: 1, reason: 'parameter ip is required' });
   expect(await run('ip=1', 'action=explode')).toMatchObject({ code: 1 });
 });

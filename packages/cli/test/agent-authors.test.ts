@@ -66,10 +66,16 @@ test("reports each violated OCF rule with the expected result and the agent's ex
 
 test('leaves an already running resource alone, and reports misspelt parameters', async () => {
   writeFileSync(flag, '');
-  expect((await runAgentTest(agent('good'), `path=${flag}`)).err).toContain('is already running on this host');
+  expect((await runAgentTest(agent('good'), `path=${flag}`)).err).toContain(
+    'is already running on this host',
+  );
   expect(existsSync(flag)).toBe(true);
-  expect((await runAgentTest(agent('good'), `pth=${flag}`)).err).toContain('unknown parameter pth (available: path)');
-  expect((await runAgentTest(join(directory, 'missing'))).out).toContain('does not exist or is not executable');
+  expect((await runAgentTest(agent('good'), `pth=${flag}`)).err).toContain(
+    'unknown parameter pth (available: path)',
+  );
+  expect((await runAgentTest(join(directory, 'missing'))).out).toContain(
+    'does not exist or is not executable',
+  );
 });
 
 test("generates Markdown documentation from the agent's metadata", async () => {

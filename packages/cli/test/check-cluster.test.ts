@@ -105,7 +105,9 @@ describe('cluster check', () => {
     const machines = { machines: [machine('a')], unheard: ['b'] };
     const membersOf = (up: boolean) =>
       textsOf(checkCluster({ status: statusOf([{ ...LINK, up }], {}), machines }), 'members');
-    expect(membersOf(true)).toContainEqual(expect.stringMatching(/^advice: b did not report its host details/));
+    expect(membersOf(true)).toContainEqual(
+      expect.stringMatching(/^advice: b did not report its host details/),
+    );
     expect(membersOf(false)).toEqual(['good: a and b: all online, with 2 votes']);
   });
 
@@ -115,7 +117,9 @@ describe('cluster check', () => {
       machine('b', { clockAheadMs: 1500, clockErrorMs }),
     ];
     expect(textsOf(found(ahead(10)), 'clocks')).toEqual(['problem: b is 1.5 s ahead of a']);
-    expect(textsOf(found(ahead(900)), 'clocks')).toEqual(['advice: b responded too slowly to compare clocks']);
+    expect(textsOf(found(ahead(900)), 'clocks')).toEqual([
+      'advice: b responded too slowly to compare clocks',
+    ]);
     expect(textsOf(found([machine('a'), machine('b')]), 'clocks')).toEqual([
       'good: within a second of each other',
     ]);

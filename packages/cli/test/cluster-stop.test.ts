@@ -14,7 +14,10 @@ afterEach(() => server.close());
 test.each([
   [[], ''],
   [['n2'], 'warning: until n1 rejoins, a failure of n2 would leave the cluster without quorum\n'],
-  [['n2', 'n3'], 'warning: until n1 rejoins, a failure of any other node would leave the cluster without quorum\n'],
+  [
+    ['n2', 'n3'],
+    'warning: until n1 rejoins, a failure of any other node would leave the cluster without quorum\n',
+  ],
 ])(
   "stopping a node warns that %j can no longer be lost, according to the cluster's forecast",
   async (left, warning) => {

@@ -62,7 +62,9 @@ test('an object store that a node cannot use is rejected, and reported if it is 
   await runAt(server.socket, Configure, ['property', `witness-object=${STORE}`]);
   const shown = await type();
   expect(shown.code).toBe(1);
-  expect(shown.out).toContain('n2: CANNOT use the object store: the server returned HTTP 403 SignatureDoesNotMatch');
+  expect(shown.out).toContain(
+    'n2: CANNOT use the object store: the server returned HTTP 403 SignatureDoesNotMatch',
+  );
   expect(shown.out).toContain('The S3 tiebreaker is unusable');
 });
 

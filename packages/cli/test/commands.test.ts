@@ -241,10 +241,7 @@ test('a failed move removes its constraint', async () => {
   await run(Configure, ...words('location never a -inf: n2'));
   const before = configured();
   const { err, code } = await run(ResourceMove, 'a', 'n2', '--wait', '1');
-  expect([code, err]).toEqual([
-    124,
-    expect.stringContaining('rolled back the constraint for the move of a'),
-  ]);
+  expect([code, err]).toEqual([124, expect.stringContaining('rolled back the constraint for the move of a')]);
   expect(configured()).toBe(before);
 });
 
@@ -390,9 +387,7 @@ test("reports a missing daemon with Pacemaker's exit code", async () => {
 });
 
 test('a misspelt flag gets a suggestion or a list of the valid flags', async () => {
-  expect((await run(Status, '--wathc')).err).toContain(
-    'error: unknown flag --wathc; did you mean --watch?',
-  );
+  expect((await run(Status, '--wathc')).err).toContain('error: unknown flag --wathc; did you mean --watch?');
   const { err, code } = await run(NodeFence, 'n1', '--xyzzy');
   expect(err).toMatch(/unknown flag --xyzzy; available flags: .*--timeout/);
   expect(code).toBe(64);
@@ -457,7 +452,5 @@ test('ticket list shows all tickets', async () => {
   const parts = '<crm_config/><nodes/><resources/><constraints/>';
   writeFileSync(file, `<cib><configuration>${parts}</configuration><status>${tickets}</status></cib>`);
   expect((await runCommand(Ticket, ['list', '--file', file])).out).toMatch(/^berlin\s+granted/);
-  expect((await runCommand(Ticket, ['grant', '--file', file])).err).toContain(
-    'missing ticket name',
-  );
+  expect((await runCommand(Ticket, ['grant', '--file', file])).err).toContain('missing ticket name');
 });

@@ -44,7 +44,9 @@ describe('crm and pcs commands on a CIB file', () => {
   test('crm resource failcount sets the fail count of each failed operation', async () => {
     expect(await type(Crm, 'resource failcount web set n1 5')).toMatchObject({ code: 0 });
     expect(text()).toContain('name="fail-count-web#monitor_10000" value="5"');
-    expect((await type(Crm, 'resource failcount web set n1 much')).err).toContain('invalid fail count "much"');
+    expect((await type(Crm, 'resource failcount web set n1 much')).err).toContain(
+      'invalid fail count "much"',
+    );
     const { err } = await type(Crm, 'resource failcount db set n1 5');
     expect(err).toContain(
       'db has not failed on n1; to mark it as failed, run "holdfast tool crm_resource --fail -r db -N n1"',
@@ -57,7 +59,9 @@ describe('crm and pcs commands on a CIB file', () => {
       '<template id="template-dummy-1" class="ocf" provider="pacemaker" type="Dummy"/>',
     );
     expect(text()).toContain('<primitive id="db" template="template-dummy-1"/>');
-    expect((await type(Crm, 'configure assist template db')).err).toContain('db is already based on a template');
+    expect((await type(Crm, 'configure assist template db')).err).toContain(
+      'db is already based on a template',
+    );
     expect(await type(Crm, 'configure assist weak-bond db mail')).toMatchObject({ code: 0 });
     expect(text()).toContain('<primitive id="place-dummy-1" class="ocf" provider="heartbeat" type="Dummy"/>');
     expect(text()).toMatch(/<resource_ref id="db"\/>\s*<resource_ref id="mail"\/>/);

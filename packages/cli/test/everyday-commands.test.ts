@@ -326,7 +326,10 @@ test('pcs resource disable --simulate changes nothing, and --safe stops only the
   await runLine('pcs resource create db Dummy', '--file', file);
   await runLine('pcs constraint colocation add db with web', '--file', file);
   const refused = await runLine('pcs resource safe-disable web', '--file', file);
-  expect(refused).toMatchObject({ code: 64, err: expect.stringContaining('other resources would be affected') });
+  expect(refused).toMatchObject({
+    code: 64,
+    err: expect.stringContaining('other resources would be affected'),
+  });
   expect(isStopped()).toBe(false);
   expect(await runLine('pcs resource disable db --safe', '--file', file)).toMatchObject({ code: 0 });
   expect(isStopped()).toBe(true);

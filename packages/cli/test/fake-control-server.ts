@@ -183,7 +183,11 @@ export class FakeControlServer {
       disabled: stopped,
       failed: false,
       blocked: false,
-      reason: runs ? null : stopped ? 'configured to be stopped (target-role)' : 'no node is allowed to run it',
+      reason: runs
+        ? null
+        : stopped
+          ? 'configured to be stopped (target-role)'
+          : 'no node is allowed to run it',
     };
   }
 }

@@ -145,7 +145,10 @@ test.each([
   ],
   ['resource bundle update bu port-map add port=http', 'invalid port "http": expected an integer'],
   ['resource bundle update bu port-map add range=80', 'invalid range "80": expected PORT-PORT'],
-  ['resource bundle update bu port-map add port=80 id=p port-map add port=81 id=p', 'object p already exists'],
+  [
+    'resource bundle update bu port-map add port=80 id=p port-map add port=81 id=p',
+    'object p already exists',
+  ],
   ['stonith level remove 2 n1 f', 'fencing level 2 not found'],
 ])('%s is rejected with a specific error', async (line, problem) => {
   expect(await pcs(line)).toContain(problem);
@@ -163,7 +166,9 @@ test('rules added to a location constraint remain part of that one constraint', 
 
 test('a duplicate rule is rejected without --force', async () => {
   await pcs('constraint location b rule #uname eq n1');
-  expect(await pcs('constraint location b rule score=5 #uname eq n1')).toContain('already defines this constraint');
+  expect(await pcs('constraint location b rule score=5 #uname eq n1')).toContain(
+    'already defines this constraint',
+  );
   await pcs('constraint location b rule #uname eq n1 --force');
   expect(added()).toHaveLength(2);
 });

@@ -33,7 +33,9 @@ test('crm_verify prints nothing for a valid configuration, and otherwise exits w
   expect(await verify('-L')).toEqual(silent);
   expect(await verify('-X', cib(WITHOUT_FENCING))).toEqual(silent);
   expect(await verify('-X', cib(''))).toMatchObject({ code: 78, stdout: '' });
-  expect((await verify('-X', cib(''))).stderr).toContain('fencing is enabled, but no fence device is configured');
+  expect((await verify('-X', cib(''))).stderr).toContain(
+    'fencing is enabled, but no fence device is configured',
+  );
   expect(await verify('-X', '<nodes/>')).toMatchObject({ code: 76 });
   expect(await verify('-x', join(directory, 'nothing.xml'))).toMatchObject({ code: 1 });
   expect(await verify()).toMatchObject({ code: 1 });

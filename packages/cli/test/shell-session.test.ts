@@ -284,7 +284,9 @@ test.each(['add b after', 'add b c', 'remove a b', 'add b after a c'])(
 test('a group of groups is rejected immediately, and the draft stays usable', async () => {
   await session.execute('configure');
   for (const line of ['primitive a Dummy', 'primitive b Dummy', 'group g a']) await session.execute(line);
-  await expect(session.execute('group h g b')).rejects.toThrow('groups and bundles can contain only primitives');
+  await expect(session.execute('group h g b')).rejects.toThrow(
+    'groups and bundles can contain only primitives',
+  );
   await session.execute('show g');
   expect(printed.at(-1)).toBe('group g a');
 });

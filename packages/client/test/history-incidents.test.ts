@@ -117,7 +117,10 @@ describe('grouping history events into incidents', () => {
       event(60_000, 'booted', { node: 'n2', incarnation: 3 }),
       event(64_000, 'member-admitted', { node: 'n2', incarnation: 3 }),
     ]);
-    expect(stories.map(({ causes }) => causes)).toEqual([['n2 was lost'], ['n2 rejoined the cluster (incarnation 3)']]);
+    expect(stories.map(({ causes }) => causes)).toEqual([
+      ['n2 was lost'],
+      ['n2 rejoined the cluster (incarnation 3)'],
+    ]);
   });
 
   test('an instance that is no longer promoted is a fault, but one found running by a probe is not', () => {

@@ -177,7 +177,9 @@ describe('the object store', () => {
 
   it('reports why a request failed', async () => {
     const { store } = await openStore('refuses');
-    expect(await send('n1', 'create', store)).toEqual({ problem: 'the server returned HTTP 403 AccessDenied' });
+    expect(await send('n1', 'create', store)).toEqual({
+      problem: 'the server returned HTTP 403 AccessDenied',
+    });
     expect(await send('n1', 'look', store)).toEqual({ problem: 'the server returned HTTP 403 AccessDenied' });
     expect(await send('n1', 'look', 'bucket')).toEqual({
       problem: expect.stringContaining('invalid address "bucket": expected s3://'),

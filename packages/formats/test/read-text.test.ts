@@ -112,7 +112,10 @@ describe('misplaced punctuation and tokens', () => {
     ['tag t:9 a', '1:5 invalid tag id "t:9"'],
     ['op_defaults rule defined timeout=5s', '1:26 the attribute is missing before "timeout=5s"'],
     ['group a=1 b', '1:7 the id is missing before "a=1"'],
-    ['primitive a a ocf:pacemaker:Dummy', '1:15 invalid parameter "ocf:pacemaker:Dummy": expected name=value'],
+    [
+      'primitive a a ocf:pacemaker:Dummy',
+      '1:15 invalid parameter "ocf:pacemaker:Dummy": expected name=value',
+    ],
     ['primitive a Dummy op op start timeout=5s', '1:41 operation op: "start" is not expected before timeout'],
     ['group g a, b', '1:9 separate group members with spaces, not commas'],
   ])('%s', (text, problem) => {
@@ -206,7 +209,9 @@ describe('several statements about the same object', () => {
     expect(refusal('primitive a Dummy\nprimitive a Stateful')).toBe(
       '2:1 a is defined twice, first on line 1',
     );
-    expect(refusal('node n1 attributes a=1\nnode n1 attributes b=2')).toMatch(/^2:1 node n1 is defined twice/);
+    expect(refusal('node n1 attributes a=1\nnode n1 attributes b=2')).toMatch(
+      /^2:1 node n1 is defined twice/,
+    );
     expect(refusal('primitive a Dummy\nprimitive a Dummy')).toBe('');
   });
 

@@ -261,7 +261,9 @@ describe('features without a Holdfast equivalent', () => {
       booth: 'site="10.0.0.1"\nticket="A"\n  expire = 600\n',
     });
     expect(printConfiguration(result.configuration)).toContain('rsc_ticket t A:');
-    expect(noteOf(result, 'rsc_ticket t')).toMatch(/web stops when maintenance mode is turned off.*ticket grant A/);
+    expect(noteOf(result, 'rsc_ticket t')).toMatch(
+      /web stops when maintenance mode is turned off.*ticket grant A/,
+    );
     expect(noteOf(result, 'ticket = ')).toMatch(/Stop booth at all sites/);
   });
 });

@@ -241,7 +241,9 @@ describe('JSON encoding of changes and states', () => {
     const broken = {
       operations: [{ kind: 'put', entity: { kind: 'tag', value: { id: 't', members: ['a', 5] } } }],
     };
-    expect(() => changeFromJson(broken)).toThrow('change.operations[0].entity.value.members[1] must be a string');
+    expect(() => changeFromJson(broken)).toThrow(
+      'change.operations[0].entity.value.members[1] must be a string',
+    );
     expect(() => changeFromJson({ operations: [], extra: 1 })).toThrow('change.extra is not a known field');
     expect(() => changeFromJson('x')).toThrow('change must be an object');
   });

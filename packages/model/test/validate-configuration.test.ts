@@ -58,7 +58,9 @@ test('an invalid resource pattern is an error', () => {
   const { configuration } = parseCib(`<cib><configuration><crm_config/><nodes/><resources/><constraints>
     <rsc_location id="l" rsc-pattern="(a" node="n1" score="1"/></constraints></configuration></cib>`);
   const { errors: found } = validateConfiguration(configuration);
-  expect(found.map(({ problem }) => problem)).toEqual([expect.stringContaining('invalid regular expression')]);
+  expect(found.map(({ problem }) => problem)).toEqual([
+    expect.stringContaining('invalid regular expression'),
+  ]);
 });
 
 test('accepts the legacy value poweroff for both fencing-action and stonith-action', () => {
@@ -78,7 +80,9 @@ test('warns about an alert that names neither a program nor a built-in delivery 
       <crm_config/><nodes/><resources/><constraints/>${alerts}</configuration></cib>`);
     return validateConfiguration(configuration).warnings.map(({ problem }) => problem);
   };
-  expect(warnings('webhok')).toEqual(['"webhok" is neither an absolute path nor a built-in alert (webhook, mail)']);
+  expect(warnings('webhok')).toEqual([
+    '"webhok" is neither an absolute path nor a built-in alert (webhook, mail)',
+  ]);
   expect([...warnings('webhook', 'token'), ...warnings('/usr/bin/x', 'any')]).toEqual([]);
   expect(warnings('mail', 'sever')).toEqual([
     'a: mail has no attribute sever (valid attributes: server, user, password, from)',

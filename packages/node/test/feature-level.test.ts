@@ -93,7 +93,9 @@ describe('S14: versions N and N+1 in one cluster', () => {
     world.run(8000, () => world.leader() !== undefined && world.leader()?.name !== old);
     world.run(2000);
     expect(levels(world).filter((level) => level !== undefined)).toEqual([1, 1]);
-    expect(world.leader()?.node?.status()?.warnings.join()).toContain(`until these nodes are upgraded: ${old}`);
+    expect(world.leader()?.node?.status()?.warnings.join()).toContain(
+      `until these nodes are upgraded: ${old}`,
+    );
   });
 
   test('a node that is cleanly restarted before its upgrade is admitted again', () => {

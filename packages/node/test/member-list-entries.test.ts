@@ -40,7 +40,9 @@ describe('nodes joining and leaving', () => {
       ok: true,
       value: {
         fencing: { pending: [], history: [] },
-        warnings: ['n9 is configured as a node but has never joined: join it, or delete it from the configuration.'],
+        warnings: [
+          'n9 is configured as a node but has never joined: join it, or delete it from the configuration.',
+        ],
       },
     });
   });
@@ -89,7 +91,9 @@ describe('nodes joining and leaving', () => {
     const isBack = () => world.host('n3').node?.inspect().authority === true;
     expect(world.run(5000, isBack)).toBe(false);
     // The node has learned that its name had earlier incarnations, and restarts with a higher one.
-    expect(world.host('n3').exit?.reason).toBe('a previous node of this name had a higher incarnation number');
+    expect(world.host('n3').exit?.reason).toBe(
+      'a previous node of this name had a higher incarnation number',
+    );
     world.boot('n3', 'peer-n3-new');
     expect(world.run(10_000, isBack)).toBe(true);
   });

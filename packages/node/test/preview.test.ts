@@ -79,7 +79,9 @@ test('a parameter too long to pass to an agent is refused before it is committed
   world.run(1000, () => world.answers.has(together));
   expect(world.answers.get(together)).toMatchObject({
     ok: false,
-    error: { message: expect.stringContaining('web: the total size of its parameters exceeds 1048576 bytes') },
+    error: {
+      message: expect.stringContaining('web: the total size of its parameters exceeds 1048576 bytes'),
+    },
   });
 });
 

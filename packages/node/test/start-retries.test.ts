@@ -84,9 +84,7 @@ describe('a start retry', () => {
     world.run(40_000);
     const attempt = [`${home} start web`, `${home} stop web`];
     expect(world.takeOperations()).toEqual([...attempt, ...attempt]);
-    expect(world.resource('web')?.reason).toMatch(
-      new RegExp(`next retry in \\d+ s on ${home}\\)`),
-    );
+    expect(world.resource('web')?.reason).toMatch(new RegExp(`next retry in \\d+ s on ${home}\\)`));
     const retried = world.status().failures.filter(({ retryInMs }) => retryInMs !== undefined);
     expect(retried.map(({ node }) => node)).toEqual([home]);
     world.faults.clear();

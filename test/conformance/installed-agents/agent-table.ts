@@ -18,10 +18,7 @@ const REASONS: readonly (readonly [RegExp, string])[] = [
     /^(iSCSI|iscsi|nvmet|AoE|ZFS|LVM|lvmlockd|mdraid|Raid1|ManageRAID|crypt|sfex|CTDB|controld|o2cb|nfs|exportfs)/,
     'needs kernel modules and storage that the test hosts lack',
   ],
-  [
-    /^(docker|podman|lx|ManageVE|VirtualDomain|Xen)/,
-    'needs a host that runs containers or virtual machines',
-  ],
+  [/^(docker|podman|lx|ManageVE|VirtualDomain|Xen)/, 'needs a host that runs containers or virtual machines'],
   [/^remote$/, 'use a non-voting node instead'],
 ];
 const OTHERWISE = 'the tests do not install its program';

@@ -149,7 +149,9 @@ const STYLE = /^(<style>)?[.\w][\w., -]* \{ [^{}]* \}(<\/style>)?$/;
 
 /** Returns whether an output line is irrelevant to the result of a command. */
 export function isNoise(line: string): boolean {
-  return [NOISE, NO_CONTROLLER, STYLE].some((each) => each.test(line)) || line.startsWith('Deprecation Warning: ');
+  return (
+    [NOISE, NO_CONTROLLER, STYLE].some((each) => each.test(line)) || line.startsWith('Deprecation Warning: ')
+  );
 }
 
 /** Returns the environment for a program that works on a CIB file. @param home a directory set up by `prepareHome` */

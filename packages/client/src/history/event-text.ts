@@ -1,4 +1,3 @@
-import { withAuditWording } from './audit-wording.ts';
 import { OCF, OP_STATUS, unexpectedCodeText } from '@holdfast/model';
 import {
   type ClusterEvent,
@@ -7,6 +6,7 @@ import {
   isTypedEvent,
   type TypedEvent,
 } from '@holdfast/protocol';
+import { withAuditWording } from './audit-wording.ts';
 
 /** Formats a duration in human-readable units. */
 export function durationText(ms: number): string {

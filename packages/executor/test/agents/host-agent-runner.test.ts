@@ -271,7 +271,10 @@ test('an operation interrupted by a spawner crash is retried, except for a start
     return { result };
   };
   const start = await (await cutShort('start')).result;
-  expect(start).toMatchObject({ rcCode: 1, exitReason: 'the agent spawner process died during the operation' });
+  expect(start).toMatchObject({
+    rcCode: 1,
+    exitReason: 'the agent spawner process died during the operation',
+  });
   expect(start.unknown).toBeUndefined();
   for (const operation of ['monitor', 'stop']) {
     const { result } = await cutShort(operation);

@@ -33,7 +33,9 @@ function coordinatorFor(seen: FakeCluster, featureLevel = 3) {
 
 test('no drill starts while a node without drill support could become leader', async () => {
   const { coordinator } = coordinatorFor(new FakeCluster('primitive web ocf:heartbeat:Dummy'), 2);
-  await expect(coordinator.submit(wish, by)).rejects.toThrow('drills require version 0.4.0 or later on all nodes');
+  await expect(coordinator.submit(wish, by)).rejects.toThrow(
+    'drills require version 0.4.0 or later on all nodes',
+  );
 });
 
 test('a drill can be scheduled only for a resource, not for the id of one of its operations', async () => {
