@@ -1,7 +1,7 @@
 // Assigns the test files to `npm test`, `npm run test:system` and `npm run test:soak`. A path that ends in a slash stands
 // for all test files below it.
 
-/** Packages that use no clock, environment or socket, so their test files can share a process. */
+/** Packages that use no clock, environment or socket. */
 const PURE = [
   'consensus',
   'fencing',
@@ -16,6 +16,9 @@ const PURE = [
   'transition',
 ].map((name) => `packages/${name}/`);
 
+/** Tests that change no global state. Sharing a process saves importing the source again for each file. */
+const STATELESS = [...PURE, 'test/structure/', 'test/conformance/scheduler/'];
+
 /** Tests outside test/cluster that wait for real programs or generate many cases. They are too slow for `npm test`. */
 const SLOW = [
   'resource-agents/',
@@ -23,11 +26,16 @@ const SLOW = [
   'packages/executor/test/fencing/',
   'packages/executor/test/spawner/spawner-client.test.ts',
   'packages/consensus/test/two-voters.test.ts',
+  'packages/consensus/test/random-network.test.ts',
+  'packages/node/test/chaos.test.ts',
+  'packages/node/test/large-change.test.ts',
   'packages/node/test/ownership.test.ts',
+  'packages/observe/test/early-warning/early-warning-monitor.test.ts',
   'packages/policy-engine/test/bad-input.test.ts',
   'packages/store/test/store-damage.test.ts',
   'packages/store/test/kill-writer.test.ts',
   'packages/transport/test/hostile-bytes.test.ts',
+  'packages/transport/test/links.test.ts',
   'packages/transport/test/memory.test.ts',
   'test/conformance/scheduler/batch.test.ts',
   'test/conformance/scheduler/defer-moves-until-fenced.test.ts',
@@ -125,11 +133,17 @@ export const LONGEST = [
 export function testTiers(seed) {
   return {
     quick: [
-      { name: 'pure packages', paths: PURE, exclude: SLOW, workers: 2, sharesProcess: true },
       {
-        name: 'unit, structure and conformance',
-        paths: ['packages/', 'test/structure/', 'test/conformance/', MUTATIONS, SEEDS],
-        exclude: [...PURE, ...SLOW],
+        name: 'pure packages and structure',
+        paths: STATELESS,
+        exclude: SLOW,
+        workers: 2,
+        sharesProcess: true,
+      },
+      {
+        name: 'other packages, conformance and simulation',
+        paths: ['packages/', 'test/conformance/', MUTATIONS, SEEDS],
+        exclude: [...STATELESS, ...SLOW],
         workers: 3,
         env: { HOLDFAST_SEEDS: '2' },
       },

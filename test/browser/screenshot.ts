@@ -4,10 +4,11 @@ import { createInterface } from 'node:readline';
 import { ControlClient } from '../../packages/client/src/index.ts';
 import { killMember } from '../../packages/lab/src/dev-faults.ts';
 import { ROOT, startLoopbackCluster } from '../cluster/loopback-cluster.ts';
-import { until } from '../cluster/namespaces/run-command.ts';
+import { pause, until } from '../cluster/namespaces/run-command.ts';
 import { openBrowser } from './open-browser.ts';
 
 const TIMEOUT_MS = 90_000;
+const IDLE_MS = 12_000;
 
 const browser = await openBrowser();
 const cluster = await startLoopbackCluster({ example: `${ROOT}/examples/first-cluster` });
@@ -17,6 +18,8 @@ try {
     (await new ControlClient({ socketPath }).status()).resources.find(({ id }) => id === 'web')?.nodes[0];
   const victim = await until('the web service', TIMEOUT_MS, () => webNode(members[0]?.socket ?? ''));
   const socket = members.find(({ name }) => name !== victim)?.socket ?? '';
+  // Let the cluster become idle, so that the history shows the failover as an incident of its own.
+  await pause(IDLE_MS);
   killMember(cluster.record, victim);
   await until('the failover', TIMEOUT_MS, async () => ((await webNode(socket)) ?? victim) !== victim);
   await takeScreenshot(socket);
@@ -37,10 +40,10 @@ async function takeScreenshot(socket: string): Promise<void> {
       const { nodes, transition } = await new ControlClient({ socketPath: socket }).status();
       return nodes.every(({ state }) => state === 'online') && transition?.state === 'idle';
     });
-    const page = await browser.newPage({ viewport: { width: 1100, height: 760 } });
+    const page = await browser.newPage({ viewport: { width: 1100, height: 580 } });
     await page.goto(await until('the URL of the dashboard', TIMEOUT_MS, () => url));
-    await page.getByText('rejoined').first().waitFor({ timeout: TIMEOUT_MS });
-    await page.screenshot({ path: `${ROOT}/docs/dashboard.png` });
+    await page.getByText('was lost').first().waitFor({ timeout: TIMEOUT_MS });
+    await page.screenshot({ fullPage: true, path: `${ROOT}/docs/dashboard.png` });
   } finally {
     server.kill();
   }

@@ -36,6 +36,8 @@ interface Mutation {
   /** The checkers of which one must fire. */
   readonly by: readonly string[];
   readonly seeds: number;
+  /** A seed that is known to show the violation, to save trying those before it. @default 1 */
+  readonly firstSeed?: number;
   readonly faults?: readonly FaultKind[];
   readonly design?: FixedDesign;
   readonly wide?: boolean;
@@ -45,8 +47,8 @@ interface Mutation {
 
 /** Runs seeds until a checker fires, and returns the name of that checker. */
 function firstFinding(mutation: Mutation): string {
-  const { seeds, design = {}, wide = false, hanging = false } = mutation;
-  for (let seed = 1; seed <= seeds; seed++) {
+  const { seeds, firstSeed = 1, design = {}, wide = false, hanging = false } = mutation;
+  for (let seed = firstSeed; seed < firstSeed + seeds; seed++) {
     const policy = mutation.computePolicy ?? computePolicy;
     const faults = mutation.faults ? { faults: mutation.faults } : {};
     const { findings } = runSeed({ seed, design, wide, hanging, computePolicy: policy, ...faults });
@@ -133,7 +135,7 @@ describe('the checkers catch a node that breaks a rule', () => {
       return result.call(this, { ...answer, rcCode: 0, timedOut: false });
     });
     const by = ['S10-proof', 'S2-fence-before-recover', 'S1-exclusive'];
-    expectCaught({ by, seeds: 20, faults: FENCING, design: { shape: 'plain', fencing: true } });
+    expectCaught({ by, firstSeed: 3, seeds: 20, faults: FENCING, design: { shape: 'plain', fencing: true } });
   });
 
   it('rule 9 (ii): one of two voters continues alone without a fencing confirmation', LONG, () => {
@@ -224,7 +226,7 @@ describe('the checkers catch a wrong response', () => {
         return { ...latest.apply(this, args), ageMs: 0 };
       },
     );
-    expectCaught({ by: ['S4-status-label'], seeds: 20, faults: ['isolate', 'partition'] });
+    expectCaught({ by: ['S4-status-label'], firstSeed: 11, seeds: 20, faults: ['isolate', 'partition'] });
   });
 });
 

@@ -9,8 +9,8 @@ const FIRST = process.env['HOLDFAST_FIRST_SEED'] ?? '1';
 // A seed with an operator takes about a fifth of the time of a plain one.
 const PLAIN_SEEDS = Math.ceil(Number(SEEDS) * 0.4);
 const OPERATOR_SEEDS = Number(SEEDS) * 2;
-const WIDE_SEEDS = Math.ceil(Number(SEEDS) / 5);
-const OBJECT_SEEDS = Math.ceil(Number(SEEDS) / 10);
+const WIDE_SEEDS = Math.floor(Number(SEEDS) / 5);
+const OBJECT_SEEDS = Math.ceil(WIDE_SEEDS / 2);
 
 function runSeeds(...more: readonly string[]): void {
   const run = spawnSync(
@@ -33,6 +33,9 @@ describe('simulated clusters', () => {
   }, () => {
     runSeeds('--seeds', String(OPERATOR_SEEDS), '--operator');
   });
+
+  // `npm test` asks for too few seeds to include the slower kinds of run; `npm run test:system` has them.
+  if (WIDE_SEEDS === 0) return;
 
   it(`${WIDE_SEEDS} seeds with hanging clients produce no finding`, { timeout: 600_000 }, () => {
     runSeeds('--seeds', String(WIDE_SEEDS), '--hanging');

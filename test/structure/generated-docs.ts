@@ -79,13 +79,13 @@ Run a command as \`holdfast COMMAND\`. The programs \`crm\` and \`pcs\` are the 
 accepts these flags:
 
 - \`--json\`: Print the result or the error as JSON.
-- \`--socket PATH\`: The control socket of the daemon (env: \`HOLDFAST_SOCKET\`). In a directory with a running development cluster, the
-  default is the socket of its first node.
+- \`--socket PATH\`: The control socket of the daemon (env: \`HOLDFAST_SOCKET\`). In a directory with a running
+  development cluster, the default is the socket of its first node.
 - \`--file FILE\`: Operate on a CIB XML or crmsh configuration file instead of a cluster (env: \`CIB_file\`).
 - \`--timeout SECONDS\`: How long to wait for a response.
 
-The exit code is 0 on success and 64 after a usage error; [Errors](errors.md) lists the others. This page is generated from the help of
-the commands.
+The exit code is 0 on success and 64 after a usage error; [Errors](errors.md) lists the others. This page is
+generated from the help of the commands.
 
 | Command | Description |
 |---|---|

@@ -32,9 +32,13 @@ test('every path that the tiers name has test files', () => {
   expect(named.filter((path) => !tests.some((file) => file.startsWith(path)))).toEqual([]);
 });
 
-test('only tests of pure packages share a process', () => {
+test('only tests that change no global state share a process', () => {
   const shared = phases.filter((phase) => phase.sharesProcess).flatMap(({ paths }) => paths);
   expect(shared).not.toEqual([]);
-  const pure = PURE_PACKAGES.map((name) => `packages/${name}/`);
+  const pure = [
+    ...PURE_PACKAGES.map((name) => `packages/${name}/`),
+    'test/structure/',
+    'test/conformance/scheduler/',
+  ];
   expect(shared.filter((path) => !pure.includes(path))).toEqual([]);
 });

@@ -52,7 +52,7 @@ test('a drill can be scheduled only for a resource, not for the id of one of its
     );
   expect(part).toHaveLength(1);
   const order = coordinator.submit({ ...wish, resource: part[0] ?? '', when: 'daily 03:00' }, by);
-  await expect(order).rejects.toThrow('unknown resource');
+  await expect(order).rejects.toThrow('resource web-monitor-10s not found');
 });
 
 test('a drill query reports promptly that the node running the drill is unresponsive', async () => {
