@@ -57,7 +57,7 @@ export class Sql {
       try {
         return await this.#queryOnce(statements, timeoutMs);
       } catch (error) {
-        // Retry, because each rejected client briefly occupies the reserved connection.
+        // Retry, because each rejected client briefly occupies the connection reserved for administrators.
         if (!(error instanceof TooManyConnectionsError) || performance.now() > endMs) throw error;
         await new Promise((resolve) => setTimeout(resolve, 50));
       }

@@ -85,7 +85,7 @@ type ApiRequestBody =
   | {
       readonly kind: 'confirmFenced';
       readonly node: string;
-      /** The target's incarnation, filled in by the receiving node from its state at that time. */
+      /** The target's incarnation. The node that receives the request fills in the one that it knows. */
       readonly incarnation?: number;
       readonly operator: string;
       readonly reason: string;

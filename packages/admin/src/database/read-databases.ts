@@ -84,7 +84,7 @@ export function withForecast(
 ): DatabaseView {
   const isSafe = (node: string): boolean => {
     const loss = forecast.find(({ member }) => member === node);
-    // A new leader has no forecast yet. Without one, assume that quorum survives only if all nodes are online.
+    // A new leader has not simulated node losses yet. Assume that quorum survives only if all nodes are online.
     if (loss === undefined) return nodes.every(({ state }) => state === 'online');
     // A replica set elects its primary without the cluster, so the forecast stops do not apply to it.
     const stops = !database.replicaSet && loss.stops.some(({ resource }) => resource === database.id);

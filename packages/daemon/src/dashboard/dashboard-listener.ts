@@ -78,7 +78,7 @@ export class DashboardListener {
     socket.on('error', () => undefined);
     if (this.#recentHandovers >= MAX_PASSED) return void socket.destroy();
     this.#recentHandovers += 1;
-    // Close the socket in case the dashboard server never took it over. A completed handover is not affected.
+    // Close our descriptor in case the dashboard process never received the socket. If it did, it has its own.
     setTimeout(() => {
       this.#recentHandovers -= 1;
       socket.destroy();

@@ -140,8 +140,8 @@ export class MemberLifecycle {
   }
 
   /**
-   * Forces recovery on the surviving node (rule 10). The node stops, its store gets a new epoch in which it is the only
-   * voter, and it restarts. Its resources keep running and are found by the new incarnation's probes.
+   * Forces recovery on the surviving node (docs/safety.md, rule 10). The node stops, its store gets a new epoch in
+   * which it is the only voter, and it restarts. Its resources keep running, and the new incarnation probes them.
    * @throws HoldfastError RECOVERY_REFUSED, MEMBER_STARTING, NOT_A_MEMBER
    */
   async recover(fields: RequestFields, authorOf: () => Promise<Author>): Promise<void> {

@@ -206,8 +206,8 @@ export class ResourceSlot {
   /** Marks a process exit as explained by a finished operation, unless the result may predate the exit. */
   explainExit({ job, startedAfterExit }: NonNullable<ResourceSlot['running']>, result: AgentResult): void {
     if (result.opStatus === OP_STATUS.cancelled) return;
-    // A failed result explains the exit even if it came first: it triggers recovery, and a second monitor would count
-    // twice.
+    // The resource's process has exited, which normally calls for an extra monitor. None is needed after a failed
+    // result, even an earlier one: it already triggers recovery, and another failure would be counted twice.
     const explains = startedAfterExit || job.operation !== 'monitor' || result.rcCode !== job.targetRc;
     if (explains) this.hasUnexplainedExit = false;
   }

@@ -100,6 +100,6 @@ export function claimReport(claim: Claim | undefined): ClaimReport | null {
 export interface ClaimsSnapshot {
   /** Absent when there are none, which is always so below feature level 4. */
   readonly claims?: readonly Claim[];
-  /** Log index of the newest claim, even if it was released. Absent before the first, and before version 0.10.0. */
+  /** Log index at which an agent last acquired a claim (a cluster-wide lock). Absent if none has since 0.10.0. */
   readonly newestClaim?: number;
 }

@@ -26,7 +26,7 @@ export interface Retirement {
 /** One removed definition. */
 export interface Retired {
   readonly definition: Definition;
-  /** The top-level resource that contained it, or the definition itself. */
+  /** The group, clone or bundle that contained the deleted resource, or that resource itself. */
   readonly top: Resource;
   readonly retirement: Retirement;
 }
