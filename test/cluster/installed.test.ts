@@ -157,6 +157,26 @@ describe.skipIf(reason)('the Debian package on fresh hosts with systemd', () => 
     await m3.type('holdfast status --wait m1=online --within 30');
   }, 90_000);
 
+  test('a systemd resource moves away without fencing while systemd stops the daemon', async () => {
+    const unit = `printf '[Service]\\nExecStart=/bin/sleep 1000\\n' > /run/systemd/system/sleeper.service`;
+    for (const machine of machines) await machine.type(`${unit}; systemctl daemon-reload`);
+    await m3.type('holdfast configure primitive sleeper systemd:sleeper op monitor interval=10s');
+    const fenced = power.executed.length;
+    // The second command queues both stop jobs at once, as a shutdown of the host does.
+    for (const command of ['restart holdfastd', 'stop holdfastd sleeper && systemctl start holdfastd']) {
+      await m3.type('holdfast status --wait sleeper=running --within 30');
+      const where = await m3.type('holdfast resource locate sleeper');
+      const holder = machines.find(({ name }) => where.includes(`: ${name}`))!;
+      await holder.type(`systemctl ${command}`);
+      await machines
+        .find((each) => each !== holder)!
+        .type(`holdfast status --wait ${holder.name}=online --within 30`);
+      expect(power.executed.slice(fenced), command).toEqual([]);
+    }
+    await m3.type('holdfast resource stop sleeper --yes && holdfast configure delete sleeper');
+    for (const machine of machines) await machine.type('rm /run/systemd/system/sleeper.service');
+  }, 150_000);
+
   test('removing the node and purging the package leaves no files', async () => {
     await runSection('Take it away again');
     expect(await m3.type(FIND_LEFTOVERS)).toBe(readFileSync(join(shared, 'before'), 'utf8'));

@@ -25,11 +25,13 @@ const START = `
 if [ -d "$3" ] && mkdir -p "$3/$2.d" && printf %s "$5" > "$3/$2.d/$4"; then "$1" daemon-reload; fi 2>/dev/null
 exec "$1" start -- "$2"`;
 
-/** Script that stops a unit and removes the drop-in, so that a manual start behaves normally. */
+/**
+ * Script that removes the drop-in and stops a unit. The drop-in must go first: while systemd is stopping holdfastd, its
+ * ordering would make the unit's stop wait for the daemon, which is itself waiting for that stop.
+ */
 const STOP = `
-"$1" stop -- "$2"; code=$?
 if rm "$3/$2.d/$4"; then rmdir "$3/$2.d"; "$1" daemon-reload; fi 2>/dev/null
-exit $code`;
+exec "$1" stop -- "$2"`;
 
 /** Builds the command line for an action on a systemd unit. */
 export function systemdInvocation(run: AgentRun, host: InvocationHost): Invocation | NoInvocation {
