@@ -10,6 +10,7 @@ import {
 } from '@holdfast/formats';
 import { type Configuration, type NodeState, primitivesOf, validateConfiguration } from '@holdfast/model';
 import { computeTransition, type Decision } from '@holdfast/policy-engine';
+import { settle } from '@holdfast/simulate';
 import { describe, expect, it } from 'vitest';
 import { ROOT } from './source-files.ts';
 
@@ -117,6 +118,27 @@ describe('placement that docs/configuration.md describes', () => {
     const decisions = decide('location reports-prefers-n2 reports 50: n2');
     expect(nodesOf(decisions, 'web-server')).toEqual(['n2']);
     expect(nodesOf(decisions, 'reports')).toEqual(['n3']);
+  });
+
+  it.each([
+    ['true', ['Move reports', 'Move web']],
+    ['false', ['Stop reports']],
+  ])('a resource with critical=%s that is left only the node of its target: %j', (critical, expected) => {
+    const statements = [
+      'property stonith-enabled=false',
+      'primitive web ocf:pacemaker:Dummy',
+      `primitive reports ocf:pacemaker:Dummy meta critical=${critical}`,
+      'location web-prefers-n1 web 100: n1',
+      'colocation reports-apart-from-web -inf: reports web',
+    ];
+    const status = { nodes: NODES.map(onlineNode), tickets: [] };
+    const running = settle({ header: { 'have-quorum': 'true' }, configuration: load(statements), status }, 0);
+    const bans = ['n2', 'n3'].map((node) => `location not-${node} reports -inf: ${node}`);
+    const { decisions } = settle(
+      { ...running.information, configuration: load([...statements, ...bans]) },
+      0,
+    );
+    expect(decisions.map(({ verb, subject }) => `${verb} ${subject}`).sort()).toEqual(expected);
   });
 
   it('a clone has one instance on each node', () => {

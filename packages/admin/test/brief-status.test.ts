@@ -382,7 +382,7 @@ describe('a degraded cluster is not reported as healthy', () => {
     );
     const alike = stops.map(({ resource }) => ({ resource, reason: 'n2: the node is in standby' }));
     expect(lossOf({ ...loss, stops: alike })).toBe(
-      'A failure of n1 would stop db, ip: n2: the node is in standby.',
+      'A failure of n1 would stop db, ip (n2: the node is in standby).',
     );
   });
 

@@ -41,6 +41,6 @@ test('a change warns only about the additional resources that a node failure wou
   const warnings = await redundancyWarnings(client, async () => ({ now: after, after }));
   clock.mockRestore();
   expect(warnings).toEqual([
-    'after this change, a failure of n1 would stop web: n2, n3: the node is in standby.',
+    'after this change, a failure of n1 would stop web (n2, n3: the node is in standby).',
   ]);
 }, 60_000);

@@ -31,7 +31,9 @@ export function lossOf({ member, quorum, proof, stops }: LossForecast): string {
     ...(demoted.length > 0 ? [`leave ${listed(demoted)} without a promoted instance`] : []),
   ];
   const reason = proof ? firstStopReason(stops, member) : `${member} cannot be fenced`;
-  return `A failure of ${member} would ${effects.join(' and ')}${reason === '' ? '' : `: ${reason}`}.`;
+  // A list of reasons by node has colons of its own.
+  const cause = /^[^\s(]+(, \S+)*: /.test(reason) ? ` (${reason})` : reason && `: ${reason}`;
+  return `A failure of ${member} would ${effects.join(' and ')}${cause}.`;
 }
 
 /** Returns the reason that the first resource stops. The others depend on it or have their own reasons. */

@@ -65,6 +65,10 @@ interface DevFlags {
 export async function runDev(args: readonly string[], log: Log): Promise<number> {
   // The command after `enter` has its own options, which must not be parsed here.
   const enter = args.indexOf('enter');
+  if (enter >= 0 && args[enter + 1]?.startsWith('-'))
+    throw new HoldfastError('USAGE', {
+      problem: 'put options before "enter": holdfast dev --dir DIR enter NODE',
+    });
   const { words, options } = readArguments(enter < 0 ? args : args.slice(0, enter));
   const [command = enter < 0 ? 'start' : 'enter', subject = ''] = words;
   if (options.help || command === 'help') {

@@ -187,7 +187,7 @@ function formatFence(fence: FenceReport, { paint, nowMs }: StatusFormat): string
   const why = error === undefined ? reason : `${error} (reason for fencing: ${reason})`;
   const shown =
     state === 'done' ? paint.good(state) : state === 'failed' ? paint.bad(state) : paint.warn(state);
-  const by = device === null ? '' : ` by ${device}`;
+  const by = device ? ` by ${device}` : '';
   return `  * ${action} of ${target} ${shown}${by} ${formatAge(nowMs - atMs)} ago, requested by ${requestedBy}: ${why}`;
 }
 
