@@ -180,7 +180,7 @@ export function testTwoMachines(setup: string): void {
     test.each(documented.map((cells) => [cells[0] ?? '', cells[column] ?? '']))(
       '%s: %s',
       async (event, claim) => {
-        const { happen, repair, mayReset } = TWO_MACHINE_EVENTS[event]!;
+        const { happen, repair, mayReset, maxResets = 1 } = TWO_MACHINE_EVENTS[event]!;
         const now = await eventContext();
         const observer = room.observer!;
         beganMs = Date.now();
@@ -198,7 +198,7 @@ export function testTwoMachines(setup: string): void {
         const reset = room.power.executed.filter(({ atMs }) => atMs > beganMs).map(({ machine }) => machine);
         const allowed = mayReset?.(now).map(({ name }) => name) ?? [];
         expect(reset.filter((name) => !allowed.includes(name))).toEqual([]);
-        expect(reset.length).toBeLessThan(2);
+        expect(reset.length).toBeLessThanOrEqual(maxResets);
         expect(observer.running).toBe(true);
         expect(observer.overlapsSince(beganMs)).toEqual([]);
       },

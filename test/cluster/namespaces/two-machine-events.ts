@@ -17,6 +17,11 @@ interface TwoMachineEvent {
   readonly repair?: (scene: EventContext) => Promise<void>;
   /** Returns the nodes that may be fenced because of the event. If absent, none may be. */
   readonly mayReset?: (scene: EventContext) => readonly Machine[];
+  /**
+   * How often a node may be reset. If a host boots while an order for its previous incarnation is in flight, that order
+   * resets it but confirms nothing about the new incarnation, which must then be fenced too. @default 1
+   */
+  readonly maxResets?: number;
 }
 
 /** Time that a switch takes to restart. Milliseconds. */
@@ -75,6 +80,7 @@ export const TWO_MACHINE_EVENTS: Readonly<Record<string, TwoMachineEvent>> = {
       await scene.room.boot(scene.idle);
     },
     mayReset: ({ idle }) => [idle],
+    maxResets: 2,
   },
   'the active node crashes, and its fence device fails with it': {
     happen: async (scene) => {
@@ -86,6 +92,7 @@ export const TWO_MACHINE_EVENTS: Readonly<Record<string, TwoMachineEvent>> = {
       await scene.room.boot(scene.runner);
     },
     mayReset: ({ runner }) => [runner],
+    maxResets: 2,
   },
   'the link is cut': { happen: cut, repair: heal, mayReset: ({ idle }) => [idle] },
   'the link is cut, and the fence devices are down': {
