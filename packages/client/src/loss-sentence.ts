@@ -15,8 +15,11 @@ export function lossSentence(forecast: readonly LossForecast[], isWhole = true):
   if (worst === undefined) return `The cluster can survive the failure of any 1 of ${machines} nodes.`;
   if (bad.length === machines && bad.every(({ quorum }) => !quorum))
     return 'No redundancy: one more node failure loses quorum.';
-  const others = `${bad.length > 2 ? 'any of ' : ''}${listed(bad.slice(1).map(({ member }) => member))}`;
-  const more = bad.length > 1 ? ` A failure of ${others} would also cause an outage.` : '';
+  const rest = bad.slice(1);
+  const others = `${rest.length > 1 ? 'any of ' : ''}${listed(rest.map(({ member }) => member))}`;
+  const affected = [...new Set(rest.flatMap(({ stops }) => stops.map(({ resource }) => resource)))];
+  const effect = rest.every(({ quorum }) => quorum) ? `an outage of ${listed(affected)}` : 'an outage';
+  const more = rest.length > 0 ? ` A failure of ${others} would also cause ${effect}.` : '';
   return `${lossOf(worst)}${more}`;
 }
 

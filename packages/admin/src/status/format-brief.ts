@@ -91,7 +91,9 @@ function formatPlacement(status: StatusReport, { width }: BriefFormat): string[]
 
 function formatRest(status: StatusReport, { paint, width }: BriefFormat): string[] {
   const { nodes, leader, transition, ageMs, quorate } = status;
-  const online = nodes.filter(({ state }) => state === 'online').map(({ name }) => name);
+  const online = nodes
+    .filter(({ state }) => state === 'online')
+    .map(({ name, witness }) => (witness ? `${name} (witness)` : name));
   const { services, well, disabled, copies } = countServices(status);
   const names = online.length === 0 ? '' : `: ${listed(online, 12)}`;
   const leaderNote = leader === null ? '' : `; leader: ${leader}`;

@@ -254,7 +254,7 @@ export const CATALOGUE = {
     what: '{node} was not fenced: {problem}',
     why: 'a node counts as fenced only after a fencing confirmation',
     action:
-      'check the fence devices; or verify that the node is powered off, then run: holdfast node confirm ' +
+      'configure or repair a fence device; or, only if the node is powered off, run: holdfast node confirm ' +
       '{node} --powered-off --reason TEXT',
     exitCode: EXIT.error,
   },

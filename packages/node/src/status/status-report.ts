@@ -246,7 +246,8 @@ function adviceOf({ replica }: StatusView, leadership: LeaderView | undefined): 
     found.push(
       statusWarning(
         'TWO_VOTERS',
-        'The cluster has only two voters: if one is lost, the other must fence it to continue. Add a witness.',
+        'The cluster has only two voters: if one is lost, the other must fence it to continue. ' +
+          'Join a third host as a witness (holdfast cluster token --witness).',
       ),
     );
   const laggards = FeatureLevels.laggards(replica);

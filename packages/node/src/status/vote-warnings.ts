@@ -148,7 +148,7 @@ export function fencingWarnings(context: StatusView, isConfigured: boolean): Sta
   return untimed.map(({ name }) =>
     statusWarning(
       'FENCING_UNTESTED',
-      `Fencing of ${name} has never been tested: if its peer fails, ${name} may wait up to a minute to take over. ` +
+      `Fencing of ${name} has never been tested, so its duration is unknown and a failover may wait up to a minute. ` +
         `Test it while the node runs no resources: holdfast node fence ${name}`,
       { nodes: [name] },
     ),

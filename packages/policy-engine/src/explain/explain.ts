@@ -9,7 +9,7 @@ import type { ResourceInstance } from '../state/resource-instance.ts';
 import { type ScoreChange, sum } from '../state/score-journal.ts';
 import { isAvailable } from '../steps/node-available.ts';
 import { describeFailure, FAILURE_SOURCES } from './failure-text.ts';
-import { describeBans } from './score-source-text.ts';
+import { describeBans, describeSource } from './score-source-text.ts';
 
 /**
  * Explains each primitive: the decisions, its score on each node with the contributions that add up to it, why other
@@ -69,7 +69,12 @@ function reasonAgainst({ state, resource, node, known, score, contributions }: N
       ...(others.length === 0 ? [] : [describeBans(others)]),
     ].join(', ');
   }
-  if (score < 0) return 'its score is negative';
+  if (score < 0) {
+    const against = contributions
+      .filter((part) => part.score < 0)
+      .map(({ source }) => describeSource(source));
+    return `its score is negative (${[...new Set(against)].join(', ')})`;
+  }
   const chosen = resource.assignedTo;
   const later = describeFailback(state, { resource, node, lead: scoreMarginOver(resource, node) });
   if (later !== undefined) return later;

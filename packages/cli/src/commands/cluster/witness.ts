@@ -86,6 +86,7 @@ export class ClusterWitness extends EditCommand {
     if (known === undefined) {
       this.printLines(
         'No S3 tiebreaker is configured. To set one: holdfast cluster witness STORE --key-file FILE',
+        'A witness node is a different kind of tiebreaker. To add one: holdfast cluster token --witness',
       );
       return { store: null, decides: false };
     }

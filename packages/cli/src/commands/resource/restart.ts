@@ -60,7 +60,7 @@ export class ResourceRestart extends ResourceCommand {
       client,
       waitS,
       args.id,
-      `starting ${args.id}`,
+      `waiting for ${args.id} to start`,
       (status) => isRunning(status, args.id) && (!wasPromoted || isPromoted(status, args.id)),
     );
     this.printLines(`${args.id} is running`);

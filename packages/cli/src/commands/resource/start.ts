@@ -31,8 +31,12 @@ export class ResourceStart extends ResourceCommand {
     );
     if (edit.applied && this.waitOf(flags) > 0)
       for (const id of named) {
-        const reached = await this.waitFor(this.client(flags), flags.wait, id, `starting ${id}`, (status) =>
-          isRunning(status, id),
+        const reached = await this.waitFor(
+          this.client(flags),
+          flags.wait,
+          id,
+          `waiting for ${id} to start`,
+          (status) => isRunning(status, id),
         );
         const isUnpromoted = reportsOf(reached, id).some(({ lacksPromoted }) => lacksPromoted);
         this.printLines(
