@@ -60,7 +60,7 @@ const PARAMETERS = {
     text: 'Detect address conflicts',
     longText:
       'Before the start, check whether another host responds on the address, which takes 0.15 seconds. The start ' +
-      'fails if a host still responds after 3 seconds. If disabled, the address is added without this check.',
+      'fails if a host still responds after 3 seconds. If disabled, an IPv4 address is added without this check.',
     default: true,
   }),
 };

@@ -156,14 +156,14 @@ describe('cluster check', () => {
     const forecast = ['a', 'b'].map((member) => ({ member, quorum: true, proof: member === 'a', stops: [] }));
     const findings = checkCluster({ status: { ...statusOf([LINK], {}), forecast }, machines });
     expect(textsOf(findings, 'fencing')).toEqual([
-      'advice: of a has never been tested',
+      'advice: of a has no test on record',
       expect.stringMatching(/^problem: of b is not possible with any device/),
     ]);
     const alone = checkCluster({
       status: { ...statusOf([LINK], {}), forecast: forecast.slice(1) },
       machines,
     });
-    expect(textsOf(alone, 'fencing')).toContain('advice: of b has never been tested');
+    expect(textsOf(alone, 'fencing')).toContain('advice: of b has no test on record');
     const off = found([machine('a'), machine('b')], undefined, { configured: false });
     expect(textsOf(off, 'fencing')).toEqual([expect.stringMatching(/^problem: disabled/)]);
   });

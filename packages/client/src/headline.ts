@@ -80,7 +80,7 @@ function stateSentence(status: StatusReport): string {
   if (isUnheard(status)) return `${answeredBy} has not received a status from the leader yet.`;
   const { wanted, well, unwatched } = countServices(status);
   const missing = wanted - well;
-  if (wanted === 0) return 'No resources are configured to run.';
+  if (wanted === 0) return 'No resources are expected to run.';
   if (missing > 0) {
     const stopped = servicesOf(status).filter(
       (each) => each.nodes.length === 0 && !isStoppedOnPurpose(each),

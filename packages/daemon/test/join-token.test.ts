@@ -21,8 +21,8 @@ describe('join token', () => {
     const text = encodeJoinToken(TOKEN);
     for (let at = 0; at < text.length; at += 1) {
       const flipped = text.slice(0, at) + (text[at] === 'A' ? 'B' : 'A') + text.slice(at + 1);
-      expect(() => decodeJoinToken(text.slice(0, at))).toThrow(/invalid join token/);
-      expect(() => decodeJoinToken(flipped)).toThrow(/invalid join token/);
+      expect(() => decodeJoinToken(text.slice(0, at))).toThrow(/cannot use the join token/);
+      expect(() => decodeJoinToken(flipped)).toThrow(/cannot use the join token/);
     }
   });
 

@@ -29,7 +29,7 @@ describe('the status of one of two voters', () => {
     world.run(30_000);
     const text = warningsAt(world, runner);
     expect(text).toMatch(
-      /1 of 2 votes, no quorum since 20\S+: this node keeps its resources running but starts no others until n/,
+      /1 of 2 votes, no quorum since 20\S+: until n\d rejoins or is fenced, this node keeps its resources running but/,
     );
     expect(text).toContain(`Fencing of ${other(runner)} failed`);
     expect(text).toContain(`holdfast node confirm ${other(runner)} --powered-off`);
@@ -123,9 +123,19 @@ test('the status warns that one more loss stops the cluster while the witness is
 describe('the status of an isolated node', () => {
   test.each([
     ['stonith-enabled', 'false', 'keeps its resources running', true],
-    ['no-quorum-policy', 'stop', 'stops its resources (no-quorum-policy=stop)', false],
-    ['no-quorum-policy', 'demote', 'demotes or stops its resources (no-quorum-policy=demote)', false],
-    ['unsafe-recovery', 'true', 'stops its resources because other nodes may take them over', false],
+    ['no-quorum-policy', 'stop', 'stops its exclusive resources (no-quorum-policy=stop)', false],
+    [
+      'no-quorum-policy',
+      'demote',
+      'demotes or stops its exclusive resources (no-quorum-policy=demote)',
+      false,
+    ],
+    [
+      'unsafe-recovery',
+      'true',
+      'stops its exclusive resources because other nodes may take them over',
+      false,
+    ],
   ])('with %s=%s reports what happens to its resources', (name, value, expected, keepsRunning) => {
     const world = new InMemoryWorld();
     bootCluster(world, ['n1', 'n2', 'n3']);

@@ -64,7 +64,7 @@ function reasonsFor(parts: readonly ResourceExplanation[], here: readonly string
     }
   }
   return [
-    `  reason: ${found.size > 0 ? [...found].join('; ') : 'it is allowed to run there (no node preference applies)'}`,
+    `  reason: ${found.size > 0 ? [...found].join('; ') : 'it is allowed to run there (no positive score applies)'}`,
   ];
 }
 

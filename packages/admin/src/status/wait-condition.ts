@@ -36,9 +36,8 @@ const CLUSTER_CONDITIONS: Readonly<Record<string, WaitCondition>> = {
     },
     problem: (status) => {
       const [first] = status ? problemsOf(status) : [];
-      return first
-        ? `${listed(first.subjects)} ${stripSentenceEnd(first.text)}`.trim()
-        : 'no status was received';
+      if (first) return `${listed(first.subjects)} ${stripSentenceEnd(first.text)}`.trim();
+      return status ? 'not all resources are running yet' : 'no status was received';
     },
   },
 };

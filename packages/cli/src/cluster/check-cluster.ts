@@ -260,7 +260,7 @@ function fencingOf(
     .sort((a, b) => b.atMs - a.atMs);
   const action = `test it while no resources are running on ${name}: holdfast cluster check --fence ${name}`;
   if (last === undefined)
-    return { level: 'advice', subject, text: `of ${name} has never been tested`, action };
+    return { level: 'advice', subject, text: `of ${name} has no test on record`, action };
   const when = new Date(last.atMs).toISOString().slice(0, 16).replace('T', ' ');
   if (last.state === 'done')
     return {

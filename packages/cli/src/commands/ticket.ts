@@ -22,9 +22,10 @@ const ACTIONS = {
 export class Ticket extends HoldfastCommand {
   static override summary = 'Grant, revoke or show the tickets of this site.';
   static override description =
-    'Resources with an rsc_ticket constraint run only while their ticket is granted. Holdfast cannot check whether ' +
-    'another site has the ticket, so "grant" and "revoke" require --force.\n\n' +
-    '"revoke" applies the loss policy of the resources. "standby" stops them without applying it, until "activate". ' +
+    'Resources with an rsc_ticket constraint need their ticket to start or to be promoted. Holdfast cannot check ' +
+    'whether another site has the ticket, so "grant" and "revoke" require --force.\n\n' +
+    '"revoke" applies the loss policy of the resources; with loss-policy=freeze they keep running. "standby" stops or ' +
+    'demotes them, without fencing or freezing, until "activate". ' +
     'Both wait until the resources that need the ticket are stopped or demoted. "list" lists all tickets, "show" ' +
     'prints whether a ticket is granted, "time" prints when it was last granted, and "delete" deletes its "granted" ' +
     'attribute.';

@@ -53,7 +53,7 @@ function typedText(typed: TypedEvent): string {
       return `${requestedBy} requested fencing of ${target} (${action}): ${reason}`;
     }
     case 'fenced':
-      return `${typed.fields.target} was fenced by ${typed.fields.device ?? 'its watchdog'}`;
+      return `${typed.fields.target} was ${typed.fields.action === 'on' ? 'unfenced' : 'fenced'} by ${typed.fields.device ?? 'its watchdog'}`;
     case 'member-lost': {
       const { node, unsafe } = typed.fields;
       return `${node} was lost${unsafe ? '; its resources are recovered without fencing confirmation' : ''}`;

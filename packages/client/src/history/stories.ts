@@ -169,11 +169,12 @@ function effectOf(event: TypedEvent): string[] {
   if (event.event === 'fencing-failed')
     return [`fencing of ${event.fields.target} FAILED: ${event.fields.reason}`];
   if (event.event !== 'fence-run-ended') return [];
-  const { target, device, ok, tookMs, output } = event.fields;
+  const { target, device, action, ok, tookMs, output } = event.fields;
+  const verb = action === 'on' ? 'unfence' : 'fence';
   const after = durationText(tookMs);
-  if (ok) return [`${target} was fenced by ${device} in ${after}`];
+  if (ok) return [`${target} was ${verb}d by ${device} in ${after}`];
   const lastOutput = output === '' ? '' : `: ${output.split('\n').at(-1)}`;
-  return [`${device} FAILED to fence ${target} after ${after}${lastOutput}`];
+  return [`${device} FAILED to ${verb} ${target} after ${after}${lastOutput}`];
 }
 
 /** Returns whether an event mentions one of the resources (or its instances) and one of the nodes. */

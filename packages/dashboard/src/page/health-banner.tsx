@@ -24,8 +24,8 @@ export function HealthBanner({ state, cluster }: HealthBannerProps) {
       )}
       {trust === 'minority' && (
         <p class="notice" role="alert">
-          <b>No quorum.</b> {view.answeredBy} is cut off from most of the cluster: this status may be out of
-          date. <OtherDashboards state={state} cluster={cluster} />
+          <b>No quorum on this node.</b> {view.answeredBy} is cut off from most of the cluster: this status
+          may be out of date. <OtherDashboards state={state} cluster={cluster} />
         </p>
       )}
       {trust === 'old' && (

@@ -164,7 +164,7 @@ function viewFencing({ fencing }: StatusReport): FencingView {
 }
 
 function viewFence({ target, action, state, device, reason, error, atMs }: FenceReport) {
-  const by = device === null ? '' : ` using ${device}`;
+  const by = device ? ` using ${device}` : '';
   const outcome = { pending: 'in progress', done: 'succeeded', failed: 'FAILED' }[state];
   return {
     text: `${action} of ${target} ${outcome}${by}: ${error ?? reason}`,

@@ -7,7 +7,7 @@ const SHOWN_IN_STATUS: Outcome = [
   'dropped',
   'use holdfast pool status to see which servers are healthy, and since when',
 ];
-const NO_CONNECTION_COUNT: Outcome = ['dropped', 'pools do not count connections per server'];
+const NO_CONNECTION_COUNT: Outcome = ['dropped', 'pools do not limit the number of connections per server'];
 
 /** Import outcomes for the lines of a `virtual_server` and its real servers, except checks (see `checkOf`). */
 const OUTCOMES: Readonly<Record<string, Outcome>> = {
@@ -55,7 +55,10 @@ export function poolOutcome({ words }: KeepalivedStatement): Outcome {
   if (keyword === 'lb_algo') {
     if (!SCHEDULERS.test(value)) return ['dropped', 'unknown scheduler'];
     if (/^(w?rr|sh|mh)$/.test(value)) return ['kept', 'converted to the parameter "method"'];
-    return ['changed', 'replaced by weighted round robin: pools do not count connections per server'];
+    return [
+      'changed',
+      'replaced by weighted round robin: the nftables backend cannot balance by connection count (backend=ipvs can)',
+    ];
   }
   if (keyword === 'lb_kind')
     return value.toUpperCase() === 'NAT'

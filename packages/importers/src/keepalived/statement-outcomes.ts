@@ -19,7 +19,7 @@ export const NO_MAIL: Outcome = [
   'keepalived sent no mail: it requires both notification_email and smtp_alert',
 ];
 const FIXED: Outcome = ['dropped', 'static setting: move it to the network configuration of this host'];
-const IPVS: Outcome = ['dropped', 'applies only to IPVS: pools balance with nftables'];
+const IPVS: Outcome = ['dropped', 'applies only to IPVS: imported pools use the nftables backend'];
 const SCRIPT_CHECK: Outcome = ['dropped', 'scripts are protected only by their file owner and permissions'];
 
 /** Import outcomes of top-level blocks that are not translated. */

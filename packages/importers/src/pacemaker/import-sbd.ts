@@ -58,7 +58,7 @@ function outcomeOf(key: string, value: string): Outcome {
       : [
           'kept',
           'converted to "watchdog" in holdfast.json. sbd holds the device until it exits: restart holdfastd after ' +
-            'stopping sbd',
+            'sbd has stopped with Corosync',
         ];
   return (Object.hasOwn(OUTCOMES, key) && OUTCOMES[key]) || ['dropped', 'applies only to the sbd process'];
 }

@@ -416,7 +416,7 @@ export const CATALOGUE = {
     exitCode: EXIT.data,
   },
   TOKEN_INVALID: {
-    what: 'invalid join token: {problem}',
+    what: 'cannot use the join token: {problem}',
     why: '',
     action: 'paste the complete token as one line, or create a new one with holdfast cluster token',
     exitCode: EXIT.data,

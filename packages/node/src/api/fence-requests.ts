@@ -21,7 +21,9 @@ export function fenceOnRequest(
   leadership.fencing.queue.clearFailures(node);
   recordRequest(context, `fence ${node} (${action})`, request);
   leadership.fencing.order(node, action, origin, 'requested by an operator', (proven, reason) => {
-    leadership.schedule.invalidateAndRetry(`${node} was fenced on request`);
+    leadership.schedule.invalidateAndRetry(
+      `the requested fencing of ${node} ${proven ? 'succeeded' : 'failed'}`,
+    );
     if (proven) respond({ ok: true, value: { node, action } });
     else respond(refusal('FENCING_FAILED', { node, problem: reason }));
   });

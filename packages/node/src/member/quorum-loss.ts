@@ -86,8 +86,9 @@ export class QuorumLoss {
 
   /** Summarises the effect of a policy for the status. */
   #resourceAction(policy: Policy): 'keep' | 'stop' | 'demote' {
-    const { maintenanceScope, options } = this.#context;
-    const isSpared = maintenanceScope.coversNode(options.name) && !this.#takeover.withoutProof();
+    const { autonomy, maintenanceScope, options } = this.#context;
+    const isSpared =
+      !autonomy.mustStopAll && maintenanceScope.coversNode(options.name) && !this.#takeover.withoutProof();
     if (policy === 'leave' || isSpared) return 'keep';
     return policy === 'demote' ? 'demote' : 'stop';
   }

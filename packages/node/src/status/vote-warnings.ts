@@ -76,8 +76,8 @@ export function voteWarnings(context: StatusView): StatusWarning[] {
   return context.tie.mayGoOn
     ? [
         noQuorum(
-          `${votes}, no quorum${since}: ${resourceActionText(context)} ` +
-            `until ${names} rejoins or is fenced.${turnText(context, names)}`,
+          `${votes}, no quorum${since}: until ${names} rejoins or is fenced, ` +
+            `${resourceActionText(context)}.${turnText(context, names)}`,
         ),
         statusWarning('FENCING_UNCONFIRMED', proofAdvice(context, names), { nodes: missing }),
       ]
@@ -230,7 +230,7 @@ function resourceActionText({ replica, tie: { resourceAction } }: StatusView): s
     policy === undefined || policy === 'ignore' || policy === 'freeze'
       ? 'because other nodes may take them over'
       : `(no-quorum-policy=${policy})`;
-  return `this node ${resourceAction === 'demote' ? 'demotes or stops' : 'stops'} its resources ${cause}`;
+  return `this node ${resourceAction === 'demote' ? 'demotes or stops' : 'stops'} its exclusive resources ${cause}`;
 }
 
 function proofAdvice({ tie, autonomy }: StatusView, name: string): string {

@@ -13,7 +13,7 @@ const RULES: readonly OptionRule[] = [
 
 const ALTERNATIVES = {
   'if i': 'omit it to show all links',
-  'reload R': 'the daemon reads its settings file only at startup',
+  'reload R': 'restart holdfastd, which reads its settings file only at startup',
   'reopen L': 'no action is needed, because the daemon logs to the journal',
   'kill k': 'holdfast node fence NODE',
   'shutdown H force': 'systemctl stop holdfastd',

@@ -27,7 +27,7 @@ export class ConfigureLoad extends EditCommand {
     '<%= config.bin %> configure load web.crm',
     '<%= config.bin %> configure load replace cib.xml',
   ];
-  static override usage = 'configure load [update|replace] FILE';
+  static override usage = 'configure load [update|replace|push] FILE';
   static override flags = {
     'keep-nodes': Flags.boolean({
       description: 'When replacing the configuration, keep nodes that are not in the file',
