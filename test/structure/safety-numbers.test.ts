@@ -26,7 +26,9 @@ test('every rule and invariant that is cited is defined in docs/safety.md', () =
   const documents = [
     'README.md',
     'ARCHITECTURE.md',
-    ...readdirSync(join(ROOT, 'docs')).map((name) => `docs/${name}`),
+    ...readdirSync(join(ROOT, 'docs'))
+      .filter((name) => name.endsWith('.md'))
+      .map((name) => `docs/${name}`),
     ...packageNames().map((name) => `packages/${name}/README.md`),
   ];
   const texts = [
