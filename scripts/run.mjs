@@ -25,6 +25,7 @@ const COMMANDS = {
   test: (rest) => test('quick', rest),
   'test:system': (rest) => test('system', rest),
   'test:soak': (rest) => test('soak', rest),
+  'test:kernel': (rest) => test('kernel', rest),
   build,
   package: pack,
   prepare: prepareInstalled,

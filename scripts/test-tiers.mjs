@@ -1,5 +1,5 @@
-// Assigns the test files to `npm test`, `npm run test:system` and `npm run test:soak`. A path that ends in a slash stands
-// for all test files below it.
+// Assigns the test files to `npm test` and to the scripts `test:system`, `test:soak` and `test:kernel`. A path that ends
+// in a slash stands for all test files below it.
 
 /** Packages that use no clock, environment or socket. */
 const PURE = [
@@ -196,6 +196,7 @@ export function testTiers(seed) {
       },
       { name: 'long clusters', paths: LONG_CLUSTERS, workers: 3, env: { HOLDFAST_EVENTS: 'all' } },
     ],
+    kernel: [{ name: 'QEMU guests', paths: ['test/kernel/'], workers: 1 }],
   };
 }
 

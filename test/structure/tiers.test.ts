@@ -3,8 +3,8 @@ import { filesOf, LONGEST, type TestPhase, testTiers } from '../../scripts/test-
 import { PURE_PACKAGES } from './layers.ts';
 import { sourceFiles } from './source-files.ts';
 
-const { quick, system, soak } = testTiers(1);
-const phases = [...quick, ...system, ...soak];
+const { quick, system, soak, kernel } = testTiers(1);
+const phases = [...quick, ...system, ...soak, ...kernel];
 const sources = sourceFiles('packages', 'resource-agents', 'test');
 const tests = sources.map(({ path }) => path).filter((path) => path.endsWith('.test.ts'));
 const filesIn = (tier: readonly TestPhase[]) => tier.flatMap((phase) => filesOf(phase, tests));
