@@ -32,7 +32,7 @@ export async function buildAgents(dist = join(HERE, 'dist')) {
   const programs = agents.map(({ name, folder }) => ({ in: join(folder, 'main.ts'), out: name }));
   programs.push({ in: join(HERE, 'endpoint/forwarder.ts'), out: 'endpoint-forwarder' });
   programs.push({ in: join(HERE, 'pool/keeper.ts'), out: 'pool-keeper' });
-  for (const name of ['tracker', 'track-script'])
+  for (const name of ['dlm', 'tracker', 'track-script'])
     programs.push({ in: join(HERE, name, `${name}-keeper.ts`), out: `${name}-keeper` });
   await build({
     absWorkingDir: ROOT,

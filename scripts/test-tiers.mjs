@@ -4,6 +4,7 @@
 /** Packages that use no clock, environment or socket. */
 const PURE = [
   'consensus',
+  'dlm',
   'fencing',
   'formats',
   'importers',

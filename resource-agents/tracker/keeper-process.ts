@@ -1,6 +1,7 @@
 import { existsSync, rmSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { type AgentContext, AgentError, type AgentState, SupervisedProcess } from '@holdfast/agent-sdk';
+import { readIfPresent } from './run-files.ts';
 
 const FLAGS = ['--max-semi-space-size=1', '--max-old-space-size=64', '--no-warnings'];
 
@@ -24,11 +25,17 @@ export async function startKeeper(
     env: { ...context.environment, HOLDFAST_KEEPER_SETTINGS: JSON.stringify(settings) },
     logFile,
   });
+  const failure = (what: string) => {
+    const lastLine = readIfPresent(logFile)?.split('\n').at(-1);
+    return new AgentError(
+      `the background process ${what}; ${logFile} ${lastLine ? `ends with: ${lastLine}` : 'is empty'}`,
+    );
+  };
   const isReady = await context.waitUntil(() => {
-    if (keeper.find() === undefined) throw new AgentError(`the background process exited; see ${logFile}`);
+    if (keeper.find() === undefined) throw failure('exited');
     return existsSync(settings.readyFile);
   });
-  if (!isReady) throw new AgentError(`timed out waiting for the first result; see ${logFile}`);
+  if (!isReady) throw failure('did not become ready in time');
 }
 
 /** Returns the state of the background process. A crash is a failure, so that a stop withdraws its last result. */

@@ -12,7 +12,9 @@ export const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
   'policy-engine': ['model'],
   transition: ['model', 'ports'],
   fencing: ['model', 'ports'],
+  dlm: ['model', 'protocol'],
   node: [
+    'dlm',
     'model',
     'formats',
     'protocol',
@@ -47,6 +49,7 @@ export const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
   observe: ['formats', 'model', 'node', 'pacemaker-tools', 'ports', 'protocol', 'simulate', 'store'],
   daemon: [
     'access',
+    'dlm',
     'executor',
     'formats',
     'model',
@@ -73,6 +76,7 @@ export const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
     'simulate',
   ],
   simulator: [
+    'dlm',
     'node',
     'ports',
     'model',
@@ -99,6 +103,7 @@ export const PURE_PACKAGES = [
   'policy-engine',
   'transition',
   'fencing',
+  'dlm',
   'node',
   'simulate',
   'importers',

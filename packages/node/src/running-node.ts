@@ -10,6 +10,7 @@ import {
   type PeerMessage,
   type StatusReport,
 } from '@holdfast/protocol';
+import { DlmViews } from './api/dlm-requests.ts';
 import { LeaderApi } from './api/leader-api.ts';
 import { LocalRequests } from './api/local-requests.ts';
 import { RequestForwarder } from './api/request-forwarder.ts';
@@ -205,7 +206,9 @@ export class RunningNode {
     this.#member = member;
     this.#tieBreak = tieBreak;
     this.#leaderRole = leaderRole;
+    const dlmViews = new DlmViews(context);
     this.#requests = new LocalRequests(context, {
+      dlmViews,
       member,
       tieBreak,
       shutdown,
@@ -227,6 +230,7 @@ export class RunningNode {
       new ObjectStoreMonitor(context, member.operations.attributes),
       leaderRole,
       requests,
+      dlmViews,
       statusPublisher,
       lifecycleDriver,
       shutdown,

@@ -15,6 +15,10 @@ export const CONTROL_PATHS = {
   fail: 'POST /v1/fail',
   /** Acquires, releases or queries a cluster-wide claim: ClaimRequest, ClaimReport or null. */
   claim: 'POST /v1/claim',
+  /** Submits operations of the node's DLM controller: DlmBatch as `batch`, DlmBatchAnswer. */
+  dlm: 'POST /v1/dlm',
+  /** Returns the node's DLM state once its version exceeds `after`: DlmView. */
+  dlmView: 'POST /v1/dlm/view',
   fence: 'POST /v1/fence',
   confirmFenced: 'POST /v1/confirm-fenced',
   token: 'POST /v1/token',

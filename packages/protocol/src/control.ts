@@ -2,6 +2,7 @@ import type { ClusterInformation, ErrorCode } from '@holdfast/model';
 import type { Author } from './author.ts';
 import type { ClaimRequest } from './claim.ts';
 import type { PageTokenChange } from './dashboard-auth.ts';
+import type { DlmRequest } from './dlm.ts';
 import type { SiteTicketChange } from './site-ticket.ts';
 
 /**
@@ -41,6 +42,7 @@ type ApiRequestBody =
   | PageTokenChange
   | SiteTicketChange
   | ClaimRequest
+  | DlmRequest
   /**
    * Returns the latest status known to the node. `ofLeader` fetches the leader's current status, for clients that must
    * see their own changes; a leader of version 0.2.0 rejects it. `ofSelf` is for clients that need only the local

@@ -9,6 +9,7 @@ export type * from './control.ts';
 export * from './control-paths.ts';
 export * from './daemon-requests.ts';
 export * from './dashboard-auth.ts';
+export type * from './dlm.ts';
 export * from './drills.ts';
 export * from './feature-level.ts';
 export * from './framing.ts';

@@ -101,6 +101,14 @@ fi
 exit "$code"
 `;
 
+/** The part of `dlm_tool` that ocf:heartbeat:lvmlockd calls. The real program needs dlm_controld. */
+const DLM_TOOL = `#!/bin/sh
+[ "$1" = ls ] || { echo 'dlm_tool: only the command ls is supported' >&2; exit 1; }
+for path in /sys/kernel/dlm/\${2:-*}; do
+  [ ! -d "$path" ] || printf 'name          %s\\n' "\${path##*/}"
+done
+`;
+
 /**
  * Creates the directory of commands for agents. Only root and the daemon's user may access it, because the commands can
  * modify the cluster.
@@ -125,6 +133,8 @@ export function prepareCommandDirectory(directory: string, socket: string): void
   }
   rmSync(join(directory, 'crm_simulate'), { force: true });
   if (existsSync(SIMULATOR)) symlinkSync(SIMULATOR, join(directory, 'crm_simulate'));
+  rmSync(join(directory, 'dlm_tool'), { force: true });
+  writeFileSync(join(directory, 'dlm_tool'), DLM_TOOL, { mode: 0o700 });
   const calls = join(directory, CALLS);
   if (lstatSync(calls, { throwIfNoEntry: false })?.isFIFO()) return;
   rmSync(calls, { force: true, recursive: true });

@@ -1,3 +1,4 @@
+import { DLM_BATCH } from '@holdfast/dlm';
 import { HoldfastError, LIMITS, type TicketChange } from '@holdfast/model';
 import { type ApiRequest, CONTROL_PATHS } from '@holdfast/protocol';
 import type { RequestFields } from './request-fields.ts';
@@ -54,6 +55,16 @@ export const API_REQUESTS: Readonly<Record<string, Reader>> = {
     copy: fields.value('copy') ? fields.text('copy') : '',
     ...(fields.value('value') === null ? { value: null } : fields.optionalText('value')),
     origin: fields.text('origin'),
+  }),
+  [CONTROL_PATHS.dlm]: (fields) => ({
+    kind: 'dlm',
+    batch: fields.read('batch', DLM_BATCH, 'a batch of DLM operations'),
+  }),
+  [CONTROL_PATHS.dlmView]: (fields) => ({
+    kind: 'dlmView',
+    ...(fields.value('after') === undefined
+      ? {}
+      : { after: fields.count('after', 0, Number.MAX_SAFE_INTEGER) }),
   }),
   [CONTROL_PATHS.fence]: (fields) => ({
     kind: 'fence',

@@ -16,7 +16,7 @@ export class RequestFields {
   }
 
   text(name: string): string {
-    return this.#read(name, string(1, 4096), 'a string of 1 to 4096 characters');
+    return this.read(name, string(1, 4096), 'a string of 1 to 4096 characters');
   }
 
   /** Reads an optional string as an object to spread, which is empty if the field is absent. */
@@ -26,27 +26,27 @@ export class RequestFields {
   }
 
   flag(name: string, fallback: boolean): boolean {
-    return this.#read(name, flag, 'true or false', fallback);
+    return this.read(name, flag, 'true or false', fallback);
   }
 
   count(name: string, fallback: number, most: number): number {
     const inRange = where(number, (value) => value >= 0 && value <= most);
-    return this.#read(name, inRange, `a number from 0 to ${most}`, fallback);
+    return this.read(name, inRange, `a number from 0 to ${most}`, fallback);
   }
 
   oneOf<T extends string>(name: string, choices: readonly T[]): T {
-    return this.#read(name, oneOf(...choices), `one of ${choices.join(', ')}`);
+    return this.read(name, oneOf(...choices), `one of ${choices.join(', ')}`);
   }
 
   list(name: string, most: number): readonly unknown[] {
-    return this.#read(name, list(codec.anything, most), `a list of at most ${most} items`);
+    return this.read(name, list(codec.anything, most), `a list of at most ${most} items`);
   }
 
   texts(name: string): readonly string[] {
-    return this.#read(name, list(string(0, Infinity), 1000), 'a list of strings');
+    return this.read(name, list(string(0, Infinity), 1000), 'a list of strings');
   }
 
-  #read<T>(name: string, shape: codec.Codec<T>, expected: string, fallback?: T): T {
+  read<T>(name: string, shape: codec.Codec<T>, expected: string, fallback?: T): T {
     const value = this.#record[name] ?? fallback;
     return accepts(shape, value) ? value : refuse(`"${name}" must be ${expected}`);
   }

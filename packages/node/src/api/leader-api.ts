@@ -9,6 +9,7 @@ import { statusReport } from '../status/status-report.ts';
 import { changesNothing, claimCommand } from './claim-requests.ts';
 import { commitResponse, type Respond } from './commit-response.ts';
 import { dashboardTokenCommand } from './dashboard-token-changes.ts';
+import { dlmCommand } from './dlm-requests.ts';
 import { orderFailure } from './fail-requests.ts';
 import { confirmFenced, fenceOnRequest } from './fence-requests.ts';
 import { JoinHandler } from './join-handler.ts';
@@ -106,6 +107,12 @@ export class LeaderApi {
       case 'claim':
         this.#claim(request, respond);
         return;
+      case 'dlm': {
+        const command = dlmCommand(request);
+        if ('kind' in command) this.#write(command, respond);
+        else respond(command);
+        return;
+      }
       case 'removeMember':
       case 'memberAddresses':
         this.#members.handle(leadership, request, authorshipOf(this.#context, request), respond);

@@ -6,6 +6,7 @@ import type { NodeContext } from '../node-context.ts';
 import type { ShutdownController } from '../shutdown-controller.ts';
 import type { StatusPublisher } from '../status/status-publisher.ts';
 import { claimProblem } from './claim-requests.ts';
+import { type DlmViews, dlmProblem } from './dlm-requests.ts';
 import { type FailRequest, failOrderProblem, notRunning } from './fail-requests.ts';
 import { refusal } from './refusal.ts';
 import type { RequestForwarder } from './request-forwarder.ts';
@@ -16,6 +17,7 @@ export interface LocalRequestParts {
   readonly tieBreak: TieBreak;
   readonly shutdown: ShutdownController;
   readonly statusPublisher: StatusPublisher;
+  readonly dlmViews: DlmViews;
   /** Forwards the requests that need the leader. */
   readonly forwarder: RequestForwarder;
 }
@@ -33,6 +35,7 @@ export class LocalRequests {
   accept(requestId: number, request: ApiRequest): void {
     const response = this.#handleLocally(request);
     if (response) this.#context.outbox.emit({ kind: 'answer', requestId, response });
+    else if (request.kind === 'dlmView') this.#parts.dlmViews.accept(requestId, request.after);
     else this.#parts.forwarder.accept(requestId, request);
     if (request.kind === 'leave') this.#parts.shutdown.begin(request.timeoutMs);
   }
@@ -54,6 +57,9 @@ export class LocalRequests {
         return this.#fail(request);
       case 'claim':
         return claimProblem(this.#context.replica.state, request);
+      case 'dlm':
+      case 'dlmView':
+        return dlmProblem(this.#context.replica.state);
       case 'confirmFenced':
         return this.#confirmFenced(request);
       default:

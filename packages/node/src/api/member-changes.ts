@@ -51,7 +51,7 @@ export class MemberChanges {
       leadership.admissions.leave(node, incarnation, true);
       const answer: RemoveMemberAnswer = { state: 'leaving' };
       respond({ ok: true, value: answer });
-    } else if (status === 'lost' || replica.state.holdings.mayHold(node)) {
+    } else if (status === 'lost' || replica.state.mayBeInUse(node)) {
       const problem =
         status === 'lost' ? 'it is lost and has not been fenced' : 'resources may still be running on it';
       respond(refusal('MEMBER_STAYS', { node, problem }));

@@ -61,12 +61,11 @@ export class RequestForwarder {
     this.#unsent++;
   }
 
-  /** Binds a claim or fencing confirmation to the incarnation known now, as it may be delivered late (rule 8). */
+  /** Binds a request that concerns an incarnation to the one known now, as it may be delivered late (rule 8). */
   #withIncarnation(request: ApiRequest): ApiRequest {
-    if (request.kind === 'claim') {
-      const { options, incarnation } = this.#context;
-      return { ...request, life: { node: options.name, incarnation } };
-    }
+    const self = { node: this.#context.options.name, incarnation: this.#context.incarnation };
+    if (request.kind === 'claim') return { ...request, life: self };
+    if (request.kind === 'dlm') return { ...request, from: self };
     if (request.kind !== 'confirmFenced') return request;
     return { ...request, incarnation: this.#incarnationOf(request.node) };
   }

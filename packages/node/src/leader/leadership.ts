@@ -19,6 +19,7 @@ import { TransitionFencing } from './fencing/transition-fencing.ts';
 import { Admissions } from './members/admissions.ts';
 import { AttributeCoordinator } from './members/attribute-coordinator.ts';
 import { FeatureLevels } from './members/feature-levels.ts';
+import { RebootedDlmMembers } from './members/rebooted-dlm-members.ts';
 import { ReportRegistry } from './members/report-registry.ts';
 import { ReportResync } from './members/report-resync.ts';
 import { UnsafeRecoveryAcks } from './members/unsafe-recovery-acks.ts';
@@ -113,6 +114,7 @@ export class Leadership {
     const unsafeAcks = new UnsafeRecoveryAcks(context, reports);
     this.#parts = [
       new ClaimExpiry(context, reports),
+      new RebootedDlmMembers(context, reports),
       this.admissions,
       this.#attributes,
       levels,

@@ -1,5 +1,5 @@
 import type { TicketChange } from '@holdfast/model';
-import type { ApiError, Author, PageAuthority, PageToken } from '@holdfast/protocol';
+import type { ApiError, Author, DlmBatch, PageAuthority, PageToken } from '@holdfast/protocol';
 import type { AttributeChanges } from './replicated-attributes.ts';
 
 /** A node incarnation that may be running an exclusive instance. */
@@ -196,6 +196,10 @@ export type ReplicatedCommand =
     }
   /** Releases the claim made at `index` because its instance has stopped. Void for a newer claim. From level 4. */
   | { readonly kind: 'claimEnd'; readonly name: string; readonly index: number }
+  /** Applies operations of a node's DLM controller. Refused unless the incarnation is admitted. From level 7. */
+  | { readonly kind: 'dlm'; readonly node: string; readonly incarnation: number; readonly batch: DlmBatch }
+  /** Removes the DLM controller that this incarnation registered, because its host has rebooted. From level 7. */
+  | { readonly kind: 'dlmDrop'; readonly node: string; readonly incarnation: number }
   /** Records that a node has stopped its resources and left. */
   | {
       readonly kind: 'left';

@@ -90,6 +90,18 @@ function admit(
   return DONE;
 }
 
+/** Applies the operations of a DLM controller. It sends them again if its node is not admitted at the moment. */
+export function applyDlmBatch(
+  state: ReplicatedState,
+  index: number,
+  command: Extract<ReplicatedCommand, { kind: 'dlm' }>,
+): CommandOutcome {
+  const member = state.members.get(command.node);
+  if (member?.status !== 'admitted' || member.incarnation !== command.incarnation)
+    return refuse('REQUEST_INVALID', { problem: `the leader has not admitted ${command.node}` });
+  return { ok: true, value: state.dlm.apply(index, command, command.batch) };
+}
+
 /** Marks a node's store as rolled back, so that its identity no longer counts (rule 16). */
 export function markOutdated(
   state: ReplicatedState,
@@ -106,6 +118,7 @@ export function markOutdated(
 /** Applies a fencing confirmation, which releases everything that the incarnation owned. */
 export function applyProof(
   state: ReplicatedState,
+  index: number,
   command: Extract<ReplicatedCommand, { kind: 'proof' }>,
 ): CommandOutcome {
   const { target, targetIncarnation } = command;
@@ -119,8 +132,11 @@ export function applyProof(
   const tookMs = proof.tookMs ?? state.proofs.get(target)?.tookMs;
   state.proofs.set(target, tookMs === undefined ? proof : { ...proof, tookMs });
   state.holdings.releaseNode(target, targetIncarnation, keeps);
-  // Rule 18: a node that is only cut off from a fabric keeps running everything else, and keeps its claims.
-  if (command.method !== 'fabric') state.claims.releaseNode(target, targetIncarnation);
+  // Rule 18: a node that is only cut off from a fabric keeps running everything else, and keeps its claims and locks.
+  if (command.method !== 'fabric') {
+    state.claims.releaseNode(target, targetIncarnation);
+    state.dlm.drop(index, target, targetIncarnation);
+  }
   // Keep the status `left`, which needs no fencing, and `new`, which has no incarnation that could be fenced.
   if (member.status !== 'left' && member.status !== 'new')
     state.updateMember(member, { status: 'fenced', probed: false, leaving: false });

@@ -19,6 +19,7 @@ export function invite(
 /** Adds an invited node to the member list, possibly replacing a node of the same name that is down. */
 export function addMember(
   state: ReplicatedState,
+  index: number,
   command: Extract<ReplicatedCommand, { kind: 'addMember' }>,
 ): CommandOutcome {
   const { name, peerId, addresses, voter, witness, ticketPeerId, atMs } = command;
@@ -36,12 +37,15 @@ export function addMember(
     }
   }
   // A node that left in maintenance cannot be replaced: its services count as running until it restarts or is fenced.
-  if (known && (!mayBeReplaced(known) || (known.status === 'left' && state.holdings.mayHold(name)))) {
+  // Nor can a member of a DLM lockspace, whose kernel may still run after fabric fencing.
+  const isInUse = known?.status === 'left' ? state.mayBeInUse(name) : state.dlm.lockspacesOf(name).length > 0;
+  if (known && (!mayBeReplaced(known) || isInUse)) {
     return refuse('TOKEN_INVALID', { problem: `a node named ${name} already exists` });
   }
   if (ticketPeerId !== null) state.invitations.delete(ticketPeerId);
   if (known) state.replaced.add({ peerId: known.peerId, name, atMs });
   if (known) state.claims.releaseNode(name, known.incarnation);
+  if (known) state.dlm.drop(index, name, known.incarnation);
   const incarnation = known?.incarnation ?? state.removed.lastIncarnation(name);
   state.members.set(name, newMember({ name, peerId, addresses, voter, witness, incarnation }));
   state.memberVersion++;
@@ -64,6 +68,7 @@ export function moveMember(
 /** Removes a node that is down from the member list. */
 export function removeMember(
   state: ReplicatedState,
+  index: number,
   command: Extract<ReplicatedCommand, { kind: 'removeMember' }>,
 ): CommandOutcome {
   const { node } = command;
@@ -71,10 +76,11 @@ export function removeMember(
   if (!member) return DONE;
   // Rule 8: the resources that the node may still run must be confirmed stopped first.
   const isDown = member.status === 'new' || member.status === 'left' || member.status === 'fenced';
-  if (!isDown || state.holdings.mayHold(node)) return VOID;
+  if (!isDown || state.mayBeInUse(node)) return VOID;
   state.members.delete(node);
   state.proofs.delete(node);
   state.claims.releaseNode(node, member.incarnation);
+  state.dlm.drop(index, node, member.incarnation);
   state.removed.add(node, member.incarnation);
   state.memberVersion++;
   const author = authorOf(command);

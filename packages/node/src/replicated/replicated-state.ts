@@ -1,3 +1,4 @@
+import { ReplicatedDlm } from '@holdfast/dlm';
 import {
   EMPTY_REVISIONED_CONFIGURATION,
   type RevisionedConfiguration,
@@ -12,7 +13,13 @@ import { DONE } from './command-outcome.ts';
 import { commandText, evictLargeText } from './command-text.ts';
 import { configure, configureChange, configureStaged, stage } from './configuration-entries.ts';
 import { DashboardCredentials } from './dashboard-credentials.ts';
-import { applyIncarnationEntry, applyProof, markOutdated, recover } from './incarnation-entries.ts';
+import {
+  applyDlmBatch,
+  applyIncarnationEntry,
+  applyProof,
+  markOutdated,
+  recover,
+} from './incarnation-entries.ts';
 import { addMember, invite, moveMember, removeMember } from './member-list-entries.ts';
 import { commonFeatureLevel, type Invitation, type MemberRecord, type ProofRecord } from './member-record.ts';
 import { nodeAttributeChange } from './node-attribute-change.ts';
@@ -41,6 +48,7 @@ export class ReplicatedState {
   readonly pageTokens = new DashboardCredentials();
   readonly siteTickets = new SiteTickets();
   readonly claims = new Claims();
+  readonly dlm = new ReplicatedDlm();
   configuration: RevisionedConfiguration = EMPTY_REVISIONED_CONFIGURATION;
   /** Resources that were deleted and may still be active. */
   readonly retired = new RetiredResources();
@@ -82,6 +90,7 @@ export class ReplicatedState {
     const removedEntries = this.removed.toJson();
     const removed = removedEntries ? { removed: removedEntries } : {};
     const attributes = this.attributes.entries();
+    const dlm = this.dlm.toSnapshot();
     const data: Omit<SnapshotData, 'configuration' | 'staged'> = {
       members: [...this.members.values()],
       tickets: [...this.invitations.values()],
@@ -93,6 +102,7 @@ export class ReplicatedState {
       ...this.pageTokens.toSnapshot(),
       ...this.siteTickets.toSnapshot(),
       ...this.claims.toSnapshot(),
+      ...(dlm ? { dlm } : {}),
       ...this.retired.toSnapshot(),
       configIndex: this.configIndex,
       stopAll: this.stopAll,
@@ -129,6 +139,7 @@ export class ReplicatedState {
     this.pageTokens.restore(data);
     this.siteTickets.restore(data.siteTickets);
     this.claims.restore(data);
+    this.dlm.restore(data.dlm);
     this.configuration = data.configuration;
     this.retired.restore(data.retired);
     this.staged.restore(data.staged);
@@ -160,9 +171,9 @@ export class ReplicatedState {
           nodeAttributeChange(this.configuration.configuration, command.node, command.name, command.value),
         );
       case 'addMember':
-        return addMember(this, command);
+        return addMember(this, index, command);
       case 'removeMember':
-        return removeMember(this, command);
+        return removeMember(this, index, command);
       case 'addresses':
         return moveMember(this, command);
       case 'ticket':
@@ -178,6 +189,11 @@ export class ReplicatedState {
       case 'claim':
       case 'claimEnd':
         return this.claims.apply(index, command, this.members);
+      case 'dlm':
+        return applyDlmBatch(this, index, command);
+      case 'dlmDrop':
+        this.dlm.drop(index, command.node, command.incarnation);
+        return DONE;
       case 'grant':
         for (const holding of command.holdings) this.holdings.add(index, holding);
         return DONE;
@@ -185,7 +201,7 @@ export class ReplicatedState {
         for (const holding of command.holdings) this.holdings.remove(holding);
         return DONE;
       case 'proof':
-        return applyProof(this, command);
+        return applyProof(this, index, command);
       case 'audit':
         this.audits.add(auditOf(command));
         return DONE;
@@ -207,6 +223,11 @@ export class ReplicatedState {
       default:
         return applyIncarnationEntry(this, command);
     }
+  }
+
+  /** Returns true if a node that is down may still own an exclusive instance or use a cluster filesystem. */
+  mayBeInUse(node: string): boolean {
+    return this.holdings.mayHold(node) || this.dlm.lockspacesOf(node).length > 0;
   }
 
   /** Updates a node's record, and drops its transient attributes if it is no longer admitted. */

@@ -1,3 +1,4 @@
+import type { DlmSnapshot } from '@holdfast/dlm';
 import {
   parseInSlices,
   type RevisionedConfiguration,
@@ -30,6 +31,8 @@ export interface SnapshotData<C = unknown> extends ClaimsSnapshot {
   readonly siteTickets?: readonly TicketState[];
   /** Absent when there are none, and before version 0.10.0. */
   readonly retired?: readonly Retirement[];
+  /** Absent if no DLM controller has ever registered, which is always so below feature level 7. */
+  readonly dlm?: DlmSnapshot;
   readonly configuration: C;
   readonly configIndex: number;
   readonly stopAll: boolean;

@@ -1,0 +1,34 @@
+import type { NodeContext } from '../../node-context.ts';
+import type { ReportRegistry } from './report-registry.ts';
+
+/**
+ * Removes the DLM controller of a node that has rebooted without being fenced (rule 26). The other members of its
+ * lockspaces would otherwise wait for its locks until the node starts a new controller, which it may never do.
+ */
+export class RebootedDlmMembers {
+  readonly #context: NodeContext;
+  readonly #reports: ReportRegistry;
+  /** The nodes whose removal is in flight. */
+  readonly #dropping = new Set<string>();
+
+  constructor(context: NodeContext, reports: ReportRegistry) {
+    this.#context = context;
+    this.#reports = reports;
+  }
+
+  advance(): void {
+    const { replica } = this.#context;
+    for (const { node, incarnation } of replica.state.dlm.registrations()) {
+      const member = replica.state.members.get(node);
+      const report =
+        member?.status === 'admitted' ? this.#reports.current(node, member.incarnation) : undefined;
+      if (!report || incarnation >= report.bootSince || this.#dropping.has(node)) continue;
+      this.#dropping.add(node);
+      replica.propose([{ kind: 'dlmDrop', node, incarnation }], () => this.#dropping.delete(node));
+    }
+  }
+
+  nextDeadlineMs(): number {
+    return Number.POSITIVE_INFINITY;
+  }
+}
