@@ -29,6 +29,7 @@ export const WARNING_LEVELS = {
   NO_PROMOTION_SCORE: 'warning',
   RAN_TWICE: 'warning',
   DATABASE_DEGRADED: 'warning',
+  DLM_MEMBER_OFFLINE: 'warning',
   TICKET_LAPSED: 'warning',
   ALERT_UNDELIVERED: 'warning',
   EARLY_WARNING: 'warning',

@@ -13,6 +13,7 @@ import { FeatureLevels } from '../leader/members/feature-levels.ts';
 import { RUNNING_TWICE } from '../leader/ownership/discovered-instances.ts';
 import { ticketReports, ticketWarnings, withAwaitedTicket } from '../tickets/ticket-reports.ts';
 import { databaseHealth, withDatabaseLosses, withMissingPrimary } from './database-health.ts';
+import { dlmWarnings } from './dlm-warnings.ts';
 import { failureReports } from './failure-reports.ts';
 import type { LeaderView } from './leader-view.ts';
 import { missingPromotions } from './missing-promotions.ts';
@@ -181,6 +182,7 @@ function warnings(context: StatusView, leadership: LeaderView | undefined): Stat
         nodes: [name],
       });
   }
+  found.push(...dlmWarnings(context));
   for (const name of state.members.keys()) {
     const problem = context.oneWayPeers.problem(name, context.nowMs);
     if (problem !== undefined) warn('ONE_WAY_LINK', `${problem}.`, { nodes: [name] });
