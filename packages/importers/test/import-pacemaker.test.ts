@@ -189,23 +189,6 @@ describe('features without a Holdfast equivalent', () => {
     expect(noteOf(result, 'rsc_location on-guest')).toMatch(/^changed: has no effect until guest1/);
   });
 
-  test('drops the DLM, which would reset nodes if Corosync stopped while it runs', () => {
-    const locks = `<clone id="dlm-clone"><primitive id="dlm" class="ocf" provider="pacemaker" type="controld"/></clone>`;
-    expect(noteOf(imported(locks), 'primitive dlm')).toMatch(/^dropped: .*do not stop Corosync/);
-  });
-
-  test('replaces SBD shared-disk fencing with watchdog fencing', () => {
-    const result = imported(`${DUMMY}<primitive id="sbd" class="stonith" type="external/sbd"/>`, {
-      sbd: 'SBD_WATCHDOG_DEV=/dev/null\nSBD_WATCHDOG_DEV=\nSBD_DEVICE="/dev/sda1"\nSBD_WATCHDOG_TIMEOUT=15\n',
-      options: '<nvpair id="w" name="stonith-watchdog-timeout" value="-1"/>',
-    });
-    const text = printConfiguration(result.configuration);
-    expect(text).toContain('fencing-watchdog-timeout=15s');
-    expect(text).not.toMatch(/stonith|external/);
-    expect(noteOf(result, 'SBD_DEVICE')).toContain('sbd -d DEVICE dump');
-    expect(result.machines.map(({ watchdog }) => watchdog)).toEqual(['/dev/watchdog', '/dev/watchdog']);
-  });
-
   test('keeps ticket constraints, so that no two sites run the same resource', () => {
     const result = imported(DUMMY, {
       constraints: '<rsc_ticket id="t" rsc="web" ticket="A" loss-policy="stop"/>',

@@ -84,6 +84,7 @@ export * from './status/change-ticket.ts';
 export * from './status/cluster-information.ts';
 export * from './status/cluster-status.ts';
 export * from './status/operation-record.ts';
+export * from './status/poison-pill.ts';
 export * from './status/ticket-lapse.ts';
 export { checkEntity } from './validate/check-entity.ts';
 export { factsOf } from './validate/entity-facts.ts';

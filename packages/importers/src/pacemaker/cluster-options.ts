@@ -36,8 +36,8 @@ const INFORMATIONAL_OPTIONS: readonly string[] = [
 export interface Watchdogs {
   /** The time after which a watchdog resets its node, such as `5s`. Undefined if no file sets it. */
   readonly timeout: string | undefined;
-  /** Whether the watchdogs must replace shared-disk (sbd) fencing. */
-  readonly replaceDisk: boolean;
+  /** Whether sbd keeps the watchdogs, for poison-pill fencing. */
+  readonly belongToSbd: boolean;
 }
 
 /** Converts the cluster options: drops those that Holdfast ignores, and turns maintenance mode on. */
@@ -46,9 +46,10 @@ export function convertOptions(
   watchdogs: Watchdogs,
 ): readonly AttributeBlock[] {
   const old = [OLD_WATCHDOG_TIMEOUT, WATCHDOG_TIMEOUT].flatMap((name) => findInBlocks(options, name) ?? []);
-  const usesWatchdog = watchdogs.replaceDisk || old.some((value) => !/^0*[a-z]*$/i.test(value.trim()));
+  const usesWatchdog = !watchdogs.belongToSbd && old.some((value) => !/^0*[a-z]*$/i.test(value.trim()));
   // An option that the import sets is removed from every set, because another set could take precedence.
-  const replaced: readonly string[] = usesWatchdog ? [MAINTENANCE, WATCHDOG_TIMEOUT] : [MAINTENANCE];
+  const replaced: readonly string[] =
+    usesWatchdog || watchdogs.belongToSbd ? [MAINTENANCE, WATCHDOG_TIMEOUT] : [MAINTENANCE];
   const isKept = ({ name = '' }: NameValue): boolean =>
     !isDropped(name) && !replaced.includes(currentOptionName(name));
   const kept = options.map((block) => ({ ...block, pairs: block.pairs.filter(isKept).map(inLowerCase) }));
@@ -169,6 +170,8 @@ export function optionOutcome({ element, isConditional }: SourceObject, cluster:
   if (moved) return ['changed', `converted to ${moved.name} in ${moved.section}`];
   if (INFORMATIONAL_OPTIONS.includes(name)) return ['dropped', 'internal to Pacemaker'];
   if (isDropped(name)) return ['dropped', 'has no effect in Holdfast (docs/cluster-options.md)'];
+  if (name === WATCHDOG_TIMEOUT && cluster.usesSbd)
+    return ['dropped', 'sbd holds the watchdog, so a lost node never counts as fenced by its timeout alone'];
   if (name === MAINTENANCE)
     return isConditional
       ? ['dropped', 'a rule cannot schedule maintenance: use holdfast maintenance on and off']

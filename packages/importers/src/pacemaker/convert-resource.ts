@@ -19,13 +19,18 @@ const GUEST_META = [
 
 /** Adapts a resource and its members to what Holdfast supports. */
 export function convertResource(resource: Resource, report: ReportChange): Resource {
+  return mapPrimitives(resource, (each) => convertPrimitive(each, report));
+}
+
+/** Replaces the primitives of a resource. That of a bundle is left alone, because the import drops it. */
+export function mapPrimitives(resource: Resource, convert: (primitive: Primitive) => Primitive): Resource {
   switch (resource.kind) {
     case 'primitive':
-      return convertPrimitive(resource, report);
+      return convert(resource);
     case 'group':
-      return { ...resource, members: resource.members.map((each) => convertPrimitive(each, report)) };
+      return { ...resource, members: resource.members.map((each) => convert(each)) };
     case 'clone':
-      return { ...resource, child: convertResource(resource.child, report) as typeof resource.child };
+      return { ...resource, child: mapPrimitives(resource.child, convert) as typeof resource.child };
     case 'bundle':
       return resource;
   }

@@ -21,8 +21,10 @@ import {
 } from './cluster-options.ts';
 import { convertResource } from './convert-resource.ts';
 import { type ImportedCluster, importedCluster, missingFencing } from './imported-cluster.ts';
+import { reportLockUsers } from './lock-users.ts';
 import { defaultOutcome, type ReportChange, reportDifferences } from './object-differences.ts';
-import { type DroppedObject, findUnsupportedResources, isSbdDevice } from './unsupported-resources.ts';
+import { replaceAgents, usesPoisonPill } from './replaced-agents.ts';
+import { type DroppedObject, findUnsupportedResources } from './unsupported-resources.ts';
 
 /** Attributes that Pacemaker uses internally to track nodes and failures. */
 const PACEMAKER_INTERNAL = /^(#|fail-count-|last-failure-|(shutdown|terminate|probe_complete)$)/;
@@ -57,6 +59,8 @@ export interface CibContext {
   readonly members: readonly string[];
   /** The time after which a watchdog resets its node, such as `5s`. Undefined if no file sets it. */
   readonly watchdogTimeout: string | undefined;
+  /** The disks in sbd's settings. */
+  readonly sbdDisks: readonly string[];
 }
 
 /** The result of importing a CIB, as input to the rest of the import. */
@@ -87,12 +91,14 @@ export function readCib(file: ForeignFile, list: ImportReport): Cib {
  * Imports a CIB for a cluster that will take over its services. Unsupported resources are dropped, and
  * `maintenance-mode` is turned on.
  */
-export function importCib(cib: Cib, { members, watchdogTimeout }: CibContext, list: ImportReport): CibFacts {
-  const { configuration: whole, status } = cib.information;
+export function importCib(cib: Cib, context: CibContext, list: ImportReport): CibFacts {
+  const { members, watchdogTimeout, sbdDisks } = context;
+  const { configuration: original, status } = cib.information;
   const changes = new Map<string, Set<string>>();
   const reportChange: ReportChange = (id, reason) => {
     changes.set(id, (changes.get(id) ?? new Set<string>()).add(reason));
   };
+  const whole = replaceAgents(original, sbdDisks, reportChange);
   const resources = findUnsupportedResources(whole);
   const isSticky = findInBlocks(whole.resourceDefaults, STICKINESS) !== undefined;
   const draft = new ConfigurationDraft({
@@ -100,10 +106,7 @@ export function importCib(cib: Cib, { members, watchdogTimeout }: CibContext, li
     nodes: whole.nodes
       .filter((node) => isMember(node) && hasSettings(node))
       .map((node) => ({ ...node, id: node.name })),
-    options: convertOptions(whole.options, {
-      timeout: watchdogTimeout,
-      replaceDisk: resources.some(isSbdDevice),
-    }),
+    options: convertOptions(whole.options, { timeout: watchdogTimeout, belongToSbd: usesPoisonPill(whole) }),
     resources: whole.resources.map((each) => convertResource(each, reportChange)),
     resourceDefaults: isSticky
       ? whole.resourceDefaults
@@ -116,6 +119,7 @@ export function importCib(cib: Cib, { members, watchdogTimeout }: CibContext, li
   const isOld = !/^pacemaker-[34]\./.test(schemaOf(cib.file.text));
   const cluster = importedCluster(draft.configuration(), members, isOld);
   reportDifferences(cluster, reportChange);
+  reportLockUsers(cluster.configuration, reportChange);
 
   const reportUnset: ReportChange = (name, reason) => list.add('changed', cib.file.name, 1, name, reason);
   if (!isSticky)

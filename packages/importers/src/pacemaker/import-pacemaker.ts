@@ -26,17 +26,21 @@ const NO_COROSYNC =
  */
 export function importPacemaker({ cib, corosync, sbd, booth = [], resolve }: PacemakerFiles): ImportResult {
   const list = new ImportReport();
-  const watchdogs = sbd && readSbd(sbd);
+  const sbdFacts = sbd && readSbd(sbd);
   const parsed = readCib(cib, list);
   const { nodes } = parsed;
   const named: readonly MachineSettings[] = corosync
     ? importCorosync(corosync, { nodes, resolve }, list)
     : nodes.map(({ name }) => ({ name }));
   const machines = named.filter(({ name }) => isMemberName(name));
-  const context = { members: machines.map(({ name }) => name), watchdogTimeout: watchdogs?.watchdogTimeout };
+  const context = {
+    members: machines.map(({ name }) => name),
+    watchdogTimeout: sbdFacts?.watchdogTimeout,
+    sbdDisks: sbdFacts?.disks ?? [],
+  };
   const { cluster, attributes } = importCib(parsed, context, list);
   if (!corosync) list.add('changed', cib.name, 1, 'corosync.conf', NO_COROSYNC);
-  if (sbd) reportSbd(sbd, cluster.usesWatchdog, list);
+  if (sbd) reportSbd(sbd, cluster, list);
   for (const file of booth) importBooth(file, list);
   for (const { name } of named.filter((each) => !machines.includes(each)))
     list.add(
@@ -46,7 +50,8 @@ export function importPacemaker({ cib, corosync, sbd, booth = [], resolve }: Pac
       `node ${name}`,
       'invalid node name: choose a different name',
     );
-  const watchdog = watchdogs?.watchdog;
+  // A watchdog can be opened only once.
+  const watchdog = cluster.usesSbd ? undefined : sbdFacts?.watchdog;
   return {
     configuration: cluster.configuration,
     attributes,

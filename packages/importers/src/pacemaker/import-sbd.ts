@@ -1,8 +1,11 @@
 import { isTrue } from '@holdfast/model';
 import type { ForeignFile, ImportReport, Outcome } from '../import-result.ts';
+import type { ImportedCluster } from './imported-cluster.ts';
 
-/** The watchdog settings read from sbd's configuration. */
+/** The settings read from sbd's configuration. */
 export interface SbdFacts {
+  /** The shared disks. Empty if there are none, or if they are not given as literal paths. */
+  readonly disks: readonly string[];
   /** The watchdog device, or undefined if none is used. */
   readonly watchdog: string | undefined;
   /** The time after which the watchdog resets its node. */
@@ -11,21 +14,30 @@ export interface SbdFacts {
 
 const DEFAULTS = { device: '/dev/watchdog', seconds: '5' };
 
+const LITERAL_PATH = /^\/[^$`]*$/;
+
+const NO_DELAY: Outcome = [
+  'dropped',
+  'no delay is needed: a fencing confirmation does not apply to a node that has rejoined',
+];
+const READ_BY_SBD: Outcome = ['kept', 'holdfast-sbd.service passes it to sbd: keep this file'];
+const NO_WATCHDOG: Outcome = [
+  'changed',
+  'holdfast-sbd.service does not start without a watchdog: give sbd one on every node',
+];
+
+/** The outcomes if the daemon's own watchdog replaces sbd. */
 const OUTCOMES: Readonly<Record<string, Outcome>> = {
   SBD_DEVICE: [
     'dropped',
-    'disk-based SBD is not supported: watchdog fencing replaces it for a majority of three or more nodes; two ' +
-      'nodes require a fence device. The effective timeout is stored on the disk (sbd -d DEVICE dump): copy it to ' +
-      'fencing-watchdog-timeout',
+    'the CIB has no fence device for these disks, so sbd is not needed. Its effective timeout is stored on the ' +
+      'disk (sbd -d DEVICE dump): copy it to fencing-watchdog-timeout if you use the watchdog',
   ],
   SBD_STARTMODE: [
     'dropped',
     'a fenced node rejoins as a new incarnation and starts no resources until it is admitted',
   ],
-  SBD_DELAY_START: [
-    'dropped',
-    'no delay is needed: a fencing confirmation does not apply to a node that has rejoined',
-  ],
+  SBD_DELAY_START: NO_DELAY,
   SBD_TIMEOUT_ACTION: ['dropped', 'a watchdog always resets its node'],
 };
 
@@ -49,24 +61,31 @@ function variable(lines: readonly SbdLine[], name: string): string | undefined {
   return lines.findLast(({ key }) => key === name)?.value || undefined;
 }
 
-/** Reads the watchdog settings from `/etc/default/sbd` or `/etc/sysconfig/sbd`. */
+/** Parses a list of disks, separated by semicolons. Returns none unless all are literal paths. */
+export function sbdDisks(text = ''): string[] {
+  const disks = text.split(/[;\s]+/).filter((each) => each !== '');
+  return disks.every((each) => LITERAL_PATH.test(each)) ? disks : [];
+}
+
+/** Reads the settings from `/etc/default/sbd` or `/etc/sysconfig/sbd`. */
 export function readSbd({ text }: ForeignFile): SbdFacts {
   const lines = linesOf(text);
   const device = variable(lines, 'SBD_WATCHDOG_DEV') ?? DEFAULTS.device;
   return {
+    disks: sbdDisks(variable(lines, 'SBD_DEVICE')),
     watchdog: device === '/dev/null' ? undefined : device,
     watchdogTimeout: `${variable(lines, 'SBD_WATCHDOG_TIMEOUT') ?? DEFAULTS.seconds}s`,
   };
 }
 
-/** Reports each line of sbd's settings. @param isArmed whether the imported configuration arms the watchdogs */
-export function reportSbd({ name: file, text }: ForeignFile, isArmed: boolean, list: ImportReport): void {
+/** Reports each line of sbd's settings. */
+export function reportSbd({ name: file, text }: ForeignFile, cluster: ImportedCluster, list: ImportReport): void {
   const lines = linesOf(text);
   for (const each of lines) {
     const { line, key, value } = each;
     if (key === '') list.add('dropped', file, line, 'this line', 'not an assignment, and it is not run');
     if (key === '' || value === '') continue;
-    const [outcome, reason] = outcomeOf(each, lines, isArmed);
+    const [outcome, reason] = outcomeOf(each, lines, cluster);
     list.add(outcome, file, line, `${key}=${value}`, reason);
   }
 }
@@ -76,9 +95,48 @@ const UNARMED: Outcome = [
   'the watchdog stays unarmed, because the CIB does not enable watchdog fencing: set fencing-watchdog-timeout',
 ];
 
-function outcomeOf({ line, key, value }: SbdLine, lines: readonly SbdLine[], isArmed: boolean): Outcome {
-  if (lines.some((each) => each.key === key && each.line > line))
+function outcomeOf(setting: SbdLine, lines: readonly SbdLine[], cluster: ImportedCluster): Outcome {
+  if (lines.some(({ key, line }) => key === setting.key && line > setting.line))
     return ['dropped', 'a later assignment replaces it'];
+  return cluster.usesSbd ? poisonPillOutcome(setting) : disklessOutcome(setting, lines, cluster.usesWatchdog);
+}
+
+/** Returns the outcome of a setting if sbd keeps running, under holdfast-sbd.service. */
+function poisonPillOutcome({ key, value }: SbdLine): Outcome {
+  switch (key) {
+    case 'SBD_DEVICE':
+      return sbdDisks(value).length > 0
+        ? READ_BY_SBD
+        : ['changed', 'not a list of literal paths, and holdfast-sbd.service expands nothing: write them out'];
+    case 'SBD_PACEMAKER':
+      return isTrue(value)
+        ? [
+            'changed',
+            'holdfast-sbd.service turns it off, so a node that loses its disks is reset even if it has quorum. With ' +
+              'a single disk, an outage of that disk resets every node (docs/fencing.md)',
+          ]
+        : READ_BY_SBD;
+    case 'SBD_SYNC_RESOURCE_STARTUP':
+      return ['dropped', 'holdfast-sbd.service turns it off, and holdfastd starts only after sbd instead'];
+    case 'SBD_DELAY_START':
+      return NO_DELAY;
+    case 'SBD_WATCHDOG_DEV':
+      return value === '/dev/null' ? NO_WATCHDOG : READ_BY_SBD;
+    case 'SBD_WATCHDOG':
+      return isTrue(value) ? READ_BY_SBD : NO_WATCHDOG;
+    case 'SBD_PIDFILE':
+      return ['dropped', 'holdfast-sbd.service uses its own pid file'];
+    case 'SBD_OPTS':
+      return /(^|\s)-[a-zA-Z]*[Pcz]/.test(value)
+        ? ['changed', 'the options -P, -c and -z make sbd watch Pacemaker and Corosync: remove them']
+        : READ_BY_SBD;
+    default:
+      return READ_BY_SBD;
+  }
+}
+
+/** Returns the outcome of a setting if the daemon replaces sbd. @param isArmed whether it will arm the watchdog */
+function disklessOutcome({ key, value }: SbdLine, lines: readonly SbdLine[], isArmed: boolean): Outcome {
   switch (key) {
     case 'SBD_WATCHDOG_DEV':
       return deviceOutcome(value, isArmed);
@@ -104,7 +162,7 @@ function deviceOutcome(device: string, isArmed: boolean): Outcome {
     return isArmed
       ? ['changed', 'watchdog fencing needs a device: set "watchdog" in each holdfast.json']
       : ['kept', 'no watchdog is used'];
-  if (!/^\/[^$`]*$/.test(device))
+  if (!LITERAL_PATH.test(device))
     return ['changed', 'not a literal path: correct "watchdog" in each holdfast.json'];
   if (!isArmed) return UNARMED;
   return [

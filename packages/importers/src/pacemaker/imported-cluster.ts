@@ -5,6 +5,7 @@ import {
   type Primitive,
   primitivesOf,
 } from '@holdfast/model';
+import { usesPoisonPill } from './replaced-agents.ts';
 
 /** The converted cluster, on which it depends whether a setting behaves as it did under Pacemaker. */
 export interface ImportedCluster {
@@ -16,6 +17,8 @@ export interface ImportedCluster {
   readonly isOld: boolean;
   /** Whether the converted configuration arms the watchdogs. */
   readonly usesWatchdog: boolean;
+  /** Whether a fence device writes poison pills, so that sbd must keep running. */
+  readonly usesSbd: boolean;
   readonly fenceDevices: readonly Primitive[];
 }
 
@@ -31,7 +34,8 @@ export function importedCluster(
   const primitives = configuration.resources.flatMap(primitivesOf);
   const fenceDevices = primitives.filter((each) => classOf(each) === 'stonith');
   const usesWatchdog = facts.value('fencing-watchdog-timeout') > 0;
-  return { configuration, facts, members, isOld, usesWatchdog, fenceDevices };
+  const usesSbd = usesPoisonPill(configuration);
+  return { configuration, facts, members, isOld, usesWatchdog, usesSbd, fenceDevices };
 }
 
 /** Says what follows if the cluster has no enabled fence device. Returns undefined if it has one. */

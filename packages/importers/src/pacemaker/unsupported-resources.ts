@@ -1,10 +1,5 @@
-import {
-  type Bundle,
-  type Configuration,
-  type Primitive,
-  primitivesOf,
-  type Template,
-} from '@holdfast/model';
+import { type Bundle, type Configuration, primitivesOf } from '@holdfast/model';
+import { agentOf, CONTROLD, usesDlm } from './replaced-agents.ts';
 
 /** Obsolete agent classes, with the reason to report for each. */
 const OLD_CLASSES: Readonly<Record<string, string>> = {
@@ -14,26 +9,29 @@ const OLD_CLASSES: Readonly<Record<string, string>> = {
     'Nagios checks are not supported as resources: use a monitor operation, or a clone of your own agent',
 };
 
-const LOCKS =
-  'the lock manager requires Corosync: do not stop Corosync while it is running. First stop everything that uses ' +
-  'its locks (GFS2, OCFS2, shared LVM)';
-const SBD =
-  'disk-based SBD is not supported: watchdog fencing (fencing-watchdog-timeout) replaces it for a majority of ' +
-  'three or more nodes; two nodes require a fence device, or a witness as the third node';
+/** Returns the reason to report for a program that is linked to Corosync's libraries. */
+function needsCorosync(program: string, alternative: string): string {
+  return `${program} requires Corosync: stop it under Pacemaker before you stop Corosync, and ${alternative}`;
+}
+
+const O2CB = needsCorosync("OCFS2's pcmk stack", 'convert the filesystem to the o2cb stack');
+const CLVMD = needsCorosync('clvmd', 'convert the volume groups to lvmlockd');
+const CLUSTERED_MD = needsCorosync('a clustered MD array', 'mirror the disks in the storage instead');
+/** Agents for MD arrays. In a clone, and in a cluster with a lock manager, they assemble a clustered array. */
+const MD_AGENTS = ['ocf:heartbeat:Raid1', 'ocf:heartbeat:mdraid'];
 
 /** Agents that depend on the Pacemaker or Corosync daemons, with the reason to report for each. */
 const TIED_AGENTS: Readonly<Record<string, string>> = {
   'ocf:pacemaker:remote':
     'non-voting nodes replace remote nodes: install Holdfast on that host and use holdfast cluster token --no-vote',
-  'ocf:pacemaker:controld': LOCKS,
-  'ocf:pacemaker:o2cb': LOCKS,
-  'ocf:ocfs2:o2cb': LOCKS,
-  'ocf:lvm2:clvmd': LOCKS,
-  'ocf:heartbeat:clvm': LOCKS,
-  'ocf:heartbeat:lvmlockd': LOCKS,
+  // The resources that run dlm_controld have been converted by now.
+  [CONTROLD]: needsCorosync('gfs_controld', 'use a kernel whose GFS2 does not need it (3.3 or later)'),
+  'ocf:pacemaker:o2cb': O2CB,
+  'ocf:ocfs2:o2cb': O2CB,
+  'ocf:lvm2:clvmd': CLVMD,
+  'ocf:heartbeat:clvm': CLVMD,
+  'ocf:lvm2:cmirrord': needsCorosync('cmirrord', 'mirror the disks in the storage instead'),
   'ocf:pacemaker:booth-site': 'booth is not supported; grant tickets manually: holdfast ticket grant NAME',
-  'stonith:external/sbd': SBD,
-  'stonith:fence_sbd': SBD,
   'stonith:fence_watchdog':
     'watchdog fencing needs no device: it applies to every node whose holdfast.json has "watchdog"',
 };
@@ -48,20 +46,16 @@ export interface DroppedObject {
   readonly reason: string;
 }
 
-/** Returns whether a dropped resource is a shared-disk (sbd) fence device, which a watchdog can replace. */
-export function isSbdDevice({ reason }: DroppedObject): boolean {
-  return reason === SBD;
-}
-
 /** Returns the resources that Holdfast cannot run, with the reasons. A bundle is dropped with its primitive. */
-export function findUnsupportedResources({ resources, templates }: Configuration): DroppedObject[] {
-  const agentOf = (each: Primitive): Primitive | Template =>
-    templates.find(({ id }) => id === each.template) ?? each;
-  return resources.flatMap((resource): DroppedObject[] => {
+export function findUnsupportedResources(configuration: Configuration): DroppedObject[] {
+  const hasDlm = usesDlm(configuration);
+  return configuration.resources.flatMap((resource): DroppedObject[] => {
     const bundle = resource.kind === 'bundle' ? bundleWithService(resource) : [];
     if (bundle.length > 0) return bundle;
     return primitivesOf(resource).flatMap((each) => {
-      const reason = unsupportedReason(agentOf(each));
+      const agent = agentOf(each, configuration);
+      const isClusteredMd = hasDlm && resource.kind === 'clone' && MD_AGENTS.includes(agent);
+      const reason = isClusteredMd ? CLUSTERED_MD : unsupportedReason(agent);
       return reason === undefined ? [] : [{ id: each.id, reason }];
     });
   });
@@ -71,15 +65,11 @@ function bundleWithService({ id, child }: Bundle): DroppedObject[] {
   return child ? [id, child.id].map((each) => ({ id: each, reason: INSIDE })) : [];
 }
 
-function unsupportedReason({
-  class: agentClass = '',
-  provider,
-  type = '',
-}: Primitive | Template): string | undefined {
-  const agent = [agentClass, provider, type].filter((each) => each !== undefined).join(':');
+function unsupportedReason(agent: string): string | undefined {
+  const [agentClass = ''] = agent.split(':');
   if (Object.hasOwn(OLD_CLASSES, agentClass)) return OLD_CLASSES[agentClass];
   if (Object.hasOwn(TIED_AGENTS, agent)) return TIED_AGENTS[agent];
-  if (agentClass === 'stonith' && type.includes('/'))
+  if (agentClass === 'stonith' && agent.includes('/'))
     return (
       'cluster-glue plugins are not supported: ' +
       'use the fence agent for the same device (fence_ipmilan for external/ipmi)'

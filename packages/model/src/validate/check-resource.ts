@@ -79,6 +79,8 @@ function checkAgentName(primitive: Primitive | Template, report: Report): void {
   if (!CLASSES.has(agentClass)) report('error', id, `${id}: unknown agent class "${agentClass}"`);
   else if (!RUNNABLE.has(agentClass))
     report('warning', id, `${id}: agents of class ${agentClass} cannot be run by this cluster`);
+  if (provider === 'pacemaker' && type === 'controld')
+    report('warning', id, `${id}: ocf:pacemaker:controld requires Corosync; use ocf:holdfast:dlm instead`);
   if (agentClass === 'ocf' && !provider) report('error', id, `${id}: an OCF agent requires a provider`);
   if (agentClass !== 'ocf' && provider) report('error', id, `${id}: only OCF agents have a provider`);
 }
