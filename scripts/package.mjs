@@ -137,7 +137,8 @@ function layOut(tree, { packages, bill, version, platform }) {
   mkdirSync(dirname(node), { recursive: true });
   cpSync(foreign ? join(foreign.node, 'bin/node') : PINNED_NODE, node);
   chmodSync(node, 0o755);
-  place('packages/daemon/systemd/holdfastd.service', 'usr/lib/systemd/system/holdfastd.service');
+  for (const unit of ['holdfastd.service', 'holdfast-sbd.service'])
+    place(`packages/daemon/systemd/${unit}`, `usr/lib/systemd/system/${unit}`);
   writeDocuments(join(tree, 'usr/share/doc/holdfast'));
   mkdirSync(join(tree, 'usr/lib/sysusers.d'), { recursive: true });
   writeFileSync(join(tree, 'usr/lib/sysusers.d/holdfast.conf'), GROUP);

@@ -46,9 +46,9 @@ describe('the archive built by npm run package', () => {
   });
 
   test("contains the systemd unit, the socket's group and the licences", () => {
-    const unit = readdirSync(join(directory, 'usr/lib/systemd/system'));
+    const unit = readdirSync(join(directory, 'usr/lib/systemd/system')).sort();
     expect([unit, readdirSync(join(directory, 'usr/lib/sysusers.d'))]).toEqual([
-      ['holdfastd.service'],
+      ['holdfast-sbd.service', 'holdfastd.service'],
       ['holdfast.conf'],
     ]);
     const licences = join(directory, 'usr/share/doc/holdfast/licenses');

@@ -422,6 +422,13 @@ describe('a degraded cluster is not reported as healthy', () => {
     expect(check({ fencing })[1]).toBe(0);
   });
 
+  test('a node that may miss a poison pill is a warning', () => {
+    const unreached = [{ member: 'n2', device: 'disk', problem: 'sbd is not running' }];
+    const fencing = { configured: true, unsafe: false, pending: [], history: [], unreached };
+    const resources = [resource('ip'), resource('disk', { agent: 'stonith:fence_sbd' })];
+    expect(check({ fencing, resources })[1]).toBe(1);
+  });
+
   test('a stopped fence device is not an outage, and is a warning only if it has failed', () => {
     const power = resource('power', { agent: 'stonith:fence_x', role: 'Stopped', nodes: [] });
     const ip = resource('ip');

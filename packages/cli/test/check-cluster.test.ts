@@ -191,6 +191,25 @@ describe('cluster check', () => {
     expect(levels).toEqual(['good', 'problem']);
   });
 
+  test('a node that may miss a poison pill is a problem, unless it is a witness', () => {
+    const unreached = [{ member: 'b', device: 'disk', problem: 'sbd is not running' }];
+    const base = statusOf([LINK], { unreached });
+    const watchdog = { device: '/dev/watchdog', present: true };
+    const machines = { machines: [machine('a', { watchdog }), machine('b')], unheard: [] };
+    const check = (agent: string, witness: boolean): Finding[] => {
+      const resources = base.resources.map((each) => ({ ...each, id: 'disk', agent }));
+      const nodes = base.nodes.map((each) => ({ ...each, witness: witness && each.name === 'b' }));
+      return checkCluster({ status: { ...base, resources, nodes }, machines });
+    };
+    const text = 'b cannot reach disk: sbd is not running';
+    expect(textsOf(check('stonith:fence_sbd', false), 'fencing')).toContain(`problem: ${text}`);
+    expect(textsOf(check('stonith:fence_sbd', true), 'fencing')).toContain(`advice: ${text}`);
+    expect(textsOf(check('stonith:fence_apc', false), 'fencing')).toContain(`advice: ${text}`);
+    expect(textsOf(check('stonith:fence_sbd', false), 'watchdog')).toEqual([
+      'advice: configured on a, but the daemon cannot arm a device that sbd holds',
+    ]);
+  });
+
   test('distinguishes agents that are missing on all nodes from those missing on one', () => {
     const missing = ['ocf:x:y'];
     const one = found([machine('a'), machine('b', { missing })]);

@@ -1,3 +1,4 @@
+import { mayMissPoisonPill } from '@holdfast/model';
 import {
   type FailureReport,
   isStoppedOnPurpose,
@@ -41,9 +42,9 @@ function missingInstances({ resources }: StatusReport): Problem[] {
 }
 
 /** Reports nodes that cannot reach a fence device that they may need. The forecast shows the risk. */
-function unreachedDevices({ fencing: { unreached = [] } }: StatusReport): Problem[] {
-  return unreached.map(({ member, device, problem }) => ({
-    level: 'note',
+function unreachedDevices(status: StatusReport): Problem[] {
+  return (status.fencing.unreached ?? []).map(({ member, device, problem }) => ({
+    level: mayMissPoisonPill(status, { member, device }) ? 'warning' : 'note',
     subjects: [member],
     text: `cannot reach fence device ${device}`,
     manyText: `cannot reach fence device ${device}`,

@@ -7,6 +7,12 @@ import { describe, expect, test } from 'vitest';
 const unit = readFileSync(new URL('../systemd/holdfastd.service', import.meta.url), 'utf8');
 const settingOf = (name: string) => new RegExp(`^${name}=(.*)$`, 'm').exec(unit)?.[1];
 
+test('the unit for sbd binds the daemon only once it is enabled, and outlives a stop of the daemon', () => {
+  const sbd = readFileSync(new URL('../systemd/holdfast-sbd.service', import.meta.url), 'utf8');
+  expect(unit).not.toContain('sbd');
+  expect(sbd.match(/^\w+=.*holdfastd.*$/gm)).toEqual(['Before=holdfastd.service', 'RequiredBy=holdfastd.service']);
+});
+
 describe("the daemon's systemd unit", () => {
   test('does not limit the number of processes, and gives services enough time to stop', () => {
     expect(settingOf('TasksMax')).toBe('infinity');

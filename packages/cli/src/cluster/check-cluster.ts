@@ -1,4 +1,5 @@
 import type { MachineReport, MachinesReport, NodeReport, StatusReport } from '@holdfast/client';
+import { FENCE_SBD, mayMissPoisonPill } from '@holdfast/model';
 import { checkSecrets } from './check-secrets.ts';
 
 /** The result of one check. */
@@ -222,14 +223,14 @@ function checkFencing({ status }: CheckInput): Finding[] {
       action: `holdfast resource why ${id}`,
     }),
   );
-  const unreached = (status.fencing.unreached ?? []).map(
-    ({ member, device, problem }): Finding => ({
-      level: 'advice',
-      subject,
-      text: `${member} cannot reach ${device}: ${problem}`,
-      action: `check the network path to the device, or ban it from ${member} with a location constraint`,
-    }),
-  );
+  const unreached = (status.fencing.unreached ?? []).map(({ member, device, problem }): Finding => {
+    const isUnsafe = mayMissPoisonPill(status, { member, device });
+    const action = isUnsafe
+      ? `on ${member}, check the disks and run: systemctl enable --now holdfast-sbd; holdfast resource cleanup ${device}`
+      : `check the network path to the device, or ban it from ${member} with a location constraint`;
+    const text = `${member} cannot reach ${device}: ${problem}`;
+    return { level: isUnsafe ? 'problem' : 'advice', subject, text, action };
+  });
   // A witness runs no resources, so it never needs to be fenced.
   const hosts = status.nodes.filter(({ witness }) => !witness);
   return [...broken, ...unreached, ...hosts.map((node) => fencingOf(node, status, broken.length > 0))];
@@ -293,6 +294,7 @@ function checkWatchdogs({ status, machines: { machines, unheard } }: CheckInput)
       text: `${watchdog?.device} does not exist on ${node}`,
       action: 'load the driver for the hardware watchdog, or use softdog: modprobe softdog',
     }));
+  if (status.resources.some(({ agent }) => agent === `stonith:${FENCE_SBD}`)) return watchdogsBesideSbd(machines);
   const without = machines.filter(({ watchdog }) => !watchdog).map(({ node }) => node);
   if (without.length === 0) return [good(subject, 'device present on every node', unheard)];
   // With fence devices, a watchdog matters only when a device is unreachable, so having none is acceptable.
@@ -301,6 +303,15 @@ function checkWatchdogs({ status, machines: { machines, unheard } }: CheckInput)
   const action =
     'set "watchdog": "/dev/watchdog" in /etc/holdfast/holdfast.json to reset a node whose daemon hangs';
   return [{ level: 'advice', subject, text, action }];
+}
+
+/** Reports the nodes whose daemon is given a watchdog although sbd needs it. A device can be opened only once. */
+function watchdogsBesideSbd(machines: readonly MachineReport[]): Finding[] {
+  const nodes = machines.filter(({ watchdog }) => watchdog).map(({ node }) => node);
+  if (nodes.length === 0) return [];
+  const text = `configured on ${listOf(nodes)}, but the daemon cannot arm a device that sbd holds`;
+  const action = 'remove "watchdog" from /etc/holdfast/holdfast.json, unless it names a second device';
+  return [{ level: 'advice', subject: 'watchdog', text, action }];
 }
 
 function listOf(names: readonly string[]): string {

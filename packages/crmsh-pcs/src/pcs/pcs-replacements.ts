@@ -30,7 +30,9 @@ const REPLACEMENTS: Readonly<Record<string, string>> = {
     'votes are derived from the node list; a third host can join as a witness (see docs/two-machines.md)',
   'resource relations': '"holdfast configure show related:ID"',
   'stonith confirm': '"holdfast node confirm NODE --powered-off --reason TEXT"',
-  'stonith sbd': 'configure a watchdog in /etc/holdfast/holdfast.json; "holdfast cluster check" tests it',
+  'stonith sbd':
+    'with a shared disk, "systemctl enable --now holdfast-sbd" on every node; without one, configure a watchdog ' +
+    'in /etc/holdfast/holdfast.json (see docs/fencing.md)',
 };
 
 /** Returns the alternative to suggest for an unsupported pcs command, if there is one. */

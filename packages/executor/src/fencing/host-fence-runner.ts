@@ -1,5 +1,6 @@
 import { join } from 'node:path';
 import { parseAgentMetadata } from '@holdfast/formats';
+import { FENCE_SBD } from '@holdfast/model';
 import { assert, type FenceResult, type FenceRun, type FenceRunner, type Logger } from '@holdfast/ports';
 import { isExecutable } from '../agents/agent-locator.ts';
 import type { OutputRedactor } from '../secrets/output-redactor.ts';
@@ -9,6 +10,7 @@ import type { SpawnReport } from '../spawner/spawn-protocol.ts';
 import type { SpawnerClient } from '../spawner/spawner-client.ts';
 import { capabilitiesOf, type FenceAgentCapabilities, listsTarget } from './fence-agent-capabilities.ts';
 import { fenceInput } from './fence-input.ts';
+import { localSbdProblem } from './local-sbd.ts';
 
 export interface HostFenceRunnerOptions {
   readonly spawner: SpawnerClient;
@@ -48,6 +50,13 @@ const METADATA_TIMEOUT_MS = 10_000;
 interface AgentCall {
   readonly args: readonly string[];
   readonly input: string;
+}
+
+/** An action, the parameters that receive its target, and parameters that override those of the device. */
+interface Invocation {
+  readonly action: string;
+  readonly names: readonly string[];
+  readonly overrides?: Readonly<Record<string, string>>;
 }
 
 /** Tried first, because an agent that starts slowly may handle this form without fully starting. */
@@ -224,23 +233,47 @@ export class HostFenceRunner implements FenceRunner {
         setTimeout(() => this.#runAction(entry, file, names), RETRY_MS);
         return;
       }
-      this.#finish(entry, resultOf(report));
+      if (entry.run.agent === FENCE_SBD) this.#finishSbd(entry, file, names, report);
+      else this.#finish(entry, resultOf(report));
       if (action === 'monitor' && report.code === 0) this.#prefetchMetadata(file);
     });
+  }
+
+  /** Finishes a run of `fence_sbd`, whose success does not always mean what it means for other agents. */
+  #finishSbd(entry: Entry, file: string, names: readonly string[], report: SpawnReport): void {
+    const { action, target } = entry.run;
+    const result = resultOf(report);
+    if (action === 'monitor' && result.rcCode === 0) {
+      entry.spawnId = undefined;
+      const { devices = '' } = (entry.resolved ?? entry.run).parameters;
+      void localSbdProblem(devices).then((reason) =>
+        this.#finish(entry, reason === undefined ? result : { timedOut: false, output: '', reason }),
+      );
+    } else if (result.rcCode === 0 && report.stdout.includes('Already OFF')) {
+      // The agent found a pill in the slot and returned at once, but the target may not have read it yet. A reboot
+      // always writes a pill and waits for msgwait, and a host that is already off stays off.
+      const reboot = { action: 'reboot', names, overrides: { method: 'cycle' } };
+      this.#invoke(entry, file, reboot, (second) => this.#finish(entry, resultOf(second)));
+    } else if (result.timedOut && target !== undefined) {
+      const reason = `${describe(report)}: the fencing timeout must be longer than the msgwait of the disks`;
+      this.#finish(entry, { ...result, reason });
+    } else {
+      this.#finish(entry, result);
+    }
   }
 
   /** Runs the agent with the device's options and an action, passing the target as the parameters `names`. */
   #invoke(
     entry: Entry,
     file: string,
-    { action, names }: { action: string; names: readonly string[] },
+    { action, names, overrides = {} }: Invocation,
     onDone: (report: SpawnReport) => void,
   ): void {
     if (entry.cancelled) {
       this.#finish(entry, { timedOut: false, output: '', reason: 'cancelled' });
       return;
     }
-    const { parameters } = entry.resolved ?? entry.run;
+    const parameters = { ...(entry.resolved ?? entry.run).parameters, ...overrides };
     const input = fenceInput({ ...entry.run, parameters, action }, names);
     if (typeof input !== 'string') {
       setImmediate(() => this.#finish(entry, { timedOut: false, output: '', reason: input.refused }));

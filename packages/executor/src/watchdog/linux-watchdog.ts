@@ -16,6 +16,9 @@ export interface LinuxWatchdogOptions extends WatchdogDirectories {
 const WDCTL_TIMEOUT_MS = 5000;
 /** Written just before closing the device to stop the timer (the kernel's "magic close"). */
 const MAGIC_CLOSE = 'V';
+const IN_USE =
+  'another program holds it, such as sbd or systemd, so this node does not count as fenced after ' +
+  'fencing-watchdog-timeout. With sbd, remove "watchdog" from holdfast.json';
 
 /**
  * The kernel's watchdog device. Node has no ioctl, so `wdctl` sets the timeout before the device is opened. The
@@ -43,7 +46,9 @@ export class LinuxWatchdog implements Watchdog {
       // Opening starts the timer.
       this.#descriptor = openSync(device, 'w');
     } catch (error) {
-      this.#log('warn', 'watchdog-unavailable', `cannot open ${device}: ${(error as Error).message}`);
+      const { code, message } = error as NodeJS.ErrnoException;
+      const reason = code === 'EBUSY' ? IN_USE : message;
+      this.#log('warn', 'watchdog-unavailable', `cannot open ${device}: ${reason}`);
       return undefined;
     }
     const { name, timeoutMs: inForceMs, problem, isNowayout } = watchdogDriver(device, this.#options);

@@ -66,6 +66,24 @@ ${act}
 
 const input = () => readFileSync(join(directory, 'input'), 'utf8').trim().split('\n');
 
+describe('fence_sbd', () => {
+  test('fails its monitor if no sbd on this host reads the disk', async () => {
+    agent('fence_sbd', ['plug']);
+    const parameters = { devices: join(directory, 'disk') };
+    const result = await run({ agent: 'fence_sbd', action: 'monitor', parameters });
+    expect(result.rcCode).toBeUndefined();
+    expect(result.reason).toMatch(/^sbd /);
+  });
+
+  test('does not confirm fencing by a pill that was already in the slot', async () => {
+    agent('fence_sbd', ['plug'], 'case $input in action=off*) echo "Success: Already OFF";; *) exit 1;; esac');
+    const parameters = { method: 'onoff' };
+    const result = await run({ agent: 'fence_sbd', action: 'off', target: 'n1', parameters });
+    expect(input()).toEqual(['action=reboot', 'method=cycle', 'plug=n1']);
+    expect(result.rcCode).toBe(1);
+  });
+});
+
 describe('a fence agent', () => {
   test('receives the action, the options, and the target in the parameter that its metadata declares', async () => {
     agent('fence_port', ['ip', 'port', 'plug', 'nodename']);
