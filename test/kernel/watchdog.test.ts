@@ -1,0 +1,38 @@
+import { expect } from 'vitest';
+import { BEACON, installBeacon, watchBeacon } from './beacon.ts';
+import { joinCluster, loadConfiguration, startDaemon, unfencedCluster, waitForStart } from './cluster.ts';
+import { bootId, GUESTS, run, scenario, setLink, snapshot, tryRun, waitFor } from './lab.ts';
+
+/** With `freeze`, a node without quorum leaves the beacon running, so that only the watchdog can end it. */
+const OPTIONS = 'property fencing-watchdog-timeout=15s no-quorum-policy=freeze';
+
+async function prepare(): Promise<void> {
+  await unfencedCluster();
+  await Promise.all([startDaemon('node3'), installBeacon(GUESTS)]);
+  await joinCluster('node3', '--witness');
+  await loadConfiguration(`${OPTIONS}\n${BEACON}`);
+  await waitForStart('node1', 'beacon', 'node2');
+  await waitFor('the witness votes and the watchdogs are armed', async () => {
+    const { output } = await tryRun('node1', 'holdfast cluster check');
+    return output.includes('with 3 votes') && output.includes('armed on every node');
+  });
+}
+
+scenario('the watchdog resets a partitioned node before its resource starts elsewhere', async () => {
+  await snapshot('watchdog', prepare);
+  const senders = watchBeacon();
+  const before = await Promise.all(GUESTS.map(bootId));
+  expect(before).not.toContain(undefined);
+  await waitFor('the beacon is received from node2', () => senders().includes('node2'));
+
+  await setLink('node2', 'cluster', 'down');
+  await waitFor('the beacon is received from node1', () => senders().includes('node1'));
+  await waitFor('node2 has booted again', async () => ![undefined, before[1]].includes(await bootId('node2')));
+
+  expect(senders()).toEqual(['node2', 'node1']);
+  expect(await Promise.all([bootId('node1'), bootId('node3')])).toEqual([before[0], before[2]]);
+  // Either of the remaining voters may be the leader.
+  const journal = 'journalctl -b -u holdfastd -o cat';
+  const logs = await Promise.all([run('node1', journal), run('node3', journal)]);
+  expect(logs.join()).toContain('node2 was reset by its watchdog');
+});
