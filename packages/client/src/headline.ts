@@ -1,5 +1,6 @@
 import { isStoppedOnPurpose, type ResourceReport, type StatusReport } from '@holdfast/protocol';
 
+import { listed } from './listed.ts';
 import { lossSentence } from './loss-sentence.ts';
 
 /** Age at which a status is stale; the leader publishes one at least every 5 s. Milliseconds. */
@@ -43,15 +44,18 @@ function servicesOf({ resources }: StatusReport): ResourceReport[] {
   return resources.filter(({ agent, removed }) => !removed && !agent.startsWith('stonith:'));
 }
 
-function isHealthy({ nodes, role, failed, blocked, lacksPromoted, missing = [] }: ResourceReport): boolean {
+function isHealthy(resource: ResourceReport): boolean {
+  const { nodes, role, failed, blocked, suspended, lacksPromoted, missing = [] } = resource;
   const isComplete = !lacksPromoted && missing.length === 0;
-  return nodes.length > 0 && role !== 'Starting' && !failed && !blocked && isComplete;
+  return nodes.length > 0 && role !== 'Starting' && !failed && !blocked && !suspended && isComplete;
 }
 
-/** Summarizes the cluster's health and which node failures it tolerates, in one or two sentences. */
+/** Summarizes the cluster's health and which node failures it tolerates, in up to three sentences. */
 export function headlineOf(status: StatusReport): string {
   const { quorate, forecast } = status;
-  const summary = stateSentence(status);
+  const suspended = status.resources.filter((each) => each.suspended).map(({ id }) => id);
+  const suspension = suspended.length === 0 ? '' : ` I/O is suspended on ${listed(suspended)}.`;
+  const summary = `${stateSentence(status)}${suspension}`;
   const { wanted, well } = countServices(status);
   const isAllLost = wanted > 0 && well === 0;
   if (!quorate || isUnheard(status) || forecast === undefined || isAllLost) return summary;

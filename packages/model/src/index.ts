@@ -50,6 +50,9 @@ export {
   type UnconditionalBlocksOptions,
   unconditionalBlocks,
 } from './configuration/unconditional-blocks.ts';
+export * from './drbd/drbd-output.ts';
+export * from './drbd/drbd-resources.ts';
+export * from './drbd/drbd-state.ts';
 export { DRILL_CALENDAR_PREFIX, DRILLS_SET, RUNNING_DRILL } from './drills/drill-property-set.ts';
 export * from './errors/catalogue.ts';
 export * from './errors/holdfast-error.ts';

@@ -8,6 +8,8 @@ export interface AlertRun {
   /** Data for standard input. @default empty */
   readonly input?: string;
   readonly timeoutMs: number;
+  /** Longer output loses its middle. @default 16 KiB */
+  readonly maxOutputBytes?: number;
   /** Whether the program prints its own error message, to which exit code 1 adds nothing. @default false */
   readonly printsErrors?: boolean;
   /** Receives the program's standard output before the run resolves. */

@@ -184,6 +184,8 @@ export interface ResourceReport {
   readonly removed?: true;
   /** Set if the resource runs and should have a promoted instance, but none is promoted or promoting. */
   readonly lacksPromoted?: true;
+  /** Set if the resource is a DRBD device whose I/O is suspended, so that everything on it hangs. */
+  readonly suspended?: true;
   /** The instances of a partly running globally-unique clone that are stopped; absent if none. */
   readonly missing?: readonly LostService[];
   /** The ticket for which the resource is stopped as intended: it is in standby or deliberately not granted here. */

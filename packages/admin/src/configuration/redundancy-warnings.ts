@@ -2,10 +2,11 @@ import { type ControlClient, lossOf } from '@holdfast/client';
 import type { Configuration, ConfigurationChange, Resource } from '@holdfast/model';
 import { standbyRisks } from '../database/standby-risks.ts';
 import type { Preview } from './change-preview.ts';
+import { drbdStandbyRisks } from './drbd-standby-risks.ts';
 
 /** Time budget of the check. Nodes left unchecked appear in the cluster's own forecast after the change. */
 const BUDGET_MS = 3000;
-const DATABASE_AGENTS = /^ocf:holdfast:(postgres|mariadb|mongodb)$/;
+const REPLICATING_AGENTS = /^ocf:(holdfast:(postgres|mariadb|mongodb)|linbit:drbd)$/;
 
 /**
  * Returns a warning for each node whose loss would stop more resources after a change than it does now. Simulates no
@@ -18,14 +19,14 @@ export async function redundancyWarnings(
   const startMs = performance.now();
   const { forecast = [], resources } = await client.status();
   const survivable = forecast.filter(({ quorum }) => quorum);
-  // Standby stops a replica even though the node keeps its vote, so databases are checked in any case.
-  const hasDatabase = resources.some(({ agent }) => DATABASE_AGENTS.test(agent));
-  const { now, after } = (survivable.length > 0 || hasDatabase ? await preview() : undefined) ?? {};
+  // Standby stops a replica even though the node keeps its vote, so replicated data is checked in any case.
+  const hasReplicas = resources.some(({ agent }) => REPLICATING_AGENTS.test(agent));
+  const { now, after } = (survivable.length > 0 || hasReplicas ? await preview() : undefined) ?? {};
   if (now === undefined || after === undefined) return [];
   const online = new Set(after.status.nodes.filter(({ crmd }) => crmd === 'online').map(({ name }) => name));
   const { nodeLossForecast: lossesIn } = await import('@holdfast/simulate');
   const losses = lossesIn(after);
-  const found = standbyRisks(now, after, Date.now());
+  const found = [...standbyRisks(now, after, Date.now()), ...drbdStandbyRisks(resources, { now, after })];
   for (const loss of survivable) {
     if (!online.has(loss.member) || performance.now() - startMs > BUDGET_MS) continue;
     const known = new Set(loss.stops.map(({ resource }) => resource));

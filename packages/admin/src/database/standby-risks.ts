@@ -55,7 +55,8 @@ function majorityRisk(
   return [`after this change, ${id} has no majority for writes (${votes}): see holdfast db status`];
 }
 
-function canHostResources(information: ClusterInformation, node: string): boolean {
+/** Returns whether a node is online and not in standby. */
+export function canHostResources(information: ClusterInformation, node: string): boolean {
   const attributes = information.configuration.nodes.find(({ name }) => name === node)?.attributes ?? [];
   return isOnline(information, node) && !isTrue(findInBlocks(attributes, 'standby'));
 }

@@ -30,6 +30,7 @@ import {
 import { AgentCommandServer } from '../agent-commands/agent-command-server.ts';
 import type { LocalConfiguration } from '../configuration/local-configuration.ts';
 import type { StatePaths } from '../configuration/state-directory.ts';
+import { DrbdWatcher } from '../drbd/drbd-watcher.ts';
 import { ReplacementWatch, refuseDuplicateIdentity } from '../join/identity-check.ts';
 import { EnvelopePort, type FrameFilter } from '../member/envelope-port.ts';
 import { EpochGuard } from '../member/epoch-guard.ts';
@@ -91,6 +92,7 @@ export class Member implements MeasuredMember {
   readonly #peerRequests: PeerRequests;
   readonly #agentCommands: AgentCommandServer;
   readonly #leaderless: LeaderlessWatch;
+  readonly #drbd: DrbdWatcher;
   #unsubscribe: (() => void) | undefined;
   readonly #replacementWatch: ReplacementWatch;
 
@@ -177,7 +179,10 @@ export class Member implements MeasuredMember {
       },
       onExit: options.onExit,
       onFatal: options.onFatal,
-      onActivity: options.onActivity,
+      onActivity: () => {
+        this.#drbd.wake();
+        options.onActivity();
+      },
       onConfigured: (change) => options.history.configured(change),
     });
     this.#replacementWatch = new ReplacementWatch({
@@ -240,6 +245,7 @@ export class Member implements MeasuredMember {
       logger,
     });
     this.#leaderless = new LeaderlessWatch({ seen: this.seen, raise: (facts) => this.alerts.raise(facts) });
+    this.#drbd = new DrbdWatcher({ seen: this.seen, runner: runners.alerts });
   }
 
   /** Starts all components. The node core is last, so that the adapters are ready for its first outputs. */
@@ -360,6 +366,7 @@ export class Member implements MeasuredMember {
     this.#replacementWatch.stop();
     this.#unsubscribe?.();
     this.#leaderless.stop();
+    this.#drbd.stop();
     this.alerts.stop();
     this.drills.stop();
     this.early.stop();

@@ -125,6 +125,7 @@ function stateOf(
   if (removed) return ['being removed', 'note'];
   if (blocked) return ['blocked', 'critical'];
   if (failed) return ['failed', 'critical'];
+  if (resource.suspended) return ['I/O suspended', 'critical'];
   if (role === 'Starting' || role === 'Stopping') return [role.toLowerCase(), 'warning'];
   if (disabled) return [nodes.length > 0 ? 'stop pending' : 'stopped (disabled)', 'note'];
   if (resource.awaitsTicket !== undefined) return [`waiting for ticket ${resource.awaitsTicket}`, 'note'];

@@ -28,9 +28,9 @@ export class HostAlertRunner implements AlertRunner {
   }
 
   run(run: AlertRun): Promise<string | undefined> {
-    const { environment, input, timeoutMs } = run;
+    const { environment, input, timeoutMs, maxOutputBytes = MAX_OUTPUT_BYTES } = run;
     return new Promise((resolve) => {
-      const limits = { timeoutMs, ...LIMITS, maxOutputBytes: MAX_OUTPUT_BYTES };
+      const limits = { timeoutMs, ...LIMITS, maxOutputBytes };
       const program = {
         ...commandOf(run),
         env: environment,

@@ -105,10 +105,10 @@ export function withMissingPrimary(
   return health?.withoutPrimary.has(report.id) ? { ...report, lacksPromoted: true } : report;
 }
 
-/** Adds to the policy engine's forecast the failovers that the database agents would refuse. */
-export function withDatabaseLosses(
+/** Adds to the policy engine's forecast the failovers that the state of the replicas rules out. */
+export function withReplicationLosses(
   forecast: readonly LossForecast[],
-  { losses }: DatabaseHealth,
+  { losses }: Pick<DatabaseHealth, 'losses'>,
 ): readonly LossForecast[] {
   return forecast.map((loss) => {
     const isNew = ({ resource }: LostService) => !loss.stops.some((each) => each.resource === resource);

@@ -43,7 +43,8 @@ function isDegraded(report: ResourceReport): boolean {
   const { role, nodes, failed, blocked, lacksPromoted = false, missing = [], copies = [] } = report;
   const isPromoting = copies.some((copy) => copy.role === 'Promoting') && role !== 'Promoted';
   const isPartial = lacksPromoted || missing.length > 0 || isPromoting;
-  return failed || blocked || nodes.length === 0 || role === 'Starting' || isPartial;
+  const isStuck = blocked || report.suspended === true;
+  return failed || isStuck || nodes.length === 0 || role === 'Starting' || isPartial;
 }
 
 function isExpected(report: ResourceReport, nodes: readonly NodeReport[]): boolean {

@@ -1,6 +1,7 @@
 import { NEVER } from '@holdfast/ports';
 import { isOutdated, lacksMajority, type StatusReport, warningFields, warningsOf } from '@holdfast/protocol';
 import type { Outbox } from '../outbox.ts';
+import { withOwnSuspensions } from './drbd-health.ts';
 import type { LeaderView } from './leader-view.ts';
 import type { NewestReport } from './newest-report.ts';
 import { type OwnRecords, ownResources, withLastSeen } from './own-resources.ts';
@@ -75,9 +76,8 @@ export class StatusPublisher {
   /** Returns the cluster status: freshly built on the leader, and the newest known one on other nodes. */
   now(): StatusReport {
     const { leadership } = this.#sources.leaderRole;
-    return leadership && !leadership.reading.awaitsFirstTransition
-      ? statusReport(this.#context, leadership)
-      : this.latest();
+    const isBuiltHere = leadership && !leadership.reading.awaitsFirstTransition;
+    return this.#withOwnSuspensions(isBuiltHere ? statusReport(this.#context, leadership) : this.latest());
   }
 
   /** Like `now`, for queries about this node. Without a complete leader report, resources come from local histories. */
@@ -86,7 +86,11 @@ export class StatusPublisher {
     // Until its first transition, a new leader may lack this node's report and so know of no resources here.
     const isIncomplete = status.transition?.id === `${status.term}.0`;
     if (status.leader !== null && status.ageMs !== null && !isIncomplete) return status;
-    return { ...status, resources: ownResources(this.#context, this.#sources.own) };
+    return this.#withOwnSuspensions({ ...status, resources: ownResources(this.#context, this.#sources.own) });
+  }
+
+  #withOwnSuspensions(status: StatusReport): StatusReport {
+    return withOwnSuspensions(status, this.#context, (name) => this.#sources.own.attributes.get(name));
   }
 
   /** Returns the newest received status with its age or, without a majority, this node's local knowledge. */

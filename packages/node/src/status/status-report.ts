@@ -12,7 +12,8 @@ import { neverJoined } from '../leader/engine-input/cluster-view.ts';
 import { FeatureLevels } from '../leader/members/feature-levels.ts';
 import { RUNNING_TWICE } from '../leader/ownership/discovered-instances.ts';
 import { ticketReports, ticketWarnings, withAwaitedTicket } from '../tickets/ticket-reports.ts';
-import { databaseHealth, withDatabaseLosses, withMissingPrimary } from './database-health.ts';
+import { databaseHealth, withMissingPrimary, withReplicationLosses } from './database-health.ts';
+import { drbdHealth, withSuspension } from './drbd-health.ts';
 import { failureReports } from './failure-reports.ts';
 import type { LeaderView } from './leader-view.ts';
 import { missingPromotions } from './missing-promotions.ts';
@@ -37,6 +38,7 @@ export function statusReport(context: StatusView, leadership: LeaderView | undef
   const awaited = leadership?.planner.kept[0]?.answer.awaitedTickets;
   const resources = leadership ? resourceReports(context, leadership) : [];
   const databases = leadership && databaseHealth(context, leadership.reports, resources);
+  const drbd = leadership && drbdHealth(context, leadership.reports, resources);
   const report: StatusReport = {
     cluster: {
       name: options.clusterName,
@@ -57,7 +59,7 @@ export function statusReport(context: StatusView, leadership: LeaderView | undef
     ageMs: leadership ? 0 : null,
     nodes: [...state.members.keys()].map((name) => nodeReport(context, name, nodeStates.get(name))),
     resources: resources.map((each) =>
-      withAwaitedTicket(withMissingPrimary(each, databases), tickets, awaited),
+      withAwaitedTicket(withMissingPrimary(withSuspension(each, drbd?.warnings ?? []), databases), tickets, awaited),
     ),
     ...(tickets.length === 0 ? {} : { tickets }),
     fencing: {
@@ -80,10 +82,13 @@ export function statusReport(context: StatusView, leadership: LeaderView | undef
       ...voteWarnings(context),
       ...warnings(context, leadership),
       ...(databases?.warnings ?? []),
+      ...(drbd?.warnings ?? []),
       ...ticketWarnings(tickets),
       ...adviceOf(context, leadership),
     ]),
-    ...(forecast && databases ? { forecast: withDatabaseLosses(forecast, databases) } : {}),
+    ...(forecast && databases && drbd
+      ? { forecast: withReplicationLosses(withReplicationLosses(forecast, databases), drbd) }
+      : {}),
   };
   if (!leadership) return report;
   // Omit the details below this feature level: a 0.9.0 daemon would show them to users who may not read the warnings.

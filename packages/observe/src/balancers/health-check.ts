@@ -110,6 +110,8 @@ function checkInstance({ view, node, question, resource, copy }: InstanceCheck):
     ...(replication && { lagBytes: replication.lagBytes }),
   };
   if (copy.failed) return { ...known, state: 'down', text: `${name} has failed` };
+  if (resource.suspended && copy.role === 'Promoted')
+    return { ...known, state: 'down', text: `I/O is suspended on ${name}` };
   const refusal = mismatchReason(copy.role, question, replication);
   if (refusal) return { ...known, state: 'down', text: `${name} ${refusal}` };
   // In maintenance the cluster moves nothing, so `target-role` and standby do not drain the instance.

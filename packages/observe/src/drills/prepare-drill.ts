@@ -104,6 +104,8 @@ export function healthProblem(status: StatusReport): string | undefined {
   const unclean = nodes.find(({ state }) => state === 'unclean');
   if (unclean) return `${unclean.name} is lost`;
   if (fencing.pending.length > 0) return `${fencing.pending[0]?.target} is being fenced`;
+  const suspended = resources.find((each) => each.suspended);
+  if (suspended) return `I/O is suspended on ${suspended.id}`;
   const unhealthy = resources.find(
     ({ managed, failed, blocked, nodes: activeOn, lacksPromoted, missing = [], ...rest }) =>
       !isStoppedOnPurpose(rest) &&

@@ -49,7 +49,7 @@ function* resourcesUp(view: ClusterView): Generator<Sample> {
     const { id, role, sinceMs } = resource;
     if (!isService(resource) || role === 'Unknown' || (isStoppedOnPurpose(resource) && sinceMs === undefined))
       continue;
-    yield { labels: { resource: id }, value: Number(sinceMs === undefined) };
+    yield { labels: { resource: id }, value: Number(sinceMs === undefined && !resource.suspended) };
   }
 }
 

@@ -6,6 +6,7 @@ import {
   type ConfiguredNode,
   type Definition,
   holdingSubject,
+  isDrbdState,
   isPoolState,
   isPrivateAttribute,
   isReinitRequest,
@@ -222,7 +223,8 @@ function holdsAnything(state: ViewedState, node: string): boolean {
 
 function transientBlock(node: string, attributes: Readonly<Record<string, string>>): AttributeBlock[] {
   const isShown = (name: string) =>
-    !isPrivateAttribute(name) || isReplicationReport(name) || isReinitRequest(name) || isPoolState(name);
+    !isPrivateAttribute(name) ||
+    [isReplicationReport, isReinitRequest, isPoolState, isDrbdState].some((matches) => matches(name));
   const shown = Object.entries(attributes).filter(([name]) => isShown(name));
   const pairs = shown.map(([name, value]) => ({
     id: `status-${node}-${name}`,
