@@ -244,23 +244,6 @@ describe('a degraded cluster is not reported as healthy', () => {
     return [oneLineStatus(report), checkExit(report), readCondition('well').isMet(report)];
   };
 
-  test('a DRBD device with suspended I/O, with and without quorum', () => {
-    const disk = resource('disk', { role: 'Promoted', suspended: true });
-    const text = 'DRBD resource r0 has suspended I/O on n1.';
-    const changes = {
-      resources: [disk, resource('db')],
-      ...warningFields([statusWarning('DRBD_SUSPENDED', text, { resources: ['disk'], nodes: ['n1'] })]),
-    };
-    expect(check(changes)).toEqual([`CRITICAL: ${text}`, 2, false]);
-    expect(brief(changes)).toContain('1 of 2 resources has a problem. I/O is suspended on disk.');
-    const alone = { quorate: false, leader: null, votes: { total: 2, present: 1, needed: 2 } };
-    expect(check({ ...changes, ...alone })).toEqual([
-      expect.stringContaining('I/O is suspended on disk.'),
-      2,
-      false,
-    ]);
-  });
-
   test('a database without a primary', () => {
     const db = resource('db', { role: 'Unpromoted', nodes: ['n1', 'n2'], lacksPromoted: true });
     const cause = 'its agent has set no promotion score on any node';

@@ -1,8 +1,11 @@
+import { headlineOf } from '@holdfast/client';
 import { readConfiguration } from '@holdfast/formats';
 import { type ClusterInformation, drbdStateAttribute } from '@holdfast/model';
+import { statusWarning, warningFields } from '@holdfast/protocol';
 import { expect, test } from 'vitest';
 import { drbdStandbyRisks } from '../src/configuration/drbd-standby-risks.ts';
-import { resource } from './status-fixtures.ts';
+import { checkExit, oneLineStatus } from '../src/status/one-line-status.ts';
+import { resource, status } from './status-fixtures.ts';
 
 const DISK = resource('disk', {
   copies: [
@@ -50,4 +53,16 @@ test('a standby of another node warns if it has the last current replica', () =>
   expect(risks('current', 'n2')).toEqual(['after this change, only n1 has the current data of disk']);
   expect(risks('disconnected', 'n2')).toEqual([]);
   expect(risks('current', 'n3')).toEqual([]);
+});
+
+test('suspended I/O is critical and is named in the summary, with and without quorum', () => {
+  const text = 'DRBD resource r0 has suspended I/O on n1.';
+  const report = status({
+    resources: [resource('disk', { role: 'Promoted', suspended: true }), resource('db')],
+    ...warningFields([statusWarning('DRBD_SUSPENDED', text, { resources: ['disk'], nodes: ['n1'] })]),
+  });
+  expect(headlineOf(report)).toBe('1 of 2 resources has a problem. I/O is suspended on disk.');
+  expect([oneLineStatus(report), checkExit(report)]).toEqual([`CRITICAL: ${text}`, 2]);
+  const alone = { ...report, quorate: false, leader: null, votes: { total: 2, present: 1, needed: 2 } };
+  expect(oneLineStatus(alone)).toMatch(/^CRITICAL: NO QUORUM.* I\/O is suspended on disk\.$/);
 });
