@@ -1,0 +1,20 @@
+# Install as /etc/drbd.d/r0.res on both nodes, with your own disk, node names and addresses.
+# Also add "cmd-timeout-long 0;" to the global section of /etc/drbd.d/global_common.conf.
+resource r0 {
+  device /dev/drbd0;
+  disk /dev/vg/db;
+  meta-disk internal;
+
+  # A write is complete only when both nodes have it.
+  net { protocol C; }
+
+  # A primary that loses its peer suspends I/O until the handler has made sure that the peer cannot be promoted.
+  disk { fencing resource-and-stonith; }
+  handlers {
+    fence-peer "/usr/lib/drbd/crm-fence-peer.sh --role Promoted --dc-timeout 31536000";
+    after-resync-target "/usr/lib/drbd/crm-unfence-peer.sh --role Promoted";
+  }
+
+  on n1 { address 192.0.2.1:7788; }
+  on n2 { address 192.0.2.2:7788; }
+}
