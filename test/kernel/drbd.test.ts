@@ -1,0 +1,149 @@
+/** Runs examples/drbd-mariadb with the unchanged agent and fence handler, while a client inserts rows. */
+import { type StatusReport, warningsOf } from '@holdfast/protocol';
+import { expect } from 'vitest';
+import { type Node, waitForStart } from './cluster.ts';
+import { drbdCluster, hasFencingConstraint, waitForDrbd, waitForReplication } from './drbd-cluster.ts';
+import { RowWriter } from './drbd-writer.ts';
+import {
+  fencingRequests,
+  power,
+  putFile,
+  run,
+  scenario,
+  setFencingDelay,
+  setLink,
+  tryRun,
+  waitFor,
+} from './lab.ts';
+
+/** Matches /proc/drbd on a primary that has no peer and has not suspended I/O. */
+const SERVES_ALONE = /ro:Primary\/Unknown ds:UpToDate\/\w+ C r/;
+/** Matches /proc/drbd on a primary that has not suspended I/O. */
+const SERVES = /ro:Primary\/\w+ ds:UpToDate\/\w+ C r/;
+
+function fencedNodes(): string[] {
+  return [...new Set(fencingRequests().map((request) => request.replace(/ .*/, '')))];
+}
+
+function waitForReport(
+  node: Node,
+  what: string,
+  holds: (status: StatusReport) => boolean,
+): Promise<StatusReport> {
+  return waitFor(`the status of ${node} shows ${what}`, async () => {
+    const status = JSON.parse(await run(node, 'holdfast status --json 2> /dev/null')) as StatusReport;
+    return holds(status) ? status : undefined;
+  });
+}
+
+function drbdCodes(status: StatusReport): string[] {
+  return warningsOf(status)
+    .map(({ code }) => code)
+    .filter((code) => code.startsWith('DRBD_'));
+}
+
+/** Returns the resources that the loss of a node would stop, or undefined while there is no forecast. */
+function lostWith(node: Node, { forecast }: StatusReport): string[] | undefined {
+  return forecast?.find(({ member }) => member === node)?.stops.map(({ resource }) => resource);
+}
+
+scenario('DRBD: a standby of the primary moves the database', async () => {
+  const { primary, secondary } = await drbdCluster();
+  const writer = await RowWriter.start();
+  expect(await run(primary, `holdfast node standby ${primary} --yes`)).not.toContain('no DRBD secondary');
+  await waitForStart(secondary, 'drbd-address', secondary);
+  await waitForDrbd(secondary, SERVES_ALONE);
+  await writer.expectNoLoss();
+  expect(fencedNodes()).toEqual([]);
+});
+
+scenario('DRBD: a reboot of the primary moves the database', async () => {
+  const { primary, secondary } = await drbdCluster();
+  const writer = await RowWriter.start();
+  // The guest may close the connection before the command returns.
+  await tryRun(primary, 'reboot', 30);
+  await waitForStart(secondary, 'drbd-address', secondary);
+  await waitForDrbd(secondary, SERVES);
+  await writer.expectNoLoss();
+  expect(fencedNodes()).toEqual([]);
+});
+
+for (const role of ['primary', 'secondary'] as const) {
+  for (const seconds of [0, 15]) {
+    scenario(`DRBD: the ${role} loses power, and fencing takes ${seconds} s`, async () => {
+      const nodes = await drbdCluster();
+      const victim = nodes[role];
+      const survivor = role === 'primary' ? nodes.secondary : nodes.primary;
+      await setFencingDelay(seconds);
+      const writer = await RowWriter.start();
+      await power(victim, 'off');
+      await waitForDrbd(survivor, SERVES_ALONE);
+      await waitForStart(survivor, 'drbd-address', survivor);
+      await writer.expectNoLoss();
+      expect(fencedNodes()).toEqual([victim]);
+      expect(await hasFencingConstraint(survivor)).toBe(true);
+    });
+  }
+}
+
+scenario('DRBD: while the replication link is cut, the primary is not safe to lose', async () => {
+  const { primary, secondary } = await drbdCluster();
+  const writer = await RowWriter.start();
+  await setLink(secondary, 'replication', 'down');
+  await waitForDrbd(primary, SERVES_ALONE);
+  await writer.waitForWrite();
+  expect(await hasFencingConstraint(primary)).toBe(true);
+  const cut = await waitForReport(
+    secondary,
+    'the disconnection and a forecast',
+    (status) => drbdCodes(status).includes('DRBD_DISCONNECTED') && status.forecast !== undefined,
+  );
+  expect(lostWith(primary, cut)).toContain('drbd-disk');
+  expect(await run(primary, `holdfast node standby ${primary} --dry-run`)).toContain(
+    `no DRBD secondary of drbd-disk can take over from ${primary}`,
+  );
+
+  // The resynchronization would otherwise be over before the status can be read.
+  await run(primary, 'drbdadm pause-sync r0');
+  await setLink(secondary, 'replication', 'up');
+  await waitForReport(primary, 'the resynchronization', (status) =>
+    drbdCodes(status).includes('DRBD_RESYNCING'),
+  );
+  await run(primary, 'drbdadm resume-sync r0');
+  await waitForReplication(primary);
+  await waitForReport(
+    primary,
+    'that the primary is safe to lose',
+    (status) => drbdCodes(status).length === 0 && lostWith(primary, status)?.length === 0,
+  );
+  await writer.expectNoLoss();
+  expect(fencedNodes()).toEqual([]);
+});
+
+scenario('DRBD: if fencing fails, I/O is reported as suspended until an operator confirms', async () => {
+  const { primary, secondary } = await drbdCluster();
+  await putFile(primary, '/usr/sbin/fence_lab', '#!/bin/sh\nexit 1\n', '755');
+  const writer = await RowWriter.start();
+  await power(secondary, 'off');
+  await waitForReport(
+    primary,
+    'suspended I/O without a leader',
+    (status) => status.leader === null && drbdCodes(status).includes('DRBD_SUSPENDED'),
+  );
+  const rows = writer.acknowledgedRows;
+  expect(await tryRun(primary, 'holdfast status --simple')).toEqual({
+    code: 2,
+    output: expect.stringContaining('I/O is suspended on drbd-disk'),
+  });
+  expect(await run(primary, 'holdfast metrics')).toContain('holdfast_resource_up{resource="drbd-disk"} 0');
+  expect(writer.acknowledgedRows).toBe(rows);
+
+  await run(primary, `holdfast node confirm ${secondary} --powered-off --reason "powered off by the test"`);
+  await waitForDrbd(primary, SERVES_ALONE);
+  await writer.expectNoLoss();
+  await waitForReport(
+    primary,
+    'that I/O has resumed',
+    (status) => drbdCodes(status).join() === 'DRBD_DISCONNECTED',
+  );
+});
