@@ -19,7 +19,9 @@ import {
   NotInstalledError,
   parameter,
 } from '@holdfast/agent-sdk';
-import { backingFile, listMounts, type Mount, resolvePath, usersOf } from './mounts.ts';
+import { isNamed, listMounts, type Mount, mountPointOf, resolvePath, usersOf } from './mounts.ts';
+import { OtherMounts } from './other-mounts.ts';
+import { unmount } from './unmount.ts';
 
 const PARAMETERS = {
   device: parameter.string({
@@ -57,8 +59,8 @@ type Context = AgentContext<typeof PARAMETERS>;
 
 /** Matches a device given by UUID or label, in the syntax of `mount`. */
 const BY_TAG = /^-([UL])\s+(\S+)$/;
-/** Time that processes using the file system get after SIGTERM before they are killed. */
-const TERM_MS = 5000;
+/** Filesystems that several nodes may mount at once. */
+const CLUSTER_FILESYSTEMS = ['gfs2', 'ocfs2'];
 /** Mount options of a file system that is no longer writable. Since Linux 6.15, ext4 keeps `rw` after an error. */
 const BROKEN = ['ro', 'emergency_ro', 'shutdown'] as const;
 const STATUS_DIRECTORY = '.holdfast-status';
@@ -89,8 +91,14 @@ export const filesystem = defineAgent({
 
   async monitor(context) {
     const mount = await findMount(context);
-    if (mount === undefined) return 'stopped';
-    const wanted = (context.parameters.options ?? '').split(',');
+    if (mount === undefined) {
+      // A start needs no check: on one node, all mounts of a device share one instance of the filesystem.
+      if (context.operation !== 'start') requireUnused(context, await exclusiveNames(context));
+      otherMounts(context).unmarkOwn();
+      return 'stopped';
+    }
+    markMounted(context);
+    const wanted = optionsOf(context);
     const broken = BROKEN.find((option) => mount.options.includes(option));
     if (broken !== undefined && !wanted.includes(broken)) {
       throw new AgentError(`${mount.directory} has become read-only (${broken}): see the kernel log`);
@@ -112,9 +120,13 @@ export const filesystem = defineAgent({
       ...(BY_TAG.test(device) ? device.split(/\s+/) : [device]),
       path,
     ];
+    markMounted(context);
     const result = await context.run('mount', args, { timeoutMs: context.remainingMs });
-    if (result.code === 127) throw new NotInstalledError('the mount command is not installed');
     if (result.code === 0) return;
+    // Keep the marker, because the kernel may still complete the mount.
+    if (result.code === 128) throw new AgentError(`timed out mounting ${device}: see the kernel log`);
+    otherMounts(context).unmarkOwn();
+    if (result.code === 127) throw new NotInstalledError('the mount command is not installed');
     const firstLine = result.stderr.trim().split('\n')[0];
     // mount(8) has no exit code of its own for a missing device, so match the message.
     if (/special device .* does not exist|can't find/.test(firstLine ?? ''))
@@ -123,33 +135,57 @@ export const filesystem = defineAgent({
   },
 
   async stop(context) {
-    const path = resolvePath(context.parameters.directory);
-    const killBelowMs = context.remainingMs - Math.min(TERM_MS, context.remainingMs / 2);
-    const unmounted = await context.waitUntil(async () => {
-      const below = listMounts().filter(
-        ({ directory }) => directory === path || directory.startsWith(`${path}/`),
-      );
-      // Unmount in the reverse order of mounting.
-      for (const mount of below.reverse()) {
-        const result = await context.run('umount', [mount.directory], { timeoutMs: context.remainingMs });
-        if (result.code === 0) continue;
-        context.log('info', result.stderr.trim());
-        if (!context.parameters.force_unmount) return true;
-        signalUsers(context, path, context.remainingMs < killBelowMs ? 'SIGKILL' : 'SIGTERM');
-        return false;
-      }
-      return true;
-    });
-    if (!unmounted) throw new AgentError(`${path} is busy: used by processes ${usersOf(path).join(' ')}`);
+    const path = mountPointOf(context.parameters.directory);
+    // A mount that is hidden or cannot be identified counts as the resource's.
+    const isMounted = await findMount(context).then(
+      (mount) => mount !== undefined,
+      () => true,
+    );
+    if (isMounted && !(await unmount(context, path, () => true)))
+      throw new AgentError(`${path} is busy: used by processes ${usersOf(path).join(' ')}`);
+    await releaseDevice(context);
   },
 });
+
+/** Unmounts the device's other mounts in this namespace, and waits for those elsewhere to go. @throws AgentError */
+async function releaseDevice(context: Context): Promise<void> {
+  const names = await exclusiveNames(context);
+  const others = otherMounts(context);
+  for (const { directory, source } of others.local(names).reverse()) {
+    context.log('warn', `${context.parameters.device} is also mounted on ${directory}: unmounting it`);
+    await unmount(context, directory, (mount) => mount.source === source);
+  }
+  if (!(await context.waitUntil(() => others.describe(names) === undefined))) requireUnused(context, names);
+}
+
+/** @throws AgentError if the device is in use, although the resource's directory is unmounted */
+function requireUnused(context: Context, names: readonly string[]): void {
+  const use = otherMounts(context).describe(names);
+  if (use !== undefined) throw new AgentError(`${context.parameters.device} ${use}`);
+}
+
+/** Returns the names of the device if only one node at a time may mount it, and otherwise none. */
+async function exclusiveNames(context: Context): Promise<string[]> {
+  const isShareable =
+    optionsOf(context).includes('ro') || CLUSTER_FILESYSTEMS.includes(context.parameters.fstype);
+  return isShareable || isBind(context) ? [] : ((await sourceNames(context)) ?? []);
+}
+
+/** A bind mount gets no marker, because its stop does not check the device, and so cannot take over that duty. */
+function markMounted(context: Context): void {
+  if (!isBind(context)) otherMounts(context).markOwn();
+}
+
+function otherMounts({ runFolder, parameters }: Context): OtherMounts {
+  return new OtherMounts(runFolder, mountPointOf(parameters.directory));
+}
 
 /**
  * Returns the mount of the resource's device on its directory, or undefined if there is certainly none.
  * @throws AgentError if a mount there cannot be identified, or another mount hides the resource's
  */
 async function findMount(context: Context): Promise<Mount | undefined> {
-  const path = resolvePath(context.parameters.directory);
+  const path = mountPointOf(context.parameters.directory);
   const mounts = listMounts().filter((each) => each.directory === path);
   const topmost = mounts.at(-1);
   // For a bind mount the kernel shows the underlying device, so the source cannot be compared.
@@ -165,15 +201,12 @@ async function findMount(context: Context): Promise<Mount | undefined> {
   return ours;
 }
 
-function isNamed(source: string, names: readonly string[]): boolean {
-  const backing = backingFile(source);
-  return [source, resolvePath(source), ...(backing === undefined ? [] : [backing])].some((name) =>
-    names.includes(name),
-  );
+function optionsOf({ parameters }: Context): string[] {
+  return (parameters.options ?? '').split(',');
 }
 
-function isBind({ parameters }: Context): boolean {
-  return (parameters.options ?? '').split(',').some((option) => option === 'bind' || option === 'rbind');
+function isBind(context: Context): boolean {
+  return optionsOf(context).some((option) => option === 'bind' || option === 'rbind');
 }
 
 /** Returns the names that the kernel may show for the device, or undefined if the device is missing. */
@@ -207,17 +240,5 @@ function writeStatus(directory: string, instance: string): void {
   } finally {
     closeSync(file);
     rmSync(path, { force: true });
-  }
-}
-
-function signalUsers(context: Context, path: string, signal: NodeJS.Signals): void {
-  const users = usersOf(path);
-  context.log('info', `${path} is in use by processes ${users.join(' ')}: sending ${signal}`);
-  for (const pid of users) {
-    try {
-      process.kill(pid, signal);
-    } catch {
-      // The process has already exited.
-    }
   }
 }

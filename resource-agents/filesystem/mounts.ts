@@ -1,4 +1,5 @@
 import { readdirSync, readFileSync, readlinkSync, realpathSync } from 'node:fs';
+import { resolve } from 'node:path';
 
 /** A mounted filesystem, as /proc/self/mountinfo shows it (proc(5)). */
 export interface Mount {
@@ -27,13 +28,41 @@ export function listMounts(mountinfo = readFileSync('/proc/self/mountinfo', 'utf
     });
 }
 
+/** Lists the mounts of every other mount namespace that has a visible process, with the pid of one such process. */
+export function otherNamespaces(): { readonly pid: number; readonly mounts: readonly Mount[] }[] {
+  // A mount table shows only the mounts below the root directory of its process.
+  const viewOf = (pid: number | 'self') =>
+    `${readlinkSync(`/proc/${pid}/ns/mnt`)} ${readlinkSync(`/proc/${pid}/root`)}`;
+  const seen = new Set([viewOf('self')]);
+  return listProcesses().flatMap((pid) => {
+    try {
+      const view = viewOf(pid);
+      if (seen.has(view)) return [];
+      const mounts = listMounts(readFileSync(`/proc/${pid}/mountinfo`, 'utf8'));
+      seen.add(view);
+      return [{ pid, mounts }];
+    } catch {
+      // The process has exited.
+      return [];
+    }
+  });
+}
+
 /** Decodes the octal escapes that the kernel uses for spaces, tabs, newlines and backslashes in paths. */
 function unescapeOctal(text: string): string {
   return text.replace(/\\([0-7]{3})/g, (_, octal: string) => String.fromCharCode(Number.parseInt(octal, 8)));
 }
 
+/** Whether the source of a mount, or the image file behind it, has one of these names. */
+export function isNamed(source: string, names: readonly string[]): boolean {
+  const backing = backingFile(source);
+  return [source, resolvePath(source), ...(backing === undefined ? [] : [backing])].some((name) =>
+    names.includes(name),
+  );
+}
+
 /** Returns the backing file if the source is a loop device. */
-export function backingFile(source: string): string | undefined {
+function backingFile(source: string): string | undefined {
   const name = /^\/dev\/(loop\d+)$/.exec(source)?.[1];
   if (name === undefined) return undefined;
   try {
@@ -41,6 +70,15 @@ export function backingFile(source: string): string | undefined {
   } catch {
     return undefined;
   }
+}
+
+/**
+ * Returns a directory as the mount table would show it. A path that is in the table is not resolved, because that
+ * would block on a cluster filesystem until a lost node is fenced.
+ */
+export function mountPointOf(directory: string): string {
+  const path = resolve(directory);
+  return listMounts().some((mount) => mount.directory === path) ? path : resolvePath(path);
 }
 
 /** Resolves symbolic links. Returns the path unchanged if it does not exist. */
@@ -55,10 +93,11 @@ export function resolvePath(path: string): string {
 /** Returns the pids of processes that use files in a directory tree and so prevent its unmount. */
 export function usersOf(directory: string): number[] {
   const isInside = (path: string) => path === directory || path.startsWith(`${directory}/`);
-  return readdirSync('/proc')
-    .map(Number)
-    .filter((pid) => Number.isInteger(pid) && pid > 1 && pid !== process.pid)
-    .filter((pid) => pathsUsedBy(pid).some(isInside));
+  return listProcesses().filter((pid) => pid > 1 && pid !== process.pid && pathsUsedBy(pid).some(isInside));
+}
+
+function listProcesses(): number[] {
+  return readdirSync('/proc').map(Number).filter(Number.isInteger);
 }
 
 function pathsUsedBy(pid: number): string[] {
@@ -75,7 +114,8 @@ function pathsUsedBy(pid: number): string[] {
   });
 }
 
-function listOrNone(directory: string): string[] {
+/** Lists a directory. Returns no entries if it cannot be read. */
+export function listOrNone(directory: string): string[] {
   try {
     return readdirSync(directory);
   } catch {
