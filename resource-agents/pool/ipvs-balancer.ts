@@ -4,6 +4,7 @@ import { type Balancer, type DesiredService, type PoolIdentity, runTool } from '
 import { IpvsHostSettings, RULES } from './ipvs-host-settings.ts';
 import {
   changes,
+  type IpvsTable,
   openConnections,
   readTable,
   realServerAddress,
@@ -31,7 +32,7 @@ export class IpvsBalancer implements Balancer {
     const isFirst = this.#text === undefined;
     // Write the file before changing the kernel's table, so that a stop finds every service.
     writeFileSync(this.#rulesFile, text);
-    await this.#syncTable(wanted);
+    await syncTable(await readKernelTable(), wantedTable(wanted));
     if (isFirst) await this.#hostSettings.prepare(wanted.ipvs);
     this.#wanted = wanted;
     this.#text = text;
@@ -39,10 +40,11 @@ export class IpvsBalancer implements Balancer {
 
   async repair(): Promise<string | undefined> {
     if (!this.#wanted) return undefined;
-    const before = readTable(await ipvsadm(['--save', '--numeric']));
-    const isIntact = changes(before, wantedTable(this.#wanted), () => false).length === 0;
+    const wanted = wantedTable(this.#wanted);
+    const present = await readKernelTable();
+    const isIntact = changes(present, wanted, () => false).length === 0;
     // Sync even without drift, to remove drained servers after their last connection.
-    await this.#syncTable(this.#wanted);
+    await syncTable(present, wanted);
     return isIntact ? undefined : 'the IPVS table was changed outside the cluster';
   }
 
@@ -72,17 +74,22 @@ export class IpvsBalancer implements Balancer {
   async remove(): Promise<void> {
     if (!existsSync(this.#rulesFile)) return;
     const own = readTable(readFileSync(this.#rulesFile, 'utf8'));
-    const present = readTable(await ipvsadm(['--save', '--numeric']));
+    const present = await readKernelTable();
     const gone = [...own.keys()].filter((service) => present.has(service));
     await restore(gone.map((service) => `-D ${service}`));
     await this.#hostSettings.release();
   }
+}
 
-  async #syncTable(wanted: DesiredService): Promise<void> {
-    const present = readTable(await ipvsadm(['--save', '--numeric']));
-    const open = openConnections(await ipvsadm(['--list', '--numeric']));
-    await restore(changes(present, wantedTable(wanted), (server) => !open.get(server)));
-  }
+async function readKernelTable(): Promise<IpvsTable> {
+  return readTable(await ipvsadm(['--save', '--numeric']));
+}
+
+async function syncTable(present: IpvsTable, wanted: IpvsTable): Promise<void> {
+  // Count connections only if the table may have to change, because this runs every two seconds.
+  if (changes(present, wanted, () => true).length === 0) return;
+  const open = openConnections(await ipvsadm(['--list', '--numeric']));
+  await restore(changes(present, wanted, (server) => !open.get(server)));
 }
 
 async function restore(lines: readonly string[]): Promise<void> {

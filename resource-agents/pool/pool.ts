@@ -33,11 +33,12 @@ const FLAGS = ['--max-semi-space-size=1', '--max-old-space-size=64', '--no-warni
 const STOP_GRACE_MS = 1000;
 /** Time that a monitor gives the controller to repair outside changes before it reports a failure. */
 const REPAIR_WAIT_MS = 3000;
-/** Each backend's command, with a harmless argument for testing that it works. */
-const COMMANDS: Readonly<Record<Backend, readonly [string, string]>> = {
+/** Each backend's command, with harmless arguments for testing that it works. */
+const COMMANDS: Readonly<Record<Backend, readonly [string, ...string[]]>> = {
   nftables: ['nft', '--version'],
   haproxy: ['haproxy', '-v'],
-  ipvs: ['ipvsadm', '--save'],
+  // Without --numeric, a slow name server would time the command out.
+  ipvs: ['ipvsadm', '--save', '--numeric'],
 };
 
 /** Resource agent for a load-balanced pool of servers behind one virtual IP. */
@@ -139,8 +140,8 @@ function settingsOf(context: Context): PoolSettings {
 
 async function checkCommand(context: Context): Promise<void> {
   const { backend } = context.parameters;
-  const [command, argument] = COMMANDS[backend];
-  const { code } = await context.run(command, [argument]);
+  const [command, ...args] = COMMANDS[backend];
+  const { code } = await context.run(command, args);
   if (code === 127) throw new NotInstalledError(`cannot find the command ${command}`);
   if (backend === 'ipvs' && code !== 0)
     throw new NotInstalledError('IPVS is not available in this kernel: use backend=nftables');
