@@ -98,6 +98,8 @@ export function becomeCandidate(core: Core): void {
   core.votedFor = core.options.self;
   core.persist.markHardState();
   core.votes.clear();
+  // A sole voter requests no votes, and would otherwise inherit the expired retry timer of its previous campaign.
+  core.voteRetry.atMs = Number.POSITIVE_INFINITY;
   setLeader(core, undefined);
   setRole(core, 'candidate');
   scheduleElectionRetry(core, core.options.electionTimeoutMinMs / 2);

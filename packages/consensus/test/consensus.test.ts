@@ -28,6 +28,21 @@ describe('the Raft core', () => {
     expect(world.running('a').hasCommittedOwnTerm).toBe(true);
   });
 
+  it('has no deadline in the past while it becomes the sole voter', () => {
+    const world = cluster('a', 'b');
+    world.advance(60_000);
+    const { name } = world.machine('leader');
+    const survivor = world.running(name);
+    const target = name === 'a' ? 'b' : 'a';
+    world.crash(world.machine(target));
+    world.advance(10_000, () => survivor.role !== 'leader');
+    const authority = { incarnation: 1, membersIndex: survivor.committedMembers.index, peerIncarnation: 1 };
+    const proof = { target, targetIncarnation: 1, method: 'off', device: 'pdu', confirmedAt: 'now' } as const;
+    expect(survivor.commitSoleVoter({ incarnation: 1, authority, proof }, world.nowMs).ok).toBe(true);
+    expect(survivor.role).toBe('candidate');
+    expect(survivor.nextDeadlineMs()).toBeGreaterThan(world.nowMs);
+  });
+
   it('adds a new member as a learner and then promotes it to voter', () => {
     const world = cluster('a');
     world.advance(10);
