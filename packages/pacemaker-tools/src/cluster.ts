@@ -65,6 +65,8 @@ export interface Cluster {
   isFiltered?(): boolean;
   /** Returns each node's addresses and the state of the local links to it. Absent without a daemon. */
   reach?(): Promise<readonly MemberReach[]>;
+  /** Sends a request to another node's daemon and returns whether it responded. Available only inside the daemon. */
+  ping?(node: string, timeoutMs: number): Promise<boolean>;
   /** Runs a resource agent on the local node. Available only inside the daemon. */
   runAgent?(run: Omit<AgentRun, 'runId'>): Promise<AgentResult>;
   /** Runs a read-only fence agent action on the local node. Available only inside the daemon. */

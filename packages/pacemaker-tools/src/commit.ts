@@ -1,26 +1,41 @@
 import { ConfigurationDraft, commitEdit, type EditTarget } from '@holdfast/formats';
-import { type Configuration, changeToJson, HoldfastError } from '@holdfast/model';
-import { type Cluster, failure, readBarrier } from './cluster.ts';
+import {
+  type ChangeOperation,
+  type Configuration,
+  type ConfigurationChange,
+  changeToJson,
+  diffConfigurations,
+  type EntityKey,
+  entityKey,
+  HoldfastError,
+} from '@holdfast/model';
+import { type Cluster, type CommandRequest, failure, readBarrier } from './cluster.ts';
+import type { LeaderWait } from './leader-wait.ts';
+
+interface CommitOptions {
+  readonly shouldRetry?: EditTarget['shouldRetry'];
+  /** Carries the commit across elections. @default the commit fails if there is no leader or the leader changes */
+  readonly wait?: LeaderWait;
+}
 
 /** Commits an edit through `commitEdit`, and waits until this node has applied it. @throws CommandFailure */
 export async function commit(
   cluster: Cluster,
   edit: (before: Configuration) => Configuration,
-  shouldRetry?: EditTarget['shouldRetry'],
+  { shouldRetry, wait }: CommitOptions = {},
 ): Promise<void> {
+  const catchUp = () => (wait ? wait.readBarrier() : readBarrier(cluster));
   const target: EditTarget = {
     shouldRetry,
     async read(attempt) {
-      if (attempt > 1) await readBarrier(cluster);
+      if (attempt > 1) await catchUp();
       return cluster.configuration();
     },
-    async commit(change) {
-      const response = await cluster.request({
-        kind: 'change',
-        change: changeToJson(change),
-        origin: 'agent',
-      });
-      if (response.ok) return readBarrier(cluster);
+    async commit(change, _before, after) {
+      const request: CommandRequest = { kind: 'change', change: changeToJson(change), origin: 'agent' };
+      const isApplied = () => containsChange(cluster.configuration().configuration, change, after);
+      const response = await (wait ? wait.write(request, isApplied) : cluster.request(request));
+      if (response.ok) return catchUp();
       const { code, details } = response.error;
       throw code === 'CONFIG_CONFLICT' ? new HoldfastError(code, details) : failure(response.error);
     },
@@ -30,6 +45,16 @@ export async function commit(
       ? failure(error.toJSON())
       : error;
   });
+}
+
+/** Returns whether every object that the change touches is the same in `present` as in `after`, the change's result. */
+function containsChange(present: Configuration, change: ConfigurationChange, after: Configuration): boolean {
+  const touched = new Set(change.operations.map(keyOf));
+  return !diffConfigurations(present, after).operations.some((each) => touched.has(keyOf(each)));
+}
+
+function keyOf(operation: ChangeOperation): EntityKey {
+  return operation.kind === 'put' ? entityKey(operation.entity) : `${operation.entityKind}/${operation.id}`;
 }
 
 /** Commits an edit of a draft, and returns the message from its last attempt. @throws CommandFailure */

@@ -13,18 +13,26 @@ import {
   type StatusReport,
 } from '@holdfast/protocol';
 import { type Cluster, failure } from './cluster.ts';
+import { isLeaderless, responseWithin } from './leader-wait.ts';
 
 /**
  * Returns the leader's view of the cluster or, without a leader, this node's last known state, because operators need
- * the status most when quorum is lost. @throws CommandFailure if the leader rejects the request
+ * the status most when quorum is lost.
+ * @param timeoutMs how long to wait for the leader; by default until the request fails
+ * @throws CommandFailure if the leader rejects the request
  */
-export async function currentState(cluster: Cluster, status: StatusReport): Promise<StateAnswer> {
+export async function currentState(
+  cluster: Cluster,
+  status: StatusReport,
+  timeoutMs?: number,
+): Promise<StateAnswer> {
   // Monitoring systems allow a check only a few seconds, so do not wait for a leader that cannot be elected.
   if (!isCutOff(cluster, status)) {
-    const response = await cluster.request({ kind: 'preview' });
-    if (response.ok) return { information: (response.value as PreviewAnswer).now, isCurrent: true };
-    const { code } = response.error;
-    if (code !== 'NO_LEADER' && code !== 'TIMEOUT') throw failure(response.error);
+    const response = await (timeoutMs === undefined
+      ? cluster.request({ kind: 'preview' })
+      : responseWithin(cluster, { kind: 'preview' }, timeoutMs));
+    if (response?.ok) return { information: (response.value as PreviewAnswer).now, isCurrent: true };
+    if (response && !isLeaderless(response.error)) throw failure(response.error);
   }
   // The last report of a leader may list nodes as online that this node can no longer reach.
   const reachable = new Set(cluster.nodes().flatMap(({ name, online }) => (online ? [name] : [])));

@@ -27,13 +27,14 @@ import { crmError } from './programs/crm-error.ts';
 import { crmNode, NODE_COMMANDS, RULES as NODE_OPTIONS } from './programs/crm-node.ts';
 import { crmRule, RULES as RULE_OPTIONS } from './programs/crm-rule.ts';
 import { crmTicket } from './programs/crm-ticket.ts';
-import { crmadmin } from './programs/crmadmin.ts';
+import { RULES as CRMADMIN_OPTIONS, crmadmin } from './programs/crmadmin.ts';
 import { RULES as ISO8601_OPTIONS, iso8601 } from './programs/iso8601.ts';
 import { type GivenOptions, lastOf, type OptionRule, readOptions } from './read-options.ts';
 
 /**
  * The process that must handle a call. `cli` is the caller's own process, with the caller's files, standard input and
- * time zone. `daemon` is needed to run agents. An object names the `holdfast` command that replaces the call.
+ * time zone. `daemon` is needed to run agents and to query peers. An object names the `holdfast` command that replaces
+ * the call.
  */
 export type Answerer = 'any' | 'cli' | 'daemon' | { readonly id: string; readonly argv: readonly string[] };
 
@@ -77,7 +78,7 @@ const TABLE: ReadonlyMap<string, Program> = new Map<string, Program>([
   ['crm_shadow', { run: crmShadow, answeredBy: [SHADOW_OPTIONS, () => 'cli'] }],
   ['crm_standby', { run: crmStandby }],
   ['crm_ticket', { run: crmTicket }],
-  ['crmadmin', { run: crmadmin }],
+  ['crmadmin', { run: crmadmin, answeredBy: [CRMADMIN_OPTIONS, adminAnswerer] }],
   ['stonith_admin', { run: stonithAdmin, answeredBy: [STONITH_OPTIONS, stonithAnswerer] }],
   [
     'crm_diff',
@@ -99,6 +100,10 @@ function cliWith(...options: readonly string[]): Choice {
 
 function timeAnswerer(given: GivenOptions, { environment }: CommandCall): Answerer {
   return environment.TZ !== process.env.TZ || given.get('xml-text') === '-' ? 'cli' : 'any';
+}
+
+function adminAnswerer(given: GivenOptions): Answerer {
+  return given.has('status') ? 'daemon' : 'any';
 }
 
 function nodeAnswerer(given: GivenOptions): Answerer {

@@ -22,6 +22,8 @@ test.each([
   ['crm_resource --restart -r web --unknown', 'any'],
   ['crm_node -R n3', { id: 'cluster:remove', argv: ['n3'] }],
   ['crm_node -R n3 -l', 'any'],
+  ['crmadmin -D', 'any'],
+  ['crmadmin -t 3600ms -S n2', 'daemon'],
   ['stonith_admin -M -a fence_x', 'cli'],
   ['stonith_admin -Q power', 'daemon'],
 ])('%s is answered by %j', (line, answeredBy) => {

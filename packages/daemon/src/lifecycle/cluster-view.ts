@@ -15,6 +15,7 @@ export interface ClusterViewParts {
   readonly fences: FenceQueryRunner;
   readonly request: (request: ApiRequest) => Promise<ApiResponse>;
   readonly reach: () => readonly MemberReach[];
+  readonly ping: NonNullable<Cluster['ping']>;
 }
 
 /** Returns a running node's view of the cluster, for agent commands, alerts, drills and metrics. */
@@ -25,6 +26,7 @@ export function createClusterView({
   fences,
   request,
   reach,
+  ping,
 }: ClusterViewParts): Cluster {
   const checkedRequest = async (apiRequest: ApiRequest) => {
     try {
@@ -44,6 +46,7 @@ export function createClusterView({
     status: () => newestStatus(checkedRequest, first.name),
     lastChange: () => lastChangeIn(core.audits?.() ?? []),
     reach: async () => reach(),
+    ping,
     runAgent: (run) => agents.runOutOfBand(run),
     queryFenceAgent: (question) => fences.query(question),
     request: checkedRequest,

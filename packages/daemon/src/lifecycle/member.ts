@@ -44,7 +44,7 @@ import { readBootId } from './boot-id.ts';
 import { createClusterView } from './cluster-view.ts';
 import type { DaemonMetrics, MeasuredMember } from './daemon-metrics.ts';
 import type { DaemonIdentity, MemberAdapters } from './member-adapters.ts';
-import { memberReach } from './member-reach.ts';
+import { memberReach, pingPeer } from './member-reach.ts';
 import { nodeOptions } from './node-options.ts';
 import { PeerRequests } from './peer-requests.ts';
 import { stopPart } from './stop-part.ts';
@@ -209,6 +209,8 @@ export class Member implements MeasuredMember {
       fences,
       request,
       reach: () => this.reach(),
+      ping: (node, timeoutMs) =>
+        pingPeer({ request: (sent) => transport.request(sent), links: () => this.links() }, node, timeoutMs),
     });
     this.#agentCommands = new AgentCommandServer({
       folder: paths.commands,

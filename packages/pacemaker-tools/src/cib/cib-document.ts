@@ -1,7 +1,9 @@
 import { formatCib, readXml, type XmlElement } from '@holdfast/formats';
+import type { ClusterInformation } from '@holdfast/model';
 import type { PreviewAnswer } from '@holdfast/protocol';
 import { type Cluster, sendRequest } from '../cluster.ts';
-import { currentInformation } from '../last-known-state.ts';
+import { currentState } from '../last-known-state.ts';
+import { LEADER_TIMEOUT_MS, type LeaderWait } from '../leader-wait.ts';
 
 /** Returns this node's configuration as a CIB with an empty status section. */
 export function configurationDocument(cluster: Cluster): XmlElement {
@@ -12,14 +14,30 @@ export function configurationDocument(cluster: Cluster): XmlElement {
 
 /**
  * Returns the full CIB: the configuration and the leader's view of the status.
- * @param isLocal whether this node's last known status will do if there is no leader @throws CommandFailure
+ * @param wait carries the query across elections @throws CommandFailure
  */
-export async function cibDocument(cluster: Cluster, isLocal = false): Promise<XmlElement> {
-  const now = isLocal
-    ? await currentInformation(cluster, await cluster.status())
-    : ((await sendRequest(cluster, { kind: 'preview' })) as PreviewAnswer).now;
+export async function cibDocument(cluster: Cluster, wait?: LeaderWait): Promise<XmlElement> {
+  if (wait) return documentOf(cluster, await wait.leaderState());
+  return documentOf(cluster, ((await sendRequest(cluster, { kind: 'preview' })) as PreviewAnswer).now);
+}
+
+/** Like `cibDocument`, but uses this node's last known status unless a leader responds promptly. */
+export async function localCibDocument(cluster: Cluster): Promise<XmlElement> {
+  if (cluster.fileHeader?.()) return cibDocument(cluster);
+  const status = await cluster.status();
+  const { information, isCurrent } = await currentState(cluster, status, LEADER_TIMEOUT_MS);
+  if (isCurrent) return documentOf(cluster, information);
+  const header = {
+    'have-quorum': status.quorate ? '1' : '0',
+    ...(status.leader === null ? {} : { 'dc-uuid': status.leader }),
+    epoch: String(cluster.configuration().counter),
+  };
+  return documentOf(cluster, { ...information, header });
+}
+
+function documentOf(cluster: Cluster, information: ClusterInformation): XmlElement {
   // Use the local configuration, because the leader's has options adjusted for the policy engine.
-  return readXml(formatCib({ ...now, configuration: cluster.configuration().configuration }));
+  return readXml(formatCib({ ...information, configuration: cluster.configuration().configuration }));
 }
 
 /** Returns the first element in document order that matches the predicate, including the root. */

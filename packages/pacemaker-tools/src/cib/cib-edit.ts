@@ -1,9 +1,10 @@
 import { AccessDocument, selectNodes } from '@holdfast/access';
 import { formatXml, parseCib, readXml, type XmlElement } from '@holdfast/formats';
-import { type Configuration, isRuntimeRecord, withRecordsOf } from '@holdfast/model';
+import { type Configuration, isRuntimeRecord, type Rule, withRecordsOf } from '@holdfast/model';
 import type { Cluster } from '../cluster.ts';
 import { CommandFailure, EXIT, succeed, type ToolResult } from '../command-call.ts';
 import { commit } from '../commit.ts';
+import { LeaderWait, timeoutMsOf } from '../leader-wait.ts';
 import type { GivenOptions } from '../read-options.ts';
 import { applyPatch } from './apply-patch.ts';
 import { cibDocument, configurationDocument, findElement } from './cib-document.ts';
@@ -17,16 +18,18 @@ interface Edit {
 
 /** Applies the edit to the CIB and commits the difference as one transaction. @throws CommandFailure */
 export async function editCib(cluster: Cluster, edit: Edit): Promise<ToolResult> {
-  const { command, text } = edit;
+  const { command, given, text } = edit;
   const element = text === undefined ? undefined : parseXmlInput(text);
-  if (command === 'replace' && element?.name === 'cib') refuseOutdated(await cibDocument(cluster), element);
-  const whole = command === 'patch' ? await cibDocument(cluster) : undefined;
+  const wait = new LeaderWait(cluster, timeoutMsOf(given));
+  if (command === 'replace' && element?.name === 'cib')
+    refuseOutdated(await cibDocument(cluster, wait), element);
+  const whole = command === 'patch' ? await cibDocument(cluster, wait) : undefined;
   // Never retry a patch or a whole CIB: it is based on one version, and would undo the concurrent change.
   const isVersioned = command === 'patch' || element?.name === 'cib';
   await commit(
     cluster,
     (before) => applyEdit(cluster, edit, whole ?? configurationDocument(cluster), before),
-    isVersioned ? () => false : undefined,
+    { shouldRetry: isVersioned ? () => false : undefined, wait },
   );
   return succeed('');
 }
@@ -52,9 +55,29 @@ function applyEdit(
   // A complete CIB includes the status from when it was read. That status is ignored instead of rejected.
   if (element?.name !== 'cib' && command !== 'patch')
     refuseState(root, command.startsWith('delete') ? (xpath ?? element?.name) : given.get('scope'));
-  const edited = parseEdited(root, () => configurationDocument(cluster));
+  const parsed = parseEdited(root, () => configurationDocument(cluster));
+  const edited = withMasterRules(root, parsed);
   const isExplicit = command.startsWith('delete') || (element !== undefined && isRecordOnly(element));
   return isExplicit ? edited : withRecordsOf(before, edited);
+}
+
+/**
+ * Restores `role="Master"` in location rules, which parsing has upgraded to `Promoted`. DRBD's fence handler recognizes
+ * its own constraint by comparing the text, and leaves I/O suspended if the constraint appears to be another node's.
+ */
+function withMasterRules(root: XmlElement, configuration: Configuration): Configuration {
+  const locations = findElement(root, ({ name }) => name === 'constraints')?.children ?? [];
+  const written = locations.flatMap(({ children }) => children.filter(({ name }) => name === 'rule'));
+  const ids = new Set(
+    written.flatMap(({ attributes }) => (attributes.role === 'Master' ? [attributes.id] : [])),
+  );
+  if (ids.size === 0) return configuration;
+  const restore = (rule: Rule): Rule =>
+    rule.role === 'Promoted' && ids.has(rule.id) ? { ...rule, role: 'Master' } : rule;
+  const constraints = configuration.constraints.map((each) =>
+    each.kind === 'location' ? { ...each, rules: each.rules.map(restore) } : each,
+  );
+  return { ...configuration, constraints };
 }
 
 /** Whether the element is one nvpair or has only runtime records. Only such input may overwrite those records. */

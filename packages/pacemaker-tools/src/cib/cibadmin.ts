@@ -9,8 +9,9 @@ import {
   succeed,
   type ToolResult,
 } from '../command-call.ts';
+import { LeaderWait, timeoutMsOf } from '../leader-wait.ts';
 import { type GivenOptions, lastOf, type OptionRule, readOptions } from '../read-options.ts';
-import { cibDocument, findElement } from './cib-document.ts';
+import { cibDocument, findElement, localCibDocument } from './cib-document.ts';
 import { editCib, parseXmlInput } from './cib-edit.ts';
 import { digestOf, fileDigestOf } from './make-patch.ts';
 
@@ -90,13 +91,19 @@ export async function cibadmin(call: CommandCall, cluster: Cluster): Promise<Too
       // Both are no-ops: the schema is always the latest, and every change increments the version.
       return succeed('');
     case 'query': {
-      const root = await cibDocument(cluster, given.has('local'));
+      const root = await queriedDocument(cluster, given);
       const xpath = given.get('xpath');
       return succeed(xpath === undefined ? shown(scopeIn(root, given), given) : selected(root, xpath, given));
     }
     default:
       return editCib(cluster, { command, given, text: xmlInput(call, given) });
   }
+}
+
+function queriedDocument(cluster: Cluster, given: GivenOptions): Promise<XmlElement> {
+  if (given.has('local')) return localCibDocument(cluster);
+  // Agents query the CIB in their monitors, which a wait of 30 s would time out, so a query waits only on request.
+  return cibDocument(cluster, given.has('timeout') ? new LeaderWait(cluster, timeoutMsOf(given)) : undefined);
 }
 
 function xmlInput(call: CommandCall, given: GivenOptions): string | undefined {

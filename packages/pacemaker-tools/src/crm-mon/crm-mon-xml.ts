@@ -1,4 +1,3 @@
-import { setTimeout } from 'node:timers/promises';
 import { type XmlOutput, xml } from '@holdfast/formats';
 import { type ClusterInformation, ConfigurationFacts, isTrue } from '@holdfast/model';
 import { type ClusterState, type NodeInstance, unpackCluster } from '@holdfast/policy-engine';
@@ -7,13 +6,11 @@ import { statusXml } from '@holdfast/simulate';
 import { type CibFileSummary, cibFileSummary } from '../cib-file-summary.ts';
 import { type Cluster, nodeNumber } from '../cluster.ts';
 import { isCutOff, lastKnown } from '../last-known-state.ts';
+import { LEADER_TIMEOUT_MS, responseWithin } from '../leader-wait.ts';
 import { nodeFlags, shownAttributes, statusContext } from '../node-view.ts';
 import { timeText } from '../time-text.ts';
 import { bansIn, instanceCount } from './crm-mon-details.ts';
 import type { ChosenSections } from './crm-mon-sections.ts';
-
-/** A leader that has not responded within this time is about to be replaced, so the local state is used. */
-const LEADER_TIMEOUT_MS = 1000;
 
 /**
  * Returns the sections of `crm_mon`'s XML in schema order. Agents call this in their monitors, so without a leader it
@@ -59,10 +56,7 @@ export async function monitorXml(
 }
 
 async function leaderInformation(cluster: Cluster): Promise<ClusterInformation | undefined> {
-  const stop = new AbortController();
-  const late = setTimeout(LEADER_TIMEOUT_MS, undefined, { signal: stop.signal }).catch(() => undefined);
-  const answer = await Promise.race([cluster.request({ kind: 'preview' }), late]);
-  stop.abort();
+  const answer = await responseWithin(cluster, { kind: 'preview' }, LEADER_TIMEOUT_MS);
   return answer?.ok ? (answer.value as PreviewAnswer).now : undefined;
 }
 

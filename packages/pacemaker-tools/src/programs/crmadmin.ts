@@ -1,11 +1,13 @@
 import type { XmlOutput } from '@holdfast/formats';
 import { type Cluster, nodeName, nodeNumber } from '../cluster.ts';
 import { type CommandCall, CommandFailure, EXIT, succeed, type ToolResult } from '../command-call.ts';
+import { responseWithin, timeoutMsOf } from '../leader-wait.ts';
 import { lastOf, type OptionRule, readOptions } from '../read-options.ts';
 import { resultXml } from '../result-xml.ts';
 import { timeText } from '../time-text.ts';
 
-const RULES: readonly OptionRule[] = [
+/** The options of `crmadmin`. */
+export const RULES: readonly OptionRule[] = [
   { names: ['dc_lookup', 'dc-lookup', 'D'], value: 'none' },
   { names: ['nodes', 'N'], value: 'maybe' },
   { names: ['status', 'S'], value: 'text' },
@@ -57,12 +59,30 @@ export async function crmadmin(call: CommandCall, cluster: Cluster): Promise<Too
     });
   }
   const node = nodeName(cluster, given.get('status') ?? '');
-  if (node === undefined || !cluster.nodes().some(({ name, online }) => name === node && online))
+  if (node === undefined || !(await responds(cluster, { node, leader }, timeoutMsOf(given))))
     throw new CommandFailure(EXIT.timeout, 'error: No reply received from controller before timeout');
   const isIdle = transition === null || transition.state === 'idle';
   const state = node !== leader ? 'S_NOT_DC' : isIdle ? 'S_IDLE' : 'S_TRANSITION_ENGINE';
   const text = isQuiet ? `${state}\n` : `Controller on ${node} in state ${state}: ok\n`;
   return output(text, 'crmd', { node_name: node, state, result: 'ok' });
+}
+
+/**
+ * Returns whether a node responds now. A dead node counts as online until the detection timeout, and DRBD's fence
+ * handler waits for fencing only if its peer does not respond. @throws CommandFailure if the node cannot be queried
+ */
+async function responds(
+  cluster: Cluster,
+  { node, leader }: { readonly node: string; readonly leader: string | null },
+  timeoutMs: number,
+): Promise<boolean> {
+  if (!cluster.nodes().some(({ name, online }) => name === node && online)) return false;
+  if (node === cluster.self) return true;
+  if (cluster.ping) return cluster.ping(node, timeoutMs);
+  // Through the control socket only the leader can be queried: it confirms every read of the configuration.
+  if (node === leader)
+    return (await responseWithin(cluster, { kind: 'configuration' }, timeoutMs))?.ok === true;
+  throw new CommandFailure(EXIT.notAllowed, `querying ${node} from another node requires root privileges`);
 }
 
 type Attributes = Readonly<Record<string, string>>;
