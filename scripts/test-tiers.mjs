@@ -51,7 +51,13 @@ const SLOW = [
 
 const MUTATIONS = 'test/simulation/mutations.test.ts';
 const SEEDS = 'test/simulation/seeds.test.ts';
-const THIRD_PARTY_DATABASES = 'test/cluster/replicated-databases-others.test.ts';
+
+/** Database clusters that take five minutes each even without HOLDFAST_EVENTS. They run only in `test:soak`. */
+const SLOWEST_DATABASES = [
+  'test/cluster/replicated-databases-mariadb.test.ts',
+  'test/cluster/replicated-databases-others.test.ts',
+  'test/cluster/examples-databases.test.ts',
+];
 
 /** The real clusters of `npm test`: a failover with fencing, a clean shutdown and a daemon restart. They need no root. */
 const FIRST_CLUSTERS = [
@@ -95,8 +101,7 @@ const LONG_CLUSTERS = [
   'test/cluster/renamed-database.test.ts',
   'test/cluster/replicated-databases.test.ts',
   'test/cluster/replicated-databases-all-machines.test.ts',
-  'test/cluster/replicated-databases-mariadb.test.ts',
-  THIRD_PARTY_DATABASES,
+  ...SLOWEST_DATABASES,
   'test/cluster/replicated-databases-watchdog.test.ts',
   'test/cluster/hung-probes.test.ts',
   'test/cluster/two-machines-short-partition.test.ts',
@@ -113,10 +118,8 @@ export const LONGEST = [
   'test/cluster/replicated-databases.test.ts',
   'test/cluster/two-machines-witness.test.ts',
   'test/cluster/two-machines-object.test.ts',
-  'test/cluster/replicated-databases-mariadb.test.ts',
+  ...SLOWEST_DATABASES,
   'test/cluster/two-machines-no-fencing.test.ts',
-  THIRD_PARTY_DATABASES,
-  'test/cluster/examples-databases.test.ts',
   'test/cluster/mongodb.test.ts',
   'test/cluster/random-databases.test.ts',
   'test/cluster/keepalived.test.ts',
@@ -159,7 +162,7 @@ export function testTiers(seed) {
       {
         name: 'clusters in parallel',
         paths: ['test/browser/', 'test/cluster/'],
-        exclude: [...FIRST_CLUSTERS, ...EXCLUSIVE, ...RANDOM_CLUSTERS, THIRD_PARTY_DATABASES],
+        exclude: [...FIRST_CLUSTERS, ...EXCLUSIVE, ...RANDOM_CLUSTERS, ...SLOWEST_DATABASES],
         workers: 3,
       },
       { name: 'clusters one at a time', paths: EXCLUSIVE, workers: 1 },

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { InstalledAgent } from './installed-agents.ts';
 
-const CLUSTER_TESTS = fileURLToPath(new URL('../../cluster', import.meta.url));
+const ROOT = fileURLToPath(new URL('../../..', import.meta.url));
 
 /** The reasons why the tests do not run an agent, by name pattern. The first match applies. */
 const REASONS: readonly (readonly [RegExp, string])[] = [
@@ -15,10 +15,11 @@ const REASONS: readonly (readonly [RegExp, string])[] = [
     'needs a dedicated disk or a speaker',
   ],
   [
-    /^(iSCSI|iscsi|nvmet|AoE|ZFS|LVM|lvmlockd|mdraid|Raid1|ManageRAID|crypt|sfex|CTDB|controld|o2cb|nfs|exportfs)/,
+    /^(iSCSI|iscsi|nvmet|AoE|ZFS|LVM|mdraid|Raid1|ManageRAID|crypt|sfex|CTDB|o2cb|nfs)/,
     'needs kernel modules and storage that the test hosts lack',
   ],
   [/^(docker|podman|lx|ManageVE|VirtualDomain|Xen)/, 'needs a host that runs containers or virtual machines'],
+  [/^controld$/, 'use ocf:holdfast:dlm instead'],
   [/^remote$/, 'use a non-voting node instead'],
 ];
 const OTHERWISE = 'the tests do not install its program';
@@ -44,8 +45,8 @@ export function agentTable(agents: readonly InstalledAgent[], versions: string):
 
 A test generates this table of the ${agents.length} resource agents that Debian installs with
 ${versions}.
-Holdfast can read the metadata of ${readable} of them. The [cluster tests](../test/cluster/README.md) run
-${run}; the others are untested.
+Holdfast can read the metadata of ${readable} of them. The [cluster tests](../test/cluster/README.md) and the
+[kernel tests](../test/kernel/README.md) run ${run}; the others are untested.
 
 The **programs** column lists the programs that an agent looks for, some of them only with certain parameters.
 Holdfast provides the [**cluster commands**](agents.md#commands-that-agents-call).
@@ -60,12 +61,16 @@ function list(names: readonly string[]): string {
   return names.join(', ') || '-';
 }
 
-/** Returns the agents that the cluster tests use. */
+/** Returns the agents that the cluster tests use, and those of the examples that the kernel tests load. */
 function testedAgents(): Set<string> {
-  const files = readdirSync(CLUSTER_TESTS, { recursive: true, encoding: 'utf8' });
-  const texts = files
-    .filter((name) => name.endsWith('.ts'))
-    .map((file) => readFileSync(join(CLUSTER_TESTS, file), 'utf8'));
+  const read = (directory: string) =>
+    readdirSync(join(ROOT, directory), { recursive: true, encoding: 'utf8' })
+      .filter((name) => name.endsWith('.ts'))
+      .map((file) => readFileSync(join(ROOT, directory, file), 'utf8'));
+  const examples = [...read('test/kernel').join().matchAll(/exampleConfiguration\('([\w-]+)'/g)].map(([, name]) =>
+    readFileSync(join(ROOT, `examples/${name}/cluster.crm`), 'utf8'),
+  );
+  const texts = [...read('test/cluster'), ...examples];
   return new Set(
     texts.flatMap((text) =>
       [...text.matchAll(/\bocf:((?:heartbeat|pacemaker):[\w-]+)/g)].map(([, name = '']) => name),
