@@ -1,7 +1,9 @@
 import { type ClusterInformation, StreamableConfiguration } from '@holdfast/model';
 import { ClusterNode, type PolicyAnswer } from '@holdfast/node';
 import { type FaultKind, type FixedDesign, runSeed, SimulatedDisk, WriteQueue } from '@holdfast/simulator';
-import { afterEach, describe, expect, it } from 'vitest';
+import { afterEach, describe, expect, it, vi } from 'vitest';
+import { DlmController } from '../../packages/dlm/src/dlm-controller.ts';
+import { PosixLocks } from '../../packages/dlm/src/posix-locks.ts';
 import { ConfigurationFacts } from '../../packages/model/src/configuration/configuration-facts.ts';
 import { TieBreak } from '../../packages/node/src/authority/tie-break.ts';
 import { RollbackDetector } from '../../packages/node/src/incarnations/rollback-detector.ts';
@@ -14,6 +16,7 @@ import { FenceExecutor } from '../../packages/node/src/member/fence-executor.ts'
 import { LocalMember } from '../../packages/node/src/member/local-member.ts';
 import { MonitorScheduler } from '../../packages/node/src/member/monitor-scheduler.ts';
 import { QuorumLoss } from '../../packages/node/src/member/quorum-loss.ts';
+import { WatchdogController } from '../../packages/node/src/member/watchdog-controller.ts';
 import { ReplicatedState } from '../../packages/node/src/replicated/replicated-state.ts';
 import { StatusPublisher } from '../../packages/node/src/status/status-publisher.ts';
 import { FenceDevice } from '../../packages/simulator/src/world/fence-device.ts';
@@ -22,6 +25,7 @@ import { SimulatedWatchdog } from '../../packages/simulator/src/world/simulated-
 import { computePolicy } from './compute-policy.ts';
 import { commandsForEarlierIncarnation, overtakenCommands } from './delayed-commands.ts';
 import { electByForgottenVote } from './forgotten-vote.ts';
+import { isolateDlmMember } from './isolated-dlm-member.ts';
 import { migrateToPartitionedNode } from './migration-to-partitioned-node.ts';
 import { recoverWithStaleProbe } from './stale-probe.ts';
 import { pauseLeaderWithStalePeer } from './stale-voter-list.ts';
@@ -42,16 +46,17 @@ interface Mutation {
   readonly design?: FixedDesign;
   readonly wide?: boolean;
   readonly hanging?: boolean;
+  readonly dlm?: boolean;
   readonly computePolicy?: (input: ClusterInformation) => PolicyAnswer;
 }
 
 /** Runs seeds until a checker fires, and returns the name of that checker. */
 function firstFinding(mutation: Mutation): string {
-  const { seeds, firstSeed = 1, design = {}, wide = false, hanging = false } = mutation;
+  const { seeds, firstSeed = 1, design = {}, wide = false, hanging = false, dlm = false } = mutation;
   for (let seed = firstSeed; seed < firstSeed + seeds; seed++) {
     const policy = mutation.computePolicy ?? computePolicy;
     const faults = mutation.faults ? { faults: mutation.faults } : {};
-    const { findings } = runSeed({ seed, design, wide, hanging, computePolicy: policy, ...faults });
+    const { findings } = runSeed({ seed, design, wide, hanging, dlm, computePolicy: policy, ...faults });
     const [finding] = findings;
     if (finding) return finding.checker;
   }
@@ -200,6 +205,43 @@ describe('the checkers catch a node that breaks a rule', () => {
       return apply.call(this, index, applied);
     });
     expectCaught({ by: ['S5-log', 'assertion'], seeds: 3, faults: ['standby', 'serviceCrash'] });
+  });
+});
+
+describe('the checkers catch a faulty DLM', () => {
+  it('rule 26: a member is removed as soon as its node is lost', LONG, () => {
+    expect(isolateDlmMember(0)).toEqual({ findings: [], members: 3 });
+    const { apply } = ReplicatedState.prototype;
+    replace(ReplicatedState.prototype, 'apply', function (this: ReplicatedState, index, commands, prepared) {
+      for (const each of commands)
+        if (each.kind === 'lost') this.dlm.drop(index, each.node, each.incarnation);
+      return apply.call(this, index, commands, prepared);
+    });
+    expect(isolateDlmMember(0).findings).toEqual(['S26-dlm']);
+  });
+
+  it('rules 11 and 26: a member feeds its watchdog without a lease', LONG, () => {
+    expect(isolateDlmMember(3000)).toEqual({ findings: [], members: 2 });
+    const mayHost = vi.spyOn(WatchdogController.prototype, 'mayHost', 'get').mockReturnValue(false);
+    restorers.push(() => mayHost.mockRestore());
+    expect(isolateDlmMember(3000).findings).toEqual(['S26-dlm']);
+  });
+
+  it('S26: a kernel is started before the other members have stopped', LONG, () => {
+    const { observe } = DlmController.prototype;
+    replace(DlmController.prototype, 'observe', function (this: DlmController, state) {
+      const lockspaces = state.lockspaces.map((each) => ({ ...each, awaited: [] }));
+      return observe.call(this, { ...state, lockspaces });
+    });
+    expect(isolateDlmMember(0).findings).toEqual(['S26-dlm']);
+  });
+
+  it('S26: every POSIX lock counts as shared', LONG, () => {
+    const { apply } = PosixLocks.prototype;
+    replace(PosixLocks.prototype, 'apply', function (this: PosixLocks, nodeId, operation, request) {
+      apply.call(this, nodeId, operation, { ...request, exclusive: false });
+    });
+    expectCaught({ by: ['S26-dlm'], seeds: 1, faults: [], dlm: true });
   });
 });
 

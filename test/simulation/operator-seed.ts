@@ -1,12 +1,15 @@
-import { runOperatorSeed, type SeedResult } from '@holdfast/simulator';
+import { type OperatorSeedOptions, runOperatorSeed, type SeedResult } from '@holdfast/simulator';
 import { refuseNeedlessRecovery } from '../../packages/daemon/src/lifecycle/recovery.ts';
 import { computePolicy } from './compute-policy.ts';
 
 /** Runs one seed of the operator mode with the daemon's policy engine and its guard against forced recovery. */
-export function operatorSeed(seed: number, traceLines = 0): SeedResult {
+export function operatorSeed(
+  seed: number,
+  options: Pick<OperatorSeedOptions, 'dlm' | 'traceLines'> = {},
+): SeedResult {
   return runOperatorSeed({
     seed,
-    traceLines,
+    ...options,
     computePolicy,
     guardRecovery: (host, value) => refuseNeedlessRecovery(host, host, { ok: true, value }),
   });

@@ -2,8 +2,9 @@
  * Runs simulation seeds on several worker threads and prints their findings.
  *
  *   node --conditions=source test/simulation/run-seeds.ts [--seeds N] [--first SEED] [--minutes M] [--all]
- *     [--wide] [--by-hand] [--changing] [--hanging] [--aimed] [--shape pair|witness|...] [--trace LINES]
- *   node --conditions=source test/simulation/run-seeds.ts --operator [--seeds N] [--first SEED] [--trace LINES]
+ *     [--wide] [--by-hand] [--changing] [--hanging] [--aimed] [--dlm] [--shape pair|witness|...] [--trace LINES]
+ *   node --conditions=source test/simulation/run-seeds.ts --operator [--seeds N] [--first SEED] [--dlm]
+ *     [--trace LINES]
  *
  * Exits with 1 if a checker fired. A single seed (`--seeds 1 --first N --trace 400`) prints its trace.
  */
@@ -23,6 +24,7 @@ const { values } = parseArgs({
     changing: { type: 'boolean', default: false },
     hanging: { type: 'boolean', default: false },
     aimed: { type: 'boolean', default: false },
+    dlm: { type: 'boolean', default: false },
     operator: { type: 'boolean', default: false },
     shape: { type: 'string' },
     trace: { type: 'string', default: '0' },
@@ -85,6 +87,7 @@ function runWorker(): Promise<void> {
         changing: values.changing,
         hanging: values.hanging,
         aimed: values.aimed,
+        dlm: values.dlm,
         operator: values.operator,
         shape: values.shape as ClusterShape | undefined,
         traceLines: Number(values.trace),

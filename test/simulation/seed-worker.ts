@@ -14,14 +14,16 @@ parentPort?.on(
     changing: boolean;
     hanging: boolean;
     aimed: boolean;
+    dlm: boolean;
     operator: boolean;
     shape: ClusterShape | undefined;
     traceLines: number;
   }) => {
     const { shape, operator, ...options } = task;
+    const { seed, dlm, traceLines } = task;
     const design = shape === undefined ? {} : { design: { shape } };
     parentPort?.postMessage(
-      operator ? operatorSeed(task.seed, task.traceLines) : runSeed({ ...options, ...design, computePolicy }),
+      operator ? operatorSeed(seed, { dlm, traceLines }) : runSeed({ ...options, ...design, computePolicy }),
     );
   },
 );

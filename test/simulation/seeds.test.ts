@@ -50,4 +50,15 @@ describe('simulated clusters', () => {
   }, () => {
     runSeeds('--seeds', String(OBJECT_SEEDS), '--shape', 'object', '--all', '--wide');
   });
+
+  // Only `npm run test:soak` names a first seed. The fixed seeds with the DLM are in dlm.test.ts.
+  if (process.env['HOLDFAST_FIRST_SEED'] === undefined) return;
+
+  it(`${WIDE_SEEDS} seeds with the DLM in wide mode produce no finding`, { timeout: 600_000 }, () => {
+    runSeeds('--seeds', String(WIDE_SEEDS), '--dlm', '--wide');
+  });
+
+  it(`${SEEDS} seeds with the DLM and an operator produce no finding`, { timeout: 600_000 }, () => {
+    runSeeds('--seeds', SEEDS, '--dlm', '--operator');
+  });
 });

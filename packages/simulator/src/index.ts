@@ -1,5 +1,6 @@
 /** @holdfast/simulator: deterministic, seeded simulation of a cluster of node cores. See README.md. */
 export type { Finding } from './checkers/finding.ts';
+export type { DlmCounts } from './checkers/s26-dlm.ts';
 export type { FaultKind } from './faults/fault-set.ts';
 export { coverageReport } from './operator/coverage.ts';
 export { type OperatorSeedOptions, runOperatorSeed } from './operator/run-operator-seed.ts';

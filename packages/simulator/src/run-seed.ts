@@ -2,6 +2,8 @@ import type { ClusterInformation } from '@holdfast/model';
 import type { PolicyAnswer } from '@holdfast/node';
 import type { Finding } from './checkers/finding.ts';
 import { checkSettled } from './checkers/l1-settles.ts';
+import type { DlmCounts } from './checkers/s26-dlm.ts';
+import { DlmWorkload } from './dlm/dlm-workload.ts';
 import { AgentChurn } from './faults/agent-churn.ts';
 import { ChangeChurn } from './faults/change-churn.ts';
 import { ExtraChurn } from './faults/extra-churn.ts';
@@ -43,6 +45,8 @@ export interface SeedOptions {
   readonly aimed?: boolean;
   /** Whether clients abandon staged changes and never read responses. Default false. */
   readonly hanging?: boolean;
+  /** Whether the hosts run the DLM controller, mount cluster filesystems and take POSIX locks. Default false. */
+  readonly dlm?: boolean;
   /** Whether messages (a sample of the frequent ones) and disk writes are serialized. Default: one seed in ten. */
   readonly codec?: boolean;
   /** Number of trace lines to keep for a failing seed. Default 0. */
@@ -65,6 +69,8 @@ export interface SeedResult {
   readonly trace: readonly string[];
   /** Pairs of feature and event that the run has exercised. Only operator runs record them. */
   readonly coverage?: readonly string[];
+  /** Only runs with the DLM have these counts. */
+  readonly dlm?: DlmCounts;
 }
 
 const QUIET_MS = 120_000;
@@ -75,7 +81,7 @@ export function runSeed(options: SeedOptions): SeedResult {
   const random = new SeededRandom(options.seed);
   const drawn = drawClusterDesign(random.fork(), options.design);
   const wide = options.wide ? drawExtras(options.seed, drawn) : undefined;
-  const extras = wide?.extras ?? NO_EXTRAS;
+  const extras = { ...(wide?.extras ?? NO_EXTRAS), dlm: options.dlm ?? false };
   const design = withExtras(drawn, extras);
   const drawnCodec = random.chance(0.1);
   const world = new World({
@@ -136,11 +142,14 @@ export function runSeed(options: SeedOptions): SeedResult {
   targeted?.start(endMs - QUIET_MS);
   const hung = options.hanging ? new HungClients(world, options.seed) : undefined;
   hung?.start(endMs - QUIET_MS);
+  const dlm = options.dlm ? new DlmWorkload(world, options.seed) : undefined;
+  dlm?.start();
   world.queue.runUntil(endMs - QUIET_MS, halt);
   nemesis.stop();
   if (!halt()) startQuietPhase(world, target, options.seed % 2 === 0);
   world.queue.runUntil(endMs - 20_000, halt);
   hung?.finish();
+  if (dlm) dlm.isWindingDown = true;
   for (const operator of operators) operator.stop();
   world.queue.runUntil(endMs - 5_000, halt);
   const finalReads = new FinalReads(world);
@@ -151,6 +160,7 @@ export function runSeed(options: SeedOptions): SeedResult {
   if (!halt()) checkSettled(world);
   if (!halt()) changes?.check();
   if (!halt()) hung?.check();
+  if (!halt()) world.checkers.dlm.checkFinished();
   for (const name of target.rejoining) {
     world.checkers.report('L1-settles', `${name} with its new disk was not let in again`);
   }
@@ -166,6 +176,7 @@ export function runSeed(options: SeedOptions): SeedResult {
     acknowledgedWrites: world.checkers.writes.acknowledgements,
     digest: world.trace.digest,
     trace: world.trace.lines(),
+    ...(dlm ? { dlm: world.checkers.dlm.counts } : {}),
   };
 }
 

@@ -21,6 +21,7 @@ import { LosingSideChecker } from './s8-losing-side.ts';
 import { QuorumChecker } from './s8-quorum.ts';
 import { ZeroAuthorityChecker } from './s9-zero-authority.ts';
 import { ProofChecker } from './s10-proof.ts';
+import { DlmChecker } from './s26-dlm.ts';
 
 /** How long after losing quorum a node may still execute a start: the lease, with 5 % clock error. */
 const LEASE_GRACE_MS = 1100;
@@ -46,6 +47,7 @@ export class Checkers {
   readonly removals = new Removals();
   readonly labels: StatusAgeChecker;
   readonly transitions: TransitionRateChecker;
+  readonly dlm: DlmChecker;
   readonly #knowledge: LeaderKnowledge;
   readonly #livingIncarnation: (host: string) => number | undefined;
   readonly #now: () => number;
@@ -75,6 +77,7 @@ export class Checkers {
     this.needless = new NeedlessStopChecker(report);
     this.labels = new StatusAgeChecker(report);
     this.transitions = new TransitionRateChecker(report);
+    this.dlm = new DlmChecker(report);
     this.order = new OrderChecker({
       dependencies: options.design.dependencies,
       isActive: (resource) => this.exclusive.hostsOf(resource).length > 0,
@@ -210,6 +213,7 @@ export class Checkers {
     const { commands } = entry.payload as { commands: readonly ReplicatedCommand[] };
     for (const command of commands) {
       this.#knowledge.committed(command);
+      this.dlm.committed(command);
       if (command.kind === 'admit') {
         this.authority.admit(command.node, command.incarnation);
         this.proofs.admitted(command.node, command.incarnation);

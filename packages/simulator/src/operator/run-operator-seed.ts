@@ -4,10 +4,11 @@ import { ResetCauseChecker } from '../checkers/l6-reset-cause.ts';
 import { StopCauseChecker } from '../checkers/l6-stop-cause.ts';
 import { StatusTruthChecker } from '../checkers/l7-status-truth.ts';
 import { AdviceChecker, type RecoveryGuard } from '../checkers/l8-advice.ts';
+import { DlmWorkload } from '../dlm/dlm-workload.ts';
 import type { SeedResult } from '../run-seed.ts';
 import { Bootstrap } from '../workload/bootstrap.ts';
 import { CounterClient } from '../workload/counter-client.ts';
-import { NO_EXTRAS } from '../workload/extras.ts';
+import { NO_EXTRAS, withDlm } from '../workload/extras.ts';
 import { FinalReads } from '../workload/final-reads.ts';
 import { ObjectStore } from '../world/object-store.ts';
 import { SeededRandom } from '../world/random.ts';
@@ -26,6 +27,8 @@ export interface OperatorSeedOptions {
   readonly seed: number;
   readonly computePolicy: (input: ClusterInformation) => PolicyAnswer;
   readonly guardRecovery: RecoveryGuard;
+  /** Whether the hosts run the DLM controller, mount cluster filesystems and take POSIX locks. Default false. */
+  readonly dlm?: boolean;
   /** Number of trace lines to keep. Default 0. */
   readonly traceLines?: number;
 }
@@ -34,18 +37,20 @@ const STREAM = 0x6f706572;
 const EPISODES = 4;
 const OBSERVATION_MS = 250;
 const MAX_RUN_MS = 3_600_000;
+/** Longer than a daemon waits for the response to a request that was lost. */
+const DLM_SETTLING_MS = 30_000;
 
-function createSite({ seed, computePolicy, traceLines = 0 }: OperatorSeedOptions): Site {
+function createSite({ seed, computePolicy, dlm = false, traceLines = 0 }: OperatorSeedOptions): Site {
   const random = new SeededRandom(seed ^ STREAM);
   const { features, cluster } = drawSiteDesign(random.fork(), assignedPair(seed).needs);
   const watchdogMs = features.has('watchdog') ? WATCHDOG_MS : 0;
   const world = new World({
     random: random.fork(),
-    design: cluster,
+    design: dlm ? withDlm(cluster) : cluster,
     computePolicy,
     codec: random.chance(0.1),
     traceLines,
-    extras: { ...NO_EXTRAS, lifelike: true, watchdogMs },
+    extras: { ...NO_EXTRAS, lifelike: true, watchdogMs, dlm },
     keepsCleanExits: true,
   });
   world.objects = new ObjectStore(world.queue, random.fork());
@@ -99,6 +104,15 @@ function startWrites({ world, random, hosts }: Site): CounterClient {
   return writer;
 }
 
+/** Checks that the DLM completes all work once the cluster has settled, before the next episode can hide a hang. */
+function* settleDlm({ world }: Site, workload: DlmWorkload): Script {
+  const { dlm } = world.checkers;
+  workload.isWindingDown = true;
+  yield* waitFor(() => dlm.unfinished().length === 0, DLM_SETTLING_MS);
+  dlm.checkFinished();
+  workload.isWindingDown = false;
+}
+
 function* operate(site: Site, { seed, guardRecovery }: OperatorSeedOptions): Script {
   const { world } = site;
   const stops = new StopCauseChecker(site);
@@ -112,6 +126,8 @@ function* operate(site: Site, { seed, guardRecovery }: OperatorSeedOptions): Scr
   site.causes.affectsAll = true;
   spawn(world.queue, observe(site, stops));
   const writer = startWrites(site);
+  const dlm = world.extras.dlm ? new DlmWorkload(world, seed) : undefined;
+  dlm?.start();
   const versions: Configuration[] = [];
   yield* recover(site, advice);
   for (let count = 0; count < EPISODES; count++) {
@@ -123,6 +139,7 @@ function* operate(site: Site, { seed, guardRecovery }: OperatorSeedOptions): Scr
     if (configuration) versions.push(configuration);
     yield* new Episode(site, versions).run(count === EPISODES - 1 ? assignedPair(seed) : undefined);
     yield* recover(site, advice);
+    if (dlm) yield* settleDlm(site, dlm);
   }
   writer.stop();
   const reads = new FinalReads(world);
@@ -153,5 +170,6 @@ export function runOperatorSeed(options: OperatorSeedOptions): SeedResult {
     digest: world.trace.digest,
     trace: world.trace.lines(),
     coverage: [...site.coverage.pairs],
+    ...(options.dlm ? { dlm: checkers.dlm.counts } : {}),
   };
 }

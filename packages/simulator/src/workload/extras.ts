@@ -1,3 +1,4 @@
+import { readConfiguration } from '@holdfast/formats';
 import type { AttributeBlock, Clone, Primitive } from '@holdfast/model';
 import { SeededRandom } from '../world/random.ts';
 import type { ClusterDesign } from './cluster-design.ts';
@@ -12,6 +13,8 @@ export interface Extras {
   readonly watchdogMs: number;
   /** Whether a promotable database clone runs on every host. */
   readonly database: boolean;
+  /** Whether a clone of ocf:holdfast:dlm runs on every host. Never drawn. Default false. */
+  readonly dlm?: boolean;
 }
 
 /** No optional features. */
@@ -34,13 +37,26 @@ export function drawExtras(seed: number, { shape }: ClusterDesign): { extras: Ex
 export const DATABASE = 'db';
 /** Name of the database's promoted role, which may be active on at most one node. */
 export const PROMOTED_DATABASE = 'db#promoted';
+/** Id of the primitive that runs the DLM controller. */
+export const DLM = 'dlm';
 
 /** Returns the design with the options and resources that the extras need. */
 export function withExtras(design: ClusterDesign, extras: Extras): ClusterDesign {
   const { watchdogMs, database } = extras;
   const options = watchdogMs > 0 ? withWatchdog(design.options, watchdogMs) : design.options;
   const resources = database ? [...design.resources, databaseClone()] : design.resources;
-  return { ...design, options, resources };
+  const extended = { ...design, options, resources };
+  return extras.dlm ? withDlm(extended) : extended;
+}
+
+/** Returns the design with a clone of the DLM controller. */
+export function withDlm(design: ClusterDesign): ClusterDesign {
+  // The timeouts exceed the 20 s for which a daemon waits for the response to a request that was lost.
+  const operations = 'op monitor interval=10s op start timeout=30s op stop timeout=30s';
+  const { resources } = readConfiguration(
+    `primitive ${DLM} ocf:holdfast:dlm ${operations}\nclone ${DLM}-clone ${DLM} meta interleave=true`,
+  );
+  return { ...design, resources: [...design.resources, ...resources] };
 }
 
 function databaseClone(): Clone {

@@ -1,5 +1,6 @@
 import type { NodeOptions } from '@holdfast/node';
 import type { Envelope } from '@holdfast/protocol';
+import { DlmAgent } from '../dlm/dlm-agent.ts';
 import { DATABASE } from '../workload/extras.ts';
 import { type HostEnvironment, SimulatedHost } from './host.ts';
 import { HEALTHY_AGENTS, HostServices, type ServiceObserver } from './services.ts';
@@ -26,6 +27,7 @@ export function addHost(world: World, name: string, shared: SharedParts): void {
     arrive: (resource, target) => arrive(world, name, resource, target),
     observer: observerOf(world),
   });
+  if (world.extras.dlm) services.dlm = new DlmAgent(world, name, world.random.fork());
   world.services.set(name, services);
   const watchdog = new SimulatedWatchdog(world.queue, () => {
     world.resetObserver?.watchdogExpired(name);

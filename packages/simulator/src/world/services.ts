@@ -1,5 +1,6 @@
 import type { AgentResult, AgentRun } from '@holdfast/ports';
-import { DATABASE, type Extras, PROMOTED_DATABASE } from '../workload/extras.ts';
+import type { DlmAgent } from '../dlm/dlm-agent.ts';
+import { DATABASE, DLM, type Extras, PROMOTED_DATABASE } from '../workload/extras.ts';
 import { DYNAMIC_METADATA, DynamicResources, isDynamicResource } from './dynamic-resources.ts';
 import type { EventQueue } from './event-queue.ts';
 import type { SeededRandom } from './random.ts';
@@ -107,6 +108,8 @@ export class HostServices {
   /** Resources whose agent is not installed. */
   readonly uninstalled = new Set<string>();
   behavior: AgentBehavior | undefined;
+  /** Runs the actions of the DLM controller's resource, to which `faults` do not apply. */
+  dlm: DlmAgent | undefined;
   readonly #active = new Set<string>();
   /** Instances still running after a falsely successful stop, until a monitor finds them. */
   readonly #hidden = new Set<string>();
@@ -179,11 +182,11 @@ export class HostServices {
       return;
     }
     if (run.operation === 'meta-data') {
-      const delayMs = 1 + random.exponential(this.faults.meanDelayMs);
-      this.#later(generation, delayMs, () => {
-        const noise = random.chance(this.faults.garbage);
-        finish(0, STATUS_DONE, noise ? NOISE.slice(0, random.integer(0, NOISE.length)) : metadataOf(run));
-      });
+      this.#printMetadata(run, (output) => finish(0, STATUS_DONE, output));
+      return;
+    }
+    if (this.dlm && run.resource === DLM) {
+      this.dlm.run(run, (rcCode) => finish(rcCode, STATUS_DONE));
       return;
     }
     if (this.#options.extras.lifelike)
@@ -226,12 +229,14 @@ export class HostServices {
     this.#running.clear();
     this.monitoredAtMs.clear();
     this.dynamicResources.daemonDied();
+    this.dlm?.daemonDied();
   }
 
   powerLost(): void {
     this.daemonDied();
     this.dynamicResources.powerLost();
     this.behavior?.powerLost();
+    this.dlm?.powerLost();
     for (const resource of [...this.#active]) this.#deactivate(resource);
   }
 
@@ -245,6 +250,14 @@ export class HostServices {
   #later(generation: number, delayMs: number, action: () => void): void {
     this.#options.queue.after(delayMs, () => {
       if (generation === this.#daemonGeneration) action();
+    });
+  }
+
+  #printMetadata(run: AgentRun, print: (output: string) => void): void {
+    const { random } = this.#options;
+    this.#later(this.#daemonGeneration, 1 + random.exponential(this.faults.meanDelayMs), () => {
+      const noise = random.chance(this.faults.garbage);
+      print(noise ? NOISE.slice(0, random.integer(0, NOISE.length)) : metadataOf(run));
     });
   }
 
