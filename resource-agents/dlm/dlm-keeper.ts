@@ -15,8 +15,10 @@ import { KernelEvents, tryToLock } from './kernel-events.ts';
 import { changeKernel, configureCluster, listLockspaces } from './kernel-lockspaces.ts';
 
 const RETRY_MS = 250;
-/** Longer than the daemon's own timeout for a response. */
-const REQUEST_TIMEOUT_MS = 150_000;
+/** Longer than the daemon waits for a change of the state. */
+const VIEW_TIMEOUT_MS = 60_000;
+/** A batch is then sent again, because the daemon would wait much longer for a response that a broken link has lost. */
+const BATCH_TIMEOUT_MS = 3000;
 
 const settings = JSON.parse(process.env.HOLDFAST_KEEPER_SETTINGS ?? '') as DlmSettings;
 const connections = new Agent({ keepAlive: true });
@@ -33,11 +35,11 @@ function fail(message: string): never {
 }
 
 /** Sends a request to the daemon. After a failure it pauses and returns undefined. */
-async function post<T>(path: string, body: unknown): Promise<T | undefined> {
+async function post<T>(path: string, body: unknown, timeoutMs = VIEW_TIMEOUT_MS): Promise<T | undefined> {
   let problem: string;
   try {
     const options = { socketPath: settings.socket, agent: connections, method: 'POST', path };
-    const sent = request({ ...options, signal: AbortSignal.timeout(REQUEST_TIMEOUT_MS) });
+    const sent = request({ ...options, signal: AbortSignal.timeout(timeoutMs) });
     // An error that follows the response, such as a reset by a daemon that exits, also fails the read of the body.
     sent.on('error', () => undefined).end(JSON.stringify(body));
     const [message] = (await once(sent, 'response')) as [IncomingMessage];
@@ -45,7 +47,7 @@ async function post<T>(path: string, body: unknown): Promise<T | undefined> {
     if (response.ok) return response.value as T;
     problem = response.error.message;
   } catch (error) {
-    problem = `cannot reach the daemon: ${(error as Error).message}`;
+    problem = `no response from the daemon: ${(error as Error).message}`;
   }
   if (problem !== lastProblem) log(problem);
   lastProblem = problem;
@@ -106,7 +108,7 @@ async function submitOperations(): Promise<never> {
       await once(changes, 'change');
       continue;
     }
-    const answer = await post<DlmBatchAnswer>('/v1/dlm', { batch });
+    const answer = await post<DlmBatchAnswer>('/v1/dlm', { batch }, BATCH_TIMEOUT_MS);
     if (answer) controller.submitted(batch, answer);
     carryOut([]);
     // A registration is repeated until the local daemon has applied it.

@@ -91,7 +91,7 @@ export class JoinHandler {
     }
     // The node left in maintenance, so its resources count as running, and its name as taken, until it restarts or is
     // fenced.
-    if (known.status === 'left' && replica.state.holdings.mayHold(request.name)) {
+    if (known.status === 'left' && replica.state.mayBeInUse(request.name)) {
       respond(refusal('NAME_TAKEN', { name: request.name, status: 'offline with resources left running' }));
       return;
     }

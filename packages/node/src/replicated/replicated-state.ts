@@ -225,7 +225,7 @@ export class ReplicatedState {
     }
   }
 
-  /** Returns true if a node that is down may still own an exclusive instance or use a cluster filesystem. */
+  /** Returns true if any incarnation of a node may own an exclusive instance or use a cluster filesystem. */
   mayBeInUse(node: string): boolean {
     return this.holdings.mayHold(node) || this.dlm.lockspacesOf(node).length > 0;
   }

@@ -215,11 +215,9 @@ export class Admissions {
     return membership.peer(name)?.incarnation === incarnation && !replica.state.holdings.mayHold(name);
   }
 
-  /** Returns true if the node was fabric-fenced but still owns instances that do not need the fabric (rule 18). */
+  /** Returns true if the node was fabric-fenced but still owns instances or DLM locks (rules 18 and 26). */
   #isPartlyFenced({ name, status, watchdogMs }: MemberRecord): boolean {
-    if (status !== 'fenced' || watchdogMs === null) return false;
-    const all = [...this.#context.replica.state.holders.values()];
-    return all.some((holders) => holders.some(({ node }) => node === name));
+    return status === 'fenced' && watchdogMs !== null && this.#context.replica.state.mayBeInUse(name);
   }
 
   /**

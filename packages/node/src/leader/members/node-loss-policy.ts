@@ -143,7 +143,7 @@ export class NodeLossPolicy {
 
   /** Returns true if the node may not start resources yet and owns none from earlier incarnations. */
   #hasNothingToRecover({ name, probed }: MemberRecord): boolean {
-    return !probed && !this.#context.replica.state.holdings.mayHold(name);
+    return !probed && !this.#context.replica.state.mayBeInUse(name);
   }
 
   #isReceivingFrom(name: string): boolean {
