@@ -9,6 +9,8 @@ export interface TestPhase {
   /** Defaults for environment variables. The caller's environment takes precedence. */
   readonly env?: Readonly<Record<string, string>>;
 }
-export declare function testTiers(seed: number): Record<'quick' | 'system' | 'soak' | 'kernel', readonly TestPhase[]>;
+export declare function testTiers(
+  seed: number,
+): Record<'quick' | 'system' | 'soak' | 'kernel', readonly TestPhase[]>;
 export declare function filesOf(phase: TestPhase, files: readonly string[]): string[];
 export declare const LONGEST: readonly string[];

@@ -118,6 +118,7 @@ async function submitOperations(): Promise<never> {
 
 // The agent ocf:heartbeat:lvmlockd looks for a process whose name contains dlm_controld.
 process.title = 'hf_dlm_controld';
+process.on('uncaughtException', (error) => fail(error.message));
 process.chdir('/');
 // If this process is killed, the node must be fenced.
 writeFileSync('/proc/self/oom_score_adj', '-1000');

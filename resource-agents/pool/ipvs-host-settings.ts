@@ -77,7 +77,9 @@ export class IpvsHostSettings {
   }
 
   async #restore(): Promise<void> {
-    const changed = [...SYSCTLS, ...SYNC_SYSCTLS].filter(({ saved }) => existsSync(join(this.#folder, saved)));
+    const changed = [...SYSCTLS, ...SYNC_SYSCTLS].filter(({ saved }) =>
+      existsSync(join(this.#folder, saved)),
+    );
     if (changed.length === 0) return;
     const daemonsFile = join(this.#folder, DAEMONS_BEFORE);
     // The file is missing if the pool was started by release 0.9.0 or earlier.

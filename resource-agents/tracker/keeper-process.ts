@@ -16,31 +16,37 @@ export async function startKeeper(
   settings: { readonly readyFile: string },
 ): Promise<void> {
   const script = agentUrl.replace(/\.(ts|mjs)$/, '-keeper.$1');
-  const logFile = context.pidFile.replace(/\.pid$/, '.log');
   const keeper = new SupervisedProcess(context);
   rmSync(settings.readyFile, { force: true });
   await keeper.start({
     command: process.execPath,
     args: [...FLAGS, fileURLToPath(script)],
     env: { ...context.environment, HOLDFAST_KEEPER_SETTINGS: JSON.stringify(settings) },
-    logFile,
+    logFile: logFileOf(context),
   });
-  const failure = (what: string) => {
-    const lastLine = readIfPresent(logFile)?.split('\n').at(-1);
-    return new AgentError(
-      `the background process ${what}; ${logFile} ${lastLine ? `ends with: ${lastLine}` : 'is empty'}`,
-    );
-  };
   const isReady = await context.waitUntil(() => {
-    if (keeper.find() === undefined) throw failure('exited');
+    if (keeper.find() === undefined) throw failure(context, 'exited');
     return existsSync(settings.readyFile);
   });
-  if (!isReady) throw failure('did not become ready in time');
+  if (!isReady) throw failure(context, 'did not become ready in time');
 }
 
 /** Returns the state of the background process. A crash is a failure, so that a stop withdraws its last result. */
 export function keeperState(context: AgentContext): AgentState {
   if (new SupervisedProcess(context).find() !== undefined) return 'running';
   if (context.operation === 'start' || !existsSync(context.pidFile)) return 'stopped';
-  throw new AgentError('the background process has exited');
+  throw failure(context, 'has exited');
+}
+
+/** Quotes the end of the log, because the log is deleted if the failure gets the node fenced. */
+function failure(context: AgentContext, what: string): AgentError {
+  const logFile = logFileOf(context);
+  const lastLine = readIfPresent(logFile)?.split('\n').at(-1);
+  return new AgentError(
+    `the background process ${what}${lastLine ? `; ${logFile} ends with: ${lastLine}` : ''}`,
+  );
+}
+
+function logFileOf(context: AgentContext): string {
+  return context.pidFile.replace(/\.pid$/, '.log');
 }

@@ -26,7 +26,9 @@ export const BEACON = `primitive beacon ocf:lab:beacon
 location beacon-on-node2 beacon 100: node2`;
 
 export async function installBeacon(guests: readonly Guest[]): Promise<void> {
-  await Promise.all(guests.map((guest) => putFile(guest, '/usr/lib/ocf/resource.d/lab/beacon', AGENT, '755')));
+  await Promise.all(
+    guests.map((guest) => putFile(guest, '/usr/lib/ocf/resource.d/lab/beacon', AGENT, '755')),
+  );
 }
 
 /**

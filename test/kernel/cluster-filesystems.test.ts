@@ -9,7 +9,18 @@ import {
   type Node,
   runOnNodes,
 } from './cluster.ts';
-import { fencingRequests, LAB, power, progress, putFile, run, scenario, snapshot, tryRun, waitFor } from './lab.ts';
+import {
+  fencingRequests,
+  LAB,
+  power,
+  progress,
+  putFile,
+  run,
+  scenario,
+  snapshot,
+  tryRun,
+  waitFor,
+} from './lab.ts';
 
 const KINDS = ['flock', 'fcntl'] as const;
 
@@ -49,7 +60,10 @@ function gfs2Cluster(): Promise<void> {
     const appender = readFileSync(join(import.meta.dirname, 'appender.py'), 'utf8');
     await Promise.all(NODES.map((node) => putFile(node, '/root/appender.py', appender)));
     await installUnit('appender', '/usr/bin/python3 /root/appender.py');
-    const example = exampleConfiguration('shared-filesystem', { device: '/dev/shared/data', unit: 'appender' });
+    const example = exampleConfiguration('shared-filesystem', {
+      device: '/dev/shared/data',
+      unit: 'appender',
+    });
     await loadConfiguration(example.slice(0, example.indexOf('primitive shared-volume')));
     await waitUntilOnNodes('lvmlockd runs', 'lvmlockctl --info');
     await run(
@@ -72,9 +86,15 @@ function acknowledged(node: Node): string[] {
 /** Waits until each node has appended three more lines under each kind of lock. */
 async function waitForAppends(nodes: readonly Node[]): Promise<void> {
   const counts = () =>
-    nodes.flatMap((node) => KINDS.map((kind) => acknowledged(node).filter((line) => line.startsWith(kind)).length));
+    nodes.flatMap((node) =>
+      KINDS.map((kind) => acknowledged(node).filter((line) => line.startsWith(kind)).length),
+    );
   const before = counts();
-  await waitFor(`${nodes.join(' and ')} append`, () => counts().every((now, at) => now >= before[at]! + 3), 360);
+  await waitFor(
+    `${nodes.join(' and ')} append`,
+    () => counts().every((now, at) => now >= before[at]! + 3),
+    360,
+  );
 }
 
 async function expectNoLostLine(node: Node): Promise<void> {
@@ -89,7 +109,9 @@ scenario('GFS2 loses no line through a power loss, the return of the node and da
   await holdLocks('node1');
   expect(await run('node2', TRY_FCNTL)).toBe('held 0 15\nrefused\n');
   expect((await tryRun('node2', 'flock -n /srv/shared/held true')).code).toBe(1);
-  expect((await tryRun('node2', 'lvchange --activate ey shared/data')).output).toContain('locked by other host');
+  expect((await tryRun('node2', 'lvchange --activate ey shared/data')).output).toContain(
+    'locked by other host',
+  );
 
   // node1 founded the cluster and leads it.
   await power('node1', 'off');
@@ -102,7 +124,9 @@ scenario('GFS2 loses no line through a power loss, the return of the node and da
 
   await run('node2', 'holdfast maintenance on');
   await run('node2', 'systemctl stop holdfastd');
-  expect((await tryRun('node1', 'holdfast status')).output).toContain('node2 is offline but still holds DLM locks');
+  expect((await tryRun('node1', 'holdfast status')).output).toContain(
+    'node2 is offline but still holds DLM locks',
+  );
   expect(await run('node1', TRY_FCNTL)).toBe('held 0 15\nrefused\n');
   await run('node2', 'systemctl start holdfastd');
   await waitForAppends(NODES);

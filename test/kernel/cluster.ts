@@ -10,7 +10,9 @@ export type Node = (typeof NODES)[number];
 /** An emulated CPU stalls for seconds. With a timeout of 4 s, nodes lose their lease while a configuration is loaded. */
 const DETECTION_MS = 8000;
 
-const FENCE_DEVICES = NODES.map((node) => `primitive power-${node} stonith:fence_lab params pcmk_host_list=${node}`);
+const FENCE_DEVICES = NODES.map(
+  (node) => `primitive power-${node} stonith:fence_lab params pcmk_host_list=${node}`,
+);
 
 export function peerOf(node: Node): Node {
   return node === 'node1' ? 'node2' : 'node1';
@@ -49,7 +51,10 @@ export async function startDaemon(guest: Guest): Promise<void> {
     heartbeatIntervalMs: 1000,
   };
   await putFile(guest, '/etc/holdfast/holdfast.json', JSON.stringify(settings));
-  await run(guest, 'systemctl --quiet enable --now holdfastd; until [ -S /run/holdfast/holdfast.sock ]; do sleep 1; done');
+  await run(
+    guest,
+    'systemctl --quiet enable --now holdfastd; until [ -S /run/holdfast/holdfast.sock ]; do sleep 1; done',
+  );
   progress(`the daemon of ${guest} has started`);
 }
 
@@ -72,9 +77,14 @@ export async function loadConfiguration(text: string, guest: Guest = 'node1'): P
  * and timeouts of operations are changed, because an agent that starts Node.js takes seconds on an emulated CPU.
  */
 export function exampleConfiguration(name: string, values: Readonly<Record<string, string>>): string {
-  const settings = Object.entries({ ...values, power: 'none' }).flatMap(([key, value]) => ['--set', `${key}=${value}`]);
+  const settings = Object.entries({ ...values, power: 'none' }).flatMap(([key, value]) => [
+    '--set',
+    `${key}=${value}`,
+  ]);
   const holdfast = join(ROOT, 'packages/cli/dist/bundle/holdfast');
-  const text = execFileSync(holdfast, ['example', name, '--for', NODES.join(), ...settings], { encoding: 'utf8' });
+  const text = execFileSync(holdfast, ['example', name, '--for', NODES.join(), ...settings], {
+    encoding: 'utf8',
+  });
   return text
     .replace(/(?<=\sinterval=)(\d+)s/g, (_, seconds) => `${Number(seconds) * 6}s`)
     .replace(/(?<=\stimeout=)\w+/g, '300s');
@@ -87,7 +97,11 @@ export async function crmMon(guest: Guest): Promise<string> {
 }
 
 /** Waits until the output of `crm_mon -1` matches, and returns the match. */
-export function waitForStatus(guest: Guest, pattern: RegExp, timeoutSeconds?: number): Promise<RegExpExecArray> {
+export function waitForStatus(
+  guest: Guest,
+  pattern: RegExp,
+  timeoutSeconds?: number,
+): Promise<RegExpExecArray> {
   return waitFor(`${guest} shows ${pattern}`, async () => pattern.exec(await crmMon(guest)), timeoutSeconds);
 }
 

@@ -52,7 +52,9 @@ export async function drbdCluster(): Promise<{ primary: Node; secondary: Node }>
 
 /** Waits until the node's /proc/drbd matches. */
 export async function waitForDrbd(node: Node, pattern: RegExp): Promise<void> {
-  await waitFor(`DRBD on ${node} shows ${pattern}`, async () => pattern.test(await run(node, 'cat /proc/drbd')));
+  await waitFor(`DRBD on ${node} shows ${pattern}`, async () =>
+    pattern.test(await run(node, 'cat /proc/drbd')),
+  );
 }
 
 /** Waits until both disks are up to date and the handler's constraint is gone. */

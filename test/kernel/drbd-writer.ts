@@ -54,6 +54,17 @@ export class RowWriter {
 }
 
 function sql(statement: string, timeoutSeconds: number): Promise<Outcome> {
-  const client = ['mariadb', '--no-defaults', '-h', DATABASE_ADDRESS, '-u', 'lab', '-N', 'lab', '-e', statement];
+  const client = [
+    'mariadb',
+    '--no-defaults',
+    '-h',
+    DATABASE_ADDRESS,
+    '-u',
+    'lab',
+    '-N',
+    'lab',
+    '-e',
+    statement,
+  ];
   return runClient('timeout', [`${timeoutSeconds}`, ...client]);
 }

@@ -145,13 +145,12 @@ power() {
 
 # Serves one request of fence_lab.
 serve() {
-  local name action
+  local name action result
   read -r name action
-  if [ "$action" != status ]; then
-    [ ! -e "$RUN/power.delay" ] || sleep "$(cat "$RUN/power.delay")"
-    echo "$name $action" >> "$RUN/power.history"
-  fi
-  power "$name" "$action"
+  [ "$action" = status ] || [ ! -e "$RUN/power.delay" ] || sleep "$(cat "$RUN/power.delay")"
+  result=$(power "$name" "$action")
+  [ "$action" = status ] || echo "$name $action" >> "$RUN/power.history"
+  echo "$result"
 }
 
 link() {

@@ -19,7 +19,15 @@ export interface Outcome {
 /** The directory of the cached image and snapshots. `run/` in it holds the disks of the running guests. */
 export const LAB = process.env.HOLDFAST_LAB ?? join(ROOT, '.holdfast/kernel-lab');
 const GUESTS_SCRIPT = join(import.meta.dirname, 'guests.sh');
-const PROGRAMS = ['qemu-system-x86_64', 'qemu-img', 'mmdebstrap', 'dpkg-scanpackages', 'cpio', 'socat', 'mariadb'];
+const PROGRAMS = [
+  'qemu-system-x86_64',
+  'qemu-img',
+  'mmdebstrap',
+  'dpkg-scanpackages',
+  'cpio',
+  'socat',
+  'mariadb',
+];
 /** Long enough to build the image and all snapshots that a scenario starts from. */
 const SCENARIO_TIMEOUT_MS = 30 * 60_000;
 
@@ -74,7 +82,8 @@ export function tryRun(guest: Guest, script: string, timeoutSeconds = 600): Prom
 /** Runs a script with `set -e` and returns its output. @throws Error if it fails */
 export async function run(guest: Guest, script: string, timeoutSeconds = 600): Promise<string> {
   const { code, output } = await tryRun(guest, `set -e\n${script}`, timeoutSeconds);
-  if (code !== 0) throw new Error(`the script exited with ${code} on ${guest}:\n${script.slice(0, 1000)}\n${output}`);
+  if (code !== 0)
+    throw new Error(`the script exited with ${code} on ${guest}:\n${script.slice(0, 1000)}\n${output}`);
   return output;
 }
 
@@ -112,7 +121,11 @@ export function fencingRequests(): string[] {
 }
 
 /** Connects or disconnects the cable of a guest's eth0 (`cluster`) or eth1 (`replication`). */
-export async function setLink(guest: Guest, network: 'cluster' | 'replication', state: 'up' | 'down'): Promise<void> {
+export async function setLink(
+  guest: Guest,
+  network: 'cluster' | 'replication',
+  state: 'up' | 'down',
+): Promise<void> {
   await control(['link', guest, network === 'cluster' ? '0' : '1', state]);
   progress(`the ${network} link of ${guest} is ${state}`);
 }
@@ -146,7 +159,10 @@ async function waitForBoot(guest: Guest): Promise<void> {
 /** Builds the image and the package, unless HOLDFAST_LAB_PACKAGE names one. */
 function packageUnderTest(): { readonly path: string; readonly hash: string } {
   if (debianPackage) return debianPackage;
-  execFileSync(join(import.meta.dirname, 'build-image.sh'), { env: { ...process.env, LAB }, stdio: 'inherit' });
+  execFileSync(join(import.meta.dirname, 'build-image.sh'), {
+    env: { ...process.env, LAB },
+    stdio: 'inherit',
+  });
   const path = process.env.HOLDFAST_LAB_PACKAGE ?? buildPackage().debian;
   if (path === undefined) throw new Error('`npm run package` built no Debian package');
   debianPackage = { path, hash: createHash('sha256').update(readFileSync(path)).digest('hex').slice(0, 12) };
@@ -155,7 +171,8 @@ function packageUnderTest(): { readonly path: string; readonly hash: string } {
 
 function missingRequirement(): string | undefined {
   if (process.getuid?.() !== 0) return 'the kernel tests need root';
-  if (process.arch !== 'x64' || !existsSync('/dev/net/tun')) return 'the kernel tests need x86-64 and /dev/net/tun';
+  if (process.arch !== 'x64' || !existsSync('/dev/net/tun'))
+    return 'the kernel tests need x86-64 and /dev/net/tun';
   const missing = PROGRAMS.filter((name) => spawnSync('sh', ['-c', `command -v ${name}`]).status !== 0);
   return missing.length > 0 ? `the kernel tests need ${missing.join(', ')}` : undefined;
 }
@@ -165,7 +182,11 @@ async function control(args: readonly string[]): Promise<void> {
   if (code !== 0) throw new Error(`guests.sh ${args.join(' ')} exited with ${code}: ${output}`);
 }
 
-function guestsScript(args: readonly string[], input: string, env: Record<string, string> = {}): Promise<Outcome> {
+function guestsScript(
+  args: readonly string[],
+  input: string,
+  env: Record<string, string> = {},
+): Promise<Outcome> {
   return new Promise((resolve) => {
     const options = { env: { ...process.env, LAB, ...env }, timeout: 900_000, maxBuffer: 64 * 1024 * 1024 };
     const child = execFile(GUESTS_SCRIPT, args, options, (error, stdout, stderr) => {
@@ -177,7 +198,9 @@ function guestsScript(args: readonly string[], input: string, env: Record<string
 }
 
 async function printLogs(): Promise<void> {
-  const script = 'crm_mon -1; journalctl -q -b -u holdfastd -o cat | cut -c1-300 | tail -40; dmesg | tail -25';
+  const script =
+    'crm_mon -1; journalctl -q -b -u holdfastd -o cat | cut -c1-300 | tail -40; tail -n 20 /var/lib/holdfast/agents/*.log; dmesg | tail -25';
   const outcomes = await Promise.all(GUESTS.map((guest) => tryRun(guest, script, 60)));
-  for (const [index, guest] of GUESTS.entries()) process.stderr.write(`--- ${guest}\n${outcomes[index]?.output}\n`);
+  for (const [index, guest] of GUESTS.entries())
+    process.stderr.write(`--- ${guest}\n${outcomes[index]?.output}\n`);
 }

@@ -43,32 +43,35 @@ function wasResetBySbd(node: Node): boolean {
   return readFileSync(join(LAB, `run/${node}.console`), 'utf8').includes('sysrq: Resetting');
 }
 
-scenario('a poison pill resets one of two partitioned nodes before its resource starts on the other', async () => {
-  await snapshot('sbd', prepare);
-  const senders = watchBeacon();
-  const before = await Promise.all(NODES.map(bootId));
-  expect(before).not.toContain(undefined);
-  await waitFor('the beacon is received from node2', () => senders().includes('node2'));
+scenario(
+  'a poison pill resets one of two partitioned nodes before its resource starts on the other',
+  async () => {
+    await snapshot('sbd', prepare);
+    const senders = watchBeacon();
+    const before = await Promise.all(NODES.map(bootId));
+    expect(before).not.toContain(undefined);
+    await waitFor('the beacon is received from node2', () => senders().includes('node2'));
 
-  await setLink('node2', 'cluster', 'down');
-  await waitFor('sbd has reset a node', () => NODES.some(wasResetBySbd));
-  const resetMs = performance.now();
-  const slots = await run('node1', `sbd -d ${DISK} list`);
-  expect(slots).toMatch(/node2\s+reset\s+node1/);
-  expect(slots).toMatch(/node1\s+clear/);
+    await setLink('node2', 'cluster', 'down');
+    await waitFor('sbd has reset a node', () => NODES.some(wasResetBySbd));
+    const resetMs = performance.now();
+    const slots = await run('node1', `sbd -d ${DISK} list`);
+    expect(slots).toMatch(/node2\s+reset\s+node1/);
+    expect(slots).toMatch(/node1\s+clear/);
 
-  await waitFor('the beacon is received from node1', () => senders().includes('node1'));
-  const waitedSeconds = Math.round((performance.now() - resetMs) / 1000);
-  progress(`the takeover followed the reset by ${waitedSeconds} s`);
-  expect(waitedSeconds).toBeGreaterThan(MSGWAIT_SECONDS / 2);
+    await waitFor('the beacon is received from node1', () => senders().includes('node1'));
+    const waitedSeconds = Math.round((performance.now() - resetMs) / 1000);
+    progress(`the takeover followed the reset by ${waitedSeconds} s`);
+    expect(waitedSeconds).toBeGreaterThan(MSGWAIT_SECONDS / 2);
 
-  await waitFor('node2 has started sbd at boot', async () => {
-    const { code } = await tryRun('node2', 'systemctl is-active holdfast-sbd', 15);
-    return code === 0;
-  });
-  const [winner, loser] = await Promise.all(NODES.map(bootId));
-  expect(winner).toBe(before[0]);
-  expect([undefined, before[1]]).not.toContain(loser);
-  expect(NODES.filter(wasResetBySbd)).toEqual(['node2']);
-  expect(senders()).toEqual(['node2', 'node1']);
-});
+    await waitFor('node2 has started sbd at boot', async () => {
+      const { code } = await tryRun('node2', 'systemctl is-active holdfast-sbd', 15);
+      return code === 0;
+    });
+    const [winner, loser] = await Promise.all(NODES.map(bootId));
+    expect(winner).toBe(before[0]);
+    expect([undefined, before[1]]).not.toContain(loser);
+    expect(NODES.filter(wasResetBySbd)).toEqual(['node2']);
+    expect(senders()).toEqual(['node2', 'node1']);
+  },
+);

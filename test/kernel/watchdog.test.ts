@@ -27,7 +27,10 @@ scenario('the watchdog resets a partitioned node before its resource starts else
 
   await setLink('node2', 'cluster', 'down');
   await waitFor('the beacon is received from node1', () => senders().includes('node1'));
-  await waitFor('node2 has booted again', async () => ![undefined, before[1]].includes(await bootId('node2')));
+  await waitFor(
+    'node2 has booted again',
+    async () => ![undefined, before[1]].includes(await bootId('node2')),
+  );
 
   expect(senders()).toEqual(['node2', 'node1']);
   expect(await Promise.all([bootId('node1'), bootId('node3')])).toEqual([before[0], before[2]]);

@@ -10,7 +10,10 @@ const settingOf = (name: string) => new RegExp(`^${name}=(.*)$`, 'm').exec(unit)
 test('the unit for sbd binds the daemon only once it is enabled, and outlives a stop of the daemon', () => {
   const sbd = readFileSync(new URL('../systemd/holdfast-sbd.service', import.meta.url), 'utf8');
   expect(unit).not.toContain('sbd');
-  expect(sbd.match(/^\w+=.*holdfastd.*$/gm)).toEqual(['Before=holdfastd.service', 'RequiredBy=holdfastd.service']);
+  expect(sbd.match(/^\w+=.*holdfastd.*$/gm)).toEqual([
+    'Before=holdfastd.service',
+    'RequiredBy=holdfastd.service',
+  ]);
 });
 
 describe("the daemon's systemd unit", () => {

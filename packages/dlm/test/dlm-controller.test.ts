@@ -31,7 +31,9 @@ class Cluster {
       before = this.index;
       for (const node of nodes) {
         const controller = this.controllers.get(node)!;
-        actions.push(...controller.observe(this.state.stateFor(node)).map((each) => `${node} ${textOf(each)}`));
+        actions.push(
+          ...controller.observe(this.state.stateFor(node)).map((each) => `${node} ${textOf(each)}`),
+        );
         const batch = controller.nextBatch();
         if (!batch) continue;
         this.apply(node, batch);
@@ -43,7 +45,8 @@ class Cluster {
 }
 
 function textOf(action: KernelAction): string {
-  if (action.kind === 'start') return `start -${action.removed} +${action.added}${action.isJoin ? ' join' : ''}`;
+  if (action.kind === 'start')
+    return `start -${action.removed} +${action.added}${action.isJoin ? ' join' : ''}`;
   if (action.kind === 'reply') return `${action.request.kind} ${action.outcome.status}`;
   return 'nodeId' in action ? `${action.kind} ${action.nodeId}` : action.kind;
 }
@@ -95,7 +98,9 @@ test('a new controller replaces the one of an earlier boot, and a delayed regist
   cluster.start('n2').join('data');
   cluster.settle();
   expect(cluster.apply('n2', { ...stale, acknowledged: 0 })).toEqual({ applied: null });
-  expect(cluster.state.lockspacesOf('n2')).toMatchObject([{ members: [{ nodeId: 1 }, { nodeId: 3 }], awaited: [] }]);
+  expect(cluster.state.lockspacesOf('n2')).toMatchObject([
+    { members: [{ nodeId: 1 }, { nodeId: 3 }], awaited: [] },
+  ]);
 });
 
 test('a state that is older than one already seen changes nothing', () => {

@@ -35,7 +35,9 @@ test('agrees with a byte-by-byte model of fcntl(2), also across snapshots', () =
       const bytes = model.slice(range[0], range[1] + 1);
       const isBlocked =
         kind !== 'unlock' &&
-        bytes.some((byte) => [...byte].some(([holder, isWrite]) => holder !== self && (isWrite || exclusive)));
+        bytes.some((byte) =>
+          [...byte].some(([holder, isWrite]) => holder !== self && (isWrite || exclusive)),
+        );
       const outcomes = apply(nodeId, { kind, owner, exclusive, start: `${range[0]}`, end: `${range[1]}` });
       expect(outcomes).toEqual([`${index + 1} ${isBlocked ? 'conflict' : 'done'}`]);
       for (const byte of bytes) {
@@ -44,7 +46,9 @@ test('agrees with a byte-by-byte model of fcntl(2), also across snapshots', () =
       }
       if (restore) locks.restore(JSON.parse(JSON.stringify(locks.toSnapshot())));
       // Adjacent locks of one owner and type are merged, so there is one entry for each run of bytes.
-      const runs = model.flatMap((byte, at) => [...byte].filter(([key, type]) => model[at - 1]?.get(key) !== type));
+      const runs = model.flatMap((byte, at) =>
+        [...byte].filter(([key, type]) => model[at - 1]?.get(key) !== type),
+      );
       expect(locks.toSnapshot()).toHaveLength(runs.length);
     }
   });
@@ -55,7 +59,13 @@ test('a test names the conflicting lock, with offsets beyond 2^53', () => {
   const { locks, outcomes, apply } = table();
   apply(1, { start: '9007199254740993', pid: 7 });
   locks.apply(2, 1, lockRequest({ kind: 'test' }));
-  const holder = { nodeId: 1, pid: 7, start: '9007199254740993', end: '9223372036854775807', exclusive: true };
+  const holder = {
+    nodeId: 1,
+    pid: 7,
+    start: '9007199254740993',
+    end: '9223372036854775807',
+    exclusive: true,
+  };
   expect(outcomes).toEqual([[1, { status: 'conflict', holder }]]);
 });
 

@@ -5,17 +5,24 @@ import { describe, expect, test } from 'vitest';
 import { DUMMY, imported, noteOf } from './imported-pacemaker.ts';
 
 /** Returns a primitive, or a template, for an agent given as `CLASS:[PROVIDER:]TYPE`. */
-function resource(id: string, agent: string, params: Record<string, string> = {}, element = 'primitive'): string {
+function resource(
+  id: string,
+  agent: string,
+  params: Record<string, string> = {},
+  element = 'primitive',
+): string {
   const parts = agent.split(':');
   const provider = parts.length === 3 ? ` provider="${parts[1]}"` : '';
   const pairs = Object.entries(params).map(
     ([name, value]) => `<nvpair id="${id}-${name}" name="${name}" value="${value}"/>`,
   );
-  const block = pairs.length > 0 ? `<instance_attributes id="${id}-set">${pairs.join('')}</instance_attributes>` : '';
+  const block =
+    pairs.length > 0 ? `<instance_attributes id="${id}-set">${pairs.join('')}</instance_attributes>` : '';
   return `<${element} id="${id}" class="${parts[0]}"${provider} type="${parts.at(-1)}">${block}</${element}>`;
 }
 
-const devicesOf = ({ configuration }: ImportResult) => resourceValues(configuration, 'params')('disk', 'devices');
+const devicesOf = ({ configuration }: ImportResult) =>
+  resourceValues(configuration, 'params')('disk', 'devices');
 const WATCHDOG_OPTION = '<nvpair id="w" name="stonith-watchdog-timeout" value="-1"/>';
 
 describe('SBD', () => {
@@ -28,7 +35,9 @@ describe('SBD', () => {
     expect(text).not.toContain('watchdog');
     expect(devicesOf(result)).toBe('/dev/a,/dev/b');
     expect(result.machines).toEqual([{ name: 'n1' }, { name: 'n2' }]);
-    expect(noteOf(result, 'primitive disk')).toMatch(/^changed: .*enable --now holdfast-sbd.*converted to fence_sbd/);
+    expect(noteOf(result, 'primitive disk')).toMatch(
+      /^changed: .*enable --now holdfast-sbd.*converted to fence_sbd/,
+    );
     expect(noteOf(result, 'stonith-watchdog-timeout')).toMatch(/^dropped: sbd holds the watchdog/);
     expect(noteOf(result, 'fence device')).toBe('none');
   });
@@ -52,9 +61,13 @@ describe('SBD', () => {
   });
 
   test('fence_sbd keeps its disks, and unknown disks are reported', () => {
-    const kept = imported(resource('disk', 'stonith:fence_sbd', { devices: '/dev/own' }), { sbd: 'SBD_DEVICE=/dev/a' });
+    const kept = imported(resource('disk', 'stonith:fence_sbd', { devices: '/dev/own' }), {
+      sbd: 'SBD_DEVICE=/dev/a',
+    });
     expect(devicesOf(kept)).toBe('/dev/own');
-    expect(noteOf(imported(plugin, { sbd: 'SBD_DEVICE=$DISK' }), 'primitive disk')).toContain('disks are unknown');
+    expect(noteOf(imported(plugin, { sbd: 'SBD_DEVICE=$DISK' }), 'primitive disk')).toContain(
+      'disks are unknown',
+    );
   });
 
   test.each([
@@ -73,7 +86,8 @@ describe('SBD', () => {
   });
 
   test("without a poison-pill device, the daemon's watchdog replaces sbd", () => {
-    const sbd = 'SBD_WATCHDOG_DEV=/dev/null\nSBD_WATCHDOG_DEV=\nSBD_DEVICE="/dev/a"\nSBD_WATCHDOG_TIMEOUT=15\n';
+    const sbd =
+      'SBD_WATCHDOG_DEV=/dev/null\nSBD_WATCHDOG_DEV=\nSBD_DEVICE="/dev/a"\nSBD_WATCHDOG_TIMEOUT=15\n';
     const result = imported(DUMMY, { sbd, options: WATCHDOG_OPTION });
     expect(printConfiguration(result.configuration)).toContain('fencing-watchdog-timeout=15s');
     expect(noteOf(result, 'SBD_DEVICE')).toMatch(/^dropped: .*sbd -d DEVICE dump/);
@@ -84,7 +98,9 @@ describe('SBD', () => {
 describe('the distributed lock manager', () => {
   const controld = resource('dlm', 'ocf:pacemaker:controld', { args: '-q 0' });
   const withDlm = (members: string, constraints = ''): ImportResult =>
-    imported(`<clone id="locks"><group id="base">${controld}${members}</group></clone>${DUMMY}`, { constraints });
+    imported(`<clone id="locks"><group id="base">${controld}${members}</group></clone>${DUMMY}`, {
+      constraints,
+    });
 
   test('controld is converted, and the resources that use its locks stay', () => {
     const result = withDlm(
@@ -97,7 +113,9 @@ describe('the distributed lock manager', () => {
     expect(text).toContain('primitive dlm ocf:holdfast:dlm');
     expect(text).toContain('group base dlm lockd volume files');
     expect(text).not.toContain('args');
-    expect(noteOf(result, 'primitive dlm')).toMatch(/^changed: .*under Pacemaker.*cluster name.*dropped: args$/);
+    expect(noteOf(result, 'primitive dlm')).toMatch(
+      /^changed: .*under Pacemaker.*cluster name.*dropped: args$/,
+    );
     for (const subject of ['clone locks', 'primitive volume', 'primitive files', 'rsc_order after'])
       expect(noteOf(result, subject), subject).toBe('kept: unchanged');
   });
@@ -110,10 +128,13 @@ describe('the distributed lock manager', () => {
     ['ocf:pacemaker:controld', { daemon: 'gfs_controld.pcmk' }, 'dropped'],
     ['ocf:heartbeat:Filesystem', { fstype: 'ocfs2' }, 'changed'],
     ['ocf:heartbeat:LVM-activate', { vg_access_mode: 'clvmd' }, 'changed'],
-  ] as [string, Record<string, string>, string][])('%s with %j needs Corosync and is %s', (agent, params, outcome) => {
-    const note = noteOf(withDlm(resource('other', agent, params)), 'primitive other');
-    expect(note).toMatch(new RegExp(`^${outcome}: .*requires Corosync`));
-  });
+  ] as [string, Record<string, string>, string][])(
+    '%s with %j needs Corosync and is %s',
+    (agent, params, outcome) => {
+      const note = noteOf(withDlm(resource('other', agent, params)), 'primitive other');
+      expect(note).toMatch(new RegExp(`^${outcome}: .*requires Corosync`));
+    },
+  );
 
   test('an MD array on one node is kept', () => {
     const result = imported(`<clone id="locks">${controld}</clone>${resource('md', 'ocf:heartbeat:Raid1')}`);
@@ -121,7 +142,9 @@ describe('the distributed lock manager', () => {
   });
 
   test('a configuration that was not imported gets a warning that names the replacement', () => {
-    const { errors, warnings } = validateConfiguration(readConfiguration('primitive dlm ocf:pacemaker:controld'));
+    const { errors, warnings } = validateConfiguration(
+      readConfiguration('primitive dlm ocf:pacemaker:controld'),
+    );
     expect(errors).toEqual([]);
     expect(warnings.map(({ problem }) => problem).join()).toContain('use ocf:holdfast:dlm');
   });

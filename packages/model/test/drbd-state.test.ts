@@ -1,6 +1,11 @@
 import { describe, expect, test } from 'vitest';
 import { drbdStateFingerprint, readDrbdEvents } from '../src/drbd/drbd-output.ts';
-import { type DrbdState, drbdStateFromText, drbdStateToText, drbdSuccessors } from '../src/drbd/drbd-state.ts';
+import {
+  type DrbdState,
+  drbdStateFromText,
+  drbdStateToText,
+  drbdSuccessors,
+} from '../src/drbd/drbd-state.ts';
 
 const SECONDARY = {
   role: 'Secondary',
@@ -34,7 +39,11 @@ describe('the output of drbdsetup events2', () => {
     ['an online verification', { replication: 'VerifyT' }, ['current', 'peer-current']],
     ['a secondary without its primary', ALONE, ['disconnected']],
     ['an unfinished handshake', { replication: 'Off' }, ['disconnected']],
-    ['a lost peer', { ...PRIMARY, ...ALONE, suspended: 'fencing' }, ['suspended-for-fencing', 'disconnected']],
+    [
+      'a lost peer',
+      { ...PRIMARY, ...ALONE, suspended: 'fencing' },
+      ['suspended-for-fencing', 'disconnected'],
+    ],
     ['suspend-io', { ...PRIMARY, suspended: 'user' }, ['suspended', 'peer-current']],
     ['a split brain', { ...ALONE, connection: 'StandAlone' }, ['standalone']],
     ['a sync source', { ...PRIMARY, replication: 'PausedSyncS', peerDisk: 'Inconsistent' }, ['resyncing']],
@@ -89,7 +98,10 @@ test('the fingerprint of /proc/drbd follows states and ignores counters', () => 
 
 test('a state survives its encoding, and flags of a newer version are ignored', () => {
   expect(drbdStateFromText(drbdStateToText([]))).toEqual([]);
-  expect(drbdStateFromText(`${drbdStateToText(['suspended', 'current'])},new`)).toEqual(['suspended', 'current']);
+  expect(drbdStateFromText(`${drbdStateToText(['suspended', 'current'])},new`)).toEqual([
+    'suspended',
+    'current',
+  ]);
   expect(drbdStateFromText(undefined)).toBeUndefined();
 });
 

@@ -47,12 +47,15 @@ test.each<[string, string | null, string[], string[]]>([
   ['disconnected', 'standalone', ['DRBD_STANDALONE n2', 'DRBD_DISCONNECTED n1'], ['n1']],
   ['none', 'diskless,peer-current', ['DRBD_DISK_DEGRADED n2'], ['n1']],
   ['peer-current', null, ['DRBD_STATE_UNKNOWN n2'], ['n1']],
-])('warnings and forecast for a primary that is %s and a secondary that is %s', (n1, n2, warnings, unsafe) => {
-  const cluster = healthyCluster();
-  publish(cluster, n1, n2);
-  expect(drbdWarnings(cluster.status())).toEqual(warnings);
-  expect(unsafeToLose(cluster.status())).toEqual(unsafe);
-});
+])(
+  'warnings and forecast for a primary that is %s and a secondary that is %s',
+  (n1, n2, warnings, unsafe) => {
+    const cluster = healthyCluster();
+    publish(cluster, n1, n2);
+    expect(drbdWarnings(cluster.status())).toEqual(warnings);
+    expect(unsafeToLose(cluster.status())).toEqual(unsafe);
+  },
+);
 
 test('every node reports suspended I/O once, until it resumes', () => {
   const cluster = healthyCluster();

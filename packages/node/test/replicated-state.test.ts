@@ -80,6 +80,29 @@ describe('replicated state', () => {
     expect(owner()).toBe('n2');
   });
 
+  test('rule 26: after a forced recovery, the DLM grants nothing until the barred nodes are fenced', () => {
+    const log = new Log();
+    log.add(member('n1'), member('n2'), admit('n1', 1), admit('n2', 1));
+    log.add({
+      kind: 'recover',
+      survivor: 'n1',
+      epoch: 1,
+      operator: 'ann',
+      reason: 'fire',
+      atMs: 1,
+      lastIndex: 1,
+    });
+    const batch = {
+      session: 's',
+      register: { address: 'n1', replaces: 0 },
+      first: 1,
+      operations: [],
+      acknowledged: 0,
+    };
+    const register = { kind: 'dlm', node: 'n1', incarnation: 1, batch } as const;
+    expect(log.add(register, proof('n2', 1), register)).toEqual(['REQUEST_INVALID', 'ok', 'ok']);
+  });
+
   test("a node's online-since time is reset by a return after a loss, but not by a daemon restart", () => {
     const log = new Log();
     const since = () => log.state.members.get('n1')?.sinceMs;

@@ -24,7 +24,13 @@ function mounted(configuration: Parameters<InMemoryWorld['configure']>[1]): InMe
   world.run(3000);
   for (const node of NAMES) {
     const operations = [{ kind: 'join', lockspace: 'data' }] as const;
-    const batch = { session: node, register: { address: node, replaces: 0 }, first: 1, operations, acknowledged: 0 };
+    const batch = {
+      session: node,
+      register: { address: node, replaces: 0 },
+      first: 1,
+      operations,
+      acknowledged: 0,
+    };
     expect(call(world, node, { kind: 'dlm', batch })).toEqual({ ok: true, value: { applied: 1 } });
   }
   return world;
@@ -32,7 +38,9 @@ function mounted(configuration: Parameters<InMemoryWorld['configure']>[1]): InMe
 
 function members(world: InMemoryWorld): number[] | undefined {
   const answer = call(world, 'n1', { kind: 'dlmView' });
-  return answer?.ok ? (answer.value as DlmView).lockspaces[0]?.members.map(({ nodeId }) => nodeId) : undefined;
+  return answer?.ok
+    ? (answer.value as DlmView).lockspaces[0]?.members.map(({ nodeId }) => nodeId)
+    : undefined;
 }
 
 function offlineMembers(world: InMemoryWorld): string[] {
@@ -96,5 +104,8 @@ test('the DLM is refused while a node runs a version without it', () => {
   const world = new InMemoryWorld();
   world.featureLevels.set('n1', 6);
   bootCluster(world, NAMES);
-  expect(call(world, 'n2', { kind: 'dlmView' })).toMatchObject({ ok: false, error: { code: 'REQUEST_INVALID' } });
+  expect(call(world, 'n2', { kind: 'dlmView' })).toMatchObject({
+    ok: false,
+    error: { code: 'REQUEST_INVALID' },
+  });
 });

@@ -67,9 +67,11 @@ function testedAgents(): Set<string> {
     readdirSync(join(ROOT, directory), { recursive: true, encoding: 'utf8' })
       .filter((name) => name.endsWith('.ts'))
       .map((file) => readFileSync(join(ROOT, directory, file), 'utf8'));
-  const examples = [...read('test/kernel').join().matchAll(/exampleConfiguration\('([\w-]+)'/g)].map(([, name]) =>
-    readFileSync(join(ROOT, `examples/${name}/cluster.crm`), 'utf8'),
-  );
+  const examples = [
+    ...read('test/kernel')
+      .join()
+      .matchAll(/exampleConfiguration\('([\w-]+)'/g),
+  ].map(([, name]) => readFileSync(join(ROOT, `examples/${name}/cluster.crm`), 'utf8'));
   const texts = [...read('test/cluster'), ...examples];
   return new Set(
     texts.flatMap((text) =>

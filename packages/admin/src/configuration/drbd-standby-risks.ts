@@ -18,7 +18,10 @@ export function drbdStandbyRisks(resources: StatusReport['resources'], { now, af
     const nodes = copies.map(({ node }) => node);
     const successors = drbdSuccessors(primary, nodes, stateOf);
     if (successors.some((node) => canHostResources(after, node))) return [];
-    if (leaves(primary)) return [`no DRBD secondary of ${id} can take over from ${primary}: see holdfast status`];
-    return successors.some(leaves) ? [`after this change, only ${primary} has the current data of ${id}`] : [];
+    if (leaves(primary))
+      return [`no DRBD secondary of ${id} can take over from ${primary}: see holdfast status`];
+    return successors.some(leaves)
+      ? [`after this change, only ${primary} has the current data of ${id}`]
+      : [];
   });
 }

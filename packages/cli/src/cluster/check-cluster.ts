@@ -294,7 +294,8 @@ function checkWatchdogs({ status, machines: { machines, unheard } }: CheckInput)
       text: `${watchdog?.device} does not exist on ${node}`,
       action: 'load the driver for the hardware watchdog, or use softdog: modprobe softdog',
     }));
-  if (status.resources.some(({ agent }) => agent === `stonith:${FENCE_SBD}`)) return watchdogsBesideSbd(machines);
+  if (status.resources.some(({ agent }) => agent === `stonith:${FENCE_SBD}`))
+    return watchdogsBesideSbd(machines);
   const without = machines.filter(({ watchdog }) => !watchdog).map(({ node }) => node);
   if (without.length === 0) return [good(subject, 'device present on every node', unheard)];
   // With fence devices, a watchdog matters only when a device is unreachable, so having none is acceptable.

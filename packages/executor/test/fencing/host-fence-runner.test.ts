@@ -76,7 +76,11 @@ describe('fence_sbd', () => {
   });
 
   test('does not confirm fencing by a pill that was already in the slot', async () => {
-    agent('fence_sbd', ['plug'], 'case $input in action=off*) echo "Success: Already OFF";; *) exit 1;; esac');
+    agent(
+      'fence_sbd',
+      ['plug'],
+      'case $input in action=off*) echo "Success: Already OFF";; *) exit 1;; esac',
+    );
     const parameters = { method: 'onoff' };
     const result = await run({ agent: 'fence_sbd', action: 'off', target: 'n1', parameters });
     expect(input()).toEqual(['action=reboot', 'method=cycle', 'plug=n1']);

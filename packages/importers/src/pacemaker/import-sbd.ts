@@ -79,7 +79,11 @@ export function readSbd({ text }: ForeignFile): SbdFacts {
 }
 
 /** Reports each line of sbd's settings. */
-export function reportSbd({ name: file, text }: ForeignFile, cluster: ImportedCluster, list: ImportReport): void {
+export function reportSbd(
+  { name: file, text }: ForeignFile,
+  cluster: ImportedCluster,
+  list: ImportReport,
+): void {
   const lines = linesOf(text);
   for (const each of lines) {
     const { line, key, value } = each;
@@ -107,7 +111,10 @@ function poisonPillOutcome({ key, value }: SbdLine): Outcome {
     case 'SBD_DEVICE':
       return sbdDisks(value).length > 0
         ? READ_BY_SBD
-        : ['changed', 'not a list of literal paths, and holdfast-sbd.service expands nothing: write them out'];
+        : [
+            'changed',
+            'not a list of literal paths, and holdfast-sbd.service expands nothing: write them out',
+          ];
     case 'SBD_PACEMAKER':
       return isTrue(value)
         ? [

@@ -35,7 +35,8 @@ const PLUGIN_PARAMETERS: Readonly<Record<string, string>> = {
 
 /** Returns the agent of a resource as `CLASS:[PROVIDER:]TYPE`, following its template. */
 export function agentOf(resource: Primitive | Template, { templates }: Configuration): string {
-  const template = resource.kind === 'primitive' ? templates.find(({ id }) => id === resource.template) : undefined;
+  const template =
+    resource.kind === 'primitive' ? templates.find(({ id }) => id === resource.template) : undefined;
   const { class: agentClass, provider, type } = template ?? resource;
   return [agentClass, provider, type].filter((each) => each !== undefined).join(':');
 }
@@ -58,12 +59,17 @@ function usesAgent(configuration: Configuration, agent: string): boolean {
  * Replaces `controld` and `external/sbd` by the agents that do the same under Holdfast.
  * @param disks the disks in sbd's settings, which a fence device uses if it names none
  */
-export function replaceAgents(whole: Configuration, disks: readonly string[], report: ReportChange): Configuration {
+export function replaceAgents(
+  whole: Configuration,
+  disks: readonly string[],
+  report: ReportChange,
+): Configuration {
   const parameter = resourceValues(whole, 'params');
   const replace = <T extends Primitive | Template>(resource: T): T => {
     const agent = agentOf(resource, whole);
     // In old versions the same agent also ran gfs_controld, which is not a lock manager.
-    if (agent === CONTROLD && !parameter(resource.id, 'daemon')?.includes('gfs')) return asDlm(resource, report);
+    if (agent === CONTROLD && !parameter(resource.id, 'daemon')?.includes('gfs'))
+      return asDlm(resource, report);
     return agent === SBD_PLUGIN ? asFenceSbd(resource, report) : resource;
   };
   const withDisks = (device: Primitive): Primitive => {

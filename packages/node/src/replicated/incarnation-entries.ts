@@ -99,6 +99,15 @@ export function applyDlmBatch(
   const member = state.members.get(command.node);
   if (member?.status !== 'admitted' || member.incarnation !== command.incarnation)
     return refuse('REQUEST_INVALID', { problem: `the leader has not admitted ${command.node}` });
+  // A forced recovery may have lost the entries that gave a barred node a lockspace or a lock (rules 10 and 26).
+  const unfenced = state.recovery?.barred.find((name) => {
+    const barred = state.members.get(name);
+    return barred?.status === 'lost' && !barred.witness;
+  });
+  if (unfenced !== undefined)
+    return refuse('REQUEST_INVALID', {
+      problem: `${unfenced} must be fenced first, after the forced recovery`,
+    });
   return { ok: true, value: state.dlm.apply(index, command, command.batch) };
 }
 

@@ -8,7 +8,7 @@ export function dlmWarnings({ replica: { state } }: StatusView): StatusWarning[]
     if (names.length === 0 || state.members.get(node)?.status === 'admitted') return [];
     const text =
       `${node} is offline but still holds DLM locks (${names.join(', ')}): I/O on the other nodes may block ` +
-      'until its daemon returns, or until it is powered off and fenced or confirmed.';
+      'until its daemon returns, or until it is fenced or confirmed off. Do not mount or unmount meanwhile.';
     return [statusWarning('DLM_MEMBER_OFFLINE', text, { nodes: [node] })];
   });
 }

@@ -49,11 +49,13 @@ const MESSAGES: Readonly<Record<Condition, Message>> = {
   ],
   disconnected: [
     'DRBD_DISCONNECTED',
-    (nodes) => `is disconnected on ${nodes}: writes are not replicated. Check the peer and the replication link.`,
+    (nodes) =>
+      `is disconnected on ${nodes}: writes are not replicated. Check the peer and the replication link.`,
   ],
   resyncing: [
     'DRBD_RESYNCING',
-    (nodes, name) => `is resynchronizing on ${nodes}. To see the progress, run "drbdsetup status ${name}" there.`,
+    (nodes, name) =>
+      `is resynchronizing on ${nodes}. To see the progress, run "drbdsetup status ${name}" there.`,
   ],
   diskless: [
     'DRBD_DISK_DEGRADED',
@@ -116,7 +118,10 @@ export function drbdHealth(
     }
     for (const { node, role } of running) {
       if (role !== 'Promoted' || drbdSuccessors(node, nodes, (each) => states.get(each)).length > 0) continue;
-      losses.set(node, [...(losses.get(node) ?? []), { resource: id, unpromoted: true, reason: NO_SUCCESSOR }]);
+      losses.set(node, [
+        ...(losses.get(node) ?? []),
+        { resource: id, unpromoted: true, reason: NO_SUCCESSOR },
+      ]);
     }
   }
   return { warnings, losses };
@@ -152,10 +157,17 @@ export function withOwnSuspensions(
 }
 
 function suspensionWarnings(id: string, name: string, node: string, state: DrbdState = []): StatusWarning[] {
-  return SUSPENSIONS.filter((flag) => state.includes(flag)).map((flag) => drbdWarning(flag, id, name, [node]));
+  return SUSPENSIONS.filter((flag) => state.includes(flag)).map((flag) =>
+    drbdWarning(flag, id, name, [node]),
+  );
 }
 
-function drbdWarning(condition: Condition, id: string, name: string, nodes: readonly string[]): StatusWarning {
+function drbdWarning(
+  condition: Condition,
+  id: string,
+  name: string,
+  nodes: readonly string[],
+): StatusWarning {
   const [code, describe] = MESSAGES[condition];
   const text = `DRBD resource ${name || `of ${id}`} ${describe(nodes.join(' and '), name)}`;
   return statusWarning(code, text, { resources: [id], nodes });

@@ -12,8 +12,8 @@ import { neverJoined } from '../leader/engine-input/cluster-view.ts';
 import { FeatureLevels } from '../leader/members/feature-levels.ts';
 import { RUNNING_TWICE } from '../leader/ownership/discovered-instances.ts';
 import { ticketReports, ticketWarnings, withAwaitedTicket } from '../tickets/ticket-reports.ts';
-import { dlmWarnings } from './dlm-warnings.ts';
 import { databaseHealth, withMissingPrimary, withReplicationLosses } from './database-health.ts';
+import { dlmWarnings } from './dlm-warnings.ts';
 import { drbdHealth, withSuspension } from './drbd-health.ts';
 import { failureReports } from './failure-reports.ts';
 import type { LeaderView } from './leader-view.ts';
@@ -60,7 +60,11 @@ export function statusReport(context: StatusView, leadership: LeaderView | undef
     ageMs: leadership ? 0 : null,
     nodes: [...state.members.keys()].map((name) => nodeReport(context, name, nodeStates.get(name))),
     resources: resources.map((each) =>
-      withAwaitedTicket(withMissingPrimary(withSuspension(each, drbd?.warnings ?? []), databases), tickets, awaited),
+      withAwaitedTicket(
+        withMissingPrimary(withSuspension(each, drbd?.warnings ?? []), databases),
+        tickets,
+        awaited,
+      ),
     ),
     ...(tickets.length === 0 ? {} : { tickets }),
     fencing: {
