@@ -1,6 +1,6 @@
 import { ConfigurationDraft, parseStatements } from '@holdfast/formats';
 import { applyChange, changeToJson, diffConfigurations, HoldfastError } from '@holdfast/model';
-import { FEATURE_LEVEL } from '@holdfast/protocol';
+import { type DlmBatch, FEATURE_LEVEL } from '@holdfast/protocol';
 import type { Holding, ReplicatedCommand } from '../src/replicated/command.ts';
 import type { ReplicatedState } from '../src/replicated/replicated-state.ts';
 
@@ -92,6 +92,8 @@ export class RandomLog {
       attributes: () => ({ ...member, changes: { [id]: flag ? 'x' : null } }),
       claim: () => ({ name: id, ...member, copy: id, value: flag ? 'x' : null }),
       claimEnd: () => ({ name: id, index: state.claims.get(id)?.index ?? 0 }),
+      dlm: () => ({ ...member, batch: this.#dlmBatch(node, id) }),
+      dlmDrop: () => member,
       left: () => ({ ...member, keeps: held }),
       grant: () => ({ holdings: [holding] }),
       release: () => ({
@@ -110,6 +112,23 @@ export class RandomLog {
       outdated: () => ({ node, peerId: flag && id === 'a' ? peerId : '', problem: id, atMs }),
       stopAll: () => author,
       recover: () => ({ survivor: node, epoch: atMs, operator: 'ann', reason: id, atMs, lastIndex: atMs }),
+    };
+  }
+
+  /** Registers a controller if the node has none, joins a lockspace, and waits for a lock in one that exists. */
+  #dlmBatch(node: string, lockspace: string): DlmBatch {
+    const { controller, lockspaces } = this.#state.dlm.stateFor(node);
+    const file = { lockspaceId: lockspaces[0]?.id ?? 0, inode: '1', start: '0', end: '9' };
+    const owner = { owner: this.#pick(['1', '2']), pid: 1, exclusive: true, wait: true, close: false };
+    return {
+      session: node,
+      register: { address: node, replaces: 0 },
+      first: (controller?.applied ?? 0) + 1,
+      operations: [
+        { kind: 'join', lockspace },
+        { kind: this.#pick(['lock', 'lock', 'unlock'] as const), ...file, ...owner },
+      ],
+      acknowledged: 0,
     };
   }
 

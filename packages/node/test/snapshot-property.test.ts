@@ -7,8 +7,8 @@ import { readSnapshot } from '../src/replicated/snapshot-data.ts';
 import { rivalsOf } from '../src/replicated/start-gate.ts';
 import { INSTANCES, NODES, RandomLog } from './random-log.ts';
 
-/** Counters by which a process notices changes. No decision depends on their values. */
-const LOCAL_COUNTERS = new Set(['ReplicatedState.memberVersion', 'AuditTrail.count']);
+/** Fields on whose values no decision depends: change counters, the current log index, and a waiting lock's cache. */
+const LOCAL_FIELDS = new Set(['ReplicatedState.memberVersion', 'AuditTrail.count', 'ReplicatedDlm.#index', 'Object.blocker']);
 
 const session = new Session();
 session.connect();
@@ -36,6 +36,7 @@ function privateFields(object: object): [string, unknown][] {
 
 /** Returns every field of a value as plain data, ignoring the order of maps and sets. */
 function dump(value: unknown): unknown {
+  if (typeof value === 'bigint') return `${value}`;
   if (typeof value !== 'object' || value === null) return value;
   if (Array.isArray(value)) return value.map(dump);
   if (value instanceof Set) return [...value].sort().map(dump);
@@ -45,7 +46,7 @@ function dump(value: unknown): unknown {
   const { name } = value.constructor;
   const fields = [...Object.entries(value), ...(name === 'Object' ? [] : privateFields(value))];
   return Object.fromEntries(
-    fields.filter(([key]) => !LOCAL_COUNTERS.has(`${name}.${key}`)).map(([key, each]) => [key, dump(each)]),
+    fields.filter(([key]) => !LOCAL_FIELDS.has(`${name}.${key}`)).map(([key, each]) => [key, dump(each)]),
   );
 }
 
