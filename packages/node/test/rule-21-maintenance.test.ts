@@ -33,6 +33,18 @@ describe('rule 21: a daemon that is stopped with an armed watchdog', () => {
     expect([resets(world), world.where('db')]).toEqual([[], ['n2']]);
   });
 
+  test('exits promptly although a monitor was running when it sent its last report', () => {
+    const world = clusterWith(3, service('db', 'n2'), WATCHDOG);
+    // The monitor is running nearly all the time, and so also when maintenance mode cancels it.
+    world.slow.set('n2 monitor db', 15_000);
+    world.run(12_000);
+    configure(world, 'property maintenance-mode=true');
+    world.run(16_000);
+    shutDown(world, 'n2');
+    world.run(3000);
+    expect(world.host('n2').exit?.clean).toBe(true);
+  });
+
   test('resets no host when the whole cluster stops and the leader keeps an unmanaged service', () => {
     const world = clusterWith(3, service('db', 'n1'), service('web', 'n2'), WATCHDOG);
     configure(world, service('db', 'n1', 'meta is-managed=false'));

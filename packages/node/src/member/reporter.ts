@@ -88,9 +88,11 @@ export class Reporter {
     const slots = full
       ? [...operations.slots.all()]
       : [...changes.histories].map((id) => operations.slots.get(id)).filter((slot) => slot !== undefined);
-    const inFlight = [...operations.slots.all()].flatMap((slot) =>
-      slot.running ? [slot.running.job, ...slot.queue].map((job) => job.action.operationKey) : [],
-    );
+    // Recurring monitors are left out: no report follows when one ends, so the leader would keep waiting for it.
+    const inFlight = [...operations.slots.all()]
+      .flatMap((slot) => (slot.running ? [slot.running.job, ...slot.queue] : []))
+      .filter((job) => job.intervalMs === 0)
+      .map((job) => job.action.operationKey);
     const withAttributes = full || this.#attributesSent !== attributes.version;
     const report: MemberReport = {
       kind: 'report',
