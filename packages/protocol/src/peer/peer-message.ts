@@ -142,7 +142,7 @@ export interface MemberReport {
    */
   readonly dampening?: Readonly<Record<string, number>>;
   readonly results: readonly CommandResult[];
-  /** Keys of the operations that are in flight on the node. */
+  /** Keys of the one-time operations that are in flight on the node. Up to 0.9.0, also of recurring ones. */
   readonly inFlight: readonly string[];
   readonly appliedIndex: number;
   /** Hash of the replicated state at `appliedIndex` (S5). */
