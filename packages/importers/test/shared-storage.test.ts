@@ -116,7 +116,8 @@ describe('the distributed lock manager', () => {
     expect(noteOf(result, 'primitive dlm')).toMatch(
       /^changed: .*under Pacemaker.*cluster name.*dropped: args$/,
     );
-    for (const subject of ['clone locks', 'primitive volume', 'primitive files', 'rsc_order after'])
+    const users = ['primitive lockd', 'primitive volume', 'primitive files'];
+    for (const subject of ['clone locks', ...users, 'rsc_order after'])
       expect(noteOf(result, subject), subject).toBe('kept: unchanged');
   });
 
@@ -128,6 +129,7 @@ describe('the distributed lock manager', () => {
     ['ocf:pacemaker:controld', { daemon: 'gfs_controld.pcmk' }, 'dropped'],
     ['ocf:heartbeat:Filesystem', { fstype: 'ocfs2' }, 'changed'],
     ['ocf:heartbeat:LVM-activate', { vg_access_mode: 'clvmd' }, 'changed'],
+    ['ocf:heartbeat:lvmlockd', { with_cmirrord: 'true' }, 'changed'],
   ] as [string, Record<string, string>, string][])(
     '%s with %j needs Corosync and is %s',
     (agent, params, outcome) => {

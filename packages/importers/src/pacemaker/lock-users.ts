@@ -7,9 +7,8 @@ type Difference = (parameter: (name: string) => string) => string | false;
 
 const DIFFERENCES: Readonly<Record<string, Difference>> = {
   'ocf:heartbeat:lvmlockd': (parameter) =>
-    isTrue(parameter('with_cmirrord'))
-      ? 'cmirrord requires Corosync: convert the mirrored volumes and remove with_cmirrord'
-      : 'its agent expects dlm_tool and dlm_controld: see docs/cluster-filesystems.md before you start it',
+    isTrue(parameter('with_cmirrord')) &&
+    'cmirrord requires Corosync: convert the mirrored volumes and remove with_cmirrord',
   'ocf:heartbeat:LVM-activate': (parameter) =>
     parameter('vg_access_mode') === 'clvmd' &&
     'cannot start, because clvmd requires Corosync: convert the volume group to lvmlockd',
