@@ -226,7 +226,8 @@ export class HostFenceRunner implements FenceRunner {
   #runAction(entry: Entry, file: string, names: readonly string[]): void {
     entry.runs++;
     const { action, attempts = 1 } = entry.run;
-    this.#invoke(entry, file, { action, names }, (report) => {
+    const isSbdReboot = entry.run.agent === FENCE_SBD && action === 'reboot';
+    this.#invoke(entry, file, isSbdReboot ? sbdReboot(names) : { action, names }, (report) => {
       // Many devices allow only one session at a time and briefly refuse others, so retry.
       const again = entry.runs < attempts && report.code !== 0 && !report.timedOut && !report.cancelled;
       if (again && remainingMs(entry) > RETRY_MS) {
@@ -252,8 +253,7 @@ export class HostFenceRunner implements FenceRunner {
     } else if (result.rcCode === 0 && report.stdout.includes('Already OFF')) {
       // The agent found a pill in the slot and returned at once, but the target may not have read it yet. A reboot
       // always writes a pill and waits for msgwait, and a host that is already off stays off.
-      const reboot = { action: 'reboot', names, overrides: { method: 'cycle' } };
-      this.#invoke(entry, file, reboot, (second) => this.#finish(entry, resultOf(second)));
+      this.#invoke(entry, file, sbdReboot(names), (second) => this.#finish(entry, resultOf(second)));
     } else if (result.timedOut && target !== undefined) {
       const reason = `${describe(report)}: the fencing timeout must be longer than the msgwait of the disks`;
       this.#finish(entry, { ...result, reason });
@@ -375,4 +375,9 @@ function describe(report: SpawnReport): string {
   // Some agents print errors to stderr, others to stdout.
   const lastLine = (report.stderr.trim() || report.stdout.trim()).split('\n').at(-1);
   return lastLine ? `exit code ${report.code}: ${lastLine}` : `exit code ${report.code}`;
+}
+
+/** With `method=onoff`, `fence_sbd` would clear a pill that the target has not read yet, and report success. */
+function sbdReboot(names: readonly string[]): Invocation {
+  return { action: 'reboot', names, overrides: { method: 'cycle' } };
 }
