@@ -10,6 +10,12 @@ export type Node = (typeof NODES)[number];
 /** An emulated CPU stalls for seconds. With a timeout of 4 s, nodes lose their lease while a configuration is loaded. */
 const DETECTION_MS = 8000;
 
+/** `cluster init` waits only 20 s for the node. After that the cluster exists, but lacks its resource defaults. */
+const CREATE_CLUSTER = `if ! holdfast cluster init --name shop --machines 0 --timeout 120; then
+  holdfast status --wait node1=online --within 120 --timeout 120
+  holdfast configure rsc_defaults resource-stickiness=1 start-retry-interval=10s monitor-retries=1
+fi`;
+
 const FENCE_DEVICES = NODES.map(
   (node) => `primitive power-${node} stonith:fence_lab params pcmk_host_list=${node}`,
 );
@@ -28,7 +34,7 @@ export function unfencedCluster(): Promise<void> {
   return snapshot('unfenced', async () => {
     await bootedGuests();
     await Promise.all(NODES.map(startDaemon));
-    await run('node1', 'holdfast cluster init --name shop');
+    await run('node1', CREATE_CLUSTER);
     await joinCluster('node2');
   });
 }
@@ -60,15 +66,22 @@ export async function startDaemon(guest: Guest): Promise<void> {
 
 /** Joins a guest whose daemon runs. @param tokenFlags flags of `holdfast cluster token`, such as `--witness` */
 export async function joinCluster(guest: Guest, tokenFlags = ''): Promise<void> {
-  const token = /hf1\.\S+/.exec(await run('node1', `holdfast cluster token ${tokenFlags}`))?.[0];
-  await run(guest, `echo '${token}' | holdfast cluster join`);
+  const printed = await run('node1', `holdfast cluster token --timeout 120 ${tokenFlags}`);
+  const command = `echo '${/hf1\.\S+/.exec(printed)?.[0]}' | holdfast cluster join --timeout 120`;
+  // A join that times out may have succeeded, and one that succeeds may leave the node offline, so the status decides.
+  await run(
+    guest,
+    `${command} || ${command} || true\nholdfast status --wait ${guest}=online --within 120 --timeout 120`,
+  );
   progress(`${guest} has joined`);
 }
 
 /** Adds a configuration in crm syntax to the cluster. */
 export async function loadConfiguration(text: string, guest: Guest = 'node1'): Promise<void> {
   await putFile(guest, '/root/load.crm', `${text}\n`);
-  await run(guest, 'holdfast configure load /root/load.crm');
+  const command = 'holdfast configure load /root/load.crm --timeout 120';
+  // The daemon gives up on a request after 20 s, whatever the timeout. Loading a file twice changes nothing.
+  await run(guest, `${command} || ${command}`);
   progress('the configuration is loaded');
 }
 

@@ -20,6 +20,8 @@ import {
 const SERVES_ALONE = /ro:Primary\/Unknown ds:UpToDate\/\w+ C r/;
 /** Matches /proc/drbd on a primary that has not suspended I/O. */
 const SERVES = /ro:Primary\/\w+ ds:UpToDate\/\w+ C r/;
+/** The default timeout of 10 s is too short for a guest that is busy with a failover. */
+const STATUS_COMMAND = 'holdfast status --json --timeout 120 2> /dev/null';
 
 function fencedNodes(): string[] {
   return [...new Set(fencingRequests().map((request) => request.replace(/ .*/, '')))];
@@ -31,7 +33,7 @@ function waitForReport(
   holds: (status: StatusReport) => boolean,
 ): Promise<StatusReport> {
   return waitFor(`the status of ${node} shows ${what}`, async () => {
-    const status = JSON.parse(await run(node, 'holdfast status --json 2> /dev/null')) as StatusReport;
+    const status = JSON.parse(await run(node, STATUS_COMMAND)) as StatusReport;
     return holds(status) ? status : undefined;
   });
 }
@@ -50,7 +52,8 @@ function lostWith(node: Node, { forecast }: StatusReport): string[] | undefined 
 scenario('DRBD: a standby of the primary moves the database', async () => {
   const { primary, secondary } = await drbdCluster();
   const writer = await RowWriter.start();
-  expect(await run(primary, `holdfast node standby ${primary} --yes`)).not.toContain('no DRBD secondary');
+  const output = await run(primary, `holdfast node standby ${primary} --yes --timeout 120`);
+  expect(output).not.toContain('no DRBD secondary');
   await waitForStart(secondary, 'drbd-address', secondary);
   await waitForDrbd(secondary, SERVES_ALONE);
   await writer.expectNoLoss();
@@ -99,7 +102,7 @@ scenario('DRBD: while the replication link is cut, the primary is not safe to lo
     (status) => drbdCodes(status).includes('DRBD_DISCONNECTED') && status.forecast !== undefined,
   );
   expect(lostWith(primary, cut)).toContain('drbd-disk');
-  expect(await run(primary, `holdfast node standby ${primary} --dry-run`)).toContain(
+  expect(await run(primary, `holdfast node standby ${primary} --dry-run --timeout 120`)).toContain(
     `no DRBD secondary of drbd-disk can take over from ${primary}`,
   );
 
@@ -138,7 +141,7 @@ scenario('DRBD: if fencing fails, I/O is reported as suspended until an operator
   expect(await run(primary, 'holdfast metrics')).toContain('holdfast_resource_up{resource="drbd-disk"} 0');
   expect(writer.acknowledgedRows).toBe(rows);
 
-  await run(primary, `holdfast node confirm ${secondary} --powered-off --reason "powered off by the test"`);
+  await run(primary, `holdfast node confirm ${secondary} --powered-off --reason test --timeout 120`);
   await waitForDrbd(primary, SERVES_ALONE);
   await writer.expectNoLoss();
   await waitForReport(
