@@ -8,7 +8,12 @@ import { rivalsOf } from '../src/replicated/start-gate.ts';
 import { INSTANCES, NODES, RandomLog } from './random-log.ts';
 
 /** Fields on whose values no decision depends: change counters, the current log index, and a waiting lock's cache. */
-const LOCAL_FIELDS = new Set(['ReplicatedState.memberVersion', 'AuditTrail.count', 'ReplicatedDlm.#index', 'Object.blocker']);
+const LOCAL_FIELDS = new Set([
+  'ReplicatedState.memberVersion',
+  'AuditTrail.count',
+  'ReplicatedDlm.#index',
+  'Object.blocker',
+]);
 
 const session = new Session();
 session.connect();
