@@ -1,4 +1,4 @@
-// The controller process of ocf:holdfast:dlm. It connects the kernel to the daemon, and outlives restarts of the daemon.
+// The controller process of ocf:holdfast:dlm. It connects the kernel to the daemon and outlives restarts of the daemon.
 // Any unexpected error ends it. The kernel then stops all lockspaces, and the monitor reports the failure.
 import { randomUUID } from 'node:crypto';
 import { lookup } from 'node:dns/promises';
