@@ -13,6 +13,7 @@ const NAMES = [
   'data-directory',
   'database',
   'direct-server',
+  'dlm',
   'endpoint',
   'filesystem',
   'mariadb',

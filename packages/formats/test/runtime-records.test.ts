@@ -43,3 +43,14 @@ test('configurations that differ only in runtime records compare as equal', () =
   const comparable = (revision: number) => withoutRecords(readConfiguration(state(revision, '7min')));
   expect(diffConfigurations(comparable(3), comparable(7)).operations).toEqual([]);
 });
+
+test("loading a file keeps the constraint of DRBD's fence handler, unless it deletes the resource", () => {
+  const drbd = 'primitive disk ocf:linbit:drbd\nclone disks disk meta promotable=true\n';
+  const fencedOn = (node: string) =>
+    `${drbd}location drbd-fence-by-handler-r0-disks disks rule role=Promoted -inf: #uname ne ${node}`;
+  const { constraints } = readConfiguration(fencedOn('n1'));
+  expect(constraints).toHaveLength(1);
+  for (const file of [drbd, fencedOn('n2')])
+    expect(load(fencedOn('n1'), file).configuration().constraints).toEqual(constraints);
+  expect(load(fencedOn('n1'), 'primitive a Dummy').configuration().constraints).toEqual([]);
+});

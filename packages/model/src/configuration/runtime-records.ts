@@ -12,6 +12,9 @@ import type { Configuration } from './configuration.ts';
 
 type Pair = AttributeBlock['pairs'][number];
 
+/** The default `--id-prefix` of DRBD's crm-fence-peer.sh. */
+const DRBD_FENCE_PREFIX = 'drbd-fence-by-handler-';
+
 /** Matches Holdfast's own records: the primary of a replicated database, and the running drill. */
 function isOwnRecord(name: string): boolean {
   return isReplicationRecord(name) || name === RUNNING_DRILL;
@@ -59,7 +62,29 @@ export function withRecordsOf(present: Configuration, wanted: Configuration): Co
   const omitted = present.nodes
     .filter(({ name, attributes }) => hasRecords(attributes) && !nodes.some((each) => each.name === name))
     .map((node) => ({ ...node, attributes: mergeRecords(node.attributes, []), utilization: [] }));
-  return withRecordsRenamed(present, { ...wanted, options, nodes: [...nodes, ...omitted] });
+  const constraints = withDrbdFences(present, wanted);
+  return withRecordsRenamed(present, { ...wanted, options, nodes: [...nodes, ...omitted], constraints });
+}
+
+/**
+ * Returns the constraints of `wanted`, with those that DRBD's fence handler has placed in `present` on resources that
+ * remain. Such a constraint is all that prevents the promotion of a node that lacks acknowledged writes.
+ */
+function withDrbdFences(present: Configuration, wanted: Configuration): Configuration['constraints'] {
+  const fences = present.constraints.filter(
+    (each) =>
+      each.kind === 'location' &&
+      each.id.startsWith(DRBD_FENCE_PREFIX) &&
+      wanted.resources.some(({ id }) => id === each.resource),
+  );
+  if (fences.length === 0) return wanted.constraints;
+  const missing = new Map(fences.map((each) => [each.id, each]));
+  const constraints = wanted.constraints.map((each) => {
+    const fence = missing.get(each.id);
+    missing.delete(each.id);
+    return fence ?? each;
+  });
+  return [...constraints, ...missing.values()];
 }
 
 /** Returns the values of all runtime records, keyed by name, or by `NAME of NODE` for node attributes. */
