@@ -11,7 +11,7 @@ resource r0 {
   # A primary that loses its peer suspends I/O until the handler has made sure that the peer cannot be promoted.
   disk { fencing resource-and-stonith; }
   handlers {
-    fence-peer "/usr/lib/drbd/crm-fence-peer.sh --role Promoted --dc-timeout 31536000";
+    fence-peer "/usr/lib/drbd/crm-fence-peer.sh --role Promoted --timeout 31536000 --dc-timeout 31536000";
     after-resync-target "/usr/lib/drbd/crm-unfence-peer.sh --role Promoted";
   }
 

@@ -55,7 +55,7 @@ async function post<T>(path: string, body: unknown, timeoutMs = VIEW_TIMEOUT_MS)
   return undefined;
 }
 
-/** Waits until this is the only controller on the host. The one of a renamed resource may still be stopping. */
+/** Waits until this is the only controller on the host. That of another resource may still be stopping. */
 async function takeOverKernel(): Promise<void> {
   const lock = openSync(settings.lockFile, 'a', 0o600);
   if (!tryToLock(lock)) log('waiting for another ocf:holdfast:dlm resource on this node to stop');

@@ -1,6 +1,6 @@
 import { AgentError, replication } from '@holdfast/agent-sdk';
 import { diskFullReason } from '../database/disk-space.ts';
-import { stopSenders } from './backup-sender.ts';
+import { startSenders, stopSenders } from './backup-sender.ts';
 import { choosePrimary, refusalText, SCORE } from './choose-primary.ts';
 import { hasProof, isProofValid, recordProof } from './completeness.ts';
 import { isEmpty, markEmpty, markPopulated } from './data-directory.ts';
@@ -115,6 +115,8 @@ export async function promote(context: Context, instance: MariadbInstance): Prom
 /** Stops all writes on this server and lets the replicas catch up. */
 export async function demote(context: Context, instance: MariadbInstance): Promise<void> {
   const { board, sql } = instance;
+  // A failure to read the reports must not keep the server writable.
+  await waitForFirstProof(context, instance).catch(() => undefined);
   await stopSenders(context);
   try {
     await stopWrites(context, sql);
@@ -150,6 +152,31 @@ export async function demote(context: Context, instance: MariadbInstance): Promi
     cutAt,
   });
   await board.setPromotionScore(SCORE.replica);
+}
+
+/**
+ * Waits for a completeness proof while the first replicas are being seeded. A replica records its proof only while the
+ * primary is writable, and without a proof it cannot be promoted once this server has stopped.
+ */
+async function waitForFirstProof(context: Context, { board, sql }: MariadbInstance): Promise<void> {
+  const record = await board.readRecord();
+  if (record === undefined || record.primary !== context.nodeName || !isNewlyPromoted(record)) return;
+  const others = async () => (await board.reports()).filter(({ node }) => node !== context.nodeName);
+  if (!(await others()).some(isBeingSeeded) || !(await readReplicationState(sql)).isWritable) return;
+  const hasProven = async () => {
+    // The monitor, which otherwise serves the requests for a backup, does not run during a demotion.
+    await startSenders(context);
+    return (await others()).some(({ session }) => session !== undefined);
+  };
+  await context.waitUntil(hasProven, (context.remainingMs - RESERVE_MS) / 2);
+}
+
+function isNewlyPromoted({ promotions }: replication.ReplicationRecord): boolean {
+  return Date.now() - (promotions.at(-1)?.atMs ?? 0) < SEEDING_WINDOW_MS;
+}
+
+function isBeingSeeded({ role }: CopyReport): boolean {
+  return role === 'empty' || role === 'building';
 }
 
 /** Makes the server read-only and closes its clients. @throws DiskExhaustedError */
@@ -191,9 +218,9 @@ async function waitForReplicas(
   context: Context,
   { board, addresses }: MariadbInstance,
   own: ReplicationState,
-  { promotions }: replication.ReplicationRecord,
+  record: replication.ReplicationRecord,
 ): Promise<string[]> {
-  const isNew = Date.now() - (promotions.at(-1)?.atMs ?? 0) < SEEDING_WINDOW_MS;
+  const isNew = isNewlyPromoted(record);
   const hasAll = async (node: string): Promise<boolean> => {
     const address = await addresses.of(node);
     if (address === undefined) return false;
@@ -209,7 +236,7 @@ async function waitForReplicas(
     const replicas = others.flatMap(({ node, role }) => (role === 'replica' ? [node] : []));
     const results = await Promise.all(replicas.map((node) => hasAll(node).catch(() => false)));
     complete = replicas.filter((_, at) => results[at]);
-    const isComing = isNew && others.some(({ role }) => role === 'empty' || role === 'building');
+    const isComing = isNew && others.some(isBeingSeeded);
     return complete.length > 0 || !isComing;
   }, context.remainingMs - RESERVE_MS);
   if (complete.length === 0 && others.length > 0)

@@ -142,8 +142,8 @@ describe.skipIf(reason)("Debian's crm-fence-peer.sh on the primary of two nodes"
     await resynchronize();
     await loseSecondary(`sleep ${LONG_ELECTION_MS / 1000 + 2}`);
     const patient = call('fence');
-    // This one stops waiting for a DC after one query, so that its write has to wait for the leader.
-    const impatient = call('fence', '--dc-timeout', '0', '--id-prefix', 'impatient');
+    // This one stops waiting for the fencing after one query, so that its write has to wait for the leader.
+    const impatient = call('fence', '--timeout', '0', '--id-prefix', 'impatient');
     await expectExit(patient, 7);
     await expectExit(impatient, 5);
     expect(await hasConstraint()).toBe(true);
@@ -153,7 +153,7 @@ describe.skipIf(reason)("Debian's crm-fence-peer.sh on the primary of two nodes"
   test('keeps I/O suspended while the fence device is dead, until the operator confirms', async () => {
     await resynchronize();
     await loseSecondary('false');
-    const handler = call('fence', '--dc-timeout', '31536000');
+    const handler = call('fence', '--timeout', '31536000', '--dc-timeout', '31536000');
     expect(await Promise.race([handler, pause(LONG_ELECTION_MS)])).toBeUndefined();
     expect(await localCib()).toMatch(/uname="n2" in_ccm="false" crmd="offline" .*expected="member"/);
     expect(await hasConstraint()).toBe(false);

@@ -97,4 +97,4 @@ configure() {
 
 mkdir -p "$LAB"
 for name in download install_system install_kernel; do step $name "${PACKAGES[*]}"; done
-step configure "$(find "$0" "$HERE/guest-files" -type f | sort | xargs cat | cksum)"
+step configure "$(find "$HERE/build-image.sh" "$HERE/guest-files" -type f | sort | xargs cat | cksum)"

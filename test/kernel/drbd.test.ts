@@ -1,4 +1,5 @@
 /** Runs examples/drbd-mariadb with the unchanged agent and fence handler, while a client inserts rows. */
+import { setTimeout as sleep } from 'node:timers/promises';
 import { type StatusReport, warningsOf } from '@holdfast/protocol';
 import { expect } from 'vitest';
 import { type Node, waitForStart } from './cluster.ts';
@@ -7,6 +8,7 @@ import { RowWriter } from './drbd-writer.ts';
 import {
   fencingRequests,
   power,
+  progress,
   putFile,
   run,
   scenario,
@@ -139,6 +141,8 @@ scenario('DRBD: if fencing fails, I/O is reported as suspended until an operator
     output: expect.stringContaining('I/O is suspended on drbd-disk'),
   });
   expect(await run(primary, 'holdfast metrics')).toContain('holdfast_resource_up{resource="drbd-disk"} 0');
+  progress('waiting longer than the handler would with its default timeouts');
+  await sleep(130_000);
   expect(writer.acknowledgedRows).toBe(rows);
 
   await run(primary, `holdfast node confirm ${secondary} --powered-off --reason test --timeout 120`);

@@ -89,11 +89,9 @@ scenario('IPVS connections survive the power loss of their director with NAT, DR
 /** Starts the example and the other pools, and returns the active director once both have the server in each pool. */
 async function startDirectors(): Promise<Node> {
   await fencedCluster();
-  await Promise.all([
-    run('node3', REAL_SERVER, 120),
-    // An emulated CPU could take longer to load the modules than the agent allows for ipvsadm.
-    runOnNodes('sysctl -qw net.ipv4.ip_forward=1; modprobe -a ip_vs_wlc ip_vs_wrr'),
-  ]);
+  await run('node3', REAL_SERVER, 120);
+  // An emulated CPU could take longer to load the modules than the agent allows for ipvsadm.
+  await runOnNodes('sysctl -qw net.ipv4.ip_forward=1; modprobe -a ip_vs_wlc ip_vs_wrr');
   const example = exampleConfiguration('ipvs-directors', { address: DIRECT, servers: '10.77.0.3' });
   await loadConfiguration(example.replace(' check=http ', ` check=http ${SLOW_CHECKS} `) + OTHER_POOLS);
   const active = await waitForStart('node1', 'service-address');
