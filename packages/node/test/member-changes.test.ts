@@ -84,7 +84,7 @@ describe('a node that is removed', () => {
   test('is not reported as removed if it returns before the removal is committed', () => {
     const members = new Map([['n4', { status: 'left', incarnation: 1 }]]);
     const replica = {
-      state: { featureLevel: 2, members, removed: { names: [] }, holdings: { mayHold: () => false } },
+      state: { featureLevel: 2, members, removed: { names: [] }, mayBeInUse: () => false },
       propose: (_: unknown, done: (outcomes: unknown) => void) => done([{ ok: true, value: 'void' }]),
     };
     const changes = new MemberChanges({ replica } as unknown as NodeContext);
