@@ -405,7 +405,17 @@ export class LocalMember implements MemberFacts {
     if (this.#expected.size > 0) return true;
     // Rule 26: other nodes take over the DLM locks of a fenced node, so they are as exclusive as an instance.
     if (state.dlm.lockspacesOf(this.name).length > 0) return true;
-    return this.operations.slots.activeResources().some((id) => mustNotRunTwice(facts, this.operations, id));
+    return this.operations.slots
+      .activeResources()
+      .some((id) => mustNotRunTwice(facts, this.operations, id) || this.#isDlmController(id));
+  }
+
+  /** A controller that survives its fencing exits, and a mount that was waiting for it then hangs until a reboot. */
+  #isDlmController(instance: string): boolean {
+    const primitive = this.#context.replica.facts.primitives.get(
+      holdingSubject(instance).resource,
+    )?.primitive;
+    return primitive?.provider === 'holdfast' && primitive.type === 'dlm';
   }
 
   #sendHello(leader: string): void {
