@@ -1,15 +1,13 @@
+import { createPrivateKey, createPublicKey } from 'node:crypto';
 import { chmod, link, open, readFile, rm } from 'node:fs/promises';
 import { dirname } from 'node:path';
-import {
-  generateKeyPair,
-  generateKeyPairFromSeed,
-  privateKeyFromProtobuf,
-  privateKeyToProtobuf,
-} from '@libp2p/crypto/keys';
+import { generateKeyPair, privateKeyFromProtobuf, privateKeyToProtobuf } from '@libp2p/crypto/keys';
 import type { PrivateKey } from '@libp2p/interface';
 import { peerIdFromPrivateKey, peerIdFromString } from '@libp2p/peer-id';
 
 const SEED_BYTES = 32;
+/** The DER encoding of an Ed25519 private key, up to its seed (RFC 8410, section 7). */
+const PKCS8_PREFIX = Buffer.from('302e020100300506032b657004220420', 'hex');
 
 /** A node's identity: an Ed25519 key and the PeerId derived from it. */
 export interface Identity {
@@ -59,9 +57,9 @@ export async function loadIdentity(path: string): Promise<Identity> {
   await chmod(path, 0o600);
   const identity = identityFromText(text);
   // Derive the public key again: the file also stores it, so a valid PeerId does not prove the private key intact.
-  const derived = await generateKeyPairFromSeed('Ed25519', identity.privateKey.raw.subarray(0, SEED_BYTES));
+  const derived = publicKeyOf(identity.privateKey.raw.subarray(0, SEED_BYTES));
   const isIntact =
-    derived.publicKey.equals(identity.privateKey.publicKey) && identityToText(identity) === text.trim();
+    derived.equals(identity.privateKey.publicKey.raw) && identityToText(identity) === text.trim();
   if (!isIntact) throw new Error('the key is corrupt');
   return identity;
 }
@@ -79,6 +77,16 @@ export async function loadOrCreateIdentity(path: string): Promise<Identity> {
 /** Returns the canonical form of a PeerId, for comparison. @throws Error if it is not a PeerId */
 export function normalPeerId(text: string): string {
   return peerIdFromString(text).toString();
+}
+
+/** Derives an Ed25519 public key with OpenSSL. libp2p's own code first builds a table, which takes 40 ms. */
+function publicKeyOf(seed: Uint8Array): Buffer {
+  const privateKey = createPrivateKey({
+    key: Buffer.concat([PKCS8_PREFIX, seed]),
+    format: 'der',
+    type: 'pkcs8',
+  });
+  return Buffer.from(createPublicKey(privateKey).export({ format: 'jwk' }).x ?? '', 'base64url');
 }
 
 function identityOf(privateKey: PrivateKey): Identity {

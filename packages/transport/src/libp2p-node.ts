@@ -13,6 +13,7 @@ import { yamux } from '@libp2p/yamux';
 import type { Multiaddr } from '@multiformats/multiaddr';
 import { createLibp2p } from 'libp2p';
 import type { MemberGossip } from './member-gossip.ts';
+import { withCheaperMessages, withHeldWindowUpdates } from './message-costs.ts';
 import { noiseCrypto } from './noise-crypto.ts';
 import type { TransportOptions } from './transport-options.ts';
 
@@ -30,6 +31,13 @@ const quiet: Logger = Object.assign(ignore, {
 const quietLogger: ComponentLogger = { forComponent: () => quiet };
 
 const WINDOW_BYTES = 1024 * 1024;
+
+const createMuxer = yamux({
+  enableKeepAlive: false,
+  maxInboundStreams: 128,
+  // A fixed window bounds the data that a peer can have in flight. By default yamux widens it once a ping is answered.
+  streamOptions: { initialStreamWindowSize: WINDOW_BYTES, maxStreamWindowSize: WINDOW_BYTES },
+});
 
 export interface DialOptions {
   readonly signal: AbortSignal;
@@ -65,16 +73,8 @@ export async function makeLibp2pNode(
     transports: [
       tcp({ inboundSocketInactivityTimeout: 0, outboundSocketInactivityTimeout: 0, backlog: 128 }),
     ],
-    connectionEncrypters: [noise({ crypto: noiseCrypto })],
-    streamMuxers: [
-      yamux({
-        enableKeepAlive: false,
-        maxInboundStreams: 128,
-        // A fixed window bounds the data that a peer can have in flight. By default yamux widens it once a ping is
-        // answered.
-        streamOptions: { initialStreamWindowSize: WINDOW_BYTES, maxStreamWindowSize: WINDOW_BYTES },
-      }),
-    ],
+    connectionEncrypters: [(components) => withCheaperMessages(noise({ crypto: noiseCrypto })(components))],
+    streamMuxers: [() => withHeldWindowUpdates(createMuxer(), WINDOW_BYTES / 16)],
     connectionGater: parts.gater,
     connectionMonitor: { enabled: false },
     connectionManager: {

@@ -1,17 +1,16 @@
 import { createCipheriv, createDecipheriv, createSecretKey, type KeyObject } from 'node:crypto';
 import type { ICryptoInterface } from '@libp2p/noise';
 import { defaultCrypto } from '@libp2p/noise/crypto';
+import { toContiguous } from './message-costs.ts';
 
 const CIPHER = 'chacha20-poly1305';
 const TAG_BYTES = 16;
 const WITH_TAG = { authTagLength: TAG_BYTES } as const;
-/** Below this size, Noise's bundled cipher is faster than setting up an OpenSSL cipher (4 to 7 us). */
-const OPENSSL_FROM_BYTES = 512;
+/** Below this size, which heartbeats do not reach, Noise's bundled cipher is faster than setting up one of OpenSSL. */
+const OPENSSL_FROM_BYTES = 1200;
 
 /** Cache of key objects, which a connection uses for every message. Entries are freed with the connection. */
 const keys = new WeakMap<Uint8Array, KeyObject>();
-
-type Bytes = Parameters<ICryptoInterface['chaCha20Poly1305Encrypt']>[0];
 
 /**
  * Noise's default algorithms, but with cached key objects. Given raw key bytes, Node's check for a key object creates
@@ -50,8 +49,4 @@ function keyObject(bytes: Uint8Array): KeyObject {
     keys.set(bytes, key);
   }
   return key;
-}
-
-function toContiguous(bytes: Bytes): Uint8Array {
-  return bytes instanceof Uint8Array ? bytes : bytes.subarray();
 }
