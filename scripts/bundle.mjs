@@ -2,19 +2,27 @@
 import { chmodSync, existsSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { build } from 'esbuild';
+import { COMPILER_FLAGS } from '../packages/daemon/src/lifecycle/compiler-flags.ts';
 import { buildAgents } from '../resource-agents/build.mjs';
 import { bundleCli } from './bundle-cli.mjs';
 import { bundleDashboard } from './bundle-dashboard.mjs';
+import { CACHED_BUNDLE_OPTIONS, sourceOf, writeCachedProgram } from './code-cache.mjs';
 import { lazyBuiltins } from './lazy-builtins.mjs';
 import { FIND_NODE } from './node-launcher.mjs';
 import { ROOT } from './setup.mjs';
 
-/** The bundles to build, each with its entry point. */
+/** The bundles to build, each with its entry point. `cacheFlags` are the V8 flags in force when a cached one loads. */
 const PROGRAMS = [
-  { file: 'packages/daemon/dist/bundle/holdfastd.mjs', entry: 'packages/daemon/src/main.ts', command: true },
+  {
+    file: 'packages/daemon/dist/bundle/holdfastd.mjs',
+    entry: 'packages/daemon/src/main.ts',
+    command: true,
+    cacheFlags: [],
+  },
   {
     file: 'packages/daemon/dist/bundle/policy-worker.mjs',
     entry: 'packages/daemon/src/policy/policy-worker.ts',
+    cacheFlags: COMPILER_FLAGS,
   },
   {
     file: 'packages/daemon/dist/bundle/access-worker.mjs',
@@ -24,29 +32,13 @@ const PROGRAMS = [
   { file: 'packages/daemon/dist/bundle/spawner.mjs', entry: 'packages/executor/src/spawner/spawner-main.ts' },
 ];
 
-/**
- * V8 flags for the daemon. A 2 MiB young generation saves a fifth of its memory (with two malloc arenas) at no
- * measurable CPU cost, because allocations live either for one step or for very long. Baseline compilation at the first
- * call saves a fifth of the CPU time of the first thousand changes. Maglev after 100 calls instead of 400 saves a
- * quarter of an idle node's CPU time in its first minutes and an eighth for the first changes, because the same code
- * runs repeatedly with stable argument types. TurboFan after 30,000 calls instead of 3,000 saves another tenth for the
- * first few thousand changes, and does not slow the loop-heavy policy engine.
- */
-const NODE_FLAGS = [
-  '--max-semi-space-size=2',
-  '--always-sparkplug',
-  '--invocation-count-for-maglev=100',
-  '--minimum-invocations-after-ic-update=100',
-  '--invocation-count-for-turbofan=30000',
-].join(' ');
-
 const built = PROGRAMS.filter(({ entry }) => existsSync(join(ROOT, entry)));
 for (const directory of new Set(PROGRAMS.map(({ file }) => dirname(join(ROOT, file))))) {
   rmSync(directory, { recursive: true, force: true });
   mkdirSync(directory, { recursive: true });
 }
 await Promise.all(
-  built.map(({ file, entry }) =>
+  built.map(({ file, entry, cacheFlags }) =>
     build({
       absWorkingDir: ROOT,
       entryPoints: [entry],
@@ -68,12 +60,14 @@ await Promise.all(
       },
       plugins: [lazyBuiltins],
       logLevel: 'warning',
+      ...(cacheFlags ? { ...CACHED_BUNDLE_OPTIONS, outfile: sourceOf(file) } : {}),
     }),
   ),
 );
 await bundleCli();
 await bundleDashboard();
-for (const { file, command } of built) {
+for (const { file, command, cacheFlags } of built) {
+  if (cacheFlags) writeCachedProgram(join(ROOT, file), cacheFlags);
   if (command) writeLauncher(join(ROOT, file));
 }
 
@@ -92,7 +86,7 @@ here=$(dirname "$(readlink -f "$0")")
 export MALLOC_ARENA_MAX="\${MALLOC_ARENA_MAX:-2}"
 export UV_THREADPOOL_SIZE="\${UV_THREADPOOL_SIZE:-8}"
 export NODE_USE_SYSTEM_CA="\${NODE_USE_SYSTEM_CA:-1}"
-${FIND_NODE}exec "$node" ${NODE_FLAGS} "$here/${file}.mjs" "$@"
+${FIND_NODE}exec "$node" "$here/${file}.mjs" "$@"
 `;
   writeFileSync(launcher, text);
   chmodSync(launcher, 0o755);

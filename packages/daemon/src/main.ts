@@ -1,10 +1,12 @@
 // holdfastd: the cluster daemon that runs on every node.
 import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
+import { setFlagsFromString } from 'node:v8';
 import { raisePriority } from '@holdfast/executor';
 import { EXIT } from '@holdfast/model';
 import { ClusterNode } from '@holdfast/node';
 import { DEFAULT_CONFIGURATION_PATH } from './configuration/local-configuration.ts';
+import { COMPILER_FLAGS } from './lifecycle/compiler-flags.ts';
 import { GOSSIP_TOPICS } from './lifecycle/gossip-topics.ts';
 import { hostAdapters, type ProgramFiles } from './lifecycle/host-adapters.ts';
 import { networkAdapters } from './lifecycle/network-adapters.ts';
@@ -56,7 +58,8 @@ if (values.version) process.stdout.write(`holdfastd ${DAEMON_VERSION}\n`);
 else if (values.help) process.stdout.write(USAGE);
 else {
   raisePriority();
-  await runDaemon(values.config, {
+  for (const flag of COMPILER_FLAGS) setFlagsFromString(flag);
+  void runDaemon(values.config, {
     ...networkAdapters(GOSSIP_TOPICS),
     ...hostAdapters(programFiles()),
     createCore: (options) => new ClusterNode(options),

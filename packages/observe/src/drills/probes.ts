@@ -1,5 +1,4 @@
 import { request as requestHttp } from 'node:http';
-import { request as requestHttps } from 'node:https';
 import { connect } from 'node:net';
 import { HoldfastError } from '@holdfast/model';
 import type { AlertRunner } from '@holdfast/ports';
@@ -55,7 +54,8 @@ function probeUrl(url: string, signal: AbortSignal): Promise<boolean> {
     const options = { signal, agent: false as const, headers: { connection: 'close' } };
     const isSecure = new URL(url).protocol === 'https:';
     const request = isSecure
-      ? requestHttps(url, { ...options, rejectUnauthorized: false })
+      ? // Loaded here, because every daemon would otherwise keep the TLS modules in memory.
+        process.getBuiltinModule('node:https').request(url, { ...options, rejectUnauthorized: false })
       : requestHttp(url, options);
     request.once('response', (response) => {
       response.destroy();
