@@ -54,6 +54,7 @@ class HoldfastCluster(bench.Cluster):
         if not os.path.isdir(d):
             os.makedirs(d + '/state')
             json.dump(dict(name=name, stateDir='/var/lib/holdfast', socket=SOCKET, logFile=d + '/holdfastd.log',
+                           agentDirs=[os.path.join(ROOT, 'resource-agents', 'dist', 'ocf')],
                            links=[dict(listen='%s%d:7420' % (bench.NET, i + 1))], heartbeatIntervalMs=self.heartbeat_ms,
                            detectionTimeoutMs=self.detection_ms), open(d + '/holdfast.json', 'w'))
         cg = None
@@ -161,6 +162,7 @@ class HoldfastCluster(bench.Cluster):
 
 VIP_TEXT = ('primitive vip ocf:heartbeat:IPaddr2 params ip=%s cidr_netmask=24 op monitor interval=10s timeout=20s '
             'op start timeout=20s interval=0 op stop timeout=20s interval=0\n' % bench.VIP)
+NATIVE_VIP_TEXT = 'primitive vip ocf:holdfast:vip params ip=%s cidr_netmask=24 op monitor interval=10s\n' % bench.VIP
 
 
 def dummies_text(n, pre='d', interval='10s'):

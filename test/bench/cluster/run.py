@@ -1,83 +1,81 @@
 #!/usr/bin/env python3
-"""Measures Holdfast and Pacemaker/Corosync side by side on this machine and prints both with their ratio.
+"""Measures Holdfast, Pacemaker/Corosync and keepalived on this host in one run, and prints the comparison.
 
-    sudo test/bench/cluster/run.py [--reps 5] [--only holdfast|peer] [--out FOLDER] [--shares N] [SCENARIO ...]
-
-Scenarios: crash crash-unsafe partition cold writes batch idle calls. Needs root, the Debian packages of .ci/run, and the peer's
-harness (HOLDFAST_PEERS, else ../shared/peers/pacemaker-netns beside the repository). Results go to results.json and
-TABLE.md beside this file, unless --out names another folder. --shares raises the CPU weight of both sides alike where
-other work runs on the machine (1024 is that of one other session).
+Needs root, the Debian packages of .ci/run, and the Pacemaker harness (HOLDFAST_PEERS, or else
+../shared/peers/pacemaker-netns beside the repository). test/bench/README.md describes the scenarios.
 """
-import argparse, atexit, json, os, statistics, sys, time, traceback
+import argparse, atexit, json, os, sys, time, traceback
 
 HERE = os.path.dirname(os.path.abspath(__file__))
 sys.path.insert(0, HERE)
 sys.dont_write_bytecode = True
-import scenarios
+import cost, failover, overload
 from holdfast_cluster import bench
+from table import tables
 
-RUNS = {
-    'crash': lambda peer, reps: scenarios.crash(peer, reps, True),
-    'crash-unsafe': lambda peer, reps: scenarios.crash(peer, reps, False),
-    'partition': scenarios.partition,
-    'cold': scenarios.cold,
-    'writes': lambda peer, reps: scenarios.writes(peer, 300, 1000),
-    'batch': lambda peer, reps: scenarios.batch(peer, min(reps, 3)),
-    'idle': lambda peer, reps: scenarios.idle(peer, 2),
-    'calls': lambda peer, reps: scenarios.calls(peer, min(reps, 3)),
+# Each scenario with its peer, and the function that runs it on one side.
+SCENARIOS = {
+    'crash': ('pacemaker', lambda side, a: failover.crash(side, a.reps)),
+    'subsecond': ('keepalived', lambda side, a: failover.subsecond(side, a.reps)),
+    'move': ('pacemaker', lambda side, a: failover.move(side, a.reps)),
+    'cold': ('pacemaker', lambda side, a: cost.cold(side, a.reps)),
+    'writes': ('pacemaker', lambda side, a: cost.writes(side, a.reps)),
+    'batch': ('pacemaker', lambda side, a: cost.batch(side, a.reps)),
+    'idle': ('pacemaker', lambda side, a: cost.idle(side, a.reps)),
+    'status': ('pacemaker', lambda side, a: cost.status(side, a.reps)),
+    'large-change': (None, lambda side, a: overload.large_change(side)),
+    'busy-host': (None, lambda side, a: overload.busy_host(side, a.minutes)),
+}
+# These run only when they are named.
+EXTRA_SCENARIOS = {
+    'crash-unsafe': ('pacemaker', lambda side, a: failover.crash(side, a.reps, fencing=False)),
+    'partition': ('pacemaker', lambda side, a: failover.partition(side, a.reps)),
+    'calls': ('pacemaker', lambda side, a: cost.calls(side, a.reps)),
 }
 
 
-def table(results):
-    lines = ['| figure | Holdfast | peer | ratio | n |', '|---|---:|---:|---:|---:|']
-    for name in sorted({k for side in results.values() for k in side}):
-        ours, theirs = (results.get(side, {}).get(name) for side in ('holdfast', 'peer'))
-        def show(v):
-            if not v: return '-'
-            m = statistics.median(v)
-            return '%.1f (%.1f-%.1f)' % (m, min(v), max(v)) if len(v) > 1 else '%.1f' % m
-        ratio = '-'
-        if ours and theirs and statistics.median(theirs): ratio = '%.2f' % (statistics.median(ours) / statistics.median(theirs))
-        lines.append('| %s | %s | %s | %s | %d |' % (name, show(ours), show(theirs), ratio, len(ours or theirs)))
-    return '\n'.join(lines) + '\n'
-
-
 def raise_share(shares):
-    """On a machine with other work: this program and everything it starts, of both sides, gets more of the processors."""
+    """Gives this program and both clusters more CPU time than other work on the host."""
     group = '/sys/fs/cgroup/cpu/holdfast-bench'
     os.makedirs(group, exist_ok=True)
     open(group + '/cpu.shares', 'w').write(str(shares))
     open(group + '/cgroup.procs', 'w').write('0')
 
 
+def read_arguments(known):
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument('scenarios', nargs='*', metavar='SCENARIO', help=' '.join(known))
+    parser.add_argument('--reps', type=int, default=5, help='repetitions of each measurement')
+    parser.add_argument('--minutes', type=int, default=10, help='duration of busy-host')
+    parser.add_argument('--only', choices=['holdfast', 'peer'])
+    parser.add_argument('--out', default=HERE + '/dist', help='directory for results.json and TABLE.md')
+    parser.add_argument('--shares', type=int, default=0, help='CPU weight of the clusters on a host with other work')
+    arguments = parser.parse_args()
+    for name in set(arguments.scenarios) - set(known): parser.error('unknown scenario: ' + name)
+    if os.geteuid() != 0: parser.error('network namespaces need root')
+    return arguments
+
+
 def main():
-    ap = argparse.ArgumentParser()
-    ap.add_argument('scenarios', nargs='*')
-    ap.add_argument('--reps', type=int, default=5)
-    ap.add_argument('--only', choices=['holdfast', 'peer'])
-    ap.add_argument('--out', default=HERE)
-    ap.add_argument('--shares', type=int, default=0)
-    a = ap.parse_args()
-    if os.geteuid() != 0: sys.exit('run.py: needs root for network namespaces')
+    known = {**SCENARIOS, **EXTRA_SCENARIOS}
+    a = read_arguments(known)
     atexit.register(lambda: [c.down() for c in bench.CLUSTERS])
     if a.shares: raise_share(a.shares)
-    results = {'holdfast': {}, 'peer': {}}
+    results, failed = {'holdfast': {}, 'pacemaker': {}, 'keepalived': {}}, []
     os.makedirs(a.out, exist_ok=True)
-    path = os.path.join(a.out, 'results.json')
-    if os.path.exists(path): results = json.load(open(path))
-    for name in a.scenarios or list(RUNS):
-        for side in ('holdfast', 'peer'):
-            if a.only and side != a.only: continue
-            t0 = time.time()
-            try:
-                figures = RUNS[name](side == 'peer', a.reps)
-            except Exception as e:
-                traceback.print_exc(); print('%s on %s failed: %s' % (name, side, e), flush=True); continue
-            for k, v in figures.items(): results[side]['%s.%s' % (name, k)] = [round(x, 2) for x in v]
-            print('%s on %s took %.0f s' % (name, side, time.time() - t0), flush=True)
-            json.dump(results, open(path, 'w'), indent=1)
-            open(os.path.join(a.out, 'TABLE.md'), 'w').write(table(results))
-    print(table(results))
+    for name in a.scenarios or SCENARIOS:
+        peer, run = known[name]
+        for side in filter(None, [a.only != 'peer' and 'holdfast', a.only != 'holdfast' and peer]):
+            began = time.time()
+            try: results[side].update({'%s.%s' % (name, k): [round(x, 2) for x in v] for k, v in run(side, a).items()})
+            except Exception:
+                traceback.print_exc(); failed.append('%s on %s' % (name, side))
+                for c in bench.CLUSTERS: c.down()
+            print('%s on %s took %.0f s' % (name, side, time.time() - began), flush=True)
+            with open(a.out + '/results.json', 'w') as file: json.dump(results, file, indent=1)
+            with open(a.out + '/TABLE.md', 'w') as file: file.write(tables(results))
+    print(tables(results))
+    if failed: sys.exit('run.py: these scenarios failed: ' + ', '.join(failed))
 
 
 main()
