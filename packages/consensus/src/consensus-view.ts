@@ -100,6 +100,11 @@ export class ConsensusView {
     return this.core.electedEarly;
   }
 
+  /** The time until which this member neither campaigns nor votes, because it has heard from a leader. */
+  get leaderLeaseUntilMs(): number {
+    return this.core.leaderLeaseUntilMs;
+  }
+
   /** Time of the last message from a leader, on this member's clock; undefined if none since startup. */
   get lastLeaderContactMs(): number | undefined {
     return this.core.lastLeaderContactMs;
@@ -113,7 +118,7 @@ export class ConsensusView {
   /**
    * Leader only: returns the latest time at which a majority was known to follow this leader, based on the *send* times
    * of acknowledged heartbeats; undefined if there is none yet. No other member can be elected within
-   * `electionTimeoutMinMs` of that time (on the followers' clocks), so a lease must expire earlier, allowing for clock
+   * `leaderLeaseMs` of that time (on the followers' clocks), so a lease must expire earlier, allowing for clock
    * drift (Raft thesis §6.4.1). For a sole voter it is always the current time.
    */
   quorumContactMs(): number | undefined {

@@ -1,6 +1,6 @@
 import { assert } from '@holdfast/ports';
 import { ConsensusView } from './consensus-view.ts';
-import { appendEntry, becomeFollower, isWitness, resetElectionDeadline } from './core.ts';
+import { appendEntry, becomeFollower, isWitness, resetElectionDeadline, turnMs } from './core.ts';
 import { createCore } from './create-core.ts';
 import { countOwnVote, electionTimedOut, requestVotes, voteRetryAtMs } from './election.ts';
 import { type Entry, type Snapshot, smallEntryBytes } from './entry.ts';
@@ -58,6 +58,8 @@ export class Consensus extends ConsensusView {
     // back.
     else if (members.voters.length === 1 && members.learners.length === 0)
       this.core.electionDeadlineMs = nowMs;
+    // After a start of the whole cluster there is no leader to wait for. If there is one, a pre-vote disturbs nothing.
+    else if (!isWitness(core)) core.electionDeadlineMs = core.leaderLeaseUntilMs + random() * turnMs(core);
   }
 
   /** Advances time. Call it at or after `nextDeadlineMs()`; extra calls are harmless. */

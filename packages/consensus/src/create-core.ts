@@ -40,8 +40,8 @@ export function createCore(
     incoming: undefined,
     electionDeadlineMs: Number.POSITIVE_INFINITY,
     // A restart loses the time of the last leader contact. Assume it was just now, as a lease may depend on it.
-    leaderLeaseUntilMs: nowMs + resolved.electionTimeoutMinMs,
-    maxLeaseExpiryMs: nowMs + resolved.electionTimeoutMinMs,
+    leaderLeaseUntilMs: nowMs + resolved.leaderLeaseMs,
+    maxLeaseExpiryMs: nowMs + resolved.leaderLeaseMs,
     electedEarly: false,
     lastLeaderContactMs: undefined,
     votes: new Map(),

@@ -27,7 +27,7 @@ export function inLeaderLease(core: Core): boolean {
 /** Records a message from the current leader: renews the leader lease and resets the election timer. */
 export function noteLeaderContact(core: Core, leader: string): void {
   core.lastLeaderContactMs = core.nowMs;
-  core.leaderLeaseUntilMs = core.nowMs + core.options.electionTimeoutMinMs;
+  core.leaderLeaseUntilMs = core.nowMs + core.options.leaderLeaseMs;
   core.maxLeaseExpiryMs = core.leaderLeaseUntilMs;
   if (core.role !== 'follower') becomeFollower(core, core.term, leader);
   else setLeader(core, leader);

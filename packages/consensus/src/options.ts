@@ -5,8 +5,13 @@ export interface ConsensusOptions {
   /** This member's name. */
   readonly self: string;
   /**
-   * How long after contact with a leader a member neither campaigns nor votes for another candidate. Also the
-   * CheckQuorum timeout and the upper bound of any lease. A larger value means fewer spurious elections but slower
+   * How long after contact with a leader a member neither campaigns nor votes for another candidate. Any lease of the
+   * caller must be shorter, allowing for clock drift. At most `electionTimeoutMinMs`; a smaller value lets
+   * `suspectLeader` start an election earlier. @default electionTimeoutMinMs
+   */
+  readonly leaderLeaseMs?: number;
+  /**
+   * Lower bound of the randomized election timeout, and the CheckQuorum timeout. A larger value means fewer spurious elections but slower
    * failover. Use at least 3 x heartbeatIntervalMs + one round trip, so that one lost heartbeat is harmless.
    * @default 1000
    */
@@ -58,6 +63,7 @@ export type ResolvedConsensusOptions = Required<ConsensusOptions>;
 /** Applies defaults and validates the options. @throws AssertionFailure if the values are inconsistent */
 export function resolveOptions(options: ConsensusOptions): ResolvedConsensusOptions {
   const resolved: ResolvedConsensusOptions = {
+    leaderLeaseMs: options.electionTimeoutMinMs ?? 1000,
     electionTimeoutMinMs: 1000,
     electionTimeoutMaxMs: Math.max(2000, 2 * (options.electionTimeoutMinMs ?? 1000)),
     heartbeatIntervalMs: 200,
@@ -79,6 +85,10 @@ export function resolveOptions(options: ConsensusOptions): ResolvedConsensusOpti
   assert(
     resolved.maxSnapshotPartChars > 0 && resolved.maxSnapshotPartChars <= 256 * 1024,
     'maxSnapshotPartChars must be between 1 and 262144',
+  );
+  assert(
+    resolved.leaderLeaseMs <= electionTimeoutMinMs,
+    'the leader lease must end before an election starts',
   );
   assert(heartbeatIntervalMs > 0, 'the heartbeat interval must be positive', { heartbeatIntervalMs });
   assert(electionTimeoutMinMs >= 2 * heartbeatIntervalMs, 'a lost heartbeat must not cause an election', {

@@ -18,13 +18,11 @@ export class LeaderSuspicion {
   }
 
   suspect(peer: string): void {
-    const { replica, nowMs, timing } = this.#context;
-    const { leader, lastLeaderContactMs } = replica.consensus;
+    const { replica, nowMs } = this.#context;
+    const { leader, leaderLeaseUntilMs } = replica.consensus;
     if (leader !== peer || this.#suspected === peer) return;
     this.#suspected = peer;
-    // The leader lease lasts one detection timeout after the last contact, so the stagger starts there.
-    const leaseExpiryMs = (lastLeaderContactMs ?? nowMs) + timing.detectionMs;
-    this.#dueMs = Math.max(nowMs, leaseExpiryMs) + campaignRank(this.#context) * STAGGER_MS;
+    this.#dueMs = Math.max(nowMs, leaderLeaseUntilMs) + campaignRank(this.#context) * STAGGER_MS;
   }
 
   /** Reports the leader as unreachable to Raft once this node's delay has elapsed. */

@@ -104,6 +104,9 @@ export class Replica {
     this.#snapshotRecords = snapshotRecords(options.stored);
     this.#vote = { term: state.term, votedFor: state.votedFor };
     const timeouts = {
+      // Rule 5: a lease of 0.8 detection timeouts has expired by then, even on a clock that is 10 % slower. The
+      // election thus overlaps with the rest of the detection timeout.
+      leaderLeaseMs: Math.ceil(0.9 * detectionMs),
       electionTimeoutMinMs: detectionMs,
       electionTimeoutMaxMs: 2 * detectionMs,
       // `LeaderSuspicion` staggers campaigns. This jitter separates nodes that get the same rank from different lists.
