@@ -14,7 +14,9 @@ import { build } from 'esbuild';
 
 const HERE = dirname(fileURLToPath(import.meta.url));
 const ROOT = dirname(HERE);
-const NODE_FLAGS = '--max-semi-space-size=1 --no-warnings';
+const NODE_FLAGS = '--no-warnings';
+/** Only a long-lived process gets a small heap, because any V8 flag makes Node compile its own modules again. */
+const HOST_FLAGS = `--max-semi-space-size=1 ${NODE_FLAGS}`;
 
 /** Builds all agents, replacing the contents of `dist`. */
 export async function buildAgents(dist = join(HERE, 'dist')) {
@@ -89,6 +91,7 @@ ${metadata}node=\${HOLDFAST_NODE_BINARY:-$here/${pinned}}
 [ -x "$node" ] || node=node
 [ -z "$behind" ] || [ -z "$HOLDFAST_BACKGROUND_EXIT" ] || exit "$HOLDFAST_BACKGROUND_EXIT"
 [ -z "$behind" ] || { "$node" ${NODE_FLAGS} "$here/${lib}/${name}.mjs" "$@" </dev/null >/dev/null 2>&1 & exit 0; }
+[ "$1" != host ] || exec "$node" ${HOST_FLAGS} "$here/${lib}/${name}.mjs" host
 exec "$node" ${NODE_FLAGS} "$here/${lib}/${name}.mjs" "$@"
 `;
 }

@@ -29,7 +29,8 @@ export async function announce(
   times: number,
 ): Promise<void> {
   const background = announcer(context);
-  if (times === 0 || background.find() !== undefined) return;
+  // A start does not look for an earlier announcement: the search reads every process, while clients are waiting.
+  if (times === 0 || (context.operation !== 'start' && background.find() !== undefined)) return;
   const count = String(times);
   const tools =
     isIP(address) === 6

@@ -80,6 +80,12 @@ type Context = AgentContext<typeof PARAMETERS>;
 const DAD_TIMEOUT_MS = 8000;
 const LINK_TIMEOUT_MS = 5000;
 
+/**
+ * Each action's latest listing of the interfaces, until the action changes an address or waits for a change. A start
+ * needs the listing four times before it adds the address, and each run of `ip` adds to the outage.
+ */
+const listings = new WeakMap<Context, LocalHost>();
+
 /** Resource agent that adds a virtual IP to an interface and announces it to the neighbours. */
 export const vip = defineAgent({
   name: 'vip',
@@ -89,6 +95,7 @@ export const vip = defineAgent({
     'Adds an IPv4 or IPv6 address to an interface and announces it with gratuitous ARP or unsolicited neighbour ' +
     'advertisements. Requires Linux, the ip command and the CAP_NET_ADMIN capability.',
   parameters: PARAMETERS,
+  prestarted: true,
   times: {
     start: { timeoutMs: 20_000 },
     stop: { timeoutMs: 20_000 },
@@ -112,10 +119,8 @@ export const vip = defineAgent({
   async start(context) {
     const address = addressOf(context);
     if (isOmitted(context)) return recordHeld(context.runFolder, address, true);
-    const startMs = performance.now();
-    const all = await interfaces(context);
-    const host = { interfaces: all, programMs: performance.now() - startMs };
-    const { nic, prefix } = resolveInterface(context, all);
+    const host = await localHost(context);
+    const { nic, prefix } = resolveInterface(context, host.interfaces);
     await waitForLink(context, nic);
     if (isIP(address) === 6) await addIpv6(context, { address, nic, prefix });
     else {
@@ -185,7 +190,8 @@ async function rejectAddressInUse(
   target: AddressOnInterface,
   host: LocalHost,
 ): Promise<void> {
-  if (!context.parameters.collision_detection) return;
+  // In a move or a failover the address was the cluster's own until a moment ago, and clients are waiting for it.
+  if (!context.parameters.collision_detection || context.meta('previous_node') !== undefined) return;
   const holder = await findOtherHolder(context, target, host);
   if (holder !== undefined)
     throw new AgentError(`${target.address} is already in use by another host: ${holder}`);
@@ -217,6 +223,7 @@ async function waitForLink(context: Context, nic: string): Promise<void> {
     async () => {
       const on = (await interfaces(context)).find(({ ifname }) => ifname === nic);
       problem = on === undefined ? `interface ${nic} no longer exists` : linkProblem(on);
+      if (problem !== undefined) listings.delete(context);
       return problem === undefined;
     },
     Math.min(LINK_TIMEOUT_MS, context.remainingMs),
@@ -231,6 +238,7 @@ function addressOf(context: Context): string {
 }
 
 async function ip(context: Context, args: readonly string[]): Promise<string> {
+  listings.delete(context);
   const result = await context.run('ip', args);
   if (result.code === 0) return result.stdout;
   const errorOutput = result.stderr.trim();
@@ -241,9 +249,19 @@ async function ip(context: Context, args: readonly string[]): Promise<string> {
 }
 
 async function interfaces(context: Context): Promise<readonly NetworkInterface[]> {
+  return (await localHost(context)).interfaces;
+}
+
+async function localHost(context: Context): Promise<LocalHost> {
+  const known = listings.get(context);
+  if (known) return known;
+  const startMs = performance.now();
   const all = JSON.parse(await ip(context, ['-json', 'address', 'show'])) as Partial<NetworkInterface>[];
   // ip prints an empty object for each interface that a filter left out.
-  return all.filter((each): each is NetworkInterface => each.ifname !== undefined);
+  const listed = all.filter((each): each is NetworkInterface => each.ifname !== undefined);
+  const host = { interfaces: listed, programMs: performance.now() - startMs };
+  listings.set(context, host);
+  return host;
 }
 
 function findAddress(
@@ -304,6 +322,7 @@ async function addIpv6(context: Context, target: AddressOnInterface & { prefix: 
   const settled = await context.waitUntil(
     async () => {
       const own = findAddress(context, await interfaces(context))?.address;
+      listings.delete(context);
       failed = own === undefined || own.dadfailed === true;
       return failed || own?.tentative !== true;
     },

@@ -1,3 +1,4 @@
+import { setTimeout as sleep } from 'node:timers/promises';
 import { OCF, OP_STATUS } from '@holdfast/model';
 import { type AgentResult, type AgentRun, type AgentRunner, assert, type Logger } from '@holdfast/ports';
 import type { OutputRedactor } from '../secrets/output-redactor.ts';
@@ -54,6 +55,8 @@ const METADATA_MAX_BYTES = 1024 * 1024;
 /** Maximum length of a failed operation's stderr that is logged. */
 const LOGGED_ERROR_LENGTH = 4096;
 const PRESTARTED_OPERATIONS: readonly string[] = ['monitor', 'start', 'stop', 'promote', 'demote', 'notify'];
+/** Delay between a probe and reading the agent's metadata, so that the starts that follow the probe come first. */
+const PRESTART_DELAY_MS = 500;
 /** Idempotent operations, which are safe to retry at any time. */
 const IDEMPOTENT = new Set(['monitor', 'stop']);
 /** Operations without side effects, which need not wait for other operations on the same resource. */
@@ -65,6 +68,8 @@ export class HostAgentRunner implements AgentRunner {
   readonly #queue: RunQueue<Entry>;
   readonly #running = new Map<number, Entry>();
   readonly #secrets: ResourceSecrets;
+  /** The files of the agents that have found a resource stopped on this node. */
+  readonly #probed = new Set<string>();
   #onResult: ((result: AgentResult) => void) | undefined;
   #idle: (() => void) | undefined;
   #watch: ResourceExitTracker | undefined;
@@ -177,7 +182,7 @@ export class HostAgentRunner implements AgentRunner {
     const maxOutputBytes =
       run.operation === 'meta-data' ? METADATA_MAX_BYTES : (this.#options.maxOutputBytes ?? 65_536);
     const limits = { graceMs: this.#options.graceMs ?? 2000, killWaitMs: this.#options.killWaitMs ?? 5000 };
-    const reuse = { hosted: this.#isHosted(run), prestarted: this.#isPrestarted(run) };
+    const reuse = { hosted: this.#isHosted(run), prestarted: this.#prestartCount(run) };
     entry.spawnId = this.#options.spawner.run(
       { file, args, env, timeoutMs, ...limits, maxOutputBytes, ...reuse },
       (report) => {
@@ -189,6 +194,7 @@ export class HostAgentRunner implements AgentRunner {
           return;
         }
         entry.spawnId = undefined;
+        if (report.code === OCF.notRunning) void this.#prestartAfterProbe(run, file);
         void this.#onReport(entry, invocation, report);
       },
     );
@@ -227,9 +233,22 @@ export class HostAgentRunner implements AgentRunner {
     return this.#options.metadata.of(run)?.holdfast?.hosted === true;
   }
 
-  #isPrestarted(run: AgentRun): boolean {
-    if (!PRESTARTED_OPERATIONS.includes(run.operation) || run.attributes.trace_ra !== undefined) return false;
-    return this.#options.metadata.of(run)?.holdfast?.prestarted === true;
+  /** Returns how many processes to keep started. The recovery of a promoted instance takes several operations. */
+  #prestartCount(run: AgentRun): number {
+    if (!PRESTARTED_OPERATIONS.includes(run.operation) || run.attributes.trace_ra !== undefined) return 0;
+    const metadata = this.#options.metadata.of(run);
+    if (metadata?.holdfast?.prestarted !== true) return 0;
+    return metadata.actions.some(({ name }) => name === 'promote') ? 3 : 1;
+  }
+
+  /** Prestarts an agent after its probe, which is the only operation that a standby node runs before a failover. */
+  async #prestartAfterProbe(run: AgentRun, file: string): Promise<void> {
+    if (run.class !== 'ocf' || run.operation !== 'monitor' || this.#probed.has(file)) return;
+    this.#probed.add(file);
+    await sleep(PRESTART_DELAY_MS, undefined, { ref: false });
+    await this.#options.metadata.read(run);
+    const count = this.#prestartCount(run);
+    if (count > 0) this.#options.spawner.prestart(file, count);
   }
 
   /**

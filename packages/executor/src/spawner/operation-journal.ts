@@ -1,4 +1,4 @@
-import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { appendFileSync, mkdirSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { logWarning } from './log-warning.ts';
 import { listProcesses } from './marked-processes.ts';
@@ -24,15 +24,16 @@ export class OperationJournal {
 
   /** Records an operation before it is spawned, since the spawner may be killed before it can write the pid. */
   recordPending(mark: string): void {
-    this.#write(mark, '');
+    this.#append(mark, '');
   }
 
   recordStarted(mark: string, pid: number): void {
-    this.#write(mark, String(pid));
+    this.#append(mark, String(pid));
   }
 
-  #write(mark: string, text: string): void {
-    tryOrWarn(`cannot record operation ${mark}`, () => writeFileSync(join(this.#directory, mark), text));
+  /** Appends, because ext4 writes a file that was truncated to the disk when it is closed, and the removal waits. */
+  #append(mark: string, text: string): void {
+    tryOrWarn(`cannot record operation ${mark}`, () => appendFileSync(join(this.#directory, mark), text));
   }
 
   remove(mark: string): void {
@@ -59,6 +60,15 @@ export class OperationJournal {
       if (!runs) this.remove(mark);
       return runs;
     });
+  }
+}
+
+/** Returns whether a journal may have records. One that cannot be read may. */
+export function hasRecords(directory: string): boolean {
+  try {
+    return readdirSync(directory).length > 0;
+  } catch (error) {
+    return (error as NodeJS.ErrnoException).code !== 'ENOENT';
   }
 }
 

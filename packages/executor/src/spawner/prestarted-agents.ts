@@ -1,13 +1,11 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { PRESTART_ACTION, type PrestartedAction } from '@holdfast/model';
 import { fileVersion } from './hosted-agents.ts';
-import { OPERATION_MARK, prestartMark, type SpawnRequest } from './spawn-protocol.ts';
+import { OPERATION_MARK, type PrestartRequest, prestartMark, type SpawnRequest } from './spawn-protocol.ts';
 
-/** Idle agent processes to keep: one for a routine monitor, and two for recovering a crashed resource. */
-const POOL_SIZE = 3;
 /** Milliseconds before the pool is refilled, so that process startup does not compete with a failover. */
 const REFILL_MS = 700;
-/** Idle milliseconds after which an agent's pool is closed. Monitor intervals are rarely longer. */
+/** Idle milliseconds after which a pool shrinks to the one process that a node needs to take a resource over. */
 const IDLE_MS = 5 * 60_000;
 
 interface Pool {
@@ -31,14 +29,20 @@ export class PrestartedAgents {
     this.#baseEnvironment = baseEnvironment;
   }
 
-  /** Takes an idle process of the request's agent from the pool. Returns undefined if none is ready. */
-  take({ file, mark }: SpawnRequest): ChildProcess | undefined {
+  /** Fills an agent's pool soon, and returns it. */
+  keep({ file, count, mark }: Omit<PrestartRequest, 'type'>): Pool {
     const version = fileVersion(file);
     // Discard the pool if the agent was upgraded, since its processes have loaded the old code.
     if (this.#pools.get(file)?.version !== version) this.#close(file);
-    const pool = this.#pools.get(file) ?? this.#open(file, version, prestartMark(mark));
+    const pool = this.#pools.get(file) ?? this.#open({ file, count, mark: prestartMark(mark) }, version);
     pool.refill.refresh();
     pool.idle.refresh();
+    return pool;
+  }
+
+  /** Takes an idle process of the request's agent from the pool. Returns undefined if none is ready. */
+  take({ file, mark, prestarted: count = 0 }: SpawnRequest): ChildProcess | undefined {
+    const pool = this.keep({ file, count, mark });
     const [child] = [...pool.waiting].find(([, isReady]) => isReady) ?? [];
     if (child) pool.waiting.delete(child);
     return child;
@@ -52,10 +56,10 @@ export class PrestartedAgents {
     child?.stdin?.on('error', () => {}).end(actionInput(request));
   }
 
-  #open(file: string, version: string, mark: string): Pool {
+  #open({ file, count, mark }: Omit<PrestartRequest, 'type'>, version: string): Pool {
     const waiting = new Map<ChildProcess, boolean>();
     const fill = () => {
-      for (let count = waiting.size; count < POOL_SIZE; count++) {
+      for (let size = waiting.size; size < count; size++) {
         const child = this.#start(file, mark);
         if (!child?.stdout) return;
         waiting.set(child, false);
@@ -64,11 +68,17 @@ export class PrestartedAgents {
         child.stdout.once('data', () => waiting.has(child) && waiting.set(child, true));
       }
     };
+    const shrink = () => {
+      for (const child of [...waiting.keys()].slice(1)) {
+        waiting.delete(child);
+        child.kill('SIGKILL');
+      }
+    };
     const pool = {
       version,
       waiting,
       refill: setTimeout(fill, REFILL_MS),
-      idle: setTimeout(() => this.#close(file), IDLE_MS),
+      idle: setTimeout(shrink, IDLE_MS),
     };
     this.#pools.set(file, pool);
     return pool;

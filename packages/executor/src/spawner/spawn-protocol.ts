@@ -18,8 +18,8 @@ export interface SpawnRequest {
   readonly cwd?: string;
   /** Whether a long-lived process of this agent may serve the request. */
   readonly hosted?: boolean;
-  /** Whether a prestarted process of this agent may run the request. */
-  readonly prestarted?: boolean;
+  /** How many processes of this agent to keep started, one of which may run the request. Absent or 0: none. */
+  readonly prestarted?: number;
   readonly timeoutMs: number;
   /** Delay from SIGTERM to SIGKILL. */
   readonly graceMs: number;
@@ -27,6 +27,16 @@ export interface SpawnRequest {
   readonly killWaitMs: number;
   /** Maximum bytes kept of stdout and of stderr. */
   readonly maxOutputBytes: number;
+}
+
+/** A request to keep processes of an agent started, although no operation needs one yet. */
+export interface PrestartRequest {
+  readonly type: 'prestart';
+  readonly file: string;
+  /** The number of idle processes to keep. */
+  readonly count: number;
+  /** Any operation mark of this daemon. */
+  readonly mark: string;
 }
 
 export type ToSpawner =
@@ -37,6 +47,7 @@ export type ToSpawner =
       readonly journalDirectory?: string;
     }
   | SpawnRequest
+  | PrestartRequest
   | { readonly type: 'cancel'; readonly id: number }
   | { readonly type: 'reap'; readonly marks: readonly string[] }
   /** Requests a report when the process named in the pid file exits. */

@@ -3,6 +3,7 @@ import { randomBytes } from 'node:crypto';
 import { fileURLToPath } from 'node:url';
 import { assert, type Logger } from '@holdfast/ports';
 import { LineSplitter } from './line-splitter.ts';
+import { hasRecords } from './operation-journal.ts';
 import {
   type FromSpawner,
   marksOf,
@@ -91,11 +92,19 @@ export class SpawnerClient {
     return this.#options.baseEnvironment;
   }
 
-  /** Adds a user of the spawner. The first one starts the process. */
+  /**
+   * Adds a user of the spawner. The process starts with the first run, so a node without resources has none. It starts
+   * at once if an earlier spawner has left operations to kill.
+   */
   start(): void {
     assert(!this.#stopping, 'a stopped spawner cannot be restarted');
     this.#users += 1;
-    if (this.#users > 1) return;
+    const { journalDirectory: journal } = this.#options;
+    if (this.#waiting.size > 0 || (journal !== undefined && hasRecords(journal))) this.#launchOnce();
+  }
+
+  #launchOnce(): void {
+    if (this.#overdueTimer || this.#users === 0 || this.#stopping) return;
     this.#launch();
     this.#overdueTimer = setInterval(() => this.#checkOverdue(), GUARD_INTERVAL_MS);
     this.#overdueTimer.unref();
@@ -114,7 +123,13 @@ export class SpawnerClient {
       setImmediate(() => onDone({ ...ending(id), error: this.#stopping ? 'SPAWNER_LOST' : 'E2BIG' }));
     } else if (this.#ready) this.#sendRun(entry);
     else this.#waiting.set(id, entry);
+    this.#launchOnce();
     return id;
+  }
+
+  /** Keeps processes of an agent started. A spawner that is restarted forgets this until the agent's next run. */
+  prestart(file: string, count: number): void {
+    if (this.#ready) this.#send({ type: 'prestart', file, count, mark: `${this.#markPrefix}-0` });
   }
 
   /** Cancels a run, which still gets its report. Unknown ids are ignored. */
@@ -133,6 +148,7 @@ export class SpawnerClient {
   watch(resource: string, pidFile: string | undefined): void {
     if (pidFile !== undefined) {
       this.#watched.set(resource, pidFile);
+      this.#launchOnce();
       if (this.#ready) this.#send({ type: 'watch', resource, pidFile });
     } else if (this.#watched.delete(resource) && this.#ready) this.#send({ type: 'unwatch', resource });
   }

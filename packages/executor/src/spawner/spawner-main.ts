@@ -64,6 +64,9 @@ function handle(frame: ToSpawner): void {
       if (frame.journalDirectory !== undefined) journal = new OperationJournal(frame.journalDirectory);
       killOrphans(REAP_ROUNDS);
       return;
+    case 'prestart':
+      prestarted?.keep(frame);
+      return;
     case 'cancel':
       running.get(frame.id)?.cancel();
       return;
@@ -109,7 +112,7 @@ function fork(request: SpawnRequest, onDone: (report: SpawnReport) => void): Run
 /** Runs a notify. The agent's launcher discards most notifications and defers the others to the background. */
 function notify(request: SpawnRequest, onDone: (report: SpawnReport) => void): RunningOperation {
   const env = { ...request.env, [BACKGROUND_EXIT.variable]: String(BACKGROUND_EXIT.code) };
-  return fork({ ...request, env, prestarted: false }, (report) => {
+  return fork({ ...request, env, prestarted: 0 }, (report) => {
     const isDeferred = report.code === BACKGROUND_EXIT.code;
     if (isDeferred) prestarted?.runInBackground(request);
     onDone(isDeferred ? { ...report, code: 0 } : report);

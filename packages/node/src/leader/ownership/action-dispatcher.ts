@@ -1,4 +1,4 @@
-import type { GraphAction } from '@holdfast/model';
+import type { ActionGraph, GraphAction } from '@holdfast/model';
 import { executingNode, type GraphWalker } from '@holdfast/transition';
 import type { NodeContext } from '../../node-context.ts';
 import type { Holding, ReplicatedCommand } from '../../replicated/command.ts';
@@ -7,6 +7,7 @@ import type { ActiveTransitions } from '../transitions/active-transitions.ts';
 import type { TransitionSchedule } from '../transitions/computation-schedule.ts';
 import { CommandSender } from './command-sender.ts';
 import { instanceOf, type OwnershipTracker } from './ownership-tracker.ts';
+import { PreviousOwners } from './previous-owners.ts';
 import { hasOpenProbe, type ProbeTracker } from './probe-tracker.ts';
 
 /** The leader components that the dispatcher uses. */
@@ -23,6 +24,8 @@ interface Dispatched {
   readonly node: string;
   readonly incarnation: number;
   readonly holding: Holding | undefined;
+  /** Whether the releases of all other owners have been proposed but are not committed yet. */
+  readonly followsRelease?: true;
 }
 
 /** Operations that activate an instance. They require the node's probes (rule 6) and, if exclusive, a grant (S2). */
@@ -39,6 +42,7 @@ export class ActionDispatcher {
   readonly #reports: ReportRegistry;
   readonly #ownership: OwnershipTracker;
   readonly #survey: ProbeTracker;
+  readonly #previous: PreviousOwners;
   readonly #current: ActiveTransitions;
   readonly #schedule: TransitionSchedule;
   /** `migrate_to` actions that wait for their target to acknowledge the grant. */
@@ -46,8 +50,9 @@ export class ActionDispatcher {
   /** Actions that found the same migration step already in progress. */
   readonly #overtaken = new Set<number>();
 
-  constructor(context: NodeContext, transition: number, parts: DispatchParts) {
-    this.#transition = transition;
+  constructor(context: NodeContext, plan: { number: number; graph: ActionGraph }, parts: DispatchParts) {
+    this.#transition = plan.number;
+    this.#previous = new PreviousOwners(context.replica.state, parts.reports, plan.graph);
     this.#context = context;
     this.#reports = parts.reports;
     this.#ownership = parts.ownership;
@@ -117,9 +122,14 @@ export class ActionDispatcher {
     if (!record.probed && hasOpenProbe(walker, node)) return 'wait';
     const holding = this.#ownership.holdingFor(action, node);
     if (holding) {
-      // The instance has just stopped elsewhere and its release is in flight, so the start waits for the commit.
+      // The instance has just stopped elsewhere and its release is in flight. A grant that follows the release in the
+      // log is committed in the same round. The start gate is checked after that commit.
       const rivals = this.#ownership.rivals(action, holding);
-      if (rivals.some((each) => this.#ownership.isReleasing(each))) return 'wait';
+      const releasing = rivals.filter((each) => this.#ownership.isReleasing(each)).length;
+      if (releasing > 0) {
+        if (releasing < rivals.length || this.#ownership.isGranted(holding)) return 'wait';
+        return { action, node, incarnation, holding, followsRelease: true };
+      }
     }
     return { action, node, incarnation, holding };
   }
@@ -143,7 +153,7 @@ export class ActionDispatcher {
     for (const [node, incarnation] of unprobed) commands.push({ kind: 'probed', node, incarnation });
     // Skip the grant for an instance that another node may still own, so that the log never shows two owners
     // needlessly.
-    const free = committing.filter((each) => this.#passesGate(walker, each));
+    const free = committing.filter((each) => each.followsRelease || this.#passesGate(walker, each));
     const holdings = free.map(({ holding }) => holding).filter((holding) => holding !== undefined);
     if (holdings.length > 0) commands.push({ kind: 'grant', holdings });
     if (commands.length === 0) return;
@@ -183,7 +193,7 @@ export class ActionDispatcher {
       this.#fail(walker, action, 'the node is no longer available');
       return;
     }
-    this.commands.send(node, incarnation, this.#transition, action);
+    this.commands.send(node, incarnation, this.#transition, this.#previous.addTo(action));
   }
 
   /**

@@ -44,7 +44,7 @@ export class TransitionWalk implements ActiveTransition {
     this.#parts = parts;
     this.number = number;
     this.#startedAtMs = context.nowMs;
-    this.#dispatcher = new ActionDispatcher(context, number, parts);
+    this.#dispatcher = new ActionDispatcher(context, plan, parts);
     const { holdings, retired, configuration } = replica.state;
     const withTimeouts = withOriginalTimeouts(withNumberedStops(graph, parts.reports), parts.reports);
     const ordered = withRenamedProbedLast(withTimeouts, retired, facts);
