@@ -106,7 +106,7 @@ export type NodeOutput =
   | { readonly kind: 'runFence'; readonly run: FenceRun }
   | { readonly kind: 'cancelFence'; readonly runId: number }
   | { readonly kind: 'compute'; readonly token: number; readonly input: ClusterInformation }
-  /** Warms up the policy engine with this input because this node may soon be the leader. There is no response. */
+  /** Computes ahead, because a `compute` with this input or a similar one may follow soon. There is no response. */
   | { readonly kind: 'prepare'; readonly input: ClusterInformation }
   /**
    * Requests a low-priority forecast of the resources that would run nowhere once this cluster state has settled.

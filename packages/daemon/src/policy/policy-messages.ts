@@ -6,7 +6,7 @@ import type { SentLists } from './configuration-transfer.ts';
 import type { SentStatus } from './status-transfer.ts';
 
 /** A request from the daemon to the policy thread. */
-export type PolicyRequest = PolicyJob | ForecastJob | KeepJob | PackJob | SimulationJob;
+export type PolicyRequest = PolicyJob | PrepareJob | ForecastJob | KeepJob | PackJob | SimulationJob;
 
 /** A reply from the policy thread. */
 export type PolicyReply = PolicyJobDone | ForecastDone | KeepDone | SimulationResult;
@@ -49,6 +49,11 @@ export interface KeepDone {
   readonly kind: 'keep';
   readonly transition: string;
   readonly packed: Uint8Array;
+}
+
+/** A request to compute a transition that may be requested soon. It has no reply. */
+export interface PrepareJob extends SentInput {
+  readonly kind: 'prepare';
 }
 
 /** A request to compute a transition. */

@@ -34,9 +34,6 @@ export interface PolicyThreadOptions {
   readonly privateNames: (configuration: Configuration) => Promise<readonly string[]>;
 }
 
-/** The token of the warm-up computation, whose result is ignored. The node core's tokens start at 1. */
-const WARM_UP_TOKEN = 0;
-
 interface Computation {
   readonly token: number;
   readonly input: ClusterInformation;
@@ -67,11 +64,11 @@ export class PolicyThread {
     this.#next();
   }
 
-  /** Starts the thread and runs a warm-up computation, so that the first real one is fast. */
+  /** Computes a transition in advance. A computation with the same input reuses it, and any other finds warm code. */
   prepare(input: ClusterInformation): void {
-    if (this.#worker) return;
-    this.#worker = this.#spawn(input);
-    this.#send(WARM_UP_TOKEN, input);
+    if (this.#current) return;
+    this.#worker ??= this.#spawn(input);
+    this.#post({ kind: 'prepare', ...this.#pack(input) });
     // Have the agents' metadata read now rather than during a failover.
     void this.#options.privateNames(input.configuration);
   }
@@ -110,10 +107,7 @@ export class PolicyThread {
     this.#timer = setTimeout(() => {
       this.#fail(`timed out after ${this.#options.timeoutMs} ms`);
     }, this.#options.timeoutMs);
-    this.#send(this.#current.token, this.#current.input);
-  }
-
-  #send(token: number, input: ClusterInformation): void {
+    const { token, input } = this.#current;
     this.#configuration = input.configuration;
     this.#post({ kind: 'compute', token, ...this.#pack(input) });
   }

@@ -16,6 +16,7 @@ import {
 } from '@holdfast/simulate';
 import { ConfigurationReceiver } from './configuration-transfer.ts';
 import type { PolicyReply, PolicyRequest } from './policy-messages.ts';
+import { type ComputedTransition, isPreparedFor } from './prepared-transition.ts';
 import { StatusReceiver } from './status-transfer.ts';
 
 const port = parentPort;
@@ -27,6 +28,8 @@ const statuses = new StatusReceiver();
 let forecast = 0;
 /** The latest computation's input, in case it is to be saved. Only one is kept, as inputs can be large. */
 let newest: { readonly token: number; readonly input: ClusterInformation } | undefined;
+/** The transition that was computed in advance, until the next computation. */
+let prepared: ComputedTransition | undefined;
 /** The inputs that wait for the names of their private parameters, by transition. */
 const held = new Map<string, ClusterInformation>();
 port.on('message', (job: PolicyRequest) => {
@@ -37,9 +40,8 @@ port.on('message', (job: PolicyRequest) => {
     return;
   }
   const startMs = performance.now();
-  const { token } = job;
   if (job.kind === 'keep') {
-    if (newest?.token === token) held.set(job.transition, newest.input);
+    if (newest?.token === job.token) held.set(job.transition, newest.input);
     return;
   }
   if (job.kind === 'plan') {
@@ -52,13 +54,24 @@ port.on('message', (job: PolicyRequest) => {
   // An error here is deliberately not caught: it kills the thread, and the replacement is sent the full state.
   const configuration = configurations.take(job.lists);
   const input = { ...job.input, configuration, status: statuses.take(job.status) };
+  if (job.kind === 'prepare') {
+    prepared = { input, result: compute(input) };
+    return;
+  }
+  const { token } = job;
   if (job.kind === 'forecast') {
     forecast = token;
     runForecast(token, inactiveAfterLoss(input, job.lost));
     return;
   }
-  newest = { token, input };
-  const result = compute(input);
+  const { input: used, result } =
+    prepared && isPreparedFor(prepared, input) ? prepared : { input, result: compute(input) };
+  if (process.env.DBG && prepared)
+    process.stderr.write(
+      `PREP ${used !== input}\n${used === input ? JSON.stringify([prepared.input.status, input.status]) : ''}\n`,
+    );
+  prepared = undefined;
+  newest = { token, input: used };
   reply({ kind: 'compute', token, result, durationMs: Math.round(performance.now() - startMs) });
 });
 

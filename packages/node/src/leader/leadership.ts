@@ -31,6 +31,7 @@ import { RemoteConnectionCleanup } from './ownership/remote-connection-cleanup.t
 import { StagedChangeExpiry } from './staged-change-expiry.ts';
 import { ActiveTransitions } from './transitions/active-transitions.ts';
 import { TransitionSchedule } from './transitions/computation-schedule.ts';
+import { FailoverPreparation } from './transitions/failover-preparation.ts';
 import { hasSamePlacement } from './transitions/placement-attributes.ts';
 import { TransitionPlanner } from './transitions/transition-planner.ts';
 
@@ -127,6 +128,7 @@ export class Leadership {
       fencing,
       ownership,
       this.planner,
+      new FailoverPreparation(context, reports, planner),
       this.losses,
       new ReportResync(context, reports, current),
     ];
