@@ -1,6 +1,10 @@
 import type { NodeOptions } from './io.ts';
 
-/** Timeouts derived from the configured heartbeat interval and detection timeout, all in milliseconds. */
+/**
+ * Timeouts and grace periods, all in milliseconds. T is the detection timeout. A wait for the protocol is a multiple of
+ * T. A wait for hardware, such as a boot or a switch port, does not shrink with T. docs/operations.md lists when each
+ * grace period applies; a plain failure pays none of them (L9).
+ */
 export interface Timing {
   readonly heartbeatMs: number;
   readonly detectionMs: number;
@@ -13,28 +17,73 @@ export interface Timing {
   readonly leaseMs: number;
   /** Resend interval for unacknowledged reports, commands and hellos: 2 x heartbeat, at most 500. */
   readonly repeatMs: number;
-  /** Timeout of a client request that gets no leader or no response. */
+  /**
+   * Timeout of a client request that gets no leader or no response: 20 s, at least 4 T. It must outlast an election,
+   * which starts within 2 T and may have to be repeated.
+   */
   readonly requestMs: number;
-  /** How long to wait for a node that has not been seen since startup before declaring it lost (`dc-deadtime`). */
+  /**
+   * How long to wait for a node that has not been seen since startup before declaring it lost (`dc-deadtime`): 20 s, at
+   * least 4 T. Longer delays a start without that node; shorter fences a node that merely boots more slowly.
+   */
   readonly startGraceMs: number;
   /**
-   * Time for links that failed together to return one by one: up to 3 s between the ports of a restarting switch, plus
-   * the transport's redial. Longer delays the recovery of a node that died meanwhile; shorter risks fencing a healthy
-   * one.
+   * Time for links that failed together to return one by one: 4 s for the ports of a restarting switch and the
+   * transport's redial, plus two heartbeats, at least 1 s, to confirm contact. Longer delays the recovery of a node
+   * that died meanwhile; shorter risks fencing a healthy one.
    */
   readonly linksReturnMs: number;
+  /**
+   * Grace period for a node that the leader cannot reach but other nodes can: 5 T. Longer leaves the node's resources
+   * unmanaged for longer; shorter fences a node for a brief fault of one path.
+   */
+  readonly unreachableGraceMs: number;
+  /**
+   * Grace period for a node that has just booted and is probably busy rather than dead: 5 s, at least 5 T. Longer
+   * delays recovery from a node that really keeps crashing; shorter lets a slow boot end in another reset.
+   */
+  readonly bootGraceMs: number;
+  /**
+   * The length to which `unreachableGraceMs` and `bootGraceMs` are extended while the node responds to log replication:
+   * 20 T. Such a node is back, but flap damping takes up to 12 T to confirm that its links are healthy.
+   */
+  readonly followingGraceMs: number;
+  /** How long after its admission a node may be busy with boot, probes and first starts: 10 s, at least 10 T. */
+  readonly settlingMs: number;
+  /**
+   * How long a transition waits for the first report of a node that owns nothing: 3 T. Longer lets such a node delay
+   * all others; shorter places resources without it, and may move them again when it reports.
+   */
+  readonly reportWaitMs: number;
+  /**
+   * How long a retry of failed fencing is withheld from a lost node that is reachable again: 10 T. Longer delays
+   * recovery from a node whose links stay poor; shorter resets a node that is about to be admitted.
+   */
+  readonly returningGraceMs: number;
+  /**
+   * How long a node that was reset repeatedly must stay reachable before it is admitted: 45 s. Longer leaves the
+   * cluster without a repaired node; shorter admits it between two failures of its link.
+   */
+  readonly flappingStableMs: number;
 }
 
 /** Derives a node's timeouts from its options. */
 export function deriveTiming(options: NodeOptions): Timing {
-  const { heartbeatIntervalMs, detectionTimeoutMs } = options;
+  const { heartbeatIntervalMs: heartbeatMs, detectionTimeoutMs: detectionMs } = options;
   return {
-    heartbeatMs: heartbeatIntervalMs,
-    detectionMs: detectionTimeoutMs,
-    leaseMs: Math.floor(detectionTimeoutMs * 0.8),
-    repeatMs: Math.min(500, heartbeatIntervalMs * 2),
-    requestMs: 20_000,
-    startGraceMs: 20_000,
-    linksReturnMs: 5000,
+    heartbeatMs,
+    detectionMs,
+    leaseMs: Math.floor(detectionMs * 0.8),
+    repeatMs: Math.min(500, heartbeatMs * 2),
+    requestMs: Math.max(20_000, 4 * detectionMs),
+    startGraceMs: Math.max(20_000, 4 * detectionMs),
+    linksReturnMs: 4000 + Math.max(1000, 2 * heartbeatMs),
+    unreachableGraceMs: 5 * detectionMs,
+    bootGraceMs: Math.max(5000, 5 * detectionMs),
+    followingGraceMs: 20 * detectionMs,
+    settlingMs: Math.max(10_000, 10 * detectionMs),
+    reportWaitMs: 3 * detectionMs,
+    returningGraceMs: 10 * detectionMs,
+    flappingStableMs: 45_000,
   };
 }

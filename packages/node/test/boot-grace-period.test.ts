@@ -88,20 +88,78 @@ describe('a node that has just booted', () => {
     expect(world.trail.slice(length).filter((line) => /start|stop|lost/.test(line))).toEqual([]);
     expect(world.host('n3')).toMatchObject({ boots, watchdogMs: 2000 });
   });
+});
 
-  test('gets a grace period even with running services if its previous incarnation was also lost early', () => {
-    const world = running();
-    const returnAndStall = () => {
-      untilBack(world);
-      expect(world.run(3000, () => world.where('web').join() === 'n3')).toBe(true);
-      stall(world, 1800);
-    };
+describe('a node with resources that falls silent soon after it rejoined, for the second time', () => {
+  /** Runs until n3 has rejoined, has taken `web` back and has been idle for a second. */
+  function untilIdle(world: InMemoryWorld): void {
+    untilBack(world);
+    expect(world.run(3000, () => world.where('web').join() === 'n3')).toBe(true);
+    world.run(1000);
+  }
+
+  /** Cuts the power of n3 and returns the time until it is fenced. */
+  function cutPower(world: InMemoryWorld): number {
+    const { nowMs, fenceRuns } = world;
+    const { length } = fenceRuns;
     world.kill('n3', true);
-    returnAndStall();
-    expect(world.fenceRuns).toHaveLength(2);
-    returnAndStall();
+    expect(world.run(10_000, () => fenceRuns.length > length)).toBe(true);
+    return world.nowMs - nowMs;
+  }
+
+  /** Stalls n3 for longer than the detection timeout, and expects it to keep `web` without being fenced. */
+  function expectGrace(world: InMemoryWorld): void {
+    const { length } = world.fenceRuns;
+    stall(world, 1800);
     world.run(20_000);
-    expect(world.fenceRuns).toHaveLength(2);
+    expect(world.fenceRuns).toHaveLength(length);
     expect(world.where('web')).toEqual(['n3']);
+  }
+
+  test('is fenced at once if it was idle, until that has happened six times in a row', () => {
+    const world = running();
+    cutPower(world);
+    for (let time = 0; time < 6; time++) {
+      untilIdle(world);
+      expect(cutPower(world)).toBeLessThan(1100);
+    }
+    untilIdle(world);
+    expect(cutPower(world)).toBeGreaterThan(5000);
+  });
+
+  test('gets a grace period if it was starting a resource', () => {
+    const world = running();
+    world.slow.set('n3 start web', 1000);
+    let starts = 0;
+    world.onRun = (host, { operation }) => {
+      if (host === 'n3' && operation === 'start') starts++;
+    };
+    cutPower(world);
+    expect(world.run(10_000, () => starts === 1)).toBe(true);
+    expect(cutPower(world)).toBeLessThan(1100);
+    expect(world.run(10_000, () => starts === 2)).toBe(true);
+    expectGrace(world);
+  });
+
+  test('gets a grace period if its last heartbeat reported that it was running late', () => {
+    const world = running();
+    cutPower(world);
+    untilIdle(world);
+    cutPower(world);
+    untilIdle(world);
+    stall(world, 500);
+    world.run(500);
+    expectGrace(world);
+  });
+
+  test('gets a grace period if it was still running when it was last declared lost', () => {
+    const world = running();
+    cutPower(world);
+    untilIdle(world);
+    world.fenceMs = { power: 1500, answer: 0 };
+    stall(world, 1300);
+    expect(world.fenceRuns).toHaveLength(2);
+    untilIdle(world);
+    expectGrace(world);
   });
 });

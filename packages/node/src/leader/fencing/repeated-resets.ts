@@ -4,8 +4,6 @@ import type { FenceCoordinator } from './fence-coordinator.ts';
 /** A node, or its network, counts as flapping after this many resets within `RECENT_MS`. */
 const FLAPPING_RESETS = 15;
 const RECENT_MS = 600_000;
-/** How long a flapping node must stay reachable before it is admitted again, in milliseconds. */
-const STABLE_MS = 45_000;
 
 /**
  * Delays the admission of a flapping node. If its link failed every few seconds, it would be reset and its services
@@ -24,11 +22,11 @@ export class RepeatedResets {
 
   /** Records whether a node that requests admission is reachable. Returns true if it must keep waiting. */
   mustWait(name: string, isAlive: boolean): boolean {
-    const { nowMs } = this.#context;
+    const { nowMs, timing } = this.#context;
     if (!this.isFlapping(name)) return false;
     const sinceMs = isAlive ? (this.#waiting.get(name) ?? nowMs) : undefined;
     this.#waiting.set(name, sinceMs);
-    if (sinceMs === undefined || nowMs - sinceMs < STABLE_MS) return true;
+    if (sinceMs === undefined || nowMs - sinceMs < timing.flappingStableMs) return true;
     this.#waiting.delete(name);
     return false;
   }
@@ -37,8 +35,10 @@ export class RepeatedResets {
   isFlapping(name: string): boolean {
     if (this.#waiting.has(name)) return true;
     const { wallMs } = this.#context;
+    // The history also lists unfencing, which resets nothing.
     const recent = this.#fencing.history.filter(
-      ({ target, state, atMs }) => target === name && state === 'done' && Math.abs(wallMs - atMs) < RECENT_MS,
+      ({ target, action, state, atMs }) =>
+        target === name && action !== 'on' && state === 'done' && Math.abs(wallMs - atMs) < RECENT_MS,
     );
     return recent.length >= FLAPPING_RESETS;
   }

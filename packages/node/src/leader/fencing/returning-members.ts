@@ -1,8 +1,5 @@
 import type { NodeContext } from '../../node-context.ts';
 
-/** Time that a lost node gets to be admitted once it is reachable again, in detection timeouts. */
-const GRACE_FACTOR = 10;
-
 /**
  * Tracks lost nodes that are reachable again. An unreachable fence device often comes back together with the links, and
  * would then reset a healthy node that is about to be admitted.
@@ -26,6 +23,6 @@ export class ReturningMembers {
     }
     const sinceMs = this.#sinceMs.get(name) ?? nowMs;
     this.#sinceMs.set(name, sinceMs);
-    return nowMs < sinceMs + GRACE_FACTOR * timing.detectionMs;
+    return nowMs < sinceMs + timing.returningGraceMs;
   }
 }

@@ -2,9 +2,6 @@ import { NEVER } from '@holdfast/ports';
 import type { NodeContext } from '../../node-context.ts';
 import type { ReportRegistry } from './report-registry.ts';
 
-/** How long a transition waits for the report of a node that owns nothing, in detection timeouts. */
-const TIMEOUT_FACTOR = 3;
-
 /** Tracks the admitted nodes that have not yet reported to this leader. Transitions wait for their reports. */
 export class AwaitedReports {
   readonly #context: NodeContext;
@@ -37,7 +34,7 @@ export class AwaitedReports {
   /** Returns when the next wait times out. */
   nextDeadlineMs(): number {
     const { nowMs, timing } = this.#context;
-    const dueMs = [...this.#sinceMs.values()].map((sinceMs) => sinceMs + TIMEOUT_FACTOR * timing.detectionMs);
+    const dueMs = [...this.#sinceMs.values()].map((sinceMs) => sinceMs + timing.reportWaitMs);
     return Math.min(...dueMs.filter((each) => each > nowMs));
   }
 

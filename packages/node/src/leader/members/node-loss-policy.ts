@@ -4,23 +4,15 @@ import { majoritySinceMs } from '../../authority/majority-contact.ts';
 import type { NodeContext } from '../../node-context.ts';
 import type { MemberRecord } from '../../replicated/member-record.ts';
 import type { FenceCoordinator } from '../fencing/fence-coordinator.ts';
-
-/** Grace period, in detection timeouts, for a node that the leader cannot reach but other nodes can. */
-const UNREACHABLE_FACTOR = 5;
-/**
- * Grace period, in detection timeouts, for a node that responds to log replication. Such a node is back, but its links
- * must be confirmed healthy, which takes up to 12 detection timeouts after repeated losses.
- */
-const FOLLOWING_FACTOR = 20;
-/** How long after admission a node may be busy with boot, probes and first starts, in detection timeouts. */
-const SETTLING_FACTOR = 10;
+import type { ActiveTransitions } from '../transitions/active-transitions.ts';
+import { RebootLoops } from './reboot-loops.ts';
 
 /** A period in which a node is unreachable, with the facts as of its start. */
 interface Silence {
   readonly sinceMs: number;
   /** Whether the node had been admitted only shortly before. */
   readonly isEarly: boolean;
-  /** Whether the node gets a grace period, because it is probably just busy or because waiting costs nothing. */
+  /** Whether the node gets `bootGraceMs`, because it is probably just busy or because waiting costs nothing. */
   readonly hasGrace: boolean;
   /** End of the grace period after a network-wide outage; -Infinity if only this node's links failed. */
   readonly returnsUntilMs: number;
@@ -42,16 +34,21 @@ export class NodeLossPolicy {
   readonly #listensSinceMs: number;
   /** Whether the whole cluster has just booted. A node not seen yet is then probably still booting, not lost. */
   readonly #haveAllBooted: boolean;
-  /** Nodes whose previous incarnation was lost shortly after its admission. */
-  readonly #lostEarly = new Set<string>();
+  readonly #loops: RebootLoops;
 
-  constructor(context: NodeContext, fencing: FenceCoordinator, leases: LeaseGranter) {
+  constructor(
+    context: NodeContext,
+    fencing: FenceCoordinator,
+    leases: LeaseGranter,
+    current: ActiveTransitions,
+  ) {
     this.#context = context;
     this.#fencing = fencing;
     this.#leases = leases;
     this.#sinceMs = context.nowMs;
     this.#listensSinceMs = context.tie.listensSinceMs ?? context.nowMs;
     this.#haveAllBooted = haveAllBooted(context);
+    this.#loops = new RebootLoops(context, current);
   }
 
   /** Returns the time from which the node may be declared lost. */
@@ -82,7 +79,7 @@ export class NodeLossPolicy {
       // Once the node has responded, any further silence counts as a new one.
       const { consensus } = this.#context.replica;
       if (!silence.isDeclared && consensus.isActiveFollower(name)) this.#silences.delete(name);
-      return nowMs + timing.heartbeatMs;
+      return this.#recheckAtMs(name);
     }
     if (this.#hasNothingToRecover(record) && this.#isReceivingFrom(name)) {
       // The node's messages arrive, but it receives none. Wait, since fencing would reset it repeatedly and gain
@@ -90,13 +87,28 @@ export class NodeLossPolicy {
       this.#silences.set(name, { ...silence, sinceMs: nowMs, hasGrace: true });
       return nowMs + timing.heartbeatMs;
     }
-    const factor = this.#context.replica.consensus.isActiveFollower(name)
-      ? FOLLOWING_FACTOR
-      : UNREACHABLE_FACTOR;
-    const hasTime = state === 'unreachable' || silence.hasGrace;
-    const silentMs = hasTime ? factor * timing.detectionMs : 0;
-    const dueMs = Math.max(silence.sinceMs + silentMs, silence.returnsUntilMs);
+    const dueMs = Math.max(this.#graceEndMs(name, state, silence), silence.returnsUntilMs);
     return this.isUnsafe() ? Math.max(dueMs, this.#unsafeDueMs(name)) : dueMs;
+  }
+
+  /** Returns when the grace period of a silent node ends, or an earlier time at which it must be computed again. */
+  #graceEndMs(name: string, state: string, { sinceMs, hasGrace }: Silence): number {
+    const { replica, nowMs, timing } = this.#context;
+    if (!hasGrace && state !== 'unreachable') return sinceMs;
+    const endMs = sinceMs + (hasGrace ? timing.bootGraceMs : timing.unreachableGraceMs);
+    if (!replica.consensus.isActiveFollower(name)) return endMs;
+    // The extension ends when the node stops responding, and no event announces that.
+    return Math.max(endMs, Math.min(sinceMs + timing.followingGraceMs, nowMs + timing.heartbeatMs));
+  }
+
+  /**
+   * Returns when to check again whether a node is back. The last heartbeat of a dead leader may be slightly less than
+   * a detection timeout old when its successor takes over, and that must not cost a whole heartbeat interval.
+   */
+  #recheckAtMs(name: string): number {
+    const { nowMs, timing } = this.#context;
+    const untilMs = this.#receivingUntilMs(name);
+    return Math.min(nowMs + timing.heartbeatMs, untilMs > nowMs ? untilMs : NEVER);
   }
 
   /** Returns true if a majority has responded to this leader within the duration of its lease. */
@@ -107,23 +119,27 @@ export class NodeLossPolicy {
 
   declared(name: string): void {
     const silence = this.#silences.get(name);
+    // A `lost` entry that was not committed is proposed again, but it is the same loss.
+    if (silence?.isDeclared) return;
     if (silence) silence.isDeclared = true;
-    if (silence?.isEarly) this.#lostEarly.add(name);
-    else this.#lostEarly.delete(name);
+    this.#loops.declared(name, silence?.isEarly === true);
+  }
+
+  /** Collects evidence about a node that is not admitted, for the decision about its next silence. */
+  observeAbsent(name: string): void {
+    this.#loops.observe(name);
   }
 
   /**
    * Starts tracking a silence. A busy node that has just booted could be reset over and over, so it gets a grace period
    * while its loss leaves nothing to recover: it may not start resources yet (rule 6) and owns none from earlier
-   * incarnations. A node with resources gets a grace period if it falls silent soon after admission, as its previous
-   * incarnation did.
+   * incarnations. A node with resources gets one only in a reboot loop.
    */
   #silenceOf(record: MemberRecord): Silence {
-    const { name, sinceMs } = record;
-    const { nowMs, wallMs, timing } = this.#context;
-    const isEarly =
-      sinceMs !== undefined && Math.abs(wallMs - sinceMs) < SETTLING_FACTOR * timing.detectionMs;
-    const hasGrace = this.#hasNothingToRecover(record) || (isEarly && this.#lostEarly.has(name));
+    const { name } = record;
+    const { nowMs } = this.#context;
+    const isEarly = this.#loops.isSettling(record);
+    const hasGrace = this.#hasNothingToRecover(record) || this.#loops.isLooping(record);
     const returnsUntilMs = this.#returnsUntilMs(name);
     if (returnsUntilMs > nowMs) this.#inherited.add(name);
     return { sinceMs: nowMs, isEarly, hasGrace, returnsUntilMs, isDeclared: false };
@@ -147,9 +163,12 @@ export class NodeLossPolicy {
   }
 
   #isReceivingFrom(name: string): boolean {
-    const { membership, nowMs, timing } = this.#context;
-    const { lastHeardMs = Number.NEGATIVE_INFINITY } = membership.peer(name) ?? {};
-    return nowMs - lastHeardMs < timing.detectionMs;
+    return this.#context.nowMs < this.#receivingUntilMs(name);
+  }
+
+  #receivingUntilMs(name: string): number {
+    const { membership, timing } = this.#context;
+    return (membership.peer(name)?.lastHeardMs ?? Number.NEGATIVE_INFINITY) + timing.detectionMs;
   }
 
   /**
