@@ -1,12 +1,21 @@
 import { type ClusterInformation, StreamableConfiguration } from '@holdfast/model';
 import { ClusterNode, type PolicyAnswer } from '@holdfast/node';
-import { type FaultKind, type FixedDesign, runSeed, SimulatedDisk, WriteQueue } from '@holdfast/simulator';
+import {
+  type FaultKind,
+  type FixedDesign,
+  runPlainFailures,
+  runSeed,
+  SimulatedDisk,
+  WriteQueue,
+} from '@holdfast/simulator';
 import { afterEach, describe, expect, it, vi } from 'vitest';
 import { DlmController } from '../../packages/dlm/src/dlm-controller.ts';
 import { PosixLocks } from '../../packages/dlm/src/posix-locks.ts';
+import { FenceScheduler } from '../../packages/fencing/src/fence-scheduler.ts';
 import { ConfigurationFacts } from '../../packages/model/src/configuration/configuration-facts.ts';
 import { TieBreak } from '../../packages/node/src/authority/tie-break.ts';
 import { RollbackDetector } from '../../packages/node/src/incarnations/rollback-detector.ts';
+import { RebootLoops } from '../../packages/node/src/leader/members/reboot-loops.ts';
 import { MigrationTargets } from '../../packages/node/src/leader/ownership/migration-targets.ts';
 import { OwnershipTracker } from '../../packages/node/src/leader/ownership/ownership-tracker.ts';
 import { StagedChangeExpiry } from '../../packages/node/src/leader/staged-change-expiry.ts';
@@ -205,6 +214,25 @@ describe('the checkers catch a node that breaks a rule', () => {
       return apply.call(this, index, applied);
     });
     expectCaught({ by: ['S5-log', 'assertion'], seeds: 3, faults: ['standby', 'serviceCrash'] });
+  });
+});
+
+describe('the checkers catch a slow recovery', () => {
+  /** Returns the findings of a cluster of three with a detection timeout of 300 ms. */
+  const findings = () =>
+    runPlainFailures({ seed: 2, computePolicy }).findings.map((each) => `${each.checker}: ${each.message}`);
+
+  it('L9: fencing waits for one more detection timeout', LONG, () => {
+    const { request } = FenceScheduler.prototype;
+    replace(FenceScheduler.prototype, 'request', function (this: FenceScheduler, order, ...rest) {
+      return request.call(this, { ...order, delayMs: 300 }, ...rest);
+    });
+    expect(findings()[0]).toMatch(/^L9-recovery-time: failure 1, .* fenced after/);
+  });
+
+  it('L9: every loss soon after a node has rejoined counts as a reboot loop', LONG, () => {
+    replace(RebootLoops.prototype, 'isLooping', RebootLoops.prototype.isSettling);
+    expect(findings()[0]).toMatch(/^L9-recovery-time: failure 2, .* fenced after/);
   });
 });
 

@@ -5,13 +5,14 @@
  *     [--wide] [--by-hand] [--changing] [--hanging] [--aimed] [--dlm] [--shape pair|witness|...] [--trace LINES]
  *   node --conditions=source test/simulation/run-seeds.ts --operator [--seeds N] [--first SEED] [--dlm]
  *     [--trace LINES]
+ *   node --conditions=source test/simulation/run-seeds.ts --plain-failures [--seeds N] [--first SEED] [--trace LINES]
  *
  * Exits with 1 if a checker fired. A single seed (`--seeds 1 --first N --trace 400`) prints its trace.
  */
 import { availableParallelism } from 'node:os';
 import { parseArgs } from 'node:util';
 import { Worker } from 'node:worker_threads';
-import { type ClusterShape, coverageReport, type SeedResult } from '@holdfast/simulator';
+import { type ClusterShape, coverageReport, type RecoveryTime, type SeedResult } from '@holdfast/simulator';
 
 const { values } = parseArgs({
   options: {
@@ -26,6 +27,7 @@ const { values } = parseArgs({
     aimed: { type: 'boolean', default: false },
     dlm: { type: 'boolean', default: false },
     operator: { type: 'boolean', default: false },
+    'plain-failures': { type: 'boolean', default: false },
     shape: { type: 'string' },
     trace: { type: 'string', default: '0' },
     workers: { type: 'string', default: String(availableParallelism()) },
@@ -41,11 +43,13 @@ let next = first;
 let finished = 0;
 const failed: SeedResult[] = [];
 const coverage: (readonly string[])[] = [];
+const recoveries: RecoveryTime[] = [];
 const sums = { events: 0, computations: 0, elections: 0, fencings: 0, acknowledgedWrites: 0 };
 
 function take(result: SeedResult): void {
   finished++;
   if (result.coverage) coverage.push(result.coverage);
+  recoveries.push(...(result.recoveries ?? []));
   for (const key of Object.keys(sums) as (keyof typeof sums)[]) sums[key] += result[key];
   if (result.findings.length > 0) {
     failed.push(result);
@@ -64,6 +68,20 @@ function take(result: SeedResult): void {
 
 function rate(): string {
   return ((finished * 1000) / (performance.now() - startedAt)).toFixed(2);
+}
+
+/** Prints the worst recovery times for each detection timeout and role. */
+function printWorstRecoveries(): void {
+  const worst = new Map<string, { fenceMs: number; startMs: number }>();
+  for (const { detectionMs, role, fenceMs, startMs } of recoveries) {
+    const key = `detection timeout ${detectionMs} ms, ${role} lost`;
+    const known = worst.get(key) ?? { fenceMs, startMs };
+    worst.set(key, { fenceMs: Math.max(known.fenceMs, fenceMs), startMs: Math.max(known.startMs, startMs) });
+  }
+  for (const [key, { fenceMs, startMs }] of worst) {
+    const times = `${Math.round(fenceMs)} ms to fencing, ${Math.round(startMs)} ms from there to the start`;
+    console.log(`${key}: at worst ${times}`);
+  }
 }
 
 function runWorker(): Promise<void> {
@@ -89,6 +107,7 @@ function runWorker(): Promise<void> {
         aimed: values.aimed,
         dlm: values.dlm,
         operator: values.operator,
+        plainFailures: values['plain-failures'],
         shape: values.shape as ClusterShape | undefined,
         traceLines: Number(values.trace),
       });
@@ -115,7 +134,9 @@ if (coverage.length > 1) {
     `${holes.length} pairs were not exercised${holes.length > 0 && holes.length <= 20 ? `: ${holes.join(', ')}` : ''}`,
   );
 }
-const kind = values.operator ? 'with an operator' : `of ${values.minutes} virtual minutes`;
+printWorstRecoveries();
+const content = values['plain-failures'] ? 'plain failures' : `${values.minutes} virtual minutes`;
+const kind = values.operator ? 'with an operator' : `of ${content}`;
 console.log(
   `${finished} seeds ${kind} in ${seconds.toFixed(1)} s: ` +
     `${perCore.toFixed(2)} seeds/s per core (${(finished / cpuSeconds).toFixed(2)} per CPU second), ` +

@@ -1,5 +1,5 @@
 import { parentPort } from 'node:worker_threads';
-import { type ClusterShape, runSeed } from '@holdfast/simulator';
+import { type ClusterShape, runPlainFailures, runSeed } from '@holdfast/simulator';
 import { computePolicy } from './compute-policy.ts';
 import { operatorSeed } from './operator-seed.ts';
 
@@ -16,14 +16,15 @@ parentPort?.on(
     aimed: boolean;
     dlm: boolean;
     operator: boolean;
+    plainFailures: boolean;
     shape: ClusterShape | undefined;
     traceLines: number;
   }) => {
-    const { shape, operator, ...options } = task;
+    const { shape, operator, plainFailures, ...options } = task;
     const { seed, dlm, traceLines } = task;
     const design = shape === undefined ? {} : { design: { shape } };
-    parentPort?.postMessage(
-      operator ? operatorSeed(seed, { dlm, traceLines }) : runSeed({ ...options, ...design, computePolicy }),
-    );
+    if (plainFailures) parentPort?.postMessage(runPlainFailures({ seed, traceLines, computePolicy }));
+    else if (operator) parentPort?.postMessage(operatorSeed(seed, { dlm, traceLines }));
+    else parentPort?.postMessage(runSeed({ ...options, ...design, computePolicy }));
   },
 );

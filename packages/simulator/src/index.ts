@@ -1,9 +1,11 @@
 /** @holdfast/simulator: deterministic, seeded simulation of a cluster of node cores. See README.md. */
 export type { Finding } from './checkers/finding.ts';
+export type { RecoveryTime } from './checkers/l9-recovery-time.ts';
 export type { DlmCounts } from './checkers/s26-dlm.ts';
 export type { FaultKind } from './faults/fault-set.ts';
 export { coverageReport } from './operator/coverage.ts';
 export { type OperatorSeedOptions, runOperatorSeed } from './operator/run-operator-seed.ts';
+export { runPlainFailures } from './plain-failures.ts';
 export { runSeed, type SeedOptions, type SeedResult } from './run-seed.ts';
 export { Scenario, type ScenarioOptions } from './scenario.ts';
 export type { ClusterDesign, FixedDesign } from './workload/cluster-design.ts';

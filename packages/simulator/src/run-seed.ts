@@ -2,6 +2,7 @@ import type { ClusterInformation } from '@holdfast/model';
 import type { PolicyAnswer } from '@holdfast/node';
 import type { Finding } from './checkers/finding.ts';
 import { checkSettled } from './checkers/l1-settles.ts';
+import type { RecoveryTime } from './checkers/l9-recovery-time.ts';
 import type { DlmCounts } from './checkers/s26-dlm.ts';
 import { DlmWorkload } from './dlm/dlm-workload.ts';
 import { AgentChurn } from './faults/agent-churn.ts';
@@ -71,6 +72,8 @@ export interface SeedResult {
   readonly coverage?: readonly string[];
   /** Only runs with the DLM have these counts. */
   readonly dlm?: DlmCounts;
+  /** Only runs of plain failures measure these. */
+  readonly recoveries?: readonly RecoveryTime[];
 }
 
 const QUIET_MS = 120_000;

@@ -7,8 +7,15 @@ import type {
   Primitive,
   Resource,
 } from '@holdfast/model';
+import type { NodeOptions } from '@holdfast/node';
 import type { SeededRandom } from '../world/random.ts';
 import { type ClusterShape, drawRoles, drawShape, type HostRole } from './cluster-shape.ts';
+
+/** The timing settings of every node. */
+export type ClusterTiming = Pick<NodeOptions, 'heartbeatIntervalMs' | 'detectionTimeoutMs'>;
+
+/** The daemon's default timing. */
+export const DEFAULT_TIMING: ClusterTiming = { heartbeatIntervalMs: 200, detectionTimeoutMs: 1000 };
 
 /** The topology and configuration of one seed's cluster. */
 export interface ClusterDesign {
@@ -16,6 +23,8 @@ export interface ClusterDesign {
   readonly roles: ReadonlyMap<string, HostRole>;
   readonly hostNames: readonly string[];
   readonly linkCount: number;
+  /** Never drawn. Default: `DEFAULT_TIMING`. */
+  readonly timing?: ClusterTiming;
   readonly fencing: boolean;
   readonly options: AttributeBlock;
   readonly resources: readonly Resource[];
@@ -43,7 +52,8 @@ function operation(
   return { id, name, attributes: { interval: '0s', ...attributes }, params: [], meta: [] };
 }
 
-function service(id: string, monitorSeconds: number): Primitive {
+/** Returns a simple service with a recurring monitor. */
+export function service(id: string, monitorSeconds: number): Primitive {
   return {
     kind: 'primitive',
     id,

@@ -1,6 +1,7 @@
 import type { NodeOptions } from '@holdfast/node';
 import type { Envelope } from '@holdfast/protocol';
 import { DlmAgent } from '../dlm/dlm-agent.ts';
+import { DEFAULT_TIMING } from '../workload/cluster-design.ts';
 import { DATABASE } from '../workload/extras.ts';
 import { type HostEnvironment, SimulatedHost } from './host.ts';
 import { HEALTHY_AGENTS, HostServices, type ServiceObserver } from './services.ts';
@@ -86,8 +87,7 @@ function nodeOptionsOf(world: World, host: SimulatedHost, clusterUuid: string): 
     clusterName: 'simulated',
     peerId: host.peerId,
     addresses: world.contact(host.name).addresses,
-    heartbeatIntervalMs: 200,
-    detectionTimeoutMs: 1000,
+    ...(world.design.timing ?? DEFAULT_TIMING),
     randomSeed: world.random.uint32(),
     maxParallelActions: 0,
     cores: 2,

@@ -7,6 +7,9 @@ import type { Messenger } from './messenger.ts';
 import { ObjectStore } from './object-store.ts';
 import type { World } from './world.ts';
 
+/** Mean duration of a policy engine run, in milliseconds. */
+export const MEAN_COMPUTATION_MS = 3;
+
 /** Executes the outputs of node cores as a daemon would, and feeds the results back as inputs. */
 export class NodeEffects {
   readonly #world: World;
@@ -144,7 +147,7 @@ export class NodeEffects {
     this.#world.checkers.transitions.computes(this.#world.queue.nowMs);
     const result = this.#computePolicy(input);
     this.#feedBack(host, (deliver) =>
-      this.#world.queue.after(0.5 + this.#world.random.exponential(3), () =>
+      this.#world.queue.after(0.5 + this.#world.random.exponential(MEAN_COMPUTATION_MS), () =>
         deliver((nowMs) => ({ kind: 'computed', nowMs, token, result })),
       ),
     );

@@ -1,3 +1,6 @@
+/** An exponentially distributed value is at most this many times its mean. */
+export const EXPONENTIAL_LIMIT = 10;
+
 /** A seeded random number generator (xoshiro128**), the only source of randomness in a simulation. */
 export class SeededRandom {
   #a: number;
@@ -50,9 +53,9 @@ export class SeededRandom {
     return probability > 0 && this.unit() < probability;
   }
 
-  /** Exponentially distributed with the given mean, at most ten times the mean. */
+  /** Exponentially distributed with the given mean, up to `EXPONENTIAL_LIMIT` times the mean. */
   exponential(mean: number): number {
-    return Math.min(-Math.log(1 - this.unit()) * mean, mean * 10);
+    return Math.min(-Math.log(1 - this.unit()) * mean, mean * EXPONENTIAL_LIMIT);
   }
 
   pick<T>(items: readonly T[]): T {
