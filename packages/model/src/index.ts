@@ -50,6 +50,7 @@ export {
   type UnconditionalBlocksOptions,
   unconditionalBlocks,
 } from './configuration/unconditional-blocks.ts';
+export * from './detection-timing.ts';
 export * from './drbd/drbd-output.ts';
 export * from './drbd/drbd-resources.ts';
 export * from './drbd/drbd-state.ts';

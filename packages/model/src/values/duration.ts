@@ -39,8 +39,8 @@ const durationCache = new Map<string, number>();
 const MAX_CACHED_DURATIONS = 1000;
 
 /**
- * Parses a duration into milliseconds without truncating its fraction, so `0.5h` is half an hour. Used only for
- * suggestions in messages, because `parseDurationMs` truncates. Returns undefined if the string is invalid.
+ * Parses a duration into milliseconds without truncating its fraction, so `0.5h` is half an hour. Not for values
+ * in a CIB, which Pacemaker truncates as `parseDurationMs` does. Returns undefined if the string is invalid.
  */
 export function fractionalDurationMs(text: string): number | undefined {
   return readDuration(text, true);
