@@ -217,13 +217,26 @@ describe('joining', () => {
     const first = await startDaemon('alpha');
     await first.client.init({ clusterName: 'shop' });
     const { token } = await first.client.token({ name: 'beta' });
-    // The token carries the timing settings for a host that has no configuration yet.
+    // The token carries the timing, which the joining host must have too.
     expect(decodeJoinToken(token).timing).toEqual({ heartbeatIntervalMs: 200, detectionTimeoutMs: 3000 });
     const second = await startDaemon('beta');
     const joined = await second.client.join(token);
     const founder = await first.client.daemon();
     expect(joined).toMatchObject({ state: 'member', clusterName: 'shop', clusterUuid: founder.clusterUuid });
     expect(joined.peerId).not.toBe(founder.peerId);
+  });
+
+  test('is refused if the timing differs, unless the token is too old to state it', async () => {
+    const first = await startDaemon('alpha');
+    const made = await first.client.init({ clusterName: 'shop' });
+    const { timing, ...old } = decodeJoinToken((await first.client.token()).token);
+    expect(made.timing).toEqual(timing);
+    const second = await startDaemon('beta');
+    const fast = encodeJoinToken({ ...old, timing: { heartbeatIntervalMs: 60, detectionTimeoutMs: 300 } });
+    await expect(second.client.join(fast)).rejects.toThrow(
+      'set "detectionTimeoutMs": 300, "heartbeatIntervalMs": 60 in its settings file',
+    );
+    expect(await second.client.join(encodeJoinToken(old))).toMatchObject({ state: 'member' });
   });
 
   test("checks token expiry by the cluster's clock, because a new host's clock may be wrong", async () => {

@@ -1,3 +1,4 @@
+import { DEFAULT_TIMING, timingFor } from '@holdfast/model';
 import type { IdentityStanding } from '@holdfast/protocol';
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
 import { identityStatusOf, ReplacementWatch, refuseDuplicateIdentity } from '../src/join/identity-check.ts';
@@ -9,14 +10,18 @@ afterEach(() => void vi.useRealTimers());
 
 describe('a daemon that starts with an identity', () => {
   const start = (...rounds: (readonly IdentityStanding[])[]) => startOn(false, rounds);
-  async function startOn(hasBooted: boolean, rounds: (readonly IdentityStanding[])[]): Promise<string> {
+  async function startOn(
+    hasBooted: boolean,
+    rounds: (readonly IdentityStanding[])[],
+    timing = DEFAULT_TIMING,
+  ): Promise<string> {
     const ask = async () => rounds.shift() ?? [];
-    const outcome = refuseDuplicateIdentity(ask, FACTS, hasBooted).then(
+    const outcome = refuseDuplicateIdentity(ask, FACTS, timing, hasBooted).then(
       () => `after ${(performance.now() - startMs) / 1000} s`,
       (error) => error.code,
     );
     const startMs = performance.now();
-    await vi.advanceTimersByTimeAsync(10_000);
+    await vi.advanceTimersByTimeAsync(20_000);
     return outcome;
   }
   const lastSeen = (silentMs: number | null): IdentityStanding => ({ kind: 'member', silentMs });
@@ -47,6 +52,19 @@ describe('a daemon that starts with an identity', () => {
     expect(await startOn(true, [[lastSeen(null), lastSeen(20_000)]])).toBe('after 0 s');
   });
 
+  test('does not mistake the pause between two slow heartbeats for an exit', async () => {
+    const rounds = [[lastSeen(1900)], [lastSeen(1900)], [lastSeen(1900)]];
+    expect(await startOn(false, rounds, timingFor(10_000))).toBe('MEMBER_COPIED');
+  });
+
+  test('waits less with a short detection timeout, but needs the same silence after a boot', async () => {
+    const fast = timingFor(300);
+    expect(await startOn(false, [[lastSeen(50)], [lastSeen(350)]], fast)).toBe('after 0.3 s');
+    expect(await startOn(true, [[lastSeen(4500)], [lastSeen(4800)], [lastSeen(5100)]], fast)).toBe(
+      'after 0.6 s',
+    );
+  });
+
   test('exits if its name was given to another host', async () => {
     expect(await start([lastSeen(null), { kind: 'replaced' }])).toBe('MEMBER_REPLACED');
   });
@@ -55,7 +73,7 @@ describe('a daemon that starts with an identity', () => {
     const removal = { by: 'ann on n1', atMs: Date.UTC(2026, 0, 2, 3, 4, 5) };
     // Nodes of version 0.6.0 do not report the details of a removal.
     const answers: IdentityStanding[] = [{ kind: 'replaced' }, { kind: 'replaced', removal }];
-    await expect(refuseDuplicateIdentity(async () => answers, FACTS)).rejects.toThrow(
+    await expect(refuseDuplicateIdentity(async () => answers, FACTS, DEFAULT_TIMING)).rejects.toThrow(
       'this host is no longer node n2: ann on n1 removed it at 2026-01-02T03:04:05.000Z',
     );
   });

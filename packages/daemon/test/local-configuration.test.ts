@@ -18,6 +18,16 @@ describe('local configuration', () => {
     });
   });
 
+  test.each([
+    [100, 20],
+    [300, 60],
+    [799, 159],
+    [800, 200],
+    [30_000, 200],
+  ])('with only a detection timeout of %i ms has a heartbeat every %i ms', (detectionTimeoutMs, expected) => {
+    expect(parse({ name: 'a', links: ['10.0.0.1'], detectionTimeoutMs }).heartbeatIntervalMs).toBe(expected);
+  });
+
   test('accepts two links with their own ports and IPv6 addresses', () => {
     const links = [{ listen: '10.0.0.1:99', advertise: 'alpha.example:99' }, 'fd00::1'];
     expect(parse({ name: 'a', links }).links).toEqual([

@@ -1,7 +1,14 @@
 import { readFileSync } from 'node:fs';
 import { isIP } from 'node:net';
 import { isAbsolute } from 'node:path';
-import { HoldfastError, isMemberName } from '@holdfast/model';
+import {
+  DEFAULT_TIMING,
+  DETECTION_TIMEOUT_MS,
+  HEARTBEAT_INTERVAL_MS,
+  HoldfastError,
+  isMemberName,
+  timingFor,
+} from '@holdfast/model';
 import type { ListenAddress } from '@holdfast/observe';
 import type { LogLevel } from '@holdfast/ports';
 import type { MemberTiming } from '@holdfast/protocol';
@@ -60,7 +67,7 @@ export interface LocalConfiguration {
   readonly watchdog: string | null;
   /** Time between heartbeats; see docs/operations.md for the trade-off. */
   readonly heartbeatIntervalMs: number;
-  /** How long a node must be silent on all links to be declared lost. At least 3 heartbeat intervals. */
+  /** How long a node must be silent on all links to be declared lost. At least 4 heartbeat intervals. */
   readonly detectionTimeoutMs: number;
   /** How long the daemon waits after a stop signal for resources to move away before it exits anyway. */
   readonly stopTimeoutMs: number;
@@ -80,18 +87,12 @@ const DEFAULTS = {
   ocfRoot: '/usr/lib/ocf',
   agentDirs: ['/usr/lib/holdfast/agents'],
   fenceAgentDirs: ['/usr/lib/holdfast/fence', '/usr/sbin', '/usr/local/sbin'],
-  heartbeatIntervalMs: 200,
-  detectionTimeoutMs: 1000,
   stopTimeoutMs: 60_000,
 } as const;
 
-/** Returns the timing that a joining node must adopt, or undefined if it is the default. */
-export function timingToShare(configuration: MemberTiming): MemberTiming | undefined {
-  const { heartbeatIntervalMs, detectionTimeoutMs } = configuration;
-  const isDefault =
-    heartbeatIntervalMs === DEFAULTS.heartbeatIntervalMs &&
-    detectionTimeoutMs === DEFAULTS.detectionTimeoutMs;
-  return isDefault ? undefined : { heartbeatIntervalMs, detectionTimeoutMs };
+/** Returns only the timing of a configuration, for sending it to other processes. */
+export function timingOf({ heartbeatIntervalMs, detectionTimeoutMs }: MemberTiming): MemberTiming {
+  return { heartbeatIntervalMs, detectionTimeoutMs };
 }
 
 const LEVELS: readonly string[] = ['debug', 'info', 'warn', 'error', 'fatal'];
@@ -141,11 +142,7 @@ export function parseLocalConfiguration(text: string, path: string): LocalConfig
   if (!isMemberName(name)) {
     fields.refuse('"name" must consist of 1 to 63 letters, digits, dots, dashes or underscores');
   }
-  const heartbeatIntervalMs = fields.count('heartbeatIntervalMs', DEFAULTS.heartbeatIntervalMs, 20, 10_000);
-  const detectionTimeoutMs = fields.count('detectionTimeoutMs', DEFAULTS.detectionTimeoutMs, 100, 60_000);
-  if (detectionTimeoutMs < 4 * heartbeatIntervalMs) {
-    fields.refuse('"detectionTimeoutMs" must be at least 4 times "heartbeatIntervalMs"');
-  }
+  const timing = readTiming(fields);
   const logLevel = fields.text('logLevel', DEFAULTS.logLevel);
   if (!LEVELS.includes(logLevel)) fields.refuse(`"logLevel" must be one of ${LEVELS.join(', ')}`);
   const socket = fields.path('socket', DEFAULTS.socket);
@@ -163,14 +160,27 @@ export function parseLocalConfiguration(text: string, path: string): LocalConfig
     agentDirs: fields.paths('agentDirs', DEFAULTS.agentDirs),
     fenceAgentDirs: fields.paths('fenceAgentDirs', DEFAULTS.fenceAgentDirs),
     watchdog: fields.has('watchdog') ? fields.path('watchdog') : null,
-    heartbeatIntervalMs,
-    detectionTimeoutMs,
+    ...timing,
     stopTimeoutMs: fields.count('stopTimeoutMs', DEFAULTS.stopTimeoutMs, 0, 3_600_000),
     metrics: fields.has('metrics') ? readListenAddress(fields, 'metrics', METRICS_PORT) : null,
     balancers: fields.has('balancers') ? readListenAddress(fields, 'balancers', BALANCERS_PORT) : null,
     dashboard: fields.has('dashboard') ? readDashboard(fields) : null,
     development: readDevelopment(fields),
   };
+}
+
+function readTiming(fields: FieldReader): MemberTiming {
+  const count = (key: string, fallback: number, range: { readonly min: number; readonly max: number }) =>
+    fields.count(key, fallback, range.min, range.max);
+  const { heartbeatIntervalMs: usualMs, detectionTimeoutMs: defaultMs } = DEFAULT_TIMING;
+  const detectionTimeoutMs = count('detectionTimeoutMs', defaultMs, DETECTION_TIMEOUT_MS);
+  const fits = (intervalMs: number): boolean => detectionTimeoutMs >= 4 * intervalMs;
+  // Keep the usual interval wherever it fits, because nodes of earlier versions with the same file use it.
+  const fallbackMs = fits(usualMs) ? usualMs : timingFor(detectionTimeoutMs).heartbeatIntervalMs;
+  const heartbeatIntervalMs = count('heartbeatIntervalMs', fallbackMs, HEARTBEAT_INTERVAL_MS);
+  if (!fits(heartbeatIntervalMs))
+    fields.refuse('"detectionTimeoutMs" must be at least 4 times "heartbeatIntervalMs"');
+  return { heartbeatIntervalMs, detectionTimeoutMs };
 }
 
 function readLinks(fields: FieldReader): LinkSettings[] {

@@ -6,7 +6,7 @@ import {
   TOKEN_LIMITS,
   type TokenGrant,
 } from '@holdfast/protocol';
-import { type LocalConfiguration, timingToShare } from '../configuration/local-configuration.ts';
+import { type LocalConfiguration, timingOf } from '../configuration/local-configuration.ts';
 import type { RequestFields } from '../control/request-fields.ts';
 import type { Member } from '../lifecycle/member.ts';
 import type { MemberAdapters } from '../lifecycle/member-adapters.ts';
@@ -40,11 +40,10 @@ export async function createJoinToken(
   const grant = answer.value as TokenGrant;
   // Right after the cluster is created, even its first node is not in the member list yet.
   if (grant.members.length === 0) return errorResponse(new HoldfastError('NO_LEADER'));
-  const timing = timingToShare(configuration);
   const token = encodeJoinToken({
     ...grant,
     ticketKey: invitation.toText(),
-    ...(timing ? { timing } : {}),
+    timing: timingOf(configuration),
   });
   return { ok: true, value: { token, expiresAtMs: grant.expiresAtMs } };
 }

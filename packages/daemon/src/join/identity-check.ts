@@ -1,11 +1,11 @@
 import { HoldfastError } from '@holdfast/model';
 import type { LinkState, TransportPeer } from '@holdfast/ports';
-import type { IdentityStanding } from '@holdfast/protocol';
+import type { IdentityStanding, MemberTiming } from '@holdfast/protocol';
 
 /** Queries the other nodes for the status of this daemon's identity. */
 export type QueryIdentity = () => Promise<readonly IdentityStanding[]>;
 
-/** Time between two queries; longer than the heartbeat interval. Milliseconds. */
+/** Time between two queries, unless the timing calls for another. Milliseconds. */
 const ROUND_MS = 1000;
 /** Number of rounds in which another process must be seen using the identity to prove a duplicate. */
 const ROUNDS = 3;
@@ -36,17 +36,20 @@ export function identityStatusOf(
 export async function refuseDuplicateIdentity(
   ask: QueryIdentity,
   facts: { readonly name: string; readonly stateDir: string },
+  { heartbeatIntervalMs, detectionTimeoutMs }: MemberTiming,
   hasBooted = false,
 ): Promise<void> {
-  const quietMs = hasBooted ? BOOT_MS : ROUND_MS;
+  // A round spans at least two heartbeats. It need not exceed the detection timeout, after which a node is lost.
+  const roundMs = Math.max(2 * heartbeatIntervalMs, Math.min(ROUND_MS, detectionTimeoutMs));
+  const quietMs = hasBooted ? Math.max(BOOT_MS, roundMs) : roundMs;
   for (let activeRounds = 0; activeRounds < ROUNDS; ) {
     const responses = await ask();
     refuseReplaced(responses, facts);
     const silences = responses.map((response) => (response.kind === 'member' ? response.silentMs : null));
     const silentMs = Math.min(...silences.map((each) => each ?? Number.POSITIVE_INFINITY));
     if (silentMs >= quietMs) return;
-    if (silentMs < ROUND_MS) activeRounds++;
-    await new Promise((resolve) => setTimeout(resolve, ROUND_MS));
+    if (silentMs < roundMs) activeRounds++;
+    await new Promise((resolve) => setTimeout(resolve, roundMs));
   }
   throw new HoldfastError('MEMBER_COPIED', facts);
 }

@@ -1,4 +1,5 @@
-import { FEATURE_LEVEL, type JoinGrant, type JoinToken } from '@holdfast/protocol';
+import { formatTiming, HoldfastError, isSameTiming } from '@holdfast/model';
+import { FEATURE_LEVEL, type JoinGrant, type JoinToken, type MemberTiming } from '@holdfast/protocol';
 import type { MemberAdapters } from '../lifecycle/member-adapters.ts';
 import type { DaemonLogger } from '../logging/pino-logger.ts';
 import { joinCluster } from './join-cluster.ts';
@@ -7,6 +8,8 @@ import { joinCluster } from './join-cluster.ts';
 export interface JoinAttempt {
   readonly token: JoinToken;
   readonly self: { readonly name: string; readonly peerId: string; readonly addresses: readonly string[] };
+  /** The timing with which this daemon runs. */
+  readonly timing: MemberTiming;
   readonly adapters: MemberAdapters;
   readonly logger: DaemonLogger;
   readonly signal: AbortSignal;
@@ -16,7 +19,8 @@ export interface JoinAttempt {
 
 /** Joins the cluster named in a token, using the token's identity. @throws HoldfastError */
 export async function joinByToken(attempt: JoinAttempt): Promise<JoinGrant> {
-  const { token, self, adapters, logger, signal, timeoutMs } = attempt;
+  const { token, self, timing, adapters, logger, signal, timeoutMs } = attempt;
+  refuseOtherTiming(timing, token.timing);
   const identity = adapters.identityFromText(token.ticketKey);
   const transport = await adapters.createTransport({ identity, listen: [], logger });
   try {
@@ -37,4 +41,16 @@ export async function joinByToken(attempt: JoinAttempt): Promise<JoinGrant> {
   } finally {
     await transport.stop();
   }
+}
+
+/**
+ * Refuses a cluster with other timing, because leases are safe only if all nodes have the same (rule 5). The token of
+ * an earlier version may not state the timing, and is then accepted. @throws HoldfastError USAGE
+ */
+function refuseOtherTiming(own: MemberTiming, cluster: MemberTiming | undefined): void {
+  if (cluster === undefined || isSameTiming(own, cluster)) return;
+  const problem =
+    `this daemon runs with ${formatTiming(own)}, but all nodes must have the timing of the cluster: ` +
+    `set ${formatTiming(cluster)} in its settings file, restart it, and join again`;
+  throw new HoldfastError('USAGE', { problem });
 }

@@ -1,4 +1,4 @@
-import { CATALOGUE, HoldfastError } from '@holdfast/model';
+import { CATALOGUE, HoldfastError, outlastElection } from '@holdfast/model';
 import type { Transport } from '@holdfast/ports';
 import {
   type ApiError,
@@ -14,11 +14,13 @@ export interface JoinClusterOptions {
   readonly request: JoinRequest;
   /** A non-listening transport with the invitation's identity. The caller stops it. */
   readonly transport: Transport;
-  /** @default 20,000, which allows for a few elections */
+  /** @default 20,000, or longer if an election takes longer with the timing in the token */
   readonly timeoutMs?: number;
   readonly signal?: AbortSignal;
 }
 
+/** Range of the default timeout. The maximum is below that of a control request, so that the reason is reported. */
+const TIMEOUT_MS = { min: 20_000, max: 115_000 } as const;
 /** Delay between two passes over the nodes. */
 const ROUND_PAUSE_MS = 200;
 const REQUEST_TIMEOUT_MS = 6_000;
@@ -40,7 +42,8 @@ const PERMANENT_ERRORS: readonly string[] = [
  */
 export async function joinCluster(options: JoinClusterOptions): Promise<JoinGrant> {
   const { token, transport, request } = options;
-  const timeout = AbortSignal.timeout(options.timeoutMs ?? 20_000);
+  const defaultMs = Math.min(outlastElection(TIMEOUT_MS.min, token.timing), TIMEOUT_MS.max);
+  const timeout = AbortSignal.timeout(options.timeoutMs ?? defaultMs);
   const signal = options.signal ? AbortSignal.any([timeout, options.signal]) : timeout;
   transport.setPeers(token.members.map((member) => ({ ...member, role: 'member' as const })));
   let problem = 'no node responded';

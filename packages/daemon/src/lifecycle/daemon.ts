@@ -11,7 +11,7 @@ import {
 } from '@holdfast/protocol';
 import { AccessControl } from '../access/access-control.ts';
 import { AccessThread } from '../access/access-thread.ts';
-import type { LocalConfiguration } from '../configuration/local-configuration.ts';
+import { type LocalConfiguration, timingOf } from '../configuration/local-configuration.ts';
 import { unusable } from '../configuration/setting-errors.ts';
 import {
   prepareDirectories,
@@ -39,7 +39,7 @@ export interface DaemonOptions {
   readonly configuration: LocalConfiguration;
   readonly adapters: MemberAdapters;
   readonly logger: DaemonLogger;
-  /** Timeout for contacting the nodes in a join token. @default 20,000 */
+  /** Timeout for contacting the nodes in a join token. @default the default of `joinCluster` */
   readonly joinTimeoutMs?: number;
   /** The group that may open the control socket. @default the process's group */
   readonly socketGroup?: number | null;
@@ -248,6 +248,7 @@ export class Daemon {
       addresses: configuration.links.map((link) => link.advertise),
       commands: this.#paths.commands,
       development: this.#dropped !== undefined,
+      timing: timingOf(configuration),
       ...(member ? { reach: member.reach() } : {}),
     };
   }

@@ -131,10 +131,10 @@ export class MemberLifecycle {
   /** Joins a cluster with a join token. @throws HoldfastError ALREADY_A_MEMBER, TOKEN_INVALID, ... */
   async join(fields: RequestFields, signal: AbortSignal): Promise<void> {
     const token = decodeJoinToken(fields.text('token'));
-    const { adapters, logger, joinTimeoutMs } = this.#options;
+    const { adapters, configuration, logger, joinTimeoutMs } = this.#options;
     const limit = joinTimeoutMs === undefined ? {} : { timeoutMs: joinTimeoutMs };
     await this.#becomeMember(async (self) => ({
-      ...(await joinByToken({ token, self, adapters, logger, signal, ...limit })),
+      ...(await joinByToken({ token, self, timing: configuration, adapters, logger, signal, ...limit })),
       origin: 'joiner',
     }));
   }

@@ -145,7 +145,7 @@ export class Member implements MeasuredMember {
       verifyIdentity: (members) => {
         const queryPeer = () => adapters.queryIdentity(options.identity, members);
         const hasBooted = hasBootedSince(options.stored.records, readBootId());
-        return refuseDuplicateIdentity(queryPeer, this.#facts, hasBooted).catch((error) => {
+        return refuseDuplicateIdentity(queryPeer, this.#facts, configuration, hasBooted).catch((error) => {
           options.onFatal(error);
           return new Promise(() => undefined);
         });
