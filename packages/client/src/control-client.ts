@@ -1,12 +1,10 @@
 import { randomUUID } from 'node:crypto';
 import { setTimeout } from 'node:timers/promises';
-import { CATALOGUE, type ClusterInformation, type ErrorCode, HoldfastError } from '@holdfast/model';
+import { type ClusterInformation, HoldfastError, outlastElection } from '@holdfast/model';
 import {
   type AgentsReport,
   type AlertTest,
-  type ApiError,
   type ApiRequest,
-  type ApiResponse,
   type AuditRecord,
   type ChangeOptions,
   type ClaimReport,
@@ -43,17 +41,22 @@ import {
 import { readEvents } from './event-stream.ts';
 import { readBody, socketRequest } from './socket-request.ts';
 import { partsOf } from './staged-change.ts';
+import { unwrap } from './unwrap-response.ts';
 
 /** The control socket of a daemon with the default configuration. */
 export const DEFAULT_SOCKET = '/run/holdfast/holdfast.sock';
 const MAX_RESPONSE_BYTES = 64 * 1024 * 1024;
 /**
  * The default request timeout. A change is acknowledged once a majority has it on disk, which an election delays by one
- * election timeout. 10 s is enough not to cut off a request that would have succeeded.
+ * election timeout. The default is therefore extended in a cluster whose detection timeout is too long for 10 s.
  */
 export const DEFAULT_TIMEOUT_MS = 10_000;
 
-const JOIN_TIMEOUT_MS = 30_000;
+/** Timeout for asking a daemon for its timing, which it reports without waiting for other nodes. */
+const TIMING_TIMEOUT_MS = 1000;
+/** Longer than the daemon tries to contact the cluster with any timing. */
+const JOIN_TIMEOUT_MS = 125_000;
+const RECOVER_TIMEOUT_MS = 30_000;
 /** Longer than the daemon's timeout for an unresponsive alert agent. */
 const ALERT_TEST_TIMEOUT_MS = 70_000;
 const DRILL_TIMEOUT_MS = 70_000;
@@ -67,7 +70,7 @@ const STAGE_PAUSE_MS = 500;
 export interface ControlClientOptions {
   /** @default DEFAULT_SOCKET */
   readonly socketPath?: string;
-  /** @default DEFAULT_TIMEOUT_MS */
+  /** @default DEFAULT_TIMEOUT_MS, or four detection timeouts if that is longer */
   readonly timeoutMs?: number;
   /** A description for the audit record, e.g. the command line without secrets. @default `client` */
   readonly origin?: string;
@@ -104,6 +107,7 @@ type Body<K extends ApiRequest['kind']> = Omit<
 export class ControlClient {
   readonly socketPath: string;
   readonly #timeoutMs: number;
+  readonly #hasDefaultTimeout: boolean;
   readonly #origin: string;
   readonly #localHandler: ControlClientOptions['answer'];
   readonly #token: string | undefined;
@@ -111,6 +115,7 @@ export class ControlClient {
   constructor(options: ControlClientOptions = {}) {
     this.socketPath = options.socketPath ?? DEFAULT_SOCKET;
     this.#timeoutMs = options.timeoutMs ?? DEFAULT_TIMEOUT_MS;
+    this.#hasDefaultTimeout = options.timeoutMs === undefined;
     this.#origin = options.origin ?? 'client';
     this.#localHandler = options.answer;
     this.#token = options.token;
@@ -267,11 +272,11 @@ export class ControlClient {
    * daemon reads and rewrites its store.
    */
   recover(body: RecoverRequest, options?: CallOptions): Promise<DaemonReport> {
-    const limits = { timeoutMs: JOIN_TIMEOUT_MS, ...options };
+    const limits = { timeoutMs: RECOVER_TIMEOUT_MS, ...options };
     return this.#call(CONTROL_PATHS.recover, body, limits) as Promise<DaemonReport>;
   }
 
-  /** Joins a cluster with a join token. Waits up to 30 s, as the daemon tries to contact the cluster for 20 s. */
+  /** Joins a cluster with a join token. The daemon tries for 20 to 115 s, depending on the timing. */
   join(token: string, options?: CallOptions): Promise<DaemonReport> {
     const limits = { timeoutMs: JOIN_TIMEOUT_MS, ...options };
     return this.#call(CONTROL_PATHS.join, { token }, limits) as Promise<DaemonReport>;
@@ -449,16 +454,24 @@ export class ControlClient {
     return new HoldfastError('NOT_CONNECTED', { socket: this.socketPath, problem });
   }
 
+  /** Returns the default timeout for the timing of the daemon. Only a request that is overdue pays for the query. */
+  async #extendedTimeoutMs(): Promise<number> {
+    const report = await this.daemon({ timeoutMs: TIMING_TIMEOUT_MS }).catch(() => undefined);
+    return outlastElection(this.#timeoutMs, report?.timing);
+  }
+
   async #call(route: string, body: unknown, options: CallOptions = {}): Promise<unknown> {
     if (this.#localHandler) return this.#localHandler(route, body);
     const timeoutMs = options.timeoutMs ?? this.#timeoutMs;
     const { signal } = options;
+    const isDefault = this.#hasDefaultTimeout && options.timeoutMs === undefined;
     const incoming = await socketRequest({
       socketPath: this.socketPath,
       ...split(route),
       body,
       token: this.#token,
       timeoutMs,
+      extendTimeout: isDefault ? () => this.#extendedTimeoutMs() : undefined,
       signal,
     });
     return unwrap(await readBody(incoming, MAX_RESPONSE_BYTES, { timeoutMs, signal }));
@@ -474,21 +487,4 @@ function withQuery(route: string, query: Readonly<Record<string, string | undefi
   const parameters = new URLSearchParams();
   for (const [name, value] of Object.entries(query)) if (value !== undefined) parameters.set(name, value);
   return parameters.size > 0 ? `${route}?${parameters}` : route;
-}
-
-function unwrap(text: string): unknown {
-  let response: ApiResponse;
-  try {
-    response = JSON.parse(text) as ApiResponse;
-  } catch {
-    throw new HoldfastError('REQUEST_INVALID', { problem: 'the response is not valid JSON' });
-  }
-  if (response.ok) return response.value;
-  throw toHoldfastError(response.error);
-}
-
-/** Converts an API error. An unknown code from a newer daemon is wrapped so that its message is kept. */
-function toHoldfastError(error: ApiError): HoldfastError {
-  if (Object.hasOwn(CATALOGUE, error.code)) return new HoldfastError(error.code as ErrorCode, error.details);
-  return new HoldfastError('REQUEST_INVALID', { problem: `${error.code}: ${error.message}` });
 }

@@ -10,6 +10,8 @@ export interface SocketRequestOptions {
   readonly token?: string | undefined;
   /** Timeout until the response headers arrive. */
   readonly timeoutMs: number;
+  /** Called once when `timeoutMs` has passed. Returns the total timeout, and must not reject. */
+  readonly extendTimeout?: (() => Promise<number>) | undefined;
   readonly signal?: AbortSignal | undefined;
 }
 
@@ -36,14 +38,22 @@ export function socketRequest(options: SocketRequestOptions): Promise<IncomingMe
           : { 'content-type': 'application/json', 'content-length': Buffer.byteLength(body) }),
       },
     });
-    const timer = setTimeout(() => {
+    const expire = (totalMs: number): void => {
       const operation = `${options.method} ${options.path}`;
       const problem = 'the daemon accepted the connection but did not respond';
-      outgoing.destroy(new HoldfastError('TIMEOUT', { operation, timeoutMs, problem }));
+      outgoing.destroy(new HoldfastError('TIMEOUT', { operation, timeoutMs: totalMs, problem }));
+    };
+    let isSettled = false;
+    let timer: NodeJS.Timeout = setTimeout(async () => {
+      const totalMs = (await options.extendTimeout?.()) ?? timeoutMs;
+      if (isSettled) return;
+      if (totalMs > timeoutMs) timer = setTimeout(() => expire(totalMs), totalMs - timeoutMs);
+      else expire(timeoutMs);
     }, timeoutMs);
     const onAbort = (): void => void outgoing.destroy(asError(signal?.reason));
     signal?.addEventListener('abort', onAbort, { once: true });
     const settle = (): void => {
+      isSettled = true;
       clearTimeout(timer);
       signal?.removeEventListener('abort', onAbort);
     };

@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { ControlClient } from '../src/index.ts';
+import { socketRequest } from '../src/socket-request.ts';
 
 let directory: string;
 let server: Server | undefined;
@@ -49,6 +50,16 @@ describe('a call', () => {
     await serve(() => undefined);
     const failure = new ControlClient({ socketPath }).status({ timeoutMs: 50 });
     await expect(failure).rejects.toMatchObject({ code: 'TIMEOUT' });
+  });
+
+  test('that is overdue waits for the extended timeout, and reports that one', async () => {
+    await serve((request, response) => {
+      if (request.url === '/late') setTimeout(() => response.end(), 100);
+    });
+    const send = (path: string, totalMs: number) =>
+      socketRequest({ socketPath, method: 'GET', path, timeoutMs: 20, extendTimeout: async () => totalMs });
+    expect((await send('/late', 60_000)).resume().statusCode).toBe(200);
+    await expect(send('/never', 80)).rejects.toMatchObject({ code: 'TIMEOUT', details: { timeoutMs: 80 } });
   });
 
   test('whose response stalls midway fails with TIMEOUT', async () => {
