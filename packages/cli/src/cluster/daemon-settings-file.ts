@@ -14,7 +14,7 @@ export interface LocalNodeSettings {
   readonly name?: string | undefined;
   /** This node's address on each link, in link order: `IP` or `IP:PORT`. */
   readonly addresses?: readonly string[] | undefined;
-  /** The timing settings of the cluster that this node joins. */
+  /** The timing of the cluster that this node creates or joins. */
   readonly timing?: MemberTiming | undefined;
 }
 
@@ -35,7 +35,11 @@ export function writeLocalConfiguration({ name, addresses, timing }: LocalNodeSe
     ...readSettings(),
     ...(name === undefined ? {} : { name }),
     ...(addresses === undefined ? {} : { links: addresses }),
-    ...timing,
+    // Copy only these two fields, because the timing may come from a join token.
+    ...(timing && {
+      heartbeatIntervalMs: timing.heartbeatIntervalMs,
+      detectionTimeoutMs: timing.detectionTimeoutMs,
+    }),
   };
   try {
     mkdirSync(dirname(LOCAL_CONFIGURATION), { recursive: true });

@@ -1,8 +1,8 @@
 import { spawnSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { type ControlClient, type DaemonReport, DEFAULT_SOCKET } from '@holdfast/client';
-import { HoldfastError } from '@holdfast/model';
+import { type ControlClient, type DaemonReport, DEFAULT_SOCKET, type MemberTiming } from '@holdfast/client';
+import { DEFAULT_TIMING, formatTiming, HoldfastError, isSameTiming } from '@holdfast/model';
 import {
   isConfigured,
   LOCAL_CONFIGURATION,
@@ -21,23 +21,51 @@ export const LINK_PORT = 7420;
 export interface PrepareOptions {
   readonly client: ControlClient;
   /** The node settings that the user specified. */
-  readonly given: LocalNodeSettings;
+  readonly given: Omit<LocalNodeSettings, 'timing'>;
   /** Detects this node's addresses if none are specified or configured. */
   readonly findAddresses: () => Promise<readonly string[]>;
-  /** The timing settings of the cluster to join. Used only if the node has no configuration yet. */
-  readonly timing?: LocalNodeSettings['timing'];
+  /** The timing that the daemon must have, unless the node is already in a cluster. */
+  readonly timing?: MemberTiming | undefined;
   readonly log: (...lines: string[]) => void;
 }
 
 /**
- * Ensures that the local daemon is running. Writes the local configuration if there is none, or if other settings are
- * given and the node is in no cluster yet, and starts the daemon through systemd.
- * @throws HoldfastError NOT_CONNECTED if the daemon fails to start or cannot be started from here
+ * Ensures that the local daemon is running, and returns its report. Writes the local configuration if there is none, or
+ * if other settings are given and the node is in no cluster yet, and starts the daemon through systemd.
+ * @throws HoldfastError NOT_CONNECTED if the daemon fails to start or cannot be started from here, USAGE if it cannot
+ * be given the settings
  */
-export async function prepareMachine(options: PrepareOptions): Promise<void> {
+export async function prepareMachine(options: PrepareOptions): Promise<DaemonReport> {
+  const { client, timing, log } = options;
+  // Only a running daemon knows if this node is a member, whose timing must not change.
+  const report = await ensureRunning(options);
+  if (timing === undefined || report.clusterName !== null) return report;
+  if (report.timing && isSameTiming(report.timing, timing)) return report;
+  const isInstalled = client.socketPath === DEFAULT_SOCKET && isConfigured();
+  if (!isInstalled || process.getuid?.() !== 0 || report.state !== 'waiting')
+    throw otherTimingError(report, timing);
+  writeLocalConfiguration({ timing });
+  log(`set ${formatTiming(timing)} in ${LOCAL_CONFIGURATION}`);
+  const restarted = await startDaemon(client, ['restart']);
+  if (!restarted) throw noResponseError();
+  // The unit may have been changed to read another file.
+  if (restarted.timing && !isSameTiming(restarted.timing, timing)) throw otherTimingError(restarted, timing);
+  return restarted;
+}
+
+function otherTimingError(report: DaemonReport, wanted: MemberTiming): HoldfastError {
+  const found = report.timing ? `runs with ${formatTiming(report.timing)}` : 'does not report its timing';
+  const problem =
+    `the daemon ${found}: set ${formatTiming(wanted)} in its settings file, restart it, ` +
+    'and run this command again';
+  return new HoldfastError('USAGE', { problem });
+}
+
+/** Starts the daemon with the given name and addresses. Writes the timing only to a new file. */
+async function ensureRunning(options: PrepareOptions): Promise<DaemonReport> {
   const { client, given, findAddresses, timing, log } = options;
   const found = await queryDaemon(client);
-  if ('state' in found && isSettled(found, given)) return;
+  if ('state' in found && isSettled(found, given)) return found;
   // A daemon on a non-default socket was started manually and has its configuration elsewhere.
   if (client.socketPath !== DEFAULT_SOCKET) {
     if (found instanceof HoldfastError) throw found;
@@ -51,19 +79,26 @@ export async function prepareMachine(options: PrepareOptions): Promise<void> {
   if (found instanceof HoldfastError && !isNew) {
     // Start the daemon before changing settings: only it knows if this node is a member, which must keep them.
     const report = await startDaemon(client);
-    if (report && isSettled(report, given)) return log(STARTED);
+    if (report && isSettled(report, given)) {
+      log(STARTED);
+      return report;
+    }
     if (!isGiven) throw noResponseError();
   }
   const name = given.name ?? (isNew ? shortHostname() : undefined);
   const addresses = given.addresses ?? (isNew ? await findAddresses() : undefined);
-  writeLocalConfiguration({ name, addresses, timing: isNew ? timing : undefined });
+  // Omit the default, as on a node that was set up without any timing.
+  const isDefault = isSameTiming(timing ?? DEFAULT_TIMING, DEFAULT_TIMING);
+  writeLocalConfiguration({ name, addresses, timing: isNew && !isDefault ? timing : undefined });
   const facts = [name, addresses && `at ${addresses.join(' and ')}`].filter(Boolean).join(', ');
   log(
     `this node is ${facts} (saved in ${LOCAL_CONFIGURATION}); ` +
       'to override, use --node, and --address once per network',
   );
-  if (!(await startDaemon(client))) throw noResponseError();
+  const started = await startDaemon(client);
+  if (!started) throw noResponseError();
   log(STARTED);
+  return started;
 }
 
 const STARTED = 'the daemon is running and enabled at boot';
@@ -111,7 +146,7 @@ async function startDaemon(
 ): Promise<DaemonReport | undefined> {
   if (!existsSync('/run/systemd/system')) {
     throw notStartedError(
-      'systemd is not running: start "holdfastd" with the init system of this host, then run this command again',
+      'systemd is not running: start or restart "holdfastd" with the init system of this host, then run this command again',
     );
   }
   for (const verb of verbs) {

@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { ControlClient, DaemonReport, StatusReport } from '@holdfast/client';
 import { type PcsDaemons, usageError } from '@holdfast/crmsh-pcs';
-import { HoldfastError } from '@holdfast/model';
+import { HoldfastError, outlastElection } from '@holdfast/model';
 import { configuredName } from './daemon-settings-file.ts';
 import { startInstalledDaemon } from './prepare-machine.ts';
 import { waitForShutdown } from './wait-for-shutdown.ts';
@@ -27,7 +27,7 @@ export interface DaemonControl {
  * the command waits for any other node that it names. @throws HoldfastError NOT_CONNECTED, NO_SUCH_OBJECT, TIMEOUT
  */
 export async function startNodes({ nodes }: PcsDaemons, control: DaemonControl): Promise<void> {
-  const { client, waitMs = ONLINE_MS, log } = control;
+  const { client, log } = control;
   const running = await localDaemon(client);
   const self = running?.name ?? configuredName();
   if (namesNode(nodes, self) && (running === undefined || running.state === 'stopping')) {
@@ -35,6 +35,8 @@ export async function startNodes({ nodes }: PcsDaemons, control: DaemonControl):
     await startInstalledDaemon(client);
     log(`${self}: the daemon is running`);
   }
+  const timing = (await localDaemon(client))?.timing;
+  const waitMs = control.waitMs ?? outlastElection(ONLINE_MS, timing);
   const beganMs = performance.now();
   for (;;) {
     const status = await client.status().catch(ignoreWhileStarting);
@@ -44,7 +46,7 @@ export async function startNodes({ nodes }: PcsDaemons, control: DaemonControl):
     const elapsedMs = performance.now() - beganMs;
     const isAlone =
       nodes !== 'all' && status?.quorate === false && absent?.every(({ name }) => name === self);
-    if (isAlone && elapsedMs > Math.min(QUORUM_MS, waitMs))
+    if (isAlone && elapsedMs > Math.min(outlastElection(QUORUM_MS, timing), waitMs))
       return log(`${self} has no quorum, and runs no resources until more nodes are started`);
     if (elapsedMs > waitMs) {
       const names = absent?.map(({ name }) => name).join(', ') ?? self;

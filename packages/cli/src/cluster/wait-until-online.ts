@@ -3,7 +3,7 @@ import type { ControlClient } from '@holdfast/client';
 import { HoldfastError } from '@holdfast/model';
 
 /** Default timeout. It allows for replicating a large log and for a few elections. Milliseconds. */
-const DEFAULT_TIMEOUT_MS = 30_000;
+export const ONLINE_TIMEOUT_MS = 30_000;
 
 /**
  * Waits until a node that has just joined is online. Until then it is only on the member list, and its daemon may still
@@ -13,7 +13,7 @@ const DEFAULT_TIMEOUT_MS = 30_000;
 export async function waitUntilOnline(
   client: ControlClient,
   name: string,
-  timeoutMs = DEFAULT_TIMEOUT_MS,
+  timeoutMs = ONLINE_TIMEOUT_MS,
 ): Promise<string | undefined> {
   const { isMet, problem } = readCondition(`${name}=online`);
   try {

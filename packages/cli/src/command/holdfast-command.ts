@@ -12,7 +12,7 @@ import { reportError } from './explain-error.ts';
 export interface ConnectionFlags {
   readonly socket?: string | undefined;
   readonly file?: string | undefined;
-  readonly timeout: number;
+  readonly timeout?: number | undefined;
 }
 
 /** Base class of all commands. Provides the daemon connection, JSON output, and error reporting with exit codes. */
@@ -28,8 +28,7 @@ export abstract class HoldfastCommand extends Command {
       helpGroup: 'GLOBAL',
     }),
     timeout: Flags.integer({
-      description: 'Seconds to wait for a response',
-      default: 10,
+      description: 'Seconds to wait for a response (default: 10, or four detection timeouts if longer)',
       min: 1,
       helpGroup: 'GLOBAL',
     }),
@@ -45,7 +44,7 @@ export abstract class HoldfastCommand extends Command {
 
   protected client(flags: ConnectionFlags): ControlClient {
     return createClient(flags, {
-      timeoutMs: flags.timeout * 1000,
+      ...(flags.timeout === undefined ? {} : { timeoutMs: flags.timeout * 1000 }),
       origin: commandLine(process.argv.slice(2)),
     });
   }

@@ -1,9 +1,11 @@
 import { readCondition, waitForStatus, writeInitialDefaults } from '@holdfast/admin';
 import { type ControlClient, type DaemonReport, TOKEN_LIMITS } from '@holdfast/client';
+import { formatTiming, isSameTiming, outlastElection } from '@holdfast/model';
 import { Flags } from '@oclif/core';
 import { defaultRoute, localAddresses } from '../../cluster/local-addresses.ts';
 import { firstOwnAddress } from '../../cluster/own-address.ts';
 import { prepareMachine } from '../../cluster/prepare-machine.ts';
+import { readTiming } from '../../cluster/read-timing.ts';
 import { HoldfastCommand } from '../../command/holdfast-command.ts';
 
 /** `holdfast cluster init`. */
@@ -21,6 +23,12 @@ export class ClusterInit extends HoldfastCommand {
         'route)',
       multiple: true,
       multipleNonGreedy: true,
+    }),
+    'detection-timeout': Flags.string({
+      description:
+        'Time after which a silent node counts as lost, from 300ms to 60s; nodes that join adopt it (default: the ' +
+        'value in the node settings, or 1s)',
+      helpValue: 'DURATION',
     }),
     machines: Flags.integer({
       description: 'Number of nodes that can join with the printed token',
@@ -44,18 +52,27 @@ export class ClusterInit extends HoldfastCommand {
 
   override async run(): Promise<DaemonReport> {
     const { flags } = await this.parse(ClusterInit);
+    const detectionTimeout = flags['detection-timeout'];
+    const timing = detectionTimeout === undefined ? undefined : readTiming(detectionTimeout);
     const client = this.client(flags);
-    await prepareMachine({
+    const daemon = await prepareMachine({
       client,
       given: { name: flags.node, addresses: flags.address },
       findAddresses: async () => [firstOwnAddress(localAddresses(), defaultRoute())],
+      timing,
       log: (...lines) => this.printLines(...lines),
     });
+    // Only a member still has other timing. Its daemon refuses the request below.
+    if (timing && daemon.timing && !isSameTiming(daemon.timing, timing))
+      this.logToStderr(
+        `to change the timing of an existing cluster, set ${formatTiming(timing)} in the settings file of ` +
+          'every node, and restart the daemons',
+      );
     const report = await client.init({ clusterName: flags.name });
     const condition = readCondition(`${report.name}=online`);
     // Wait until the first node is online, because anything done earlier would not be recorded.
     await waitForStatus(client, condition.isMet, {
-      timeoutMs: 20_000,
+      timeoutMs: outlastElection(20_000, report.timing),
       operation: `the first start of ${report.name}`,
       problem: condition.problem,
     });

@@ -1,10 +1,10 @@
-import { type DaemonReport, readTokenBody, splitJoinToken } from '@holdfast/client';
-import { HoldfastError } from '@holdfast/model';
+import { type DaemonReport, DEFAULT_SOCKET, readTokenBody, splitJoinToken } from '@holdfast/client';
+import { DEFAULT_TIMING, formatTiming, HoldfastError, isSameTiming, outlastElection } from '@holdfast/model';
 import { Args, Flags } from '@oclif/core';
 import { localAddresses, routeTowards } from '../../cluster/local-addresses.ts';
 import { ownAddressTowards } from '../../cluster/own-address.ts';
 import { prepareMachine } from '../../cluster/prepare-machine.ts';
-import { waitUntilOnline } from '../../cluster/wait-until-online.ts';
+import { ONLINE_TIMEOUT_MS, waitUntilOnline } from '../../cluster/wait-until-online.ts';
 import { HoldfastCommand } from '../../command/holdfast-command.ts';
 import { readToken } from '../../command/read-token.ts';
 
@@ -49,12 +49,20 @@ export class ClusterJoin extends HoldfastCommand {
       client,
       given: { name: flags.node, addresses: flags.address },
       findAddresses: () => addressesTowards(members[0]?.addresses ?? []),
-      timing,
+      // Only the installed daemon can be reconfigured. Any other one compares its timing with the token itself.
+      timing: client.socketPath === DEFAULT_SOCKET ? timing : undefined,
       log: (...lines) => this.printLines(...lines),
     });
     const report = await client.join(token);
     this.printLines(`${report.name} joined cluster ${report.clusterName ?? ''}`);
-    const problem = await waitUntilOnline(client, report.name);
+    // A token without timing comes from a cluster with the default timing, or from a version before 0.4.0.
+    if (timing === undefined && report.timing && !isSameTiming(report.timing, DEFAULT_TIMING))
+      this.logToStderr(
+        `warning: this node has ${formatTiming(report.timing)}, but the cluster probably has the default timing. ` +
+          'Unequal timing can cause a split brain: run holdfast cluster check',
+      );
+    const timeoutMs = outlastElection(ONLINE_TIMEOUT_MS, report.timing);
+    const problem = await waitUntilOnline(client, report.name, timeoutMs);
     this.printLines(
       problem === undefined ? 'see: holdfast status' : `the node is not online yet: ${problem}`,
     );

@@ -54,7 +54,7 @@ export class ImportPacemaker extends ImportCommand {
     return this.outputResult(result, flags.out, path === undefined ? [cib] : []);
   }
 
-  #ownCib(timeoutSeconds: number): ForeignFile {
+  #ownCib(timeoutSeconds = 10): ForeignFile {
     const { text, isLive } = readLocalCib(timeoutSeconds * 1000);
     if (!isLive)
       this.logToStderr(

@@ -15,20 +15,19 @@ export class NodeFence extends PreviewableCommand {
   };
 
   override async run(): Promise<unknown> {
-    const { args, flags, metadata } = await this.parse(NodeFence);
+    const { args, flags } = await this.parse(NodeFence);
     const { node } = args;
     const action = flags.off ? 'off' : 'reboot';
     const reboots = { kind: 'fence', subject: node, to: action, hurts: true } as const;
     await this.warnAboutNodeLoss(flags, node, 'fenced');
     if (!(await this.previewOrConfirm(flags, (now) => withoutNode(now, node), [reboots]))) return undefined;
-    const isLimited = !metadata.flags.timeout?.setFromDefault;
     const { device, tookMs } = await followFencing(
       this.client(flags),
       { node, action },
       {
         // Progress goes only to a terminal. Other readers, such as the dashboard, need only the result.
         log: (line) => process.stderr.isTTY && this.logToStderr(line),
-        ...(isLimited ? { timeoutMs: flags.timeout * 1000 } : {}),
+        ...(flags.timeout === undefined ? {} : { timeoutMs: flags.timeout * 1000 }),
       },
     );
     const verb = flags.off ? 'powered off' : 'reset';
