@@ -41,7 +41,9 @@ describe('a modern cluster', () => {
       2300, 2300, 2300, 2300,
     ]);
     expect(noteOf(result, 'totem.token')).toMatch(/^changed/);
-    expect(noteOf(imported(DUMMY, { corosync: NODES }), 'totem.token')).toMatch(/^changed: was not set/);
+    expect(noteOf(imported(DUMMY, { corosync: NODES }), 'totem.token')).toMatch(
+      /^changed: was not set.*cluster init --detection-timeout 3s/,
+    );
   });
 
   test('the imported configuration is always in maintenance mode', () => {

@@ -1,4 +1,4 @@
-import { HoldfastError, isSecretName } from '@holdfast/model';
+import { DEFAULT_TIMING, DETECTION_TIMEOUT_MS, HoldfastError, isSecretName, timingFor } from '@holdfast/model';
 import type { ForeignFile, ImportReport, MachineSettings, Outcome } from '../import-result.ts';
 import {
   type CorosyncMember,
@@ -20,15 +20,13 @@ export interface CorosyncContext {
 
 /** A valid `corosync.conf` has at least one of these sections. */
 const SECTIONS = ['totem', 'nodelist', 'quorum'];
-/** The allowed range of `detectionTimeoutMs` in `holdfast.json`, and the default heartbeat interval. */
-const DETECTION_MS = { least: 100, most: 60_000 };
-const HEARTBEAT_MS = 200;
+const HEARTBEAT_MS = DEFAULT_TIMING.heartbeatIntervalMs;
 /** Corosync's default `token_coefficient`: the milliseconds added for each node beyond the second. */
 const TOKEN_COEFFICIENT_MS = 650;
 
 const DEFAULT_TOKEN =
   'was not set to a positive number; Corosync 3.1 then waits at least 3 s for a silent node, and Holdfast 1 s: ' +
-  'raise detectionTimeoutMs in each holdfast.json if the hosts can pause for that long';
+  'use holdfast cluster init --detection-timeout 3s if the hosts can pause for that long';
 
 /** Imports a `corosync.conf` of Corosync 1 to 3. @throws HoldfastError CONFIG_SYNTAX */
 export function importCorosync(
@@ -105,8 +103,8 @@ function timingOf(root: CorosyncSection, members: number) {
     : ['dropped', 'not a number: the default is used for detectionTimeoutMs'];
   const isListed = root.sections.some(({ name }) => name === 'nodelist');
   const wholeMs = written + (isListed && members > 2 ? (members - 2) * coefficientMs : 0);
-  const detectionTimeoutMs = Math.min(Math.max(wholeMs, DETECTION_MS.least), DETECTION_MS.most);
-  const heartbeatIntervalMs = Math.min(HEARTBEAT_MS, Math.floor(detectionTimeoutMs / 5));
+  const detectionTimeoutMs = Math.min(Math.max(wholeMs, DETECTION_TIMEOUT_MS.min), DETECTION_TIMEOUT_MS.max);
+  const heartbeatIntervalMs = Math.min(HEARTBEAT_MS, timingFor(detectionTimeoutMs).heartbeatIntervalMs);
   const isSame = detectionTimeoutMs === written;
   const why = isSame ? '' : `, derived from the effective token timeout with ${members} nodes`;
   return {

@@ -11,6 +11,10 @@ const VIRTUAL_MAC: Outcome = [
   'the virtual IP uses the MAC address of its node and is announced to neighbours; ' +
     'replace any use of the name of the virtual interface',
 ];
+const DETECTION: Outcome = [
+  'dropped',
+  'use holdfast cluster init --detection-timeout to set when a node counts as lost',
+];
 const DAEMON: Outcome = ['dropped', 'applies only to the keepalived process'];
 /** The import outcome of mail settings. */
 export const MAIL: Outcome = ['kept', 'applied to the mail alert'];
@@ -64,11 +68,8 @@ export const GLOBAL_OUTCOMES: Readonly<Record<string, Outcome>> = {
 export const INSTANCE_OUTCOMES: Readonly<Record<string, Outcome>> = {
   state: ['dropped', 'sets only the initial state; priorities decide placement, as in keepalived'],
   virtual_router_id: ELECTION,
-  advert_int: ['dropped', 'use detectionTimeoutMs in holdfast.json to set when a node counts as lost'],
-  down_timer_adverts: [
-    'dropped',
-    'use detectionTimeoutMs in holdfast.json to set when a node counts as lost',
-  ],
+  advert_int: DETECTION,
+  down_timer_adverts: DETECTION,
   version: ELECTION,
   authentication: ['changed', 'links are always encrypted, and each node has its own key'],
   auth_type: ['changed', 'links are always encrypted, and each node has its own key'],

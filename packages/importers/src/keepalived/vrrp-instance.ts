@@ -1,5 +1,6 @@
 import { ipVersion } from '@holdfast/model';
 import { BlockReader, numberIn } from './block-reader.ts';
+import { reportDetectionTime } from './detection-time.ts';
 import type { ReportOutcome } from './line-outcomes.ts';
 import type { Parameters } from './node-parameters.ts';
 import type { KeepalivedStatement } from './parse-keepalived.ts';
@@ -52,6 +53,7 @@ export function readInstance(
   const priority = Math.floor(
     numberIn(written, 1, OWNER_PRIORITY) ?? (startsAsMaster && !written ? OWNER_PRIORITY : DEFAULT_PRIORITY),
   );
+  reportDetectionTime(own, report);
   const addresses = readAddresses(own, nic, report);
   if (priority === OWNER_PRIORITY)
     for (const each of addresses)

@@ -108,3 +108,18 @@ test('spellings of an IPv6 address compare equal', () => {
   const written = ['FD00:0:0:0:0:0:0:01', '::1', 'fd00::', '1:0:0:2:0:0:0:3', '1:0:2:3:4:5:6:7'];
   expect(written.map(canonicalIp)).toEqual(['fd00::1', '::1', 'fd00::', '1:0:0:2::3', '1:0:2:3:4:5:6:7']);
 });
+
+test.each([
+  ['advert_int 1', /about 3s: use holdfast cluster init --detection-timeout 3s$/],
+  ['advert_int 0.1', /--detection-timeout 300ms$/],
+  ['advert_int 0.5 | down_timer_adverts 5', /--detection-timeout 2500ms$/],
+  ['down_timer_adverts 2', /--detection-timeout 2s$/],
+  ['advert_int 0.01', /about 30ms: .* --detection-timeout 300ms, the nearest supported value$/],
+  ['advert_int 30', /about 90s: .* --detection-timeout 1min, the nearest supported value$/],
+  ['advert_int soon', /--detection-timeout to set when a node counts as lost$/],
+])('the note on "%s" names the corresponding detection timeout', (lines, reason) => {
+  const text = instance(lines).replaceAll(' | ', '\n');
+  const { notes } = importKeepalived([{ name: 'n1', main: { name: 'n1', text } }]);
+  const note = notes.find(({ subject }) => /^(advert_int|down_timer_adverts)/.test(subject));
+  expect(note).toMatchObject({ outcome: 'dropped', reason: expect.stringMatching(reason) });
+});
