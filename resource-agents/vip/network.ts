@@ -31,6 +31,11 @@ export function canonicalAddress(text: string): string | undefined {
   return version === 6 ? new URL(`http://[${text}]/`).hostname.slice(1, -1) : undefined;
 }
 
+/** Compares address families without parsing. The first parse of an IPv6 address takes Node.js 10 ms. */
+export function isSameFamily(one: string, other: string): boolean {
+  return one.includes(':') === other.includes(':');
+}
+
 function addressBits(address: string): bigint {
   if (isIP(address) === 4) return address.split('.').reduce((bits, part) => (bits << 8n) | BigInt(part), 0n);
   const [head = '', tail = ''] = embedded(address).split('::');
@@ -50,6 +55,7 @@ function embedded(address: string): string {
 
 /** Returns true if an address is in the subnet given by another address and a prefix length. */
 export function isInNetwork(address: string, network: { local: string; prefixlen: number }): boolean {
+  if (!isSameFamily(address, network.local)) return false;
   const version = isIP(address);
   if (version === 0 || version !== isIP(network.local)) return false;
   const shift = BigInt((version === 4 ? 32 : 128) - network.prefixlen);

@@ -20,7 +20,7 @@ import {
   findOtherHolder,
   type LocalHost,
 } from './neighbours.ts';
-import { canonicalAddress, type InterfaceAddress, isInNetwork, type NetworkInterface } from './network.ts';
+import { canonicalAddress, type InterfaceAddress, isInNetwork, isSameFamily, type NetworkInterface } from './network.ts';
 
 const PARAMETERS = {
   ip: parameter.string({
@@ -136,10 +136,14 @@ export const vip = defineAgent({
     if (isOmitted(context)) return recordHeld(context.runFolder, addressOf(context), false);
     // Kill the announcer first, or it could direct neighbours back to this node after the address has moved.
     await announcer(context).stop({ signal: 'SIGKILL', graceMs: 0 });
-    const found = findAddress(context, await interfaces(context));
+    listings.delete(context);
+    const host = await localHost(context);
+    const found = findAddress(context, host.interfaces);
     if (found === undefined) return;
     try {
       await ip(context, deletion(found));
+      // The kernel has confirmed the removal, and the next node is waiting. Any other entry for the address stays listed.
+      listings.set(context, { ...host, interfaces: host.interfaces.map((on) => without(on, found.address)) });
     } catch (error) {
       // Ignore a failure if the address is gone: a concurrent stop under the resource's old name may have removed it.
       if (findAddress(context, await interfaces(context)) !== undefined) throw error;
@@ -178,6 +182,10 @@ function deletion({ on, address }: { on: NetworkInterface; address: InterfaceAdd
   const { local, address: peer, prefixlen } = address;
   const which = peer === undefined ? [`${local}/${prefixlen}`] : [local, 'peer', `${peer}/${prefixlen}`];
   return ['address', 'del', ...which, 'dev', on.ifname];
+}
+
+function without(on: NetworkInterface, address: InterfaceAddress): NetworkInterface {
+  return { ...on, addr_info: on.addr_info.filter((each) => each !== address) };
 }
 
 async function announceAgain(context: Context, nic: string): Promise<void> {
@@ -272,7 +280,7 @@ function findAddress(
   const { nic } = context.parameters;
   for (const on of all) {
     if (nic !== undefined && on.ifname !== nic) continue;
-    const address = on.addr_info.find((each) => canonicalAddress(each.local) === wanted);
+    const address = on.addr_info.find(({ local }) => isSameFamily(local, wanted) && canonicalAddress(local) === wanted);
     if (address !== undefined) return { on, address };
   }
   return undefined;

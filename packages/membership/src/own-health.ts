@@ -1,6 +1,9 @@
 import type { OwnHealth } from './message.ts';
 import type { ResolvedMembershipOptions } from './options.ts';
-import { directContactMs, lastReceivedMs, type Peer } from './peer.ts';
+import { directContactMs, lastReceivedMs, type Peer, provenContactMs } from './peer.ts';
+
+/** Peers that fall silent more than this many timeouts apart have not been silenced by the same fault. */
+const OLD_LOSS_TIMEOUTS = 4;
 
 /** Assesses this node's own health, so that a local fault is not blamed on its peers. */
 export class OwnHealthMonitor {
@@ -24,7 +27,7 @@ export class OwnHealthMonitor {
   /** Reassesses this node's health. Returns whether it changed. */
   update(peers: ReadonlyMap<string, Peer>, nowMs: number, options: ResolvedMembershipOptions): boolean {
     if (this.#isLossy(peers.values(), nowMs, options)) this.#lossyUntilMs = nowMs + 2 * options.timeoutMs;
-    if (this.#isIsolated(peers.values(), nowMs, options))
+    if (this.#isIsolated(peers, nowMs, options))
       this.#isolatedUntilMs = nowMs + 2 * options.timeoutMs;
     const before = this.health;
     if (nowMs < this.#lateUntilMs) this.health = 'late';
@@ -58,15 +61,20 @@ export class OwnHealthMonitor {
    * Returns whether most peers are silent and fewer than two are received well, which suggests a local fault. Always
    * false in a two-node cluster, where the faulty side cannot be determined and detection must not be delayed.
    */
-  #isIsolated(peers: Iterable<Peer>, nowMs: number, options: ResolvedMembershipOptions): boolean {
+  #isIsolated(peers: ReadonlyMap<string, Peer>, nowMs: number, options: ResolvedMembershipOptions): boolean {
     const suspicionMs = options.suspicionPart * options.timeoutMs;
     let watched = 0;
     let silent = 0;
     let healthy = 0;
-    for (const peer of peers) {
+    let latestMs = Number.NEGATIVE_INFINITY;
+    for (const peer of peers.values()) latestMs = Math.max(latestMs, provenContactMs(peer, options.intervalMs));
+    for (const peer of peers.values()) {
       if (peer.incarnation === undefined || peer.state === 'left') continue;
+      const contactMs = directContactMs(peer, options.intervalMs);
+      // A peer that was lost long before the others says nothing about this node.
+      if (peer.state === 'lost' && latestMs - contactMs > OLD_LOSS_TIMEOUTS * options.timeoutMs) continue;
       watched++;
-      if (nowMs - directContactMs(peer, options.intervalMs) >= suspicionMs) silent++;
+      if (nowMs - contactMs >= suspicionMs) silent++;
       else if (peer.lossRate < 0.1) healthy++;
     }
     return watched >= 2 && silent * 2 > watched && healthy < 2;

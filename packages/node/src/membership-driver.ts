@@ -32,6 +32,7 @@ export class MembershipDriver {
 
   flush(): void {
     const { membership, replica, outbox, nowMs, incarnation } = this.#context;
+    if (this.#parts.leases.unanswered.size > 0) this.#answerFirstRequests();
     if (!membership.hasOutputs()) return;
     const { messages, events } = membership.takeOutputs();
     const { leader, term } = replica.consensus;
@@ -51,6 +52,27 @@ export class MembershipDriver {
       if (grant) outbox.send(to, grant, number);
     }
     for (const event of events) this.#handleEvent(event);
+  }
+
+  /** Requests a lease from a new leader at once. A start would otherwise be refused until two heartbeats have passed. */
+  leaderChanged(leader: string | undefined): void {
+    const { outbox, options, incarnation, nowMs } = this.#context;
+    if (leader !== undefined && leader !== options.name)
+      outbox.send(leader, { kind: 'leaseAsk', incarnation, sentAtMs: nowMs });
+  }
+
+  #answerFirstRequests(): void {
+    const { replica, outbox } = this.#context;
+    const { leases, leaderRole } = this.#parts;
+    const contactMs = replica.consensus.quorumContactMs();
+    // A leader that has just been elected learns of its majority with the replies to its first heartbeat.
+    if (leaderRole.leadership && contactMs === undefined) return;
+    for (const to of leases.unanswered) {
+      const isAllowed = leaderRole.leadership?.admissions.losses.mayExtendLease(to);
+      const grant = isAllowed ? leases.grant(to, replica.consensus.term, contactMs) : undefined;
+      if (grant) outbox.send(to, grant);
+    }
+    leases.unanswered.clear();
   }
 
   #handleEvent(event: MembershipEvent): void {

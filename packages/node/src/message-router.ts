@@ -88,7 +88,7 @@ export class MessageRouter {
         this.#to.rollback.notePledge(from, part.pledge);
         return;
       case 'leaseAsk':
-        this.#to.leases.recordRequest(from, part, nowMs);
+        this.#to.leases.recordRequest(from, part, this.#context.replica.consensus.term, nowMs);
         return;
       case 'lease':
         if (this.#to.member.grant(part)) dirtyFlags.leaseExtended();

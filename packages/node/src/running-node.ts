@@ -417,6 +417,7 @@ export class RunningNode {
     if (consensus.leader !== this.#leader) {
       this.#leader = consensus.leader;
       this.#forwarder.leaderChanged(this.#leader);
+      this.#membershipDriver.leaderChanged(this.#leader);
       outbox.log('info', 'leader-changed', `the leader is ${this.#leader ?? 'unknown'}`, {
         leader: this.#leader ?? null,
         term: consensus.term,

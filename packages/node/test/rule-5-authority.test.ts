@@ -10,7 +10,7 @@ describe('rule 5: the authority lease', () => {
     const granter = new LeaseGranter();
     // The request is sent at 100 (node's clock) and received at 5000 (leader's clock), 30 ms after the last majority
     // contact.
-    granter.recordRequest('n2', { kind: 'leaseAsk', incarnation: 1, sentAtMs: 100 }, 5000);
+    granter.recordRequest('n2', { kind: 'leaseAsk', incarnation: 1, sentAtMs: 100 }, 1, 5000);
     const grant = granter.grant('n2', 3, 4970);
     expect(grant && leaseBaseMs(grant)).toBe(70);
     const lease = new AuthorityLease(800);
@@ -34,7 +34,7 @@ describe('rule 5: the authority lease', () => {
 
   test('is not granted by a leader without a majority', () => {
     const granter = new LeaseGranter();
-    granter.recordRequest('n2', { kind: 'leaseAsk', incarnation: 1, sentAtMs: 100 }, 5000);
+    granter.recordRequest('n2', { kind: 'leaseAsk', incarnation: 1, sentAtMs: 100 }, 1, 5000);
     expect(granter.grant('n2', 3, undefined)).toBeUndefined();
     expect(granter.grant('n3', 3, 5000)).toBeUndefined();
   });

@@ -1,13 +1,23 @@
 """Starts a three-node cluster of any of the compared kinds."""
-from holdfast_cluster import (NATIVE_VIP_TEXT, VIP_TEXT, HoldfastCluster, bench, dummies_text, fence_text,
+import os, subprocess
+
+from holdfast_cluster import (HERE, NATIVE_VIP_TEXT, VIP_TEXT, HoldfastCluster, bench, dummies_text, fence_text,
                               property_text)
 from keepalived_cluster import KeepalivedCluster
 
 NODES = 3
 
 
+def build(program, source, flags=''):
+    """Compiles a small C program, so that the cluster is measured and not an interpreter."""
+    if os.path.exists(program): return
+    os.makedirs(HERE + '/dist', exist_ok=True)
+    subprocess.run(['sh', '-c', 'gcc -D_GNU_SOURCE -O2 -o "$1" "$2" ' + flags, 'sh', program, source], check=True)
+
+
 def new_cluster(side, fencing=False, vip='IPaddr2', dummies=2, unthrottled=False, unsafe=False, detection_ms=1000):
-    """Returns a cluster that is up and idle. `vip` is the agent of the virtual IP: IPaddr2, vip, or None for none."""
+    """Returns a cluster that is up and idle. `vip` is the agent of the virtual IP: IPaddr2, vip, or None for none.
+    `fencing` is False, True for the harness's agent, or 'instant'."""
     if side == 'keepalived':
         c = KeepalivedCluster(NODES, detection_ms)
         c.up()
@@ -23,7 +33,11 @@ def new_cluster(side, fencing=False, vip='IPaddr2', dummies=2, unthrottled=False
         if unsafe: props['unsafe_recovery'] = 'true'
         if unthrottled: props['node_action_limit'] = '100'
         c.text = property_text(**props) + {'IPaddr2': VIP_TEXT, 'vip': NATIVE_VIP_TEXT, None: ''}[vip]
-        c.text += dummies_text(dummies) + (fence_text(c.names) if fencing else '')
+        c.text += dummies_text(dummies)
+        if fencing == 'instant':
+            build(HERE + '/dist/fence_instant', HERE + '/fence_instant.c')
+            c.text += fence_text(c.names, 'fence_instant')
+        elif fencing: c.text += fence_text(c.names)
         c.form()
     c.settle(c.names)
     return c

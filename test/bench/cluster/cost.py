@@ -1,7 +1,7 @@
 """The scenarios for speed and cost without failures. Each returns {figure: [values]}; times are in milliseconds."""
 import collections, contextlib, os, re, subprocess, time
 
-from clusters import NODES, new_cluster
+from clusters import NODES, build, new_cluster
 from holdfast_cluster import CLI, HERE, PEERS, SOCKET, bench, dummies_text
 
 VIP = bench.VIP
@@ -145,13 +145,6 @@ def calls(side, reps, count=200):
 
 
 CIB_WRITE, API_WRITE = HERE + '/dist/cib_write', HERE + '/dist/api_write'
-
-
-def build(program, source, flags=''):
-    """The clients of both sides are small C programs: what is measured is the cluster, not an interpreter."""
-    if os.path.exists(program): return
-    os.makedirs(HERE + '/dist', exist_ok=True)
-    subprocess.run(['sh', '-c', 'gcc -D_GNU_SOURCE -O2 -o "$1" "$2" ' + flags, 'sh', program, source], check=True)
 
 
 def start_client(c, node, count, tag):

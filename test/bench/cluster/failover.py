@@ -103,7 +103,7 @@ def overlap_once(c, victim):
 
 def subsecond(side, reps):
     """keepalived has no leader, so it runs the same crashes for both cases."""
-    c = new_cluster(side, fencing=True, vip='vip', dummies=0, detection_ms=SUBSECOND_MS)
+    c = new_cluster(side, fencing='instant', vip='vip', dummies=0, detection_ms=SUBSECOND_MS)
     victim = lambda leader: place_on(c, leader or side == 'keepalived')
     out = collections.defaultdict(list)
     try:

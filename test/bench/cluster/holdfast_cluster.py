@@ -54,7 +54,7 @@ class HoldfastCluster(bench.Cluster):
         if not os.path.isdir(d):
             os.makedirs(d + '/state')
             json.dump(dict(name=name, stateDir='/var/lib/holdfast', socket=SOCKET, logFile=d + '/holdfastd.log',
-                           agentDirs=[os.path.join(ROOT, 'resource-agents', 'dist', 'ocf')],
+                           agentDirs=[os.path.join(ROOT, 'resource-agents', 'dist', 'ocf')], fenceAgentDirs=['/usr/sbin', HERE + '/dist'],
                            links=[dict(listen='%s%d:7420' % (bench.NET, i + 1))], heartbeatIntervalMs=self.heartbeat_ms,
                            detectionTimeoutMs=self.detection_ms), open(d + '/holdfast.json', 'w'))
         cg = None
@@ -169,9 +169,9 @@ def dummies_text(n, pre='d', interval='10s'):
     return ''.join('primitive %s%d ocf:pacemaker:Dummy op monitor interval=%s timeout=20s\n' % (pre, i, interval) for i in range(1, n + 1))
 
 
-def fence_text(names):
-    return ('primitive fence stonith:fence_netns params pcmk_host_list="%s" pcmk_host_check=static-list '
-            'op monitor interval=60s timeout=20s\n' % ' '.join(names))
+def fence_text(names, agent='fence_netns'):
+    return ('primitive fence stonith:%s params pcmk_host_list="%s" pcmk_host_check=static-list '
+            'op monitor interval=60s timeout=20s\n' % (agent, ' '.join(names)))
 
 
 def property_text(**values):

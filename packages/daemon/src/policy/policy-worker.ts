@@ -66,10 +66,6 @@ port.on('message', (job: PolicyRequest) => {
   }
   const { input: used, result } =
     prepared && isPreparedFor(prepared, input) ? prepared : { input, result: compute(input) };
-  if (process.env.DBG && prepared)
-    process.stderr.write(
-      `PREP ${used !== input}\n${used === input ? JSON.stringify([prepared.input.status, input.status]) : ''}\n`,
-    );
   prepared = undefined;
   newest = { token, input: used };
   reply({ kind: 'compute', token, result, durationMs: Math.round(performance.now() - startMs) });

@@ -45,7 +45,7 @@ export class RequestForwarder {
       return;
     }
     const deadlineMs = nowMs + (request.kind === 'fence' ? 10 * timing.requestMs : timing.requestMs);
-    const leaderDeadlineMs = nowMs + LEADER_WAIT_MS;
+    const leaderDeadlineMs = nowMs + Math.max(LEADER_WAIT_MS, 2 * this.#context.timing.detectionMs);
     const bound = this.#withIncarnation(request);
     const targetIncarnation = request.kind === 'fence' ? this.#incarnationOf(request.node) : 0;
     this.#waiting.set(this.#nextId++, {

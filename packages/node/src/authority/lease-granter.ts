@@ -6,17 +6,28 @@ interface ReceivedRequest {
   readonly receivedAtMs: number;
 }
 
-/** The leader's side of the authority lease. Keeps each node's latest request; grants go out with heartbeats. */
+/**
+ * The leader's side of the authority lease. Keeps each node's latest request; grants go out with heartbeats,
+ * except that a node's first request in a term is answered at once.
+ */
 export class LeaseGranter {
   readonly #requests = new Map<string, ReceivedRequest>();
   readonly #granted = new Map<string, number>();
+  /** Per node, the term and incarnation of its latest request. */
+  readonly #askedIn = new Map<string, { readonly term: number; readonly incarnation: number }>();
+  /** Nodes whose first request in this term has not been answered. */
+  readonly unanswered = new Set<string>();
 
-  recordRequest(from: string, request: LeaseAsk, nowMs: number): void {
+  recordRequest(from: string, request: LeaseAsk, term: number, nowMs: number): void {
     const known = this.#requests.get(from);
     const { incarnation, sentAtMs } = request;
     if (known && known.incarnation > incarnation) return;
     if (known?.incarnation === incarnation && known.sentAtMs >= sentAtMs) return;
     this.#requests.set(from, { incarnation, sentAtMs, receivedAtMs: nowMs });
+    const asked = this.#askedIn.get(from);
+    if (asked?.term === term && asked.incarnation === incarnation) return;
+    this.#askedIn.set(from, { term, incarnation });
+    this.unanswered.add(from);
   }
 
   /**
@@ -40,6 +51,7 @@ export class LeaseGranter {
   /** Discards a node's lease request, because its new incarnation has a different clock. */
   forget(member: string): void {
     this.#requests.delete(member);
+    this.#askedIn.delete(member);
   }
 }
 

@@ -295,7 +295,6 @@ export class OperationExecutor {
       this.#instant.push({ runId, rcCode: OCF.ok, opStatus: OP_STATUS.done, execTimeMs: 0, queueTimeMs: 0 });
       return;
     }
-    if (job.operation === 'start') this.#agents.request(resource);
     this.#outbox.emit({
       kind: 'runAgent',
       run: {
@@ -310,6 +309,7 @@ export class OperationExecutor {
         attributes,
       },
     });
+    if (job.operation === 'start') this.#agents.request(resource);
   }
 
   /** Handles a fence agent's result. Returns false if the run does not belong to a fence device resource. */

@@ -2,7 +2,7 @@ import { type ClusterInformation, holdingSubject } from '@holdfast/model';
 import { computeTransition, readCluster } from '@holdfast/policy-engine';
 import type { ResourceReport, StatusReport } from '@holdfast/protocol';
 import { fenceBans } from '../fence-bans.ts';
-import { clusterView } from '../leader/engine-input/cluster-view.ts';
+import { clusterView, type ViewedState } from '../leader/engine-input/cluster-view.ts';
 import type { FenceBans } from '../leader/fencing/fence-hosts.ts';
 import { ReportRegistry } from '../leader/members/report-registry.ts';
 import { utcOffsetOf } from '../local-time.ts';
@@ -68,10 +68,16 @@ export function ownFenceBans(context: StatusView, operations: OwnRecords): Fence
   return fenceBans(computeTransition(input, { scores: false, definitions: view.configuration }).state);
 }
 
-/** Returns the policy engine input that a leader would build if only this node had reported. */
-export function ownView(context: StatusView, operations: OwnRecords): ClusterInformation {
+/**
+ * Returns the policy engine input that a leader would build if only this node had reported.
+ * @param state the replicated state to assume
+ */
+export function ownView(
+  context: StatusView,
+  operations: OwnRecords,
+  state: ViewedState = context.replica.state,
+): ClusterInformation {
   const { replica, options, incarnation, wallMs } = context;
-  const { state } = replica;
   const histories = [...operations.slots.all()].map((slot) => slot.toReport());
   const registry = new ReportRegistry();
   registry.ingest(options.name, {

@@ -129,7 +129,7 @@ export class TransitionFencing {
       if (this.#seen.get(target) !== states.get(target)) this.#schedule.scheduleLookahead();
       else {
         any = true;
-        this.execute(action, (ok) => ok && this.#schedule.invalidate(`${target} was fenced`));
+        this.execute(action, (ok) => ok && this.#schedule.nodeFailed(`${target} was fenced`));
       }
     }
     return any;

@@ -55,7 +55,7 @@ export class Admissions {
     this.#fencing = fencing;
     this.#schedule = schedule;
     this.#parts = { reports, current, planner };
-    this.losses = new NodeLossPolicy(context, fencing, leases);
+    this.losses = new NodeLossPolicy(context, fencing, leases, current);
     this.voters = new VoterReconciler(context);
     this.resets = new RepeatedResets(context, fencing);
   }
@@ -98,6 +98,7 @@ export class Admissions {
     const { state } = this.#context.replica;
     for (const record of [...state.members.values()]) {
       if (this.#busy.has(record.name)) continue;
+      if (record.status !== 'admitted') this.losses.observeAbsent(record.name);
       this.#considerHello(record);
       if (record.status === 'admitted') this.#considerLoss(record);
       if (record.status === 'admitted') this.#requestReport(record);
@@ -204,7 +205,7 @@ export class Admissions {
       outbox.log('warn', 'member-lost', `${name} is lost`, { node: name, incarnation, unsafe, ...silence });
       this.#reports.drop(name);
       this.#parts.current.memberGone(name);
-      this.#schedule.invalidateAndRetry(`${name} is lost`);
+      this.#schedule.nodeFailed(`${name} is lost`);
     });
   }
 
@@ -245,7 +246,7 @@ export class Admissions {
       const { target, targetIncarnation, device } = proof;
       const text = `${name} was reset by its watchdog`;
       outbox.log('warn', 'fenced', text, { target, targetIncarnation, device, action: 'reboot' });
-      this.#schedule.invalidateAndRetry(`${name} was fenced by its watchdog`);
+      this.#schedule.nodeFailed(`${name} was fenced by its watchdog`);
     });
   }
 

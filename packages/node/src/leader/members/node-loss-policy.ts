@@ -208,9 +208,9 @@ export class NodeLossPolicy {
     const { timing, replica } = this.#context;
     const delayMs = replica.facts.value('no-quorum-delay') ?? 0;
     const allowanceMs = delayMs + replica.facts.value('unsafe-stop-allowance');
-    // No node votes for a new leader until one detection timeout after the contact that the old leases are based on.
-    // Subtracting the lease instead of the detection timeout leaves room for 10% clock drift.
-    const earlierMs = replica.consensus.electedEarly ? this.#sinceMs : this.#sinceMs - timing.leaseMs;
+    // No node votes for a new leader until 0.9 detection timeouts after the contact that the old leases are based on.
+    // Subtracting only 0.7 leaves room for 10% drift of the voter's clock and of the lease holder's.
+    const earlierMs = this.#sinceMs - (replica.consensus.electedEarly ? 0 : 0.7 * timing.detectionMs);
     return Math.max(earlierMs, this.#leases.newestGrantMs(name)) + timing.leaseMs + allowanceMs;
   }
 

@@ -118,6 +118,12 @@ export class TransitionSchedule {
     this.invalidate(reason);
   }
 
+  /** Handles the loss or fencing of a node. Its recovery does not wait for the operations in flight. */
+  nodeFailed(reason: string): void {
+    this.invalidateAndRetry(reason);
+    if (this.#current.walks.length > 0) this.#lookaheadAtMs = this.#context.nowMs;
+  }
+
   /** Requests a new transition when the recheck timer expires, because time-based conditions may have changed. */
   advance(): void {
     if (this.#context.nowMs < this.#recheckAtMs) return;

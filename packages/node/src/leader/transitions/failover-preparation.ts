@@ -15,6 +15,7 @@ export class FailoverPreparation implements TimedPart {
   readonly #reports: ReportRegistry;
   readonly #planner: TransitionPlanner;
   #notBeforeMs = Number.NEGATIVE_INFINITY;
+  #preparedFor: string | undefined;
 
   constructor(context: NodeContext, reports: ReportRegistry, planner: TransitionPlanner) {
     this.#context = context;
@@ -29,11 +30,14 @@ export class FailoverPreparation implements TimedPart {
     let suspect: string | undefined;
     for (const { name, status, incarnation } of replica.state.members.values()) {
       if (status !== 'admitted') continue;
-      if (suspect === undefined && membership.stateOf(name) === 'suspected') suspect = name;
+      const contact = membership.stateOf(name);
+      if (suspect === undefined && (contact === 'suspected' || contact === 'lost')) suspect = name;
       // A new leader waits for the reports of the other nodes.
       else if (!this.#reports.current(name, incarnation)) return;
     }
-    if (suspect === undefined) return;
+    const isNew = suspect !== this.#preparedFor;
+    this.#preparedFor = suspect;
+    if (suspect === undefined || !isNew) return;
     this.#notBeforeMs = nowMs + INTERVAL_FACTOR * timing.detectionMs;
     outbox.emit({ kind: 'prepare', input: this.#planner.viewWithout(suspect, false) });
   }

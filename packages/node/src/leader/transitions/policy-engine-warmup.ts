@@ -5,9 +5,10 @@ import type { OperationExecutor } from '../../member/operation-executor.ts';
 import type { NodeContext } from '../../node-context.ts';
 import { ownView } from '../../status/own-resources.ts';
 import type { TimedPart } from '../../timed-part.ts';
+import type { ViewedState } from '../engine-input/cluster-view.ts';
 
-/** How long the configuration must stay unchanged before the warm-up is repeated with it, in milliseconds. */
-const QUIET_MS = 5000;
+/** Time from the first warm-up, or from the latest configuration change, to the next warm-up, in milliseconds. */
+const QUIET_MS = 1000;
 
 /**
  * Warms up the policy engine on the node that is next in line for leadership, by starting its thread and loading the
@@ -31,6 +32,8 @@ export class PolicyEngineWarmup implements TimedPart {
     const { configIndex } = replica.state;
     if (this.#configIndex === undefined) {
       if (replica.facts.primitives.size === 0 || !(replica.isLeader || this.#isSuccessor())) return;
+      // By then this node has the results of its probes, which make the input realistic.
+      this.#dueMs = nowMs + QUIET_MS;
     } else {
       if (configIndex !== this.#configIndex) this.#dueMs = nowMs + QUIET_MS;
       this.#configIndex = configIndex;
@@ -39,7 +42,17 @@ export class PolicyEngineWarmup implements TimedPart {
       if (!this.#isSuccessor()) return;
     }
     this.#configIndex = configIndex;
-    outbox.emit({ kind: 'prepare', input: ownView(this.#context, this.#operations) });
+    outbox.emit({ kind: 'prepare', input: ownView(this.#context, this.#operations, this.#withoutLeader()) });
+  }
+
+  /** Returns the state after the loss of the leader, so that the warm-up also runs the code for fencing and recovery. */
+  #withoutLeader(): ViewedState {
+    const { state, consensus } = this.#context.replica;
+    const members = new Map(state.members);
+    const leader = members.get(consensus.leader ?? '');
+    if (leader && leader.name !== consensus.self) members.set(leader.name, { ...leader, status: 'lost' });
+    const { configuration, holders, holdings, stopAll, retired, siteTickets } = state;
+    return { configuration, members, holders, holdings, stopAll, retired, siteTickets };
   }
 
   nextDeadlineMs(): number {
