@@ -1,12 +1,12 @@
 /**
- * An esbuild plugin that loads `node:http` and `node:fs` with `process.getBuiltinModule`. An ES import would evaluate
- * their lazy exports: `WebSocket` loads all of undici (40 ms and several MiB per process), and `promises` loads the
- * stream modules.
+ * An esbuild plugin that loads `node:http`, `node:fs` and `node:util` with `process.getBuiltinModule`. An ES import
+ * would evaluate their lazy exports: `WebSocket` loads all of undici (40 ms and several MiB per process), and `promises`
+ * loads the stream modules.
  */
 export const lazyBuiltins = {
   name: 'lazy-builtins',
   setup(build) {
-    build.onResolve({ filter: /^(node:)?(http|fs)$/ }, ({ path }) => ({
+    build.onResolve({ filter: /^(node:)?(http|fs|util)$/ }, ({ path }) => ({
       path: path.replace('node:', ''),
       namespace: 'lazy-builtins',
     }));

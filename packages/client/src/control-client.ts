@@ -1,4 +1,3 @@
-import { randomUUID } from 'node:crypto';
 import { setTimeout } from 'node:timers/promises';
 import { type ClusterInformation, HoldfastError, outlastElection } from '@holdfast/model';
 import {
@@ -168,7 +167,7 @@ export class ControlClient {
     // An in-process handler has no message size limit, so the change is not split.
     const parts = this.#localHandler ? undefined : partsOf(change);
     if (!parts) return this.#call(CONTROL_PATHS.change, { ...body, origin }, options);
-    const staged = randomUUID();
+    const staged = crypto.randomUUID();
     for (const [part, operations] of parts.entries())
       await this.#stage({ staged, part, operations }, options);
     const whole = { staged, parts: parts.length, dryRun, origin };

@@ -1,4 +1,5 @@
 import { type ClientRequest, type IncomingMessage, request } from 'node:http';
+import { connect } from 'node:net';
 import { HoldfastError } from '@holdfast/model';
 
 export interface SocketRequestOptions {
@@ -26,10 +27,11 @@ export function socketRequest(options: SocketRequestOptions): Promise<IncomingMe
     if (signal?.aborted) throw signal.reason;
     const body = options.body === undefined ? undefined : JSON.stringify(options.body);
     const outgoing: ClientRequest = request({
-      socketPath: options.socketPath,
       method: options.method,
       path: options.path,
-      agent: false,
+      // Without an agent and a host name, Node does not compile its pattern for IPv6 addresses, which takes 5 ms.
+      createConnection: () => connect({ path: options.socketPath }),
+      setHost: false,
       headers: {
         host: 'holdfast',
         ...(options.token === undefined ? {} : { authorization: `Bearer ${options.token}` }),

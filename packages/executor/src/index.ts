@@ -5,7 +5,7 @@ export { type InstalledAgentDirectories, missingAgents } from './agents/missing-
 export { createHostExecutor, type HostExecutor, type HostExecutorOptions } from './host-executor.ts';
 export { readSecret } from './secrets/read-secret.ts';
 export { resolveSecrets } from './secrets/resolve-secrets.ts';
-export { raisePriority, restorePriority } from './spawner/cpu-priority.ts';
+export { raisePriority, restorePriority, useRealTimeScheduling } from './spawner/cpu-priority.ts';
 export { dropOomProtection } from './spawner/oom-protection.ts';
 export { LinuxWatchdog, type LinuxWatchdogOptions } from './watchdog/linux-watchdog.ts';
 export { NoWatchdog } from './watchdog/no-watchdog.ts';

@@ -1,4 +1,4 @@
-import { readFile } from 'node:fs/promises';
+import { readFileSync } from 'node:fs';
 import type { Author } from '@holdfast/protocol';
 import type { PeerIdentity } from './peer-identity.ts';
 import type { SystemUsers } from './system-users.ts';
@@ -20,7 +20,7 @@ export async function authorOf(
   if (peer === null) return { user: 'unknown', host: request.host, command };
   if (peer.visitor) return { user: `${peer.visitor.name} (dashboard)`, host: request.host, command };
   const user = await nameOf(peer.uid, users);
-  const login = await loginOf(peer.pid);
+  const login = loginOf(peer.pid);
   const loggedIn =
     login === undefined || login === peer.uid ? '' : `, logged in as ${await nameOf(login, users)}`;
   return { user: user + loggedIn, host: request.host, command };
@@ -30,9 +30,10 @@ async function nameOf(uid: number, users: SystemUsers): Promise<string> {
   return (await users.find(uid))?.name ?? `user ${uid}`;
 }
 
-async function loginOf(pid: number): Promise<number | undefined> {
+/** Reads synchronously: the file is in memory, and an asynchronous read takes four trips through the thread pool. */
+function loginOf(pid: number): number | undefined {
   try {
-    const uid = Number(await readFile(`/proc/${pid}/loginuid`, 'utf8'));
+    const uid = Number(readFileSync(`/proc/${pid}/loginuid`, 'utf8'));
     return uid === UNSET_LOGIN_UID ? undefined : uid;
   } catch {
     return undefined;

@@ -1,3 +1,4 @@
+import { useRealTimeScheduling } from '@holdfast/executor';
 import { CATALOGUE, EXIT, HoldfastError } from '@holdfast/model';
 import { AssertionFailure } from '@holdfast/ports';
 import { loadLocalConfiguration } from '../configuration/local-configuration.ts';
@@ -7,6 +8,9 @@ import { Daemon } from './daemon.ts';
 import { asDiskError } from './disk-error.ts';
 import type { MemberAdapters } from './member-adapters.ts';
 import { ServiceManager } from './service-manager.ts';
+
+/** A detection timeout below this needs real-time scheduling. Milliseconds. */
+const REAL_TIME_BELOW_MS = 1000;
 
 /**
  * Runs the daemon in this process, with configuration, logging, signals and exit codes. SIGTERM and SIGINT start a
@@ -61,9 +65,17 @@ export async function runDaemon(configurationPath: string, adapters: MemberAdapt
     });
     stopOnSignals(daemon, flushed);
     await daemon.start();
+    if (configuration.detectionTimeoutMs < REAL_TIME_BELOW_MS) requestRealTime(flushed);
   } catch (error) {
     fatal(error);
   }
+}
+
+function requestRealTime(logger: DaemonLogger): void {
+  const problem = useRealTimeScheduling();
+  if (problem === undefined) return;
+  const message = `cannot use real-time scheduling (${problem}): on an overloaded host this node may be declared lost`;
+  logger.log({ level: 'warn', event: 'real-time-refused', message, fields: { problem } });
 }
 
 function stopOnSignals(daemon: Daemon, logger: DaemonLogger): void {

@@ -1,5 +1,7 @@
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { createRequire } from 'node:module';
 import { getPriority, setPriority } from 'node:os';
+import { getSystemErrorMessage } from 'node:util';
 
 /** Nice levels by which the daemon is raised. A busy service thread then gets about a ninth of its CPU share. */
 const NICE_BOOST = 10;
@@ -35,6 +37,33 @@ function leadsSession(): boolean {
     .replace(/^.*\) /, '')
     .split(' ');
   return Number(fields[3]) === process.pid;
+}
+
+/** SCHED_RR with SCHED_RESET_ON_FORK, so that no later thread or child process inherits the policy. */
+const REAL_TIME_POLICY = 2 | 0x4000_0000;
+/** The lowest real-time priority, which precedes all ordinary processes and no kernel thread. */
+const REAL_TIME_PRIORITY = 1;
+
+/**
+ * Gives the threads that exist now real-time scheduling, as Corosync does. A nice value only raises their share of the
+ * CPU, which leaves pauses of a second on an overloaded host.
+ * @returns the reason if the system does not permit it
+ */
+export function useRealTimeScheduling(): string | undefined {
+  try {
+    const koffi = createRequire(import.meta.url)('koffi') as {
+      load(path: null): { func(declaration: string): (...values: readonly unknown[]) => number };
+      errno(): number;
+    };
+    const setScheduler = koffi.load(null).func('int sched_setscheduler(int, int, const int *)');
+    for (const thread of threadsOf(process.pid)) {
+      if (setScheduler(thread, REAL_TIME_POLICY, [REAL_TIME_PRIORITY]) !== 0)
+        return getSystemErrorMessage(-koffi.errno());
+    }
+    return undefined;
+  } catch (error) {
+    return (error as Error).message;
+  }
 }
 
 /** Restores the daemon's original priority for a process. @param pid @default the calling thread only */

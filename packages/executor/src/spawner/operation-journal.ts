@@ -63,15 +63,6 @@ export class OperationJournal {
   }
 }
 
-/** Returns whether a journal may have records. One that cannot be read may. */
-export function hasRecords(directory: string): boolean {
-  try {
-    return readdirSync(directory).length > 0;
-  } catch (error) {
-    return (error as NodeJS.ErrnoException).code !== 'ENOENT';
-  }
-}
-
 function tryOrWarn<T>(consequence: string, act: () => T): T | undefined {
   try {
     return act();

@@ -1,9 +1,9 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
+import { existsSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { assert, type Logger } from '@holdfast/ports';
 import { LineSplitter } from './line-splitter.ts';
-import { hasRecords } from './operation-journal.ts';
 import {
   type FromSpawner,
   marksOf,
@@ -93,14 +93,14 @@ export class SpawnerClient {
   }
 
   /**
-   * Adds a user of the spawner. The process starts with the first run, so a node without resources has none. It starts
-   * at once if an earlier spawner has left operations to kill.
+   * Adds a user of the spawner. The process starts with the first run, so a node that never runs an agent has none.
+   * It starts at once if an earlier spawner has created the journal, and may have left operations to kill.
    */
   start(): void {
     assert(!this.#stopping, 'a stopped spawner cannot be restarted');
     this.#users += 1;
     const { journalDirectory: journal } = this.#options;
-    if (this.#waiting.size > 0 || (journal !== undefined && hasRecords(journal))) this.#launchOnce();
+    if (this.#waiting.size > 0 || (journal !== undefined && existsSync(journal))) this.#launchOnce();
   }
 
   #launchOnce(): void {

@@ -61,7 +61,9 @@ export class PolicyEngineWarmup implements TimedPart {
 
   #isSuccessor(): boolean {
     const { leader, self, members } = this.#context.replica.consensus;
-    if (leader === undefined || leader === self) return false;
+    // After a start of the whole cluster, the first voter uses the wait for the election.
+    if (leader === undefined) return members.members.voters.find(({ witness }) => !witness)?.name === self;
+    if (leader === self) return false;
     return findVoter(members.members, self)?.witness === false && campaignRank(this.#context) === 0;
   }
 }
