@@ -213,6 +213,14 @@ describe.skipIf(skipped)('a virtual IP with two servers and a client', () => {
     await agents.expectCode(`${one}:vip`, 'stop', parameters, 0);
   });
 
+  test('is added without the check for another host if the cluster has just taken it from another node', async () => {
+    const parameters = { ip: '10.8.0.91' };
+    sh(`ip -n ${two} addr add 10.8.0.91/24 dev eth0`);
+    await agents.expectCode(`${one}:vip`, 'start', { ...parameters, CRM_meta_previous_node: 'two' }, 0);
+    sh(`ip -n ${two} addr del 10.8.0.91/24 dev eth0`);
+    await agents.expectCode(`${one}:vip`, 'stop', parameters, 0);
+  });
+
   test('is announced again by its monitor, to correct stale ARP caches', async () => {
     const parameters = { ip: '10.8.0.82', arp_count: '1' };
     await agents.expectCode(`${one}:vip`, 'start', parameters, 0);

@@ -20,7 +20,13 @@ import {
   findOtherHolder,
   type LocalHost,
 } from './neighbours.ts';
-import { canonicalAddress, type InterfaceAddress, isInNetwork, isSameFamily, type NetworkInterface } from './network.ts';
+import {
+  canonicalAddress,
+  type InterfaceAddress,
+  isInNetwork,
+  isSameFamily,
+  type NetworkInterface,
+} from './network.ts';
 
 const PARAMETERS = {
   ip: parameter.string({
@@ -280,7 +286,9 @@ function findAddress(
   const { nic } = context.parameters;
   for (const on of all) {
     if (nic !== undefined && on.ifname !== nic) continue;
-    const address = on.addr_info.find(({ local }) => isSameFamily(local, wanted) && canonicalAddress(local) === wanted);
+    const address = on.addr_info.find(
+      ({ local }) => isSameFamily(local, wanted) && canonicalAddress(local) === wanted,
+    );
     if (address !== undefined) return { on, address };
   }
   return undefined;

@@ -58,8 +58,8 @@ export class Consensus extends ConsensusView {
     // back.
     else if (members.voters.length === 1 && members.learners.length === 0)
       this.core.electionDeadlineMs = nowMs;
-    // After a start of the whole cluster there is no leader to wait for. If there is one, a pre-vote disturbs nothing.
-    else if (!isWitness(core)) core.electionDeadlineMs = core.leaderLeaseUntilMs + random() * turnMs(core);
+    else if (core.options.campaignsAtStart && !isWitness(core))
+      core.electionDeadlineMs = core.leaderLeaseUntilMs + random() * turnMs(core);
   }
 
   /** Advances time. Call it at or after `nextDeadlineMs()`; extra calls are harmless. */

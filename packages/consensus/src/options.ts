@@ -22,6 +22,11 @@ export interface ConsensusOptions {
    * @default 2000
    */
   readonly electionTimeoutMaxMs?: number;
+  /**
+   * Whether a member that has just started campaigns as soon as `leaderLeaseMs` permits. That shortens a start of the
+   * whole cluster; if there is a leader, the pre-vote disturbs nothing. @default false
+   */
+  readonly campaignsAtStart?: boolean;
   /** Time between heartbeats (two small messages per member). Commit indexes are sent sooner. @default 200 */
   readonly heartbeatIntervalMs?: number;
   /** Maximum jitter after `suspectLeader`, so that members do not all campaign at once. @default 60 */
@@ -66,6 +71,7 @@ export function resolveOptions(options: ConsensusOptions): ResolvedConsensusOpti
     leaderLeaseMs: options.electionTimeoutMinMs ?? 1000,
     electionTimeoutMinMs: 1000,
     electionTimeoutMaxMs: Math.max(2000, 2 * (options.electionTimeoutMinMs ?? 1000)),
+    campaignsAtStart: false,
     heartbeatIntervalMs: 200,
     suspicionSpreadMs: 60,
     voteRetryMs: (options.heartbeatIntervalMs ?? 200) / 4,

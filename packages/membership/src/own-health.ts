@@ -27,8 +27,7 @@ export class OwnHealthMonitor {
   /** Reassesses this node's health. Returns whether it changed. */
   update(peers: ReadonlyMap<string, Peer>, nowMs: number, options: ResolvedMembershipOptions): boolean {
     if (this.#isLossy(peers.values(), nowMs, options)) this.#lossyUntilMs = nowMs + 2 * options.timeoutMs;
-    if (this.#isIsolated(peers, nowMs, options))
-      this.#isolatedUntilMs = nowMs + 2 * options.timeoutMs;
+    if (this.#isIsolated(peers, nowMs, options)) this.#isolatedUntilMs = nowMs + 2 * options.timeoutMs;
     const before = this.health;
     if (nowMs < this.#lateUntilMs) this.health = 'late';
     else if (nowMs < this.#lossyUntilMs) this.health = 'lossy';
@@ -67,7 +66,8 @@ export class OwnHealthMonitor {
     let silent = 0;
     let healthy = 0;
     let latestMs = Number.NEGATIVE_INFINITY;
-    for (const peer of peers.values()) latestMs = Math.max(latestMs, provenContactMs(peer, options.intervalMs));
+    for (const peer of peers.values())
+      latestMs = Math.max(latestMs, provenContactMs(peer, options.intervalMs));
     for (const peer of peers.values()) {
       if (peer.incarnation === undefined || peer.state === 'left') continue;
       const contactMs = directContactMs(peer, options.intervalMs);

@@ -29,6 +29,16 @@ describe('membership', () => {
     }
   });
 
+  it('detects a crash as fast when other peers have been down for a while', () => {
+    const world = new World(['a', 'b', 'c', 'd'], ['l1']);
+    world.advance(3000);
+    world.crash(world.machine('d'));
+    world.advance(10_000);
+    world.crash(world.machine('c'));
+    world.advance(1005);
+    expect(world.running('a').stateOf('c')).toBe('lost');
+  });
+
   it('keeps a peer alive when one of its two links fails', () => {
     const world = new World(['a', 'b'], ['l1', 'l2']);
     world.advance(2000);

@@ -54,8 +54,8 @@ export class InMemoryWorld {
   policy: (input: ClusterInformation) => PolicyAnswer = (input) => policyAnswer(computeTransition(input));
   /** Time that the policy engine takes, in milliseconds. */
   policyMs = 1;
-  /** The nodes that were asked to warm up the policy engine, in order. */
-  readonly prepared: string[] = [];
+  /** The inputs that nodes gave to their policy engines in advance, in order. */
+  readonly prepared: { readonly node: string; readonly input: ClusterInformation }[] = [];
   /** Computes the services that a node's loss would stop. If undefined, no forecast is made. */
   forecaster: ((input: ClusterInformation, lost: string | null) => readonly LostService[]) | undefined;
   /**
@@ -358,7 +358,7 @@ export class InMemoryWorld {
         }));
         return;
       case 'prepare':
-        this.prepared.push(host.name);
+        this.prepared.push({ node: host.name, input: output.input });
         return;
       case 'foresee': {
         const idle = this.forecaster?.(output.input, output.lost);

@@ -22,11 +22,12 @@ async function monitor(context) {
   appendFileSync(context.runFolder + '/' + context.instance, JSON.stringify(run) + '\\n');
   if (behavior === 'fail') throw new AgentError('the service does not answer');
   if (behavior === 'hang') await new Promise(() => setInterval(() => {}, 1000));
-  return 'running';
+  return behavior === 'stopped' ? 'stopped' : 'running';
 }
-const [start, stop, notify] = [monitor, monitor, monitor];
+const [start, stop, notify, promote, demote] = [monitor, monitor, monitor, monitor, monitor];
+const roles = process.env.PLAIN ? {} : { promote, demote };
 const texts = { name: 'p', version: '1', shortText: 'p', longText: 'p' };
-await runAgent(defineAgent({ ...texts, parameters: {}, prestarted: true, monitor, start, stop, notify }));
+await runAgent(defineAgent({ ...texts, parameters: {}, prestarted: true, monitor, start, stop, notify, ...roles }));
 `;
 
 interface Run {
@@ -91,6 +92,15 @@ async function hang(timeoutMs: number): Promise<{ result: Promise<AgentResult>; 
 }
 
 describe('prestarted processes of an agent', { timeout: 60_000 }, () => {
+  test('wait on a node that has only probed the resource, one for an agent without roles', async () => {
+    writeFileSync(`${launcher()}lain`, `#!/bin/sh\nPLAIN=1 exec ${command()} "$@" plain\n`, { mode: 0o755 });
+    const attributes = { behavior: 'stopped' };
+    const probe = await host.run('ocf:test:plain', 'monitor', { resource: 'standby', attributes });
+    expect(probe.rcCode).toBe(7);
+    const idle = () => host.processes(`${command()} prestart plain`);
+    await expect.poll(() => idle().length, { timeout: 20_000 }).toBe(1);
+  });
+
   test('run one action each, with its environment, exit code and reason', async () => {
     await awaitPool();
     const failed = await run('monitor', 'a', { behavior: 'fail', secret: 'one "two"\nthree' });

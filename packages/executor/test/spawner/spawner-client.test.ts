@@ -173,8 +173,9 @@ describe('a program that exceeds its timeout', () => {
 
 describe('the spawner', () => {
   test('is restarted after being killed, and its operations are killed and reported as interrupted', async () => {
-    const first = client.pid!;
+    expect(client.pid).toBeUndefined();
     const hanging = sh(`echo $$ > ${directory}/agent; exec sleep 30`);
+    const first = client.pid!;
     const agent = await pidFrom('agent');
     await new Promise((resolve) => setTimeout(resolve, 600));
     process.kill(first, 'SIGKILL');

@@ -1,4 +1,10 @@
-import { DEFAULT_TIMING, DETECTION_TIMEOUT_MS, HoldfastError, isSecretName, timingFor } from '@holdfast/model';
+import {
+  DEFAULT_TIMING,
+  DETECTION_TIMEOUT_MS,
+  HoldfastError,
+  isSecretName,
+  timingFor,
+} from '@holdfast/model';
 import type { ForeignFile, ImportReport, MachineSettings, Outcome } from '../import-result.ts';
 import {
   type CorosyncMember,

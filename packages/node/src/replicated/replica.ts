@@ -109,6 +109,7 @@ export class Replica {
       leaderLeaseMs: Math.ceil(0.9 * detectionMs),
       electionTimeoutMinMs: detectionMs,
       electionTimeoutMaxMs: 2 * detectionMs,
+      campaignsAtStart: true,
       // `LeaderSuspicion` staggers campaigns. This jitter separates nodes that get the same rank from different lists.
       suspicionSpreadMs: 8,
     };
