@@ -76,7 +76,7 @@ export async function reconcileSemiSync(
 }
 
 /** Returns true if no semi-synchronous replica is connected, allowing time to reconnect if commits wait. */
-async function hasNoSemiSyncReplica(
+export async function hasNoSemiSyncReplica(
   context: Context,
   sql: Sql,
   { acknowledging, waits }: ReplicationState,

@@ -59,6 +59,15 @@ describe('a start names no previous node', () => {
     expect(previous).toEqual([undefined, undefined]);
   });
 
+  test('if the resource has been stopped for a while', () => {
+    const { world, previous } = running();
+    const role = (value: string) => [{ id: 'm', rules: [], pairs: [{ id: 'r', name: 'target-role', value }] }];
+    world.configure('n1', { resources: [{ ...address('10.0.0.1'), meta: role('Stopped') }] });
+    world.run(11_000);
+    place(world, 'n2');
+    expect(previous).toEqual([undefined, undefined]);
+  });
+
   test('if the start failed on the previous node', () => {
     expect(running(1).previous).toEqual([undefined, undefined]);
   });

@@ -10,9 +10,9 @@ const client = new SpawnerClient({
   journalDirectory: `${directory}/notes`,
 });
 client.start();
-writeFileSync(`${directory}/spawner`, String(client.pid));
 const run = { file: '/bin/sh', env: {}, timeoutMs, graceMs: 200, killWaitMs: 1000, maxOutputBytes: 1000 };
 const service = `setsid sleep 60 >/dev/null 2>&1 & echo $! > ${directory}/service`;
 client.run({ ...run, args: ['-c', service] }, () => {
   client.run({ ...run, args: ['-c', `echo $$ > ${directory}/agent; exec sleep 60`] }, () => {});
 });
+writeFileSync(`${directory}/spawner`, String(client.pid));

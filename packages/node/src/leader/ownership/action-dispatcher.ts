@@ -1,4 +1,4 @@
-import type { ActionGraph, GraphAction } from '@holdfast/model';
+import type { GraphAction } from '@holdfast/model';
 import { executingNode, type GraphWalker } from '@holdfast/transition';
 import type { NodeContext } from '../../node-context.ts';
 import type { Holding, ReplicatedCommand } from '../../replicated/command.ts';
@@ -7,7 +7,6 @@ import type { ActiveTransitions } from '../transitions/active-transitions.ts';
 import type { TransitionSchedule } from '../transitions/computation-schedule.ts';
 import { CommandSender } from './command-sender.ts';
 import { instanceOf, type OwnershipTracker } from './ownership-tracker.ts';
-import { PreviousOwners } from './previous-owners.ts';
 import { hasOpenProbe, type ProbeTracker } from './probe-tracker.ts';
 
 /** The leader components that the dispatcher uses. */
@@ -42,7 +41,6 @@ export class ActionDispatcher {
   readonly #reports: ReportRegistry;
   readonly #ownership: OwnershipTracker;
   readonly #survey: ProbeTracker;
-  readonly #previous: PreviousOwners;
   readonly #current: ActiveTransitions;
   readonly #schedule: TransitionSchedule;
   /** `migrate_to` actions that wait for their target to acknowledge the grant. */
@@ -50,9 +48,8 @@ export class ActionDispatcher {
   /** Actions that found the same migration step already in progress. */
   readonly #overtaken = new Set<number>();
 
-  constructor(context: NodeContext, plan: { number: number; graph: ActionGraph }, parts: DispatchParts) {
-    this.#transition = plan.number;
-    this.#previous = new PreviousOwners(context.replica.state, parts.reports, plan.graph);
+  constructor(context: NodeContext, transition: number, parts: DispatchParts) {
+    this.#transition = transition;
     this.#context = context;
     this.#reports = parts.reports;
     this.#ownership = parts.ownership;
@@ -193,7 +190,7 @@ export class ActionDispatcher {
       this.#fail(walker, action, 'the node is no longer available');
       return;
     }
-    this.commands.send(node, incarnation, this.#transition, this.#previous.addTo(action));
+    this.commands.send(node, incarnation, this.#transition, this.#ownership.previous.addTo(action));
   }
 
   /**

@@ -9,6 +9,7 @@ import type { ReportedState, ReportRegistry } from '../members/report-registry.t
 import type { ActiveTransitions } from '../transitions/active-transitions.ts';
 import { holdingName, MigrationTargets } from './migration-targets.ts';
 import { assessOwnership, hasRecord } from './ownership-evidence.ts';
+import { PreviousOwners } from './previous-owners.ts';
 
 /** Operations that make a resource active somewhere and so need a grant in the log first (S2). */
 const NEEDS_GRANT: ReadonlySet<string> = new Set(['start', 'migrate_to', 'migrate_from', 'promote']);
@@ -33,6 +34,7 @@ interface Findings {
 /** Maintains the log's records of which node may run each exclusive instance, and checks starts against them. */
 export class OwnershipTracker {
   readonly arrivals: MigrationTargets;
+  readonly previous: PreviousOwners;
   readonly #context: NodeContext;
   readonly #reports: ReportRegistry;
   readonly #current: ActiveTransitions;
@@ -49,6 +51,7 @@ export class OwnershipTracker {
     this.#context = context;
     this.#reports = reports;
     this.#current = current;
+    this.previous = new PreviousOwners(context, reports);
     this.arrivals = new MigrationTargets(context, { reports, current, dispatched: this.#dispatched });
   }
 

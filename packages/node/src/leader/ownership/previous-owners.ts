@@ -1,54 +1,77 @@
 import { type ActionGraph, type GraphAction, OCF, OP_STATUS, type ResourceHistory } from '@holdfast/model';
+import { breaksTie } from '@holdfast/fencing';
 import { executingNode } from '@holdfast/transition';
 import { operationDigests } from '../../member/operation-digests.ts';
-import type { ReplicatedState } from '../../replicated/replicated-state.ts';
+import type { NodeContext } from '../../node-context.ts';
 import type { ReportRegistry } from '../members/report-registry.ts';
 
+/** How long an instance may have been stopped, in milliseconds. A move of a database takes several transitions. */
+const RECENT_MS = 10_000;
+
+/** The node that an instance is about to leave, or has just left. */
+interface Owner {
+  readonly node: string;
+  readonly sinceMs: number;
+  /** The digest of the parameters that the instance ran with; undefined if the node is lost. */
+  readonly digest: string | undefined;
+}
+
 /**
- * Tells the agent of a start which node ran the instance until this transition stopped it there or powered that node
+ * Tells the agent of a start on which node the cluster has just stopped the instance, or which node it has just powered
  * off. The agent may then omit checks that only a first start needs, such as the search for another user of an address.
  * Nothing in the cluster's safety depends on it.
  */
 export class PreviousOwners {
-  readonly #state: ReplicatedState;
-  /** The owner at the beginning of the transition, by the id of the start action. */
-  readonly #owners = new Map<number, { readonly node: string; readonly isLost: boolean }>();
+  readonly #context: NodeContext;
+  readonly #reports: ReportRegistry;
+  readonly #owners = new Map<string, Owner>();
 
-  constructor(state: ReplicatedState, reports: ReportRegistry, graph: ActionGraph) {
-    this.#state = state;
+  constructor(context: NodeContext, reports: ReportRegistry) {
+    this.#context = context;
+    this.#reports = reports;
+  }
+
+  /** Records the owners of the instances that a transition stops or recovers. Called before it begins. */
+  observe(graph: ActionGraph): void {
+    const { replica, nowMs: sinceMs } = this.#context;
+    const { members, holdings } = replica.state;
+    for (const [id, owner] of this.#owners) if (sinceMs - owner.sinceMs > RECENT_MS) this.#owners.delete(id);
+    for (const { name: node, status } of members.values()) {
+      if (status !== 'lost') continue;
+      for (const id of holdings.heldAt(node)) this.#owners.set(id, { node, sinceMs, digest: undefined });
+    }
     for (const { action } of graph.synapses) {
-      if (action.operation !== 'start' || !action.resource) continue;
-      const [owner, other] = state.holders.get(action.resource.id) ?? [];
-      if (!owner || other || owner.node === executingNode(action)) continue;
-      const isLost = state.members.get(owner.node)?.status === 'lost';
-      if (isLost || showsRunning(reports.get(owner.node)?.histories.get(action.resource.id), action))
-        this.#owners.set(action.id, { node: owner.node, isLost });
+      if (action.operation !== 'stop' || !action.resource) continue;
+      const node = executingNode(action);
+      const digest = runningDigest(this.#reports.get(node)?.histories.get(action.resource.id));
+      if (digest !== undefined) this.#owners.set(action.resource.id, { node, sinceMs, digest });
     }
   }
 
-  /** Returns the action with `CRM_meta_previous_node`, if there is such a node. */
+  /** Returns the action with `CRM_meta_previous_node`, if it is the first start after such a stop. */
   addTo(action: GraphAction): GraphAction {
-    const owner = this.#owners.get(action.id);
-    if (!owner || (owner.isLost && !this.#isPoweredOff(owner.node))) return action;
+    const id = action.operation === 'start' ? action.resource?.id : undefined;
+    const owner = id === undefined ? undefined : this.#owners.get(id);
+    if (id === undefined || !owner) return action;
+    this.#owners.delete(id);
+    if (this.#context.nowMs - owner.sinceMs > RECENT_MS || !this.#isTakeover(action, owner)) return action;
     return { ...action, attributes: { ...action.attributes, CRM_meta_previous_node: owner.node } };
   }
 
-  /** An operator's confirmation and `unsafe-recovery` do not count, because the node may in fact be running. */
-  #isPoweredOff(node: string): boolean {
-    const { members, proofs } = this.#state;
+  #isTakeover(start: GraphAction, { node, digest }: Owner): boolean {
+    // With other parameters, the start is the first one of a different instance.
+    if (digest !== undefined)
+      return digest === operationDigests(start, { operation: 'start', intervalMs: 0 }, undefined).opDigest;
+    // An operator's confirmation and `unsafe-recovery` do not count, because the node may in fact be running.
+    const { members, proofs } = this.#context.replica.state;
     const method = proofs.get(node)?.method;
-    return members.get(node)?.status === 'fenced' && (method === 'off' || method === 'reset');
+    return members.get(node)?.status === 'fenced' && method !== undefined && breaksTie(method);
   }
 }
 
-/** Returns whether a history shows the instance running with the parameters of this start, and so the same instance. */
-function showsRunning(history: ResourceHistory | undefined, start: GraphAction): boolean {
-  const { opDigest } = operationDigests(start, { operation: 'start', intervalMs: 0 }, undefined);
-  return (history?.operations ?? []).some(
-    (each) =>
-      each.intervalMs === 0 &&
-      each.opStatus === OP_STATUS.done &&
-      each.rcCode === OCF.ok &&
-      each.opDigest === opDigest,
-  );
+/** Returns the parameter digest of a healthy instance. A failure may have been caused by what the checks look for. */
+function runningDigest(history: ResourceHistory | undefined): string | undefined {
+  const latest = history?.operations.at(-1);
+  if (latest?.opStatus !== OP_STATUS.done || latest.rcCode !== OCF.ok) return undefined;
+  return history?.operations.findLast(({ intervalMs }) => intervalMs === 0)?.opDigest;
 }

@@ -44,7 +44,8 @@ export class TransitionWalk implements ActiveTransition {
     this.#parts = parts;
     this.number = number;
     this.#startedAtMs = context.nowMs;
-    this.#dispatcher = new ActionDispatcher(context, plan, parts);
+    this.#dispatcher = new ActionDispatcher(context, number, parts);
+    parts.ownership.previous.observe(graph);
     const { holdings, retired, configuration } = replica.state;
     const withTimeouts = withOriginalTimeouts(withNumberedStops(graph, parts.reports), parts.reports);
     const ordered = withRenamedProbedLast(withTimeouts, retired, facts);
