@@ -2,7 +2,7 @@
 import { chmodSync, existsSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { build } from 'esbuild';
-import { COMPILER_FLAGS } from '../packages/daemon/src/lifecycle/compiler-flags.ts';
+import { V8_FLAGS } from '../packages/daemon/src/lifecycle/v8-flags.ts';
 import { buildAgents } from '../resource-agents/build.mjs';
 import { bundleCli } from './bundle-cli.mjs';
 import { bundleDashboard } from './bundle-dashboard.mjs';
@@ -22,7 +22,7 @@ const PROGRAMS = [
   {
     file: 'packages/daemon/dist/bundle/policy-worker.mjs',
     entry: 'packages/daemon/src/policy/policy-worker.ts',
-    cacheFlags: COMPILER_FLAGS,
+    cacheFlags: V8_FLAGS,
   },
   {
     file: 'packages/daemon/dist/bundle/access-worker.mjs',

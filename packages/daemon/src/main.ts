@@ -6,11 +6,11 @@ import { raisePriority } from '@holdfast/executor';
 import { EXIT } from '@holdfast/model';
 import { ClusterNode } from '@holdfast/node';
 import { DEFAULT_CONFIGURATION_PATH } from './configuration/local-configuration.ts';
-import { COMPILER_FLAGS } from './lifecycle/compiler-flags.ts';
 import { GOSSIP_TOPICS } from './lifecycle/gossip-topics.ts';
 import { hostAdapters, type ProgramFiles } from './lifecycle/host-adapters.ts';
 import { networkAdapters } from './lifecycle/network-adapters.ts';
 import { runDaemon } from './lifecycle/run-daemon.ts';
+import { V8_FLAGS } from './lifecycle/v8-flags.ts';
 import { DAEMON_VERSION } from './lifecycle/version.ts';
 
 const USAGE = `usage: holdfastd [--config FILE]
@@ -58,7 +58,7 @@ if (values.version) process.stdout.write(`holdfastd ${DAEMON_VERSION}\n`);
 else if (values.help) process.stdout.write(USAGE);
 else {
   raisePriority();
-  for (const flag of COMPILER_FLAGS) setFlagsFromString(flag);
+  for (const flag of V8_FLAGS) setFlagsFromString(flag);
   void runDaemon(values.config, {
     ...networkAdapters(GOSSIP_TOPICS),
     ...hostAdapters(programFiles()),

@@ -61,7 +61,9 @@ describe('a start names no previous node', () => {
 
   test('if the resource has been stopped for a while', () => {
     const { world, previous } = running();
-    const role = (value: string) => [{ id: 'm', rules: [], pairs: [{ id: 'r', name: 'target-role', value }] }];
+    const role = (value: string) => [
+      { id: 'm', rules: [], pairs: [{ id: 'r', name: 'target-role', value }] },
+    ];
     world.configure('n1', { resources: [{ ...address('10.0.0.1'), meta: role('Stopped') }] });
     world.run(11_000);
     place(world, 'n2');

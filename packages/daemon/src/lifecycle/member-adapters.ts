@@ -28,6 +28,8 @@ export interface TransportRequest {
   /** The listen addresses; empty for a joiner, which accepts no connections. */
   readonly listen: readonly string[];
   readonly logger: Logger;
+  /** The cluster's detection timeout; absent for a node that is still joining. */
+  readonly detectionTimeoutMs?: number;
 }
 
 /** Factories for all I/O dependencies of a node, so that tests can control a daemon's disk and network. */

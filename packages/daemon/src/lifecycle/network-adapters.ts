@@ -10,6 +10,8 @@ import {
   Libp2pTransport,
   loadIdentity,
   requestOutOfBand,
+  TRANSPORT_TIMING,
+  type TransportTiming,
 } from '@holdfast/transport';
 import type { DaemonIdentity, MemberAdapters } from './member-adapters.ts';
 
@@ -56,13 +58,14 @@ export function networkAdapters(gossipTopics: readonly string[]): NetworkAdapter
         throw new HoldfastError('TOKEN_INVALID', { problem: 'it contains no valid key' });
       }
     },
-    createTransport: async ({ identity, listen, logger }) =>
+    createTransport: async ({ identity, listen, logger, detectionTimeoutMs }) =>
       new Libp2pTransport({
         identity: (identity as Libp2pIdentity).identity,
         listen,
         topics: listen.length > 0 ? gossipTopics : [],
         joinerProtocols: [JOIN_PROTOCOL, STANDING_PROTOCOL],
         logger,
+        timing: linkTiming(detectionTimeoutMs),
       }),
     queryIdentity: async (identity, peers) => {
       const responses = await requestOutOfBand({
@@ -74,6 +77,14 @@ export function networkAdapters(gossipTopics: readonly string[]): NetworkAdapter
       });
       return responses.flatMap(readIdentityStatus);
     },
+  };
+}
+
+/** With a short detection timeout, traffic must leave a failed link sooner, or the leases that it carries would expire. */
+function linkTiming(detectionTimeoutMs = Number.POSITIVE_INFINITY): Partial<TransportTiming> {
+  return {
+    stuckMs: Math.min(TRANSPORT_TIMING.stuckMs, 0.3 * detectionTimeoutMs),
+    silentMs: Math.min(TRANSPORT_TIMING.silentMs, 0.4 * detectionTimeoutMs),
   };
 }
 

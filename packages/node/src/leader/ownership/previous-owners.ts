@@ -1,5 +1,5 @@
-import { type ActionGraph, type GraphAction, OCF, OP_STATUS, type ResourceHistory } from '@holdfast/model';
 import { breaksTie } from '@holdfast/fencing';
+import { type ActionGraph, type GraphAction, OCF, OP_STATUS, type ResourceHistory } from '@holdfast/model';
 import { executingNode } from '@holdfast/transition';
 import { operationDigests } from '../../member/operation-digests.ts';
 import type { NodeContext } from '../../node-context.ts';
