@@ -15,10 +15,11 @@ export const CACHED_BUNDLE_OPTIONS = {
   lineLimit: 200,
 };
 
-/** Runs in a Node.js process that has the program's V8 flags, because V8 rejects a cache made with other flags. */
+/** Sets the V8 flags in the way that the program does, because V8 rejects a cache made with other flags. */
 const WRITE_CACHE = `
 const { readFileSync, writeFileSync } = require('node:fs');
-const [source, cache] = process.argv.slice(1);
+const [source, cache, ...flags] = process.argv.slice(1);
+for (const flag of flags) require('node:v8').setFlagsFromString(flag);
 const script = new (require('node:vm').Script)(readFileSync(source, 'latin1'), { filename: source });
 writeFileSync(cache, script.createCachedData());`;
 
@@ -28,7 +29,7 @@ export function sourceOf(file) {
 }
 
 /** Writes the program `file`, which runs the bundle `sourceOf(file)` from its code cache, or without it if it must. */
-export function writeCachedProgram(file, nodeFlags) {
+export function writeCachedProgram(file, v8Flags) {
   const source = sourceOf(file);
   // V8 needs two bytes per character for the whole source if one character does. esbuild leaves those in regular
   // expressions unescaped.
@@ -41,7 +42,7 @@ export function writeCachedProgram(file, nodeFlags) {
   writeFileSync(source, `${text}\n//${digest}`);
   const cache = `${source}.${digest}.${process.arch}.cache`;
   // A fixed seed makes the cache reproducible. V8 does not count it among the flags that must match.
-  execFileSync(process.execPath, [...nodeFlags, '--random-seed=1', '--eval', WRITE_CACHE, source, cache]);
+  execFileSync(process.execPath, ['--random-seed=1', '--eval', WRITE_CACHE, '--', source, cache, ...v8Flags]);
   writeFileSync(file, loaderText(basename(source), digest.length));
 }
 

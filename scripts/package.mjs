@@ -189,6 +189,8 @@ function isWanted(path, platform) {
     [NOT_RUN, NO_PROGRAM, OWN_TOOLS].some((each) => each.test(path))
   )
     return false;
+  // A code cache is made by running Node.js, and is valid only for that architecture.
+  if (path.endsWith('.cache')) return path.endsWith(`.${platform.split('-').at(-1)}.cache`);
   const prebuilt = /\/prebuilds\/([^/]+)/.exec(path)?.[1];
   return prebuilt === undefined || prebuilt === platform;
 }

@@ -19,7 +19,6 @@ import {
   waitForGtid,
 } from './replication-state.ts';
 import { startScheduler, stopScheduler } from './scheduled-events.ts';
-import { hasNoSemiSyncReplica } from './semi-sync.ts';
 import { killServer, replicaServerId } from './server.ts';
 import { quoted, RefusedError, Sql } from './sql.ts';
 
@@ -96,23 +95,20 @@ export async function promote(context: Context, instance: MariadbInstance): Prom
     `set global rpl_semi_sync_master_enabled=${waits ? 'on' : 'off'}; set global read_only=off`,
   );
   const own = await addresses.of(self);
-  const repoint = async (node: string): Promise<boolean> => {
+  const repoint = async (node: string) => {
     const address = await addresses.of(node);
-    if (!address || !own) return false;
+    if (!address || !own) return;
     await replicateFrom(context, new Sql(context, address), {
       address: own,
       acknowledges: synchronous !== 'off',
     });
-    return true;
   };
   // A replica that cannot be reconfigured here is reconfigured by its next monitor.
-  const [repointed] = await Promise.all([
-    Promise.all(followers.map((node) => repoint(node).catch(() => false))),
+  await Promise.all([
     board.report({ role: 'primary', position: since, unit: 'transactions', atMs: Date.now() }),
     board.setPromotionScore(SCORE.promoted),
+    ...followers.map((node) => repoint(node).catch(() => undefined)),
   ]);
-  // A commit that precedes the replica's connection is never acknowledged, and blocks all writes until the next monitor.
-  if (repointed.includes(true)) await hasNoSemiSyncReplica(context, sql, await readReplicationState(sql));
   await startScheduler(context, sql);
 }
 

@@ -189,9 +189,8 @@ export async function replicateFrom(
   const [written, applied] = ['@@global.gtid_binlog_pos', '@@global.gtid_slave_pos'];
   const statements = [
     'stop slave',
-    // The position must include the transactions that this server wrote as a primary. Only then is it set, because
-    // a read-only server refuses that statement from the replication user.
-    `execute immediate if(${written} in ('', ${applied}), 'do 0', 'set global gtid_slave_pos=${written}')`,
+    // The position must include the transactions that this server wrote as a primary.
+    `set global gtid_slave_pos=if(${written}='', ${applied}, ${written})`,
     acknowledgement(acknowledges),
     `change master to ${source.join(', ')}`,
     'start slave',

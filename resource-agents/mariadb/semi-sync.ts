@@ -76,7 +76,7 @@ export async function reconcileSemiSync(
 }
 
 /** Returns true if no semi-synchronous replica is connected, allowing time to reconnect if commits wait. */
-export async function hasNoSemiSyncReplica(
+async function hasNoSemiSyncReplica(
   context: Context,
   sql: Sql,
   { acknowledging, waits }: ReplicationState,

@@ -148,7 +148,7 @@ export const vip = defineAgent({
     if (found === undefined) return;
     try {
       await ip(context, deletion(found));
-      // The kernel has confirmed the removal, and the next node is waiting. Any other entry for the address stays listed.
+      // The kernel has confirmed the removal, and the next node is waiting. Other entries for the address stay listed.
       listings.set(context, { ...host, interfaces: host.interfaces.map((on) => without(on, found.address)) });
     } catch (error) {
       // Ignore a failure if the address is gone: a concurrent stop under the resource's old name may have removed it.

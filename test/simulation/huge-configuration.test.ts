@@ -63,7 +63,8 @@ it('losing the leader while half of a thousand services are deleted takes one el
   run.run(300);
   world.powerOff(name, 'test');
   run.run(60_000, () => active().length === wanted - COUNT / 2);
-  run.run(10_000);
+  // Some services move back once the old leader has booted.
+  run.run(30_000);
   expect(new Set(active()).size).toBe(wanted - COUNT / 2);
   expect(active()).toHaveLength(wanted - COUNT / 2);
   expect(leader()?.term).toBe(term + 1);

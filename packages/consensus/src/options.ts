@@ -11,9 +11,9 @@ export interface ConsensusOptions {
    */
   readonly leaderLeaseMs?: number;
   /**
-   * Lower bound of the randomized election timeout, and the CheckQuorum timeout. A larger value means fewer spurious elections but slower
-   * failover. Use at least 3 x heartbeatIntervalMs + one round trip, so that one lost heartbeat is harmless.
-   * @default 1000
+   * Lower bound of the randomized election timeout, and the CheckQuorum timeout. A larger value means fewer spurious
+   * elections but slower failover. Use at least 3 x heartbeatIntervalMs + one round trip, so that one lost heartbeat is
+   * harmless. @default 1000
    */
   readonly electionTimeoutMinMs?: number;
   /**

@@ -54,7 +54,7 @@ export class MembershipDriver {
     for (const event of events) this.#handleEvent(event);
   }
 
-  /** Requests a lease from a new leader at once. A start would otherwise be refused until two heartbeats have passed. */
+  /** Requests a lease from a new leader at once. Starts would otherwise be refused for two heartbeats. */
   leaderChanged(leader: string | undefined): void {
     const { outbox, options, incarnation, nowMs } = this.#context;
     if (leader !== undefined && leader !== options.name)

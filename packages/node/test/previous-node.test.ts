@@ -59,13 +59,24 @@ describe('a start names no previous node', () => {
     expect(previous).toEqual([undefined, undefined]);
   });
 
-  test('if the resource has been stopped for a while', () => {
+  test('if the parameters changed while the lost node could not be fenced', () => {
+    const { world, previous } = running();
+    world.fenceWorks = false;
+    world.kill('n3', true);
+    world.run(3000);
+    place(world, 'n2', '10.0.0.2');
+    world.fenceWorks = true;
+    world.run(30_000);
+    expect(previous).toEqual([undefined, undefined]);
+  });
+
+  test('if the resource was stopped by the operator, however briefly', () => {
     const { world, previous } = running();
     const role = (value: string) => [
       { id: 'm', rules: [], pairs: [{ id: 'r', name: 'target-role', value }] },
     ];
     world.configure('n1', { resources: [{ ...address('10.0.0.1'), meta: role('Stopped') }] });
-    world.run(11_000);
+    world.run(1000);
     place(world, 'n2');
     expect(previous).toEqual([undefined, undefined]);
   });

@@ -1,7 +1,7 @@
 import type { AttributeBlock } from '@holdfast/model';
 import { type ApiRequest, type ApiResponse, type DlmView, warningsOf } from '@holdfast/protocol';
 import { describe, expect, test } from 'vitest';
-import { bootCluster, fenceDevice } from './cluster-fixtures.ts';
+import { bootCluster, fenceDevice, primitive } from './cluster-fixtures.ts';
 import { InMemoryWorld } from './in-memory-world.ts';
 
 const NAMES = ['n1', 'n2', 'n3'];
@@ -86,6 +86,20 @@ describe('rule 26: a member of a DLM lockspace', () => {
     expect(members(world)).toEqual([1, 2, 3]);
     world.run(20_000);
     expect(members(world)).toEqual([1, 2]);
+  });
+
+  test('is reset by its watchdog if it only runs the controller, which would not survive its fencing', () => {
+    const world = new InMemoryWorld();
+    bootCluster(world, NAMES);
+    const child = { ...primitive('dlm'), provider: 'holdfast', type: 'dlm' };
+    const resources = [{ kind: 'clone', id: 'dlms', child, meta: [], params: [] } as const];
+    world.configure('n1', { resources, options: option('fencing-watchdog-timeout', '2s') });
+    world.run(5000);
+    // A node without quorum stops the controller if it can.
+    world.slow.set('n3 stop dlm', 60_000);
+    const { boots } = world.host('n3');
+    world.isolate('n3');
+    expect(world.run(20_000, () => world.host('n3').boots > boots)).toBe(true);
   });
 
   test('that has left the cluster cannot be removed from it until it is fenced', () => {

@@ -88,14 +88,14 @@ export class LinkTable {
   best(name: string): PeerLink | undefined {
     const connected = this.of(name).filter((link) => link.current);
     if (connected.length < 2) return connected[0];
-    const { stuckMs } = this.#owner.timing;
+    const { stuckMs, lagMs } = this.#owner.timing;
     const nowMs = performance.now();
     const delivering = this.#delivering(connected, nowMs);
     const trusted = (links: PeerLink[]) => links.filter((link) => !link.isPenalized(nowMs));
     const choices = [trusted(delivering), delivering, trusted(connected), connected];
     const candidates = choices.find(({ length }) => length > 0)!;
     const shortestSilenceMs = Math.min(...candidates.map((link) => link.current!.silentMs(nowMs)));
-    const chosen = candidates.find((link) => link.current!.silentMs(nowMs) <= shortestSilenceMs + stuckMs);
+    const chosen = candidates.find((link) => link.current!.silentMs(nowMs) <= shortestSilenceMs + lagMs);
     // Receiving data does not prove that the outbound direction works, so verify it with a ping.
     chosen?.current?.ping(nowMs, stuckMs);
     return chosen;

@@ -48,8 +48,10 @@ export interface TransportTiming {
   readonly silentMs: number;
   /** Timeout of each TCP probe of a silent path; more than one round trip. */
   readonly probeTimeoutMs: number;
-  /** A link is avoided if its send queue is stuck for this long, or if it is silent this much longer than another. */
+  /** A link is avoided if its send queue is stuck, or a ping is unanswered, for this long. */
   readonly stuckMs: number;
+  /** A link is avoided if it is silent this much longer than another. Less than the heartbeat interval. */
+  readonly lagMs: number;
   /**
    * Timeout from the TCP connect until the link is ready. Noise, yamux and the hello take seven round trips. An
    * authenticated inbound connection has the same time to send its hello.
@@ -84,6 +86,7 @@ export const TRANSPORT_TIMING: TransportTiming = {
   silentMs: 400,
   probeTimeoutMs: 300,
   stuckMs: 300,
+  lagMs: 150,
   helloTimeoutMs: 2000,
   handlerTimeoutMs: 60_000,
 };

@@ -255,7 +255,7 @@ export class Member implements MeasuredMember {
     const transport = await options.adapters.createTransport({
       identity: options.identity,
       listen: options.configuration.links.map((link) => link.listen),
-      detectionTimeoutMs: options.configuration.detectionTimeoutMs,
+      timing: options.configuration,
       logger: options.logger,
     });
     const member = new Member(options, transport);

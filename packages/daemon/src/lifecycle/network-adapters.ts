@@ -1,6 +1,11 @@
 import { rmSync } from 'node:fs';
 import { HoldfastError } from '@holdfast/model';
-import { type IdentityStanding, JOIN_PROTOCOL, STANDING_PROTOCOL } from '@holdfast/protocol';
+import {
+  type IdentityStanding,
+  JOIN_PROTOCOL,
+  type MemberTiming,
+  STANDING_PROTOCOL,
+} from '@holdfast/protocol';
 import {
   createIdentity,
   generateIdentity,
@@ -58,14 +63,14 @@ export function networkAdapters(gossipTopics: readonly string[]): NetworkAdapter
         throw new HoldfastError('TOKEN_INVALID', { problem: 'it contains no valid key' });
       }
     },
-    createTransport: async ({ identity, listen, logger, detectionTimeoutMs }) =>
+    createTransport: async ({ identity, listen, logger, timing }) =>
       new Libp2pTransport({
         identity: (identity as Libp2pIdentity).identity,
         listen,
         topics: listen.length > 0 ? gossipTopics : [],
         joinerProtocols: [JOIN_PROTOCOL, STANDING_PROTOCOL],
         logger,
-        timing: linkTiming(detectionTimeoutMs),
+        timing: timing ? linkTiming(timing) : {},
       }),
     queryIdentity: async (identity, peers) => {
       const responses = await requestOutOfBand({
@@ -80,9 +85,10 @@ export function networkAdapters(gossipTopics: readonly string[]): NetworkAdapter
   };
 }
 
-/** With a short detection timeout, traffic must leave a failed link sooner, or the leases that it carries would expire. */
-function linkTiming(detectionTimeoutMs = Number.POSITIVE_INFINITY): Partial<TransportTiming> {
+/** Traffic must leave a failed link after one missed heartbeat, or the leases that it renews would expire. */
+function linkTiming({ heartbeatIntervalMs, detectionTimeoutMs }: MemberTiming): Partial<TransportTiming> {
   return {
+    lagMs: Math.min(TRANSPORT_TIMING.lagMs, 0.75 * heartbeatIntervalMs),
     stuckMs: Math.min(TRANSPORT_TIMING.stuckMs, 0.3 * detectionTimeoutMs),
     silentMs: Math.min(TRANSPORT_TIMING.silentMs, 0.4 * detectionTimeoutMs),
   };

@@ -1,4 +1,4 @@
-import { execFileSync, spawn } from 'node:child_process';
+import { execFileSync, spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
@@ -70,3 +70,40 @@ describe.runIf(process.getuid?.() === 0 && existsSync('/proc/self/autogroup'))(
     });
   },
 );
+
+/** Prints the scheduling policies (field 41 of `stat`) of the process, of a later thread and of a child process. */
+const REAL_TIME_SCRIPT = `
+const { execFileSync } = await import('node:child_process');
+const { once } = await import('node:events');
+const { readFileSync } = await import('node:fs');
+const { Worker } = await import('node:worker_threads');
+const { useRealTimeScheduling } = await import(${JSON.stringify(MODULE)});
+const problem = useRealTimeScheduling();
+const code = "import('node:worker_threads').then(({ parentPort }) => " +
+  "parentPort.postMessage(process.getBuiltinModule('fs').readFileSync('/proc/thread-self/stat', 'utf8')))";
+const [thread] = await once(new Worker(code, { eval: true }), 'message');
+const stats = [readFileSync('/proc/self/stat', 'utf8'), thread, String(execFileSync('cat', ['/proc/self/stat']))];
+console.log(JSON.stringify({ problem, policies: stats.map((stat) => Number(stat.split(' ')[40])) }));
+`;
+
+describe.runIf(spawnSync('chrt', ['--rr', '1', 'true']).status === 0)('real-time scheduling', () => {
+  const run = (...prefix: string[]): unknown => {
+    const node = [process.execPath, '--no-warnings', '--input-type=module', '--eval', REAL_TIME_SCRIPT];
+    return JSON.parse(execFileSync('env', [...prefix, ...node], { encoding: 'utf8' }));
+  };
+
+  test('is inherited by neither a later thread nor a child process', () => {
+    expect(run()).toEqual({ policies: [2, 0, 0] });
+  });
+
+  test('reports the reason if the system refuses it', () => {
+    const unprivileged = [
+      'prlimit',
+      '--rtprio=0',
+      'setpriv',
+      '--bounding-set=-sys_nice',
+      '--inh-caps=-sys_nice',
+    ];
+    expect(run(...unprivileged)).toEqual({ problem: 'operation not permitted', policies: [0, 0, 0] });
+  });
+});

@@ -122,9 +122,9 @@ export class ActionDispatcher {
       // The instance has just stopped elsewhere and its release is in flight. A grant that follows the release in the
       // log is committed in the same round. The start gate is checked after that commit.
       const rivals = this.#ownership.rivals(action, holding);
-      const releasing = rivals.filter((each) => this.#ownership.isReleasing(each)).length;
-      if (releasing > 0) {
-        if (releasing < rivals.length || this.#ownership.isGranted(holding)) return 'wait';
+      if (rivals.some((each) => this.#ownership.isReleasing(each))) {
+        const areEnding = rivals.every((each) => this.#ownership.isEnding(each));
+        if (!areEnding || this.#ownership.isGranted(holding)) return 'wait';
         return { action, node, incarnation, holding, followsRelease: true };
       }
     }

@@ -40,7 +40,8 @@ export class OwnershipTracker {
   readonly #current: ActiveTransitions;
   /** Per ownership record name, the last transition that dispatched a start for it. */
   readonly #dispatched = new Map<string, number>();
-  readonly #releasing = new Set<string>();
+  /** Ownership records whose release is in flight. The value is false if the same entry grants the instance again. */
+  readonly #releasing = new Map<string, boolean>();
   /** Nodes with an ownership record that is kept only because a start from an earlier transition could still arrive. */
   readonly #awaitingBarrier = new Set<string>();
   /** Cache of histories known to show an active instance. Hundreds are unchanged from one report to the next. */
@@ -142,6 +143,11 @@ export class OwnershipTracker {
 
   isReleasing(holding: Holding): boolean {
     return this.#releasing.has(holdingName(holding));
+  }
+
+  /** Returns true if an entry in flight ends this node's ownership, rather than renewing its record. */
+  isEnding(holding: Holding): boolean {
+    return this.#releasing.get(holdingName(holding)) === true;
   }
 
   /**
@@ -279,7 +285,8 @@ export class OwnershipTracker {
     if (stopped.length > 0) commands.push({ kind: 'release', holdings: stopped, evidence: 'stopped' });
     if (commands.length === 0) return;
     const keys = [...stopped, ...moved, ...reported, ...arrived].map(holdingName);
-    for (const key of keys) this.#releasing.add(key);
+    for (const key of keys) this.#releasing.set(key, false);
+    for (const each of [...stopped, ...reported]) this.#releasing.set(holdingName(each), true);
     this.#context.replica.propose(commands, (outcomes) => {
       for (const key of keys) this.#releasing.delete(key);
       // Review again, because a stop that was reported meanwhile applies to the ownership record just granted.

@@ -25,23 +25,39 @@ export class PreviousOwners {
   readonly #context: NodeContext;
   readonly #reports: ReportRegistry;
   readonly #owners = new Map<string, Owner>();
+  /** Per lost node, the log index of the configuration in the first transition after its loss. */
+  readonly #lostWith = new Map<string, number>();
 
   constructor(context: NodeContext, reports: ReportRegistry) {
     this.#context = context;
     this.#reports = reports;
   }
 
-  /** Records the owners of the instances that a transition stops or recovers. Called before it begins. */
+  /** Records the owners of the instances that a transition moves or recovers. Called before it begins. */
   observe(graph: ActionGraph): void {
     const { replica, nowMs: sinceMs } = this.#context;
-    const { members, holdings } = replica.state;
+    const { members, holdings, configIndex } = replica.state;
     for (const [id, owner] of this.#owners) if (sinceMs - owner.sinceMs > RECENT_MS) this.#owners.delete(id);
     for (const { name: node, status } of members.values()) {
-      if (status !== 'lost') continue;
-      for (const id of holdings.heldAt(node)) this.#owners.set(id, { node, sinceMs, digest: undefined });
+      if (status !== 'lost') {
+        this.#lostWith.delete(node);
+        continue;
+      }
+      // A lost node has no history that shows its parameters, so any later change of the configuration counts.
+      const isUnchanged = (this.#lostWith.get(node) ?? configIndex) === configIndex;
+      if (isUnchanged) this.#lostWith.set(node, configIndex);
+      for (const id of holdings.heldAt(node)) {
+        if (isUnchanged) this.#owners.set(id, { node, sinceMs, digest: undefined });
+        else this.#owners.delete(id);
+      }
     }
-    for (const { action } of graph.synapses) {
-      if (action.operation !== 'stop' || !action.resource) continue;
+    const actions = graph.synapses.map(({ action }) => action);
+    const started = new Set(
+      actions.filter(({ operation }) => operation === 'start').map((each) => each.resource?.id),
+    );
+    for (const action of actions) {
+      // A stop without a start is not a move: the operator may be about to give the address to another host.
+      if (action.operation !== 'stop' || !action.resource || !started.has(action.resource.id)) continue;
       const node = executingNode(action);
       const digest = runningDigest(this.#reports.get(node)?.histories.get(action.resource.id));
       if (digest !== undefined) this.#owners.set(action.resource.id, { node, sinceMs, digest });

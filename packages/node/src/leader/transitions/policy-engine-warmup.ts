@@ -45,7 +45,7 @@ export class PolicyEngineWarmup implements TimedPart {
     outbox.emit({ kind: 'prepare', input: ownView(this.#context, this.#operations, this.#withoutLeader()) });
   }
 
-  /** Returns the state after the loss of the leader, so that the warm-up also runs the code for fencing and recovery. */
+  /** Returns the state after the loss of the leader, so that the warm-up also runs the code for recovery. */
   #withoutLeader(): ViewedState {
     const { state, consensus } = this.#context.replica;
     const members = new Map(state.members);
