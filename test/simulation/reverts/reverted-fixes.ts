@@ -34,7 +34,7 @@ export const REVERTED_FIXES: Readonly<Record<string, RevertedFix>> = {
   'maintenance-dependents': {
     patches: [expression('node/src/leader/engine-input/cluster-view.ts', 'running.length > 0', 'false')],
     finding: /^L6-stop-cause: .* stop of web.* without a cause/,
-    seed: 9,
+    seed: 15,
   },
   'maintenance-clone': {
     patches: [
@@ -50,12 +50,12 @@ export const REVERTED_FIXES: Readonly<Record<string, RevertedFix>> = {
       expression('node/src/member/watchdog-controller.ts', 'autonomy.maySelfFence', 'true'),
     ],
     finding: /^L6-reset-cause: the watchdog .* code 0/,
-    seed: 9,
+    seed: 17,
   },
   'maintenance-tie': {
     patches: [expression(AUTONOMY, '!this.isFencingSuspended', 'true')],
     finding: /^L6-reset-cause: .* fences .* in cluster maintenance/,
-    seed: 20,
+    seed: 38,
   },
   'maintenance-quorum-loss': {
     patches: [expression('node/src/member/quorum-loss.ts', 'autonomy.mayStop(id)', 'true')],
@@ -73,7 +73,7 @@ export const REVERTED_FIXES: Readonly<Record<string, RevertedFix>> = {
     finding: /^S[12]-.* db#promoted /,
     seed: 92,
   },
-  'rename-snapshot': { patches: [NO_RETIRED_IN_SNAPSHOT], finding: /^S[12]-/, seed: 9 },
+  'rename-snapshot': { patches: [NO_RETIRED_IN_SNAPSHOT], finding: /^S[12]-/, seed: 34 },
   'shutdown-tie': {
     patches: [
       expression(AUTONOMY, 'this.#lifecycle.isShuttingDown', 'false'),
@@ -122,7 +122,7 @@ export const REVERTED_FIXES: Readonly<Record<string, RevertedFix>> = {
       },
     ],
     finding: RUNS_TWICE,
-    seed: 17,
+    seed: 243,
   },
   'witness-deleted': {
     patches: [
@@ -187,6 +187,6 @@ export const REVERTED_FIXES: Readonly<Record<string, RevertedFix>> = {
   'refused-advice': {
     patches: [expression('node/src/status/vote-warnings.ts', 'running.length < 2', 'true')],
     finding: /^L8-advice: .*cluster recover.* is refused/,
-    seed: 24,
+    seed: 60,
   },
 };
