@@ -63,6 +63,8 @@ export interface Core {
   /** Whether a vote in this election was granted while the previous leader's leases could still be valid. */
   electedEarly: boolean;
   lastLeaderContactMs: number | undefined;
+  /** The newest entry that a leader announced as committed before this member had it. */
+  earlyCommit: { readonly index: number; readonly term: number } | undefined;
   /** Replies received in the current pre-vote or election, including this member's own vote. */
   readonly votes: Map<string, boolean>;
   /** When unanswered vote requests are next resent, and the backoff before the retry after that. */

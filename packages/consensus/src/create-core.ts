@@ -44,6 +44,7 @@ export function createCore(
     maxLeaseExpiryMs: nowMs + resolved.leaderLeaseMs,
     electedEarly: false,
     lastLeaderContactMs: undefined,
+    earlyCommit: undefined,
     votes: new Map(),
     voteRetry: { atMs: Number.POSITIVE_INFINITY, gapMs: 0 },
     campaignStartedMs: 0,

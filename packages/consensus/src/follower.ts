@@ -34,6 +34,7 @@ export function onAppendRequest(core: Core, from: string, message: AppendRequest
   }
   // Entries after `lastNew` may differ from the leader's, so they cannot be committed yet (Raft thesis §3.5).
   advanceCommit(core, Math.min(message.commitIndex, lastNew));
+  if (core.earlyCommit) learnCommit(core, core.earlyCommit.index, core.earlyCommit.term);
   acknowledge(core, from, lastNew);
 }
 
@@ -70,7 +71,10 @@ export function onHeartbeat(core: Core, from: string, message: Heartbeat): void 
 
 export function onCommitNotice(core: Core, from: string, message: CommitNotice): void {
   noteLeaderContact(core, from);
-  learnCommit(core, message.commitIndex, message.commitTerm);
+  const { commitIndex: index, commitTerm: term } = message;
+  learnCommit(core, index, term);
+  // A notice can overtake its entry on another link. Unless it is kept, the entry waits for the next heartbeat.
+  if (index > Math.max(core.commitIndex, core.earlyCommit?.index ?? 0)) core.earlyCommit = { index, term };
 }
 
 function learnCommit(core: Core, index: number, term: number): void {
