@@ -46,7 +46,17 @@ export const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
   'crmsh-pcs': ['admin', 'client', 'formats', 'model', 'pacemaker-tools', 'policy-engine', 'simulate'],
   lab: ['admin', 'client', 'formats', 'model'],
   importers: ['formats', 'model'],
-  observe: ['formats', 'model', 'node', 'pacemaker-tools', 'ports', 'protocol', 'simulate', 'store'],
+  observe: [
+    'client',
+    'formats',
+    'model',
+    'node',
+    'pacemaker-tools',
+    'ports',
+    'protocol',
+    'simulate',
+    'store',
+  ],
   daemon: [
     'access',
     'dlm',

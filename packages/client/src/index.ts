@@ -16,6 +16,7 @@ export { describeFailed } from './describe-failure.ts';
 export { countServices, headlineOf, isUnheard, type ServiceCount } from './headline.ts';
 export { withAuditWording } from './history/audit-wording.ts';
 export { durationText, eventText } from './history/event-text.ts';
+export { type Downtime, downtimeOf, INCIDENT_EVENTS, incidentsIn } from './history/incident-history.ts';
 export { isAbout, type Story, type Subject, storiesOf } from './history/stories.ts';
 export { listed } from './listed.ts';
 export { lossOf, lossSentence } from './loss-sentence.ts';

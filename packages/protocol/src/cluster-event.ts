@@ -1,4 +1,5 @@
 import type { DrillReport } from './drills.ts';
+import type { Incident, Outage } from './incident.ts';
 
 /** An event as logged by the node on which it occurred. */
 export interface ClusterEvent {
@@ -152,6 +153,12 @@ export interface EventFields {
   'running-twice': { readonly resource: string; readonly node: string };
   /** Local node: a drill that this node ran or refused has finished. */
   'drill-ended': { readonly [Name in keyof DrillReport]: DrillReport[Name] };
+  /** Leader, or a node without quorum: an incident was opened. */
+  'incident-opened': { readonly incident: Incident };
+  /** Leader: an incident is over. */
+  'incident-resolved': { readonly incident: Incident };
+  /** Leader: resources that were down run again, or are no longer expected to. */
+  'outages-ended': { readonly outages: readonly Outage[] };
   /** Local node: this node has been fenced but is still running. */
   'fenced-alive': Readonly<Record<string, never>>;
 }
@@ -197,6 +204,9 @@ const NAMES: Readonly<Record<EventName, true>> = {
   'quorum-loss-demote': true,
   'running-twice': true,
   'drill-ended': true,
+  'incident-opened': true,
+  'incident-resolved': true,
+  'outages-ended': true,
   'fenced-alive': true,
 };
 

@@ -14,6 +14,7 @@ export * from './drills.ts';
 export * from './feature-level.ts';
 export * from './framing.ts';
 export * from './history.ts';
+export * from './incident.ts';
 export * from './join-protocol.ts';
 export * from './join-token.ts';
 export type * from './member-timing.ts';

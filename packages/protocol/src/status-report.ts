@@ -1,3 +1,4 @@
+import type { Incident } from './incident.ts';
 import type { TicketReport } from './site-ticket.ts';
 import type { StatusWarning } from './status-warning.ts';
 
@@ -53,6 +54,8 @@ export interface StatusReport {
   readonly advice?: readonly string[];
   /** The forecast effect of losing each reachable node; absent until computed for the current state. */
   readonly forecast?: readonly LossForecast[];
+  /** The open incidents known to the responding node, oldest first; absent if there are none. */
+  readonly incidents?: readonly Incident[];
 }
 
 /** Returns whether `report` is older than `known`, since gossip can arrive out of order. */

@@ -75,6 +75,13 @@ const ORIGINAL = {
 /** Options added after version 0.3.0. Nodes of that version accept any value for them: see `findProposalErrors`. */
 const LATER = {
   'early-warning-health': ['boolean', 'false', 'Count early warnings as node health'],
+  'incident-delay': [
+    'duration',
+    '10s',
+    'Time before an outage opens an incident, and before one is resolved',
+  ],
+  'incident-warning-delay': ['duration', '5min', 'Time before a lesser problem opens an incident'],
+  'incident-maintenance-delay': ['duration', '1h', 'Time before maintenance mode opens an incident'],
   'witness-object': ['text', null, 'Location of the S3 tiebreaker (safety rule 19)'],
   'witness-object-key-id': ['text', null, 'Access key id for the object store'],
   'witness-object-secret': ['text', null, 'Secret access key for the object store'],

@@ -1,8 +1,8 @@
 import { ocfCodeText, operationStatusText, unexpectedCodeText } from '@holdfast/model';
-import type { EventFields, TypedEvent } from '@holdfast/protocol';
+import type { EventFields, Incident, TypedEvent } from '@holdfast/protocol';
 
-/** Alert kinds, as in Pacemaker's `CRM_alert_kind`. */
-export type AlertKind = 'node' | 'fencing' | 'resource' | 'attribute';
+/** Alert kinds, as in Pacemaker's `CRM_alert_kind`. Only built-in alerts receive the kind `incident`. */
+export type AlertKind = 'node' | 'fencing' | 'resource' | 'attribute' | 'incident';
 
 /** An event to be delivered to alert recipients. Nodes gossip it as JSON. */
 export interface AlertEvent {
@@ -17,6 +17,8 @@ export interface AlertEvent {
   readonly fields: Readonly<Record<string, string>>;
   /** One-line description of the event. */
   readonly text: string;
+  /** For the kind `incident`. The event is the "resolved" message if `resolvedMs` is set. */
+  readonly incident?: Incident;
   /** Key of the only recipient to deliver to. If absent, the event goes to all that select it. */
   readonly to?: string;
 }

@@ -1,0 +1,43 @@
+import type { WarningCode } from './status-warning.ts';
+
+/** The conditions that open an incident and are not status warnings. docs/monitoring.md describes them. */
+export const INCIDENT_CONDITIONS = [
+  'NO_QUORUM',
+  'FENCING_FAILED',
+  'RESOURCE_DOWN',
+  'NODE_DOWN',
+  'NO_REDUNDANCY',
+  'LINK_DOWN',
+  'MAINTENANCE_LEFT_ON',
+] as const;
+
+/** The stable name of a kind of incident: one of `INCIDENT_CONDITIONS`, or the code of a lasting status warning. */
+export type IncidentCode = (typeof INCIDENT_CONDITIONS)[number] | WarningCode;
+
+/** A problem that needs an operator's attention, from its start until it is over. */
+export interface Incident {
+  /** Unique in the cluster and the same on every node: `i` followed by six letters and digits. */
+  readonly id: string;
+  readonly code: IncidentCode;
+  /** Does not change while the incident is open. */
+  readonly severity: 'critical' | 'warning';
+  /** The sentence that `holdfast status` printed when the incident was opened. */
+  readonly summary: string;
+  readonly cause: string | null;
+  /** The next step, usually a command. */
+  readonly help: string | null;
+  /** All nodes and resources that the incident has affected so far. */
+  readonly nodes: readonly string[];
+  readonly resources: readonly string[];
+  /** When the problem began, in epoch milliseconds. The incident was opened after a delay. */
+  readonly sinceMs: number;
+  /** When the problem ended, in epoch milliseconds; absent while the incident is open. */
+  readonly resolvedMs?: number;
+}
+
+/** A period in which a resource did not run as configured. Both times are epoch milliseconds. */
+export interface Outage {
+  readonly resource: string;
+  readonly sinceMs: number;
+  readonly untilMs: number;
+}
