@@ -14,15 +14,15 @@ const HIDDEN_TEXT = 'the details are hidden by the access control rules';
 const HIDDEN_NAME = '(hidden)';
 
 /**
- * Filters a status to the nodes and resources that a user may read. Fencing history, tickets and warnings require read
- * access to the status section. A reason that names a hidden object is replaced.
+ * Filters a status to the nodes and resources that a user may read. Fencing history, tickets, incidents and warnings
+ * require read access to the status section. A reason that names a hidden object is replaced.
  */
 export function visibleStatus(status: StatusReport, rights: EffectivePermissions): StatusReport {
   const view = new StatusView(status, rights);
   const { seesSection } = view;
   const { object: _, ...votes } = status.votes;
   const { recovery, ...cluster } = status.cluster;
-  const { leader, answeredBy, fencing, forecast, tickets } = status;
+  const { leader, answeredBy, fencing, forecast, tickets, incidents } = status;
   const shown = <T>(list: readonly T[]) => list.filter((each) => seesSection && !view.mentionsHidden(each));
   return {
     ...status,
@@ -42,6 +42,7 @@ export function visibleStatus(status: StatusReport, rights: EffectivePermissions
       ...(fencing.unreached && { unreached: shown(fencing.unreached) }),
     },
     ...(tickets && { tickets: shown(tickets) }),
+    ...(incidents && { incidents: shown(incidents) }),
     ...(forecast && {
       forecast: forecast.filter(({ member }) => view.seesNode(member)).map((each) => view.loss(each)),
     }),

@@ -62,7 +62,8 @@ function quorumProblems(status: StatusReport): Problem[] {
   return found;
 }
 
-function nodeProblems(node: NodeReport, { fencing, quorate }: StatusReport): Problem[] {
+/** Returns the problems of one node: first that of its state, if it has one, and last that of its links. */
+export function nodeProblems(node: NodeReport, { fencing, quorate }: StatusReport): Problem[] {
   const { name, state, links, standby, standbyOnFail, maintenance, sinceMs, witness } = node;
   const about = { subjects: [name], ...(sinceMs === undefined ? {} : { sinceMs }) };
   const last = [...fencing.pending, ...fencing.history].find(({ target }) => target === name);
@@ -147,22 +148,30 @@ function warningProblems(status: StatusReport): Problem[] {
     (code === 'NO_PROMOTION_SCORE' && isAbout(about.resources, 'lacksPromoted'));
   return warningsOf(status)
     .filter((warning) => !isReported(warning))
-    .map(({ level, text }) => {
-      const [, sentence = text, help] = WITH_COMMAND.exec(text) ?? [];
-      return {
-        level,
-        subjects: [],
-        text: help === undefined ? text : `${sentence}:`,
-        ...(help === undefined ? {} : { help }),
-      };
-    });
+    .map(warningProblem);
+}
+
+/** Converts a status warning to a problem. */
+export function warningProblem({ level, text }: StatusWarning): Problem {
+  const [, sentence = text, help] = WITH_COMMAND.exec(text) ?? [];
+  return {
+    level,
+    subjects: [],
+    text: help === undefined ? text : `${sentence}:`,
+    ...(help === undefined ? {} : { help }),
+  };
+}
+
+/** Returns the sentence that states a problem, without its time and cause. */
+export function sentenceOf({ subjects, text, manyText = text }: Problem): string {
+  return subjects.length === 0 ? text : `${listed(subjects)} ${subjects.length > 1 ? manyText : text}`;
 }
 
 /** Splits a string at the boundaries of resource and node names. */
 const NAME_END = /(?<=[\s,;()])|(?=[\s,;()])|(?<=:) |:(?= )/;
 
 /** Merges problems that differ only in their subject. */
-function mergeProblems(problems: readonly Problem[]): Problem[] {
+export function mergeProblems(problems: readonly Problem[]): Problem[] {
   const groups = new Map<string, Problem>();
   for (const problem of problems) {
     const [subject = ''] = problem.subjects;

@@ -17,6 +17,8 @@ export { EventSource } from './event-source.ts';
 export { type FactsRequest, History } from './history/history.ts';
 export { readHistoryQuery } from './history/history-messages.ts';
 export { packText, writeInput } from './history/pack-input.ts';
+export { IncidentManager } from './incidents/incident-manager.ts';
+export { INCIDENTS_TOPIC } from './incidents/ledger-replicator.ts';
 export { JsonText } from './json-text.ts';
 export { paceRequests, socketOf } from './listening/pace-requests.ts';
 export { type ListenAddress, RetryingListener } from './listening/retrying-listener.ts';

@@ -7,6 +7,7 @@ import {
   type Problem,
   problemsOf,
   type StatusReport,
+  sentenceOf,
 } from '@holdfast/client';
 import { formatAge } from './format-status.ts';
 import { instancesOf } from './resource-state.ts';
@@ -54,15 +55,13 @@ export function formatHeadline(
 }
 
 function formatProblem(problem: Problem, { paint, nowMs, width }: BriefFormat): string[] {
-  const { level, subjects, text, manyText, sinceMs, atMs, cause, help } = problem;
-  const who = listed(subjects);
-  const what = subjects.length > 1 ? (manyText ?? text) : text;
+  const { level, subjects, text, sinceMs, atMs, cause, help } = problem;
   const timeMs = sinceMs ?? atMs;
   const when =
     timeMs === undefined
       ? ''
       : ` ${sinceMs === undefined ? 'at' : 'since'} ${clockTime(timeMs, nowMs)} (${formatAge(nowMs - timeMs)})`;
-  const sentence = `${subjects.length === 0 ? withClockTimes(text, nowMs) : `${who} ${what}`}${when}`;
+  const sentence = `${subjects.length === 0 ? withClockTimes(text, nowMs) : sentenceOf(problem)}${when}`;
   const mark = level === 'critical' ? paint.bad('!') : level === 'warning' ? paint.warn('!') : '-';
   const [first = '', ...more] = wrapText(sentence, width - 2);
   return [

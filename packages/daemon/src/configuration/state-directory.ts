@@ -11,7 +11,7 @@ import { useSetting } from './setting-errors.ts';
  *       store/              LevelDB: term, vote, log, snapshots, node-owned records
  *       agents/             HA_RSCTMP of the agents, 0755
  *       commands/           cluster commands that agents call, 0700
- *       history/            event history and configuration versions, 0700
+ *       history/            event history, incidents and configuration versions, 0700
  *
  * While the daemon runs, `holdfastd.pid` is next to the control socket.
  */

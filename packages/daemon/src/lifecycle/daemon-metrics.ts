@@ -16,7 +16,7 @@ import {
 } from '@holdfast/observe';
 import type { Cluster } from '@holdfast/pacemaker-tools';
 import type { LinkState, Store } from '@holdfast/ports';
-import { type AuditRecord, isOutdated, type StatusReport, type TypedEvent } from '@holdfast/protocol';
+import { type AuditRecord, isOutdated, type Outage, type StatusReport, type TypedEvent } from '@holdfast/protocol';
 import type { LocalConfiguration } from '../configuration/local-configuration.ts';
 
 /** The parts of a running node from which metrics are computed. */
@@ -57,12 +57,15 @@ export class DaemonMetrics {
     if (event.event === 'leader-changed' && event.fields.leader !== null) this.#leaders.add({});
   }
 
-  /** Updates the downtime metrics from a status published by the leader, which may be this node. */
-  onGossip(topic: string, payload: unknown): void {
+  /**
+   * Updates the downtime metrics from a status published by the leader, which may be this node. Returns the status and
+   * the outages that it ends, or undefined if the payload is not the newest status.
+   */
+  onGossip(topic: string, payload: unknown): { report: StatusReport; outages: Outage[] } | undefined {
     const report = topic === STATUS_TOPIC ? reportIn(payload) : undefined;
-    if (!report || (this.#newest && isOutdated(report, this.#newest))) return;
+    if (!report || (this.#newest && isOutdated(report, this.#newest))) return undefined;
     this.#newest = report;
-    this.#downtime.observe(report, performance.now());
+    return { report, outages: this.#downtime.observe(report, performance.now(), Date.now()) };
   }
 
   /** Wraps a store so that its write latency is measured. */

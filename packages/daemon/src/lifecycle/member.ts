@@ -1,3 +1,4 @@
+import { join } from 'node:path';
 import { EMPTY_CONFIGURATION, HoldfastError, type RevisionedConfiguration } from '@holdfast/model';
 import { type FirstRecord, hasBootedSince, secretReferenceError } from '@holdfast/node';
 import {
@@ -6,6 +7,7 @@ import {
   EarlyWarningMonitor,
   type EventSource,
   type History,
+  IncidentManager,
   LeaderlessWatch,
   OutOfBandRunner,
 } from '@holdfast/observe';
@@ -22,6 +24,7 @@ import {
   type MemberReach,
   type PageAuthority,
   type PageToken,
+  type StatusReport,
   type StatusWarning,
   type StoreTrialRequest,
   type StoreTrialsReport,
@@ -92,6 +95,7 @@ export class Member implements MeasuredMember {
   readonly #peerRequests: PeerRequests;
   readonly #agentCommands: AgentCommandServer;
   readonly #leaderless: LeaderlessWatch;
+  readonly #incidents: IncidentManager;
   readonly #drbd: DrbdWatcher;
   #unsubscribe: (() => void) | undefined;
   readonly #replacementWatch: ReplacementWatch;
@@ -137,7 +141,7 @@ export class Member implements MeasuredMember {
         this.#driver.feed({ kind: 'message', nowMs, from, link, message });
       },
       onGossip: (from, topic, payload) => {
-        metrics.onGossip(topic, payload);
+        this.#observeGossip(topic, payload);
         this.alerts.onGossip(from, topic, payload);
         this.early.onGossip(from, topic, payload);
         this.#driver.feed({ kind: 'gossip', nowMs: now(), from, topic, payload });
@@ -165,8 +169,8 @@ export class Member implements MeasuredMember {
         peers: {
           ...peers,
           publish: (topic, payload) => {
-            metrics.onGossip(topic, payload);
             peers.publish(topic, payload);
+            this.#observeGossip(topic, payload);
           },
         },
         logger: {
@@ -227,6 +231,7 @@ export class Member implements MeasuredMember {
       sender: new ResolvingAlertSender({
         seen: this.seen,
         clusterName: first.clusterName,
+        clusterUuid: first.clusterUuid,
         runner: runners.alerts,
         builtInProgram: adapters.alertProgram,
       }),
@@ -247,6 +252,14 @@ export class Member implements MeasuredMember {
       logger,
     });
     this.#leaderless = new LeaderlessWatch({ seen: this.seen, raise: (facts) => this.alerts.raise(facts) });
+    this.#incidents = new IncidentManager({
+      seen: this.seen,
+      delivery: this.alerts,
+      warnings: () => this.warnings(),
+      file: join(paths.history, 'incidents.json'),
+      publish: (topic, payload) => peers.publish(topic, payload),
+      logger,
+    });
     this.#drbd = new DrbdWatcher({ seen: this.seen, runner: runners.alerts });
   }
 
@@ -315,12 +328,26 @@ export class Member implements MeasuredMember {
 
   /** Sends a request to the node core. Fails with TOO_MANY_REQUESTS if too many are pending. */
   async request(request: ApiRequest): Promise<ApiResponse> {
+    if (request.kind === 'status') return this.#withIncidents(await this.#send(request));
     if (request.kind !== 'change' && request.kind !== 'stage' && request.kind !== 'changeStaged')
       return this.#send(request);
     const present = this.configuration?.configuration ?? EMPTY_CONFIGURATION;
     // The leader makes this check too, unless it still runs a version that knows no references.
     const error = secretReferenceError(request, present, this.#core.inspect().featureLevel);
     return error ? errorResponse(error) : this.#send(await this.#privateParameters.addTo(request, present));
+  }
+
+  #withIncidents(response: ApiResponse): ApiResponse {
+    const incidents = this.#incidents.open;
+    if (!response.ok || incidents.length === 0) return response;
+    return { ...response, value: { ...(response.value as StatusReport), incidents } };
+  }
+
+  /** Passes on what this node or another has published. */
+  #observeGossip(topic: string, payload: unknown): void {
+    const status = this.#options.metrics.onGossip(topic, payload);
+    if (status) this.#incidents.onStatus(status.report, status.outages);
+    else this.#incidents.onGossip(topic, payload);
   }
 
   async #send(request: ApiRequest): Promise<ApiResponse> {
@@ -369,6 +396,7 @@ export class Member implements MeasuredMember {
     this.#replacementWatch.stop();
     this.#unsubscribe?.();
     this.#leaderless.stop();
+    const incidentsSaved = this.#incidents.stop();
     this.#drbd.stop();
     this.alerts.stop();
     this.drills.stop();
@@ -380,6 +408,7 @@ export class Member implements MeasuredMember {
     await stopPart(logger, 'alert runner', () => this.#runners.alerts.stop());
     await stopPart(logger, 'fence runner', () => this.#runners.fences.stop());
     await stopPart(logger, 'agent runner', () => this.#runners.agents.stop());
+    await stopPart(logger, 'incidents', () => incidentsSaved);
   }
 
   async #start(): Promise<void> {
@@ -402,12 +431,14 @@ export class Member implements MeasuredMember {
     this.#unsubscribe = this.#options.events.subscribe((event) => {
       this.alerts.onEvent(event);
       this.#leaderless.onEvent(event);
+      this.#incidents.onEvent(event);
     });
     this.#agentCommands.start();
     this.#driver.start(this.#options.stored);
     this.#replacementWatch.start();
     this.drills.start();
     this.early.start();
+    this.#incidents.start();
   }
 
   #otherMembers(): TransportPeer[] {

@@ -2,8 +2,8 @@ import { randomBytes } from 'node:crypto';
 import { EMPTY_REVISIONED_CONFIGURATION, type RawElement } from '@holdfast/model';
 import type { Cluster } from '@holdfast/pacemaker-tools';
 import type { Logger } from '@holdfast/ports';
-import type { AlertTest, TypedEvent } from '@holdfast/protocol';
-import { type AlertEvent, type AlertFacts, alertsOf, deliveryKey, nodeAlert } from './alert-event.ts';
+import type { AlertTest, Incident, TypedEvent } from '@holdfast/protocol';
+import { type AlertEvent, type AlertFacts, alertsOf, deliveryKey, incidentAlert, nodeAlert } from './alert-event.ts';
 import {
   ALERTS_TOPIC,
   type AlertGossip,
@@ -54,6 +54,8 @@ export class AlertDispatcher {
   readonly #queues = new Map<string, RecipientQueue>();
   /** Events that this node has yet to deliver, by `deliveryKey`. */
   readonly #pending = new Map<string, AlertEvent>();
+  /** What to call when a message about an incident has been delivered or dropped. */
+  readonly #incidentCallbacks = new WeakMap<AlertEvent, () => void>();
   #resyncTimers: readonly NodeJS.Timeout[] = [];
   /** Random id of this incarnation. Keeps event ids unique, because the counter restarts with the daemon. */
   readonly #incarnationId = randomBytes(4).toString('hex');
@@ -102,21 +104,51 @@ export class AlertDispatcher {
     if (notes.asks) this.#publishPending();
   }
 
+  /** Returns the recipients of incidents, or undefined while this node does not know the configuration. */
+  incidentTargets(): readonly AlertTarget[] | undefined {
+    if (this.#options.seen.configuration() === EMPTY_REVISIONED_CONFIGURATION) return undefined;
+    return this.#currentTargets().filter(({ getsIncidents }) => getsIncidents);
+  }
+
+  /** Queues a message about an incident. It is not gossiped, because the incident ledger hands it over. */
+  sendIncident(target: AlertTarget, event: AlertEvent, onSettled: () => void): void {
+    this.#incidentCallbacks.set(event, onSettled);
+    this.#queueOf(target).queue.push(event);
+  }
+
+  /** Forgets the queued messages about incidents. */
+  withdrawIncidents(): void {
+    for (const { queue, target } of this.#queues.values()) if (target.getsIncidents) queue.withdraw();
+  }
+
   /** Sends a test event to every recipient of the given alert, or of all alerts. */
   test(alert: string | undefined): Promise<AlertTest[]> {
     const { seen, sender } = this.#options;
+    const text = `Test alert from ${seen.self}`;
     const facts = nodeAlert(seen.self, 'test', Date.now());
-    const event = {
-      id: `${seen.self}-${this.#incarnationId}-test`,
-      ...facts,
-      text: `Test alert from ${seen.self}`,
+    const event = { id: `${seen.self}-${this.#incarnationId}-test`, ...facts, text };
+    const incident: Incident = {
+      id: `itest${randomBytes(3).toString('hex')}`,
+      code: 'EARLY_WARNING',
+      severity: 'warning',
+      summary: text,
+      cause: null,
+      help: null,
+      nodes: [seen.self],
+      resources: [],
+      sinceMs: facts.atMs,
     };
     const targets = this.#currentTargets().filter((each) => alert === undefined || each.alert === alert);
     return Promise.all(
       targets.map(async (target) => {
         const startMs = performance.now();
         const timeoutMs = Math.min(target.timeoutMs, MAX_TEST_MS);
-        const problem = await sender.deliver({ ...target, timeoutMs }, [event]);
+        const send = (each: AlertEvent) => sender.deliver({ ...target, timeoutMs }, [each]);
+        // The test incident is resolved at once, so that nothing stays open at the receiver.
+        const problem = target.getsIncidents
+          ? ((await send(incidentAlert(incident, seen.self))) ??
+            (await send(incidentAlert({ ...incident, resolvedMs: Date.now() }, seen.self))))
+          : await send(event);
         const tookMs = Math.round(performance.now() - startMs);
         return { alert: target.alert, recipient: shownRecipient(target), problem: problem ?? null, tookMs };
       }),
@@ -212,6 +244,7 @@ export class AlertDispatcher {
   }
 
   #settle(event: AlertEvent): void {
+    this.#incidentCallbacks.get(event)?.();
     const key = deliveryKey(event);
     if (!this.#pending.delete(key)) return;
     this.#settled.push(key);

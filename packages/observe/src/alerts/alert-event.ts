@@ -67,6 +67,14 @@ export function nodeAlert(node: string, state: string, atMs: number): AlertFacts
   return { kind: 'node', atMs, node, fields: { desc: state }, text: `Node ${node} is now ${state}` };
 }
 
+/** Builds the message that an incident has opened or, if it has an end, that it is resolved. */
+export function incidentAlert(incident: Incident, node: string): AlertEvent {
+  const { id, summary, sinceMs, resolvedMs } = incident;
+  const phase = resolvedMs === undefined ? 'opened' : 'resolved';
+  const atMs = resolvedMs ?? sinceMs;
+  return { id: `${id}-${phase}`, kind: 'incident', atMs, node, fields: {}, text: summary, incident };
+}
+
 function fencingAlert(
   { target, device, action }: { target: string; device: string | null; action: string },
   problem: string | undefined,

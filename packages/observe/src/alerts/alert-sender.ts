@@ -10,8 +10,9 @@ import type { RefusedAddresses } from './program/message.ts';
 export interface AlertSenderOptions {
   readonly seen: Cluster;
   readonly clusterName: string;
+  readonly clusterUuid?: string;
   readonly runner: AlertRunner;
-  /** Path of the program that implements the `webhook` and `mail` alerts. */
+  /** Path of the program that implements the built-in alerts. */
   readonly builtInProgram: string;
 }
 
@@ -28,13 +29,13 @@ export class AlertSender {
     this.#options = options;
   }
 
-  batchSize({ path }: AlertTarget): number {
-    return BUILT_IN_ALERTS.has(path) ? MAX_BATCH_SIZE : 1;
+  batchSize({ path, getsIncidents }: AlertTarget): number {
+    return BUILT_IN_ALERTS.has(path) && !getsIncidents ? MAX_BATCH_SIZE : 1;
   }
 
   /** Returns the minimum time between deliveries, which keeps a failover from flooding an inbox. */
-  minIntervalMs({ path }: AlertTarget): number {
-    return path === 'mail' ? MAIL_INTERVAL_MS : 0;
+  minIntervalMs({ path, getsIncidents }: AlertTarget): number {
+    return path === 'mail' && !getsIncidents ? MAIL_INTERVAL_MS : 0;
   }
 
   /** Delivers the events. Resolves with an error message, or undefined on success. */
@@ -66,14 +67,14 @@ export class AlertSender {
     events: readonly AlertEvent[],
     attempt: DeliveryAttempt | undefined,
   ): Promise<string | undefined> {
-    const { seen, clusterName, runner, builtInProgram } = this.#options;
+    const { seen, clusterName, clusterUuid, runner, builtInProgram } = this.#options;
     const { path: by, recipient = '', attributes, timeoutMs } = target;
     const message = { by, recipient, attributes, cluster: clusterName, member: seen.self, events };
     return runner.run({
       file: process.execPath,
       args: [builtInProgram],
       environment: {},
-      input: JSON.stringify({ ...message, addresses: attempt?.addresses }),
+      input: JSON.stringify({ ...message, clusterUuid, addresses: attempt?.addresses }),
       timeoutMs,
       printsErrors: true,
       onOutput: (stdout) => {

@@ -1,16 +1,18 @@
 import { createHash } from 'node:crypto';
 import {
+  isHttpAlert,
   parseBoolean,
   parseDurationMs,
   parseSecretReference,
   type RawElement,
   redactUrl,
+  sendsIncidents,
 } from '@holdfast/model';
 import type { AlertFacts } from './alert-event.ts';
 
 /** One recipient of an alert. An alert without recipients has a single target. */
 export interface AlertTarget {
-  /** Hash of alert id, path and recipient. Equal on every node and unaffected by other settings. */
+  /** Hash of alert id, path, recipient and what it gets. Equal on every node and unaffected by other settings. */
   readonly key: string;
   readonly alert: string;
   /** Path of the alert agent, or the name of a built-in alert. */
@@ -22,6 +24,8 @@ export interface AlertTarget {
   readonly timestampFormat: string;
   /** Whether every node delivers each event, as in Pacemaker, instead of only one node. */
   readonly everyMember: boolean;
+  /** Whether the recipient gets incidents. It then selects no events. */
+  readonly getsIncidents: boolean;
   selects(event: AlertFacts): boolean;
 }
 
@@ -46,10 +50,10 @@ function targetOf(alert: RawElement, recipient: RawElement | undefined): AlertTa
   if (path === '' || parseBoolean(meta.enabled ?? 'true') === false) return [];
   const value = recipient?.attributes.value;
   const timeoutMs = parseDurationMs(meta.timeout ?? '') || TIMEOUT_MS;
-  const isWanted = selection(alert);
+  const getsIncidents = sendsIncidents(path, meta.send);
   return [
     {
-      key: keyOf(id, path, value ?? ''),
+      key: keyOf(id, path, value ?? '', ...(getsIncidents ? ['incidents'] : [])),
       alert: id,
       path,
       recipient: value,
@@ -57,7 +61,8 @@ function targetOf(alert: RawElement, recipient: RawElement | undefined): AlertTa
       timeoutMs: Math.min(MAX_TIMEOUT_MS, Math.max(MIN_TIMEOUT_MS, timeoutMs)),
       timestampFormat: meta['timestamp-format'] ?? TIMESTAMP_FORMAT,
       everyMember: parseBoolean(meta['every-member'] ?? 'false') === true,
-      selects: isWanted,
+      getsIncidents,
+      selects: getsIncidents ? () => false : selection(alert),
     },
   ];
 }
@@ -66,7 +71,7 @@ function targetOf(alert: RawElement, recipient: RawElement | undefined): AlertTa
 export function shownRecipient({ path, recipient }: AlertTarget): string | null {
   if (recipient === undefined) return null;
   if (parseSecretReference(recipient)) return recipient;
-  if (path !== 'webhook') return redactUrl(recipient);
+  if (!isHttpAlert(path)) return redactUrl(recipient);
   // In a malformed URL, the host cannot be told from the password and the path.
   const href = URL.canParse(recipient) ? new URL(recipient).href : '';
   return /^https?:/.test(href) ? redactUrl(href) : '(invalid URL)';
@@ -94,7 +99,6 @@ const KIND_OF: Readonly<Record<string, AlertFacts['kind']>> = {
   select_attributes: 'attribute',
 };
 
-/** Backoff between attempts, about 45 minutes in total. After the last attempt the event is dropped. */
 function selection(alert: RawElement): AlertTarget['selects'] {
   const selects = alert.children.filter(({ name }) => name === 'select').flatMap(({ children }) => children);
   if (selects.length === 0) return ({ kind }) => kind !== 'attribute';

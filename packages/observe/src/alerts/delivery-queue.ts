@@ -103,6 +103,11 @@ export class DeliveryQueue {
     this.#settle(this.#waiting);
   }
 
+  /** Forgets the queued events without settling them. A delivery in flight is completed, but not retried. */
+  withdraw(): void {
+    this.#waiting = [];
+  }
+
   #next(): void {
     if (this.#busy || this.#stopped) return;
     clearTimeout(this.#timer);

@@ -1,14 +1,18 @@
-import type { NodeReport, ResourceReport, StatusReport } from '@holdfast/protocol';
+import type { NodeReport, Outage, ResourceReport, StatusReport } from '@holdfast/protocol';
 import type { Sample } from './metric-family.ts';
 
 /** A leader reports at least every 5 s, so a longer gap than this means that the cluster had no leader. */
 const LEADERLESS_MS = 10_000;
+/** The start of a resource that did not run before is no outage, unless it takes this long. */
+const FIRST_START_MS = 10_000;
 
 interface Service {
   /** The nodes on which the resource runs, or ran before it went down. */
   nodes: readonly string[];
   /** Start of the current outage on the monotonic clock, or undefined while the resource is up. */
   downSinceMs: number | undefined;
+  /** The start of the current outage in the last report, in epoch milliseconds. */
+  reportedSinceMs: number | undefined;
   pastMs: number;
 }
 
@@ -17,27 +21,48 @@ export class DowntimeMeter {
   readonly #services = new Map<string, Service>();
   #lastMs = Number.POSITIVE_INFINITY;
 
-  /** @param nowMs when the report was produced or received, on a monotonic clock */
-  observe(report: StatusReport, nowMs: number): void {
+  /**
+   * Returns the outages that this report shows to have ended.
+   * @param nowMs when the report was produced or received, on a monotonic clock
+   * @param wallMs the same moment in epoch milliseconds
+   */
+  observe(report: StatusReport, nowMs: number, wallMs: number = nowMs): Outage[] {
     const present = new Set<string>();
+    const ended: Outage[] = [];
     const gapMs = nowMs - this.#lastMs;
     this.#lastMs = nowMs;
+    const end = (resource: string, service: Service) => {
+      if (service.downSinceMs === undefined) return;
+      const measuredMs = nowMs - service.downSinceMs;
+      // The outage may have begun before this daemon started.
+      const sinceMs = Math.round(Math.min(wallMs - measuredMs, service.reportedSinceMs ?? wallMs));
+      if (service.nodes.length > 0 || wallMs - sinceMs >= FIRST_START_MS)
+        ended.push({ resource, sinceMs, untilMs: wallMs });
+      service.pastMs += measuredMs;
+      service.downSinceMs = undefined;
+    };
     for (const resource of report.resources) {
       if (!isService(resource)) continue;
       present.add(resource.id);
       const known = this.#services.get(resource.id);
-      const service = known ?? { nodes: resource.nodes, downSinceMs: undefined, pastMs: 0 };
+      const service = known ?? { nodes: [], downSinceMs: undefined, reportedSinceMs: undefined, pastMs: 0 };
       if (!known) this.#services.set(resource.id, service);
       if (resource.sinceMs === undefined) {
-        if (service.downSinceMs !== undefined) service.pastMs += nowMs - service.downSinceMs;
-        service.downSinceMs = undefined;
+        end(resource.id, service);
         service.nodes = resource.nodes;
       } else {
-        const unreportedMs = known && gapMs > LEADERLESS_MS ? gapMs : silenceOf(service.nodes, report.nodes);
+        const nodes = known ? service.nodes : resource.nodes;
+        const unreportedMs = known && gapMs > LEADERLESS_MS ? gapMs : silenceOf(nodes, report.nodes);
         service.downSinceMs ??= nowMs - unreportedMs;
       }
+      service.reportedSinceMs = resource.sinceMs;
     }
-    for (const id of this.#services.keys()) if (!present.has(id)) this.#services.delete(id);
+    for (const [id, service] of this.#services) {
+      if (present.has(id)) continue;
+      end(id, service);
+      this.#services.delete(id);
+    }
+    return ended;
   }
 
   *samples(nowMs: number): Generator<Sample> {

@@ -1,0 +1,310 @@
+import {
+  headlineOf,
+  lossSentence,
+  nodeProblems,
+  type Problem,
+  resourceProblems,
+  warningProblem,
+} from '@holdfast/client';
+import {
+  type Incident,
+  type IncidentCode,
+  isHarmful,
+  type NodeReport,
+  type ResourceReport,
+  type StatusReport,
+  type StatusWarning,
+  type WarningCode,
+  warningsOf,
+} from '@holdfast/protocol';
+import { isService } from '../metrics/downtime-meter.ts';
+
+/**
+ * How long a condition must hold before it opens an incident. `outage`, `warning` and `maintenance` stand for the
+ * cluster options. `recovery` is a multiple of `outage`, for what the cluster is about to repair. A condition with
+ * `never` opens no incident, because another one explains it, but it keeps an incident open.
+ */
+export type Wait = 'none' | 'outage' | 'recovery' | 'warning' | 'maintenance' | 'never';
+
+/** A fact in a status report that can open an incident. */
+export interface Condition {
+  /** Identifies the fact across status reports. */
+  readonly key: string;
+  readonly code: IncidentCode;
+  readonly severity: Incident['severity'];
+  readonly wait: Wait;
+  /** What `holdfast status` prints about it, the most informative first. */
+  readonly problems: readonly Problem[];
+  readonly nodes: readonly string[];
+  readonly resources: readonly string[];
+  /** When the fact became true, in epoch milliseconds, if the status says so. */
+  readonly sinceMs?: number | undefined;
+  /** Conditions of the same family, such as the members of a group, share an incident. */
+  readonly family?: string | undefined;
+}
+
+/** What is known beyond the latest status report. */
+export interface ConditionContext {
+  /** The nodes whose present absence an incident has already reported. */
+  readonly reportedNodes: ReadonlySet<string>;
+  /** The resources that keep failing and being restarted. */
+  readonly unstable: ReadonlySet<string>;
+}
+
+/** The wait of each status warning. `never`: it describes a choice of configuration, or repeats another condition. */
+const WARNING_WAITS: Readonly<Record<WarningCode, Wait>> = {
+  ALL_RESOURCES_STOPPED: 'outage',
+  DRBD_SUSPENDED: 'outage',
+  DRBD_STANDALONE: 'outage',
+  COMMITS_STALLED: 'outage',
+  DISK_STALLED: 'outage',
+  STORE_OUTDATED: 'outage',
+  POLICY_ENGINE_FAILED: 'outage',
+  RAN_TWICE: 'outage',
+  TICKET_LAPSED: 'outage',
+  EARLY_WARNING: 'outage',
+  DATABASE_DEGRADED: 'warning',
+  DRBD_DISCONNECTED: 'warning',
+  DRBD_DISK_DEGRADED: 'warning',
+  DRBD_STATE_UNKNOWN: 'warning',
+  DLM_MEMBER_OFFLINE: 'warning',
+  ONE_WAY_LINK: 'warning',
+  WITNESS_OBJECT_UNUSABLE: 'warning',
+  WITNESS_OBJECT_VANISHED: 'warning',
+  ALERT_UNDELIVERED: 'warning',
+  NO_QUORUM: 'never',
+  NO_LEADER: 'never',
+  NODE_LOST: 'never',
+  QUORUM_AT_RISK: 'never',
+  FENCING_UNCONFIRMED: 'never',
+  FENCING_UNTESTED: 'never',
+  NO_FENCING: 'never',
+  UNSAFE_RECOVERY: 'never',
+  CLUSTER_MAINTENANCE: 'never',
+  CLUSTER_STOPPING: 'never',
+  REPEATED_RESETS: 'never',
+  NODE_NEVER_JOINED: 'never',
+  CONFIGURATION_IGNORED: 'never',
+  SHARED_ADDRESS: 'never',
+  START_REFUSED: 'never',
+  NO_PROMOTION_SCORE: 'never',
+  DRBD_RESYNCING: 'never',
+  LOG_UNWRITABLE: 'never',
+  TWO_VOTERS: 'never',
+  UPGRADE_INCOMPLETE: 'never',
+};
+
+/** Failure times have a resolution of one second, and precede the status report that shows the outage. */
+const FAILURE_SLACK_MS = 3000;
+
+/** Returns the conditions in a status report of a leader that has quorum. */
+export function conditionsOf(status: StatusReport, context: ConditionContext): Condition[] {
+  const problems = Map.groupBy(resourceProblems(status), ({ subjects }) => resourceIdOf(subjects[0] ?? ''));
+  const problemsOf = (id: string) => problems.get(resourceIdOf(id)) ?? [];
+  const down = status.resources.filter((each) => isService(each) && each.sinceMs !== undefined);
+  const failing = failingResources(status);
+  const isFencingDue = status.nodes.some(isUnfenced);
+  const blocked = isFencingDue ? down.filter(({ id }) => !failing.has(id)) : [];
+  const blockedIds = new Set(blocked.map(({ id }) => id));
+  const resources = status.resources
+    .filter((each) => isService(each) && (each.sinceMs !== undefined || context.unstable.has(each.id)))
+    .map((each) => {
+      const own = problemsOf(each.id).filter(({ level }) => level !== 'note');
+      const isFailing = failing.has(each.id);
+      const wait = blockedIds.has(each.id) ? 'never' : resourceWait(each, own, isFailing, context);
+      return { isFailing, condition: resourceCondition(each, own, wait) };
+    })
+    // The resource that failed explains why those that depend on it are stopped.
+    .sort((one, other) => Number(other.isFailing) - Number(one.isFailing))
+    .map(({ condition }) => condition);
+  const blockedProblems = blocked.flatMap(({ id }) => problemsOf(id).slice(0, 1));
+  return [
+    ...status.nodes.flatMap((node) =>
+      isUnfenced(node)
+        ? unfencedConditions(node, status, [...blockedIds], blockedProblems)
+        : nodeConditions(node, status, context),
+    ),
+    ...resources,
+    ...redundancyConditions(status),
+    ...maintenanceConditions(status, problemsOf),
+    ...warningsOf(status).flatMap((warning) => warningConditions(warning, status, down)),
+  ];
+}
+
+/** Returns the condition of a node that has no leader. */
+export function quorumCondition(status: StatusReport, wait: Wait): Condition {
+  const codes: readonly string[] = ['NO_QUORUM', 'NO_LEADER', 'FENCING_UNCONFIRMED'];
+  const warnings = warningsOf(status).filter(({ code }) => codes.includes(code));
+  const details = warnings.map(warningProblem);
+  const cause = details.map(({ text }) => text).join(' ');
+  const help = details.findLast((each) => each.help !== undefined)?.help ?? 'holdfast status';
+  const problem: Problem = { level: 'critical', subjects: [], text: headlineOf(status), help };
+  return {
+    ...subjectless('NO_QUORUM', wait, [cause === '' ? problem : { ...problem, cause }]),
+    key: `NO_QUORUM ${status.answeredBy}`,
+    severity: 'critical',
+    nodes: [...new Set(warnings.flatMap(({ nodes }) => nodes))],
+  };
+}
+
+/** Returns the id of the resource to which an instance belongs. */
+export function resourceIdOf(instance: string): string {
+  return instance.replace(/:\d+$/, '');
+}
+
+/** Returns the key of the condition that a resource is down. */
+export function resourceKey(id: string): string {
+  return `RESOURCE_DOWN ${id}`;
+}
+
+function isUnfenced({ state, witness }: NodeReport): boolean {
+  return state === 'unclean' && !witness;
+}
+
+/** Returns the resources whose present outage includes a failed operation. */
+function failingResources({ resources, failures }: StatusReport): Set<string> {
+  const byResource = Map.groupBy(failures, ({ resource }) => resourceIdOf(resource));
+  const failing = resources.filter(
+    ({ id, sinceMs }) =>
+      sinceMs !== undefined && byResource.get(id)?.some(({ atMs }) => atMs >= sinceMs - FAILURE_SLACK_MS),
+  );
+  return new Set(failing.map(({ id }) => id));
+}
+
+function resourceWait(
+  { id, maintenance }: ResourceReport,
+  problems: readonly Problem[],
+  isFailing: boolean,
+  { unstable }: ConditionContext,
+): Wait {
+  if (maintenance || problems.length === 0) return 'never';
+  if (unstable.has(id)) return 'none';
+  // Otherwise the resource is on its way up, as in a planned move.
+  return isFailing || problems.some(({ level }) => level === 'critical') ? 'outage' : 'warning';
+}
+
+function resourceCondition(resource: ResourceReport, problems: readonly Problem[], wait: Wait): Condition {
+  const { id, sinceMs, parents } = resource;
+  const [first] = problems;
+  const repeated = { subjects: [id], text: 'fails repeatedly', manyText: 'fail repeatedly' };
+  return {
+    ...subjectless('RESOURCE_DOWN', wait, first ? [wait === 'none' ? { ...first, ...repeated } : first] : []),
+    key: resourceKey(id),
+    severity: 'critical',
+    resources: [id],
+    sinceMs,
+    family: parents[0],
+  };
+}
+
+function unfencedConditions(
+  node: NodeReport,
+  status: StatusReport,
+  resources: readonly string[],
+  blocked: readonly Problem[],
+): Condition[] {
+  const { name, incarnation, sinceMs } = node;
+  const { pending, history } = status.fencing;
+  const attempts = [...pending, ...history].filter(
+    (each) => each.target === name && each.targetIncarnation === incarnation,
+  );
+  const isUnderWay = attempts.length > 0 && attempts.every(({ error }) => error === undefined);
+  const problems = [...nodeProblems(node, status).slice(0, 1), ...blocked];
+  return [
+    {
+      ...ofNode('FENCING_FAILED', name, isUnderWay ? 'recovery' : 'outage', problems),
+      severity: 'critical',
+      resources,
+      sinceMs,
+    },
+    ...absence(name),
+  ];
+}
+
+/** Keeps open the incidents about a node that is neither online nor known to be off. */
+function absence(name: string): Condition[] {
+  return [ofNode('NODE_DOWN', name, 'never', []), ofNode('NO_QUORUM', name, 'never', [])];
+}
+
+function nodeConditions(node: NodeReport, status: StatusReport, context: ConditionContext): Condition[] {
+  const { name, state, links, sinceMs } = node;
+  if (state === 'online') {
+    if (links.every(({ up }) => up)) return [];
+    return [ofNode('LINK_DOWN', name, 'warning', nodeProblems(node, status).slice(-1))];
+  }
+  const isNews = state === 'fenced' && !context.reportedNodes.has(name);
+  const problems = nodeProblems(node, status)
+    .slice(0, 1)
+    .map((each) => ({ help: `holdfast history --node ${name}`, ...each }));
+  const down = { ...ofNode('NODE_DOWN', name, isNews ? 'none' : 'warning', problems), sinceMs };
+  // The state of its links is unknown until the node is back.
+  const link = ofNode('LINK_DOWN', name, 'never', []);
+  return state === 'pending' ? [down, link, ofNode('NO_QUORUM', name, 'never', [])] : [down, link];
+}
+
+function redundancyConditions({ forecast, nodes }: StatusReport): Condition[] {
+  if (forecast === undefined || nodes.length < 2 || !forecast.some(isHarmful)) return [];
+  const harmful = forecast.filter(isHarmful);
+  const text = lossSentence(forecast);
+  const wait = nodes.every(({ state }) => state === 'online') ? 'warning' : 'never';
+  return [
+    {
+      ...subjectless('NO_REDUNDANCY', wait, [{ level: 'warning', subjects: [], text, help: 'holdfast status' }]),
+      nodes: harmful.map(({ member }) => member),
+    },
+  ];
+}
+
+function maintenanceConditions(
+  status: StatusReport,
+  problemsOf: (resource: string) => readonly Problem[],
+): Condition[] {
+  const code = 'MAINTENANCE_LEFT_ON';
+  const isNote = ({ level }: Problem) => level === 'note';
+  const ofCluster = warningsOf(status).filter((each) => each.code === 'CLUSTER_MAINTENANCE');
+  return [
+    ...ofCluster.map((each) => subjectless(code, 'maintenance', [warningProblem(each)])),
+    ...status.nodes
+      .filter(({ maintenance }) => maintenance)
+      .map((node) => ofNode(code, node.name, 'maintenance', nodeProblems(node, status).filter(isNote).slice(-1))),
+    ...status.resources
+      .filter(({ maintenance }) => maintenance)
+      .map(({ id }) => {
+        // The status has no note for a resource whose node or cluster is in maintenance.
+        const notes = problemsOf(id).filter(isNote);
+        const condition = subjectless(code, notes.length > 0 ? 'maintenance' : 'never', notes);
+        return { ...condition, key: `${code} resource ${id}`, resources: [id] };
+      }),
+  ];
+}
+
+function warningConditions(
+  warning: StatusWarning,
+  status: StatusReport,
+  down: readonly ResourceReport[],
+): Condition[] {
+  const { code, level, nodes, resources } = warning;
+  const wait = code === 'UNKNOWN' ? undefined : WARNING_WAITS[code];
+  if (code === 'UNKNOWN' || wait === undefined || wait === 'never') return [];
+  const isAboutAbsent = status.nodes.some(({ name, state }) => state !== 'online' && nodes.includes(name));
+  const isExplained =
+    (resources.length > 0 && status.nodes.some(isUnfenced)) ||
+    (wait === 'warning' && (isAboutAbsent || down.some(({ id }) => resources.includes(id))));
+  return [
+    {
+      ...subjectless(code, isExplained ? 'never' : wait, [warningProblem(warning)]),
+      key: [code, ...resources, ...nodes].join(' '),
+      severity: level === 'critical' ? 'critical' : 'warning',
+      nodes,
+      resources,
+    },
+  ];
+}
+
+function subjectless(code: IncidentCode, wait: Wait, problems: readonly Problem[]): Condition {
+  return { key: code, code, severity: 'warning', wait, problems, nodes: [], resources: [] };
+}
+
+function ofNode(code: IncidentCode, name: string, wait: Wait, problems: readonly Problem[]): Condition {
+  return { ...subjectless(code, wait, problems), key: `${code} ${name}`, nodes: [name] };
+}

@@ -1,0 +1,211 @@
+import { mergeProblems, sentenceOf } from '@holdfast/client';
+import type { Incident, StatusReport } from '@holdfast/protocol';
+import { type Condition, conditionsOf, quorumCondition, resourceKey, type Wait } from './incident-conditions.ts';
+import type { LedgerEntry } from './incident-ledger.ts';
+import { RepeatedFailures } from './repeated-failures.ts';
+
+/** The values of the cluster options `incident-delay`, `incident-warning-delay` and `incident-maintenance-delay`. */
+export interface IncidentDelays {
+  readonly outageMs: number;
+  readonly warningMs: number;
+  readonly maintenanceMs: number;
+}
+
+/** A moment on the monotonic clock, which measures the delays, and on the wall clock, which dates incidents. */
+export interface Moment {
+  readonly nowMs: number;
+  readonly wallMs: number;
+}
+
+interface HeldCondition {
+  readonly condition: Condition;
+  /** Since when the condition holds and is not explained by another. */
+  readonly since: Moment;
+  /** Since when the condition has its present wait. */
+  readonly waitsSinceMs: number;
+}
+
+/** The wait `recovery`, in multiples of `incident-delay`. */
+const RECOVERY_DELAYS = 6;
+/** A condition must keep its wait for this long, because a status between two transitions can look like a fault. */
+const CONFIRMATION_MS = 1000;
+/** Beyond this number of open incidents with one code, further conditions join the newest of them. */
+const MAX_OPEN_PER_CODE = 20;
+const MAX_SENTENCES = 3;
+/** The longest time between two status reports of a leader. */
+const STATUS_INTERVAL_MS = 5000;
+
+/**
+ * Decides when incidents open and end. Every node observes the status, so that a new leader knows how long each
+ * condition has held. Only the node that is responsible for incidents asks for decisions.
+ */
+export class IncidentDetector {
+  readonly #newId: () => string;
+  readonly #failures = new RepeatedFailures();
+  readonly #reportedNodes = new Set<string>();
+  #held = new Map<string, HeldCondition>();
+  /** Since when nothing keeps each open incident open, by its id. */
+  #clear = new Map<string, Moment>();
+  /** Whether the present period without a leader has had its incident. The other side may resolve it too early. */
+  #isQuorumLossReported = false;
+
+  constructor(newId: () => string) {
+    this.#newId = newId;
+  }
+
+  /** Returns whether an incident may open or end before the leader's next regular status report. */
+  isWaiting(open: readonly LedgerEntry[], delays: IncidentDelays, now: Moment): boolean {
+    const soon = { ...now, nowMs: now.nowMs + STATUS_INTERVAL_MS };
+    return this.#clear.size > 0 || this.#uncovered(open).some((each) => isDue(each, delays, soon));
+  }
+
+  /** Observes a status report of a leader that has quorum. */
+  observe(status: StatusReport, open: readonly LedgerEntry[], now: Moment): void {
+    this.#isQuorumLossReported = false;
+    this.#failures.observe(status.failures, now.nowMs);
+    for (const { name, state } of status.nodes) if (state === 'online') this.#reportedNodes.delete(name);
+    for (const { incident } of open)
+      if (incident.code === 'NO_QUORUM' || incident.code === 'FENCING_FAILED')
+        for (const name of incident.nodes) this.#reportedNodes.add(name);
+    const unstable = this.#failures.unstable(now.nowMs);
+    const conditions = conditionsOf(status, { reportedNodes: this.#reportedNodes, unstable });
+    // The forecast is absent while it is computed, which says nothing about redundancy.
+    const isUnknown = status.forecast === undefined;
+    const redundancy = isUnknown ? this.#held.get('NO_REDUNDANCY')?.condition : undefined;
+    this.#hold(redundancy ? [...conditions, redundancy] : conditions, now);
+    const covered = new Set(open.flatMap(({ keys }) => keys));
+    // An incident also lasts until its resources are back, unless they have an incident of their own by then.
+    const isOver = ({ keys, incident }: LedgerEntry) =>
+      !(isUnknown && incident.code === 'NO_REDUNDANCY') &&
+      !keys.some((key) => this.#held.has(key)) &&
+      !incident.resources.map(resourceKey).some((key) => this.#held.has(key) && !covered.has(key));
+    const over = open.filter(isOver).map(({ incident }) => incident.id);
+    this.#clear = new Map(over.map((id) => [id, this.#clear.get(id) ?? now]));
+  }
+
+  /**
+   * Observes the status of a node that has no leader. Nothing else is known then, so no other incident opens or ends.
+   * @param since when the node lost its leader
+   * @param isStarting whether the node has had no leader since it started; its peers may be starting too
+   */
+  observeLeaderless(status: StatusReport, open: readonly LedgerEntry[], since: Moment, isStarting: boolean): void {
+    this.#isQuorumLossReported ||= open.some(({ incident }) => incident.code === 'NO_QUORUM');
+    const wait = this.#isQuorumLossReported ? 'never' : isStarting ? 'recovery' : 'outage';
+    const condition = quorumCondition(status, wait);
+    this.#held.set(condition.key, { condition, since, waitsSinceMs: since.nowMs });
+    this.#clear.clear();
+  }
+
+  /** Returns the entries to open, to extend and to resolve, in that order. */
+  decide(open: readonly LedgerEntry[], delays: IncidentDelays, now: Moment, hasLeader: boolean): LedgerEntry[] {
+    const uncovered = this.#uncovered(open).filter(
+      ({ condition }) => hasLeader === (condition.code !== 'NO_QUORUM'),
+    );
+    const changes: LedgerEntry[] = [];
+    for (const [code, all] of Map.groupBy(uncovered, ({ condition }) => condition.code)) {
+      const due = all.filter((each) => isDue(each, delays, now));
+      if (due.length === 0) continue;
+      // Outages that begin together almost always have one cause, so those that are not yet due share the incident.
+      const together = all.filter((each) => each.condition.wait === 'outage' || isDue(each, delays, now));
+      const sameCode = open.filter(({ incident }) => incident.code === code);
+      changes.push(...this.#report(code === 'RESOURCE_DOWN' ? together : due, sameCode, now));
+    }
+    return [...changes, ...open.flatMap((entry) => this.#update(entry, delays, now))];
+  }
+
+  #uncovered(open: readonly LedgerEntry[]): HeldCondition[] {
+    const covered = new Set(open.flatMap(({ keys }) => keys));
+    return [...this.#held.values()].filter(({ condition }) => !covered.has(condition.key));
+  }
+
+  #report(held: readonly HeldCondition[], open: readonly LedgerEntry[], now: Moment): LedgerEntry[] {
+    const byFamily = new Map(
+      open.flatMap((entry) => entry.keys.map((key) => [this.#held.get(key)?.condition.family, entry] as const)),
+    );
+    const overflow = open.length >= MAX_OPEN_PER_CODE ? open.at(-1) : undefined;
+    const groups = Map.groupBy(
+      held,
+      ({ condition: { family } }) => (family === undefined ? undefined : byFamily.get(family)) ?? overflow,
+    );
+    return [...groups].map(([entry, group]) => {
+      const conditions = group.map(({ condition }) => condition);
+      const keys = conditions.map(({ key }) => key);
+      if (entry) return { ...entry, keys, incident: { ...entry.incident, ...subjectsOf(conditions) } };
+      return { incident: incidentOf(this.#newId(), group, now), keys, progress: {} };
+    });
+  }
+
+  /** Resolves an incident that has been over for long enough, or adds the resources that it has come to affect. */
+  #update(entry: LedgerEntry, { outageMs, warningMs }: IncidentDelays, now: Moment): LedgerEntry[] {
+    const { incident, keys } = entry;
+    const clear = this.#clear.get(incident.id);
+    if (clear === undefined) {
+      const conditions = keys.flatMap((key) => this.#held.get(key)?.condition ?? []);
+      const { resources } = subjectsOf(conditions);
+      return resources.length === 0 ? [] : [{ ...entry, incident: { ...incident, resources } }];
+    }
+    // A daemon that has restarted needs several minutes to measure the same problem again.
+    const settleMs = incident.code === 'EARLY_WARNING' ? 3 * warningMs : outageMs;
+    if (now.nowMs - clear.nowMs < settleMs) return [];
+    return [{ ...entry, incident: { ...incident, resolvedMs: Math.max(incident.sinceMs, clear.wallMs) } }];
+  }
+
+  #hold(conditions: readonly Condition[], now: Moment): void {
+    this.#held = new Map(
+      conditions.map((condition) => {
+        const known = this.#held.get(condition.key);
+        const since = known === undefined || known.condition.wait === 'never' ? now : known.since;
+        const waitsSinceMs = known?.condition.wait === condition.wait ? known.waitsSinceMs : now.nowMs;
+        return [condition.key, { condition, since, waitsSinceMs }];
+      }),
+    );
+  }
+}
+
+function isDue({ condition, since, waitsSinceMs }: HeldCondition, delays: IncidentDelays, now: Moment): boolean {
+  const waits: Record<Wait, number> = {
+    none: 0,
+    outage: delays.outageMs,
+    recovery: RECOVERY_DELAYS * delays.outageMs,
+    warning: delays.warningMs,
+    maintenance: delays.maintenanceMs,
+    never: Number.POSITIVE_INFINITY,
+  };
+  return now.nowMs - since.nowMs >= waits[condition.wait] && now.nowMs - waitsSinceMs >= CONFIRMATION_MS;
+}
+
+function subjectsOf(conditions: readonly Condition[]): Pick<Incident, 'nodes' | 'resources'> {
+  return {
+    nodes: [...new Set(conditions.flatMap(({ nodes }) => nodes))],
+    resources: [...new Set(conditions.flatMap(({ resources }) => resources))],
+  };
+}
+
+function incidentOf(id: string, held: readonly HeldCondition[], now: Moment): Incident {
+  const conditions = held.map(({ condition }) => condition);
+  const { code, severity } = conditions[0] as Condition;
+  const problems = conditions.flatMap((each) => each.problems);
+  const [first] = problems;
+  // Problems with the same predicate make one sentence, whatever their causes.
+  const merged = mergeProblems(problems.map(({ cause: _cause, help: _help, ...rest }) => rest));
+  const more = merged.length - MAX_SENTENCES;
+  const sentences = [...merged.slice(0, MAX_SENTENCES).map(sentenceOf), ...(more > 0 ? [`and ${more} more`] : [])];
+  return {
+    id,
+    code,
+    severity,
+    summary: sentences.map(withoutLeadIn).join('; '),
+    cause: first?.cause === undefined ? null : withoutLeadIn(first.cause),
+    help: first?.help ?? 'holdfast status',
+    ...subjectsOf(conditions),
+    sinceMs: held.reduce(
+      (earliest, { condition, since }) => Math.min(earliest, condition.sinceMs ?? since.wallMs),
+      now.wallMs,
+    ),
+  };
+}
+
+/** Removes a last sentence such as "To turn it off:", which introduces a command that `status` prints below it. */
+function withoutLeadIn(text: string): string {
+  return text.replace(/(?<=\.) [^.]*:$/, '').replace(/:$/, '');
+}

@@ -1,0 +1,145 @@
+import type { Incident } from '@holdfast/protocol';
+
+/** How far an incident has been reported to one recipient. The value only grows. */
+export const PROGRESS = { due: 0, opened: 1, resolved: 2 } as const;
+
+/** An incident that is open, or whose end some recipient has yet to learn. */
+export interface LedgerEntry {
+  readonly incident: Incident;
+  /** The keys of the conditions that keep the incident open. */
+  readonly keys: readonly string[];
+  /** The `PROGRESS` of each recipient, by the key of its `AlertTarget`. */
+  readonly progress: Readonly<Record<string, number>>;
+}
+
+/** The ledger as nodes gossip and store it. */
+export interface LedgerData {
+  readonly entries: readonly LedgerEntry[];
+  /** The id and end time of incidents that are finished, so that a node that was away does not reopen them. */
+  readonly finished: readonly (readonly [string, number])[];
+}
+
+const MAX_FINISHED = 500;
+
+/**
+ * The incidents of the cluster and the state of their alerts. Every part of an entry only grows, so copies can be
+ * merged in any order. The Raft log cannot hold this state, because it accepts no writes in the worst incidents.
+ */
+export class IncidentLedger {
+  readonly #entries = new Map<string, LedgerEntry>();
+  #finished = new Map<string, number>();
+
+  get entries(): readonly LedgerEntry[] {
+    return [...this.#entries.values()];
+  }
+
+  /** The entries of open incidents, oldest first. */
+  get open(): readonly LedgerEntry[] {
+    return this.entries
+      .filter(({ incident }) => incident.resolvedMs === undefined)
+      .sort((one, other) => one.incident.sinceMs - other.incident.sinceMs);
+  }
+
+  get(id: string): LedgerEntry | undefined {
+    return this.#entries.get(id);
+  }
+
+  /** Merges one entry, and returns whether that changed the ledger. */
+  put(entry: LedgerEntry): boolean {
+    const { id } = entry.incident;
+    const known = this.#entries.get(id);
+    if (this.#finished.has(id) || (known && covers(known, entry))) return false;
+    const merged = known ? mergeEntries(known, entry) : entry;
+    const { resolvedMs } = merged.incident;
+    if (resolvedMs !== undefined && Object.values(merged.progress).every((each) => each === PROGRESS.resolved))
+      this.#finish([[id, resolvedMs]]);
+    else this.#entries.set(id, merged);
+    return true;
+  }
+
+  /** Merges another copy, and returns whether that changed the entries. */
+  merge({ entries, finished }: LedgerData): boolean {
+    const endsEntry = finished.some(([id]) => this.#entries.has(id));
+    this.#finish(finished);
+    return entries.map((entry) => this.put(entry)).includes(true) || endsEntry;
+  }
+
+  /** Returns whether this ledger knows something about an incident that another copy lacks. */
+  isAheadOf({ entries }: LedgerData): boolean {
+    const theirs = new Map(entries.map((entry) => [entry.incident.id, entry]));
+    return (
+      entries.some(({ incident }) => this.#finished.has(incident.id)) ||
+      this.entries.some((entry) => {
+        const other = theirs.get(entry.incident.id);
+        return other === undefined || !covers(other, entry);
+      })
+    );
+  }
+
+  toData(): LedgerData {
+    return { entries: this.entries, finished: [...this.#finished] };
+  }
+
+  #finish(finished: LedgerData['finished']): void {
+    for (const [id, resolvedMs] of finished) {
+      this.#entries.delete(id);
+      this.#finished.set(id, resolvedMs);
+    }
+    if (this.#finished.size <= MAX_FINISHED) return;
+    this.#finished = new Map([...this.#finished].sort((one, other) => other[1] - one[1]).slice(0, MAX_FINISHED));
+  }
+}
+
+function covers(one: LedgerEntry, other: LedgerEntry): boolean {
+  const includes = (all: readonly string[], some: readonly string[]) =>
+    all === some || new Set(all).isSupersetOf(new Set(some));
+  return (
+    (one.incident.resolvedMs !== undefined || other.incident.resolvedMs === undefined) &&
+    includes(one.keys, other.keys) &&
+    includes(one.incident.nodes, other.incident.nodes) &&
+    includes(one.incident.resources, other.incident.resources) &&
+    Object.entries(other.progress).every(([key, value]) => (one.progress[key] ?? -1) >= value)
+  );
+}
+
+function mergeEntries(one: LedgerEntry, other: LedgerEntry): LedgerEntry {
+  const union = (some: readonly string[], more: readonly string[]) => [...new Set([...some, ...more])];
+  const progress = { ...one.progress };
+  for (const [key, value] of Object.entries(other.progress)) progress[key] = Math.max(progress[key] ?? 0, value);
+  return {
+    incident: {
+      ...other.incident,
+      ...one.incident,
+      nodes: union(one.incident.nodes, other.incident.nodes),
+      resources: union(one.incident.resources, other.incident.resources),
+    },
+    keys: union(one.keys, other.keys),
+    progress,
+  };
+}
+
+/** Validates a ledger from a peer or a file. Returns undefined if it is malformed. */
+export function parseLedger(value: unknown): LedgerData | undefined {
+  const data = value as Partial<LedgerData> | null;
+  const isLedger =
+    Array.isArray(data?.entries) &&
+    data.entries.every(isEntry) &&
+    Array.isArray(data.finished) &&
+    data.finished.every((each) => Array.isArray(each) && isText(each[0]) && Number.isFinite(each[1]));
+  return isLedger ? (data as LedgerData) : undefined;
+}
+
+function isEntry(entry: Partial<LedgerEntry> | null): boolean {
+  const incident = entry?.incident;
+  if (!incident || typeof entry.progress !== 'object' || entry.progress === null) return false;
+  const { id, code, severity, summary, cause, help, nodes, resources, sinceMs, resolvedMs = 0 } = incident;
+  return (
+    [id, code, severity, summary, cause ?? '', help ?? ''].every(isText) &&
+    [nodes, resources, entry.keys].every((list) => Array.isArray(list) && list.every(isText)) &&
+    [sinceMs, resolvedMs, ...Object.values(entry.progress)].every(Number.isFinite)
+  );
+}
+
+function isText(value: unknown): boolean {
+  return typeof value === 'string';
+}
