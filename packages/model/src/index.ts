@@ -15,6 +15,7 @@ export { parseInSlices, readConfigurationInSlices } from './change/read-in-slice
 export * from './change/revisioned-configuration.ts';
 export { OPERATIONS_PER_SLICE, runToCompletion } from './change/slices.ts';
 export { StreamableConfiguration } from './change/streamable-configuration.ts';
+export * from './configuration/alerts.ts';
 export * from './configuration/attributes.ts';
 export {
   CLUSTER_OPTIONS,

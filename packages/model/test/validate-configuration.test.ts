@@ -81,7 +81,7 @@ test('warns about an alert that names neither a program nor a built-in delivery 
     return validateConfiguration(configuration).warnings.map(({ problem }) => problem);
   };
   expect(warnings('webhok')).toEqual([
-    '"webhok" is neither an absolute path nor a built-in alert (webhook, mail)',
+    '"webhok" is neither an absolute path nor a built-in alert (webhook, mail, slack, alertmanager, pagerduty)',
   ]);
   expect([...warnings('webhook', 'token'), ...warnings('/usr/bin/x', 'any')]).toEqual([]);
   expect(warnings('mail', 'sever')).toEqual([

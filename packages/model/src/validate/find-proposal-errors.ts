@@ -3,6 +3,7 @@ import type { AttributeBlock } from '../configuration/attributes.ts';
 import { currentOptionName, PROPOSAL_CHECKED_OPTIONS } from '../configuration/cluster-options.ts';
 import { resourceParts } from '../configuration/primitives-of.ts';
 import { expectValue } from './check-attributes.ts';
+import { findAlertErrors } from './find-alert-errors.ts';
 import type { Finding } from './finding.ts';
 import { PROPOSAL_CHECKED_META } from './known-names.ts';
 import { findLongParameters } from './long-parameters.ts';
@@ -13,7 +14,12 @@ import type { ValueType } from './value-syntax.ts';
  * these checks, and the configurations would diverge if one node rejected a change that another accepted.
  */
 export function findProposalErrors(entities: readonly Entity[]): Finding[] {
-  return [...findLongParameters(entities), ...entities.flatMap(wrongOptions), ...entities.flatMap(wrongMeta)];
+  return [
+    ...findLongParameters(entities),
+    ...entities.flatMap(wrongOptions),
+    ...entities.flatMap(wrongMeta),
+    ...entities.flatMap(findAlertErrors),
+  ];
 }
 
 function wrongOptions(entity: Entity): Finding[] {

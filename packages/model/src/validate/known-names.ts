@@ -102,6 +102,10 @@ function asText(names: Readonly<Record<string, ValueType>>): Readonly<Record<str
 export const BUILT_IN_ALERT_ATTRIBUTES: Readonly<Record<string, readonly string[]>> = {
   webhook: ['token', 'proxy'],
   mail: ['server', 'user', 'password', 'from'],
+  slack: ['token', 'proxy'],
+  alertmanager: ['token', 'proxy'],
+  // The routing key is named `token`, because version 0.9.0 hides a value of that name too.
+  pagerduty: ['token', 'proxy'],
 };
 /** The `path` values that select a built-in alert agent. */
 export const BUILT_IN_ALERTS: ReadonlySet<string> = new Set(Object.keys(BUILT_IN_ALERT_ATTRIBUTES));
