@@ -4,6 +4,7 @@ import { createInterface } from 'node:readline';
 import { afterEach, expect, test, vi } from 'vitest';
 import { sendMail } from '../../src/alerts/program/mail.ts';
 import type { AlertMessage, RefusedAddresses } from '../../src/alerts/program/message.ts';
+import { incidentMessage, OPEN, RESOLVED } from './incident-fixtures.ts';
 
 vi.mock('node:os', async (original) => {
   const os = await original<typeof import('node:os')>();
@@ -52,7 +53,7 @@ async function mailServer({ refusedName = '' } = {}) {
     const sending = sendMail({ ...message, ...more }, (refused) => void refusals.push(refused));
     return sending.catch((error: Error) => error.message);
   };
-  return { send, commands, content, refusals };
+  return { send, attributes, commands, content, refusals };
 }
 
 test('a mail that some addresses refuse is a failure that names them', async () => {
@@ -95,4 +96,33 @@ test("EHLO has the host's name, or an address literal if the server refuses a na
   const greetings = commands.filter((line) => line.startsWith('EHLO'));
   expect(greetings).toEqual(['EHLO short', expect.stringMatching(/^EHLO .*\./)]);
   expect(refusals).toEqual([]);
+});
+
+test('an incident gives one mail, and a reply to it from another node when it is resolved', async () => {
+  const { attributes, content } = await mailServer();
+  const to = { by: 'mail', recipient: 'ops@example.com', attributes } as const;
+  await sendMail(incidentMessage(OPEN, to), () => undefined);
+  expect(content.splice(0)).toEqual(
+    expect.arrayContaining([
+      'Subject: [shop] CRITICAL: app is not running',
+      'Message-ID: <i4k7m2p-opened@u-1.holdfast>',
+      'app is not running',
+      'Cause: start failed on n1',
+      'Next step: holdfast resource why app',
+      'Since: 2023-11-14T22:13:20.000Z',
+      'Details: holdfast history incident i4k7m2p',
+    ]),
+  );
+  const resources = Array.from({ length: 500 }, () => 'r');
+  await sendMail(incidentMessage({ ...RESOLVED, resources }, { ...to, member: 'n2' }), () => undefined);
+  expect(content.join('\n').replaceAll('=\n', '').split('\n')).toEqual(
+    expect.arrayContaining([
+      'Subject: [shop] RESOLVED after 3 min: app is not running',
+      'Message-ID: <i4k7m2p-resolved@u-1.holdfast>',
+      'In-Reply-To: <i4k7m2p-opened@u-1.holdfast>',
+      'Duration: 3 min',
+      'Nodes: n1, n2',
+      expect.stringMatching(/^Resources: r, .* and 481 more$/),
+    ]),
+  );
 });

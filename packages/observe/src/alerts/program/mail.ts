@@ -1,7 +1,14 @@
 import { hostname as localHostName } from 'node:os';
 import { createTransport, type NodemailerError, type SendMailOptions } from 'nodemailer';
 import { encodeWord } from 'nodemailer/lib/mime-funcs';
-import { type AlertMessage, isSevere, linesOf, type RefusedAddresses } from './message.ts';
+import {
+  type AlertMessage,
+  incidentOf,
+  isSevere,
+  linesOf,
+  type MailContent,
+  type RefusedAddresses,
+} from './message.ts';
 
 /** Matches a word that does not fit on a header line of 78 characters (RFC 5322, 2.1.1). */
 const LONG_WORD = /\S{68}/;
@@ -19,8 +26,8 @@ interface AddressReplies {
 }
 
 /**
- * Sends the events as one mail. Uses the SMTP server in the `server` attribute (`HOST` or `HOST:PORT`), with `user` and
- * `password` if set, and otherwise the host's `sendmail`.
+ * Sends the message as one mail. Uses the SMTP server in the attribute `server` (`HOST` or `HOST:PORT`), with `user`
+ * and `password` if set, and otherwise the host's `sendmail`.
  * @param onRefused called if the server refuses some or all addresses; it has accepted the mail for the others
  * @throws Error unless the mail is accepted for every address
  */
@@ -29,7 +36,7 @@ export async function sendMail(
   onRefused: (refused: RefusedAddresses) => void,
 ): Promise<void> {
   const { server } = message.attributes;
-  if (server === undefined) return runSendmail(mailOf(message));
+  if (server === undefined) return runSendmail(await mailOf(message));
   const { accepted = [], rejectedErrors = [] } = await submit(server, message).catch(addressRepliesIn);
   if (rejectedErrors.length === 0) return;
   const deferred = rejectedErrors.filter((error) => !isPermanent(error));
@@ -41,17 +48,29 @@ export async function sendMail(
   throw new Error([...rejectedErrors.map(describeRefusal), ...others].join('; '));
 }
 
-function mailOf(message: AlertMessage): SendMailOptions {
-  const { recipient, addresses, attributes, cluster, member, events } = message;
+async function mailOf(message: AlertMessage): Promise<SendMailOptions> {
+  const { recipient, addresses, attributes, member } = message;
   const { from = `holdfast@${member}` } = attributes;
-  const worst = events.find(isSevere) ?? events[0];
-  const more = events.length > 1 ? ` (and ${events.length - 1} more)` : '';
-  const ids = events.map(({ id }) => id).join(' ');
+  const incident = incidentOf(message);
+  const { subject, ...content } = incident
+    ? (await import('./incident-mail.ts')).incidentMail(message, incident)
+    : eventsMail(message);
   return {
     from,
     to: recipient,
     ...(addresses === undefined ? {} : { envelope: { from, to: [...addresses] } }),
-    ...subjectOf(`[${cluster}] ${worst?.text ?? ''}${more}`),
+    ...subjectOf(subject),
+    ...content,
+  };
+}
+
+function eventsMail(message: AlertMessage): MailContent {
+  const { cluster, member, events } = message;
+  const worst = events.find(isSevere) ?? events[0];
+  const more = events.length > 1 ? ` (and ${events.length - 1} more)` : '';
+  const ids = events.map(({ id }) => id).join(' ');
+  return {
+    subject: `[${cluster}] ${worst?.text ?? ''}${more}`,
     text: `${linesOf(message).join('\n')}\n\nSent by ${member}. Event IDs: ${ids}\n`,
   };
 }
@@ -80,11 +99,11 @@ async function submit(server: string, message: AlertMessage): Promise<AddressRep
   const options = { ...connectionOptions(server, user === undefined), ...auth };
   const name = localHostName();
   try {
-    return await createTransport({ ...options, name }).sendMail(mailOf(message));
+    return await createTransport({ ...options, name }).sendMail(await mailOf(message));
   } catch (error) {
     if (name.includes('.') || !refusesHostName(error as NodemailerError)) throw error;
     // Strict servers require a fully qualified name or an address literal. Without a name, the literal is sent.
-    return createTransport(options).sendMail(mailOf(message));
+    return createTransport(options).sendMail(await mailOf(message));
   }
 }
 

@@ -1,4 +1,4 @@
-// Sends alerts by webhook or mail. Runs as a separate process so that no receiver can harm the daemon.
+// Sends the built-in alerts. Runs as a separate process so that no receiver can harm the daemon.
 import { writeSync } from 'node:fs';
 import { text } from 'node:stream/consumers';
 import { getCACertificates, setDefaultCACertificates } from 'node:tls';

@@ -1,7 +1,6 @@
 import * as http from 'node:http';
 import * as https from 'node:https';
 import { unescape as percentDecoded } from 'node:querystring';
-import type { AlertMessage } from './message.ts';
 
 /** Characters of an error response that are read, and that are shown. */
 const MAX_READ_CHARS = 64 * 1024;
@@ -10,7 +9,20 @@ const MAX_REDIRECTS = 5;
 /** Shorter parts of a path or query are taken for ordinary words, such as `api`. */
 const MIN_SECRET_PART_CHARS = 6;
 
-interface WebhookRequest {
+/** Where and how a body is posted. */
+export interface HttpTarget {
+  /** The URL. A login in it is sent as basic authentication. */
+  readonly recipient: string;
+  /** Sent as a bearer token. */
+  readonly token?: string | undefined;
+  readonly proxy?: string | undefined;
+  /** A path that is appended to that of the URL, unless it already ends in it. */
+  readonly endpoint?: string;
+  /** The secrets in the body. */
+  readonly secrets?: readonly string[];
+}
+
+interface JsonRequest {
   /** The URL without its user name and password. */
   readonly url: URL;
   readonly authorization: string | undefined;
@@ -19,18 +31,18 @@ interface WebhookRequest {
 }
 
 /**
- * Posts the events as JSON. The `token` attribute is sent as a bearer token, and a login in the URL as basic
- * authentication. `fetch` is not used, because it refuses such URLs and some ports, and tunnels plain HTTP through a
- * proxy.
+ * Posts a value as JSON and returns the headers of the response. `fetch` is not used, because it refuses URLs with a
+ * login and some ports, and tunnels plain HTTP through a proxy.
  * @throws Error if the response status is not 2xx. The message contains no credentials and no path.
  */
-export async function postWebhook(message: AlertMessage): Promise<void> {
-  const { recipient, attributes } = message;
-  const url = parseUrl(recipient, 'the recipient');
-  const proxy = attributes.proxy === undefined ? undefined : parseUrl(attributes.proxy, 'the proxy');
-  const authorization = authorizationOf(url, attributes.token);
+export async function postJson(target: HttpTarget, value: unknown): Promise<http.IncomingHttpHeaders> {
+  const url = parseUrl(target.recipient, 'the recipient');
+  const proxy = target.proxy === undefined ? undefined : parseUrl(target.proxy, 'the proxy');
+  const authorization = authorizationOf(url, target.token);
   const secrets = [authorization?.replace(/^\w+ /, '') ?? '', proxy?.password ?? '', ...secretsOf(url)];
-  let request: WebhookRequest = { url: withoutLogin(url), authorization, proxy, body: bodyOf(message) };
+  secrets.push(...(target.secrets ?? []));
+  if (target.endpoint !== undefined) url.pathname = pathEndingIn(target.endpoint, url.pathname);
+  let request: JsonRequest = { url: withoutLogin(url), authorization, proxy, body: JSON.stringify(value) };
   for (let redirects = 0; redirects <= MAX_REDIRECTS; redirects++) {
     const response = await post(request);
     const { statusCode: status = 0, headers } = response;
@@ -38,27 +50,16 @@ export async function postWebhook(message: AlertMessage): Promise<void> {
     if (status >= 300 && !(isRedirect && headers.location))
       throw new Error(`${status} ${excerptOf(await readStart(response), secrets)}`.trim());
     response.destroy();
-    if (!isRedirect) return;
+    if (!isRedirect) return headers;
     request = redirected(request, status, headers.location ?? '');
     secrets.push(...secretsOf(request.url));
   }
   throw new Error(`the server redirected the request more than ${MAX_REDIRECTS} times`);
 }
 
-function bodyOf({ cluster, member, events }: AlertMessage): string {
-  return JSON.stringify({
-    text: escapeForChat(events.map(({ text }) => `${cluster}: ${text}`).join('\n')),
-    cluster,
-    member,
-    events: events.map(({ id, kind, atMs, node, text, fields }) => {
-      return { id, kind, time: new Date(atMs).toISOString(), node, text, ...fields };
-    }),
-  });
-}
-
-/** Escapes the characters with which Slack marks links and mentions, such as `<!channel>`. */
-function escapeForChat(text: string): string {
-  return text.replaceAll('&', '&amp;').replaceAll('<', '&lt;').replaceAll('>', '&gt;');
+function pathEndingIn(endpoint: string, path: string): string {
+  const prefix = path.replace(/\/+$/, '');
+  return prefix.endsWith(endpoint) ? prefix : `${prefix}${endpoint}`;
 }
 
 function parseUrl(text: string, subject: string, base?: URL): URL {
@@ -79,7 +80,7 @@ function authorizationOf({ username, password }: URL, token: string | undefined)
 }
 
 /** Returns the request that follows a redirect. Credentials are not passed on to another origin. */
-function redirected(request: WebhookRequest, status: number, location: string): WebhookRequest {
+function redirected(request: JsonRequest, status: number, location: string): JsonRequest {
   if (status !== 307 && status !== 308)
     throw new Error(`${status} redirect not followed: only 307 and 308 preserve a POST request`);
   const url = withoutLogin(parseUrl(location, 'the target of the redirect', request.url));
@@ -90,7 +91,7 @@ function redirected(request: WebhookRequest, status: number, location: string): 
 }
 
 /** Sends one request. It has no timeout of its own, because the daemon kills this program when the alert times out. */
-function post({ url, authorization, proxy, body }: WebhookRequest): Promise<http.IncomingMessage> {
+function post({ url, authorization, proxy, body }: JsonRequest): Promise<http.IncomingMessage> {
   const headers = {
     'content-type': 'application/json',
     'content-length': Buffer.byteLength(body),
