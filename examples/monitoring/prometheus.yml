@@ -1,6 +1,7 @@
 # One job per cluster, named after the cluster, with all its nodes as targets.
 global:
   scrape_interval: 15s
+  evaluation_interval: 15s
 
 rule_files: [holdfast.rules.yml]
 

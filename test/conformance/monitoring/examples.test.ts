@@ -2,12 +2,15 @@ import { spawnSync } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { INCIDENT_CONDITIONS } from '@holdfast/protocol';
 import { expect, test } from 'vitest';
+import { OPEN } from '../../../packages/observe/test/alerts/incident-fixtures.ts';
 import { metricsText, resource, statusOf } from '../../../packages/observe/test/metrics/cluster-fixtures.ts';
 import { ROOT } from '../../structure/source-files.ts';
 
 const DIRECTORY = join(ROOT, 'examples/monitoring');
 const HAS_PROMTOOL = spawnSync('promtool', ['--version']).error === undefined;
+const RULES = readFileSync(join(DIRECTORY, 'holdfast.rules.yml'), 'utf8');
 
 interface Dashboard {
   readonly panels: readonly {
@@ -29,7 +32,7 @@ function promtool(...args: readonly string[]) {
 
 test('the example rules and dashboard use only metrics that exist', async () => {
   const forecast = [{ member: 'n1', quorum: true, proof: true, stops: [] }];
-  const status = statusOf({ resources: [resource('web', [{}])], forecast });
+  const status = statusOf({ resources: [resource('web', [{}])], forecast, incidents: [OPEN] });
   const known = new Set((await metricsText({ status })).match(/(?<=^# TYPE )\S+/gm));
   // These metrics appear only after their first event, and are covered by the tests of their collectors.
   const later = [
@@ -40,11 +43,18 @@ test('the example rules and dashboard use only metrics that exist', async () => 
   ];
   for (const name of [...later, 'failover_duration_seconds', 'resource_down_seconds_total'])
     known.add(`holdfast_${name}`);
-  const rules = readFileSync(join(DIRECTORY, 'holdfast.rules.yml'), 'utf8');
-  const used = [...expressions, rules].join('\n').match(/\b(?:ha_cluster|holdfast)_\w+/g) ?? [];
-  const names = new Set(used.map((name) => name.replace(/_(bucket|sum|count)$/, '')));
+  const used = [...expressions, RULES].join('\n').match(/\b(?:ha_cluster|holdfast)_\w+/g) ?? [];
+  const names = new Set(used.map((name) => name.replace(/(?<=_seconds)_(bucket|sum|count)$/, '')));
   expect(names.size).toBeGreaterThan(12);
   expect([...names].filter((name) => !known.has(name))).toEqual([]);
+});
+
+test('every condition of an incident has exactly one rule', () => {
+  const covered = [...RULES.matchAll(/^ +incident: (\w+)$/gm)].map(([, code]) => code);
+  expect(covered).toEqual(expect.arrayContaining([...INCIDENT_CONDITIONS]));
+  // The rule for all other incidents must exclude exactly these. HoldfastNoQuorum also fires without a leader.
+  const excluded = [...RULES.matchAll(/code!~"(.*)"/g)].flatMap(([, codes = '']) => codes.split('|'));
+  expect(excluded.toSorted()).toEqual([...covered, 'NO_LEADER'].toSorted());
 });
 
 test.runIf(HAS_PROMTOOL)('promtool accepts the rules, their tests and the scrape configuration', () => {

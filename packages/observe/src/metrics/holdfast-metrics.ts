@@ -1,15 +1,12 @@
-import { isHarmful, isStoppedOnPurpose } from '@holdfast/protocol';
+import { type Incident, isHarmful, isStoppedOnPurpose, warningsOf } from '@holdfast/protocol';
 import { type ClusterView, isLinkUp, knowsResources } from './cluster-view.ts';
 import { isService } from './downtime-meter.ts';
-import type { MetricFamily, Sample } from './metric-family.ts';
+import type { Labels, MetricFamily, Sample } from './metric-family.ts';
 
 /** Returns the `holdfast_*` cluster metrics, which ha_cluster_exporter has no equivalent for. */
 export function holdfastMetrics(view: ClusterView): MetricFamily[] {
   const { status } = view;
   const { forecast, ageMs, fencing, warnings, advice = [], cluster } = status;
-  const gauge = (name: string, help: string, samples: Iterable<Sample>): MetricFamily => {
-    return { name: `holdfast_${name}`, type: 'gauge', help, samples };
-  };
   return [
     gauge('cluster_info', 'Name and UUID of the cluster; always 1', [
       { labels: { name: cluster.name, uuid: cluster.uuid }, value: 1 },
@@ -40,7 +37,55 @@ export function holdfastMetrics(view: ClusterView): MetricFamily[] {
       { labels: {}, value: warnings.length - advice.length },
     ]),
     gauge('link_up', 'Whether this node can reach a peer on a link', links(view)),
+    gauge(
+      'warning',
+      'Number of warnings in the status with this code',
+      counted(warningsOf(status).map(({ code, level }) => ({ code, level }))),
+    ),
+    gauge(
+      'resource_maintenance',
+      'Resources that are in maintenance mode; always 1',
+      resourcesInMaintenance(view),
+    ),
+    gauge('node_info', 'Name of this node; always 1', [{ labels: { node: view.cluster.self }, value: 1 }]),
+    ...incidentMetrics(status.incidents ?? []),
   ];
+}
+
+function gauge(name: string, help: string, samples: Iterable<Sample>): MetricFamily {
+  return { name: `holdfast_${name}`, type: 'gauge', help, samples };
+}
+
+/** Incident ids are not labels, because each incident would create new time series. */
+function incidentMetrics(incidents: readonly Incident[]): MetricFamily[] {
+  return [
+    gauge(
+      'incidents_open',
+      'Number of open incidents with this code',
+      counted(incidents.map(({ code, severity }) => ({ code, severity }))),
+    ),
+    gauge(
+      'incident_nodes',
+      'Number of open incidents with this code that have affected the node',
+      counted(incidents.flatMap(({ code, nodes }) => nodes.map((node) => ({ code, node })))),
+    ),
+    gauge(
+      'incident_resources',
+      'Number of open incidents with this code that have affected the resource',
+      counted(incidents.flatMap(({ code, resources }) => resources.map((resource) => ({ code, resource })))),
+    ),
+  ];
+}
+
+/** Returns one sample for each distinct set of labels, with the number of its occurrences. */
+function* counted(occurrences: readonly Labels[]): Generator<Sample> {
+  for (const same of Map.groupBy(occurrences, (labels) => JSON.stringify(labels)).values())
+    yield { labels: same[0] ?? {}, value: same.length };
+}
+
+function* resourcesInMaintenance({ status }: ClusterView): Generator<Sample> {
+  for (const { id, maintenance } of status.resources)
+    if (maintenance) yield { labels: { resource: id }, value: 1 };
 }
 
 function* resourcesUp(view: ClusterView): Generator<Sample> {

@@ -1,6 +1,8 @@
 import { setImmediate } from 'node:timers/promises';
+import { statusWarning, warningFields } from '@holdfast/protocol';
 import { expect, test } from 'vitest';
 import { DaemonMetrics } from '../../../daemon/src/lifecycle/daemon-metrics.ts';
+import { OPEN } from '../alerts/incident-fixtures.ts';
 import { memberOf, metricsText, node, resource, SETTINGS, statusOf } from './cluster-fixtures.ts';
 
 const linesOf = (text: string, name: string) =>
@@ -102,6 +104,24 @@ test('the tolerable node losses match the status forecast', async () => {
   expect(good).toContain('holdfast_tolerable_member_losses 1\n');
   expect(bad).toContain('holdfast_tolerable_member_losses 0\n');
   expect(bad).toContain('holdfast_member_loss_stops_services{member="n2"} 1\n');
+});
+
+test('open incidents and warnings are counted by code, and each series occurs once', async () => {
+  const incidents = [OPEN, { ...OPEN, id: 'i000002', resources: ['db'] }];
+  const warnings = warningFields([statusWarning('EARLY_WARNING', 'a'), statusWarning('EARLY_WARNING', 'b')]);
+  const resources = [resource('app', []), resource('web', [{}], { maintenance: true })];
+  const text = await metricsText({ status: statusOf({ incidents, resources, ...warnings }) });
+  const names = ['incidents_open', 'incident_nodes', 'incident_resources', 'warning', 'resource_maintenance'];
+  expect([...names, 'node_info'].flatMap((name) => linesOf(text, `holdfast_${name}`))).toEqual([
+    'holdfast_incidents_open{code="RESOURCE_DOWN",severity="critical"} 2',
+    'holdfast_incident_nodes{code="RESOURCE_DOWN",node="n1"} 2',
+    'holdfast_incident_resources{code="RESOURCE_DOWN",resource="app"} 1',
+    'holdfast_incident_resources{code="RESOURCE_DOWN",resource="db"} 1',
+    'holdfast_warning{code="EARLY_WARNING",level="warning"} 2',
+    'holdfast_resource_maintenance{resource="web"} 1',
+    'holdfast_node_info{node="n1"} 1',
+  ]);
+  expect(await metricsText({ status: statusOf({}) })).not.toContain('holdfast_incident');
 });
 
 test('a host that belongs to no cluster exports only daemon metrics', async () => {
