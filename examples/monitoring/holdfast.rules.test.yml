@@ -115,7 +115,10 @@ tests:
           series: 'holdfast_incident_resources{job="shop",instance="a",code="RESOURCE_DOWN",resource="app"}',
           values: "1x11 stale",
         }
-      - { series: 'holdfast_incident_nodes{job="shop",instance="a",code="NODE_DOWN",node="n2"}', values: "_x12 1x18" }
+      - {
+          series: 'holdfast_incident_nodes{job="shop",instance="a",code="NODE_DOWN",node="n2"}',
+          values: "_x12 1x18",
+        }
       - { series: 'holdfast_tolerable_member_losses{job="shop",instance="a"}', values: "1x11 0x18" }
     alert_rule_test:
       - eval_time: 10m
@@ -171,8 +174,14 @@ tests:
           values: "1x20",
         }
       - { series: 'holdfast_resource_up{job="shop",instance="a",resource="web"}', values: "1x20" }
-      - { series: 'ha_cluster_pacemaker_fail_count{job="shop",instance="a",node="n1",resource="web"}', values: "2x20" }
-      - { series: 'ha_cluster_pacemaker_fail_count{job="shop",instance="a",node="n2",resource="web"}', values: "3x20" }
+      - {
+          series: 'ha_cluster_pacemaker_fail_count{job="shop",instance="a",node="n1",resource="web"}',
+          values: "2x20",
+        }
+      - {
+          series: 'ha_cluster_pacemaker_fail_count{job="shop",instance="a",node="n2",resource="web"}',
+          values: "3x20",
+        }
       - {
           series: 'ha_cluster_pacemaker_migration_threshold{job="shop",instance="a",node="n1",resource="web"}',
           values: "3x20",

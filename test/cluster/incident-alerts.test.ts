@@ -43,10 +43,12 @@ primitive fence stonith:fence_dev params directory="{cluster}" marker="{marker}"
 primitive vip ocf:test:svc op monitor interval=5s
 primitive app ocf:test:svc op monitor interval=5s
 group shop vip app
-alert hook webhook to http://127.0.0.1:${port}/
+alert hook webhook meta send=incidents to http://127.0.0.1:${port}/
 `;
 
-describe('each fault gives one alert and one "resolved", across a change of leader', { timeout: 150_000 }, () => {
+describe('each fault gives one alert and one "resolved", across a change of leader', {
+  timeout: 150_000,
+}, () => {
   const folder = mkdtempSync(join(tmpdir(), 'holdfast-incident-alerts-'));
   const posted: Posted[] = [];
   const receiver = createServer(async (request, response) => {
@@ -56,7 +58,8 @@ describe('each fault gives one alert and one "resolved", across a change of lead
   let cluster: Awaited<ReturnType<typeof startLoopbackCluster>>;
 
   const member = (name: string) => cluster.record.members.find((each) => each.name === name)!;
-  const othersThan = (name: string) => cluster.record.members.map((each) => each.name).filter((each) => each !== name);
+  const othersThan = (name: string) =>
+    cluster.record.members.map((each) => each.name).filter((each) => each !== name);
   const holdfast = async (on: string, ...args: readonly string[]) => {
     const env = { ...process.env, HOLDFAST_SOCKET: member(on).socket };
     return (await promisify(execFile)(join(ROOT, 'packages/cli/dist/bundle/holdfast'), args, { env })).stdout;
@@ -85,7 +88,7 @@ describe('each fault gives one alert and one "resolved", across a change of lead
     mkdirSync(join(folder, 'agents/test'), { recursive: true });
     writeFileSync(join(folder, 'agents/test/svc'), agentIn(folder), { mode: 0o755 });
     writeFileSync(join(folder, 'cluster.crm'), configuration((receiver.address() as AddressInfo).port));
-    const settings = { agentDirs: [join(folder, 'agents')] };
+    const settings = { agentDirs: [join(folder, 'agents'), join(ROOT, 'resource-agents/dist/ocf')] };
     cluster = await startLoopbackCluster({ example: folder, settings, restartDelayMs: 3_600_000 });
   }, 90_000);
 

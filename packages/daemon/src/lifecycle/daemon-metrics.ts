@@ -16,7 +16,13 @@ import {
 } from '@holdfast/observe';
 import type { Cluster } from '@holdfast/pacemaker-tools';
 import type { LinkState, Store } from '@holdfast/ports';
-import { type AuditRecord, isOutdated, type Outage, type StatusReport, type TypedEvent } from '@holdfast/protocol';
+import {
+  type AuditRecord,
+  isOutdated,
+  type Outage,
+  type StatusReport,
+  type TypedEvent,
+} from '@holdfast/protocol';
 import type { LocalConfiguration } from '../configuration/local-configuration.ts';
 
 /** The parts of a running node from which metrics are computed. */

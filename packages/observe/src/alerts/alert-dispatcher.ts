@@ -3,7 +3,14 @@ import { EMPTY_REVISIONED_CONFIGURATION, type RawElement } from '@holdfast/model
 import type { Cluster } from '@holdfast/pacemaker-tools';
 import type { Logger } from '@holdfast/ports';
 import type { AlertTest, Incident, TypedEvent } from '@holdfast/protocol';
-import { type AlertEvent, type AlertFacts, alertsOf, deliveryKey, incidentAlert, nodeAlert } from './alert-event.ts';
+import {
+  type AlertEvent,
+  type AlertFacts,
+  alertsOf,
+  deliveryKey,
+  incidentAlert,
+  nodeAlert,
+} from './alert-event.ts';
 import {
   ALERTS_TOPIC,
   type AlertGossip,

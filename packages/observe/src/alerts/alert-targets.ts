@@ -1,5 +1,6 @@
 import { createHash } from 'node:crypto';
 import {
+  alertSettings,
   isHttpAlert,
   parseBoolean,
   parseDurationMs,
@@ -46,7 +47,7 @@ export function alertTargets(alerts: readonly RawElement[]): AlertTarget[] {
 
 function targetOf(alert: RawElement, recipient: RawElement | undefined): AlertTarget[] {
   const { id = '', path = '' } = alert.attributes;
-  const meta = { ...pairsOf(alert, 'meta_attributes'), ...pairsOf(recipient, 'meta_attributes') };
+  const { meta, attributes } = alertSettings(alert, recipient);
   if (path === '' || parseBoolean(meta.enabled ?? 'true') === false) return [];
   const value = recipient?.attributes.value;
   const timeoutMs = parseDurationMs(meta.timeout ?? '') || TIMEOUT_MS;
@@ -57,7 +58,7 @@ function targetOf(alert: RawElement, recipient: RawElement | undefined): AlertTa
       alert: id,
       path,
       recipient: value,
-      attributes: { ...pairsOf(alert, 'instance_attributes'), ...pairsOf(recipient, 'instance_attributes') },
+      attributes,
       timeoutMs: Math.min(MAX_TIMEOUT_MS, Math.max(MIN_TIMEOUT_MS, timeoutMs)),
       timestampFormat: meta['timestamp-format'] ?? TIMESTAMP_FORMAT,
       everyMember: parseBoolean(meta['every-member'] ?? 'false') === true,
@@ -80,16 +81,6 @@ export function shownRecipient({ path, recipient }: AlertTarget): string | null 
 /** Hashes the parts into a short key, because a recipient address may contain a secret. */
 function keyOf(...parts: readonly string[]): string {
   return createHash('sha256').update(JSON.stringify(parts)).digest('base64url').slice(0, 12);
-}
-
-/** Merges the nvpairs of all sets of the given kind. Sets with a rule are ignored; the first value wins. */
-function pairsOf(element: RawElement | undefined, kind: string): Record<string, string> {
-  const blocks = element?.children.filter(({ name }) => name === kind) ?? [];
-  const plain = blocks.filter(({ children }) => !children.some(({ name }) => name === 'rule'));
-  const pairs = plain.flatMap(({ children }) => children.filter(({ name }) => name === 'nvpair'));
-  return Object.fromEntries(
-    pairs.reverse().map(({ attributes: { name = '', value = '' } }) => [name, value] as const),
-  );
 }
 
 const KIND_OF: Readonly<Record<string, AlertFacts['kind']>> = {

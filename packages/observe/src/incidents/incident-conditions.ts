@@ -249,7 +249,9 @@ function redundancyConditions({ forecast, nodes }: StatusReport): Condition[] {
   const wait = nodes.every(({ state }) => state === 'online') ? 'warning' : 'never';
   return [
     {
-      ...subjectless('NO_REDUNDANCY', wait, [{ level: 'warning', subjects: [], text, help: 'holdfast status' }]),
+      ...subjectless('NO_REDUNDANCY', wait, [
+        { level: 'warning', subjects: [], text, help: 'holdfast status' },
+      ]),
       nodes: harmful.map(({ member }) => member),
     },
   ];
@@ -266,7 +268,9 @@ function maintenanceConditions(
     ...ofCluster.map((each) => subjectless(code, 'maintenance', [warningProblem(each)])),
     ...status.nodes
       .filter(({ maintenance }) => maintenance)
-      .map((node) => ofNode(code, node.name, 'maintenance', nodeProblems(node, status).filter(isNote).slice(-1))),
+      .map((node) =>
+        ofNode(code, node.name, 'maintenance', nodeProblems(node, status).filter(isNote).slice(-1)),
+      ),
     ...status.resources
       .filter(({ maintenance }) => maintenance)
       .map(({ id }) => {

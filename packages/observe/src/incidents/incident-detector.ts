@@ -1,6 +1,12 @@
 import { mergeProblems, sentenceOf } from '@holdfast/client';
 import type { Incident, StatusReport } from '@holdfast/protocol';
-import { type Condition, conditionsOf, quorumCondition, resourceKey, type Wait } from './incident-conditions.ts';
+import {
+  type Condition,
+  conditionsOf,
+  quorumCondition,
+  resourceKey,
+  type Wait,
+} from './incident-conditions.ts';
 import type { LedgerEntry } from './incident-ledger.ts';
 import { RepeatedFailures } from './repeated-failures.ts';
 
@@ -88,7 +94,12 @@ export class IncidentDetector {
    * @param since when the node lost its leader
    * @param isStarting whether the node has had no leader since it started; its peers may be starting too
    */
-  observeLeaderless(status: StatusReport, open: readonly LedgerEntry[], since: Moment, isStarting: boolean): void {
+  observeLeaderless(
+    status: StatusReport,
+    open: readonly LedgerEntry[],
+    since: Moment,
+    isStarting: boolean,
+  ): void {
     this.#isQuorumLossReported ||= open.some(({ incident }) => incident.code === 'NO_QUORUM');
     const wait = this.#isQuorumLossReported ? 'never' : isStarting ? 'recovery' : 'outage';
     const condition = quorumCondition(status, wait);
@@ -97,7 +108,12 @@ export class IncidentDetector {
   }
 
   /** Returns the entries to open, to extend and to resolve, in that order. */
-  decide(open: readonly LedgerEntry[], delays: IncidentDelays, now: Moment, hasLeader: boolean): LedgerEntry[] {
+  decide(
+    open: readonly LedgerEntry[],
+    delays: IncidentDelays,
+    now: Moment,
+    hasLeader: boolean,
+  ): LedgerEntry[] {
     const uncovered = this.#uncovered(open).filter(
       ({ condition }) => hasLeader === (condition.code !== 'NO_QUORUM'),
     );
@@ -120,7 +136,9 @@ export class IncidentDetector {
 
   #report(held: readonly HeldCondition[], open: readonly LedgerEntry[], now: Moment): LedgerEntry[] {
     const byFamily = new Map(
-      open.flatMap((entry) => entry.keys.map((key) => [this.#held.get(key)?.condition.family, entry] as const)),
+      open.flatMap((entry) =>
+        entry.keys.map((key) => [this.#held.get(key)?.condition.family, entry] as const),
+      ),
     );
     const overflow = open.length >= MAX_OPEN_PER_CODE ? open.at(-1) : undefined;
     const groups = Map.groupBy(
@@ -162,7 +180,11 @@ export class IncidentDetector {
   }
 }
 
-function isDue({ condition, since, waitsSinceMs }: HeldCondition, delays: IncidentDelays, now: Moment): boolean {
+function isDue(
+  { condition, since, waitsSinceMs }: HeldCondition,
+  delays: IncidentDelays,
+  now: Moment,
+): boolean {
   const waits: Record<Wait, number> = {
     none: 0,
     outage: delays.outageMs,
@@ -189,7 +211,10 @@ function incidentOf(id: string, held: readonly HeldCondition[], now: Moment): In
   // Problems with the same predicate make one sentence, whatever their causes.
   const merged = mergeProblems(problems.map(({ cause: _cause, help: _help, ...rest }) => rest));
   const more = merged.length - MAX_SENTENCES;
-  const sentences = [...merged.slice(0, MAX_SENTENCES).map(sentenceOf), ...(more > 0 ? [`and ${more} more`] : [])];
+  const sentences = [
+    ...merged.slice(0, MAX_SENTENCES).map(sentenceOf),
+    ...(more > 0 ? [`and ${more} more`] : []),
+  ];
   return {
     id,
     code,

@@ -51,7 +51,10 @@ export class IncidentLedger {
     if (this.#finished.has(id) || (known && covers(known, entry))) return false;
     const merged = known ? mergeEntries(known, entry) : entry;
     const { resolvedMs } = merged.incident;
-    if (resolvedMs !== undefined && Object.values(merged.progress).every((each) => each === PROGRESS.resolved))
+    if (
+      resolvedMs !== undefined &&
+      Object.values(merged.progress).every((each) => each === PROGRESS.resolved)
+    )
       this.#finish([[id, resolvedMs]]);
     else this.#entries.set(id, merged);
     return true;
@@ -86,13 +89,15 @@ export class IncidentLedger {
       this.#finished.set(id, resolvedMs);
     }
     if (this.#finished.size <= MAX_FINISHED) return;
-    this.#finished = new Map([...this.#finished].sort((one, other) => other[1] - one[1]).slice(0, MAX_FINISHED));
+    this.#finished = new Map(
+      [...this.#finished].sort((one, other) => other[1] - one[1]).slice(0, MAX_FINISHED),
+    );
   }
 }
 
 function covers(one: LedgerEntry, other: LedgerEntry): boolean {
   const includes = (all: readonly string[], some: readonly string[]) =>
-    all === some || new Set(all).isSupersetOf(new Set(some));
+    all === some || union(all, some).length === new Set(all).size;
   return (
     (one.incident.resolvedMs !== undefined || other.incident.resolvedMs === undefined) &&
     includes(one.keys, other.keys) &&
@@ -103,9 +108,9 @@ function covers(one: LedgerEntry, other: LedgerEntry): boolean {
 }
 
 function mergeEntries(one: LedgerEntry, other: LedgerEntry): LedgerEntry {
-  const union = (some: readonly string[], more: readonly string[]) => [...new Set([...some, ...more])];
   const progress = { ...one.progress };
-  for (const [key, value] of Object.entries(other.progress)) progress[key] = Math.max(progress[key] ?? 0, value);
+  for (const [key, value] of Object.entries(other.progress))
+    progress[key] = Math.max(progress[key] ?? 0, value);
   return {
     incident: {
       ...other.incident,
@@ -116,6 +121,10 @@ function mergeEntries(one: LedgerEntry, other: LedgerEntry): LedgerEntry {
     keys: union(one.keys, other.keys),
     progress,
   };
+}
+
+function union(some: readonly string[], more: readonly string[]): string[] {
+  return [...new Set([...some, ...more])];
 }
 
 /** Validates a ledger from a peer or a file. Returns undefined if it is malformed. */

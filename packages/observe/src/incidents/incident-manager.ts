@@ -142,7 +142,8 @@ export class IncidentManager {
     if (status === undefined || status.term < this.#term || !status.quorate || isStopping(status)) return;
     const { open } = this.#replicator.ledger;
     const own = this.#options.warnings();
-    const whole = own.length === 0 ? status : { ...status, ...warningFields([...warningsOf(status), ...own]) };
+    const whole =
+      own.length === 0 ? status : { ...status, ...warningFields([...warningsOf(status), ...own]) };
     this.#detector.observe(whole, open, moment());
     if (this.#leader === this.#options.seen.self) this.#act(true);
   }

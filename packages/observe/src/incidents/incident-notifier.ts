@@ -5,7 +5,10 @@ import { type LedgerEntry, PROGRESS } from './incident-ledger.ts';
 import type { LedgerReplicator } from './ledger-replicator.ts';
 
 /** The part of the alert dispatcher that delivers incidents. */
-export type IncidentDelivery = Pick<AlertDispatcher, 'incidentTargets' | 'sendIncident' | 'withdrawIncidents'>;
+export type IncidentDelivery = Pick<
+  AlertDispatcher,
+  'incidentTargets' | 'sendIncident' | 'withdrawIncidents'
+>;
 
 /** Alertmanager keeps alerts only in memory, so an open incident is sent to it again at this interval. */
 const REFRESH_MS = 5 * 60_000;

@@ -28,7 +28,8 @@ export class RepeatedFailures {
     }
     this.#isFirstReport = false;
     for (const [key, seenMs] of this.#known) if (nowMs - seenMs > WINDOW_MS) this.#known.delete(key);
-    for (const [id, times] of this.#times) if (nowMs - (times.at(-1) ?? 0) > WINDOW_MS) this.#times.delete(id);
+    for (const [id, times] of this.#times)
+      if (nowMs - (times.at(-1) ?? 0) > WINDOW_MS) this.#times.delete(id);
   }
 
   /** A resource is stable again when it has run for as long as its last three failures took. */
@@ -36,7 +37,9 @@ export class RepeatedFailures {
     const found = [...this.#times].filter(([, times]) => {
       const lastMs = times.at(-1) ?? 0;
       const spanMs = lastMs - (times[0] ?? 0);
-      return times.length === FAILURES && spanMs <= WINDOW_MS && nowMs - lastMs < Math.max(spanMs, MIN_HOLD_MS);
+      return (
+        times.length === FAILURES && spanMs <= WINDOW_MS && nowMs - lastMs < Math.max(spanMs, MIN_HOLD_MS)
+      );
     });
     return new Set(found.map(([id]) => id));
   }

@@ -26,7 +26,8 @@ afterEach(async () => {
 
 const down = (id: string, more: Partial<ResourceReport> = {}) =>
   resource(id, [], { sinceMs: Date.now(), reason: 'no node can run it', ...more });
-const starting = (id: string) => resource(id, [{ role: 'Starting' }], { role: 'Starting', sinceMs: Date.now() });
+const starting = (id: string) =>
+  resource(id, [{ role: 'Starting' }], { role: 'Starting', sinceMs: Date.now() });
 const failure = (id: string, operation: string, failCount = 1) => {
   return { resource: id, node: 'n1', operation, rcCode: 1, exitReason: 'bad', failCount, atMs: Date.now() };
 };
@@ -55,7 +56,7 @@ describe('a resource that is down', () => {
       {
         severity: 'critical',
         summary: 'app, vip are not running',
-        cause: 'start failed on n1: bad. no node can run it',
+        cause: 'start failed on n1: error, bad. no node can run it',
         help: 'holdfast resource cleanup app',
       },
     ]);
@@ -158,7 +159,11 @@ describe('a lost node', () => {
     await world.pass(60);
     world.show({ nodes: withNode3({ state: 'fenced' }), resources: [down('app')] });
     await world.pass(60);
-    expect(world.messages).toEqual(['opened FENCING_FAILED', 'opened RESOURCE_DOWN', 'resolved FENCING_FAILED']);
+    expect(world.messages).toEqual([
+      'opened FENCING_FAILED',
+      'opened RESOURCE_DOWN',
+      'resolved FENCING_FAILED',
+    ]);
   });
 
   test('that is fenced slowly gives only a warning, which also stands for the lost redundancy', async () => {
@@ -238,9 +243,14 @@ describe('the loss of quorum', () => {
 
 describe('lesser problems', () => {
   test('lost redundancy stays open while the forecast is being computed', async () => {
-    world.show({ forecast: [{ member: 'n1', quorum: true, proof: false, stops: [{ resource: 'db' }] }] });
+    const harmless = { member: 'n2', quorum: true, proof: true, stops: [] };
+    world.show({
+      forecast: [{ ...harmless, member: 'n1', proof: false, stops: [{ resource: 'db' }] }, harmless],
+    });
     await world.pass(310);
-    expect(world.received[0]?.incident.summary).toContain('A failure of n1 would stop db: n1 cannot be fenced');
+    expect(world.received[0]?.incident.summary).toContain(
+      'A failure of n1 would stop db: n1 cannot be fenced',
+    );
     world.show({ forecast: undefined as never });
     await world.pass(60);
     expect(world.messages).toEqual(['opened NO_REDUNDANCY']);
@@ -338,7 +348,8 @@ describe('delivery', () => {
       seconds: fc.integer({ min: 1, max: 25 }),
     });
     for (const { kind, name, seconds } of fc.sample(step, { numRuns: 300, seed: 38 })) {
-      if (kind === 'break' || kind === 'repair') world.show(kind === 'break' ? { resources: [down('app')] } : {});
+      if (kind === 'break' || kind === 'repair')
+        world.show(kind === 'break' ? { resources: [down('app')] } : {});
       if (kind === 'receiver') world.isReceiverDown = !world.isReceiverDown;
       if (kind === 'restart') {
         await world.stop(name);
@@ -354,6 +365,7 @@ describe('delivery', () => {
     const byIncident = Map.groupBy(world.received, ({ incident }) => incident.id);
     expect(opened.length).toBeGreaterThan(10);
     expect(byIncident.size).toBe(opened.length);
-    for (const [id, all] of byIncident) expect(all.map((each) => each.id)).toEqual([`${id}-opened`, `${id}-resolved`]);
+    for (const [id, all] of byIncident)
+      expect(all.map((each) => each.id)).toEqual([`${id}-opened`, `${id}-resolved`]);
   });
 });
