@@ -65,7 +65,7 @@ describe('alerts and metrics when a node is killed', () => {
     writeFileSync(stuck, '#!/bin/sh\nsleep 1000\n');
     chmodSync(stuck, 0o755);
     const statements = [
-      `alert hook webhook to http://127.0.0.1:${port}/secret`,
+      `alert hook webhook meta send=events to http://127.0.0.1:${port}/secret`,
       `alert stuck ${stuck} meta timeout=2s to nobody`,
       ...(existsSync(SAMPLE) ? [`alert file ${SAMPLE} select nodes fencing to ${log()}`] : []),
     ];

@@ -137,7 +137,7 @@ describe.runIf(CAN_RUN_AS_UNIT)('secrets', () => {
       `  environment="MODE=fast ANY=${file}" op monitor interval=1s`,
       'location db-on-n1 db 100: n1',
       `primitive broken ocf:test:echo params url=${file} vault=InlineBroken`,
-      `alert chat webhook attributes token=secret:credential:token to secret:file:${at('hook')}`,
+      `alert chat webhook attributes token=secret:credential:token meta send=events to secret:file:${at('hook')}`,
     ];
     write('cluster.crm', statements.join('\n'));
     done(`holdfast configure load update ${at('cluster.crm')}`);
@@ -185,7 +185,7 @@ describe.runIf(CAN_RUN_AS_UNIT)('secrets', () => {
       `${commands}/crm_resource -r web -p vault -v InlineTool > /dev/null`,
       `${commands}/cibadmin --modify --xml-text '${xml}'`,
       `${commands}/crm_attribute --node n2 --lifetime reboot --name db_password --update InlineAttribute`,
-      `holdfast configure alert pager webhook to http://${hook}/services/InlineHook`,
+      `holdfast configure alert pager webhook meta send=events to http://${hook}/services/InlineHook`,
       `pcs alert recipient add pager value=http://shop:InlineBasic@${hook}/hook`,
       `${commands}/crm_resource -r broken --validate -V`,
     ])

@@ -2,6 +2,7 @@
 
 export { type AgentFindings, agentFindings } from './configuration/agent-findings.ts';
 export { planBetween, planChange, previewChange } from './configuration/change-preview.ts';
+export { ConfigurationFiles } from './configuration/configuration-files.ts';
 export { expiryOf, LIFETIME_FLAGS } from './configuration/constraint-lifetime.ts';
 export {
   type CommitOptions,
@@ -11,7 +12,7 @@ export {
   fetchConfiguration,
 } from './configuration/edit-configuration.ts';
 export { type EditedText, editText } from './configuration/edit-text.ts';
-export { writeInitialDefaults } from './configuration/initial-defaults.ts';
+export { isUnconfigured, writeInitialDefaults } from './configuration/initial-defaults.ts';
 export {
   adviceOf,
   advisedActions,

@@ -113,7 +113,7 @@ async function commitChecked(
     },
     (before) => {
       const draft = draftOf(before);
-      const after = withRecordsRenamed(before, draft.configuration());
+      const after = withRecordsRenamed(before, draft.result(before));
       notes = draft.notes;
       return after;
     },

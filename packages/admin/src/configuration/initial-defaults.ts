@@ -1,6 +1,8 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { ControlClient } from '@holdfast/client';
-import { type AttributeBlock, changeToJson, HoldfastError } from '@holdfast/model';
+import { type AttributeBlock, type Configuration, changeToJson, HoldfastError } from '@holdfast/model';
+import { fetchConfiguration } from './edit-configuration.ts';
+import { retryUntil } from './timed-edit.ts';
 
 /**
  * Resource defaults in which a new cluster differs from Pacemaker; docs/operations.md gives the reasons. An imported
@@ -19,6 +21,24 @@ export const INITIAL_RESOURCE_DEFAULTS: AttributeBlock = {
   rules: [],
   pairs: Object.entries(VALUES).map(([name, value]) => ({ id: `${ID}-${name}`, name, value })),
 };
+
+/** Describes each default of a new cluster that `before` still has and `after` does not set. */
+export function removedInitialDefaults(before: Configuration, after: Configuration): string[] {
+  const pairsOf = ({ resourceDefaults }: Configuration) => resourceDefaults.flatMap(({ pairs }) => pairs);
+  const remaining = new Set(pairsOf(after).map(({ name }) => name));
+  return pairsOf(before)
+    .filter(({ name = '', value }) => value !== undefined && VALUES[name] === value && !remaining.has(name))
+    .map(
+      ({ name, value }) =>
+        `this removes ${name}=${value}, a default from "cluster init"; to keep it, add: rsc_defaults ${name}=${value}`,
+    );
+}
+
+/** Returns true if the configuration has never been changed. Waits for a leader for at most `timeoutMs`. */
+export async function isUnconfigured(client: ControlClient, timeoutMs: number): Promise<boolean> {
+  const { counter } = await retryUntil(Date.now() + timeoutMs, () => fetchConfiguration(client));
+  return counter === 0;
+}
 
 const ATTEMPTS = 20;
 const PAUSE_MS = 500;

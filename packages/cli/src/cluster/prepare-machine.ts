@@ -26,6 +26,7 @@ export interface PrepareOptions {
   readonly findAddresses: () => Promise<readonly string[]>;
   /** The timing that the daemon must have, unless the node is already in a cluster. */
   readonly timing?: MemberTiming | undefined;
+  /** Called for each change to the settings or to the daemon, and for nothing else. */
   readonly log: (...lines: string[]) => void;
 }
 
@@ -109,12 +110,16 @@ export function isSettled(
   { name, addresses }: LocalNodeSettings,
 ): boolean {
   if (state !== 'waiting') return true;
+  return (
+    (name ?? report.name) === report.name && (addresses === undefined || hasAddresses(report, addresses))
+  );
+}
+
+/** Returns true if the daemon has exactly these addresses, each given as `IP` or `IP:PORT`. */
+export function hasAddresses(report: Pick<DaemonReport, 'addresses'>, addresses: readonly string[]): boolean {
   const isSame = (address: string, at: number): boolean =>
     [address, `${address}:${LINK_PORT}`, `[${address}]:${LINK_PORT}`].includes(report.addresses[at] ?? '');
-  return (
-    (name ?? report.name) === report.name &&
-    (addresses === undefined || (addresses.length === report.addresses.length && addresses.every(isSame)))
-  );
+  return addresses.length === report.addresses.length && addresses.every(isSame);
 }
 
 async function queryDaemon(client: ControlClient): Promise<DaemonReport | HoldfastError> {

@@ -1,4 +1,11 @@
-import { type EditedText, optionOrDefault, SHOWN_SCHEMA, showConfiguration, showXml } from '@holdfast/admin';
+import {
+  configurationDifference,
+  type EditedText,
+  optionOrDefault,
+  SHOWN_SCHEMA,
+  showConfiguration,
+  showXml,
+} from '@holdfast/admin';
 import { expandAbbreviation, replacementOf } from '@holdfast/crmsh-pcs';
 import {
   addWeakBond,
@@ -31,6 +38,7 @@ import type { ShellHost } from './shell-host.ts';
 /** The commands of the `configure` level, other than statements. */
 export const CONFIGURE_COMMANDS = [
   'show',
+  'diff',
   'commit',
   'verify',
   'refresh',
@@ -127,10 +135,12 @@ export class ConfigureLevel {
     const written = expandAbbreviation(typed, CONFIGURE_KEYWORDS) ?? typed;
     const text = line.startsWith(typed) ? written + line.slice(typed.length) : line;
     const command = ALIASES[written] ?? written;
-    const { draft } = await this.#open();
+    const { base, draft } = await this.#open();
     switch (command) {
       case 'show':
         return this.#print(await this.#shown(draft, words));
+      case 'diff':
+        return this.#diff(base.configuration, draft, words);
       case 'save':
         return this.#save(draft.configuration(), words);
       case 'get-property':
@@ -283,6 +293,14 @@ export class ConfigureLevel {
     const sorted = this.#preferences.is('sort-elements') ? 'by-id' : 'by-kind';
     const order = draft.objects().map(nameOf);
     return showConfiguration(shown, { words, sorted, before, order });
+  }
+
+  /** Shows the uncommitted changes. With arguments, runs `configure diff`, which compares what is committed. */
+  async #diff(before: Configuration, draft: ConfigurationDraft, words: readonly string[]): Promise<void> {
+    if (words.length > 0) return this.#host.run('configure:diff', words);
+    const after = draft.result(before);
+    const lines = configurationDifference(before, after, await this.#host.secrets(before, after));
+    for (const line of lines.length > 0 ? lines : ['no uncommitted changes']) this.#host.print(line);
   }
 
   #print(text: string): void {

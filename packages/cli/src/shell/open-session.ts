@@ -53,6 +53,7 @@ export async function openSession(
       process.stdout.isTTY
         ? withoutSecrets(configuration, await secretParameters(client, configuration))
         : configuration,
+    secrets: (...configurations) => secretParameters(client, ...configurations),
     fetch: () => fetchConfiguration(client),
     nodes: async () => (await client.status()).nodes,
     commit: (base, draft, force) => {

@@ -1,7 +1,7 @@
 import type { AgentFindings, EditedText, EditResult } from '@holdfast/admin';
 import type { NodeReport } from '@holdfast/client';
 import type { AdvisedAction, ConfigurationDraft } from '@holdfast/formats';
-import type { Configuration, RevisionedConfiguration } from '@holdfast/model';
+import type { Configuration, RevisionedConfiguration, SecretTest } from '@holdfast/model';
 import type { KnownNames } from '../complete/complete-words.ts';
 
 /** The I/O and cluster access that the shell depends on. */
@@ -14,6 +14,8 @@ export interface ShellHost {
   use(shadow: string | undefined): void;
   /** Prepares a configuration for display. Passwords are masked on a terminal. */
   shown(configuration: Configuration): Promise<Configuration>;
+  /** Returns a test for the names of the secret parameters in these configurations. */
+  secrets(...configurations: readonly Configuration[]): Promise<SecretTest>;
   fetch(): Promise<RevisionedConfiguration>;
   nodes(): Promise<readonly NodeReport[]>;
   /** Commits a draft. `force` overrides agent metadata errors. */

@@ -19,7 +19,7 @@ export function pushCib(args: readonly string[]): PcsTranslation | undefined {
   const [file = ''] = args.filter((each) => !isOption(each));
   const [option = 'scope=configuration', ...others] = args.filter(isOption);
   if (others.length > 0) return undefined;
-  if (option === 'scope=configuration') return { id: 'configure:load', argv: ['replace', file] };
+  if (option === 'scope=configuration') return { id: 'configure:load', argv: ['replace', file, '--exact'] };
   if (option === 'scope=resources') return pushResources(file);
   const [, original] = /^diff-against=(.+)$/s.exec(option) ?? [];
   return original === undefined ? undefined : pushDifference(file, original);
@@ -57,6 +57,7 @@ function pushDifference(file: string, original: string): PcsEdit {
         .flatMap(({ statement }) => statementId(statement) ?? [])
         .filter((id) => draft.find(id));
       const changed = after.filter((each) => !known.has(textOf(each)));
+      draft.keepExact();
       preserveRuntimeRecords(draft, () => draft.replaceSelection(ids, changed));
     },
   };

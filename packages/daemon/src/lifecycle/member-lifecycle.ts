@@ -180,7 +180,9 @@ export class MemberLifecycle {
   ): Promise<void> {
     if (this.#member || this.#changing || this.#starting) {
       const cluster = this.clusterName ?? '(init or join in progress)';
-      throw new HoldfastError('ALREADY_A_MEMBER', { cluster, stateDir: this.#options.paths.root });
+      const stateDir = this.#options.paths.root;
+      const problem = `its state directory ${stateDir} contains a cluster membership`;
+      throw new HoldfastError('ALREADY_A_MEMBER', { cluster, stateDir, problem });
     }
     this.#changing = true;
     try {

@@ -170,7 +170,8 @@ function roundTrips(text: string, statement: Statement): boolean {
   }
 }
 
-function referencedIds(configuration: Configuration): (id: string) => boolean {
+/** Returns a test for the inner ids that other parts of the configuration refer to. */
+export function referencedIds(configuration: Configuration): (id: string) => boolean {
   const found = new Set<string>();
   for (const entity of entitiesOf(configuration))
     for (const { id, accepts } of factsOf(entity).references)

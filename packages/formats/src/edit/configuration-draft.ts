@@ -7,6 +7,7 @@ import {
 } from '@holdfast/model';
 import { showObjects } from '../crm-syntax/print-configuration.ts';
 import { type ParsedStatement, type Statement, statementId } from '../crm-syntax/statement.ts';
+import { withAlertDefaults } from './alert-defaults.ts';
 import { buildConfiguration } from './build-configuration.ts';
 import { idsIn } from './complete-ids.ts';
 import { deleteObject, rejectDanglingTemplates } from './delete-object.ts';
@@ -35,6 +36,9 @@ export class ConfigurationDraft {
   readonly #objects = new DraftObjects();
   /** Original values of unmodified resources, so that the result shares them with the initial configuration. */
   readonly #origins = new Map<Statement, Resource>();
+  /** The original id of each renamed object. */
+  readonly #formerIds = new Map<string, string>();
+  #isExact = false;
 
   constructor(configuration: Configuration = EMPTY_CONFIGURATION) {
     this.resetTo(configuration);
@@ -57,6 +61,8 @@ export class ConfigurationDraft {
     for (const [key, each] of this.#objects.byKey) copy.#objects.byKey.set(key, each);
     for (const [each, value] of this.#origins) copy.#origins.set(each, value);
     for (const id of this.#objects.ids) copy.#objects.ids.add(id);
+    for (const [id, former] of this.#formerIds) copy.#formerIds.set(id, former);
+    copy.#isExact = this.#isExact;
     copy.#objects.notes.push(...this.#objects.notes);
     return copy;
   }
@@ -189,11 +195,23 @@ export class ConfigurationDraft {
     this.#objects.byKey.clear();
     for (const each of renamed) this.#objects.byKey.set(keyOf(each), each);
     this.#objects.ids.add(to);
+    this.#formerIds.set(to, this.#formerIds.get(from) ?? from);
   }
 
   /** Builds the current configuration. @throws HoldfastError NO_SUCH_OBJECT if a member is missing */
   configuration(): Configuration {
     return buildConfiguration(this.#objects.byKey, this.#origins);
+  }
+
+  /** Marks the draft as a copy of another configuration, to which `result` must add nothing. */
+  keepExact(): void {
+    this.#isExact = true;
+  }
+
+  /** Builds the configuration to commit in place of `before`, with the defaults of alerts. @throws as `configuration` */
+  result(before: Configuration): Configuration {
+    const after = this.configuration();
+    return this.#isExact ? after : withAlertDefaults(before, after, (id) => this.#formerIds.get(id) ?? id);
   }
 
   /** Empties the groups, clones and bundles that are about to be replaced, so that members can move between them. */

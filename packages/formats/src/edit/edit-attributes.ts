@@ -74,7 +74,8 @@ export function mergeBlocks(
   return from.comments ? { ...merged, comments: from.comments } : merged;
 }
 
-function isUnconditional(block: AttributeBlock): boolean {
+/** Returns whether a block has its own pairs, and applies them without a rule. */
+export function isUnconditional(block: AttributeBlock): boolean {
   return block.rules.length === 0 && block.idRef === undefined;
 }
 

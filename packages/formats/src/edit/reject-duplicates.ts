@@ -1,4 +1,4 @@
-import { entityId, HoldfastError } from '@holdfast/model';
+import { entityId, HoldfastError, type TextPosition } from '@holdfast/model';
 import type { ParsedStatement, Statement } from '../crm-syntax/statement.ts';
 import { keyOf } from './statement-objects.ts';
 
@@ -13,16 +13,18 @@ const CUMULATIVE_KINDS: ReadonlySet<Statement['kind']> = new Set([
 
 /** Throws CONFIG_SYNTAX if an input has two different definitions of one object, since one would be lost. */
 export function rejectDuplicates(statements: readonly ParsedStatement[]): void {
-  const seen = new Map<string, { readonly text: string; readonly line: number }>();
+  const seen = new Map<string, { readonly text: string; readonly position: TextPosition }>();
   for (const { statement, position } of statements)
     for (const { key, value } of objectsOf(statement)) {
       const text = JSON.stringify(value);
       const first = seen.get(key);
       if (first && first.text !== text) {
-        const problem = `${key} is defined twice, first on line ${first.line}`;
+        const { source, line } = first.position;
+        const file = source === position.source ? '' : ` of ${source}`;
+        const problem = `${key} is defined twice, first on line ${line}${file}`;
         throw new HoldfastError('CONFIG_SYNTAX', { problem }, position);
       }
-      seen.set(key, { text, line: position.line });
+      seen.set(key, { text, position });
     }
 }
 

@@ -1,4 +1,10 @@
-import { HoldfastError, type LocationConstraint, matchNodeName, type Rule } from '@holdfast/model';
+import {
+  type Constraint,
+  HoldfastError,
+  type LocationConstraint,
+  matchNodeName,
+  type Rule,
+} from '@holdfast/model';
 import { type Statement, statementId } from '../crm-syntax/statement.ts';
 import type { ConfigurationDraft } from './configuration-draft.ts';
 import { findInBlocks, type PairIds, setInBlocks } from './edit-attributes.ts';
@@ -233,10 +239,15 @@ export function movesOf(
   return objects.filter((each) => isMove(each, id, isWanted));
 }
 
+/** Returns whether a command created this constraint to move or ban a resource. */
+export function isTemporaryLocation(constraint: Constraint): constraint is LocationConstraint {
+  return constraint.kind === 'location' && /^cli-(prefer|ban|standby)-/.test(constraint.id);
+}
+
 function isMove(statement: Statement, id: string, isWanted: (node: string) => boolean): boolean {
-  if (statement.kind !== 'constraint' || statement.constraint.kind !== 'location') return false;
+  if (statement.kind !== 'constraint' || !isTemporaryLocation(statement.constraint)) return false;
   const { constraint } = statement;
-  if (constraint.resource !== id || !/^cli-(prefer|ban|standby)-/.test(constraint.id)) return false;
+  if (constraint.resource !== id) return false;
   const about = constraint.node ?? nodeInRule(constraint);
   return about === undefined || isWanted(about);
 }

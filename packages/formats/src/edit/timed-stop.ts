@@ -9,7 +9,7 @@ import { blocksOf, changeBlocks } from './resource-blocks.ts';
  * @throws HoldfastError NO_SUCH_OBJECT
  */
 export function stopUntil(draft: ConfigurationDraft, id: string, until: string): void {
-  const set = setOf(id);
+  const set = timedStopId(id);
   const block: AttributeBlock = {
     id: set,
     score: 'INFINITY',
@@ -28,11 +28,12 @@ export function stopUntil(draft: ConfigurationDraft, id: string, until: string):
 
 /** Removes the block added by `stopUntil`, whether or not it has expired. @throws HoldfastError NO_SUCH_OBJECT */
 export function clearTimedStop(draft: ConfigurationDraft, id: string): void {
-  const set = setOf(id);
+  const set = timedStopId(id);
   if (blocksOf(draft, id, 'meta').some((each) => each.id === set))
     changeBlocks(draft, id, 'meta', (blocks) => blocks.filter((each) => each.id !== set));
 }
 
-function setOf(id: string): string {
+/** Returns the id of the meta block that `stopUntil` adds to a resource. */
+export function timedStopId(id: string): string {
   return `cli-restart-${id}`;
 }

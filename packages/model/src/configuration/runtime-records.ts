@@ -3,6 +3,7 @@ import { withRecordsRenamed } from '../replication/renamed-databases.ts';
 import { isReplicationRecord } from '../replication/replication-record.ts';
 import type { AttributeBlock } from './attributes.ts';
 import type { Configuration } from './configuration.ts';
+import type { Constraint, LocationConstraint } from './constraint.ts';
 
 /*
  * Runtime records are state that agents and the cluster store in cluster options and node attributes, because those are
@@ -28,6 +29,11 @@ function isForeignRecord(name: string): boolean {
 /** True if a cluster option or a node attribute of this name is a runtime record. */
 export function isRuntimeRecord(name: string | undefined): boolean {
   return name !== undefined && (isOwnRecord(name) || isForeignRecord(name));
+}
+
+/** True if DRBD's fence handler has placed this constraint. */
+export function isDrbdFence(constraint: Constraint): constraint is LocationConstraint {
+  return constraint.kind === 'location' && constraint.id.startsWith(DRBD_FENCE_PREFIX);
 }
 
 const isRecord = ({ name }: Pair): boolean => isRuntimeRecord(name);
@@ -72,10 +78,7 @@ export function withRecordsOf(present: Configuration, wanted: Configuration): Co
  */
 function withDrbdFences(present: Configuration, wanted: Configuration): Configuration['constraints'] {
   const fences = present.constraints.filter(
-    (each) =>
-      each.kind === 'location' &&
-      each.id.startsWith(DRBD_FENCE_PREFIX) &&
-      wanted.resources.some(({ id }) => id === each.resource),
+    (each) => isDrbdFence(each) && wanted.resources.some(({ id }) => id === each.resource),
   );
   if (fences.length === 0) return wanted.constraints;
   const missing = new Map(fences.map((each) => [each.id, each]));

@@ -400,7 +400,7 @@ export const CATALOGUE = {
   },
   ALREADY_A_MEMBER: {
     what: 'this node already belongs to cluster {cluster}',
-    why: 'its state directory {stateDir} contains a cluster membership',
+    why: '{problem}',
     action:
       'to leave that cluster, run holdfast cluster remove on another node, then stop holdfastd on this node ' +
       'and empty its state directory',

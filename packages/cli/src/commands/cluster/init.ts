@@ -1,7 +1,8 @@
-import { readCondition, waitForStatus, writeInitialDefaults } from '@holdfast/admin';
-import { type ControlClient, type DaemonReport, TOKEN_LIMITS } from '@holdfast/client';
-import { formatTiming, isSameTiming, outlastElection } from '@holdfast/model';
+import { isUnconfigured, readCondition, waitForStatus, writeInitialDefaults } from '@holdfast/admin';
+import { type ControlClient, TOKEN_LIMITS } from '@holdfast/client';
+import { outlastElection } from '@holdfast/model';
 import { Flags } from '@oclif/core';
+import { confirmMembership, type MembershipResult } from '../../cluster/existing-membership.ts';
 import { defaultRoute, localAddresses } from '../../cluster/local-addresses.ts';
 import { firstOwnAddress } from '../../cluster/own-address.ts';
 import { prepareMachine } from '../../cluster/prepare-machine.ts';
@@ -13,7 +14,8 @@ export class ClusterInit extends HoldfastCommand {
   static override summary = 'Create a cluster with this host as its first node.';
   static override description =
     'On a newly installed host, the command also writes the node settings and starts the daemon. It prints the join ' +
-    'command for the other hosts, which contains a join token.';
+    'command for the other hosts, which contains a join token. On a node that is already in this cluster, it only ' +
+    'completes an init that was interrupted.';
   static override flags = {
     name: Flags.string({ char: 'n', description: 'Cluster name', default: 'holdfast' }),
     node: Flags.string({ description: 'Name of this node (default: the host name)' }),
@@ -50,37 +52,52 @@ export class ClusterInit extends HoldfastCommand {
     }),
   };
 
-  override async run(): Promise<DaemonReport> {
+  override async run(): Promise<MembershipResult> {
     const { flags } = await this.parse(ClusterInit);
     const detectionTimeout = flags['detection-timeout'];
     const timing = detectionTimeout === undefined ? undefined : readTiming(detectionTimeout);
     const client = this.client(flags);
+    const given = { name: flags.node, addresses: flags.address };
+    let changed = false;
     const daemon = await prepareMachine({
       client,
-      given: { name: flags.node, addresses: flags.address },
+      given,
       findAddresses: async () => [firstOwnAddress(localAddresses(), defaultRoute())],
       timing,
-      log: (...lines) => this.printLines(...lines),
+      log: (...lines) => {
+        changed = true;
+        this.printLines(...lines);
+      },
     });
-    // Only a member still has other timing. Its daemon refuses the request below.
-    if (timing && daemon.timing && !isSameTiming(daemon.timing, timing))
-      this.logToStderr(
-        `to change the timing of an existing cluster, set ${formatTiming(timing)} in the settings file of ` +
-          'every node, and restart the daemons',
+    const isRepeat = daemon.clusterName !== null;
+    const report = isRepeat
+      ? await confirmMembership(client, daemon, { ...given, timing, clusterName: flags.name })
+      : await client.init({ clusterName: flags.name });
+    const timeoutMs = outlastElection(20_000, report.timing);
+    // Only an interrupted init leaves a single node whose configuration has never been changed.
+    const isAlone = (report.reach?.length ?? 0) <= 1;
+    const isNew = !isRepeat || (isAlone && (await isUnconfigured(client, timeoutMs)));
+    if (isNew) {
+      const { isMet, problem } = readCondition(`${report.name}=online`);
+      // Wait until the first node is online, because anything done earlier would not be recorded.
+      await waitForStatus(client, isMet, {
+        timeoutMs,
+        operation: `the first start of ${report.name}`,
+        problem,
+      });
+      if (flags.defaults) await writeInitialDefaults(client);
+    }
+    if (isRepeat && !(isNew && flags.defaults)) {
+      this.printLines(
+        `${report.name} is already in cluster ${flags.name}${changed ? '' : '; nothing was changed'}`,
+        'to add nodes, run: holdfast cluster token',
       );
-    const report = await client.init({ clusterName: flags.name });
-    const condition = readCondition(`${report.name}=online`);
-    // Wait until the first node is online, because anything done earlier would not be recorded.
-    await waitForStatus(client, condition.isMet, {
-      timeoutMs: outlastElection(20_000, report.timing),
-      operation: `the first start of ${report.name}`,
-      problem: condition.problem,
-    });
-    if (flags.defaults) await writeInitialDefaults(client);
+      return { ...report, changed };
+    }
     this.printLines(`created cluster ${flags.name} with ${report.name} as its first node`);
     if (flags.machines > 0 && !this.jsonEnabled())
       await this.#printJoinCommand(client, flags.machines, flags['valid-for']);
-    return report;
+    return { ...report, changed: true };
   }
 
   async #printJoinCommand(client: ControlClient, machines: number, minutes: number): Promise<void> {

@@ -1,6 +1,7 @@
-import { type DaemonReport, DEFAULT_SOCKET, readTokenBody, splitJoinToken } from '@holdfast/client';
+import { DEFAULT_SOCKET, readTokenBody, splitJoinToken } from '@holdfast/client';
 import { DEFAULT_TIMING, formatTiming, HoldfastError, isSameTiming, outlastElection } from '@holdfast/model';
 import { Args, Flags } from '@oclif/core';
+import { confirmMembership, type MembershipResult } from '../../cluster/existing-membership.ts';
 import { localAddresses, routeTowards } from '../../cluster/local-addresses.ts';
 import { ownAddressTowards } from '../../cluster/own-address.ts';
 import { prepareMachine } from '../../cluster/prepare-machine.ts';
@@ -14,7 +15,8 @@ export class ClusterJoin extends HoldfastCommand {
   static override description =
     'On a newly installed host, the command also writes the node settings and starts the daemon. If TOKEN is ' +
     'omitted or is "-", the token is read from standard input. This is safer: a token on the command line is saved ' +
-    'in the shell history, and is briefly visible to other users of this host.';
+    'in the shell history, and is briefly visible to other users of this host. On a node that is already in the ' +
+    'cluster of the token, the command changes nothing, even if the token has expired.';
   static override examples = [
     'ssh n1 holdfast cluster token | <%= config.bin %> cluster join',
     '<%= config.bin %> cluster join --token-file FILE',
@@ -39,20 +41,37 @@ export class ClusterJoin extends HoldfastCommand {
     }),
   };
 
-  override async run(): Promise<DaemonReport> {
+  override async run(): Promise<MembershipResult> {
     const { args, flags } = await this.parse(ClusterJoin);
     const { token: given = '-' } = args;
     const token = given === '-' ? await readToken(flags['token-file']) : given;
     const client = this.client(flags);
-    const { members, timing } = readTokenBody(splitJoinToken(token).body);
-    await prepareMachine({
+    const { members, timing, clusterName, clusterUuid } = readTokenBody(splitJoinToken(token).body);
+    const settings = { name: flags.node, addresses: flags.address };
+    let changed = false;
+    const daemon = await prepareMachine({
       client,
-      given: { name: flags.node, addresses: flags.address },
+      given: settings,
       findAddresses: () => addressesTowards(members[0]?.addresses ?? []),
       // Only the installed daemon can be reconfigured. Any other one compares its timing with the token itself.
       timing: client.socketPath === DEFAULT_SOCKET ? timing : undefined,
-      log: (...lines) => this.printLines(...lines),
+      log: (...lines) => {
+        changed = true;
+        this.printLines(...lines);
+      },
     });
+    if (daemon.clusterName !== null) {
+      const member = await confirmMembership(client, daemon, {
+        ...settings,
+        timing,
+        clusterName,
+        clusterUuid,
+      });
+      this.printLines(
+        `${member.name} is already in cluster ${member.clusterName}${changed ? '' : '; nothing was changed'}`,
+      );
+      return { ...member, changed };
+    }
     const report = await client.join(token);
     this.printLines(`${report.name} joined cluster ${report.clusterName ?? ''}`);
     // A token without timing comes from a cluster with the default timing, or from a version before 0.4.0.
@@ -66,7 +85,7 @@ export class ClusterJoin extends HoldfastCommand {
     this.printLines(
       problem === undefined ? 'see: holdfast status' : `the node is not online yet: ${problem}`,
     );
-    return report;
+    return { ...report, changed: true };
   }
 }
 

@@ -63,7 +63,7 @@ export class ConfigureCopy extends HoldfastCommand {
           ...(socket === undefined ? [] : ['--socket', socket]),
           ...(file === undefined ? [] : ['--file', file]),
         ];
-        return ConfigureLoad.run(['replace', shadowFile(name), ...to], this.config);
+        return ConfigureLoad.run(['replace', shadowFile(name), '--exact', ...to], this.config);
       }
       default: {
         // The shadow is stored as crmsh statements, because CIB XML would lose the comments.

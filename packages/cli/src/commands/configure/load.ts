@@ -33,6 +33,11 @@ export class ConfigureLoad extends EditCommand {
       description: 'When replacing the configuration, keep nodes that are not in the file',
       default: false,
     }),
+    exact: Flags.boolean({
+      description: 'Add no defaults to alerts; for the commands that push a copy of the configuration',
+      default: false,
+      hidden: true,
+    }),
   };
   static override args = {
     method: Args.string({
@@ -58,6 +63,7 @@ export class ConfigureLoad extends EditCommand {
       flags,
       (draft) =>
         preserveRuntimeRecords(draft, () => {
+          if (flags.exact) draft.keepExact();
           const ids = idsOf(draft, flags['keep-nodes']);
           if (isReplace) draft.replaceSelection(ids, statements, { keepsOptions: method === 'push' });
           else draft.update(statements);

@@ -7,6 +7,7 @@ import {
   planChange,
   secretParameters,
 } from '@holdfast/admin';
+import type { ConfigurationDraft } from '@holdfast/formats';
 import { type Configuration, changeToJson, diffConfigurations, withRecordsOf } from '@holdfast/model';
 import { Args } from '@oclif/core';
 import { EditCommand } from '../../command/edit-command.ts';
@@ -40,7 +41,11 @@ export class ConfigureRestore extends EditCommand {
     if (!flags['dry-run'] && change.operations.length > 0)
       this.printPreview(await planChange(client, changeToJson(change)));
     const done = `restored configuration version ${args.version}`;
-    return this.change(flags, (draft) => draft.resetTo(wanted), { done, base });
+    const edit = (draft: ConfigurationDraft): void => {
+      draft.resetTo(wanted);
+      draft.keepExact();
+    };
+    return this.change(flags, edit, { done, base });
   }
 }
 

@@ -1,0 +1,161 @@
+import {
+  type AttributeBlock,
+  type Configuration,
+  type ConfiguredNode,
+  DRILLS_SET,
+  isDrbdFence,
+  isTrue,
+  type NameValue,
+  parseBoolean,
+  type Resource,
+  withoutRecords,
+  withRecordsOf,
+} from '@holdfast/model';
+import { isUnconditional } from '../edit/edit-attributes.ts';
+import { isTemporaryLocation } from '../edit/resource-commands.ts';
+import { timedStopId } from '../edit/timed-stop.ts';
+
+/* The parts of a configuration that files do not control. docs/configuration-as-code.md has the table. */
+
+/** Options that Pacemaker and its tools write for themselves. A value in a file is as old as the file. */
+const BOOKKEEPING = ['dc-version', 'cluster-infrastructure', 'last-lrm-refresh'];
+/** Options that commands set, and that stay unless the files state them. */
+const KEPT_OPTIONS = [
+  ...BOOKKEEPING,
+  'maintenance-mode',
+  'have-watchdog',
+  'witness-object',
+  'witness-object-key-id',
+  'witness-object-secret',
+];
+const NODE_SWITCHES = ['standby', 'maintenance'];
+
+/** The meta attributes that `resource stop`, `unmanage` and `maintenance` set, with a test for the normal value. */
+const RESOURCE_SWITCHES = new Map<string, (value: string) => boolean>([
+  ['target-role', (value) => value.toLowerCase() === 'started'],
+  ['is-managed', (value) => isTrue(value)],
+  ['maintenance', (value) => parseBoolean(value) === false],
+]);
+
+/** Returns the declared configuration with the state that operators, agents and the cluster keep in `present`. */
+export function withOperationalState(present: Configuration, written: Configuration): Configuration {
+  const declared = withoutRecords(written);
+  const known = resourcesById(present);
+  const remaining = resourcesById(declared);
+  const stated = declared.constraints.filter((each) => !isDrbdFence(each));
+  const statedIds = new Set(stated.map(({ id }) => id));
+  const moves = present.constraints.filter(
+    (each) => isTemporaryLocation(each) && remaining.has(each.resource ?? '') && !statedIds.has(each.id),
+  );
+  const inherited = [...declared.resourceDefaults, ...declared.templates.flatMap(({ meta }) => meta)];
+  return withRecordsOf(present, {
+    ...declared,
+    options: optionsWithState(present.options, declared.options),
+    nodes: nodesWithState(present.nodes, declared.nodes),
+    resources: declared.resources.map((each) => {
+      const related = [...inherited, ...treeOf(each).flatMap(({ meta }) => meta)];
+      return resourceWithState(each, known, new Set(pairsOf(related).map(({ name }) => name)));
+    }),
+    constraints: [...stated, ...moves],
+  });
+}
+
+/** Describes each stop, `unmanage` and maintenance of a remaining resource that `wanted` ends. */
+export function liftedSwitches(present: Configuration, wanted: Configuration): string[] {
+  const remaining = resourcesById(wanted);
+  return [...resourcesById(present).values()].flatMap(({ id, meta }) => {
+    const next = remaining.get(id);
+    if (!next) return [];
+    const stays = new Set(pairsOf(next.meta).flatMap((pair) => (isHolding(pair) ? [pair.name] : [])));
+    return pairsOf(meta)
+      .filter((pair) => isHolding(pair) && !stays.has(pair.name))
+      .map(({ name, value }) => `${id} loses ${name}=${value}, because the files do not state it`);
+  });
+}
+
+function isHolding({ name = '', value = '' }: NameValue): boolean {
+  return RESOURCE_SWITCHES.get(name)?.(value) === false;
+}
+
+function optionsWithState(
+  present: readonly AttributeBlock[],
+  declared: readonly AttributeBlock[],
+): readonly AttributeBlock[] {
+  const own = declared
+    .filter(({ id }) => id !== DRILLS_SET)
+    .map((block) => ({ ...block, pairs: block.pairs.filter(({ name = '' }) => !BOOKKEEPING.includes(name)) }))
+    .filter(({ pairs, idRef }) => pairs.length > 0 || idRef !== undefined);
+  const kept = withPairsOf(present, own, ({ name = '' }) => KEPT_OPTIONS.includes(name));
+  return [...kept, ...present.filter(({ id }) => id === DRILLS_SET)];
+}
+
+function nodesWithState(
+  present: readonly ConfiguredNode[],
+  declared: readonly ConfiguredNode[],
+): ConfiguredNode[] {
+  const mentioned = declared.map((node) => {
+    const known = present.find(({ name }) => name === node.name);
+    if (!known) return node;
+    const isSwitch = ({ name = '' }: NameValue): boolean => NODE_SWITCHES.includes(name);
+    const attributes = withPairsOf(known.attributes, node.attributes, isSwitch);
+    return { ...node, id: node.id === node.name ? known.id : node.id, attributes };
+  });
+  return [...mentioned, ...present.filter(({ name }) => !declared.some((each) => each.name === name))];
+}
+
+/**
+ * Keeps the timed stop of a restart in progress, and the normal values that `resource start` and `manage` leave behind.
+ * @param stated the meta attributes that the files set in the resource's tree or in defaults, which a normal value
+ * could override
+ */
+function resourceWithState<T extends Resource>(
+  resource: T,
+  known: ReadonlyMap<string, Resource>,
+  stated: ReadonlySet<string | undefined>,
+): T {
+  const before = known.get(resource.id)?.meta ?? [];
+  const isNormal = ({ name = '', value = '' }: NameValue): boolean =>
+    !stated.has(name) && RESOURCE_SWITCHES.get(name)?.(value) === true;
+  const timedStop = before.filter(({ id }) => id === timedStopId(resource.id));
+  const inner = <Member extends Resource>(each: Member): Member => resourceWithState(each, known, stated);
+  return {
+    ...resource,
+    meta: [...withPairsOf(before, resource.meta, isNormal), ...timedStop],
+    ...('members' in resource ? { members: resource.members.map(inner) } : {}),
+    ...('child' in resource && resource.child ? { child: inner(resource.child) } : {}),
+  };
+}
+
+/** Adds the selected unconditional pairs of `present` to `declared`, except those whose names it has. */
+function withPairsOf(
+  present: readonly AttributeBlock[],
+  declared: readonly AttributeBlock[],
+  isSelected: (pair: NameValue) => boolean,
+): readonly AttributeBlock[] {
+  const stated = new Set(pairsOf(declared).map(({ name }) => name));
+  const blocks = [...declared];
+  for (const block of present.filter(isUnconditional)) {
+    const pairs = block.pairs.filter((pair) => isSelected(pair) && !stated.has(pair.name));
+    if (pairs.length === 0) continue;
+    const plain = blocks.filter(isUnconditional);
+    const into = plain.find(({ id }) => id === block.id) ?? plain[0];
+    const isTaken = blocks.some(({ id }) => id === block.id);
+    if (into) blocks[blocks.indexOf(into)] = { ...into, pairs: [...into.pairs, ...pairs] };
+    else blocks.push({ ...block, ...(isTaken ? { id: `${block.id}-kept` } : {}), pairs });
+  }
+  return blocks;
+}
+
+function pairsOf(blocks: readonly AttributeBlock[]): NameValue[] {
+  return blocks.flatMap(({ pairs }) => pairs);
+}
+
+function treeOf(resource: Resource): Resource[] {
+  if (resource.kind === 'primitive') return [resource];
+  if (resource.kind === 'group') return [resource, ...resource.members];
+  return [resource, ...(resource.child ? treeOf(resource.child) : [])];
+}
+
+function resourcesById({ resources }: Configuration): Map<string, Resource> {
+  return new Map(resources.flatMap(treeOf).map((each) => [each.id, each]));
+}
