@@ -32,6 +32,7 @@ beforeEach(() => {
     clusterName: 'shop',
     use: (copy) => void commands.push(`use ${copy ?? 'live'}`),
     shown: async (configuration) => configuration,
+    secrets: async () => (name) => name === 'password',
     fetch: async () => state,
     nodes: async () => [],
     advice: async () => [{ name: 'start', timeout: '20s' }],
@@ -90,6 +91,15 @@ test('nothing is applied before commit, and the prompt marks pending changes', a
     'crm(shop)configure# ',
     1,
   ]);
+});
+
+test('diff shows the uncommitted changes as commit would make them, without secrets', async () => {
+  await type('configure', 'alert old mail to x', 'commit');
+  printed = [];
+  await type('diff', 'primitive a Dummy params password=x', 'alert new mail to y', 'rename old kept', 'diff');
+  expect(printed.join(' ').replace(/[\s\\+-]+/g, ' ')).toMatch(
+    /^no uncommitted changes alert old mail to x primitive a Dummy params password=[^x]+ alert kept mail to x alert new mail meta send=incidents to y$/,
+  );
 });
 
 test('a statement may span several lines', async () => {

@@ -30,14 +30,17 @@ export function declaredConfiguration(
   statements: readonly ParsedStatement[],
   members: readonly string[],
 ): DeclaredConfiguration {
-  const namesNodes = statements.some(({ statement }) => statement.kind === 'node');
+  const namesNodes = statements.some(({ statement }) =>
+    statement.kind === 'xml'
+      ? statement.entities.some(({ kind }) => kind === 'node')
+      : statement.kind === 'node',
+  );
   const implied = namesNodes ? [] : members;
   const nodes = implied.map((name) => ({ id: name, name, attributes: [], utilization: [] }));
   // Start from nothing, so that the same statements mean the same on every cluster.
   const draft = new ConfigurationDraft({ ...EMPTY_CONFIGURATION, nodes });
   draft.replaceSelection([], statements);
-  const built = draft.configuration();
-  const written = { ...built, nodes: built.nodes.filter((each) => !nodes.some((node) => node === each)) };
+  const written = { ...draft.configuration(), ...(namesNodes ? {} : { nodes: [] }) };
   const wanted = withOperationalState(present, withAlertDefaults(present, written));
   const configuration = withLeastChange(present, wanted);
   return { configuration, notes: [...draft.notes, ...liftedSwitches(present, configuration)] };

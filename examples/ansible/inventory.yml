@@ -1,0 +1,5 @@
+holdfast:
+  hosts:
+    m1:
+    m2:
+    m3:

@@ -1,0 +1,138 @@
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { printConfiguration, readConfiguration } from '@holdfast/formats';
+import { revisionedConfiguration } from '@holdfast/model';
+import { afterEach, beforeEach, describe, expect, test } from 'vitest';
+import { ConfigureApply } from '../src/commands/configure/apply.ts';
+import { ConfigureDiff } from '../src/commands/configure/diff.ts';
+import { Configure } from '../src/commands/configure/index.ts';
+import { ConfigureLoad } from '../src/commands/configure/load.ts';
+import { ConfigureRename } from '../src/commands/configure/rename.ts';
+import { ConfigureRestore } from '../src/commands/configure/restore.ts';
+import { Pcs } from '../src/commands/pcs.ts';
+import { FakeControlServer } from './fake-control-server.ts';
+import { type Runnable, runAt } from './run-command.ts';
+
+let server: FakeControlServer;
+let directory: string;
+
+beforeEach(async () => {
+  directory = mkdtempSync(join(tmpdir(), 'holdfast-apply-'));
+  server = new FakeControlServer();
+  await server.listen();
+});
+
+afterEach(async () => {
+  await server.close();
+  rmSync(directory, { recursive: true });
+});
+
+const run = (command: Runnable, ...argv: string[]) => runAt(server.socket, command, argv);
+const shown = (): string => printConfiguration(server.state.configuration, { oneLine: true });
+
+function write(name: string, text: string): string {
+  writeFileSync(join(directory, name), text);
+  return join(directory, name);
+}
+
+function configure(text: string, counter = 1): void {
+  server.state = revisionedConfiguration(readConfiguration(text), counter);
+}
+
+test('a directory is checked, shown, applied in one transaction, and then in sync', async () => {
+  configure('primitive old Dummy\nrsc_defaults resource-stickiness=1 monitor-retries=1');
+  write('2.crm', '\uFEFFprimitive b Dummy\r\nrsc_defaults monitor-retries=2\r\n');
+  write('1.crm', 'group g b\nprimitive a Dummy');
+  for (const ignored of ['README', '.#1.crm']) write(ignored, 'not a statement');
+  const diff = await run(ConfigureDiff, directory);
+  expect(diff.out).toMatch(/^- primitive old Dummy$.*^\+ group g b$/ms);
+  const check = await run(ConfigureApply, directory, '--check');
+  expect([check.code, server.state.counter]).toEqual([2, 1]);
+  const { out, code } = await run(ConfigureApply, directory);
+  expect([code, server.state.counter, out.startsWith(diff.out)]).toEqual([0, 2, true]);
+  expect(out).toMatch(/note: this removes resource-stickiness=1, a default.*\nthe effects .*\napplied /);
+  expect(await run(ConfigureApply, directory, '--check')).toMatchObject({
+    code: 0,
+    out: 'nothing to change\n',
+  });
+  expect(JSON.parse((await run(ConfigureApply, directory, '--json')).out)).toMatchObject({ changed: false });
+  expect((await run(ConfigureDiff, directory)).out).toBe('no differences\n');
+});
+
+test('a changed secret is drift and is not printed', async () => {
+  configure('primitive a ocf:acme:vip params ip=192.0.2.1 vault=Old1');
+  const file = write('a.crm', 'primitive a ocf:acme:vip params ip=192.0.2.1 vault=New2');
+  for (const flags of [[], ['--json']]) {
+    const { out, err, code } = await run(ConfigureApply, file, '--check', ...flags);
+    expect([code, out]).toEqual([2, expect.stringContaining('a hidden value differs')]);
+    expect(out + err).not.toMatch(/Old1|New2/);
+  }
+});
+
+test('a concurrent change is not overwritten', async () => {
+  configure('primitive a Dummy');
+  server.beforeChange = () => configure('primitive a Dummy params theirs=1', 2);
+  const { err } = await run(ConfigureApply, write('a.crm', 'primitive a Dummy params ours=1'));
+  expect([err, shown()]).toEqual([
+    expect.stringContaining('concurrently'),
+    expect.stringContaining('theirs'),
+  ]);
+});
+
+test.each([
+  ['primitive b Dummy\nbogus', /2\.crm, .*line 2.*\n {2}bogus/],
+  ['primitive a Stateful', /first on line 1 of .*1\.crm.*2\.crm/],
+  ['\nlocation l nothing 5: n1', /nothing.*2\.crm, .*line 2/],
+])('an error names its file and line: %j', async (text, message) => {
+  write('1.crm', 'primitive a Dummy');
+  write('2.crm', text);
+  expect(await run(ConfigureApply, directory, '--check')).toMatchObject({
+    code: 1,
+    err: expect.stringMatching(message),
+  });
+});
+
+test('empty input is refused, even with --yes', async () => {
+  configure('primitive a Dummy');
+  mkdirSync(join(directory, 'empty'));
+  for (const path of [join(directory, 'empty'), write('a.crm', '# nothing\n'), '/dev/null'])
+    expect(await run(ConfigureApply, path, '--yes')).toMatchObject({ code: 64 });
+  expect(shown()).toBe('primitive a Dummy\n');
+});
+
+test('--check exits with 1 on every error', async () => {
+  const file = write('a.crm', 'primitive a Dummy');
+  expect((await run(ConfigureApply, `${file}x`, '--check')).code).toBe(1);
+  expect((await run(ConfigureApply, file, '--check', '--bogus')).code).toBe(1);
+  expect((await runAt(join(directory, 'none.sock'), ConfigureApply, [file, '--check', '--json'])).code).toBe(
+    1,
+  );
+  await expect(run(ConfigureApply, '--check')).rejects.toMatchObject({ oclif: { exit: 1 } });
+});
+
+describe('what a built-in alert sends', () => {
+  test('is incidents for a new one, unless it selects events', async () => {
+    await run(Configure, 'alert a mail meta timeout=5s to x');
+    await run(Pcs, 'alert', 'create', 'id=b', 'path=webhook');
+    const file = write('a.crm', 'alert c mail select nodes to x\nalert d /bin/x\nalert e mail to x');
+    await run(ConfigureLoad, file);
+    expect(shown().match(/^alert \w(?=.*send=incidents)/gm)).toEqual(['alert a', 'alert b', 'alert e']);
+    expect((await run(ConfigureLoad, file)).out).toBe('nothing to change\n');
+  });
+
+  test('stays the same when it is rewritten, renamed, restored or pushed', async () => {
+    configure('alert a mail to x');
+    server.version = { base: server.state, changes: [] };
+    await run(ConfigureLoad, write('a.crm', 'alert a mail to y'));
+    await run(ConfigureRename, 'a', 'b');
+    expect(shown()).toBe('alert b mail to y\n');
+    await run(ConfigureRestore, '1');
+    expect(shown()).toBe('alert a mail to x\n');
+    const original = write('original', shown());
+    await run(Pcs, 'cluster', 'cib-push', write('new', 'alert c mail to x'), `diff-against=${original}`);
+    expect(shown()).toBe('alert c mail to x\n');
+    await run(ConfigureLoad, 'replace', original, '--exact');
+    expect(shown()).toBe('alert a mail to x\n');
+  });
+});
