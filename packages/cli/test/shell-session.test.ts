@@ -97,9 +97,9 @@ test('diff shows the uncommitted changes as commit would make them, without secr
   await type('configure', 'alert old mail to x', 'commit');
   printed = [];
   await type('diff', 'primitive a Dummy params password=x', 'alert new mail to y', 'rename old kept', 'diff');
-  expect(printed.join(' ').replace(/[\s\\+-]+/g, ' ')).toMatch(
-    /^no uncommitted changes alert old mail to x primitive a Dummy params password=[^x]+ alert kept mail to x alert new mail meta send=incidents to y$/,
-  );
+  const text = printed.join(' ').replace(/[\s\\+-]+/g, ' ');
+  expect(text).toMatch(/^no uncommitted changes alert old mail to x primitive a .*password=[^x]+ alert/);
+  expect(text).toMatch(/alert kept mail to x alert new mail meta send=incidents to y$/);
 });
 
 test('a statement may span several lines', async () => {

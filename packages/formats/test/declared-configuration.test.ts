@@ -35,6 +35,7 @@ function edited(text: string, edit: (draft: ConfigurationDraft) => void): Config
 const AB = 'primitive a Dummy\nprimitive b Dummy\n';
 const ROLES = 'role r read xpath:/cib\nrole w write xpath:/cib\n';
 const NIGHT = 'rsc_defaults night: rule date spec hours=0-5 resource-stickiness=0\n';
+const SCORED = 'rsc_defaults high: $score=2 resource-stickiness=3\n';
 const DAY = 'rsc_defaults day: resource-stickiness=9\n';
 
 test.each([
@@ -57,6 +58,7 @@ test.each([
     'property fencing-enabled=false batch-limit=2',
     'property batch-limit=2\nproperty stonith-enabled=no',
   ],
+  ['the order of scored sets', `${DAY}${SCORED}`, `${SCORED}${DAY}`],
   ['moved options', 'rsc_defaults resource-stickiness=5', 'property default-resource-stickiness=5'],
   ['the ids of sets', 'rsc_defaults other: priority=1', 'rsc_defaults priority=1'],
   ['ms', `${AB}clone c a meta promotable=true`, `ms c a\n${AB}`],

@@ -6,6 +6,7 @@ import {
   type NameValue,
   parseBoolean,
   parseDurationMs,
+  scoreOr,
 } from '@holdfast/model';
 import {
   printObject,
@@ -94,7 +95,8 @@ export class ObjectMeanings {
       pairs.some((pair) => pair.idRef !== undefined);
     if (plain.some(isLinked)) return plain;
     const single = plain.flatMap((block) => block.pairs.map((pair) => ({ ...block, pairs: [pair] })));
-    return sortedBy(single, ({ pairs }) => pairs[0]?.name ?? '');
+    // Blocks with different scores take effect in the order of their scores, wherever they stand.
+    return sortedBy(single, ({ pairs, score = '0' }) => `${pairs[0]?.name} ${scoreOr(score, 0)}`);
   }
 }
 

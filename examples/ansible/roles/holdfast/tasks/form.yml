@@ -7,7 +7,8 @@
     exit 1
   loop: "{{ holdfast_hosts }}"
   delegate_to: "{{ item }}"
-  run_once: true
+  # With run_once, Ansible would end the play without an error if a host is unreachable.
+  when: inventory_hostname == ansible_play_batch[0]
   ignore_unreachable: true
   check_mode: false
   changed_when: false
@@ -16,7 +17,7 @@
 
 - name: Sort the hosts
   vars:
-    answers: "{{ holdfast_probe.results | selectattr('rc', 'defined') | list }}"
+    answers: "{{ hostvars[ansible_play_batch[0]].holdfast_probe.results | selectattr('rc', 'defined') | list }}"
     running: "{{ answers | selectattr('rc', 'eq', 0) | list }}"
   ansible.builtin.set_fact:
     holdfast_fresh: "{{ answers | selectattr('rc', 'eq', 10) | map(attribute='item') | list }}"

@@ -34,9 +34,8 @@ export class ConfigureLoad extends EditCommand {
       default: false,
     }),
     exact: Flags.boolean({
-      description: 'Add no defaults to alerts; for the commands that push a copy of the configuration',
+      description: 'Do not add "meta send" to webhook and mail alerts, as when restoring a backup',
       default: false,
-      hidden: true,
     }),
   };
   static override args = {
