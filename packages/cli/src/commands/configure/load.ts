@@ -33,6 +33,10 @@ export class ConfigureLoad extends EditCommand {
       description: 'When replacing the configuration, keep nodes that are not in the file',
       default: false,
     }),
+    exact: Flags.boolean({
+      description: 'Do not add "meta send" to webhook and mail alerts, as when restoring a backup',
+      default: false,
+    }),
   };
   static override args = {
     method: Args.string({
@@ -58,6 +62,7 @@ export class ConfigureLoad extends EditCommand {
       flags,
       (draft) =>
         preserveRuntimeRecords(draft, () => {
+          if (flags.exact) draft.keepExact();
           const ids = idsOf(draft, flags['keep-nodes']);
           if (isReplace) draft.replaceSelection(ids, statements, { keepsOptions: method === 'push' });
           else draft.update(statements);
