@@ -2,6 +2,7 @@ import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { cliText, errorsText, loadCommands } from './generated-docs.ts';
+import { openApiText } from './openapi-document.ts';
 import { ROOT } from './source-files.ts';
 
 /** Compares a document with its expected content. With HOLDFAST_REWRITE=1, writes it first. */
@@ -22,6 +23,10 @@ describe('generated documents', () => {
     expect(commands.size).toBeGreaterThan(20);
     compare('docs/cli.md', cliText(commands));
   });
+
+  it('docs/openapi.json matches the routes and their types', () => {
+    compare('docs/openapi.json', openApiText());
+  }, 60_000);
 
   it('every command has a summary', async () => {
     const silent = [...(await loadCommands())].filter(([, { summary }]) => !summary);

@@ -1,5 +1,10 @@
 import { setTimeout } from 'node:timers/promises';
-import { type ClusterInformation, HoldfastError, outlastElection } from '@holdfast/model';
+import {
+  type ClusterInformation,
+  type ConfigurationChange,
+  HoldfastError,
+  outlastElection,
+} from '@holdfast/model';
 import {
   type AgentsReport,
   type AlertTest,
@@ -9,6 +14,7 @@ import {
   type ClaimReport,
   type ClusterEvent,
   CONTROL_PATHS,
+  type ControlApi,
   type DaemonReport,
   type DevelopmentRequest,
   type DrillAnswer,
@@ -27,6 +33,8 @@ import {
   type PreviewAnswer,
   type RecoverRequest,
   type RemoveMemberAnswer,
+  type RequestOf,
+  type ResponseOf,
   type StateAnswer,
   type StatusReport,
   type StoreTrialRequest,
@@ -38,6 +46,7 @@ import {
   type VersionReport,
 } from '@holdfast/protocol';
 import { readEvents } from './event-stream.ts';
+import { split, withQuery } from './route-text.ts';
 import { readBody, socketRequest } from './socket-request.ts';
 import { partsOf } from './staged-change.ts';
 import { unwrap } from './unwrap-response.ts';
@@ -122,22 +131,22 @@ export class ControlClient {
 
   /** Returns the cluster status as known to this node, including its age. */
   status(options?: CallOptions): Promise<StatusReport> {
-    return this.#call(CONTROL_PATHS.status, undefined, options) as Promise<StatusReport>;
+    return this.#call('status', undefined, options);
   }
 
   /** Returns the daemon's own state, even if it is not in a cluster. */
   daemon(options?: CallOptions): Promise<DaemonReport> {
-    return this.#call(CONTROL_PATHS.daemon, undefined, options) as Promise<DaemonReport>;
+    return this.#call('daemon', undefined, options);
   }
 
   /** Reports which of the given agents are not installed on the daemon's host. */
   agents(agents: readonly string[], options?: CallOptions): Promise<AgentsReport> {
-    return this.#call(CONTROL_PATHS.agents, { agents }, options) as Promise<AgentsReport>;
+    return this.#call('agents', { agents }, options);
   }
 
   /** Works like `agents`, but also returns each agent's metadata from any node that has it installed. */
   describeAgents(agents: readonly string[], options?: CallOptions): Promise<AgentsReport> {
-    return this.#call(CONTROL_PATHS.agents, { agents, describe: true }, options) as Promise<AgentsReport>;
+    return this.#call('agents', { agents, describe: true }, options);
   }
 
   /**
@@ -149,121 +158,122 @@ export class ControlClient {
     options?: CallOptions & { readonly secrets?: boolean },
   ): Promise<MachinesReport> {
     const body = { agents, ...(options?.secrets ? { secrets: true } : {}) };
-    return this.#call(CONTROL_PATHS.machines, body, options) as Promise<MachinesReport>;
+    return this.#call('machines', body, options);
   }
 
   /** Returns the committed configuration and its revisions. */
-  configuration(options?: CallOptions): Promise<unknown> {
-    return this.#call(CONTROL_PATHS.configuration, undefined, options);
+  configuration(options?: CallOptions): Promise<ResponseOf<'configuration'>> {
+    return this.#call('configuration', {}, options);
   }
 
   /**
    * Applies one transaction of puts and deletes (ConfigurationChange), and resolves when a majority has it on disk. A
    * large change is sent in parts, and the timeout applies to each part.
    */
-  async change(body: Body<'change'> & ChangeOptions, options?: CallOptions): Promise<unknown> {
-    const { change, dryRun = false } = body;
+  async change(body: Body<'change'> & ChangeOptions, options?: CallOptions): Promise<ResponseOf<'change'>> {
+    const { dryRun = false } = body;
+    // Callers pass the change as JSON, which the daemon validates.
+    const change = body.change as ConfigurationChange;
     const origin = this.#origin;
     // An in-process handler has no message size limit, so the change is not split.
     const parts = this.#localHandler ? undefined : partsOf(change);
-    if (!parts) return this.#call(CONTROL_PATHS.change, { ...body, origin }, options);
+    if (!parts) return this.#call('change', { ...body, change, origin }, options);
     const staged = crypto.randomUUID();
     for (const [part, operations] of parts.entries())
-      await this.#stage({ staged, part, operations }, options);
+      await this.#stage(
+        { staged, part, operations: operations as ConfigurationChange['operations'] },
+        options,
+      );
     const whole = { staged, parts: parts.length, dryRun, origin };
-    return this.#call(CONTROL_PATHS.change, whole, options);
+    return this.#call('change', whole, options);
   }
 
   /** Clears failures and probes again; without arguments, for all resources and nodes. */
-  cleanup(body: Body<'cleanup'> = {}, options?: CallOptions): Promise<unknown> {
-    return this.#call(CONTROL_PATHS.cleanup, { ...body, origin: this.#origin }, options);
+  cleanup(body: Body<'cleanup'> = {}, options?: CallOptions): Promise<ResponseOf<'cleanup'>> {
+    return this.#call('cleanup', { ...body, origin: this.#origin }, options);
   }
 
   /** Marks an instance as failed, so that it is recovered. @throws HoldfastError NO_SUCH_OBJECT */
-  fail(body: Body<'fail'>, options?: CallOptions): Promise<unknown> {
-    return this.#call(CONTROL_PATHS.fail, { ...body, origin: this.#origin }, options);
+  fail(body: Body<'fail'>, options?: CallOptions): Promise<ResponseOf<'fail'>> {
+    return this.#call('fail', { ...body, origin: this.#origin }, options);
   }
 
   /** Returns the holder of a cluster-wide claim. A string `value` acquires the claim and null releases it. */
   claim(body: Omit<Body<'claim'>, 'life'>, options?: CallOptions): Promise<ClaimReport | null> {
     const request = { ...body, origin: this.#origin };
-    return this.#call(CONTROL_PATHS.claim, request, options) as Promise<ClaimReport | null>;
+    return this.#call('claim', request, options);
   }
 
   /** Asks the leader to fence a node. */
-  fence(body: Body<'fence'>, options?: CallOptions): Promise<unknown> {
-    return this.#call(CONTROL_PATHS.fence, { ...body, origin: this.#origin }, options);
+  fence(body: Body<'fence'>, options?: CallOptions): Promise<ResponseOf<'fence'>> {
+    return this.#call('fence', { ...body, origin: this.#origin }, options);
   }
 
   /** Records an operator's confirmation that a node is powered off (rule 8). */
-  confirmFenced(body: Body<'confirmFenced'>, options?: CallOptions): Promise<unknown> {
-    return this.#call(CONTROL_PATHS.confirmFenced, body, options);
+  confirmFenced(body: Body<'confirmFenced'>, options?: CallOptions): Promise<ResponseOf<'confirmFenced'>> {
+    return this.#call('confirmFenced', body, options);
   }
 
   /** Removes a node from the cluster. An online node leaves first, so repeat the call until it is removed. */
   removeMember(node: string, options?: CallOptions): Promise<RemoveMemberAnswer> {
     const body = { node, origin: this.#origin };
-    return this.#call(CONTROL_PATHS.removeMember, body, options) as Promise<RemoveMemberAnswer>;
+    return this.#call('removeMember', body, options);
   }
 
   /** Changes the addresses at which a node is reached: one `host:port` per link. */
-  memberAddresses(node: string, addresses: readonly string[], options?: CallOptions): Promise<unknown> {
-    return this.#call(CONTROL_PATHS.memberAddresses, { node, addresses, origin: this.#origin }, options);
+  memberAddresses(
+    node: string,
+    addresses: readonly string[],
+    options?: CallOptions,
+  ): Promise<ResponseOf<'memberAddresses'>> {
+    return this.#call('memberAddresses', { node, addresses, origin: this.#origin }, options);
   }
 
   /** Creates a join token. */
   token(body: Omit<TokenRequest, 'origin'> = {}, options?: CallOptions): Promise<TokenAnswer> {
-    return this.#call(
-      CONTROL_PATHS.token,
-      { ...body, origin: this.#origin },
-      options,
-    ) as Promise<TokenAnswer>;
+    return this.#call('token', { ...body, origin: this.#origin }, options);
   }
 
   /** Lists the dashboard tokens. */
   pageTokens(options?: CallOptions): Promise<readonly PageTokenReport[]> {
-    return this.#call(CONTROL_PATHS.pageTokens, undefined, options) as Promise<readonly PageTokenReport[]>;
+    return this.#call('pageTokens', undefined, options);
   }
 
   /** Creates a dashboard token, which is shown only once. @throws HoldfastError REQUEST_INVALID, ACCESS_DENIED */
   addPageToken(body: Omit<PageTokenRequest, 'origin'>, options?: CallOptions): Promise<PageTokenAnswer> {
     const request = { ...body, origin: this.#origin };
-    return this.#call(CONTROL_PATHS.addPageToken, request, options) as Promise<PageTokenAnswer>;
+    return this.#call('addPageToken', request, options);
   }
 
   /** Revokes a dashboard token. @throws HoldfastError NO_SUCH_OBJECT */
-  revokePageToken(id: string, options?: CallOptions): Promise<unknown> {
-    return this.#call(CONTROL_PATHS.revokePageToken, { id, origin: this.#origin }, options);
+  revokePageToken(id: string, options?: CallOptions): Promise<ResponseOf<'revokePageToken'>> {
+    return this.#call('revokePageToken', { id, origin: this.#origin }, options);
   }
 
   /** Proposes a dashboard certificate authority (CA), and returns the one in effect. */
   pageAuthority(proposed: PageAuthority, options?: CallOptions): Promise<PageAuthority> {
     const request = { ...proposed, origin: this.#origin };
-    return this.#call(CONTROL_PATHS.pageAuthority, request, options) as Promise<PageAuthority>;
+    return this.#call('pageAuthority', request, options);
   }
 
   /** Returns the dashboard CA without its private key, or null if there is none yet. */
   pageAuthorityReport(options?: CallOptions): Promise<PageAuthorityReport | null> {
-    return this.#call(
-      CONTROL_PATHS.pageAuthorityReport,
-      undefined,
-      options,
-    ) as Promise<PageAuthorityReport | null>;
+    return this.#call('pageAuthorityReport', undefined, options);
   }
 
   /** Deletes the dashboard CA so that it is recreated. @throws HoldfastError NO_SUCH_OBJECT, REQUEST_INVALID */
-  endPageAuthority(options?: CallOptions): Promise<unknown> {
-    return this.#call(CONTROL_PATHS.endPageAuthority, { origin: this.#origin }, options);
+  endPageAuthority(options?: CallOptions): Promise<ResponseOf<'endPageAuthority'>> {
+    return this.#call('endPageAuthority', { origin: this.#origin }, options);
   }
 
   /** Returns the dashboard user who owns this client's token. @throws HoldfastError SIGN_IN_REFUSED */
   pageVisitor(options?: CallOptions): Promise<PageVisitor> {
-    return this.#call(CONTROL_PATHS.pageVisitor, undefined, options) as Promise<PageVisitor>;
+    return this.#call('pageVisitor', undefined, options);
   }
 
   /** Creates a new cluster with this daemon as its first node. */
   init(body: InitRequest, options?: CallOptions): Promise<DaemonReport> {
-    return this.#call(CONTROL_PATHS.init, body, options) as Promise<DaemonReport>;
+    return this.#call('init', body, options);
   }
 
   /**
@@ -272,33 +282,33 @@ export class ControlClient {
    */
   recover(body: RecoverRequest, options?: CallOptions): Promise<DaemonReport> {
     const limits = { timeoutMs: RECOVER_TIMEOUT_MS, ...options };
-    return this.#call(CONTROL_PATHS.recover, body, limits) as Promise<DaemonReport>;
+    return this.#call('recover', body, limits);
   }
 
   /** Joins a cluster with a join token. The daemon tries for 20 to 115 s, depending on the timing. */
   join(token: string, options?: CallOptions): Promise<DaemonReport> {
     const limits = { timeoutMs: JOIN_TIMEOUT_MS, ...options };
-    return this.#call(CONTROL_PATHS.join, { token }, limits) as Promise<DaemonReport>;
+    return this.#call('join', { token }, limits);
   }
 
   /** Makes this node move its resources away and exit. Resolves once the leave has started. */
-  leave(body: Body<'leave'> = { timeoutMs: 60_000 }, options?: CallOptions): Promise<unknown> {
-    return this.#call(CONTROL_PATHS.leave, body, options);
+  leave(body: Body<'leave'> = { timeoutMs: 60_000 }, options?: CallOptions): Promise<ResponseOf<'leave'>> {
+    return this.#call('leave', body, options);
   }
 
   /** Stops all resources and all nodes, without changing the member list. */
-  stopAll(options?: CallOptions): Promise<unknown> {
-    return this.#call(CONTROL_PATHS.stopAll, { origin: this.#origin }, options);
+  stopAll(options?: CallOptions): Promise<ResponseOf<'stopAll'>> {
+    return this.#call('stopAll', { origin: this.#origin }, options);
   }
 
   /** Sets (or with null deletes) a node attribute. */
-  attribute(body: Body<'attribute'>, options?: CallOptions): Promise<unknown> {
-    return this.#call(CONTROL_PATHS.attribute, { ...body, origin: this.#origin }, options);
+  attribute(body: Body<'attribute'>, options?: CallOptions): Promise<ResponseOf<'attribute'>> {
+    return this.#call('attribute', { ...body, origin: this.#origin }, options);
   }
 
   /** Changes a ticket of this site, or deletes it with null. @throws HoldfastError REQUEST_INVALID */
-  siteTicket(body: Body<'siteTicket'>, options?: CallOptions): Promise<unknown> {
-    return this.#call(CONTROL_PATHS.siteTicket, { ...body, origin: this.#origin }, options);
+  siteTicket(body: Body<'siteTicket'>, options?: CallOptions): Promise<ResponseOf<'siteTicket'>> {
+    return this.#call('siteTicket', { ...body, origin: this.#origin }, options);
   }
 
   /**
@@ -306,93 +316,92 @@ export class ControlClient {
    * @throws HoldfastError REQUEST_INVALID, also if the leader's version is too old
    */
   preview(change?: unknown, options?: CallOptions): Promise<PreviewAnswer> {
-    const body = change === undefined ? {} : { change };
-    return this.#call(CONTROL_PATHS.preview, body, options) as Promise<PreviewAnswer>;
+    const body = change === undefined ? {} : { change: change as ConfigurationChange };
+    return this.#call('preview', body, options);
   }
 
   /** Returns the state for display. It needs no leader, and omits what the user may not read. */
   state(options?: CallOptions): Promise<StateAnswer> {
-    return this.#call(CONTROL_PATHS.state, undefined, options) as Promise<StateAnswer>;
+    return this.#call('state', undefined, options);
   }
 
   /** Like `configuration`, but returns the daemon's own copy, which needs no leader and may be outdated. */
-  localConfiguration(options?: CallOptions): Promise<unknown> {
-    return this.#call(withQuery(CONTROL_PATHS.configuration, { local: 'true' }), undefined, options);
+  localConfiguration(options?: CallOptions): Promise<ResponseOf<'configuration'>> {
+    return this.#call('configuration', { local: 'true' }, options);
   }
 
   /** Returns a structured explanation of the placement of one resource or of all. */
-  explain(body: Body<'explain'> = {}, options?: CallOptions): Promise<unknown> {
-    return this.#call(withQuery(CONTROL_PATHS.explain, body), undefined, options);
+  explain(body: Body<'explain'> = {}, options?: CallOptions): Promise<ResponseOf<'explain'>> {
+    return this.#call('explain', body, options);
   }
 
   /** Returns a computed transition with its input; the latest one if no id is given. */
-  transition(body: Body<'transition'> = {}, options?: CallOptions): Promise<unknown> {
-    return this.#call(withQuery(CONTROL_PATHS.transition, body), undefined, options);
+  transition(body: Body<'transition'> = {}, options?: CallOptions): Promise<ResponseOf<'transition'>> {
+    return this.#call('transition', body, options);
   }
 
   /** Returns the audit trail of configuration changes and node actions, oldest first. */
   audit(options?: CallOptions): Promise<readonly AuditRecord[]> {
-    return this.#call(CONTROL_PATHS.audit, undefined, options) as Promise<readonly AuditRecord[]>;
+    return this.#call('audit', undefined, options);
   }
 
   /** Returns cluster and node metrics in Prometheus format, even before the node has joined a cluster. */
   metrics(options?: CallOptions): Promise<string> {
-    return this.#call(CONTROL_PATHS.metrics, undefined, options) as Promise<string>;
+    return this.#call('metrics', undefined, options);
   }
 
   /** Sends a test alert from this node to the recipients of one alert or of all. Waits up to 70 s. */
   testAlerts(alert?: string, options?: CallOptions): Promise<readonly AlertTest[]> {
     const limits = { timeoutMs: ALERT_TEST_TIMEOUT_MS, ...options };
     const body = alert === undefined ? {} : { alert };
-    return this.#call(CONTROL_PATHS.alertTest, body, limits) as Promise<readonly AlertTest[]>;
+    return this.#call('alertTest', body, limits);
   }
 
   /** Tests an object store for witness objects from every voter, before the cluster relies on it (rule 19). */
   tryWitnessStore(body: StoreTrialRequest, options?: CallOptions): Promise<StoreTrialsReport> {
     const limits = { timeoutMs: STORE_TIMEOUT_MS, ...options };
-    return this.#call(CONTROL_PATHS.witnessStore, body, limits) as Promise<StoreTrialsReport>;
+    return this.#call('witnessStore', body, limits);
   }
 
   /** Starts or schedules a failover drill. Waits up to 70 s, as the policy engine computes a forecast first. */
   drill(body: Omit<DrillRequest, 'origin'>, options?: CallOptions): Promise<DrillAnswer> {
     const limits = { timeoutMs: DRILL_TIMEOUT_MS, ...options };
-    return this.#call(CONTROL_PATHS.drill, { ...body, origin: this.#origin }, limits) as Promise<DrillAnswer>;
+    return this.#call('drill', { ...body, origin: this.#origin }, limits);
   }
 
   /** Stops a running drill by its id, or deletes a scheduled one by its name. */
-  stopDrill(name: string, options?: CallOptions): Promise<unknown> {
-    return this.#call(CONTROL_PATHS.drillStop, { name, origin: this.#origin }, options);
+  stopDrill(name: string, options?: CallOptions): Promise<ResponseOf<'drillStop'>> {
+    return this.#call('drillStop', { name, origin: this.#origin }, options);
   }
 
   /** Lists running and scheduled drills. Finished ones are `drill-ended` events in the history. */
   drills(options?: CallOptions): Promise<DrillsReport> {
-    return this.#call(CONTROL_PATHS.drills, undefined, options) as Promise<DrillsReport>;
+    return this.#call('drills', undefined, options);
   }
 
   /** Returns past events, merged from all nodes. */
   history(query: HistoryQuery, options?: CallOptions): Promise<HistoryReport> {
-    return this.#call(CONTROL_PATHS.history, query, options) as Promise<HistoryReport>;
+    return this.#call('history', query, options);
   }
 
   /** Returns a transition's policy engine input from any node that saved it. @throws HoldfastError NOT_KEPT */
   historyInput(transition: string, options?: CallOptions): Promise<ClusterInformation> {
-    const route = withQuery(CONTROL_PATHS.historyInput, { id: transition });
-    return this.#call(route, undefined, options) as Promise<ClusterInformation>;
+    return this.#call('historyInput', { id: transition }, options);
   }
 
   /** Returns the base and changes that make up a configuration version. @throws HoldfastError NOT_KEPT */
   historyVersion(version: number, options?: CallOptions): Promise<VersionReport> {
-    return this.#call(CONTROL_PATHS.historyVersion, { version }, options) as Promise<VersionReport>;
+    return this.#call('historyVersion', { version }, options);
   }
 
   /** Collects diagnostics and logs from all nodes. */
   support(window: SupportRequest, options?: CallOptions): Promise<SupportReport> {
-    return this.#call(CONTROL_PATHS.support, window, options) as Promise<SupportReport>;
+    return this.#call('support', window, options);
   }
 
   /** Drops all frames from and to the named nodes. Only development daemons allow this. */
-  development(body: DevelopmentRequest, options?: CallOptions): Promise<unknown> {
-    return this.#call(CONTROL_PATHS.development, body, options);
+  development(body: DevelopmentRequest, options?: CallOptions): Promise<ResponseOf<'development'>> {
+    return this.#call('development', body, options);
   }
 
   /**
@@ -434,13 +443,10 @@ export class ControlClient {
   }
 
   /** Uploads one part of a change, with retries. Resending is safe because staging is idempotent. */
-  async #stage(
-    body: { readonly staged: string; readonly part: number; readonly operations: readonly unknown[] },
-    options: CallOptions | undefined,
-  ): Promise<void> {
+  async #stage(body: RequestOf<'stage'>, options: CallOptions | undefined): Promise<void> {
     for (let attempt = 1; ; attempt++)
       try {
-        await this.#call(CONTROL_PATHS.stage, body, options);
+        await this.#call('stage', body, options);
         return;
       } catch (error) {
         const isTransient = error instanceof HoldfastError && ['NO_LEADER', 'TIMEOUT'].includes(error.code);
@@ -459,7 +465,19 @@ export class ControlClient {
     return outlastElection(this.#timeoutMs, report?.timing);
   }
 
-  async #call(route: string, body: unknown, options: CallOptions = {}): Promise<unknown> {
+  #call<K extends keyof ControlApi>(
+    name: K,
+    request: RequestOf<K>,
+    options?: CallOptions,
+  ): Promise<ResponseOf<K>> {
+    const route = CONTROL_PATHS[name];
+    const response = route.startsWith('GET ')
+      ? this.#send(withQuery(route, request ?? {}), undefined, options)
+      : this.#send(route, request, options);
+    return response as Promise<ResponseOf<K>>;
+  }
+
+  async #send(route: string, body: unknown, options: CallOptions = {}): Promise<unknown> {
     if (this.#localHandler) return this.#localHandler(route, body);
     const timeoutMs = options.timeoutMs ?? this.#timeoutMs;
     const { signal } = options;
@@ -475,15 +493,4 @@ export class ControlClient {
     });
     return unwrap(await readBody(incoming, MAX_RESPONSE_BYTES, { timeoutMs, signal }));
   }
-}
-
-function split(route: string): { method: string; path: string } {
-  const at = route.indexOf(' ');
-  return { method: route.slice(0, at), path: route.slice(at + 1) };
-}
-
-function withQuery(route: string, query: Readonly<Record<string, string | undefined>>): string {
-  const parameters = new URLSearchParams();
-  for (const [name, value] of Object.entries(query)) if (value !== undefined) parameters.set(name, value);
-  return parameters.size > 0 ? `${route}?${parameters}` : route;
 }

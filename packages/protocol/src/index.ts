@@ -6,6 +6,8 @@ export type * from './claim.ts';
 export * from './cluster-event.ts';
 export * from './cluster-identity.ts';
 export type * from './control.ts';
+export type * from './control-api.ts';
+export type * from './control-bodies.ts';
 export * from './control-paths.ts';
 export * from './daemon-requests.ts';
 export * from './dashboard-auth.ts';
