@@ -81,6 +81,7 @@ accepts these flags:
 - \`--json\`: Print the result or the error as JSON.
 - \`--socket PATH\`: The control socket of the daemon (env: \`HOLDFAST_SOCKET\`). In a directory with a running
   development cluster, the default is the socket of its first node.
+- \`--host [USER@]NODE\`: Operate on the cluster of another host [through ssh](api.md#remote-access-with---host).
 - \`--file FILE\`: Operate on a CIB XML or crmsh configuration file instead of a cluster (env: \`CIB_file\`).
 - \`--timeout SECONDS\`: How long to wait for a response.
 

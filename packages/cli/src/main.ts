@@ -21,6 +21,17 @@ function ownCacheDirectory(): string | undefined {
 }
 
 async function main(argv: readonly string[]): Promise<void> {
+  if (
+    !process.env.HOLDFAST_CALLED_AS &&
+    argv.some((word) => word === '--host' || word.startsWith('--host='))
+  ) {
+    const { runWithHost } = await import('./remote/run-with-host.ts');
+    return runWithHost(argv, dispatch);
+  }
+  return dispatch(argv);
+}
+
+async function dispatch(argv: readonly string[]): Promise<void> {
   const isQuick = argv[0] === 'status' && !process.env.HOLDFAST_CALLED_AS;
   if (isQuick) {
     const { quickStatus } = await import('./status/quick-status.ts');

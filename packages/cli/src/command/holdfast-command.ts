@@ -2,6 +2,7 @@ import { escapeForTerminal } from '@holdfast/admin';
 import type { ControlClient } from '@holdfast/client';
 import { EXIT, escapeControlCharacters, HoldfastError } from '@holdfast/model';
 import { Command, Flags, ux } from '@oclif/core';
+import { remoteNode } from '../remote/remote-node.ts';
 import { cibFileOf } from './cib-selection.ts';
 import { closest } from './closest-word.ts';
 import { commandLine } from './command-line.ts';
@@ -23,6 +24,15 @@ export abstract class HoldfastCommand extends Command {
       description: 'Path of the control socket of the daemon (env: HOLDFAST_SOCKET)',
       helpGroup: 'GLOBAL',
     }),
+    // `main.ts` removes this flag. It arrives here only from a line of the shell, or from `crm` or `pcs`.
+    host: Flags.string({
+      description: 'Operate on the cluster of another host through ssh',
+      helpValue: '[USER@]NODE',
+      helpGroup: 'GLOBAL',
+      parse: async () => {
+        throw new HoldfastError('USAGE', { problem: 'put --host first: holdfast --host NODE COMMAND' });
+      },
+    }),
     file: Flags.string({
       description: 'Operate on a CIB XML or crmsh configuration file instead of a cluster (env: CIB_file)',
       helpGroup: 'GLOBAL',
@@ -40,6 +50,12 @@ export abstract class HoldfastCommand extends Command {
   protected override async init(): Promise<void> {
     await super.init();
     if (this.ctor.args.value) this.argv = withValueLast(this.argv);
+    const remote = remoteNode();
+    if (!remote) return;
+    // This is decided here and not in `main.ts`, because the shell, `crm` and `pcs` run other commands.
+    const { runnerOnNode } = await import('../remote/command-place.ts');
+    const run = runnerOnNode(remote, this.id ?? '', this.argv);
+    if (run) this.run = run;
   }
 
   protected client(flags: ConnectionFlags): ControlClient {

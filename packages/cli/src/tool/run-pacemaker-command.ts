@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { shadowFile, writeShadow } from '@holdfast/crmsh-pcs';
 import { HoldfastError } from '@holdfast/model';
 import {
+  AGENT_QUESTIONS,
   routeOf,
   runProgram,
   runWithOutputOptions,
@@ -12,6 +13,7 @@ import {
 } from '@holdfast/pacemaker-tools';
 import { cibFileOf, type Destination } from '../command/cib-selection.ts';
 import { createClient } from '../command/create-client.ts';
+import { localOnlyError, remoteNode } from '../remote/remote-node.ts';
 import { handleAgentQuery, handleFenceAgentQuery } from './agent-queries.ts';
 import { ClientCluster } from './client-cluster.ts';
 import { ProgramInput } from './program-input.ts';
@@ -44,6 +46,12 @@ export async function runPacemakerCommand(
     const call = { program, args, environment, readInput: input.read, copies: SHADOW_CIBS };
     const { answeredBy, needsCluster, given } = routeOf(call);
     if (typeof answeredBy === 'object') return await runProgram(call, undefined);
+    const remote = remoteNode();
+    const asksForAgents = Object.entries(AGENT_QUESTIONS).some(
+      ([name, options]) => name === program && options.some((option) => given.has(option)),
+    );
+    if (remote && (answeredBy === 'daemon' || asksForAgents))
+      throw localOnlyError(remote, ['tool', program], args);
     const agentResult = await AGENT_QUERY_HANDLERS[program]?.(call, given);
     if (agentResult) return await runWithOutputOptions(call, async () => agentResult);
     const path = answeredBy === 'daemon' ? await daemonProgram(program, to) : undefined;
@@ -75,7 +83,8 @@ const BY_DAEMON = 'HOLDFAST_BY_DAEMON';
 
 /** Returns the path of the script that forwards a program to the local daemon, if this process may run it. */
 async function daemonProgram(program: string, to: Destination): Promise<string | undefined> {
-  if (cibFileOf(to) !== undefined || process.env[BY_DAEMON]) return undefined;
+  // With `--host`, a script at the reported path would belong to another daemon.
+  if (cibFileOf(to) !== undefined || process.env[BY_DAEMON] || remoteNode()) return undefined;
   // Daemons before 0.6.0 do not report this directory. PATH is no fallback, as it may lead to Pacemaker's program.
   const { commands } = await createClient(to).daemon();
   // Only the daemon's user can read the directory, so for other users the script appears not to exist.
