@@ -4,6 +4,8 @@ import { dirname, join, posix } from 'node:path';
 import { ROOT } from './setup.mjs';
 
 const LINK = /\[([^\]]*)\]\((?!\w+:|#)([^)\s#]+)(#[^)\s]*)?\)/g;
+/** Files that are installed unchanged. */
+const DATA = ['docs/openapi.json'];
 
 /** Copies docs/ and the Markdown files it links to into a directory. Other links become plain text. */
 export function writeDocuments(directory) {
@@ -22,11 +24,12 @@ export function writeDocuments(directory) {
     mkdirSync(dirname(file), { recursive: true });
     const linked = text.replace(LINK, (_, words, target, place = '') => {
       const other = posix.join(posix.dirname(page), target);
-      if (!texts.has(other)) return words;
+      if (!texts.has(other) && !DATA.includes(other)) return words;
       return `[${words}](${posix.relative(posix.dirname(installedPath(page)), installedPath(other))}${place})`;
     });
     writeFileSync(file, linked);
   }
+  for (const path of DATA) writeFileSync(join(directory, installedPath(path)), read(path));
 }
 
 function read(page) {

@@ -43,6 +43,9 @@ const PARTS = [
   // `holdfast agent new` needs the SDK.
   'packages/agent-sdk/package.json',
   'packages/agent-sdk/dist/npm',
+  // Programs install the client from here; see docs/api.md.
+  'packages/client/package.json',
+  'packages/client/dist/npm',
   // `holdfast example` needs the examples.
   'examples',
   'LICENSE',

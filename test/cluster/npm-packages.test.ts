@@ -1,5 +1,13 @@
 import { type ChildProcess, execFileSync, spawn } from 'node:child_process';
-import { existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import {
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
@@ -134,5 +142,29 @@ describe('the npm packages', () => {
       '3',
     );
     expect(run(process.execPath, 'program.js', '/nonexistent').trim()).toBe('NOT_CONNECTED');
+  }, 60_000);
+
+  test('include the client, with which the example of docs/api.md runs', () => {
+    const manual = readFileSync(join(project, 'node_modules/holdfast/docs/api.md'), 'utf8');
+    expect(existsSync(join(project, 'node_modules/holdfast/docs/openapi.json'))).toBe(true);
+    const [, install = ''] = /^(npm install --install-links .*)$/m.exec(manual) ?? [];
+    const [, example = ''] = /^```ts\n(.*?)^```$/ms.exec(manual) ?? [];
+    // A project of its own, with the files of the `holdfast` package where a node has them.
+    const cwd = join(directory, 'monitor');
+    mkdirSync(cwd);
+    writeFileSync(join(cwd, 'package.json'), '{ "name": "monitor", "type": "module" }');
+    writeFileSync(join(cwd, 'example.ts'), example);
+    writeFileSync(
+      join(cwd, 'tsconfig.json'),
+      JSON.stringify({ compilerOptions: TYPES, files: ['example.ts'] }),
+    );
+    const [, ...args] = install
+      .replace('/usr/lib/holdfast', join(project, 'node_modules/holdfast'))
+      .split(' ');
+    const options = { cwd, env: environment, encoding: 'utf8' } as const;
+    execFileSync('npm', [...args, '--prefer-offline', '--no-audit', '--no-fund'], options);
+    execFileSync(process.execPath, [join(ROOT, 'node_modules/typescript/bin/tsc'), '-p', cwd], options);
+    const socket = join(project, '.holdfast/dev/n1/holdfast.sock');
+    expect(execFileSync(process.execPath, ['example.js', socket], options)).toMatch(/^web: Started on n\d$/m);
   }, 60_000);
 });

@@ -68,6 +68,8 @@ describe('the archive built by npm run package', () => {
     expect(page).toMatch(/\.SH OPTIONS.*\\-\\-keep/s);
     expect(readdirSync(manual)).toEqual(expect.arrayContaining(['holdfast.1.gz', 'crm.1.gz']));
     expect(readdirSync(join(directory, 'usr/share/doc/holdfast'))).toContain('operations.md');
+    expect(readdirSync(join(directory, 'usr/share/doc/holdfast'))).toContain('openapi.json');
+    expect(readdirSync(join(directory, 'usr/lib/holdfast/packages/client/dist/npm'))).toContain('index.js');
     expect(readdirSync(join(directory, 'usr/bin')).sort()).toEqual(['crm', 'holdfast', 'holdfastd', 'pcs']);
   });
 

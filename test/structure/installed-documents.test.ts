@@ -18,6 +18,7 @@ it('every relative link in the installed documents resolves', () => {
     expect(pages).toEqual(
       expect.arrayContaining(['operations.md', 'SECURITY.md', 'resource-agents/pool/README.md']),
     );
+    expect(readFileSync(join(directory, 'api.md'), 'utf8')).toContain('](openapi.json)');
     const links = pages.flatMap((page) =>
       [...readFileSync(join(directory, page), 'utf8').matchAll(/\]\((?!\w+:|#)([^)\s#]+)/g)].map(
         ([, target = '']) => ({
