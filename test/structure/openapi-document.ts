@@ -99,7 +99,7 @@ function schemasOfTypes(): Record<string, Schema> {
   return Object.fromEntries(
     definitions
       .sort(([a], [b]) => (a < b ? -1 : 1))
-      .map(([name, schema]) => [componentName(name), mapSchemas(schema as Schema, toOpenApi)]),
+      .map(([name, schema]) => [componentName(name), mapSchemas({ ...(schema as object) }, toOpenApi)]),
   );
 }
 
