@@ -114,6 +114,16 @@ test("a node's events remain available after it is gone, and each event is liste
   await n1.history.stop();
 });
 
+test('the loss of quorum that a non-voter could not replicate is shown after its restart', async () => {
+  const isolated = start('n4');
+  isolated.emit('quorum-lost', { node: 'n4', term: 2, missing: ['n1', 'n2', 'n3'] });
+  await isolated.history.stop();
+  const [n1] = [start('n1'), start('n2'), start('n3'), start('n4')];
+  const { events, heard } = await read(n1);
+  expect(events.filter(({ event }) => event === 'quorum-lost')).toMatchObject([{ from: 'n4' }]);
+  expect(heard).toEqual(['n1', 'n2', 'n3']);
+});
+
 test('a query does not wait for a fenced node, because other nodes have copies of its events', async () => {
   const [n1, n2] = [start('n1'), start('n2'), start('n3')];
   n1.emit('running-twice', { resource: 'db', node: 'n1' });

@@ -32,6 +32,7 @@ import { Founder } from './leader/members/founder.ts';
 import { PolicyEngineWarmup } from './leader/transitions/policy-engine-warmup.ts';
 import { LifecycleDriver } from './lifecycle/lifecycle-driver.ts';
 import { Lifecycle } from './lifecycle/lifecycle-machine.ts';
+import { QuorumRecorder } from './lifecycle/quorum-recorder.ts';
 import { utcOffsetOf } from './local-time.ts';
 import { FenceMetadataCache } from './member/fence-metadata-cache.ts';
 import { LocalFenceRuns } from './member/local-fence-runs.ts';
@@ -233,6 +234,7 @@ export class RunningNode {
       dlmViews,
       statusPublisher,
       lifecycleDriver,
+      new QuorumRecorder(context),
       shutdown,
       new PolicyEngineWarmup(context, member.operations),
     ];

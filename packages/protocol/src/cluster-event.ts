@@ -140,6 +140,17 @@ export interface EventFields {
   'member-outdated': { readonly node: string; readonly problem: string };
   /** Local node: the leader changed. Every node logs this; `leader` is null if none is known. */
   'leader-changed': { readonly leader: string | null; readonly term: number };
+  /** Local node: the leader that this node followed in `term` stopped responding, without handing over or leaving. */
+  'leader-lost': { readonly leader: string; readonly term: number };
+  /** Local node: this node had quorum, and now reaches no leader and too few voters. `missing` are the others. */
+  'quorum-lost': { readonly node: string; readonly term: number; readonly missing: readonly string[] };
+  /** Local node: this node has quorum, for the first time in its incarnation or after a loss. */
+  'quorum-reached': {
+    readonly node: string;
+    readonly term: number;
+    /** How long the node was without quorum; absent for the first quorum of an incarnation. */
+    readonly lostForMs?: number;
+  };
   /** Local node: a new incarnation has started. */
   booted: { readonly node: string; readonly incarnation: number };
   /** Local node: this node continues as the sole voter of a two-voter cluster. */
@@ -197,6 +208,9 @@ const NAMES: Readonly<Record<EventName, true>> = {
   'member-left': true,
   'member-outdated': true,
   'leader-changed': true,
+  'leader-lost': true,
+  'quorum-lost': true,
+  'quorum-reached': true,
   booted: true,
   'sole-voter': true,
   'tie-unbroken': true,

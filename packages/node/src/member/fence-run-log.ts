@@ -16,7 +16,7 @@ export function logFenceRun(context: NodeContext, run: FenceAgentRun, result: Fe
   const ok = result.rcCode === 0 && !result.timedOut;
   const agentOutput = result.output.trim() || (result.reason ?? '');
   context.outbox.log(
-    'debug',
+    ok ? 'debug' : 'warn',
     'fence-run-ended',
     `${device}: ${action} of ${target} ${ok ? 'succeeded' : 'failed'}`,
     {

@@ -401,7 +401,9 @@ export class OperationExecutor {
 
   #logOperation({ id: resource }: ResourceSlot, job: Job, result: AgentResult): void {
     const reported = operationEvent({ resource, node: this.#facts.name, job, result });
-    if (reported) this.#outbox.log('debug', 'operation-ended', operationEventMessage(reported), reported);
+    // A probe is not logged as `operation-failed`, so one that could not determine the state is a warning here.
+    const level = isProbe(job) && result.rcCode === OCF.error ? 'warn' : 'debug';
+    if (reported) this.#outbox.log(level, 'operation-ended', operationEventMessage(reported), reported);
   }
 
   /** Reports a notification as done. Its failure says nothing about the resource, as not every agent supports it. */

@@ -8,7 +8,7 @@ import type { EventSource } from '../event-source.ts';
 import { JsonText } from '../json-text.ts';
 import { CatchUp } from './catch-up.ts';
 import { EventRecorder } from './event-recorder.ts';
-import { isAttributesLine, isDrillLine } from './history-line.ts';
+import { isAttributesLine, isDrillLine, isQuorumLossLine, QUORUM_WORDS } from './history-line.ts';
 import { decodeHistoryMessage } from './history-messages.ts';
 import {
   type HistoryPeers,
@@ -93,7 +93,10 @@ export class History {
     new EventRecorder({
       self,
       source,
-      store: (line) => this.#store([line]),
+      store: (line) => {
+        this.#store([line]);
+        if (isQuorumLossLine(line)) this.#events.sync();
+      },
       replicate: (lines) => this.#replicator.add(lines),
     });
   }
@@ -115,17 +118,23 @@ export class History {
       void requestHistory(peers, peer, message).catch(() => undefined);
   }
 
-  /** Merges the matching events of this node and all voters into the JSON of a `HistoryReport`. */
+  /**
+   * Merges the matching events of this node and all voters into the JSON of a `HistoryReport`. The voters have copies of
+   * the other nodes' events, except for those that a node logged while it was isolated and then restarted.
+   */
   async read(query: HistoryQuery): Promise<JsonText> {
     const { self, peers } = this.#options;
     const voters = peers.voters();
     const others = voters.filter((name) => name !== self);
-    const [own, responses] = await Promise.all([
+    const nonVoters = peers.members().filter((name) => name !== self && !voters.includes(name));
+    const words = query.words?.length ? query.words : QUORUM_WORDS;
+    const [own, responses, ofNonVoters] = await Promise.all([
       readEvents(this.#journals, query),
       requestFromAll(peers, others, { kind: 'events', ...query }),
+      nonVoters.length > 0 ? requestFromAll(peers, nonVoters, { kind: 'events', ...query, words }) : undefined,
     ]);
     let { lines, isCut } = own;
-    for (const text of responses.values()) {
+    for (const text of [...responses.values(), ...(ofNonVoters?.values() ?? [])]) {
       if (text === undefined) continue;
       const merged = newest([...(await readLinesInChunks(text)), ...lines]);
       lines = merged.lines;

@@ -48,6 +48,8 @@ export class Journal {
   /** The segment being written; undefined before the first write and after an error. */
   #current: WritePosition | undefined;
   #hasProblem = false;
+  /** Whether the next write is synced to disk. */
+  #mustSync = false;
 
   constructor(options: JournalOptions) {
     this.#options = options;
@@ -61,6 +63,12 @@ export class Journal {
     this.#waiting.push(text);
     this.#waitingChars += text.length;
     this.#timer ??= setTimeout(() => void this.flush(), FLUSH_DELAY_MS);
+  }
+
+  /** Starts writing the appended lines at once and syncs them, so that they survive a reset of the host. */
+  sync(): void {
+    this.#mustSync = true;
+    void this.flush();
   }
 
   /** Resolves when all lines appended so far have been written or dropped. */
@@ -83,10 +91,12 @@ export class Journal {
     const text = this.#waiting.join('');
     this.#waiting = [];
     this.#waitingChars = 0;
+    const flush = this.#mustSync;
+    this.#mustSync = false;
     if (text === '') return;
     try {
       // Retry once, which recreates the directory if it was removed.
-      await this.#writeTo(text).catch(() => this.#writeTo(text));
+      await this.#writeTo(text, flush).catch(() => this.#writeTo(text, flush));
       this.#hasProblem = false;
     } catch (error) {
       if (!this.#hasProblem) this.#options.onProblem(error instanceof Error ? error.message : String(error));
@@ -94,12 +104,12 @@ export class Journal {
     }
   }
 
-  async #writeTo(text: string): Promise<void> {
+  async #writeTo(text: string, flush: boolean): Promise<void> {
     const known = this.#current;
     this.#current = undefined;
     const { number, bytes } = await this.#writableSegment(known);
     // Start a new line on the first write, because a previous writer may have crashed in the middle of one.
-    await appendFile(this.#files.pathOf(number), known ? text : `\n${text}`, { mode: 0o600 });
+    await appendFile(this.#files.pathOf(number), known ? text : `\n${text}`, { mode: 0o600, flush });
     this.#current = { number, bytes: bytes + Buffer.byteLength(text) };
   }
 

@@ -1,0 +1,84 @@
+import { isMajority } from '@holdfast/consensus';
+import type { NodeContext } from '../node-context.ts';
+import { isVotePresent } from '../status/vote-warnings.ts';
+
+/**
+ * Logs the loss of the leader and the loss and return of quorum, as this node sees them. No leader can record these
+ * events. The class only logs: it has no deadline, and nothing depends on its state.
+ */
+export class QuorumRecorder {
+  readonly #context: NodeContext;
+  #hasQuorum = false;
+  /** When this incarnation lost quorum; undefined before its first quorum and while it has one. */
+  #lostAtMs: number | undefined;
+  /** The other node that this node last followed. It is remembered during the election of its successor. */
+  #followed: { readonly leader: string; readonly term: number } | undefined;
+
+  constructor(context: NodeContext) {
+    this.#context = context;
+  }
+
+  advance(): void {
+    const { lifecycle, replica } = this.#context;
+    if (lifecycle.isShuttingDown || lifecycle.state === 'stopped' || replica.state.stopAll) {
+      this.#followed = undefined;
+      return;
+    }
+    this.#checkLeader();
+    if (this.#hasQuorum) this.#checkLoss();
+    else this.#checkReturn();
+  }
+
+  #checkLeader(): void {
+    const { replica, membership, options, outbox } = this.#context;
+    const { leader, term } = replica.consensus;
+    const followed = this.#followed;
+    if (followed !== undefined) {
+      const state = membership.stateOf(followed.leader);
+      // The successor may be elected before the failure detector has given up on the old leader.
+      const isReplaced = state === 'suspected' && leader !== undefined && leader !== followed.leader;
+      if (isReplaced || (state === 'lost' && !this.#mayBeReachable(followed.leader))) {
+        outbox.log('warn', 'leader-lost', `the leader ${followed.leader} was lost`, followed);
+        this.#followed = undefined;
+      }
+    }
+    if (leader === options.name) this.#followed = undefined;
+    else if (leader !== undefined && isVotePresent(this.#context, leader)) this.#followed = { leader, term };
+  }
+
+  #checkLoss(): void {
+    const { replica, options, outbox, nowMs } = this.#context;
+    const { leader, term, members } = replica.consensus;
+    const { voters } = members.members;
+    // A leader implies a majority, even if this node reaches only the leader.
+    if (leader !== undefined && this.#mayBeReachable(leader)) return;
+    if (isMajority(voters, (name) => this.#mayBeReachable(name))) return;
+    this.#hasQuorum = false;
+    this.#lostAtMs = nowMs;
+    const node = options.name;
+    const names = voters.map(({ name }) => name).sort();
+    const missing = names.filter((name) => !isVotePresent(this.#context, name));
+    const message = `${node} lost quorum: no contact with ${missing.join(', ')}`;
+    outbox.log('error', 'quorum-lost', message, { node, term, missing });
+  }
+
+  #checkReturn(): void {
+    const { replica, options, outbox, nowMs } = this.#context;
+    const { leader, term, members } = replica.consensus;
+    if (leader === undefined) return;
+    if (!isMajority(members.members.voters, (name) => isVotePresent(this.#context, name))) return;
+    const node = options.name;
+    const loss = this.#lostAtMs === undefined ? {} : { lostForMs: Math.round(nowMs - this.#lostAtMs) };
+    this.#hasQuorum = true;
+    this.#lostAtMs = undefined;
+    outbox.log('info', 'quorum-reached', `${node} has quorum`, { node, term, ...loss });
+  }
+
+  /** Also true for a node that is only suspected, or that responds again but is still on probation. */
+  #mayBeReachable(name: string): boolean {
+    const { membership, timing, nowMs } = this.#context;
+    const state = membership.stateOf(name);
+    if (state === 'suspected' || isVotePresent(this.#context, name)) return true;
+    return state !== 'left' && nowMs - membership.contactMs(name) < timing.leaseMs;
+  }
+}
