@@ -18,7 +18,7 @@ const MAX_BUFFERED_CHARS = 1024 * 1024;
 const RETRY_MS = 1000;
 /** Delay before retrying after EAGAIN from a slow reader. Milliseconds. */
 const BUSY_MS = 100;
-const STANDARD_OUTPUT = 1;
+export const STANDARD_OUTPUT = 1;
 const NOTHING = Buffer.alloc(0);
 
 /**

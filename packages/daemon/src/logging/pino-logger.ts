@@ -1,6 +1,7 @@
 import type { Logger, LogRecord } from '@holdfast/ports';
 import { pino } from 'pino';
-import { LogFile } from './log-file.ts';
+import { takeJournalStream, withPriority } from './journal-priority.ts';
+import { LogFile, STANDARD_OUTPUT } from './log-file.ts';
 
 export interface DaemonLogger extends Logger {
   /** Writes buffered records synchronously before the process exits. */
@@ -37,9 +38,10 @@ export function createDaemonLogger({ level, file, base, notifyStatus }: DaemonLo
       });
     },
   });
+  const isJournal = takeJournalStream(process.env, STANDARD_OUTPUT) && file === null;
   const logger = pino(
     { level, base: { ...base }, formatters: { level: (label) => ({ level: label }) }, messageKey: 'msg' },
-    destination,
+    { write: (line: string) => destination.write(isJournal ? withPriority(line) : line) },
   );
   const log = ({ level: of, event, fields, message }: LogRecord) => logger[of]({ event, ...fields }, message);
   return {
