@@ -11,6 +11,7 @@ import {
 } from '../secrets/resource-secrets.ts';
 import type { SpawnReport } from '../spawner/spawn-protocol.ts';
 import type { SpawnerClient } from '../spawner/spawner-client.ts';
+import { failureQuery } from './failure-query.ts';
 import { type Invocation, type InvocationHost, invocationFor } from './invocation.ts';
 import type { MetadataCache } from './metadata-cache.ts';
 import { ResourceExitTracker } from './resource-exit-tracker.ts';
@@ -200,8 +201,12 @@ export class HostAgentRunner implements AgentRunner {
     );
   }
 
-  async #onReport(entry: Entry, invocation: Invocation, raw: SpawnReport): Promise<void> {
+  async #onReport(entry: Entry, invocation: Invocation, report: SpawnReport): Promise<void> {
     const { run, resolved } = entry;
+    const raw =
+      invocation.explain && needsExplanation(invocation, report)
+        ? await invocation.explain(report, failureQuery(this.#options.spawner))
+        : report;
     const own = outcomeOf(run, invocation, raw);
     const redact = await this.#options.redactor.after(
       {
@@ -294,6 +299,11 @@ function withSecrets({ run, resolved }: Entry): AgentRun {
 
 function cancelled(): Outcome {
   return { rcCode: OCF.error, opStatus: OP_STATUS.cancelled, execTimeMs: 0 };
+}
+
+function needsExplanation(invocation: Invocation, report: SpawnReport): boolean {
+  if (report.timedOut) return true;
+  return !report.cancelled && report.code !== undefined && invocation.exitCode(report.code, report) !== OCF.ok;
 }
 
 function outcomeOf(run: AgentRun, invocation: Invocation, report: SpawnReport): Outcome {

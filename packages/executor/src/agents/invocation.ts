@@ -12,7 +12,12 @@ export interface Invocation {
   readonly env: Readonly<Record<string, string>>;
   /** Maps the program's exit code to an OCF exit code. */
   readonly exitCode: (code: number, report: SpawnReport) => number;
+  /** Adds an exit reason and output to the report of a run that timed out or did not result in "ok". */
+  readonly explain?: (report: SpawnReport, query: Query) => Promise<SpawnReport>;
 }
+
+/** Runs a program without side effects and returns its standard output; empty if it fails or is too slow. */
+export type Query = (file: string, args: readonly string[]) => Promise<string>;
 
 /** The OCF code and reason to report when an agent cannot be run. */
 export interface NoInvocation {

@@ -1,12 +1,13 @@
 import { OCF } from '@holdfast/model';
 import type { AgentRun } from '@holdfast/ports';
 import type { Invocation, InvocationHost, NoInvocation } from './invocation.ts';
+import { explainUnitFailure, SHOW_UNIT, unitProperty } from './systemd-failure.ts';
 
 /** Actions that map to a single systemctl call. */
 const ACTIONS: Readonly<Record<string, readonly string[]>> = {
   restart: ['restart'],
   'reload-agent': ['reload'],
-  monitor: ['show', '--property=LoadState', '--property=ActiveState', '--property=SubState', '--no-pager'],
+  monitor: SHOW_UNIT,
 };
 
 /** systemd's runtime unit directory, which is cleared at boot. */
@@ -44,10 +45,12 @@ export function systemdInvocation(run: AgentRun, host: InvocationHost): Invocati
   if (unit.includes('/'))
     return { rcCode: OCF.notInstalled, reason: `invalid systemd unit name ${run.type}` };
   const env = { SYSTEMD_COLORS: '0', SYSTEMD_PAGER: '' };
+  const explain: NonNullable<Invocation['explain']> = (report, query) =>
+    explainUnitFailure({ run, unit, systemctl }, report, query);
   if (run.operation === 'start' || run.operation === 'stop') {
     const isStart = run.operation === 'start';
     const args = ['-c', isStart ? START : STOP, 'sh', systemctl, unit, unitDirectory, DROP_IN, dropIn(unit)];
-    return { file: '/bin/sh', args, env, exitCode: isStart ? exitCode : stopCode };
+    return { file: '/bin/sh', args, env, explain, exitCode: isStart ? exitCode : stopCode };
   }
   const action = ACTIONS[run.operation];
   if (action === undefined)
@@ -59,6 +62,7 @@ export function systemdInvocation(run: AgentRun, host: InvocationHost): Invocati
     file: systemctl,
     args: [...action, '--', unit],
     env,
+    explain,
     exitCode: (code, report) =>
       run.operation === 'monitor' ? stateCode(code, report.stdout) : exitCode(code),
   };
@@ -81,8 +85,8 @@ function stopCode(code: number): number {
 
 function stateCode(code: number, output: string): number {
   if (code !== 0) return OCF.error;
-  const load = /^LoadState=(.*)$/m.exec(output)?.[1];
-  const active = /^ActiveState=(.*)$/m.exec(output)?.[1];
+  const load = unitProperty(output, 'LoadState');
+  const active = unitProperty(output, 'ActiveState');
   // A crash-looping unit is "activating" between restarts. Report it as failed, not stopped, since it will start again.
   if (/^SubState=auto-restart/m.test(output)) return OCF.error;
   switch (active) {
