@@ -1,5 +1,10 @@
-import { expect, test } from 'vitest';
-import { commandLine } from '../src/command/command-line.ts';
+import { afterEach, expect, test, vi } from 'vitest';
+import { commandLine, recordedAs, typedCommand } from '../src/command/command-line.ts';
+import { ShellTranscript } from '../src/command/shell-transcript.ts';
+
+afterEach(() => {
+  vi.unstubAllEnvs();
+});
 
 test.each([
   [['configure', 'primitive', 'p', 'fence_x', 'params', 'passwd=s3cret', 'ip=1']],
@@ -21,4 +26,36 @@ test('a command without secrets is recorded in full, quoted so that it can be ru
     `holdfast resource param web set command 'echo it'\\''s on'`,
   );
   expect(commandLine(['dashboard', 'token', 'create', 'ann'])).toBe('holdfast dashboard token create ann');
+});
+
+test.each(['pcs', 'crm'])('a command of %s is recorded under that name', (program) => {
+  vi.stubEnv('HOLDFAST_CALLED_AS', program);
+  expect(commandLine(['stonith', 'level', 'add'])).toBe(`${program} stonith level add`);
+});
+
+test('a command that the shell runs is recorded as the line that was typed', async () => {
+  const line = 'crm(c)resource# stop web';
+  expect(await recordedAs(line, async () => typedCommand())).toBe(line);
+  expect(typedCommand()).toMatch(/^holdfast/);
+});
+
+test('a commit in the shell is recorded with its statements, without failed lines and secrets', async () => {
+  const transcript = new ShellTranscript();
+  const commits: (string | undefined)[] = [];
+  const session = {
+    prompt: 'crm(c)configure# ',
+    isChanged: false,
+    async execute(line: string): Promise<boolean> {
+      if (line === 'wrong') throw new Error('unknown command');
+      if (line === 'commit') commits.push(transcript.transaction);
+      if (line !== 'show') session.isChanged = line !== 'commit';
+      return true;
+    },
+  };
+  const first = ['show', 'primitive p fence_x \\', 'params passwd="s3cret x"', '# note', 'wrong', 'commit'];
+  for (const line of [...first, 'delete p', 'commit']) await transcript.execute(session, line).catch(String);
+  expect(commits).toEqual([
+    'crm(c)configure# primitive p fence_x params passwd=(hidden); commit',
+    'crm(c)configure# delete p; commit',
+  ]);
 });

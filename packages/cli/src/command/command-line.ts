@@ -3,14 +3,34 @@ import { HIDDEN_IN_AUDIT, quoteForShell, redactArguments } from '@holdfast/model
 /** Longer arguments are masked because they may be join tokens. */
 const MAX_ARGUMENT_CHARS = 80;
 
-/**
- * Formats a command line for the audit log, masking secret parameters and tokens. Arguments that contain whitespace are
- * quoted, so that the line can be run again.
- */
+/** The shell input that is being executed. The commands that the shell runs share its process and its arguments. */
+let shellInput: string | undefined;
+
+/** Formats a command line for the audit log, masking secret parameters and tokens. */
 export function commandLine(words: readonly string[]): string {
-  const masked = redactArguments(words).map((word) => {
+  return [process.env.HOLDFAST_CALLED_AS || 'holdfast', ...maskedArguments(words)].join(' ');
+}
+
+/** Masks secret parameters and tokens. Arguments that contain whitespace are quoted, so that they can be used again. */
+export function maskedArguments(words: readonly string[]): string[] {
+  return redactArguments(words).map((word) => {
     if (/\s/.test(word)) return quoteForShell(word);
     return word.length > MAX_ARGUMENT_CHARS ? HIDDEN_IN_AUDIT : word;
   });
-  return [process.env.HOLDFAST_CALLED_AS || 'holdfast', ...masked].join(' ');
+}
+
+/** Returns the current command for the audit log, as the user typed it. */
+export function typedCommand(): string {
+  return shellInput ?? commandLine(process.argv.slice(2));
+}
+
+/** Runs an action whose requests are recorded as `input`, which must be masked already. */
+export async function recordedAs<T>(input: string | undefined, action: () => Promise<T>): Promise<T> {
+  const before = shellInput;
+  shellInput = input;
+  try {
+    return await action();
+  } finally {
+    shellInput = before;
+  }
 }

@@ -4,7 +4,7 @@ import { EXIT, escapeControlCharacters, HoldfastError } from '@holdfast/model';
 import { Command, Flags, ux } from '@oclif/core';
 import { cibFileOf } from './cib-selection.ts';
 import { closest } from './closest-word.ts';
-import { commandLine } from './command-line.ts';
+import { typedCommand } from './command-line.ts';
 import { createClient } from './create-client.ts';
 import { reportError } from './explain-error.ts';
 
@@ -45,7 +45,7 @@ export abstract class HoldfastCommand extends Command {
   protected client(flags: ConnectionFlags): ControlClient {
     return createClient(flags, {
       ...(flags.timeout === undefined ? {} : { timeoutMs: flags.timeout * 1000 }),
-      origin: commandLine(process.argv.slice(2)),
+      origin: typedCommand(),
     });
   }
 

@@ -23,6 +23,7 @@ import { HoldfastError, parseDurationMs } from '@holdfast/model';
 import { nodeNumber } from '@holdfast/pacemaker-tools';
 import type { PreviewStep } from '@holdfast/simulate';
 import { startNodes, stopNodes } from '../cluster/start-and-stop.ts';
+import { typedCommand } from '../command/command-line.ts';
 import { type ChangeFlags, EditCommand } from '../command/edit-command.ts';
 import { waitForEffect, waitForRemoval } from '../command/pcs-wait.ts';
 import { fetchShownConfiguration, fetchState } from '../tool/client-cluster.ts';
@@ -133,7 +134,7 @@ export class Pcs extends EditCommand {
 
   /** Runs a Pacemaker-compatible command the way pcs would. @throws HoldfastError USAGE for an empty list */
   async #call(flags: ChangeFlags, { program, args, list, before, below, omits }: PcsCall): Promise<void> {
-    const { code, stdout, stderr } = await runPacemakerCommand(program, args, flags);
+    const { code, stdout, stderr } = await runPacemakerCommand(program, args, flags, typedCommand());
     process.exitCode = code;
     if (before && code === 0) await this.#show(flags, before);
     const lines = stdout.split('\n').filter((line) => line !== '' && !omits?.test(line));

@@ -3,8 +3,10 @@ import { describeLocalAgents, withFlags } from '@holdfast/crmsh-pcs';
 import { HoldfastError } from '@holdfast/model';
 import { Errors, Flags } from '@oclif/core';
 import { takeShadow } from '../command/cib-selection.ts';
+import { recordedAs } from '../command/command-line.ts';
 import { explainError } from '../command/explain-error.ts';
 import { HoldfastCommand } from '../command/holdfast-command.ts';
+import { ShellTranscript } from '../command/shell-transcript.ts';
 import { openSession } from '../shell/open-session.ts';
 import type { ShellSession } from '../shell/shell-session.ts';
 
@@ -35,6 +37,7 @@ export class Shell extends HoldfastCommand {
   };
 
   #keepsGoing = false;
+  readonly #transcript = new ShellTranscript();
 
   override async run(): Promise<void> {
     const { argv, flags } = await this.parse(Shell);
@@ -44,6 +47,10 @@ export class Shell extends HoldfastCommand {
     const shadow = takeShadow(flags);
     const client = this.client(flags);
     const isFile = this.fileOf(flags) !== undefined;
+    // A client has one command for the audit log, so each commit needs a client of its own.
+    if (!isFile)
+      client.change = (...request) =>
+        recordedAs(this.#transcript.transaction, () => this.client(flags).change(...request));
     const isTerminal = process.stdin.isTTY === true;
     let lines: Interface | undefined;
     const ask = async (question: string): Promise<boolean> =>
@@ -58,7 +65,8 @@ export class Shell extends HoldfastCommand {
         // oclif would otherwise read a missing argument from standard input and consume the following lines.
         const command = await this.config.findCommand(id)?.load();
         for (const each of Object.values(command?.args ?? {})) each.ignoreStdin = true;
-        await this.config.runCommand(id, [...withFlags({ id, argv }, to)]).catch(refuseLine);
+        const args = [...withFlags({ id, argv }, to)];
+        await recordedAs(this.#transcript.line, () => this.config.runCommand(id, args)).catch(refuseLine);
       },
       confirm: ask,
       isScript: !isTerminal || (argv.length > 0 && !continues),
@@ -103,7 +111,7 @@ export class Shell extends HoldfastCommand {
   /** Executes a line and prints any error. Returns false if the shell should exit. */
   async #executeLine(session: ShellSession, line: string, isTerminal: boolean): Promise<boolean> {
     try {
-      const continues = await session.execute(line);
+      const continues = await this.#transcript.execute(session, line);
       if (isTerminal) process.exitCode = 0;
       return continues;
     } catch (error) {

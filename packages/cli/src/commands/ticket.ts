@@ -3,7 +3,7 @@ import { listed } from '@holdfast/client';
 import { HoldfastError } from '@holdfast/model';
 import { timeText } from '@holdfast/pacemaker-tools';
 import { Args, Flags } from '@oclif/core';
-import { commandLine } from '../command/command-line.ts';
+import { typedCommand } from '../command/command-line.ts';
 import { type ConnectionFlags, HoldfastCommand } from '../command/holdfast-command.ts';
 import { runPacemakerCommand } from '../tool/run-pacemaker-command.ts';
 
@@ -72,7 +72,7 @@ export class Ticket extends HoldfastCommand {
       'crm_ticket',
       words,
       flags,
-      commandLine(process.argv.slice(2)),
+      typedCommand(),
     );
     const value = stdout.trim();
     if (action !== 'show' && action !== 'time') {
