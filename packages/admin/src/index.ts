@@ -79,9 +79,16 @@ export {
   type Version,
 } from './history/configuration-versions.ts';
 export { type FetchedHistory, fetchHistory, findStory } from './history/fetch-history.ts';
-export { historyLines, storyDetails, timeText } from './history/format-history.ts';
+export {
+  type FetchedIncidents,
+  fetchIncidents,
+  fetchPostMortem,
+  type PostMortem,
+} from './history/fetch-incidents.ts';
+export { historyLines, storyDetails } from './history/format-history.ts';
+export { incidentListLines, postMortemLines } from './history/format-incidents.ts';
 export { fetchHistoricalState } from './history/historical-state.ts';
-export { dayBefore, readTime } from './history/read-time.ts';
+export { dayBefore, readTime, timeText } from './history/read-time.ts';
 export { statusDifference } from './history/status-difference.ts';
 export { collectSupportBundle } from './history/support-bundle.ts';
 export { readSimulationInput } from './simulation/read-input.ts';

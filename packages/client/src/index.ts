@@ -17,6 +17,12 @@ export { countServices, headlineOf, isUnheard, type ServiceCount } from './headl
 export { withAuditWording } from './history/audit-wording.ts';
 export { durationText, eventText } from './history/event-text.ts';
 export { type Downtime, downtimeOf, INCIDENT_EVENTS, incidentsIn } from './history/incident-history.ts';
+export {
+  type AgentOutput,
+  type IncidentTimeline,
+  type TimelineLine,
+  timelineOf,
+} from './history/incident-timeline.ts';
 export { isAbout, type Story, type Subject, storiesOf } from './history/stories.ts';
 export { listed } from './listed.ts';
 export { lossOf, lossSentence } from './loss-sentence.ts';

@@ -1,57 +1,72 @@
 import {
   type ControlClient,
-  type HistoryReport,
+  type HistoryEvent,
+  INCIDENT_EVENTS,
   isAbout,
   type Story,
   type Subject,
   storiesOf,
 } from '@holdfast/client';
 import { HoldfastError } from '@holdfast/model';
-import { dayBefore, readTime } from './read-time.ts';
+import { type FetchedIncidents, incidentsWithin, statusOrNone } from './fetch-incidents.ts';
+import { type PeriodFlags, readPeriod } from './read-time.ts';
 
 /** Flags that filter the history. */
-export interface HistoryFlags {
-  readonly since?: string | undefined;
-  readonly until?: string | undefined;
+export interface HistoryFlags extends PeriodFlags {
   readonly resource?: readonly string[] | undefined;
   readonly node?: readonly string[] | undefined;
+  /** Whether every repetition of an entry is listed. */
+  readonly all?: boolean | undefined;
 }
 
-/** The incidents in a time range, and how complete the history is. */
-export interface FetchedHistory extends Omit<HistoryReport, 'events'> {
-  readonly sinceMs: number;
-  readonly untilMs: number;
+/** The entries and incidents in a time range, and how complete the history is. */
+export interface FetchedHistory extends FetchedIncidents {
   readonly stories: readonly Story[];
 }
 
-/** How much history is fetched on each side of an event, so that its incident is complete. Milliseconds. */
+/** How much history is fetched on each side of an event, so that its entry is complete. Milliseconds. */
 const CONTEXT_MS = 30 * 60_000;
 
 /** Fetches the cluster's history, by default for the last 24 hours. @throws HoldfastError */
 export async function fetchHistory(client: ControlClient, flags: HistoryFlags): Promise<FetchedHistory> {
   const nowMs = Date.now();
-  const sinceMs = flags.since === undefined ? dayBefore(nowMs) : readTime(flags.since, nowMs);
-  const untilMs = flags.until === undefined ? nowMs : readTime(flags.until, nowMs);
-  if (sinceMs > untilMs)
-    throw new HoldfastError('USAGE', { problem: 'the start of the time range is after its end' });
-  const { events, ...rest } = await client.history({ sinceMs, untilMs });
+  const period = readPeriod(flags, nowMs);
+  const [{ events, ...coverage }, status, later] = await Promise.all([
+    client.history(period),
+    statusOrNone(client),
+    // An incident that began in the period may have been resolved after it.
+    period.untilMs < nowMs
+      ? client.history({ sinceMs: period.untilMs, untilMs: nowMs, words: INCIDENT_EVENTS })
+      : undefined,
+  ]);
   const subject: Subject = { resources: flags.resource ?? [], nodes: flags.node ?? [] };
-  const stories = storiesOf(events).filter((story) => story.events.some((event) => isAbout(event, subject)));
-  return { ...rest, sinceMs, untilMs, stories };
+  const stories = storiesOf(events, { isFolded: !flags.all }).filter((story) =>
+    story.events.some((event) => isAbout(event, subject)),
+  );
+  const overlap = (wanted: readonly string[], names: readonly string[]) =>
+    wanted.length === 0 || wanted.some((name) => names.includes(name));
+  const incidents = incidentsWithin(period, [...events, ...(later?.events ?? [])], status).filter(
+    ({ resources, nodes }) => overlap(subject.resources, resources) && overlap(subject.nodes, nodes),
+  );
+  return { ...coverage, ...period, stories, incidents };
 }
 
-/** Finds the incident that contains a transition, a version (`v17`) or an event. @throws HoldfastError NOT_KEPT */
+/** Finds the entry that contains a transition, a version (`v17`) or an event. @throws HoldfastError NOT_KEPT */
 export async function findStory(client: ControlClient, id: string): Promise<Story> {
   const untilMs = Date.now();
   const { events } = await client.history({ sinceMs: 0, untilMs, words: [JSON.stringify(id)] });
-  const isMatch = (event: (typeof events)[number]) => event.id === id || event.fields.transition === id;
+  const isMatch = (event: HistoryEvent) => event.id === id || event.fields.transition === id;
   const atMs = events.find(isMatch)?.atMs;
   if (atMs === undefined) throw new HoldfastError('NOT_KEPT', { kind: 'event or transition', id });
   const around = await client.history({
     sinceMs: Math.max(0, atMs - CONTEXT_MS),
     untilMs: atMs + CONTEXT_MS,
   });
-  const story = storiesOf(around.events).find((each) => each.events.some(isMatch));
+  const stories = storiesOf(around.events, { isFolded: false }).filter((each) => each.events.some(isMatch));
+  const story = stories.find((each) => each.id === id) ?? stories[0];
   if (!story) throw new HoldfastError('NOT_KEPT', { kind: 'event or transition', id });
-  return story;
+  // A transition with several causes has operations in several entries.
+  const others = stories.flatMap((each) => (each === story ? [] : each.events.filter(isMatch)));
+  if (others.length === 0) return story;
+  return { ...story, events: [...story.events, ...others].sort((one, other) => one.atMs - other.atMs) };
 }

@@ -1,87 +1,80 @@
 import { eventText, type HistoryEvent, type Story } from '@holdfast/client';
 import type { FetchedHistory } from './fetch-history.ts';
+import { coverageLines, incidentLine, RANGE_IS_CUT } from './format-incidents.ts';
+import { timeText } from './read-time.ts';
 
 const TIME_WIDTH = 16;
-
-/** Formats a timestamp in local time, such as `12-22 22:14:03`. */
-export function timeText(atMs: number): string {
-  const date = new Date(atMs);
-  const two = (value: number) => String(value).padStart(2, '0');
-  const day = `${two(date.getMonth() + 1)}-${two(date.getDate())}`;
-  return `${day} ${two(date.getHours())}:${two(date.getMinutes())}:${two(date.getSeconds())}`;
-}
-
-/** A run of identical incidents, represented by the latest one. */
-interface Repeated {
-  readonly story: Story;
-  readonly times: number;
-  readonly sinceMs: number;
-}
-
-/** Collapses consecutive incidents that differ only in their durations. */
-function collapseRepeats(stories: readonly Story[]): Repeated[] {
-  const all: Repeated[] = [];
-  const dedupKey = ({ causes }: Story) => causes.join('\n').replace(/ after [\d.]+ (ms|s|min)/g, '');
-  for (const story of stories) {
-    const before = all.at(-1);
-    if (before && dedupKey(before.story) === dedupKey(story))
-      all.splice(-1, 1, { story, times: before.times + 1, sinceMs: before.sinceMs });
-    else all.push({ story, times: 1, sinceMs: story.atMs });
-  }
-  return all;
-}
+/** Maximum number of incidents below the entries. */
+const MAX_INCIDENTS = 5;
 
 /**
- * Summarizes an incident: its time, causes, the cluster's actions, and the id for `history show`. @param whole whether
+ * Summarizes an entry: its time, causes, the cluster's actions, and the id for `history show`. @param whole whether
  * to list every cause even if there are more than three
  */
-export function storyLines({ id, atMs, causes, effects, level }: Story, whole = false): string[] {
+export function storyLines(story: Story, whole = false): string[] {
+  const { id, atMs, endMs, causes, effects, level, repeats } = story;
   const mark = level === 'fault' ? '!' : ' ';
   const [first = '', ...others] = causes;
   const shownCauses =
     others.length > 2 && !whole ? [...others.slice(0, 1), `and ${others.length - 1} more`] : others;
+  const times =
+    repeats === undefined ? [] : [`occurred ${repeats} times from ${timeText(atMs)} to ${timeText(endMs)}`];
   return [
     `${timeText(atMs)} ${mark} ${first}  [${id}]`,
     ...shownCauses.map((cause) => `${' '.repeat(TIME_WIDTH)} ${cause}`),
-    ...effects.map((effect) => `${' '.repeat(TIME_WIDTH)}   ${effect}`),
+    ...[...effects, ...times].map((effect) => `${' '.repeat(TIME_WIDTH)}   ${effect}`),
   ];
 }
 
 /**
- * Formats as many incidents as fit on the screen, newest last. Drops notes first, then the oldest incidents, and prints
- * how many were dropped. @param rows undefined for no limit @param whole whether to list every cause
+ * Formats as many entries as fit on the screen, newest last, and then the incidents. Drops notes first, then the entries
+ * that ended earliest, and prints how many were dropped. @param rows undefined for no limit @param whole whether to list
+ * every cause and incident
  */
 export function historyLines(history: FetchedHistory, rows: number | undefined, whole = false): string[] {
-  const { stories, heard, unheard, copied = [], isCut, sinceMs } = history;
-  const missing = unheard.filter((name) => !copied.includes(name));
+  const { stories, heard, sinceMs } = history;
   const head = [
     `history since ${timeText(sinceMs)}, reported by ${heard.join(', ')}`,
-    ...(copied.length > 0 ? [`no response from ${copied.join(', ')}: using copies kept by other nodes`] : []),
-    ...(missing.length > 0
-      ? [`no response from ${missing.join(', ')}: events stored only there are missing`]
-      : []),
-    ...(isCut ? ['too many events, so the oldest are omitted: choose a shorter time range'] : []),
+    ...coverageLines(history, RANGE_IS_CUT),
   ];
-  const all = collapseRepeats(stories).map(({ story, times, sinceMs: firstMs }) => {
-    const more =
-      times > 1 ? [`${' '.repeat(TIME_WIDTH)}   occurred ${times} times since ${timeText(firstMs)}`] : [];
-    return { story, lines: [...storyLines(story, whole), ...more] };
-  });
-  const availableRows = rows === undefined ? Number.POSITIVE_INFINITY : Math.max(10, rows - head.length - 2);
-  const size = (some: typeof all) => some.reduce((sum, { lines }) => sum + lines.length, 0);
-  let shown = all;
-  if (size(shown) > availableRows) shown = shown.filter(({ story }) => story.level !== 'note');
-  while (shown.length > 1 && size(shown) > availableRows) shown = shown.slice(1);
-  const left = all.length - shown.length;
-  if (all.length === 0) return [...head, 'no incidents'];
+  const foot = incidentLines(history, whole);
+  if (stories.length === 0) return [...head, 'no entries', ...foot];
+  const all = stories.map((story) => ({ story, lines: storyLines(story, whole) }));
+  const availableRows = Math.max(10, (rows ?? Number.POSITIVE_INFINITY) - head.length - foot.length - 2);
+  const fits = all.reduce((sum, { lines }) => sum + lines.length, 0) <= availableRows;
+  const candidates = fits ? all : all.filter(({ story }) => story.level !== 'note');
+  const kept = new Set<Story>();
+  let usedRows = 0;
+  for (const { story, lines } of candidates.toSorted((one, other) => other.story.endMs - one.story.endMs)) {
+    usedRows += lines.length;
+    if (kept.size > 0 && usedRows > availableRows) break;
+    kept.add(story);
+  }
+  const left = all.length - kept.size;
   return [
     ...head,
-    ...(left > 0 ? [`${left} older or minor incident${left === 1 ? '' : 's'} not shown: use --all`] : []),
-    ...shown.flatMap(({ lines }) => lines),
+    ...(left > 0 ? [`${left} older or minor ${left === 1 ? 'entry' : 'entries'} not shown: use --all`] : []),
+    ...all.flatMap(({ story, lines }) => (kept.has(story) ? lines : [])),
+    ...foot,
   ];
 }
 
-/** Formats every event of an incident in full, including agent output. */
+/** Lists the open incidents and the latest others. */
+function incidentLines({ incidents }: FetchedHistory, whole: boolean): string[] {
+  if (incidents.length === 0) return [];
+  const open = incidents.filter(({ state }) => state === 'open');
+  const ranked = [...open, ...incidents.slice(open.length).reverse()];
+  const shown = new Set(whole ? ranked : ranked.slice(0, MAX_INCIDENTS));
+  const more = incidents.length - shown.size;
+  return [
+    '',
+    'incidents (details: holdfast history incident ID)',
+    ...incidents.filter((each) => shown.has(each)).map(incidentLine),
+    ...(more > 0 ? [`and ${more} more: use holdfast history incident`] : []),
+  ];
+}
+
+/** Formats every event of an entry in full, including agent output. */
 export function storyDetails({ events }: Story): string[] {
   return events.flatMap((event) => [
     `${timeText(event.atMs)}.${String(event.atMs % 1000).padStart(3, '0')}  ${eventText(event)}  [${event.id}]`,

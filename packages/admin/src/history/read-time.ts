@@ -33,3 +33,32 @@ export function readTime(text: string, nowMs: number): number {
 export function dayBefore(nowMs: number): number {
   return nowMs - DAY_MS;
 }
+
+/** The flags that choose a time range. */
+export interface PeriodFlags {
+  readonly since?: string | undefined;
+  readonly until?: string | undefined;
+}
+
+/** A time range in epoch milliseconds. */
+export interface Period {
+  readonly sinceMs: number;
+  readonly untilMs: number;
+}
+
+/** Parses a time range, by default the last 24 hours. @throws HoldfastError USAGE */
+export function readPeriod({ since, until }: PeriodFlags, nowMs: number): Period {
+  const sinceMs = since === undefined ? dayBefore(nowMs) : readTime(since, nowMs);
+  const untilMs = until === undefined ? nowMs : readTime(until, nowMs);
+  if (sinceMs > untilMs)
+    throw new HoldfastError('USAGE', { problem: 'the start of the time range is after its end' });
+  return { sinceMs, untilMs };
+}
+
+/** Formats a timestamp in local time, such as `12-22 22:14:03`. */
+export function timeText(atMs: number): string {
+  const date = new Date(atMs);
+  const two = (value: number) => String(value).padStart(2, '0');
+  const day = `${two(date.getMonth() + 1)}-${two(date.getDate())}`;
+  return `${day} ${two(date.getHours())}:${two(date.getMinutes())}:${two(date.getSeconds())}`;
+}

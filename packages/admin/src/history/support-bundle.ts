@@ -7,7 +7,8 @@ import { formatStatus } from '../status/format-status.ts';
 import { withSortedNodes } from '../status/sort-nodes.ts';
 import { paint } from '../status/terminal-colours.ts';
 import { earlierSecrets } from './earlier-secrets.ts';
-import { storyLines, timeText } from './format-history.ts';
+import { storyLines } from './format-history.ts';
+import { timeText } from './read-time.ts';
 
 const LOGS_TIMEOUT_MS = 60_000;
 

@@ -66,6 +66,15 @@ function typedText(typed: TypedEvent): string {
       const { leader, term } = typed.fields;
       return leader === null ? 'no leader is known' : `${leader} became the leader (term ${term})`;
     }
+    case 'leader-lost':
+      return `the leader ${typed.fields.leader} was lost`;
+    case 'quorum-lost':
+      return `${typed.fields.node} lost quorum: no contact with ${typed.fields.missing.join(', ')}`;
+    case 'quorum-reached': {
+      const { node, lostForMs } = typed.fields;
+      if (lostForMs === undefined) return `${node} has quorum`;
+      return `${node} regained quorum after ${durationText(lostForMs)}`;
+    }
     default:
       return typed.message;
   }

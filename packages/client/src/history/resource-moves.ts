@@ -9,13 +9,12 @@ const DOWN: ReadonlySet<string> = new Set(['stop', 'migrate_to']);
 /** Summarizes the effect of operations on each resource, e.g. `web moved n1 -> n2`, `db restarted on n3`. */
 export function resourceMoves(operations: readonly Operation[]): string[] {
   const done = operations.filter(({ failed }) => !failed);
-  const resources = [...new Set(done.map(({ resource }) => resource))];
-  const texts = new Map<string, string[]>();
-  for (const resource of resources) {
-    const own = done.filter((each) => each.resource === resource);
-    for (const text of movesOf(own)) texts.set(text, [...(texts.get(text) ?? []), resource]);
-  }
-  return [...texts].map(([text, names]) => `${listOf(names)} ${text}`);
+  const moves = [...Map.groupBy(done, ({ resource }) => resource)].flatMap(([resource, own]) =>
+    movesOf(own).map((text) => ({ resource, text })),
+  );
+  return [...Map.groupBy(moves, ({ text }) => text)].map(
+    ([text, same]) => `${listOf(same.map(({ resource }) => resource))} ${text}`,
+  );
 }
 
 function movesOf(operations: readonly Operation[]): string[] {

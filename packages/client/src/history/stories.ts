@@ -1,8 +1,13 @@
-import { type HistoryEvent, isTypedEvent, type TypedEvent } from '@holdfast/protocol';
-import { durationText, eventText, isFoundRunning } from './event-text.ts';
+import type { HistoryEvent } from '@holdfast/protocol';
+import { groupEvents } from './event-groups.ts';
+import { CLUSTER_EVENTS, isFault, isOperatorRequest, known, resourceOf } from './event-kinds.ts';
+import { oneElectionPerTerm, primaryEvents } from './event-order.ts';
+import { durationText, eventText } from './event-text.ts';
+import { QuorumLosses } from './quorum-losses.ts';
+import { foldRepeats, type Line, lineOf, repeatKey } from './repeats.ts';
 import { resourceMoves } from './resource-moves.ts';
 
-/** An incident: a triggering event and all of its consequences until the cluster was idle again. */
+/** An entry of the history: a triggering event and its consequences. */
 export interface Story {
   /** The id for `holdfast history show`: that of the first transition, or else of the first event. */
   readonly id: string;
@@ -15,6 +20,11 @@ export interface Story {
   /** Short descriptions of the actions that the cluster took. */
   readonly effects: readonly string[];
   readonly events: readonly HistoryEvent[];
+  /**
+   * How often the entry occurred; absent if once. The times and `events` cover all occurrences, and `id`, `causes` and
+   * `effects` are those of the latest.
+   */
+  readonly repeats?: number;
 }
 
 /** A history filter. An event must match one name from each non-empty list. */
@@ -23,158 +33,142 @@ export interface Subject {
   readonly nodes: readonly string[];
 }
 
-/** Gap after which an event starts a new incident, unless a transition is running. Milliseconds. */
-const IDLE_GAP_MS = 2_000;
-/** The longer gap allowed after a `TRIGGER_EVENTS` event, whose consequences can be slow. Milliseconds. */
-const TRIGGER_GAP_MS = 15_000;
-const TRIGGER_EVENTS: ReadonlySet<string> = new Set(['leader-changed', 'booted', 'member-lost']);
-/** Time after which a transition with no recorded end is assumed to have finished. Milliseconds. */
-const MAX_TRANSITION_MS = 20 * 60_000;
+/** An entry, and a key that is equal for its repetitions. */
+interface Occurrence {
+  readonly story: Story;
+  readonly key: string;
+}
 
-const FAULTS: ReadonlySet<string> = new Set([
-  'member-lost',
-  'running-twice',
-  'process-ended',
-  'fenced-alive',
-  'tie-unbroken',
-  'sole-voter',
-  'member-outdated',
-]);
-/** Maximum number of effects listed per incident; `history show` prints all of them. */
+/** Maximum number of effects listed per entry; `history show` prints all of them. */
 const MAX_EFFECTS = 8;
+/** Maximum pause between repetitions that other entries interrupt. It exceeds the longest pause between retries. */
+const REPEAT_GAP_MS = 20 * 60_000;
 
-/** Groups events into incidents, oldest first. */
-export function storiesOf(events: readonly HistoryEvent[]): Story[] {
-  const stories: HistoryEvent[][] = [];
-  let openTransitions: Map<string, number> = new Map();
-  let untilMs = Number.NEGATIVE_INFINITY;
-  // Once a transition has finished, an operator request starts a new incident, however soon it follows.
-  let hasSettled = false;
-  // After a cluster stop, no node logs the end of open transitions, so the next boot starts a new incident.
-  let hasStoppedAll = false;
-  for (const event of deduplicated(events)) {
-    for (const [transition, sinceMs] of openTransitions)
-      if (event.atMs - sinceMs > MAX_TRANSITION_MS) openTransitions.delete(transition);
-    const story = stories.at(-1);
-    const isSame =
-      openTransitions.size > 0 || (event.atMs <= untilMs && !(hasSettled && isOperatorRequest(event)));
-    if (story && isSame && !(hasStoppedAll && event.event === 'booted')) story.push(event);
+/**
+ * Groups events into entries, oldest first.
+ * @param options.isFolded whether the repetitions of an entry become one entry; true by default
+ */
+export function storiesOf(
+  events: readonly HistoryEvent[],
+  { isFolded = true }: { readonly isFolded?: boolean } = {},
+): Story[] {
+  const sorted = primaryEvents(events);
+  const quorum = new QuorumLosses(sorted);
+  const all = groupEvents(oneElectionPerTerm(sorted), quorum).map((group) => occurrenceOf(group, quorum));
+  return isFolded ? foldStories(all) : all.map(({ story }) => story);
+}
+
+function foldStories(occurrences: readonly Occurrence[]): Story[] {
+  const runs: Story[][] = [];
+  const newestRun = new Map<string, Story[]>();
+  let previousKey: string | undefined;
+  for (const { story, key } of occurrences) {
+    const run = newestRun.get(key);
+    const pauseMs = story.atMs - (run?.at(-1)?.endMs ?? 0);
+    if (run && (key === previousKey || pauseMs <= REPEAT_GAP_MS)) run.push(story);
     else {
-      stories.push([event]);
-      openTransitions = new Map();
-      hasSettled = false;
-      hasStoppedAll = false;
+      const next = [story];
+      runs.push(next);
+      newestRun.set(key, next);
     }
-    untilMs = event.atMs + (TRIGGER_EVENTS.has(event.event) ? TRIGGER_GAP_MS : IDLE_GAP_MS);
-    if (!isTypedEvent(event)) continue;
-    if (event.event === 'audit' && event.fields.action === 'stop-all') hasStoppedAll = true;
-    // A new leader does not continue its predecessor's transitions.
-    if (event.event === 'leader-changed') openTransitions.clear();
-    if (event.event === 'transition') openTransitions.set(event.fields.transition, event.atMs);
-    if (event.event === 'transition-ended') {
-      openTransitions.delete(event.fields.transition);
-      hasSettled = true;
-    }
+    previousKey = key;
   }
-  return stories.map(storyOf);
-}
-
-/** Sorts events and keeps one `leader-changed` per term, dropping those that name no leader. */
-function deduplicated(events: readonly HistoryEvent[]): readonly HistoryEvent[] {
-  const terms = new Set<number>();
-  return inOrder(events).filter((event) => {
-    if (!isTypedEvent(event) || event.event !== 'leader-changed') return true;
-    const { leader, term } = event.fields;
-    if (leader === null || terms.has(term)) return false;
-    terms.add(term);
-    return true;
+  return runs.map((run) => {
+    const [first, latest] = [run[0] as Story, run.at(-1) as Story];
+    if (run.length === 1) return first;
+    return { ...latest, atMs: first.atMs, events: run.flatMap(({ events }) => events), repeats: run.length };
   });
 }
 
-/** Sorts events by time, but replicated log entries by index, because node clocks differ. */
-function inOrder(events: readonly HistoryEvent[]): readonly HistoryEvent[] {
-  const placed = events.map((event) => {
-    const { index } = event.fields;
-    return { event, atMs: event.atMs, index: typeof index === 'number' ? index : undefined };
-  });
-  let newestMs = 0;
-  const logged = placed.filter(({ index }) => index !== undefined);
-  for (const each of logged.sort((one, other) => (one.index ?? 0) - (other.index ?? 0))) {
-    newestMs = Math.max(newestMs, each.atMs);
-    each.atMs = newestMs;
-  }
-  return placed
-    .sort((one, other) => one.atMs - other.atMs || (one.index ?? 0) - (other.index ?? 0))
-    .map(({ event }) => event);
-}
-
-function storyOf(events: readonly HistoryEvent[]): Story {
-  const typed: readonly TypedEvent[] = events.flatMap((event) => (isTypedEvent(event) ? [event] : []));
+function occurrenceOf(events: readonly HistoryEvent[], quorum: QuorumLosses): Occurrence {
   const first = events[0] as HistoryEvent;
-  const firstTransition = typed.find((each) => each.event === 'transition');
-  const triggers = typed.filter((each) => isFault(each) || isOperatorRequest(each));
-  const admitted = typed.filter(({ event }) => event === 'member-admitted');
-  const causes = [...new Set((triggers.length > 0 ? triggers : admitted).map(eventText))];
-  const hasFault = typed.some(isFault);
-  return {
-    id: firstTransition?.event === 'transition' ? firstTransition.fields.transition : first.id,
+  const transition = events.find(({ event }) => event === 'transition');
+  const triggers = linesOf(triggersOf(events, quorum), quorum);
+  const causes = triggers.length > 0 ? triggers : otherCauses(events, transition, quorum);
+  const clusterEffects = events.flatMap((event) => effectOf(event, quorum));
+  const moves = movesOf(events);
+  const effects = foldRepeats([...clusterEffects, ...moves]);
+  const more = effects.length - MAX_EFFECTS;
+  const hasFault = events.some((event) => isFault(event) || event.event === 'fencing-failed');
+  const story: Story = {
+    id: transition ? String(transition.fields.transition) : first.id,
     atMs: first.atMs,
     endMs: events.reduce((most, { atMs }) => Math.max(most, atMs), 0),
-    level: hasFault ? 'fault' : triggers.length > 0 || firstTransition ? 'change' : 'note',
-    causes: causes.length > 0 ? causes : reasonsOf(firstTransition, first),
-    effects: effectsOf(typed, first.atMs),
+    level: hasFault ? 'fault' : triggers.length > 0 || transition ? 'change' : 'note',
+    causes: foldRepeats(causes),
+    effects:
+      more > 0 ? [...effects.slice(0, MAX_EFFECTS), `and ${more} more step${more === 1 ? '' : 's'}`] : effects,
     events,
   };
+  // A retry may visit the nodes in another order, so only the moves that follow a change of the cluster are compared.
+  const work = events.some(({ event }) => event === 'member-lost' || CLUSTER_EVENTS.has(event))
+    ? [...clusterEffects, ...moves].map(({ key }) => key)
+    : events.flatMap(({ fields }) => (typeof fields.resource === 'string' ? [resourceOf(fields.resource)] : []));
+  const keys = new Set([story.level, ...causes.map(({ key }) => key), ...work]);
+  return { story, key: [...keys].sort().join('\n') };
 }
 
-function isFault(event: TypedEvent): boolean {
-  if (event.event !== 'operation-ended') return FAULTS.has(event.event);
-  return event.fields.failed && !isFoundRunning(event.fields);
+/** Returns the faults and requests of an entry. The loss of a node is not listed again if the node was the leader. */
+function triggersOf(events: readonly HistoryEvent[], quorum: QuorumLosses): HistoryEvent[] {
+  const triggers = events.filter((event) => isFault(event) || isOperatorRequest(event));
+  const leaders = new Set(
+    triggers.flatMap((each) => (each.event === 'leader-lost' && quorum.textOf(each) ? [each.fields.leader] : [])),
+  );
+  return triggers.filter(
+    ({ event, fields }) => event !== 'member-lost' || fields.unsafe === true || !leaders.has(fields.node),
+  );
 }
 
-/** Returns whether an audit event is an operator request, as opposed to an automatic action. */
-function isOperatorRequest(event: HistoryEvent | TypedEvent): boolean {
-  if (!isTypedEvent(event) || event.event !== 'audit') return false;
-  return event.fields.host !== undefined || event.fields.version !== undefined;
+/** Returns the causes of an entry that has no fault and no request. */
+function otherCauses(
+  events: readonly HistoryEvent[],
+  transition: HistoryEvent | undefined,
+  quorum: QuorumLosses,
+): Line[] {
+  const first = events[0] as HistoryEvent;
+  const admitted = events.filter(({ event }) => event === 'member-admitted');
+  if (admitted.length > 0) return linesOf(admitted, quorum);
+  const typed = transition && known(transition);
+  // An audit record says more than the cause that it becomes, such as "ticket main changed".
+  if (first.event !== 'audit' && typed?.event === 'transition' && typed.fields.causes.length > 0)
+    return typed.fields.causes.map((text) => ({ text, key: repeatKey(text), atMs: first.atMs }));
+  return [lineOf(first, eventText(first))];
 }
 
-/** Returns the first transition's causes, for an incident that has no triggering event. */
-function reasonsOf(firstTransition: TypedEvent | undefined, first: HistoryEvent): readonly string[] {
-  const causes = firstTransition?.event === 'transition' ? firstTransition.fields.causes : [];
-  return causes.length > 0 ? causes : [eventText(first)];
+function linesOf(events: readonly HistoryEvent[], quorum: QuorumLosses): Line[] {
+  return events.flatMap((event) => {
+    const text = quorum.textOf(event);
+    return text === null ? [] : [lineOf(event, text)];
+  });
 }
 
-function effectsOf(typed: readonly TypedEvent[], startMs: number): string[] {
-  const effects = typed.flatMap(effectOf);
-  const byTransition = new Map<string | null, Extract<TypedEvent, { event: 'operation-ended' }>[]>();
-  for (const event of typed) {
-    if (event.event !== 'operation-ended' || event.fields.failed) continue;
-    const { transition } = event.fields;
-    byTransition.set(transition, [...(byTransition.get(transition) ?? []), event]);
-  }
-  for (const operations of byTransition.values()) {
-    const moves = resourceMoves(operations.map(({ fields }) => fields));
-    const lastMs = operations.at(-1)?.atMs ?? startMs;
-    if (moves.length > 0)
-      effects.push(`${moves.join('; ')} (${durationText(lastMs - startMs)} into the incident)`);
-  }
-  const more = effects.length - MAX_EFFECTS;
-  return more > 0
-    ? [...effects.slice(0, MAX_EFFECTS), `and ${more} more step${more === 1 ? '' : 's'}`]
-    : effects;
+/** Returns what each transition did to the resources. */
+function movesOf(events: readonly HistoryEvent[]): Line[] {
+  const startMs = events[0]?.atMs ?? 0;
+  const operations = events.flatMap((event) => {
+    const typed = known(event);
+    return typed?.event === 'operation-ended' && !typed.fields.failed ? [typed] : [];
+  });
+  return [...Map.groupBy(operations, ({ fields }) => fields.transition).values()].flatMap((own) => {
+    const key = resourceMoves(own.map(({ fields }) => fields)).join('; ');
+    const atMs = own.at(-1)?.atMs ?? startMs;
+    return key === '' ? [] : [{ text: `${key} (after ${durationText(atMs - startMs)})`, key, atMs }];
+  });
 }
 
-function effectOf(event: TypedEvent): string[] {
-  if (event.event === 'leader-changed') return [eventText(event)];
-  if (event.event === 'fencing-failed')
-    return [`fencing of ${event.fields.target} FAILED: ${event.fields.reason}`];
-  if (event.event !== 'fence-run-ended') return [];
-  const { target, device, action, ok, tookMs, output } = event.fields;
+function effectOf(event: HistoryEvent, quorum: QuorumLosses): Line[] {
+  const typed = known(event);
+  if (typed?.event === 'leader-changed') return linesOf([event], quorum);
+  if (typed?.event === 'quorum-reached' && quorum.beginningOf(event)) return linesOf([event], quorum);
+  if (typed?.event === 'fencing-failed')
+    return [lineOf(event, `fencing of ${typed.fields.target} FAILED: ${typed.fields.reason}`)];
+  if (typed?.event !== 'fence-run-ended') return [];
+  const { target, device, action, ok, tookMs, output } = typed.fields;
   const verb = action === 'on' ? 'unfence' : 'fence';
   const after = durationText(tookMs);
-  if (ok) return [`${target} was ${verb}d by ${device} in ${after}`];
+  if (ok) return [lineOf(event, `${target} was ${verb}d by ${device} in ${after}`)];
   const lastOutput = output === '' ? '' : `: ${output.split('\n').at(-1)}`;
-  return [`${device} FAILED to ${verb} ${target} after ${after}${lastOutput}`];
+  return [lineOf(event, `${device} FAILED to ${verb} ${target} after ${after}${lastOutput}`)];
 }
 
 /** Returns whether an event mentions one of the resources (or its instances) and one of the nodes. */

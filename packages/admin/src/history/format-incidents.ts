@@ -1,0 +1,79 @@
+import { type AgentOutput, type Downtime, durationText, type TimelineLine } from '@holdfast/client';
+import type { Coverage, FetchedIncidents, PastIncident, PostMortem } from './fetch-incidents.ts';
+import { timeText } from './read-time.ts';
+
+/** Names the nodes whose events may be missing. @param whenCut what to say if the response reached its limit */
+export function coverageLines({ unheard, copied = [], isCut }: Coverage, whenCut: string): string[] {
+  const missing = unheard.filter((name) => !copied.includes(name));
+  return [
+    ...(copied.length > 0 ? [`no response from ${copied.join(', ')}: using copies kept by other nodes`] : []),
+    ...(missing.length > 0
+      ? [`no response from ${missing.join(', ')}: events stored only there are missing`]
+      : []),
+    ...(isCut ? [whenCut] : []),
+  ];
+}
+
+/** What a list says if its period has too many events. */
+export const RANGE_IS_CUT = 'too many events, so the oldest are omitted: choose a shorter time range';
+
+/** Summarizes an incident on one line that ends with its id. */
+export function incidentLine({ id, severity, summary, sinceMs, resolvedMs, state }: PastIncident): string {
+  const notResolved = state === 'open' ? 'open' : 'end not recorded';
+  const outcome = resolvedMs === undefined ? notResolved : `lasted ${durationText(resolvedMs - sinceMs)}`;
+  return `${timeText(sinceMs)}   ${severity}, ${outcome}: ${summary}  [${id}]`;
+}
+
+/** Formats the incidents of a period. */
+export function incidentListLines(fetched: FetchedIncidents): string[] {
+  const { incidents, sinceMs, heard } = fetched;
+  return [
+    `incidents since ${timeText(sinceMs)}, reported by ${heard.join(', ')}`,
+    ...coverageLines(fetched, RANGE_IS_CUT),
+    ...(incidents.length > 0 ? incidents.map(incidentLine) : ['no incidents']),
+  ];
+}
+
+/** Formats the post-mortem of an incident. Sections without content are omitted. */
+export function postMortemLines(postMortem: PostMortem): string[] {
+  const { incident, downtime, timeline, outputs } = postMortem;
+  const facts: readonly (readonly [string, string | null])[] = [
+    ['Severity', `${incident.severity} (${incident.code})`],
+    ['Cause', incident.cause],
+    ['Began', timeText(incident.sinceMs)],
+    ['Duration', durationOf(postMortem)],
+    ['Nodes', incident.nodes.join(', ')],
+    ['Resources', incident.resources.join(', ')],
+    ['Next step', incident.state === 'open' ? incident.help : null],
+  ];
+  const section = (title: string, lines: readonly string[]) =>
+    lines.length === 0 ? [] : ['', title, ...lines.map((line) => `  ${line}`)];
+  return [
+    `Incident ${incident.id}: ${incident.summary}`,
+    ...facts.flatMap(([name, value]) => (value ? [`${`${name}:`.padEnd(11)}${value}`] : [])),
+    ...coverageLines(postMortem, 'too many events, so part of the timeline is omitted'),
+    ...section('Timeline', timeline.map(timelineText)),
+    ...section('Downtime', downtime.map(downtimeText)),
+    ...section('Output', outputs.flatMap(outputLines)),
+  ];
+}
+
+function durationOf({ incident: { resolvedMs }, durationMs }: PostMortem): string {
+  if (durationMs === null) return 'unknown: the incident is over, but its end was not recorded';
+  const end = resolvedMs === undefined ? 'still open' : `resolved ${timeText(resolvedMs)}`;
+  return `${durationText(durationMs)}, ${end}`;
+}
+
+function timelineText({ id, atMs, endMs, text, isFault, repeats }: TimelineLine): string {
+  const times = repeats === undefined ? '' : `, ${repeats} times until ${timeText(endMs)}`;
+  return `${timeText(atMs)} ${isFault ? '!' : ' '} ${text}${times}  [${id}]`;
+}
+
+function downtimeText({ resource, outages, totalMs }: Downtime): string {
+  return `${resource}: ${durationText(totalMs)}${outages.length > 1 ? ` in ${outages.length} outages` : ''}`;
+}
+
+function outputLines({ operation, nodes, atMs, output, repeats }: AgentOutput): string[] {
+  const when = repeats === undefined ? timeText(atMs) : `${repeats} times, last ${timeText(atMs)}`;
+  return [`${operation} on ${nodes.join(', ')} (${when})`, ...output.split('\n').map((line) => `  | ${line}`)];
+}
