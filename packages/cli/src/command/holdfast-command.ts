@@ -5,7 +5,7 @@ import { Command, Flags, ux } from '@oclif/core';
 import { remoteNode } from '../remote/remote-node.ts';
 import { cibFileOf } from './cib-selection.ts';
 import { closest } from './closest-word.ts';
-import { commandLine } from './command-line.ts';
+import { typedCommand } from './command-line.ts';
 import { createClient } from './create-client.ts';
 import { reportError } from './explain-error.ts';
 
@@ -61,7 +61,7 @@ export abstract class HoldfastCommand extends Command {
   protected client(flags: ConnectionFlags): ControlClient {
     return createClient(flags, {
       ...(flags.timeout === undefined ? {} : { timeoutMs: flags.timeout * 1000 }),
-      origin: commandLine(process.argv.slice(2)),
+      origin: typedCommand(),
     });
   }
 
