@@ -36,6 +36,7 @@ export async function bundleDashboard() {
       entryPoints: {
         dashboard: join(SOURCES, 'server/main.ts'),
         network: join(SOURCES, 'server/network-main.ts'),
+        tasks: join(SOURCES, 'tasks/main.ts'),
       },
       outdir: BUNDLE,
       outExtension: { '.js': '.mjs' },

@@ -68,10 +68,10 @@ describe.skipIf(reason !== undefined)(
       return opened;
     };
 
-    it('is smaller than 60 kB and refers to no other site', () => {
+    it('is smaller than 80 kB and refers to no other site', () => {
       const directory = `${ROOT}/packages/dashboard/dist/bundle/page`;
       const texts = readdirSync(directory).map((name) => readFileSync(`${directory}/${name}`, 'utf8'));
-      expect(texts.reduce((sum, text) => sum + Buffer.byteLength(text), 0)).toBeLessThan(60_000);
+      expect(texts.reduce((sum, text) => sum + Buffer.byteLength(text), 0)).toBeLessThan(80_000);
       // XML namespace URIs are never fetched.
       expect(texts.join('').replaceAll(/http:\/\/www\.w3\.org\/[\w/]+/g, '')).not.toMatch(/https?:\/\/[\w.]/);
     });
@@ -89,7 +89,7 @@ describe.skipIf(reason !== undefined)(
         );
         page = await open(address);
         await page.getByRole('heading', { level: 1 }).getByText('All 4 resources are running.').waitFor();
-        expect(await page.getByRole('region', { name: 'Nodes' }).getByRole('button').count()).toBe(3);
+        expect(await page.getByRole('columnheader').getByRole('button').count()).toBe(3);
         expect(page.url()).not.toContain('key');
         const second = await open(address);
         await second.getByRole('alert').getByText('Invalid dashboard sign-in link or token').waitFor();
@@ -116,6 +116,60 @@ describe.skipIf(reason !== undefined)(
       await dialog.getByText(`web is running on ${to}`).waitFor();
       await page.keyboard.press('Escape');
       await dialog.waitFor({ state: 'detached' });
+    });
+
+    it('filters the matrix, and opens the panel of a resource from the keyboard', SLOW, async () => {
+      const matrix = page.getByRole('region', { name: 'Resources' });
+      const names = () => matrix.locator('button.name').allTextContents();
+      await matrix.getByRole('searchbox').fill('holdfast:service');
+      await expect.poll(names).toEqual(['site', 'web', 'visitors']);
+      await matrix.getByRole('button', { name: 'site', exact: true }).focus();
+      await page.keyboard.press('End');
+      await page.keyboard.press('Enter');
+      const section = (name: string) => page.getByRole('dialog').getByRole('region', { name });
+      await section('Placement')
+        .getByText(/visitors is running on n\d/)
+        .waitFor();
+      await section('Operations').getByText('interval=5s timeout=10s').waitFor();
+      await section('Recent results').getByText(/start/).first().waitFor();
+      await section('Constraints')
+        .getByRole('button', { name: /runs with, starts after site/ })
+        .click();
+      await page.getByRole('dialog').getByText('Contains data, web, endpoint').waitFor();
+      await page.keyboard.press('Escape');
+      await matrix.getByRole('searchbox').fill('');
+    });
+
+    it('previews and applies an edit of the configuration, and refuses a stale one', SLOW, async () => {
+      const spare =
+        'primitive spare ocf:holdfast:service params command="sleep 600" environment="API_TOKEN=hunter22"';
+      holdfast('configure', `${spare} meta target-role=Stopped`);
+      await page.getByRole('button', { name: 'Configuration' }).click();
+      const field = page.getByLabel('Configuration text');
+      const preview = async (text: string) => {
+        await field.fill(text);
+        await page.getByRole('button', { name: 'Preview changes' }).click();
+      };
+      await expect.poll(() => field.inputValue(), { timeout: STEP_MS }).toContain('API_TOKEN=******1');
+      const text = await field.inputValue();
+      await preview(`\nprimitiv x\n${text}`);
+      await page
+        .getByRole('alert')
+        .getByText(/Syntax error.*line 2/)
+        .waitFor();
+      await preview(text.replace('target-role=Stopped', 'target-role=Started'));
+      await page.locator('ins').getByText('target-role=Started').waitFor();
+      await page.getByText(/^spare starts on n\d/).waitFor();
+      expect(await page.content()).not.toContain('hunter22');
+      await page.getByRole('button', { name: 'Apply this change' }).click();
+      await page.getByText('The change was applied.').waitFor();
+      expect(holdfast('configure', 'show', 'spare')).toMatch(/API_TOKEN=hunter22.*target-role=Started/s);
+      await preview((await field.inputValue()).replace('sleep 600', 'sleep 700'));
+      await page.getByRole('button', { name: 'Apply this change' }).waitFor();
+      holdfast('resource', 'stop', 'spare');
+      await page.getByRole('button', { name: 'Apply this change' }).click();
+      await page.getByRole('alert').getByText('was modified concurrently').waitFor();
+      await page.getByRole('button', { name: 'Overview' }).click();
     });
 
     it(
@@ -158,6 +212,16 @@ describe.skipIf(reason !== undefined)(
       await page.getByRole('button', { name: 'Stop', exact: true }).click();
       await page.getByText(/user alice may not/).waitFor();
       await page.keyboard.press('Escape');
+      await page.getByRole('button', { name: 'Configuration' }).click();
+      const field = page.getByLabel('Configuration text');
+      await expect.poll(() => field.inputValue(), { timeout: STEP_MS }).toContain('sleep 600');
+      await field.fill((await field.inputValue()).replace('sleep 600', 'sleep 700'));
+      await page.getByRole('button', { name: 'Preview changes' }).click();
+      await page
+        .getByRole('alert')
+        .getByText(/user alice may not/)
+        .waitFor();
+      await page.getByRole('button', { name: 'Overview' }).click();
     });
 
     it('switches to another node when the node that serves it is lost', SLOW, async () => {

@@ -72,7 +72,7 @@ export const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
     'store',
     'transport',
   ],
-  dashboard: ['client', 'model', 'simulate'],
+  dashboard: ['admin', 'client', 'formats', 'model', 'simulate'],
   cli: [
     'admin',
     'client',

@@ -52,7 +52,7 @@ it('switches to the next node when one goes down, and reports when none is left'
   expect(feed.isWatched).toBe(false);
 });
 
-it('fetches the history once during a burst of events, not once per event', async () => {
+it('fetches the day and the week once during a burst of events, not once per event', async () => {
   const socket = join(directory, 'busy');
   let historyRequests = 0;
   const member = createServer((request, response) => {
@@ -74,7 +74,7 @@ it('fetches the history once during a burst of events, not once per event', asyn
   const feed = new ClusterFeed({ sockets: [socket], clientFor });
   const items: FeedItem[] = [];
   const unsubscribe = feed.subscribe((item) => items.push(item));
-  await expect.poll(() => items.map(({ kind }) => kind)).toContain('stories');
+  await expect.poll(() => items.map(({ kind }) => kind)).toContain('timeline');
   unsubscribe();
-  expect(historyRequests).toBe(1);
+  expect(historyRequests).toBe(2);
 });

@@ -7,6 +7,7 @@ import { ClusterFeed } from '../src/server/cluster-feed.ts';
 import { CommandRunner } from '../src/server/command-runner.ts';
 import { limitConnections } from '../src/server/connection-limits.ts';
 import { DashboardServer } from '../src/server/dashboard-server.ts';
+import { TaskRunner } from '../src/server/task-runner.ts';
 
 let server: Server;
 let port = 0;
@@ -23,6 +24,7 @@ beforeAll(async () => {
     }),
     // /bin/echo prints the arguments of each command instead of running it.
     runner: new CommandRunner({ program: '/bin/echo' }),
+    tasks: new TaskRunner(new URL('file:///nowhere')),
     feedOf: () => feed,
     isOwnHost: (host) => host === `127.0.0.1:${port}`,
     others: () => [],
@@ -111,6 +113,16 @@ describe('the dashboard server', () => {
     null,
   ])('rejects an invalid action: %j', async (action) => {
     expect((await send('POST /api/deed', await signedIn(), action)).status).toBe(400);
+  });
+
+  it.each([
+    'resource/why',
+    'resource/details',
+    'configuration/open',
+    'configuration/preview',
+    'configuration/apply',
+  ])('requires a sign-in for %s', async (route) => {
+    expect((await send(`POST /api/${route}`, {}, { name: 'web' })).status).toBe(401);
   });
 
   it('rejects large request bodies', async () => {

@@ -41,6 +41,6 @@ describe('the cluster view of the dashboard', () => {
     const [web] = sampleStatus().resources;
     const votes = { total: 3, present: 1, needed: 2 };
     const status = sampleStatus({ quorate: false, leader: null, votes, resources: [{ ...web!, nodes: [] }] });
-    expect(viewCluster(status).resources[0]).toMatchObject({ state: 'not running here', level: 'note' });
+    expect(viewCluster(status).resources[0]).toMatchObject({ state: 'unknown', level: 'note' });
   });
 });

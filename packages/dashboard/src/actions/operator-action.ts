@@ -78,6 +78,13 @@ export function parseAction(value: unknown): OperatorAction {
   return { about, kind, name, ...(isMove ? { to } : {}) } as OperatorAction;
 }
 
+/** Returns the `name` of a request from the browser. @throws HoldfastError REQUEST_INVALID */
+export function parseName(value: unknown): string {
+  const { name } = (value ?? {}) as { readonly name?: unknown };
+  if (!isName(name)) throw new HoldfastError('REQUEST_INVALID', { problem: 'invalid resource name' });
+  return name;
+}
+
 /** Returns true for a valid object name. A leading hyphen is rejected, as it would be parsed as a flag. */
 function isName(value: unknown): value is string {
   return typeof value === 'string' && /^[^\s\p{Cc}-][^\s\p{Cc}]{0,254}$/u.test(value);

@@ -1,5 +1,5 @@
 import type { OperatorAction } from '../actions/operator-action.ts';
-import type { ClusterView } from '../view/cluster-view.ts';
+import type { ClusterView, ResourceView } from '../view/cluster-view.ts';
 
 /** The resource or node that the user selected. */
 export interface Subject {
@@ -7,6 +7,11 @@ export interface Subject {
   readonly name: string;
   /** The action to preview immediately, if one was selected too. */
   readonly first?: OperatorAction;
+}
+
+/** Returns a primitive resource, or the primitives in a group, clone or bundle. */
+export function partsOf(name: string, { resources }: Pick<ClusterView, 'resources'>): ResourceView[] {
+  return resources.filter(({ id, parents }) => id === name || parents.includes(name));
 }
 
 /** Returns the actions that apply to a resource or node in its current state, most common first. */
@@ -24,7 +29,7 @@ export function availableActions(
     ];
   }
   // The state of a group or clone is derived from its children.
-  const parts = resources.filter(({ id, parents }) => id === name || parents.includes(name));
+  const parts = partsOf(name, { resources });
   if (parts.length === 0) return [];
   const isStopped = parts.every(({ disabled }) => disabled);
   const runs = parts.some(({ copies }) => Object.keys(copies).length > 0);
@@ -39,7 +44,7 @@ export function availableActions(
 
 /** Returns the nodes that a resource could move to: those that are online and do not run it already. */
 export function destinationsFor({ name }: Subject, { members, resources }: ClusterView): string[] {
-  const parts = resources.filter(({ id, parents }) => id === name || parents.includes(name));
+  const parts = partsOf(name, { resources });
   return members
     .filter(({ state, marks }) => state === 'online' && !marks.includes('witness'))
     .map((member) => member.name)

@@ -1,4 +1,4 @@
-import type { ClusterView, StoryView } from '../view/cluster-view.ts';
+import type { ClusterView, StoryView, TimelineView } from '../view/cluster-view.ts';
 import type { FreshnessInput } from './data-freshness.ts';
 import { readStream } from './event-reader.ts';
 
@@ -10,6 +10,7 @@ export interface LiveState extends FreshnessInput {
   readonly user?: string;
   readonly view?: ClusterView;
   readonly stories?: readonly StoryView[];
+  readonly timeline?: TimelineView;
   /** The reason why sign-in failed. */
   readonly refusal?: string;
   /** The origins of the dashboards on the other nodes. */
@@ -28,6 +29,15 @@ export interface ActionResult {
 interface ErrorBody {
   readonly message?: string;
   readonly why?: string;
+  readonly code?: string;
+  readonly position?: { readonly line: number };
+}
+
+/** A failed request, with a message for the user. */
+export interface RequestError extends Error {
+  readonly code?: string | undefined;
+  /** The line of the submitted text that caused the error. */
+  readonly line?: number | undefined;
 }
 
 const KEY_NAME = 'holdfast-key';
@@ -72,12 +82,12 @@ export class LiveCluster {
     this.#onChange(this.#state);
   }
 
-  /** Runs or previews an action. @throws Error with a message for the user */
-  async requestAction(what: 'forecast' | 'deed', action: unknown): Promise<ActionResult> {
-    const response = await this.#fetch(`POST /api/${what}`, action);
-    const body = (await response.json()) as ActionResult & ErrorBody;
+  /** Sends a request to a route below `/api/`. @throws RequestError */
+  async post<T>(route: string, request: unknown): Promise<T> {
+    const response = await this.#fetch(`POST /api/${route}`, request);
+    const body = (await response.json()) as T & ErrorBody;
     if (response.ok) return body;
-    throw new Error(refusalText(body));
+    throw Object.assign(new Error(refusalText(body)), { code: body.code, line: body.position?.line });
   }
 
   /** Switches to another node's dashboard, passing the session key in the URL fragment so no server sees it. */
@@ -146,6 +156,7 @@ export class LiveCluster {
     this.#state = state;
     if (event === 'view') this.#set({ heardMs, view: value as ClusterView });
     else if (event === 'stories') this.#set({ stories: value as readonly StoryView[] });
+    else if (event === 'timeline') this.#set({ timeline: value as TimelineView });
     else if (event === 'age' && state.view)
       this.#set({ heardMs, view: { ...state.view, ...(value as Pick<ClusterView, 'ageMs'>) } });
   }

@@ -1,62 +1,103 @@
-import { actionLabel, type OperatorAction } from '../actions/operator-action.ts';
-import type { ProblemView } from '../view/cluster-view.ts';
+import { actionLabel } from '../actions/operator-action.ts';
+import type { ClusterView, IncidentView, ProblemView } from '../view/cluster-view.ts';
+import type { Subject } from './available-actions.ts';
 import { Command } from './command.tsx';
+import { useShortened } from './shortened.tsx';
 import { plainText, When } from './time.tsx';
 
-const MAX_PROBLEMS = 8;
 const LEVELS = { critical: 'Critical', warning: 'Warning', note: 'Note' } as const;
 
 export interface ProblemsProps {
-  readonly problems: readonly ProblemView[];
+  readonly view: ClusterView;
   /** Called when the user selects a suggested action, before it is run. */
-  readonly onChoose: (action: OperatorAction) => void;
+  readonly onChoose: (subject: Subject) => void;
 }
 
-/** Lists the cluster's problems, most severe first, including early warnings. */
-export function Problems({ problems, onChoose }: ProblemsProps) {
-  if (problems.length === 0) return null;
-  const line = (problem: ProblemView) => (
-    <ProblemLine key={`${problem.level}${problem.text}`} problem={problem} onChoose={onChoose} />
-  );
-  const more = problems.slice(MAX_PROBLEMS);
+/** Shows failed fencing and failed fence devices, which keep the cluster from recovering anything else. */
+export function FencingAlarm({ view: { fencing }, onChoose }: ProblemsProps) {
+  if (fencing.failures.length === 0) return null;
   return (
-    <section class="problems" aria-label="Problems">
-      <ul>{problems.slice(0, MAX_PROBLEMS).map(line)}</ul>
-      {more.length > 0 && (
-        <details>
-          <summary>{more.length} more</summary>
-          <ul>{more.map(line)}</ul>
-        </details>
-      )}
+    <section class={`alarm ${fencing.level}`} aria-label="Fencing failures">
+      <h2 aria-live="assertive">{fencing.text}</h2>
+      <ProblemList problems={fencing.failures} limit={2} onChoose={onChoose} />
     </section>
+  );
+}
+
+/** Lists the open incidents, and then the problems that are not part of one. */
+export function Problems({ view, onChoose }: ProblemsProps) {
+  const incidents = view.incidents.filter(({ reportedBy }) => !reportedBy);
+  const problems = view.problems.filter(({ reportedBy }) => !reportedBy);
+  const none = view.quorate ? 'None.' : 'None known to this node.';
+  return (
+    <div class="card urgent">
+      <section aria-label="Open incidents">
+        <h2>Open incidents</h2>
+        {view.incidents.length === 0 && <p class="quiet">{none}</p>}
+        {incidents.length < view.incidents.length && <p class="quiet">Failed fencing is shown at the top.</p>}
+        <ProblemList problems={incidents} limit={4} onChoose={onChoose} />
+      </section>
+      {problems.length > 0 && (
+        <section aria-label="Problems">
+          <h2>{view.incidents.length > 0 ? 'Other problems' : 'Problems'}</h2>
+          <ProblemList problems={problems} limit={3} onChoose={onChoose} />
+        </section>
+      )}
+    </div>
+  );
+}
+
+interface ListProps extends Pick<ProblemsProps, 'onChoose'> {
+  readonly problems: readonly (ProblemView | IncidentView)[];
+  readonly limit: number;
+}
+
+function ProblemList({ problems, limit, onChoose }: ListProps) {
+  const [shown, more] = useShortened(problems, limit);
+  return (
+    <>
+      <ul class="problems">
+        {shown.map((problem) => (
+          <ProblemLine
+            key={'id' in problem ? problem.id : problem.level + problem.text}
+            problem={problem}
+            onChoose={onChoose}
+          />
+        ))}
+      </ul>
+      {more}
+    </>
   );
 }
 
 function ProblemLine({
   problem,
   onChoose,
-}: Pick<ProblemsProps, 'onChoose'> & { readonly problem: ProblemView }) {
+}: Pick<ProblemsProps, 'onChoose'> & { readonly problem: ProblemView | IncidentView }) {
   const { level, text, sinceMs, atMs, cause, help, deed: action } = problem;
   const timeMs = sinceMs ?? atMs;
   return (
     <li class={level}>
-      <span class="mark">{LEVELS[level]}</span>
-      <div>
-        <p>
-          {plainText(text)}{' '}
-          {timeMs !== undefined && <When atMs={timeMs} word={sinceMs === undefined ? 'at' : 'since'} />}
-        </p>
-        {cause !== undefined && <p class="quiet">{plainText(cause)}</p>}
-        {help !== undefined && (
-          <Command text={help}>
-            {action && (
-              <button type="button" class="small" onClick={() => onChoose(action)}>
-                {actionLabel(action)} …
-              </button>
-            )}
-          </Command>
-        )}
-      </div>
+      <p class="meta">
+        <b>{LEVELS[level]}</b>
+        {timeMs !== undefined && <When atMs={timeMs} word={sinceMs === undefined ? 'at' : 'since'} />}
+        {'id' in problem && <span title={`holdfast history incident ${problem.id}`}>{problem.id}</span>}
+      </p>
+      <p>{plainText(text)}</p>
+      {cause !== undefined && <p class="quiet">{plainText(cause)}</p>}
+      {help !== undefined && (
+        <Command text={help}>
+          {action && (
+            <button
+              type="button"
+              class="small"
+              onClick={() => onChoose({ about: action.about, name: action.name, first: action })}
+            >
+              {actionLabel(action)} …
+            </button>
+          )}
+        </Command>
+      )}
     </li>
   );
 }

@@ -1,83 +1,54 @@
-import type { ComponentChildren } from 'preact';
 import type { FencingView, StoryView } from '../view/cluster-view.ts';
-import type { LiveState } from './live-cluster.ts';
-import { plainText, When } from './time.tsx';
+import { useShortened } from './shortened.tsx';
+import { clockText, plainText } from './time.tsx';
 
-interface Panel {
-  readonly title: string;
-  /** Renders the panel's content. A falsy result hides the panel. */
-  readonly content: (state: LiveState) => ComponentChildren;
-}
-
-const PANELS: readonly Panel[] = [
-  { title: 'Recent events', content: ({ stories }) => stories && <Stories stories={stories} /> },
-  { title: 'Fencing', content: ({ view }) => view && <Fencing fencing={view.fencing} /> },
-];
-
-/** Shows the recent events and the fencing status. */
-export function SidePanels({ state }: { readonly state: LiveState }) {
+/** Lists the latest history entries. Each takes at most two lines until it is opened. */
+export function RecentHistory({ stories }: { readonly stories: readonly StoryView[] }) {
+  const [shown, more] = useShortened(stories, 5);
   return (
-    <aside>
-      {PANELS.map(({ title, content }) => {
-        const shown = content(state);
-        return (
-          shown && (
-            <section key={title} aria-label={title}>
-              <h2>{title}</h2>
-              {shown}
-            </section>
-          )
-        );
-      })}
-    </aside>
+    <section class="card" aria-label="Recent history">
+      <h2>Recent history</h2>
+      {stories.length === 0 && (
+        <p class="quiet">No entries in the last 24 hours that you have permission to view.</p>
+      )}
+      <ol class="entries">
+        {shown.map(({ id, atMs, level, causes, effects, repeats }) => {
+          const [first = '', ...rest] = [...causes, ...effects];
+          return (
+            <li key={id} class={level}>
+              <details>
+                <summary>
+                  <time>{clockText(atMs)}</time> {repeats !== undefined && <b>{repeats} times: </b>}
+                  {plainText(first)}
+                </summary>
+                {rest.map((line) => (
+                  <p key={line}>{plainText(line)}</p>
+                ))}
+                <code class="quiet">holdfast history show {id}</code>
+              </details>
+            </li>
+          );
+        })}
+      </ol>
+      {more}
+    </section>
   );
 }
 
-/** Maximum number of causes shown per incident. The latest are kept, because they matter most. */
-const MAX_CAUSES = 3;
-
-function Stories({ stories }: { readonly stories: readonly StoryView[] }) {
-  if (stories.length === 0)
-    return <p class="quiet">No events in the last 24 hours that you have permission to view.</p>;
+/** Shows the fencing setup and the latest fencing operations. Failures are described at the top of the page. */
+export function Fencing({ fencing: { level, text, last, failures } }: { readonly fencing: FencingView }) {
+  if (failures.length > 0 && last.length === 0) return null;
   return (
-    <ol class="stories">
-      {stories.map(({ id, atMs, level, causes, effects }) => (
-        <li key={id} class={level}>
-          <p class="quiet">
-            <When atMs={atMs} />
-          </p>
-          {causes.slice(-MAX_CAUSES).map((cause) => (
-            <p key={cause}>{plainText(cause)}</p>
-          ))}
-          {effects.length > 0 && (
-            <details>
-              <summary>{plainText(effects.at(-1) ?? '')}</summary>
-              {[...causes.slice(0, -MAX_CAUSES), ...effects.slice(0, -1)].map((line) => (
-                <p key={line}>{plainText(line)}</p>
-              ))}
-              <p class="quiet">holdfast history show {id}</p>
-            </details>
-          )}
-        </li>
-      ))}
-    </ol>
-  );
-}
-
-function Fencing({ fencing: { level, text, last } }: { readonly fencing: FencingView }) {
-  return (
-    <>
-      <p class={`fencing ${level}`}>{text}</p>
-      <ul class="plain">
+    <section class="card" aria-label="Fencing">
+      <h2>Fencing</h2>
+      {failures.length === 0 && <p class={level === 'warning' ? 'caution' : 'quiet'}>{text}</p>}
+      <ul class="entries">
         {last.map(({ text: what, atMs, isBad }) => (
           <li key={`${atMs}${what}`} class={isBad ? 'fault' : ''}>
-            <p class="quiet">
-              <When atMs={atMs} />
-            </p>
-            <p>{what}</p>
+            <time>{clockText(atMs)}</time> {what}
           </li>
         ))}
       </ul>
-    </>
+    </section>
   );
 }

@@ -1,7 +1,8 @@
-import { type ControlClient, type ErrorCode, HoldfastError } from '@holdfast/client';
-import type { ClusterView, StoryView } from '../view/cluster-view.ts';
+import { type ControlClient, type ErrorCode, HoldfastError, type StatusReport } from '@holdfast/client';
+import type { ClusterView, StoryView, TimelineView } from '../view/cluster-view.ts';
 import { viewCluster } from '../view/view-cluster.ts';
-import { viewIncidents } from '../view/view-incidents.ts';
+import { viewStories } from '../view/view-history.ts';
+import { HistoryCache } from './history-cache.ts';
 
 /** An update for the dashboard clients. Each `kind` is the name of a server-sent event. */
 export type FeedItem =
@@ -9,6 +10,7 @@ export type FeedItem =
   /** The view is unchanged except for its age. */
   | { readonly kind: 'age'; readonly value: Pick<ClusterView, 'ageMs'> }
   | { readonly kind: 'stories'; readonly value: readonly StoryView[] }
+  | { readonly kind: 'timeline'; readonly value: TimelineView }
   /** No node is reachable. */
   | { readonly kind: 'silent'; readonly value: { readonly problem: string } }
   /** The cluster has denied this user access. No further items follow. */
@@ -27,7 +29,8 @@ const RETRY_MS = 500;
 const POLL_MS = 2_000;
 /** The event stream is reopened after this time, so that revoked permissions take effect. */
 const RENEW_MS = 60_000;
-const DAY_MS = 86_400_000;
+/** The timeline is recomputed from cached events at least this often, because it ends at the present. */
+const TIMELINE_MS = 30_000;
 /** Debounce delay before the history is read, because events come in bursts. */
 const DEBOUNCE_MS = 1_500;
 /** Minimum interval between history queries, each of which makes every node scan a day of history. */
@@ -44,6 +47,9 @@ export class ClusterFeed {
   #storiesTimer: NodeJS.Timeout | undefined;
   #storiesAtMs = Number.NEGATIVE_INFINITY;
   #socketIndex = 0;
+  #history = new HistoryCache();
+  #status: StatusReport | undefined;
+  #timelineAtMs = 0;
 
   constructor(options: ClusterFeedOptions) {
     this.#options = options;
@@ -78,6 +84,8 @@ export class ClusterFeed {
     this.#storiesTimer = undefined;
     this.#storiesAtMs = Number.NEGATIVE_INFINITY;
     this.#last.clear();
+    this.#history = new HistoryCache();
+    this.#status = undefined;
     this.#viewFingerprint = '';
   }
 
@@ -112,18 +120,20 @@ export class ClusterFeed {
     try {
       for await (const item of client.watch({ signal: renewed })) {
         if (item.kind === 'event') this.#readStoriesSoon(client);
-        else this.#publishStatus(viewCluster(item.status), client);
+        else this.#publishStatus(item.status, client);
       }
     } catch (error) {
       if (!(error instanceof HoldfastError) || error.code !== 'ACCESS_DENIED') throw error;
       while (!renewed.aborted) {
-        this.#publishStatus(viewCluster(await client.status({ signal: stopped })), client);
+        this.#publishStatus(await client.status({ signal: stopped }), client);
         await pause(POLL_MS, stopped);
       }
     }
   }
 
-  #publishStatus(view: ClusterView, client: ControlClient): void {
+  #publishStatus(status: StatusReport, client: ControlClient): void {
+    const view = viewCluster(status);
+    this.#status = status;
     if (!this.#last.has('stories')) this.#readStoriesSoon(client, 0);
     const fingerprint = JSON.stringify({ ...view, ageMs: null });
     const isSame = fingerprint === this.#viewFingerprint && !this.#last.has('silent');
@@ -131,6 +141,22 @@ export class ClusterFeed {
     this.#last.delete('silent');
     this.#last.set('view', { kind: 'view', value: view });
     this.#send(isSame ? { kind: 'age', value: { ageMs: view.ageMs } } : { kind: 'view', value: view });
+    if (this.#last.has('timeline') && (!isSame || performance.now() - this.#timelineAtMs > TIMELINE_MS))
+      this.#publishTimeline();
+  }
+
+  #publishTimeline(): void {
+    this.#timelineAtMs = performance.now();
+    this.#publish({ kind: 'timeline', value: this.#history.timeline(this.#status, Date.now()) });
+  }
+
+  async #readHistory(client: ControlClient): Promise<void> {
+    const history = this.#history;
+    const events = await history.readDay(client, Date.now());
+    if (history !== this.#history) return;
+    this.#publish({ kind: 'stories', value: viewStories(events) });
+    await history.readWeek(client, Date.now());
+    if (history === this.#history) this.#publishTimeline();
   }
 
   #readStoriesSoon(client: ControlClient, debounceMs = DEBOUNCE_MS): void {
@@ -138,12 +164,7 @@ export class ClusterFeed {
     this.#storiesTimer ??= setTimeout(() => {
       this.#storiesTimer = undefined;
       this.#storiesAtMs = performance.now();
-      const untilMs = Date.now();
-      client.history({ sinceMs: untilMs - DAY_MS, untilMs }).then(
-        ({ events }) => this.#publish({ kind: 'stories', value: viewIncidents(events) }),
-        // The history may be denied or unavailable. The rest of the dashboard works without it.
-        () => this.#publish({ kind: 'stories', value: [] }),
-      );
+      void this.#readHistory(client);
     }, waitMs);
   }
 

@@ -1,22 +1,27 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { HoldfastError } from '@holdfast/client';
-import { actionArguments, commandText, parseAction } from '../actions/operator-action.ts';
+import { actionArguments, commandText, parseAction, parseName } from '../actions/operator-action.ts';
+import type { Connection } from '../tasks/tasks.ts';
 import type { Authenticator, DashboardUser } from './authenticator.ts';
 import type { ClusterFeed, FeedItem } from './cluster-feed.ts';
 import type { CommandRunner } from './command-runner.ts';
+import { EditSessions } from './edit-sessions.ts';
 import { SignInRateLimiter } from './sign-in-rate-limiter.ts';
 import type { StaticFile } from './static-files.ts';
+import type { TaskRunner } from './task-runner.ts';
 
 /** Size limit of a request body. It is small because bodies contain only names and keys. */
 const LIMIT_BYTES = 8 * 1024;
+/** Size limit of a body with the text of the configuration. Only signed-in users can send one. */
+const TEXT_LIMIT_BYTES = 4 * 1024 * 1024;
 
-/** Reads a short JSON body. @throws HoldfastError REQUEST_TOO_LARGE, REQUEST_INVALID */
-async function readJsonBody(request: IncomingMessage): Promise<unknown> {
+/** Reads a JSON body. @throws HoldfastError REQUEST_TOO_LARGE, REQUEST_INVALID */
+async function readJsonBody(request: IncomingMessage, limit = LIMIT_BYTES): Promise<unknown> {
   const chunks: Buffer[] = [];
   let size = 0;
   for await (const chunk of request as AsyncIterable<Buffer>) {
     size += chunk.length;
-    if (size > LIMIT_BYTES) throw new HoldfastError('REQUEST_TOO_LARGE', { limit: LIMIT_BYTES });
+    if (size > limit) throw new HoldfastError('REQUEST_TOO_LARGE', { limit });
     chunks.push(chunk);
   }
   try {
@@ -30,6 +35,7 @@ export interface DashboardServerOptions {
   readonly files: ReadonlyMap<string, StaticFile>;
   readonly authenticator: Authenticator;
   readonly runner: CommandRunner;
+  readonly tasks: Pick<TaskRunner, 'run'>;
   readonly feedOf: (dashboardUser: DashboardUser) => ClusterFeed;
   /** Returns true for an allowed `Host` header. Any other value may be a DNS rebinding attack. */
   readonly isOwnHost: (host: string) => boolean;
@@ -51,12 +57,14 @@ const KEEP_ALIVE_MS = 5_000;
 export class DashboardServer {
   readonly #options: DashboardServerOptions;
   readonly #rateLimiter = new SignInRateLimiter(() => performance.now());
+  readonly #edits: EditSessions;
   readonly #streams = new Set<ServerResponse>();
   /** The keys that were valid when last used. */
   readonly #knownKeys = new Set<string>();
 
   constructor(options: DashboardServerOptions) {
     this.#options = options;
+    this.#edits = new EditSessions(options.tasks);
   }
 
   async handleRequest(request: IncomingMessage, response: ServerResponse): Promise<void> {
@@ -77,6 +85,11 @@ export class DashboardServer {
   }
 
   #handleApi(route: string, request: IncomingMessage, response: ServerResponse): Promise<void> {
+    const respond = (compute: (connection: Connection, body: unknown) => Promise<unknown>, limit?: number) =>
+      this.#withUser(request, response, async (dashboardUser) => {
+        const body = await readJsonBody(request, limit);
+        return sendJson(response, 200, await compute(this.#connectionOf(dashboardUser), body));
+      });
     switch (route) {
       case 'GET /api/entrance':
         return sendJson(response, 200, { entrance: this.#options.entrance });
@@ -85,13 +98,23 @@ export class DashboardServer {
       case 'GET /api/live':
         return this.#withUser(request, response, (dashboardUser) => this.#stream(dashboardUser, response));
       case 'POST /api/forecast':
-        return this.#withUser(request, response, (dashboardUser) =>
-          this.#run(dashboardUser, request, response, true),
+        return respond((connection, body) =>
+          this.#run(connection, actionArguments(parseAction(body)), ['--dry-run']),
         );
       case 'POST /api/deed':
-        return this.#withUser(request, response, (dashboardUser) =>
-          this.#run(dashboardUser, request, response, false),
+        return respond((connection, body) => this.#run(connection, actionArguments(parseAction(body))));
+      case 'POST /api/resource/why':
+        return respond((connection, body) => this.#run(connection, ['resource', 'why', parseName(body)]));
+      case 'POST /api/resource/details':
+        return respond((connection, body) =>
+          this.#options.tasks.run('resourceDetails', connection, parseName(body)),
         );
+      case 'POST /api/configuration/open':
+        return respond((connection) => this.#edits.open(connection));
+      case 'POST /api/configuration/preview':
+        return respond((connection, body) => this.#edits.preview(connection, body), TEXT_LIMIT_BYTES);
+      case 'POST /api/configuration/apply':
+        return respond((connection, body) => this.#edits.apply(connection, body), TEXT_LIMIT_BYTES);
       default:
         request.resume();
         return sendJson(response, 404, { message: 'Not found.' });
@@ -143,20 +166,21 @@ export class DashboardServer {
     if (this.#knownKeys.size > MAX_KNOWN_KEYS && oldest !== undefined) this.#knownKeys.delete(oldest);
   }
 
+  #connectionOf(dashboardUser: DashboardUser): Connection {
+    return { socketPath: this.#options.feedOf(dashboardUser).socket, token: dashboardUser.token };
+  }
+
   async #run(
-    dashboardUser: DashboardUser,
-    request: IncomingMessage,
-    response: ServerResponse,
-    isForecast: boolean,
-  ): Promise<void> {
-    const args = actionArguments(parseAction(await readJsonBody(request)));
-    const feed = this.#options.feedOf(dashboardUser);
+    { socketPath, token }: Connection,
+    args: readonly string[],
+    flags: readonly string[] = [],
+  ): Promise<unknown> {
     const environment = {
-      HOLDFAST_SOCKET: feed.socket,
-      ...(dashboardUser.token === undefined ? {} : { HOLDFAST_TOKEN: dashboardUser.token }),
+      HOLDFAST_SOCKET: socketPath,
+      ...(token === undefined ? {} : { HOLDFAST_TOKEN: token }),
     };
-    const result = await this.#options.runner.run(isForecast ? [...args, '--dry-run'] : args, environment);
-    return sendJson(response, 200, { command: commandText(args), ...result });
+    const result = await this.#options.runner.run([...args, ...flags], environment);
+    return { command: commandText(args), ...result };
   }
 
   async #stream(dashboardUser: DashboardUser, response: ServerResponse): Promise<void> {
@@ -254,7 +278,7 @@ function sendError(response: ServerResponse, error: unknown): Promise<void> {
   }
   if (!(error instanceof HoldfastError))
     return sendJson(response, 500, { message: error instanceof Error ? error.message : String(error) });
-  const { code, message, why, action } = error;
+  const { code, message, why, action, position } = error;
   const status = { SIGN_IN_REFUSED: 401, TOO_MANY_REQUESTS: 503, REQUEST_TOO_LARGE: 413 }[code as string];
-  return sendJson(response, status ?? 400, { code, message, why, action });
+  return sendJson(response, status ?? 400, { code, message, why, action, position });
 }

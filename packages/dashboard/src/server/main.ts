@@ -12,6 +12,7 @@ import { CommandRunner } from './command-runner.ts';
 import { limitConnections } from './connection-limits.ts';
 import { DashboardServer } from './dashboard-server.ts';
 import { readStaticFiles } from './static-files.ts';
+import { TaskRunner } from './task-runner.ts';
 
 const HOST = '127.0.0.1';
 
@@ -43,6 +44,7 @@ server.listen(Number(values.port), HOST, () => {
     runner: new CommandRunner({
       program: fileURLToPath(new URL('../../../cli/dist/bundle/holdfast', import.meta.url)),
     }),
+    tasks: new TaskRunner(new URL('./tasks.mjs', import.meta.url)),
     feedOf: () => feed,
     isOwnHost: (host) => hosts.includes(host),
     others: () => [],

@@ -14,6 +14,7 @@ import { hostHeaderMatcher } from './host-header.ts';
 import { nodeCertificate } from './node-certificate.ts';
 import { ServedCertificate, TLS } from './served-certificate.ts';
 import { readStaticFiles } from './static-files.ts';
+import { TaskRunner } from './task-runner.ts';
 import { TokenAuthenticator } from './token-authenticator.ts';
 
 /** The first message from the daemon. */
@@ -93,6 +94,7 @@ async function serve(settings: Settings): Promise<Server> {
     runner: new CommandRunner({
       program: fileURLToPath(new URL('../../../cli/dist/bundle/holdfast', import.meta.url)),
     }),
+    tasks: new TaskRunner(new URL('./tasks.mjs', import.meta.url)),
     feedOf,
     isOwnHost: hostHeaderMatcher(address),
     others: () => others,

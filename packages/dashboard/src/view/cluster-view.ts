@@ -14,6 +14,8 @@ export interface ClusterView {
   /** A one-sentence summary of the cluster's health and redundancy. */
   readonly sentence: string;
   readonly problems: readonly ProblemView[];
+  /** The open incidents, most severe first. */
+  readonly incidents: readonly IncidentView[];
   readonly members: readonly MemberView[];
   readonly resources: readonly ResourceView[];
   readonly fencing: FencingView;
@@ -32,6 +34,13 @@ export interface ProblemView {
   readonly help?: string;
   /** The dashboard action equivalent to `help`, if there is one. */
   readonly deed?: OperatorAction;
+  /** Set if an incident or `FencingView.failures` already reports this problem. */
+  readonly reportedBy?: 'incident' | 'fencing';
+}
+
+export interface IncidentView extends ProblemView {
+  /** The id to pass to `holdfast history incident`. */
+  readonly id: string;
 }
 
 export interface MemberView {
@@ -45,6 +54,8 @@ export interface MemberView {
   readonly maintenance: boolean;
   /** The number of services with an instance on this node. */
   readonly runs: number;
+  /** Set if the cluster or the responding node cannot tell what runs on this node. */
+  readonly unknown?: true;
   /** The forecast consequences of losing this node; absent if there is no forecast for it. */
   readonly loss?: string;
 }
@@ -63,6 +74,10 @@ export interface ResourceView {
   readonly reason?: string;
   /** The state of the instance on each node, by node name. */
   readonly copies: Readonly<Record<string, InstanceMark>>;
+  /** The nodes on which the resource was last seen, and whose present state is unknown. */
+  readonly lastSeen?: readonly string[];
+  /** The nodes on which the resource has a failure that has not been cleaned up. */
+  readonly failedOn?: readonly string[];
   readonly disabled: boolean;
   readonly maintenance: boolean;
 }
@@ -71,11 +86,13 @@ export interface FencingView {
   readonly level: ProblemLevel | 'well';
   /** A one-sentence description of the fencing setup. */
   readonly text: string;
+  /** Failed fencing operations and failed or unreachable devices. An incident among them has its `id`. */
+  readonly failures: readonly (ProblemView | IncidentView)[];
   /** The most recent fencing operations, newest first. */
   readonly last: readonly { readonly text: string; readonly atMs: number; readonly isBad: boolean }[];
 }
 
-/** An incident in the cluster's history, with its causes and effects. */
+/** An entry of the cluster's history, with its causes and effects. */
 export interface StoryView {
   /** The id to pass to `holdfast history show`. */
   readonly id: string;
@@ -83,4 +100,32 @@ export interface StoryView {
   readonly level: 'fault' | 'change' | 'note';
   readonly causes: readonly string[];
   readonly effects: readonly string[];
+  /** How many times the entry occurred; absent if once. */
+  readonly repeats?: number;
+}
+
+/** The incidents and outages of the last day and week. */
+export interface TimelineView {
+  readonly day: PeriodView;
+  readonly week: PeriodView;
+  /** `partial`: some events are missing. `unavailable`: the history cannot be read, so nothing is known. */
+  readonly coverage: 'complete' | 'partial' | 'unavailable';
+}
+
+/** A time range in epoch milliseconds. */
+export interface Span {
+  readonly sinceMs: number;
+  readonly untilMs: number;
+}
+
+export interface PeriodView extends Span {
+  /** Oldest first. */
+  readonly incidents: readonly (Span &
+    Pick<IncidentView, 'id' | 'level' | 'text'> & { readonly open: boolean })[];
+  /** Longest first. */
+  readonly downtime: readonly {
+    readonly resource: string;
+    readonly totalMs: number;
+    readonly outages: readonly Span[];
+  }[];
 }

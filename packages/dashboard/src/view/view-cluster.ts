@@ -1,8 +1,6 @@
 import {
-  type FenceReport,
   headlineOf,
   levelOf,
-  listed,
   lossOf,
   type NodeReport,
   type Problem,
@@ -10,15 +8,10 @@ import {
   type ResourceReport,
   type StatusReport,
 } from '@holdfast/client';
-import { actionForCommand } from '../actions/operator-action.ts';
-import type {
-  ClusterView,
-  FencingView,
-  InstanceMark,
-  MemberView,
-  ProblemView,
-  ResourceView,
-} from './cluster-view.ts';
+import type { ClusterView, InstanceMark, MemberView, ResourceView } from './cluster-view.ts';
+import { isFenceDevice, withoutInstance } from './resource-names.ts';
+import { viewFencing } from './view-fencing.ts';
+import { viewIncidents, viewProblems } from './view-problems.ts';
 
 const MEMBER_STATES: Readonly<Record<NodeReport['state'], readonly [string, MemberView['level']]>> = {
   online: ['online', 'well'],
@@ -28,11 +21,12 @@ const MEMBER_STATES: Readonly<Record<NodeReport['state'], readonly [string, Memb
   offline: ['offline', 'warning'],
   unknown: ['unreachable from this node', 'warning'],
 };
-const LAST_FENCINGS = 4;
 
 /** Converts a status report into the dashboard's view, with the summary and problems of `holdfast status`. */
-export function viewCluster(status: StatusReport): ClusterView {
+export function viewCluster(status: StatusReport, nowMs = Date.now()): ClusterView {
   const problems = problemsOf(status);
+  const problemViews = viewProblems(problems, status);
+  const incidents = viewIncidents(status);
   const { cluster, answeredBy, leader, quorate, ageMs, transition } = status;
   return {
     cluster: cluster.name,
@@ -42,31 +36,19 @@ export function viewCluster(status: StatusReport): ClusterView {
     ageMs,
     level: levelOf(problems),
     sentence: headlineOf(status),
-    problems: problems.map(viewProblem),
+    problems: problemViews,
+    incidents,
     members: status.nodes.map((node) => viewMember(node, status)),
-    resources: status.resources.map((resource) => viewResource(resource, quorate, problems)),
-    fencing: viewFencing(status),
+    resources: status.resources.map((resource) => viewResource(resource, status, problems)),
+    fencing: viewFencing(status, { problems: problemViews, incidents }, nowMs),
     ...(transition?.state === 'running'
       ? { underWay: `${transition.done} of ${transition.done + transition.pending} actions completed` }
       : {}),
   };
 }
 
-function viewProblem({ level, subjects, text, manyText, sinceMs, atMs, cause, help }: Problem): ProblemView {
-  const what = subjects.length > 1 ? (manyText ?? text) : text;
-  const deed = help === undefined ? undefined : actionForCommand(help, subjects);
-  return {
-    level,
-    text: subjects.length === 0 ? text : `${listed(subjects)} ${what}`,
-    ...(sinceMs === undefined ? {} : { sinceMs }),
-    ...(atMs === undefined ? {} : { atMs }),
-    ...(cause === undefined ? {} : { cause }),
-    ...(help === undefined ? {} : { help }),
-    ...(deed ? { deed } : {}),
-  };
-}
-
-function viewMember(node: NodeReport, { leader, resources, forecast, quorate }: StatusReport): MemberView {
+function viewMember(node: NodeReport, status: StatusReport): MemberView {
+  const { leader, resources, forecast, quorate } = status;
   const { name, voter, witness, standby, standbyOnFail = false, maintenance, links } = node;
   const [state, level] = MEMBER_STATES[node.state];
   const down = node.state === 'online' ? links.filter(({ up }) => !up).map(({ link }) => link) : [];
@@ -85,35 +67,60 @@ function viewMember(node: NodeReport, { leader, resources, forecast, quorate }: 
     marks: marks.filter((each) => each !== ''),
     standby: standby || standbyOnFail,
     maintenance,
-    runs: resources.filter((each) => isService(each) && each.nodes.includes(name)).length,
+    runs: resources.filter((each) => !isFenceDevice(each) && each.nodes.includes(name)).length,
+    ...(isUnknown(node, status) ? { unknown: true } : {}),
     ...(loss ? { loss: lossOf(loss) } : {}),
   };
 }
 
-function isService({ agent }: ResourceReport): boolean {
-  return !agent.startsWith('stonith:');
+function isUnknown({ name, state }: NodeReport, { quorate, answeredBy }: StatusReport): boolean {
+  if (quorate) return state === 'unclean' || state === 'unknown';
+  return name !== answeredBy && state !== 'fenced' && state !== 'offline';
 }
 
 function viewResource(
   resource: ResourceReport,
-  quorate: boolean,
+  status: StatusReport,
   problems: readonly Problem[],
 ): ResourceView {
-  const { id, parents, agent, disabled, maintenance = false, reason } = resource;
-  // Without quorum a node knows only its own resources. Any other resource may be running elsewhere.
-  const isKnown = quorate || resource.nodes.length > 0;
-  const [state, level] = isKnown ? stateOf(resource, problems) : (['not running here', 'note'] as const);
+  const { id, parents, agent, disabled, maintenance = false, reason, nodes } = resource;
+  const lost = nodes.filter((name) =>
+    status.nodes.some((node) => node.name === name && isUnknown(node, status)),
+  );
+  const lastSeen = [...new Set([...lost, ...(resource.lastSeen ?? []).map(({ node }) => node)])];
+  const failedOn = status.failures
+    .filter((each) => withoutInstance(each.resource) === id)
+    .map(({ node }) => node);
+  const isOnlyOnLost = lost.length > 0 && lost.length === nodes.length && !resource.blocked;
+  const [state, level] = !status.quorate
+    ? localStateOf(resource)
+    : isOnlyOnLost
+      ? (['unknown', 'critical'] as const)
+      : stateOf(resource, problems);
   return {
     id,
     parents,
     agent,
-    level,
+    // A fence device is not a service. It is often stopped only because no permitted node is online.
+    level: isFenceDevice(resource) && level === 'critical' ? deviceLevel(id, problems) : level,
     state,
-    ...(reason === null || !isKnown ? {} : { reason }),
+    ...(reason === null || (!status.quorate && nodes.length === 0) ? {} : { reason }),
     copies: instanceMarksOf(resource),
+    ...(lastSeen.length > 0 ? { lastSeen } : {}),
+    ...(failedOn.length > 0 ? { failedOn } : {}),
     disabled,
     maintenance,
   };
+}
+
+function deviceLevel(id: string, problems: readonly Problem[]): ResourceView['level'] {
+  return problems.find(({ subjects }) => subjects.includes(id))?.level ?? 'warning';
+}
+
+/** Without quorum a node knows only its own instances. Any resource may be running elsewhere. */
+function localStateOf({ nodes, failed, blocked }: ResourceReport): readonly [string, ResourceView['level']] {
+  if (nodes.length === 0) return ['unknown', 'note'];
+  return failed || blocked ? ['failed here', 'critical'] : ['running here', 'note'];
 }
 
 function stateOf(
@@ -151,25 +158,4 @@ function markOf(role: string): InstanceMark {
   if (role === 'Promoted') return 'P';
   if (role === 'Unpromoted') return 'U';
   return /ing$/.test(role) ? '~' : 'S';
-}
-
-function viewFencing({ fencing }: StatusReport): FencingView {
-  const { configured, unsafe, pending, history } = fencing;
-  const last = [...history, ...pending].sort((a, b) => b.atMs - a.atMs).slice(0, LAST_FENCINGS);
-  const [text, level]: [string, FencingView['level']] = unsafe
-    ? ['UNSAFE: a lost node is assumed to be off without fencing, which risks split brain.', 'warning']
-    : configured
-      ? ['Configured: a lost node is fenced before its resources start on another node.', 'well']
-      : ['Not configured: the resources of a lost node are not started on another node.', 'warning'];
-  return { level, text, last: last.map(viewFence) };
-}
-
-function viewFence({ target, action, state, device, reason, error, atMs }: FenceReport) {
-  const by = device ? ` using ${device}` : '';
-  const outcome = { pending: 'in progress', done: 'succeeded', failed: 'FAILED' }[state];
-  return {
-    text: `${action} of ${target} ${outcome}${by}: ${error ?? reason}`,
-    atMs,
-    isBad: state === 'failed',
-  };
 }

@@ -1,4 +1,4 @@
-import { useEffect, useRef, useState } from 'preact/hooks';
+import { useEffect, useState } from 'preact/hooks';
 import {
   actionArguments,
   actionLabel,
@@ -11,11 +11,10 @@ import { availableActions, destinationsFor, type Subject } from './available-act
 import { Command } from './command.tsx';
 import type { ActionResult, LiveCluster } from './live-cluster.ts';
 
-export interface ActionDialogProps {
+export interface ActionsProps {
   readonly subject: Subject;
   readonly view: ClusterView;
   readonly cluster: LiveCluster;
-  readonly onClose: () => void;
 }
 
 type Step =
@@ -26,15 +25,14 @@ type Step =
   | { readonly kind: 'done'; readonly deed: OperatorAction; readonly result: ActionResult }
   | { readonly kind: 'failed'; readonly deed: OperatorAction; readonly problem: string };
 
-/** The dialog for a resource or node. Each action is previewed first and runs only after confirmation. */
-export function ActionDialog({ subject, view, cluster, onClose }: ActionDialogProps) {
-  const dialog = useRef<HTMLDialogElement>(null);
+/** The actions on a resource or node. Each is previewed first and runs only after confirmation. */
+export function Actions({ subject, view, cluster }: ActionsProps) {
   const [step, setStep] = useState<Step>({ kind: 'choosing' });
   const submit = async (kind: 'forecast' | 'deed', action: OperatorAction) => {
     const isForecast = kind === 'forecast';
     setStep({ kind: isForecast ? 'forecasting' : 'doing', deed: action });
     try {
-      const result = await cluster.requestAction(kind, action);
+      const result = await cluster.post<ActionResult>(kind, action);
       setStep({ kind: isForecast ? 'forecast' : 'done', deed: action, result });
     } catch (error) {
       setStep({
@@ -45,18 +43,10 @@ export function ActionDialog({ subject, view, cluster, onClose }: ActionDialogPr
     }
   };
   useEffect(() => {
-    dialog.current?.showModal();
     if (subject.first) void submit('forecast', subject.first);
   }, []);
   return (
-    <dialog ref={dialog} onClose={onClose} aria-labelledby="deed-title">
-      <form method="dialog" class="heading">
-        <h2 id="deed-title">{subject.name}</h2>
-        <button type="submit" class="small">
-          Close
-        </button>
-      </form>
-      <About subject={subject} view={view} />
+    <>
       <Choices
         subject={subject}
         view={view}
@@ -66,38 +56,11 @@ export function ActionDialog({ subject, view, cluster, onClose }: ActionDialogPr
       <div aria-live="polite">
         <Outcome step={step} onDo={(action) => void submit('deed', action)} />
       </div>
-    </dialog>
+    </>
   );
 }
 
-function About({ subject: { about, name }, view }: Pick<ActionDialogProps, 'subject' | 'view'>) {
-  if (about === 'member') {
-    const member = view.members.find((each) => each.name === name);
-    if (!member) return <p>This node is no longer in the cluster.</p>;
-    return (
-      <p>
-        {[member.state, ...member.marks].join(', ')}. {member.loss}
-      </p>
-    );
-  }
-  const resource = view.resources.find(({ id }) => id === name);
-  if (!resource) {
-    const parts = view.resources.filter(({ parents }) => parents.includes(name)).map(({ id }) => id);
-    return (
-      <p>{parts.length > 0 ? `Contains ${parts.join(', ')}.` : 'This resource is no longer configured.'}</p>
-    );
-  }
-  const nodes = Object.keys(resource.copies);
-  return (
-    <p>
-      {resource.state}
-      {nodes.length > 0 && ` on ${nodes.join(', ')}`} <span class="quiet">{resource.agent}</span>
-      {resource.reason !== undefined && <span class="reason">{resource.reason}</span>}
-    </p>
-  );
-}
-
-interface ChoicesProps extends Pick<ActionDialogProps, 'subject' | 'view'> {
+interface ChoicesProps extends Pick<ActionsProps, 'subject' | 'view'> {
   readonly chosen: OperatorAction | undefined;
   readonly onChoose: (action: OperatorAction) => void;
 }

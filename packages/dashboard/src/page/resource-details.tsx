@@ -1,0 +1,137 @@
+import { useEffect, useState } from 'preact/hooks';
+import type { ClusterView } from '../view/cluster-view.ts';
+import type { ResourceDetails } from '../view/resource-details.ts';
+import { partsOf, type Subject } from './available-actions.ts';
+import { ConstraintGraph } from './constraint-graph.tsx';
+import type { ActionResult, LiveCluster } from './live-cluster.ts';
+import { useShortened } from './shortened.tsx';
+import { clockText, plainText } from './time.tsx';
+
+/** A resource changes several times during a transition. Its details are read again only after this pause. */
+const SETTLE_MS = 1_500;
+
+export interface ResourceSectionsProps {
+  readonly name: string;
+  readonly view: ClusterView;
+  readonly cluster: LiveCluster;
+  readonly onChoose: (subject: Subject) => void;
+}
+
+/** Shows why a resource runs where it does, its constraints, its operations and its recent output. */
+export function ResourceSections({ name, view, cluster, onChoose }: ResourceSectionsProps) {
+  const version = JSON.stringify([
+    partsOf(name, view),
+    view.quorate,
+    view.members.map(({ state, marks }) => [state, marks]),
+  ]);
+  const why = useResponse<ActionResult>(() => cluster.post('resource/why', { name }), version);
+  const details = useResponse<ResourceDetails>(() => cluster.post('resource/details', { name }), version);
+  const open = (target: string) =>
+    partsOf(target, view).length > 0 ? () => onChoose({ about: 'resource', name: target }) : undefined;
+  return (
+    <>
+      <section aria-label="Placement">
+        <h3>Placement</h3>
+        {typeof why === 'string' ? (
+          <p class="quiet">{why}</p>
+        ) : (
+          <div class="why">
+            {(why.ok ? why.lines : why.complaints).map((line) => (
+              <p key={line}>{plainText(line)}</p>
+            ))}
+          </div>
+        )}
+      </section>
+      {typeof details === 'string' ? (
+        <section aria-label="Details" class="quiet">
+          {details}
+        </section>
+      ) : (
+        <>
+          <section aria-label="Constraints">
+            <h3>Constraints</h3>
+            {details.links.length === 0 ? (
+              <p class="quiet">None.</p>
+            ) : (
+              <ConstraintGraph
+                name={name}
+                links={details.links}
+                opener={({ side, target }) => (side === 'place' ? undefined : open(target))}
+              />
+            )}
+            {details.constraints.length > 0 && (
+              <details>
+                <summary>As text</summary>
+                <pre>{details.constraints.join('\n')}</pre>
+              </details>
+            )}
+          </section>
+          <Operations name={name} operations={details.operations} />
+          <Results results={details.results} />
+        </>
+      )}
+    </>
+  );
+}
+
+/** Hook that returns a response, or a message while there is none. It requests again when `version` changes. */
+function useResponse<T extends object>(request: () => Promise<T>, version: string): T | string {
+  const [response, setResponse] = useState<T | string>();
+  useEffect(() => {
+    let isCurrent = true;
+    const read = async () => {
+      const next = await request().catch((error: Error) => error.message);
+      if (isCurrent) setResponse(next);
+    };
+    const timer = setTimeout(read, response === undefined ? 0 : SETTLE_MS);
+    return () => {
+      isCurrent = false;
+      clearTimeout(timer);
+    };
+  }, [version]);
+  return response ?? 'Loading …';
+}
+
+function Operations({ name, operations }: Pick<ResourceDetails, 'operations'> & { readonly name: string }) {
+  const [shown, more] = useShortened(operations, 8);
+  return (
+    <section aria-label="Operations">
+      <h3>Operations</h3>
+      {operations.length === 0 && <p class="quiet">None are configured.</p>}
+      <dl>
+        {shown.map(({ resource, name: operation, settings }, at) => [
+          <dt key={at}>
+            {resource !== name && <span class="quiet">{resource} </span>}
+            {operation}
+          </dt>,
+          <dd key={`${at} settings`}>
+            <code>{settings}</code>
+          </dd>,
+        ])}
+      </dl>
+      {more}
+    </section>
+  );
+}
+
+function Results({ results }: Pick<ResourceDetails, 'results'>) {
+  const [shown, more] = useShortened(results ?? [], 6);
+  return (
+    <section aria-label="Recent results and output">
+      <h3>Recent results and output</h3>
+      {results === null && (
+        <p class="quiet">The history is unavailable, or you do not have permission to read it.</p>
+      )}
+      {results?.length === 0 && <p class="quiet">None in the last 24 hours.</p>}
+      <ol class="entries">
+        {shown.map(({ id, atMs, text, failed, output }) => (
+          <li key={id} class={failed ? 'fault' : ''}>
+            <time>{clockText(atMs)}</time> {plainText(text)}
+            {output !== undefined && <pre>{output}</pre>}
+          </li>
+        ))}
+      </ol>
+      {more}
+    </section>
+  );
+}

@@ -1,0 +1,137 @@
+import { useState } from 'preact/hooks';
+import type { PeriodView, Span, TimelineView } from '../view/cluster-view.ts';
+import type { Subject } from './available-actions.ts';
+import { useShortened } from './shortened.tsx';
+import { clockText, plainText, spanText } from './time.tsx';
+
+const PERIODS = {
+  day: { label: '24 hours', axis: ['24 h ago', '12 h', 'now'] },
+  week: { label: '7 days', axis: ['7 days ago', '', 'now'] },
+} as const;
+
+export interface TimelineProps {
+  readonly timeline: TimelineView | undefined;
+  readonly onChoose: (subject: Subject) => void;
+}
+
+/** Shows the incidents and the downtime of each resource in the last day or week. */
+export function Timeline({ timeline, onChoose }: TimelineProps) {
+  const [chosen, choose] = useState<keyof typeof PERIODS>('day');
+  return (
+    <section class={`card timeline ${chosen}`} aria-label="Timeline">
+      <div class="heading">
+        <h2>Timeline</h2>
+        <span class="joined">
+          {(['day', 'week'] as const).map((each) => (
+            <button
+              type="button"
+              class="small"
+              key={each}
+              aria-pressed={each === chosen}
+              onClick={() => choose(each)}
+            >
+              {PERIODS[each].label}
+            </button>
+          ))}
+        </span>
+      </div>
+      {!timeline ? (
+        <p class="quiet">Reading the history …</p>
+      ) : timeline.coverage === 'unavailable' ? (
+        <p class="quiet">The history is unavailable, or you do not have permission to read it.</p>
+      ) : (
+        <Period period={timeline[chosen]} axis={PERIODS[chosen].axis} onChoose={onChoose} />
+      )}
+      {timeline?.coverage === 'partial' && (
+        <p class="caution">Incomplete: part of the history could not be read.</p>
+      )}
+    </section>
+  );
+}
+
+interface PeriodProps extends Pick<TimelineProps, 'onChoose'> {
+  readonly period: PeriodView;
+  readonly axis: readonly string[];
+}
+
+function Period({ period, axis, onChoose }: PeriodProps) {
+  const { incidents, downtime } = period;
+  const [shown, more] = useShortened(downtime, 6);
+  const resolved = incidents.filter(({ open }) => !open).reverse();
+  return (
+    <>
+      <div class="lanes">
+        <b>Incidents</b>
+        <Lane period={period} spans={incidents} />
+        <span>{incidents.length}</span>
+        {shown.map(({ resource, outages, totalMs }) => [
+          <button
+            type="button"
+            class="name"
+            key={resource}
+            title={resource}
+            onClick={() => onChoose({ about: 'resource', name: resource })}
+          >
+            {resource}
+          </button>,
+          <Lane key={`${resource} lane`} period={period} spans={outages} />,
+          <span key={`${resource} total`} title="Total downtime">
+            {spanText(totalMs)}
+          </span>,
+        ])}
+        <p class="axis">
+          {axis.map((label) => (
+            <span key={label}>{label}</span>
+          ))}
+        </p>
+      </div>
+      {downtime.length === 0 && <p class="quiet">No downtime was recorded.</p>}
+      {more}
+      {resolved.length > 0 && (
+        <details>
+          <summary>
+            {resolved.length} resolved {resolved.length === 1 ? 'incident' : 'incidents'}
+          </summary>
+          <ul class="entries">
+            {resolved.map((each) => (
+              <li key={each.id}>
+                <p class="meta">
+                  {periodText(each)} <span>{each.id}</span>
+                </p>
+                {plainText(each.text)}
+              </li>
+            ))}
+          </ul>
+        </details>
+      )}
+    </>
+  );
+}
+
+interface LaneProps {
+  readonly period: Span;
+  readonly spans: readonly (Span & { readonly level?: string; readonly text?: string })[];
+}
+
+function Lane({ period, spans }: LaneProps) {
+  const percent = (ms: number) => `${(100 * ms) / (period.untilMs - period.sinceMs)}%`;
+  return (
+    <div class="lane" role="img" aria-label={spans.slice(-5).map(periodText).join('; ') || 'none'}>
+      {spans.map((span, at) => (
+        <i
+          key={at}
+          class={span.level}
+          title={`${periodText(span)} ${span.text ?? ''}`}
+          style={{
+            right: percent(period.untilMs - span.untilMs),
+            width: percent(span.untilMs - span.sinceMs),
+          }}
+        />
+      ))}
+    </div>
+  );
+}
+
+function periodText({ sinceMs, untilMs }: Span): string {
+  return `${clockText(sinceMs)}, for ${spanText(untilMs - sinceMs)}`;
+}

@@ -1,0 +1,65 @@
+import {
+  type ControlClient,
+  type HistoryEvent,
+  type HistoryReport,
+  INCIDENT_EVENTS,
+  type StatusReport,
+} from '@holdfast/client';
+import type { TimelineView } from '../view/cluster-view.ts';
+import { viewPeriod } from '../view/view-history.ts';
+
+const DAY_MS = 86_400_000;
+const WEEK_MS = 7 * DAY_MS;
+/** Minimum intervals between reads of the whole week, after a complete and after an incomplete response. */
+const REREAD_MS = 3_600_000;
+const RETRY_MS = 300_000;
+
+/** Keeps a week of incident events. The week is read rarely, because each read of the last day adds the new events. */
+export class HistoryCache {
+  readonly #events = new Map<string, HistoryEvent>();
+  #day: TimelineView['coverage'] = 'unavailable';
+  #week: TimelineView['coverage'] = 'unavailable';
+  #weekDueMs = 0;
+
+  /** Returns all events of the last day, or none if the history is denied or unavailable. */
+  async readDay(client: Pick<ControlClient, 'history'>, nowMs: number): Promise<readonly HistoryEvent[]> {
+    const report = await client.history({ sinceMs: nowMs - DAY_MS, untilMs: nowMs }).catch(() => undefined);
+    // If this response is cut, it lacks only older events, which the week supplies.
+    this.#day = coverageOf(report && { ...report, isCut: false });
+    this.#add(report, nowMs);
+    return report?.events ?? [];
+  }
+
+  /** Reads the incident events of the last week, unless that was done recently. */
+  async readWeek(client: Pick<ControlClient, 'history'>, nowMs: number): Promise<void> {
+    if (nowMs < this.#weekDueMs || this.#day === 'unavailable') return;
+    this.#weekDueMs = nowMs + RETRY_MS;
+    const query = { sinceMs: nowMs - WEEK_MS, untilMs: nowMs, words: INCIDENT_EVENTS };
+    const report = await client.history(query).catch(() => undefined);
+    this.#week = coverageOf(report);
+    if (this.#week === 'complete') this.#weekDueMs = nowMs + REREAD_MS;
+    this.#add(report, nowMs);
+  }
+
+  timeline(status: StatusReport | undefined, nowMs: number): TimelineView {
+    const events = [...this.#events.values()].sort((one, other) => one.atMs - other.atMs);
+    const last = (spanMs: number) => viewPeriod(events, status, { sinceMs: nowMs - spanMs, untilMs: nowMs });
+    return {
+      day: last(DAY_MS),
+      week: last(WEEK_MS),
+      coverage: this.#day === this.#week ? this.#day : 'partial',
+    };
+  }
+
+  #add(report: HistoryReport | undefined, nowMs: number): void {
+    for (const event of report?.events ?? [])
+      if (INCIDENT_EVENTS.some((name) => name === event.event)) this.#events.set(event.id, event);
+    for (const [id, { atMs }] of this.#events) if (atMs < nowMs - WEEK_MS) this.#events.delete(id);
+  }
+}
+
+function coverageOf(report: HistoryReport | undefined): TimelineView['coverage'] {
+  if (!report) return 'unavailable';
+  const { isCut, unheard = [], copied = [] } = report;
+  return isCut || unheard.some((name) => !copied.includes(name)) ? 'partial' : 'complete';
+}

@@ -1,0 +1,63 @@
+import { Worker } from 'node:worker_threads';
+import { HoldfastError } from '@holdfast/client';
+import type {
+  Connection,
+  TaskInput,
+  TaskName,
+  TaskOutput,
+  TaskRequest,
+  TaskResponse,
+} from '../tasks/tasks.ts';
+
+const MAX_TASKS = 6;
+const MAX_TASKS_PER_USER = 3;
+const TIMEOUT_MS = 120_000;
+
+/**
+ * Runs each task in a thread of its own. Parsing a large configuration and computing a transition take seconds, during
+ * which the live status of all users would otherwise appear to be lost.
+ */
+export class TaskRunner {
+  readonly #program: URL;
+  /** The user token of each running task. */
+  readonly #running: (string | undefined)[] = [];
+
+  /** @param program the bundle of `tasks/main.ts` */
+  constructor(program: URL) {
+    this.#program = program;
+  }
+
+  /** @throws HoldfastError TOO_MANY_REQUESTS, or the error of the task */
+  async run<Name extends TaskName>(
+    name: Name,
+    connection: Connection,
+    input: TaskInput<Name>,
+  ): Promise<TaskOutput<Name>> {
+    if (this.#running.length >= MAX_TASKS) throw new HoldfastError('TOO_MANY_REQUESTS', { limit: MAX_TASKS });
+    if (this.#running.filter((each) => each === connection.token).length >= MAX_TASKS_PER_USER)
+      throw new HoldfastError('TOO_MANY_REQUESTS', { limit: MAX_TASKS_PER_USER });
+    this.#running.push(connection.token);
+    const response = await this.#runInThread({ name, connection, input }).finally(() =>
+      this.#running.splice(this.#running.indexOf(connection.token), 1),
+    );
+    if ('value' in response) return response.value as TaskOutput<Name>;
+    throw new HoldfastError(response.code, response.details, response.position);
+  }
+
+  async #runInThread(request: TaskRequest): Promise<TaskResponse> {
+    const worker = new Worker(this.#program, { workerData: request });
+    let timer: NodeJS.Timeout | undefined;
+    try {
+      return await new Promise((resolve, reject) => {
+        timer = setTimeout(
+          () => reject(new Error('the request timed out, and its outcome is unknown')),
+          TIMEOUT_MS,
+        );
+        worker.once('message', resolve).on('error', reject);
+      });
+    } finally {
+      clearTimeout(timer);
+      void worker.terminate();
+    }
+  }
+}

@@ -1,0 +1,85 @@
+import { type ControlClient, eventText, type HistoryEvent } from '@holdfast/client';
+import { printObject, showObjects } from '@holdfast/formats';
+import {
+  type Configuration,
+  primitivesOf,
+  resourceParts,
+  revisionedConfigurationFromJson,
+  withoutSecrets,
+} from '@holdfast/model';
+import type { ConfiguredOperation, OperationResult, ResourceDetails } from '../view/resource-details.ts';
+import { withoutInstance } from '../view/resource-names.ts';
+import { constraintLinks } from './constraint-links.ts';
+
+const DAY_MS = 86_400_000;
+const MAX_RESULTS = 20;
+/** The most resources that a history query names. A larger group is filtered here instead. */
+const MAX_WORDS = 50;
+
+/** Reads the constraints, operations and recent results of a resource. It also works without quorum. */
+export async function resourceDetails(client: ControlClient, id: string): Promise<ResourceDetails> {
+  const [json, status] = await Promise.all([client.localConfiguration(), client.status()]);
+  const configuration = withoutSecrets(revisionedConfigurationFromJson(json).configuration);
+  const parts = status.resources.filter((each) => each.id === id || each.parents.includes(id));
+  const isConfigured = configuration.resources.flatMap(resourceParts).some((each) => each.id === id);
+  // The containers and addresses of a bundle are not configured themselves, and follow the bundle's constraints.
+  const links = constraintLinks(configuration, isConfigured ? id : (parts[0]?.parents[0] ?? id));
+  const sources = new Set(links.flatMap((link) => link.sources));
+  const ids = new Set(parts.map((each) => each.id));
+  return {
+    links,
+    constraints: showObjects(configuration)
+      .filter((each) => each.statement.kind === 'constraint' && sources.has(each.id))
+      .map((each) => printObject(each)),
+    operations: operationsOf(configuration, ids),
+    results: await readResults(client, ids),
+  };
+}
+
+function operationsOf(
+  { resources, templates }: Configuration,
+  ids: ReadonlySet<string>,
+): ConfiguredOperation[] {
+  return resources
+    .flatMap(primitivesOf)
+    .filter(({ id }) => ids.has(id))
+    .flatMap(({ id, template, operations }) => {
+      const inherited = (templates.find((each) => each.id === template)?.operations ?? []).filter(
+        (each) =>
+          !operations.some(
+            ({ name, attributes }) => name === each.name && attributes.role === each.attributes.role,
+          ),
+      );
+      return [...operations, ...inherited].map(({ name, idRef, attributes }) => ({
+        resource: id,
+        name: name ?? idRef ?? '',
+        settings: Object.entries(attributes)
+          .map(([key, value]) => `${key}=${value}`)
+          .join(' '),
+      }));
+    });
+}
+
+async function readResults(
+  client: ControlClient,
+  ids: ReadonlySet<string>,
+): Promise<OperationResult[] | null> {
+  const untilMs = Date.now();
+  const words = ids.size <= MAX_WORDS ? [...ids] : ['operation-ended', 'fence-run-ended'];
+  const report = await client.history({ sinceMs: untilMs - DAY_MS, untilMs, words }).catch(() => undefined);
+  const isOwn = ({ event, fields }: HistoryEvent): boolean =>
+    (event === 'operation-ended' && ids.has(withoutInstance(String(fields.resource)))) ||
+    (event === 'fence-run-ended' && ids.has(String(fields.device)));
+  return report?.events.filter(isOwn).slice(-MAX_RESULTS).reverse().map(viewResult) ?? null;
+}
+
+function viewResult(event: HistoryEvent): OperationResult {
+  const { failed, ok, output } = event.fields;
+  return {
+    id: event.id,
+    atMs: event.atMs,
+    text: eventText(event),
+    failed: failed === true || ok === false,
+    ...(typeof output === 'string' && output !== '' ? { output } : {}),
+  };
+}

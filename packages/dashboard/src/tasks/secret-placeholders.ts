@@ -1,0 +1,64 @@
+import type { ParsedStatement } from '@holdfast/formats';
+import {
+  type Configuration,
+  HIDDEN_VALUE,
+  HoldfastError,
+  type SecretTest,
+  withoutSecrets,
+} from '@holdfast/model';
+
+/**
+ * Replaces the secrets of a configuration with placeholders such as `******2`, and restores them in edited statements.
+ * The number keeps a secret with its parameter when statements are reordered, renamed or copied.
+ */
+export class SecretPlaceholders {
+  /** The configuration with the placeholders. */
+  readonly hidden: Configuration;
+  /** The original values, by parameter name and displayed value. Under another name, a secret would be displayed. */
+  readonly #values = new Map<string, string>();
+
+  constructor(configuration: Configuration, isSecret: SecretTest) {
+    const originals: string[] = [];
+    mapStrings(configuration, (value) => {
+      originals.push(value);
+      return value;
+    });
+    let index = 0;
+    let count = 0;
+    this.hidden = mapStrings(withoutSecrets(configuration, isSecret), (value, name) => {
+      const original = originals[index++] ?? value;
+      const shown =
+        value === original ? value : value.replaceAll(HIDDEN_VALUE, () => `${HIDDEN_VALUE}${++count}`);
+      if (hasPlaceholder(shown)) this.#values.set(`${name}\n${shown}`, original);
+      return shown;
+    });
+  }
+
+  /** @throws HoldfastError CONFIG_INVALID with the position, if a value with a placeholder was changed */
+  restore(statements: readonly ParsedStatement[]): ParsedStatement[] {
+    return statements.map(({ statement, position }) => ({
+      position,
+      statement: mapStrings(statement, (value, name) => {
+        const original = hasPlaceholder(value) ? this.#values.get(`${name}\n${value}`) : value;
+        if (original !== undefined) return original;
+        const problem = `${name || 'a value'} contains a hidden secret: leave the value unchanged, or enter all of it`;
+        throw new HoldfastError('CONFIG_INVALID', { problem }, position);
+      }),
+    }));
+  }
+}
+
+function hasPlaceholder(value: string): boolean {
+  return value === HIDDEN_VALUE || /\*{6}\d/.test(value);
+}
+
+/** Maps each string in plain data. The name is that of the parameter if the string is its value, and else empty. */
+function mapStrings<T>(data: T, map: (value: string, name: string) => string, name = ''): T {
+  if (typeof data === 'string') return map(data, name) as T;
+  if (Array.isArray(data)) return data.map((each) => mapStrings(each, map)) as T;
+  if (typeof data !== 'object' || data === null) return data;
+  const own = 'name' in data && typeof data.name === 'string' ? data.name : '';
+  return Object.fromEntries(
+    Object.entries(data).map(([key, value]) => [key, mapStrings(value, map, key === 'value' ? own : '')]),
+  ) as T;
+}

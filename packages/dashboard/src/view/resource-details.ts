@@ -1,0 +1,35 @@
+/** What a resource's panel shows beyond the status. */
+export interface ResourceDetails {
+  readonly links: readonly ConstraintLink[];
+  /** The constraints in crm syntax. */
+  readonly constraints: readonly string[];
+  readonly operations: readonly ConfiguredOperation[];
+  /** The latest results, newest first; null if the history cannot be read. */
+  readonly results: readonly OperationResult[] | null;
+}
+
+/** An edge of the constraint graph. It reads as a sentence: the resource, a label, and the target. */
+export interface ConstraintLink {
+  /** `needs`: the resource depends on the target. `neededBy`: the reverse. `place`: the target is not a resource. */
+  readonly side: 'needs' | 'neededBy' | 'place';
+  readonly target: string;
+  readonly labels: readonly string[];
+  /** The constraints and groups from which the edge results. */
+  readonly sources: readonly string[];
+}
+
+export interface ConfiguredOperation {
+  readonly resource: string;
+  readonly name: string;
+  /** As written, such as `interval=10s timeout=20s`. */
+  readonly settings: string;
+}
+
+export interface OperationResult {
+  readonly id: string;
+  readonly atMs: number;
+  readonly text: string;
+  readonly failed: boolean;
+  /** The end of the agent's output; absent if it printed nothing. */
+  readonly output?: string;
+}

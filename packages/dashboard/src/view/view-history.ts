@@ -1,0 +1,39 @@
+import { downtimeOf, type HistoryEvent, incidentsIn, type StatusReport, storiesOf } from '@holdfast/client';
+import type { PeriodView, Span, StoryView } from './cluster-view.ts';
+
+const MAX_STORIES = 12;
+/** More marks than this cannot be told apart on a timeline. The latest are kept, and totals count all. */
+const MAX_MARKS = 200;
+
+/** Returns the latest history entries, newest first, omitting those of level `note`. */
+export function viewStories(events: readonly HistoryEvent[]): StoryView[] {
+  return storiesOf(events)
+    .filter(({ level }) => level !== 'note')
+    .slice(-MAX_STORIES)
+    .reverse()
+    .map(({ id, atMs, level, causes, effects }) => ({ id, atMs, level, causes, effects }));
+}
+
+/** Returns the incidents and the downtime of a period that ends at the present. */
+export function viewPeriod(
+  events: readonly HistoryEvent[],
+  status: StatusReport | undefined,
+  period: Span,
+): PeriodView {
+  const incidents = incidentsIn(events, status?.incidents)
+    .map(({ id, severity, summary, sinceMs, resolvedMs }) => ({
+      id,
+      level: severity,
+      text: summary,
+      sinceMs,
+      untilMs: resolvedMs ?? period.untilMs,
+      open: resolvedMs === undefined,
+    }))
+    .filter(({ untilMs }) => untilMs > period.sinceMs);
+  const downtime = downtimeOf(events, status, period).map(({ resource, totalMs, outages }) => ({
+    resource,
+    totalMs,
+    outages: outages.slice(-MAX_MARKS).map(({ sinceMs, untilMs }) => ({ sinceMs, untilMs })),
+  }));
+  return { ...period, incidents: incidents.slice(-MAX_MARKS), downtime };
+}

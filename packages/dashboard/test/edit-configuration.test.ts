@@ -1,0 +1,83 @@
+import { ControlClient } from '@holdfast/client';
+import { readConfiguration } from '@holdfast/formats';
+import { revisionedConfiguration, revisionedConfigurationToJson } from '@holdfast/model';
+import { describe, expect, it } from 'vitest';
+import { EditSessions } from '../src/server/edit-sessions.ts';
+import { applyEdit, openConfiguration, previewEdit } from '../src/tasks/edit-configuration.ts';
+import { sampleStatus } from './sample-status.ts';
+
+const configuration = readConfiguration(`
+primitive power stonith:fence_x params ip=bmc1 password=first-secret
+primitive app Dummy params command="run --token second-secret --fast"
+alert chat webhook to "https://hooks.example/third-secret" to "https://hooks.example/fourth-secret"
+property no-quorum-policy=stop db_REPL_INFO=n1
+`);
+
+/** Opens an editor on a daemon that records the committed changes. */
+async function open() {
+  const commits: string[] = [];
+  const answer = async (route: string, body: unknown) => {
+    if (route === 'GET /v1/configuration')
+      return revisionedConfigurationToJson(revisionedConfiguration(configuration, 1));
+    if (route.endsWith('/status')) return sampleStatus();
+    if (route.endsWith('/agents')) return { node: 'n1', missing: [], descriptions: [] };
+    if (!route.endsWith('/preview') && !(body as { dryRun?: boolean }).dryRun)
+      commits.push(JSON.stringify(body));
+    return null;
+  };
+  const client = new ControlClient({ answer });
+  const { base, text } = await openConfiguration(client);
+  const preview = (edited: string) => previewEdit(client, { base, session: 's', text: edited });
+  const apply = async (edited: string, previewed = edited) =>
+    applyEdit(client, { base, session: 's', text: edited, digest: (await preview(previewed)).digest });
+  return { text, commits, preview, apply };
+}
+
+describe('an edit of the configuration', () => {
+  it('shows neither secrets nor runtime records, and changes nothing if the text is unchanged', async () => {
+    const { text, preview } = await open();
+    expect(text).not.toMatch(/-secret|REPL_INFO/);
+    expect(await preview(text)).toMatchObject({ changed: false, difference: [] });
+  });
+
+  it('keeps the secrets and records of the objects that it changes', async () => {
+    const { text, commits, preview, apply } = await open();
+    const edited = text
+      .replace('bmc1', 'bmc2')
+      .replace('policy=stop', 'policy=freeze')
+      .replace(/to \S+hooks\S+/, '');
+    expect(JSON.stringify(await preview(edited))).not.toContain('-secret');
+    expect(commits).toEqual([]);
+    await apply(edited);
+    for (const kept of ['bmc2', 'first-secret', 'fourth-secret', 'db_REPL_INFO'])
+      expect(commits[0]).toContain(kept);
+    expect(commits[0]).not.toMatch(/third-secret|\*{6}/);
+  });
+
+  it.each([
+    ['--fast', '--slow'],
+    ['password=', 'login='],
+  ])('refuses a placeholder after %s became %s', async (from, to) => {
+    const { text, preview } = await open();
+    await expect(preview(text.replace(from, to))).rejects.toMatchObject({
+      code: 'CONFIG_INVALID',
+      position: { line: expect.any(Number) },
+    });
+  });
+
+  it('applies only the text that was previewed', async () => {
+    const { text, commits, apply } = await open();
+    await expect(apply(text.replace('bmc1', 'bmc3'), text.replace('bmc1', 'bmc2'))).rejects.toThrow(
+      'differ from the preview',
+    );
+    expect(commits).toEqual([]);
+  });
+
+  it('belongs to the user who opened it, and keeps its base on the server', async () => {
+    const sessions = new EditSessions({ run: async () => ({ base: 'base', text: 'text' }) as never });
+    const opened = await sessions.open({ socketPath: '', token: 'ann' });
+    expect(Object.keys(opened)).toEqual(['session', 'text']);
+    await sessions.preview({ socketPath: '', token: 'ann' }, opened);
+    expect(() => sessions.preview({ socketPath: '', token: 'bob' }, opened)).toThrow('expired');
+  });
+});
