@@ -122,9 +122,9 @@ describe.skipIf(reason !== undefined)(
       const matrix = page.getByRole('region', { name: 'Resources' });
       const names = () => matrix.locator('button.name').allTextContents();
       await matrix.getByRole('searchbox').fill('holdfast:service');
-      await expect.poll(names).toEqual(['site', 'web', 'visitors']);
+      await expect.poll(names).toEqual(['visitors', 'site', 'web']);
       await matrix.getByRole('button', { name: 'site', exact: true }).focus();
-      await page.keyboard.press('End');
+      await page.keyboard.press('ArrowUp');
       await page.keyboard.press('Enter');
       const section = (name: string) => page.getByRole('dialog').getByRole('region', { name });
       await section('Placement')
