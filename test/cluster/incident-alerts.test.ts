@@ -68,7 +68,7 @@ describe('each fault gives one alert and one "resolved", across a change of lead
     until('a whole cluster', 60_000, async () => {
       const status = await clientOf(cluster.record.members[0]!).status();
       const isWhole = status.nodes.every(({ state }) => state === 'online') && status.incidents === undefined;
-      return isWhole && status.transition?.state === 'idle' && status.leader;
+      return isWhole && status.transition?.state === 'idle' && (status.leader ?? undefined);
     });
   const message = (status: string) =>
     until(`the message "${status}"`, 60_000, () => posted.find(({ incident }) => incident.status === status));
